@@ -61,6 +61,7 @@ class LostWritesSearch {
   readonly #parents = new Set<string>();
   readonly #found = new Map<KnownWrite, Found>();
   readonly #replies = new Set<number>();
+  readonly #rising = new Map<string, readonly number[]>();
   #lookups = 0;
 
   constructor(history: ZookeeperHistory, replay: ReplayResult, writes: KnownWrites) {
@@ -102,8 +103,10 @@ class LostWritesSearch {
     if (!this.#paths.has(path)) return;
     // It did not exist before it was created.
     this.#seeNone(path, step, czxid - 0.75);
-    for (const write of this.#writes.of(path)) {
-      if (write.zxid > step.zxid) break;
+    const writes = this.#writes.of(path);
+    for (let at = this.#writes.countOf(path, step.zxid) - 1; at >= 0; at--) {
+      const write = writes[at]!;
+      if (write.zxid < czxid && write.zxid < mzxid) break;
       if (!write.exact) continue;
       const isReplaced =
         write.zxid < mzxid &&
@@ -114,8 +117,25 @@ class LostWritesSearch {
       if (write.kind === "delete" ? write.zxid > czxid : write.zxid > mzxid || isReplaced)
         this.#misses(write, step, isReplaced);
       else if (write.zxid === mzxid) this.#shows(write, step);
+      // If this version was not replaced, then neither were the lower ones before it.
+      else if (write.kind === "setData") at = this.#risingSince(path)[at]!;
     }
   };
+
+  /** For each write of a path: the first of the setData before it that lead up to it, one version after the other. */
+  #risingSince(path: string): readonly number[] {
+    const known = this.#rising.get(path);
+    if (known !== undefined) return known;
+    const writes = this.#writes.of(path);
+    const since: number[] = [];
+    for (const [at, { czxid, version = Number.NaN }] of writes.entries()) {
+      const before = writes[at - 1];
+      const rises = before?.kind === "setData" && before.czxid === czxid && before.version === version - 1;
+      since.push(rises ? since[at - 1]! : at);
+    }
+    this.#rising.set(path, since);
+    return since;
+  }
 
   /** The node exists. Nothing more is known. */
   #seeNode(path: string, step: Step): void {
@@ -128,7 +148,7 @@ class LostWritesSearch {
   /** The node does not exist. */
   #seeNone(path: string, step: Step, upTo: Zxid = step.zxid): void {
     const writes = this.#writes.of(path);
-    const last = writes.findLastIndex(({ zxid }) => zxid <= upTo);
+    const last = this.#writes.countOf(path, upTo) - 1;
     if (last === -1) return;
     if (writes[last]?.kind === "delete") return this.#shows(writes[last], step);
     const created = writes.findLastIndex(({ kind }, i) => i <= last && kind === "create");

@@ -1,4 +1,5 @@
 import { childPath, parentPath, type SubRequest, type SubResult, type Zxid } from "../../../model/index.ts";
+import { firstThat } from "../../ascending.ts";
 import type { Step } from "../history/steps.ts";
 import type { Happening } from "./state.ts";
 
@@ -64,7 +65,13 @@ export class KnownWrites {
 
   /** The last write of the path up to a zxid. */
   lastOf(path: string, upTo: Zxid): KnownWrite | undefined {
-    return this.of(path).findLast(({ zxid }) => zxid <= upTo);
+    return this.of(path)[this.countOf(path, upTo) - 1];
+  }
+
+  /** The number of writes of the path up to a zxid. */
+  countOf(path: string, upTo: Zxid): number {
+    const writes = this.of(path);
+    return firstThat(writes.length, (at) => writes[at]!.zxid > upTo);
   }
 
   #add(
