@@ -152,6 +152,8 @@ export interface Cluster {
   stop(): Promise<void>;
   /** Where clients of any make can connect. Absent if the servers exist only in this process. Call it after the start. */
   endpoints?(): ReadonlyMap<ServerName, Endpoint>;
+  /** The znode that clients of `connect` see as their root. Those that use `endpoints` must stay below it. */
+  readonly folder?: string;
 }
 
 /** Where a server listens for clients. */

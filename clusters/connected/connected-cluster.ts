@@ -28,6 +28,8 @@ export interface ConnectedOptions {
   readonly tls?: TlsOptions;
   /** "user:password" of the digest scheme. */
   readonly digest?: string;
+  /** "user:password" for SASL with DIGEST-MD5. */
+  readonly sasl?: string;
   /** The user's own command that applies a fault (fault-command.ts). */
   readonly faultCommand?: string;
   /** How old the folder of a run without a sign of life must be to be removed. One hour by default. */
@@ -188,8 +190,8 @@ export class ConnectedCluster implements Cluster {
   }
 
   async #dial(options: ConnectOptions): Promise<ConnectResult> {
-    const { tls, digest } = this.#options;
-    const secure = tls === undefined ? {} : { tls };
+    const { tls, digest, sasl } = this.#options;
+    const secure = { ...(tls === undefined ? {} : { tls }), ...(sasl === undefined ? {} : { sasl }) };
     const result = await connectToServer({ ...options, ...this.#endpoint(options.server), ...secure });
     if (!result.connected || digest === undefined) return result;
     const outcome = await result.client.request({ op: "addAuth", scheme: "digest", auth: digest });

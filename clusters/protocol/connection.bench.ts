@@ -1,4 +1,4 @@
-import { connectToServer } from "./connection.ts";
+import { connectToServer } from "./handshake.ts";
 import { exampleStat as stat, FakeServer } from "../testing/fake-server.ts";
 
 // Measures requests in each second over the loopback, with client and server in one process. Run it with `node

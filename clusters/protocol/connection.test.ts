@@ -4,7 +4,8 @@ import { afterEach, describe, expect, test } from "vitest";
 
 import type { ZnodeAnswer } from "../../model/index.ts";
 import type { ClusterClient, ConnectResult } from "../cluster.ts";
-import { connectToServer, type ConnectionOptions } from "./connection.ts";
+import type { ConnectionOptions } from "./connection.ts";
+import { connectToServer } from "./handshake.ts";
 import { exampleStat as stat, FakeServer, type FakeServerOptions } from "../testing/fake-server.ts";
 
 const answered = (data: string, zxid = 2): ZnodeAnswer => ({ error: null, zxid, result: { data, stat } });

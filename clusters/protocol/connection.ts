@@ -1,27 +1,20 @@
-import { createConnection, isIP, type Socket } from "node:net";
-import { connect as connectSecurely, type ConnectionOptions as TlsOptions } from "node:tls";
+import type { Socket } from "node:net";
+import type { ConnectionOptions as TlsOptions } from "node:tls";
 
 import { InputError, type WatchEvent, type ZnodeAnswer, type ZnodeRequest } from "../../model/index.ts";
 import type {
   ClusterClient,
   ConnectOptions,
-  ConnectResult,
   RequestOutcome,
   ServerName,
   SessionCredentials,
 } from "../cluster.ts";
 import { type Dialect, opCode, specialXid } from "./codes.ts";
 import { ProtocolError } from "./errors.ts";
-import { frameBytesMaxDefault, FrameReader } from "./frames.ts";
+import type { FrameReader } from "./frames.ts";
 import { JuteReader } from "./jute-reader.ts";
 import { JuteWriter } from "./jute-writer.ts";
-import {
-  type ConnectResponse,
-  readConnectResponse,
-  readReplyHeader,
-  readWatchEvent,
-  writeConnectRequest,
-} from "./records.ts";
+import { type ConnectResponse, readReplyHeader, readWatchEvent } from "./records.ts";
 import { readAnswer } from "./replies.ts";
 import { fixedXid, requestType, unsupported, writeRequest } from "./requests.ts";
 import { RequestQueue } from "./request-queue.ts";
@@ -31,6 +24,8 @@ export interface ConnectionOptions extends ConnectOptions {
   readonly port: number;
   /** For a server's secureClientPort. */
   readonly tls?: TlsOptions;
+  /** "user:password", to authenticate with SASL before the first request. */
+  readonly sasl?: string;
   /** The server's dialect; the newest by default. */
   readonly dialect?: Dialect;
   /** The longest accepted frame; 4 MiB by default. */
@@ -39,7 +34,6 @@ export interface ConnectionOptions extends ConnectOptions {
   readonly openRequestsMax?: number;
 }
 
-const connectTimeoutDefaultMs = 5_000;
 const requestTimeoutDefaultMs = 10_000;
 const openRequestsMaxDefault = 10_000;
 /**
@@ -47,100 +41,6 @@ const openRequestsMaxDefault = 10_000;
  * the socket notices it.
  */
 const unsentBytesMax = 16 * 1024 * 1024;
-const noPassword = "00".repeat(16);
-
-/**
- * Opens a session on one server, or moves one there (`resume`).
- *
- * Errors of a server or the network are a ConnectResult and are never thrown. Throws InputError for options that
- * cannot be sent.
- */
-export async function connectToServer(options: ConnectionOptions): Promise<ConnectResult> {
-  const first = new JuteWriter();
-  first.frame((writer) =>
-    writeConnectRequest(writer, {
-      protocolVersion: 0,
-      lastZxidSeen: options.resume?.lastZxidSeen ?? 0,
-      timeoutMs: options.sessionTimeoutMs,
-      session: options.resume?.session ?? "0x0",
-      password: options.resume?.password ?? noPassword,
-      readOnly: options.readOnly ?? false,
-    }),
-  );
-  return new Promise((resolve) => {
-    new Handshake(options, first.take(), resolve);
-  });
-}
-
-/** Lasts from the connection attempt to the server's answer. Then a Connection takes over the socket. */
-class Handshake {
-  readonly #options: ConnectionOptions;
-  readonly #socket: Socket;
-  readonly #frames: FrameReader;
-  readonly #timer: NodeJS.Timeout;
-  readonly #resolve: (result: ConnectResult) => void;
-  #dialled = false;
-  #settled = false;
-
-  constructor(options: ConnectionOptions, request: Buffer, resolve: (result: ConnectResult) => void) {
-    this.#options = options;
-    this.#resolve = resolve;
-    this.#frames = new FrameReader(options.frameBytesMax ?? frameBytesMaxDefault);
-    const timeoutMs = options.connectTimeoutMs ?? connectTimeoutDefaultMs;
-    this.#timer = setTimeout(() => this.#fail("timeout", `no session within ${timeoutMs} ms`), timeoutMs);
-    const { host, port, tls } = options;
-    this.#socket =
-      tls === undefined
-        ? createConnection({ host, port, noDelay: true })
-        : connectSecurely({ servername: isIP(host) === 0 ? host : "", ...tls, host, port }).setNoDelay(true);
-    this.#socket.on(tls === undefined ? "connect" : "secureConnect", () => {
-      this.#dialled = true;
-      this.#socket.write(request);
-    });
-    this.#socket.on("data", (chunk: Buffer) => this.#receive(chunk));
-    this.#socket.on("error", (error) => this.#fail(this.#dialled ? "closed" : "refused", error.message));
-    this.#socket.on("close", () =>
-      this.#fail("closed", "the server closed the connection without an answer"),
-    );
-  }
-
-  #receive(chunk: Buffer): void {
-    try {
-      this.#frames.push(chunk);
-      const frame = this.#frames.next();
-      if (frame !== undefined) this.#answered(readConnectResponse(new JuteReader(frame)));
-    } catch (error) {
-      if (!(error instanceof ProtocolError)) throw error;
-      this.#fail(
-        "closed",
-        `no ZooKeeper server at ${this.#options.host}:${this.#options.port}? ${error.message}`,
-      );
-    }
-  }
-
-  #answered(response: ConnectResponse): void {
-    if (response.timeoutMs < 0) {
-      throw new ProtocolError(`timeOut: expected 0 or more, found ${response.timeoutMs}`);
-    }
-    if (response.timeoutMs === 0 || response.session === "0x0") {
-      this.#fail("expired", "the server does not know the session, or no longer");
-      return;
-    }
-    this.#settled = true;
-    clearTimeout(this.#timer);
-    this.#socket.removeAllListeners();
-    const client = new Connection(this.#options, this.#socket, this.#frames, response);
-    this.#resolve({ connected: true, client });
-  }
-
-  #fail(failure: "expired" | "refused" | "timeout" | "closed", reason: string): void {
-    if (this.#settled) return;
-    this.#settled = true;
-    clearTimeout(this.#timer);
-    this.#socket.destroy();
-    this.#resolve({ connected: false, failure, reason });
-  }
-}
 
 /** A request, from `request()` until its outcome is known. */
 interface OpenRequest {
@@ -161,7 +61,7 @@ interface OpenRequest {
  * the protocol. A watch event is delivered before the replies that came after it, and after the callers of those that
  * came before it have run.
  */
-class Connection implements ClusterClient {
+export class Connection implements ClusterClient {
   readonly server: ServerName;
   readonly #options: ConnectionOptions;
   readonly #socket: Socket;

@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 
 import type { ConnectResult, RequestOutcome } from "../cluster.ts";
-import { connectToServer } from "./connection.ts";
+import { connectToServer } from "./handshake.ts";
 import { JuteWriter } from "./jute-writer.ts";
 import { exampleStat as stat } from "../testing/fake-server.ts";
 import { writeConnectResponse, writeReplyHeader, writeStat, writeWatchEvent } from "./records.ts";

@@ -1,5 +1,6 @@
 export { type Dialect, dialectOf } from "./codes.ts";
-export { connectToServer, type ConnectionOptions } from "./connection.ts";
+export type { ConnectionOptions } from "./connection.ts";
+export { connectToServer } from "./handshake.ts";
 export { ProtocolError } from "./errors.ts";
 export {
   askServer,

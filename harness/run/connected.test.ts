@@ -73,6 +73,16 @@ test(
   },
 );
 
+test("a program gets a path in the run's own folder", { timeout: 180_000 }, async () => {
+  const served = new ServedCluster({ seed: 1, port: 0 });
+  await served.start();
+  const { host, port } = served.endpoints().get("server-1")!;
+  const subject = ["--subject", "echo $ZABCHECK_PATH; cat", "--clients", "1"];
+  const { text } = await run("--connect", `${host}:${port}`, ...subject);
+  await served.stop();
+  expect(text).toMatch(/\/zabcheck-runs\/\w+\/zabcheck\/programs/);
+});
+
 test("an ensemble on other machines is not touched without a yes", { timeout: 180_000 }, async () => {
   const { code, text } = await run("--connect", "192.0.2.1:2181");
   expect(text).toMatch(/^zabcheck: --connect: 192.0.2.1:2181 is on another machine \(.*--yes\)\n$/);

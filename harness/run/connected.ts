@@ -23,11 +23,11 @@ export function parseServers(text: string): readonly Endpoint[] {
   });
 }
 
+const login = z.string().regex(/^[^:]+:/, 'expected "user:password"');
+
 const credentials = fields({
-  digest: z
-    .string()
-    .regex(/^[^:]+:/, 'expected "user:password"')
-    .exactOptional(),
+  digest: login.exactOptional(),
+  sasl: login.exactOptional(),
   tls: fields({
     ca: z.string().exactOptional(),
     cert: z.string().exactOptional(),
@@ -37,13 +37,13 @@ const credentials = fields({
 });
 
 const expectedFile =
-  'expected {"digest": "user:password", "tls": {"ca": "ca.pem", "cert": "me.pem", "key": "me.key"}}';
+  'expected {"digest": "user:password", "sasl": "user:password", "tls": {"ca": "ca.pem", "cert": "me.pem", "key": "me.key"}}';
 
 /** How clients prove who they are. The file keeps passwords out of commands and results. Throws InputError. */
-export function readCredentials(path: string): Pick<ConnectedOptions, "digest" | "tls"> {
+export function readCredentials(path: string): Pick<ConnectedOptions, "digest" | "sasl" | "tls"> {
   const parsed = credentials.safeParse(readJsonFile(path, expectedFile));
   if (!parsed.success) throw new InputError(`${path}: ${firstIssue(parsed.error)}`, expectedFile);
-  const { digest, tls } = parsed.data;
+  const { tls, ...logins } = parsed.data;
   const read = (file: string | undefined, name: string): object => {
     if (file === undefined) return {};
     try {
@@ -53,7 +53,7 @@ export function readCredentials(path: string): Pick<ConnectedOptions, "digest" |
     }
   };
   return {
-    ...(digest === undefined ? {} : { digest }),
+    ...logins,
     ...(tls === undefined
       ? {}
       : {

@@ -70,7 +70,7 @@ export function subjectWorkload(wish: SubjectWish): PreparedWorkload {
     async work(worker, { keepMs, ...settings }) {
       const client = await SubjectClient.open(worker, {
         command,
-        path,
+        path: `${worker.world.cluster.folder ?? ""}${path}`,
         mishaps,
         keepMs,
         endpoints: endpoints(),

@@ -1,0 +1,112 @@
+import { createConnection, isIP, type Socket } from "node:net";
+import { connect as connectSecurely } from "node:tls";
+import type { ConnectResult } from "../cluster.ts";
+import { Connection, type ConnectionOptions } from "./connection.ts";
+import { ProtocolError } from "./errors.ts";
+import { frameBytesMaxDefault, FrameReader } from "./frames.ts";
+import { JuteReader } from "./jute-reader.ts";
+import { JuteWriter } from "./jute-writer.ts";
+import { type ConnectResponse, readConnectResponse, writeConnectRequest } from "./records.ts";
+import { saslExchange, type SaslExchange } from "./sasl.ts";
+
+const connectTimeoutDefaultMs = 5_000;
+const noPassword = "00".repeat(16);
+
+/**
+ * Opens a session on one server, or moves one there (`resume`).
+ *
+ * Errors of a server or the network are a ConnectResult and are never thrown. Throws InputError for options that
+ * cannot be sent.
+ */
+export async function connectToServer(options: ConnectionOptions): Promise<ConnectResult> {
+  const first = new JuteWriter();
+  first.frame((writer) =>
+    writeConnectRequest(writer, {
+      protocolVersion: 0,
+      lastZxidSeen: options.resume?.lastZxidSeen ?? 0,
+      timeoutMs: options.sessionTimeoutMs,
+      session: options.resume?.session ?? "0x0",
+      password: options.resume?.password ?? noPassword,
+      readOnly: options.readOnly ?? false,
+    }),
+  );
+  return new Promise((resolve) => {
+    new Handshake(options, first.take(), resolve);
+  });
+}
+
+/** Lasts from the connection attempt to the server's answer. Then a Connection takes over the socket. */
+class Handshake {
+  readonly #options: ConnectionOptions;
+  readonly #socket: Socket;
+  readonly #frames: FrameReader;
+  readonly #timer: NodeJS.Timeout;
+  readonly #resolve: (result: ConnectResult) => void;
+  readonly #sasl: SaslExchange | undefined;
+  #response: ConnectResponse | undefined;
+  #dialled = false;
+  #settled = false;
+
+  constructor(options: ConnectionOptions, request: Buffer, resolve: (result: ConnectResult) => void) {
+    this.#options = options;
+    this.#resolve = resolve;
+    this.#sasl = options.sasl === undefined ? undefined : saslExchange(options.sasl);
+    this.#frames = new FrameReader(options.frameBytesMax ?? frameBytesMaxDefault);
+    const timeoutMs = options.connectTimeoutMs ?? connectTimeoutDefaultMs;
+    this.#timer = setTimeout(() => this.#fail("timeout", `no session within ${timeoutMs} ms`), timeoutMs);
+    const { host, port, tls } = options;
+    this.#socket =
+      tls === undefined
+        ? createConnection({ host, port, noDelay: true })
+        : connectSecurely({ servername: isIP(host) === 0 ? host : "", ...tls, host, port }).setNoDelay(true);
+    this.#socket.on(tls === undefined ? "connect" : "secureConnect", () => {
+      this.#dialled = true;
+      this.#socket.write(request);
+    });
+    this.#socket.on("data", (chunk: Buffer) => this.#receive(chunk));
+    this.#socket.on("error", (error) => this.#fail(this.#dialled ? "closed" : "refused", error.message));
+    this.#socket.on("close", () =>
+      this.#fail("closed", "the server closed the connection without an answer"),
+    );
+  }
+
+  #receive(chunk: Buffer): void {
+    try {
+      this.#frames.push(chunk);
+      const frame = this.#frames.next();
+      if (frame !== undefined) this.#answered(new JuteReader(frame));
+    } catch (error) {
+      if (!(error instanceof ProtocolError)) throw error;
+      const { host, port } = this.#options;
+      const isAuthenticating = this.#sasl !== undefined && this.#response !== undefined;
+      const what = isAuthenticating ? "SASL failed:" : `no ZooKeeper server at ${host}:${port}?`;
+      this.#fail("closed", `${what} ${error.message}`);
+    }
+  }
+
+  #answered(reply: JuteReader): void {
+    const response = (this.#response ??= readConnectResponse(reply));
+    if (response.timeoutMs < 0) {
+      throw new ProtocolError(`timeOut: expected 0 or more, found ${response.timeoutMs}`);
+    }
+    if (response.timeoutMs === 0 || response.session === "0x0") {
+      this.#fail("expired", "the server does not know the session, or no longer");
+      return;
+    }
+    const request = this.#sasl?.next(reply);
+    if (request?.done === false) return void this.#socket.write(request.value);
+    this.#settled = true;
+    clearTimeout(this.#timer);
+    this.#socket.removeAllListeners();
+    const client = new Connection(this.#options, this.#socket, this.#frames, response);
+    this.#resolve({ connected: true, client });
+  }
+
+  #fail(failure: "expired" | "refused" | "timeout" | "closed", reason: string): void {
+    if (this.#settled) return;
+    this.#settled = true;
+    clearTimeout(this.#timer);
+    this.#socket.destroy();
+    this.#resolve({ connected: false, failure, reason });
+  }
+}
