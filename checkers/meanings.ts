@@ -47,6 +47,8 @@ const meanings: { readonly [property: string]: string } = {
   "increasing-ids": "An id that is asked for later is greater.",
   "double-barrier": "Nobody enters or leaves a barrier before all others are there.",
   membership: "A list of members has everybody who has joined, and nobody who has left.",
+  "current-members": "A list shows every member that joined before it, and whose lease cannot have expired.",
+  "current-reads": "A read shows every write that ended before the read began.",
   "final-members": "In the end each list of members shows who is there.",
   "configuration-order": "Nobody reads an older configuration after a newer one.",
   "configuration-last": "In the end everybody has the configuration that was published last.",

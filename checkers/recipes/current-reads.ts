@@ -24,8 +24,17 @@ export function checkCurrentReads(events: readonly Event[]): Verdict {
     promise.broken(what, completionOf(read), [by.invocation, by.completion, read.invocation]);
   }
   const verdict = promise.verdict("no read returns a value that was replaced before", "reads");
+  return withOldestAnswer(verdict, longestNs);
+}
+
+/** Adds to a violation how stale the worst answer was. */
+export function withOldestAnswer(verdict: Verdict, staleNs: number): Verdict {
   if (verdict.verdict === "holds") return verdict;
-  return { ...verdict, detail: `${verdict.detail}; the oldest answer was ${seconds(longestNs)} out of date` };
+  return {
+    ...verdict,
+    detail: `${verdict.detail}; the oldest answer was ${seconds(staleNs)} out of date`,
+    counts: { ...verdict.counts, "ms out of date": Math.round(staleNs / 1e6) },
+  };
 }
 
 /** For each value that was read: the first operation known to have replaced it. */

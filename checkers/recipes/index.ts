@@ -4,6 +4,7 @@ export { checkBarriers } from "./barriers.ts";
 export { checkExchangesBySearch, checkSetBySearch, checkWritesBySearch, withOriginals } from "./by-search.ts";
 export { candidaciesBelow, reignsOf, type Candidacy, type Reign } from "./candidates.ts";
 export { checkQueue, checkUniqueIds } from "./collections.ts";
+export { checkCurrentMembers } from "./current-members.ts";
 export { checkCurrentReads } from "./current-reads.ts";
 export { checkHolders } from "./holders.ts";
 export { checkLeadership, type Belief, type LeadershipOptions } from "./leadership.ts";

@@ -4,16 +4,16 @@ import { fileURLToPath } from "node:url";
 import { OperationError } from "../../model/index.ts";
 
 /**
- * The path of a file or folder in clusters/docker that is not TypeScript. It is beside the sources, in the build and
- * in the package. Throws OperationError if the installation lacks it.
+ * The path of a file or folder that is not TypeScript, from its path within the project. It works in the sources
+ * and in the package. Throws OperationError if the installation lacks it.
  */
-export function dataPath(name: string): string {
+export function packagePath(name: string): string {
   for (
     let folder = dirname(fileURLToPath(import.meta.url));
     folder !== dirname(folder);
     folder = dirname(folder)
   ) {
-    const found = join(folder, "clusters/docker", name);
+    const found = join(folder, name);
     if (existsSync(found)) return found;
   }
   throw new OperationError("installation", `${name} is missing from this installation`, "reinstall zabcheck");
@@ -21,5 +21,5 @@ export function dataPath(name: string): string {
 
 /** The text of a program from `tools`, which runs inside containers. */
 export function toolText(name: string): string {
-  return readFileSync(dataPath(`tools/${name}`), "utf8");
+  return readFileSync(packagePath(`clusters/docker/tools/${name}`), "utf8");
 }

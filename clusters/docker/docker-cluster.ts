@@ -204,7 +204,8 @@ export class DockerCluster implements Cluster {
         await all(this.#members, (member) => Promise.resolve(startServer(member)));
       }
       this.#progress(`servers started after ${seconds()} s`);
-      await this.#awaitQuorum(this.#options.startTimeoutMs ?? startTimeoutDefaultMs, true);
+      const { system, startTimeoutMs = system?.startTimeoutMs } = this.#options;
+      await this.#awaitQuorum(startTimeoutMs ?? startTimeoutDefaultMs, true);
       // ZooKeeper does not sync its first snapshot (ZOOKEEPER-2310). The system would write it after half a minute.
       for (const server of this.servers) await this.#disks?.flush(server);
       this.#progress(`a quorum serves after ${seconds()} s`);

@@ -64,8 +64,8 @@ export async function awaitQuorum(watched: Watched, timeoutMs: number, starting:
 }
 
 /**
- * True if one leader has a majority and every server that no fault affects serves. A single server has no followers:
- * it is "standalone".
+ * True if one leader has a majority and every server that no fault affects serves. A single server needs no leader,
+ * and neither do Eureka's peers: they are "standalone".
  */
 function isQuorum(
   statuses: Statuses,
@@ -73,10 +73,10 @@ function isQuorum(
   faulty: ReadonlySet<ServerName>,
 ): boolean {
   const roles = [...statuses].map(([server, status]) => ({ server, role: status?.role ?? "none" }));
-  const leaders = roles.filter(({ role }) => role === "leader" || role === "standalone");
+  const leaders = roles.filter(({ role }) => role === "leader");
   const serving = roles.filter(({ server, role }) => role !== "none" && voters.has(server));
   return (
-    leaders.length === 1 &&
+    (leaders.length === 1 || serving.every(({ role }) => role === "standalone")) &&
     2 * serving.length > voters.size &&
     roles.every(({ server, role }) => role !== "none" || faulty.has(server))
   );

@@ -4,13 +4,14 @@ import { fileURLToPath } from "node:url";
 import { OperationError } from "../../model/index.ts";
 import { consul } from "./consul.ts";
 import { etcd } from "./etcd.ts";
+import { eureka } from "./eureka.ts";
 import { redis } from "./redis.ts";
 import type { System } from "./system.ts";
 
 export { faultsOfSystems, type System } from "./system.ts";
 
 /** The systems that run besides ZooKeeper. */
-export const systems: readonly System[] = [etcd, redis, consul];
+export const systems: readonly System[] = [etcd, redis, consul, eureka];
 
 /**
  * The command line that starts a client of a system, as docs/programs.md describes programs. Throws OperationError if it cannot run

@@ -41,6 +41,8 @@ export interface System {
   /** More ports that clients use. */
   readonly otherPorts?: readonly number[];
   readonly installation: Installation;
+  /** How long its servers may take to start, if that is longer than for ZooKeeper. */
+  readonly startTimeoutMs?: number;
   /** Optional packages of npm that our client needs. */
   readonly clientPackages?: readonly string[];
   /** The workloads that make sense for it. */

@@ -12,8 +12,10 @@ catchPrinted();
 const results = mkdtempSync(join(tmpdir(), "zabcheck-systems-"));
 afterAll(() => rmSync(results, { recursive: true, force: true }));
 
-/** The first workload of each system shows most. */
-const cases = systems.map(({ name, workloads }) => [name, workloads[0]!] as const);
+/** The first workload of each system shows most. Eureka takes a minute to start, so museum.large.test.ts runs it. */
+const cases = systems
+  .filter(({ name }) => name !== "eureka")
+  .map(({ name, workloads }) => [name, workloads[0]!] as const);
 
 describe.skipIf(docker.reason !== undefined)(docker.title("other systems"), () => {
   test.each(cases)("%s runs %s", { timeout: 180_000 }, async (system, workload) => {

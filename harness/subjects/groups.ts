@@ -46,10 +46,15 @@ export const membership: SubjectTask = {
     if (world.stopping && client.operation !== undefined) return;
     if (hasJoined !== undefined) {
       group.set(client, { name, client, copy: client.copy });
-      await client.pause(random.between(0, stayMs));
-      if (world.stopping) return;
-      await client.perform("members", null, names);
-      if (world.stopping) return;
+      let leftMs = client.keepMs;
+      do {
+        const pauseMs = random.between(1, stayMs);
+        await client.pause(pauseMs);
+        if (world.stopping) return;
+        await client.perform("members", null, names);
+        if (world.stopping) return;
+        leftMs -= pauseMs;
+      } while (leftMs > 0);
       group.delete(client);
       if ((await client.perform("leave", name)) !== undefined || client.operation !== undefined) return;
     }

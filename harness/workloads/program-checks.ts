@@ -1,6 +1,7 @@
 import {
   checkBarriers,
   checkConfiguration,
+  checkCurrentMembers,
   checkCurrentReads,
   checkFinalMembers,
   checkHolders,
@@ -57,10 +58,7 @@ export const programChecks: { readonly [workload in ProgramWorkload]: Judges } =
   lock: judges(["acquire", "release"], "one-holder", checkHolders),
   queue: judges(["enqueue", "dequeue"], "queue", checkQueue),
   "double-barrier": judges(["enter", "leave"], "double-barrier", (events) => checkBarriers(byCopy(events))),
-  membership: judges(["join", "leave", "members", "catch-up"], "membership", (events) => [
-    ...checkMembership(events),
-    checkFinalMembers(membersGone(events)),
-  ]),
+  membership: judges(["join", "leave", "members", "catch-up"], "membership", checkGroup),
   configuration: judges(["write", "read", "catch-up"], "configuration", checkConfiguration),
 };
 
@@ -69,6 +67,13 @@ const registerFunctions: ReadonlySet<string> = new Set(["read", "write", "cas"])
 function checkRegister(events: readonly Event[]): readonly Verdict[] {
   const own = events.filter(({ f }) => registerFunctions.has(f));
   return [linearizable(own, casRegister(), { timeMs: searchMs }), checkCurrentReads(own)];
+}
+
+function checkGroup(events: readonly Event[]): readonly Verdict[] {
+  const { system, sessionMs = 0 } = programOf(events) ?? {};
+  // Our clients ask a server for each list. Other programs may keep a copy, which can be old.
+  const current = system === undefined ? [] : [checkCurrentMembers(events, sessionMs)];
+  return [...current, ...checkMembership(events), checkFinalMembers(membersGone(events))];
 }
 
 /** How a history of a workload is judged, by its clients: ours, or copies of a program. */

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { pack, type Pack } from "tar-stream";
 import { InputError, OperationError } from "../../../model/index.ts";
-import { dataPath } from "../data-files.ts";
+import { packagePath } from "../data-files.ts";
 import { type Engine, engineFailure, isConflict, isMissing, streamingEngine } from "../engine.ts";
 import { makeScratch, removeScratch, whileLocked } from "../scratch.ts";
 import { ensureBaseImage, labelsOfImage } from "./base-image.ts";
@@ -68,7 +68,7 @@ export async function makeServerImage(engine: Engine, options: ImageOptions): Pr
       progress(`building ${tag} on ${base}`);
       const dockerfile = dockerfileOf(base, release, baseLabels[toolsLabel] !== undefined);
       const before = await idOfImage(engine, tag);
-      const folders = { root: dataPath("images/root"), lib: join(scratch, "lib") };
+      const folders = { root: packagePath("clusters/docker/images/root"), lib: join(scratch, "lib") };
       const hint = "a base image needs Java, a shell, getent and a way to add users";
       const id = await buildImage({ dockerfile, folders, tag, hint });
       if (before !== undefined && before !== id) await removeNameless(engine, before);

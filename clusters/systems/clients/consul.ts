@@ -1,6 +1,6 @@
 import type { Json } from "../../../model/index.ts";
 import type { ClientOptions, Grant, SystemClient } from "./client.ts";
-import { HttpError, HttpServers } from "./http-servers.ts";
+import { HttpServers, ifFound } from "./http-servers.ts";
 
 interface Pair {
   /** In base64. */
@@ -11,8 +11,6 @@ interface Pair {
   /** The session that holds it. */
   readonly Session?: string;
 }
-
-const notFound = 404;
 
 /** Talks to Consul's HTTP interface. */
 export function consulClient({ servers, first, sessionMs, settings }: ClientOptions): SystemClient {
@@ -27,14 +25,8 @@ export function consulClient({ servers, first, sessionMs, settings }: ClientOpti
     JSON.parse((await forWrites.ask(`/v1/${path}`, { method: "PUT", body })).text) as Reply;
   /** Undefined if there is nothing. */
   async function get<Reply>(path: string, by = forReads, how = mode): Promise<Reply | undefined> {
-    try {
-      return JSON.parse(
-        (await by.ask(`/v1/kv/${path}${path.includes("?") ? "&" : "?"}${how}`)).text,
-      ) as Reply;
-    } catch (error) {
-      if (error instanceof HttpError && error.status === notFound) return undefined;
-      throw error;
-    }
+    const answer = await ifFound(by.ask(`/v1/kv/${path}${path.includes("?") ? "&" : "?"}${how}`));
+    return answer === undefined ? undefined : (JSON.parse(answer.text) as Reply);
   }
   const current = async (key: string): Promise<Pair | undefined> =>
     (await get<readonly Pair[]>(key, forWrites, "consistent"))?.[0];
@@ -51,15 +43,7 @@ export function consulClient({ servers, first, sessionMs, settings }: ClientOpti
     const token = (await current(key))?.LockIndex;
     return {
       ...(behavior === "delete" || token === undefined ? {} : { token }),
-      async keep() {
-        try {
-          await put(`session/renew/${ID}`);
-          return true;
-        } catch (error) {
-          if (error instanceof HttpError && error.status === notFound) return false;
-          throw error;
-        }
-      },
+      keep: async () => (await ifFound(put(`session/renew/${ID}`))) !== undefined,
       async giveBack() {
         // Without this, the next one would have to wait for the lock-delay.
         if (behavior === "release") await put(`kv/${key}?release=${ID}`);

@@ -1,6 +1,6 @@
 import type { Json } from "../../../model/index.ts";
 import type { ClientOptions, Grant, SystemClient } from "./client.ts";
-import { HttpError, HttpServers } from "./http-servers.ts";
+import { HttpServers, ifFound } from "./http-servers.ts";
 
 interface Range {
   readonly kvs?: readonly { readonly key: string; readonly value: string }[];
@@ -11,8 +11,6 @@ interface Transaction {
   readonly header: { readonly revision: string };
   readonly succeeded?: boolean;
 }
-
-const notFound = 404;
 
 const register = "register";
 const lock = "lock";
@@ -35,11 +33,7 @@ export function etcdClient({ servers, first, sessionMs, settings, name }: Client
   /** Puts a key that disappears with this client, unless somebody else has it. */
   async function claim(key: string): Promise<Grant | undefined> {
     const { ID } = await send<{ readonly ID: string }>("lease/grant", { TTL: Math.ceil(sessionMs / 1000) });
-    const giveBack = async (): Promise<void> => {
-      await send("lease/revoke", { ID }).catch((error: unknown) => {
-        if (!(error instanceof HttpError && error.status === notFound)) throw error;
-      });
-    };
+    const giveBack = async (): Promise<void> => void (await ifFound(send("lease/revoke", { ID })));
     const { succeeded, header } = await send<Transaction>("kv/txn", {
       compare: [{ key: encoded(key), target: "VERSION", version: "0" }],
       success: [{ request_put: { key: encoded(key), value: encoded(name), lease: ID } }],

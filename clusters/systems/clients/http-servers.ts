@@ -1,5 +1,5 @@
 /** A refusal by a server. */
-export class HttpError extends Error {
+class HttpError extends Error {
   readonly status: number;
 
   constructor(status: number, text: string) {
@@ -38,5 +38,15 @@ export class HttpServers {
       if (!(error instanceof HttpError) || error.status >= 500) this.#current++;
       throw error;
     }
+  }
+}
+
+/** The answer to a request; undefined if the server says that there is no such thing. */
+export async function ifFound<Answer>(request: Promise<Answer>): Promise<Answer | undefined> {
+  try {
+    return await request;
+  } catch (error) {
+    if (error instanceof HttpError && error.status === 404) return undefined;
+    throw error;
   }
 }

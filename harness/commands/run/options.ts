@@ -52,7 +52,10 @@ export function addRun(program: Command): void {
         "2s",
       ),
     )
-    .option("--system <name>", "test another system than ZooKeeper: etcd, redis or consul (docs/systems.md)")
+    .option(
+      "--system <name>",
+      "test another system than ZooKeeper: etcd, redis, consul or eureka (docs/systems.md)",
+    )
     .option(
       "--subject <command>",
       "clients are copies of this program, such as 'python my_election.py' (docs/programs.md)",

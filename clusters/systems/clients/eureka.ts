@@ -1,0 +1,52 @@
+import type { ClientOptions, SystemClient } from "./client.ts";
+import { HttpServers, ifFound } from "./http-servers.ts";
+
+interface Application {
+  readonly application: { readonly instance: readonly { readonly instanceId: string }[] };
+}
+
+const app = "MEMBERS";
+const json = { accept: "application/json", "content-type": "application/json" };
+
+/** Talks to Eureka's REST interface. The members are the instances of one application. */
+export function eurekaClient({ servers, first, sessionMs, settings }: ClientOptions): SystemClient {
+  const timeoutMs = sessionMs / 2;
+  const own = new HttpServers(servers, first, timeoutMs);
+  const tellsAll = settings["register"] === "all";
+  const peers = tellsAll ? servers.map((server) => new HttpServers([server], 0, timeoutMs)) : [own];
+  // A peer does not pass on what has this mark. A late copy could bring back a member that has left.
+  const headers = { ...json, "x-netflix-discovery-replication": String(tellsAll) };
+
+  /** False if a peer does not know the instance. */
+  async function write(method: string, path: string, body: string | null = null): Promise<boolean> {
+    const answers = peers.map((peer) => ifFound(peer.ask(`/eureka/apps/${path}`, { method, headers, body })));
+    return !(await Promise.all(answers)).includes(undefined);
+  }
+
+  async function members(): Promise<readonly string[]> {
+    const answer = await ifFound(own.ask(`/eureka/apps/${app}`, { headers: json }));
+    if (answer === undefined) return [];
+    return (JSON.parse(answer.text) as Application).application.instance.map(({ instanceId }) => instanceId);
+  }
+
+  return {
+    connect: async () => void (await members()),
+    members,
+    async join(name) {
+      const instance = {
+        app,
+        instanceId: name,
+        hostName: name,
+        ipAddr: "127.0.0.1",
+        status: "UP",
+        dataCenterInfo: { "@class": "com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo", name: "MyOwn" },
+        leaseInfo: { durationInSecs: Math.ceil(sessionMs / 1000) },
+      };
+      if (!(await write("POST", app, JSON.stringify({ instance })))) return undefined;
+      return {
+        keep: () => write("PUT", `${app}/${name}`),
+        giveBack: async () => void (await write("DELETE", `${app}/${name}`)),
+      };
+    },
+  };
+}
