@@ -73,6 +73,14 @@ test("a small check loads only what it needs", async () => {
     expect(loaded).not.toContain(`zabcheck/dist/checkers/readers/${reader}.js`);
 });
 
+test("a small exploration loads neither the checkers of histories nor the bundler", async () => {
+  const loaded = await loadedBy("explore", "two-phase-commit", "--results", "explored");
+  expect(loaded).toContain("zabcheck/dist/checkers/exploration/explore.js");
+  expect(loaded.filter((url) => /^rolldown|\/checkers\/(?:zookeeper|linearizability)\//.test(url))).toEqual(
+    [],
+  );
+});
+
 test("--version loads no command", async () => {
   const loaded = await loadedBy("--version");
   expect(loaded).toContain("zabcheck/dist/harness/main.js");

@@ -24,7 +24,7 @@ import { DepthFirst, Simulation, type SequentialOptions } from "./search/sequent
 import { makeSpillFolder } from "./storage/spill.ts";
 import { chosenViolation, summarise, type Ended } from "./findings/summary.ts";
 import { symmetriesOf } from "./states/symmetry.ts";
-import { enter, leave } from "./steps/running-calls.ts";
+import { enter, leave } from "../running-calls.ts";
 import { placeOfError, placeOfFunction } from "./steps/source-place.ts";
 import { watch } from "./watch-search.ts";
 import { judgeWholeGraph, type GraphResults } from "./whole-graph.ts";

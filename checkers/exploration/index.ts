@@ -21,5 +21,5 @@ export * from "./findings/result.ts";
 export * from "./states/show-value.ts";
 export * from "./findings/space-time.ts";
 export * from "./findings/trace.ts";
-export { enter, leave, watchThreads } from "./steps/running-calls.ts";
+export { enter, leave } from "../running-calls.ts";
 export { placeOfError, placeOfFunction, shownPath } from "./steps/source-place.ts";

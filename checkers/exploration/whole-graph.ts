@@ -8,7 +8,7 @@ import type { ExplorationOptions } from "./options.ts";
 import { BreadthFirst } from "./search/breadth-first.ts";
 import { Program } from "./search/program.ts";
 import { symmetriesOf } from "./states/symmetry.ts";
-import { isEnding } from "./steps/running-calls.ts";
+import { isEnding } from "../running-calls.ts";
 import { makeValueLog } from "./states/value-store.ts";
 import { makeSharedMemory, stopReason, word } from "./storage/shared-memory.ts";
 import type { Visited } from "./storage/visited.ts";

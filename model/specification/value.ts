@@ -136,11 +136,13 @@ function elementsOf<T extends Value>(this: FiniteSet<T>): readonly T[] {
   return [...this];
 }
 
+const none: readonly never[] = [];
+
 /** An immutable set of values. Sets with the same elements are equal and are iterated in the same order. */
 export class FiniteSet<T extends Value> implements Iterable<T> {
   /** The elements' texts, sorted, and the elements in the same order. */
-  #keys: readonly string[] = [];
-  #elements: readonly T[] = [];
+  #keys: readonly string[] = none;
+  #elements: readonly T[] = none;
   #key: string | undefined;
   /**
    * The elements, for `JSON.stringify`. It is a property of each set so that `structuredClone`, which would silently lose
@@ -157,7 +159,8 @@ export class FiniteSet<T extends Value> implements Iterable<T> {
     };
   }
 
-  constructor(elements: Iterable<T> = []) {
+  constructor(elements: Iterable<T> = none) {
+    if (elements === none) return;
     const byKey = new Map<string, T>();
     for (const element of elements) byKey.set(canonical(element), element);
     if (byKey.size === 0) return;
@@ -283,7 +286,7 @@ function permuted(value: Value, permutation: ReadonlyMap<Identity, Identity>): V
 export function freeze<T extends Value>(value: T, text?: string): T {
   if (typeof value !== "object" || value === null || Object.isFrozen(value)) return value;
   if (value instanceof FiniteSet) for (const element of value) freeze(element);
-  else for (const part of Object.values(value)) freeze(part);
+  else for (const part of Array.isArray(value) ? value : Object.values(value)) freeze(part);
   if (!(value instanceof FiniteSet) && Object.isExtensible(value))
     Object.defineProperty(value, frozenText, { value: text ?? canonical(value) });
   return Object.freeze(value);

@@ -1,6 +1,6 @@
 import { basename, dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { pathLines } from "../../checkers/index.ts";
+import { pathLines } from "../../checkers/exploration/index.ts";
 import { worst, type Verdict } from "../../checkers/verdict.ts";
 import type { Event } from "../../model/history.ts";
 import { encodeEvent, encodeHeader } from "../../model/history-codec.ts";

@@ -236,10 +236,10 @@ export class Expansion {
   /** Stores and judges the new states of a batch. Returns false if there is no memory. */
   #addAll(source: Source, steps: Steps, begin: number, end: number): boolean {
     const { predicates } = this.#program;
-    const within = predicates.hasConstraint ? this.#withinConstraint(source, steps, begin, end) : end - begin;
     const { slots, scale } = this.#visited;
     const [lo, hi, fresh] = [this.#lo, this.#hi, this.#fresh];
-    this.touched ^= touchHomes(slots, slotInts, scale, lo, begin, begin + within);
+    this.touched ^= touchHomes(slots, slotInts, scale, lo, begin, end);
+    const within = predicates.hasConstraint ? this.#withinConstraint(source, steps, begin, end) : end - begin;
     const found = insertFingerprints(slots, scale, lo, hi, begin, begin + within, fresh, this.#isShared);
     this.added += found;
     if (predicates.hasConstraint) {
@@ -374,12 +374,13 @@ export class Expansion {
   }
 
   /**
-   * Moves the fingerprints of successors that satisfy the constraint to the beginning of the batch. Returns how many
-   * there are.
+   * Moves the fingerprints of unvisited successors that satisfy the constraint to the beginning of the batch. Returns how
+   * many there are.
    */
   #withinConstraint(source: Source, steps: Steps, begin: number, end: number): number {
     let kept = 0;
     for (let i = begin; i < end; i++) {
+      if (this.#visited.slot(this.#lo[i]!, this.#hi[i]!) >= 0) continue;
       if (!this.#satisfiesConstraint(source, steps, i)) continue;
       this.#lo[begin + kept] = this.#lo[i]!;
       this.#hi[begin + kept] = this.#hi[i]!;

@@ -85,7 +85,7 @@ export class Program {
     this.#ids = new Int32Array(components);
     // The kinds of values: one for each variable, one for instances of actions, one for packings.
     this.#packingKind = layout.variables.length + 1;
-    const added = (kind: number, id: number): void => this.#added(kind, id);
+    const added = this.#added.bind(this);
     this.store = new ValueStore(values, this.#packingKind + 1, this.#isShared, added);
     const aspects = new Aspects(layout, this.store);
     this.recorder = new Recorder(layout, this.store, aspects);
@@ -235,14 +235,14 @@ export class Program {
     return this.store.value(this.layout.components[component]!.variable.index, id);
   }
 
-  #added(kind: number, id: number): void {
-    const value = this.store.value(kind, id);
+  #added(kind: number, id: number, text: string): void {
+    const value = (): Value => this.store.value(kind, id);
     if (kind < this.layout.variables.length) {
-      this.fingerprints.add(kind, id, value);
+      this.fingerprints.add(kind, id, text, value);
       this.transitions.noteValue(id);
-    } else if (kind < this.#packingKind) this.transitions.addInstance(value);
+    } else if (kind < this.#packingKind) this.transitions.addInstance(value());
     // Not used immediately, because this can happen in the middle of a walk.
-    else this.#announced.push(value as readonly number[]);
+    else this.#announced.push(value() as readonly number[]);
   }
 
   /** Starts to use the packings that were announced. New rows have the last one. */

@@ -55,14 +55,14 @@ export class Fingerprints {
     );
   }
 
-  /** Adds the hashes of a variable's new value. A value that a view hides hashes to 0. */
-  add(variable: number, id: number, value: Value): void {
+  /** Adds the hashes of a variable's new value, whose canonical text is given. A value that a view hides hashes to 0. */
+  add(variable: number, id: number, text: string, value: () => Value): void {
     const isHidden = this.#layout.variables[variable]?.isHidden !== false;
     const components = this.#componentsOf[variable] ?? [];
     if (components.some((component) => id >= this.#room[component]!)) this.#widen(components);
     if (isHidden) return;
     for (const [p, permutation] of this.permutations.entries()) {
-      const hash = hashText(canonical(p === 0 ? value : permute(value, permutation)));
+      const hash = hashText(p === 0 ? text : canonical(permute(value(), permutation)));
       for (const component of components) {
         const { lo, hi } = hashInPlace(this.#places[p]?.[component] as Hash, hash);
         const at = this.hashAt[component]! + id * this.width + 2 * p;
@@ -93,10 +93,14 @@ export class Fingerprints {
   /** Writes the fingerprints of a state into its row, after the packed ids. */
   write(ids: Ids, row: Row, at: number): void {
     row.fill(0, at, at + this.width);
-    for (let component = 0; component < this.hashAt.length; component++) {
-      const from = this.hashAt[component]! + ids[component]! * this.width;
-      for (let i = 0; i < this.width; i++) row[at + i] = row[at + i]! ^ this.hashes[from + i]!;
-    }
+    for (let component = 0; component < this.hashAt.length; component++)
+      this.flip(component, ids[component]!, row, at);
+  }
+
+  /** Adds a component's value to the fingerprints at a position, or removes it from them. */
+  flip(component: number, id: number, prints: Int32Array, at: number): void {
+    const from = this.hashAt[component]! + id * this.width;
+    for (let i = 0; i < this.width; i++) prints[at + i]! ^= this.hashes[from + i]!;
   }
 }
 

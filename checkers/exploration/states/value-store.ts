@@ -2,7 +2,7 @@ import { canonical, freeze, ModelError, type Value } from "../../../model/index.
 import { decodeValue, encodeValue, type EncodedValue } from "./value-codec.ts";
 import { growable, growTo, int32Max, lock, unlock } from "./growable-memory.ts";
 
-/** Words of the log's header; entries follow, each [kind, length in bytes, JSON]. */
+/** Words of the log's header; entries follow, each [kind, bytes of the text, bytes of the JSON, canonical text, JSON]. */
 const header = { lock: 0, end: 1, bytes: 16 } as const;
 
 /**
@@ -26,32 +26,26 @@ export function logBytes(log: SharedArrayBuffer): Uint8Array {
  */
 export function loggedNumbers(log: SharedArrayBuffer, wanted: number): number[] {
   const numbers: number[] = [];
-  const end = Atomics.load(new Int32Array(log, 0, 4), header.end);
-  let at: number = header.bytes;
-  while (at < end) {
-    const { kind, length } = headAt(log, at);
-    if (kind === wanted) {
-      // "[12,..." as JSON.
-      const start = new Uint8Array(log, at + headBytes, Math.min(length, numberBytesMax)).slice();
-      numbers.push(Number.parseInt(new TextDecoder().decode(start).slice(1), 10));
-    }
-    at += headBytes + length;
+  const bytes = Buffer.from(log, 0, logBytes(log).length);
+  for (let at: number = header.bytes; at < bytes.length;) {
+    const { kind, text, json, end } = entryAt(bytes, at);
+    // The text begins with "[12,".
+    if (kind === wanted) numbers.push(Number.parseInt(bytes.toString("utf8", text + 1, json), 10));
+    at = end;
   }
   return numbers;
 }
 
-const headBytes = 8;
-const numberBytesMax = 12;
+const headBytes = 12;
 
-function headAt(log: SharedArrayBuffer, at: number): { readonly kind: number; readonly length: number } {
-  const view = new DataView(log, at, headBytes);
-  return { kind: view.getUint32(0), length: view.getUint32(4) };
+/** An entry's kind, and the positions of its parts. */
+function entryAt(bytes: Buffer, at: number): Record<"kind" | "text" | "json" | "end", number> {
+  const text = at + headBytes;
+  const json = text + bytes.readUInt32BE(at + 4);
+  return { kind: bytes.readUInt32BE(at), text, json, end: json + bytes.readUInt32BE(at + 8) };
 }
 
-function valueAt(log: SharedArrayBuffer, at: number, length: number): Value {
-  const bytes = new Uint8Array(log, at + headBytes, length).slice();
-  return decodeValue(JSON.parse(new TextDecoder().decode(bytes)) as EncodedValue);
-}
+type Added = (kind: number, id: number, text: string) => void;
 
 /**
  * Gives equal values of one kind the same small id, and one frozen object in each worker (hash-consing). A kind is a
@@ -60,92 +54,105 @@ function valueAt(log: SharedArrayBuffer, at: number, length: number): Value {
 export class ValueStore {
   readonly #log: SharedArrayBuffer;
   readonly #words: Int32Array;
-  readonly #values: Value[][];
+  /** A value from another worker is undefined until it is needed. `#places` has its position in the log. */
+  readonly #values: (Value | undefined)[][];
+  readonly #places: number[][];
   readonly #ids: Map<string, number>[];
-  readonly #added: (kind: number, id: number) => void;
+  readonly #added: Added;
   readonly #isShared: boolean;
+  #bytes: Buffer = Buffer.alloc(0);
   #position: number = header.bytes;
 
   /**
    * `added` is called with each new id, including those from other workers. If the store is not shared, it only reads the
    * log: writing takes as long as everything else that is done with a new value.
    */
-  constructor(
-    log: SharedArrayBuffer,
-    kinds: number,
-    isShared: boolean,
-    added: (kind: number, id: number) => void,
-  ) {
+  constructor(log: SharedArrayBuffer, kinds: number, isShared: boolean, added: Added) {
     this.#log = log;
     this.#isShared = isShared;
     this.#words = new Int32Array(log, 0, 4);
     this.#added = added;
     this.#values = Array.from({ length: kinds }, () => []);
+    this.#places = Array.from({ length: kinds }, () => []);
     this.#ids = Array.from({ length: kinds }, () => new Map());
   }
 
   count(kind: number): number {
-    return (this.#values[kind] as Value[]).length;
+    return this.#values[kind]!.length;
   }
 
   value(kind: number, id: number): Value {
-    return (this.#values[kind] as Value[])[id]!;
+    const value = this.#values[kind]![id];
+    return value === undefined ? this.#decode(kind, id) : value;
   }
 
   /** The id of a value. The value is frozen. Throws ModelError if it is not a valid value. */
   id(kind: number, value: Value): number {
     const key = canonical(value);
-    const known = (this.#ids[kind] as Map<string, number>).get(key);
-    if (known !== undefined) return known;
-    return this.#isShared ? this.#append(kind, key, value) : this.#add(kind, key, freeze(value, key));
+    const known = this.#ids[kind]!.get(key);
+    if (known === undefined) {
+      freeze(value, key);
+      return this.#isShared ? this.#append(kind, key, value) : this.#add(kind, key, value);
+    }
+    // This saves decoding it later.
+    if (this.#isShared) this.#values[kind]![known] ??= freeze(value, key);
+    return known;
   }
 
   /** Reads the values that other workers have added. Call it before reading their rows. */
   catchUp(): void {
-    if (Atomics.load(this.#words, header.end) !== this.#position) this.#read();
+    const written = Atomics.load(this.#words, header.end);
+    while (this.#position < written) {
+      const bytes = this.#reach(written);
+      const { kind, text, json, end } = entryAt(bytes, this.#position);
+      this.#places[kind]!.push(this.#position);
+      this.#position = end;
+      this.#add(kind, bytes.toString("utf8", text, json), undefined);
+    }
   }
 
   #append(kind: number, key: string, value: Value): number {
-    // Encoding can throw an error, so it happens before the lock is taken.
-    const encoded = new TextEncoder().encode(JSON.stringify(encodeValue(value)));
+    // As much as possible happens outside of the lock.
+    const entry = Buffer.from(" ".repeat(headBytes) + key + JSON.stringify(encodeValue(value)));
+    const textBytes = Buffer.byteLength(key);
+    entry.writeUInt32BE(kind, 0);
+    entry.writeUInt32BE(textBytes, 4);
+    entry.writeUInt32BE(entry.length - headBytes - textBytes, 8);
+    this.catchUp();
     lock(this.#words, header.lock);
     try {
       this.catchUp();
-      const known = (this.#ids[kind] as Map<string, number>).get(key);
+      const known = this.#ids[kind]!.get(key);
       if (known !== undefined) return known;
-      const end = this.#position + headBytes + encoded.length;
-      if (!growTo(this.#log, Math.max(end, Math.min(2 * end, 2 ** 30)))) {
-        throw new ModelError("the model's states contain too many different values");
-      }
-      const view = new DataView(this.#log, this.#position);
-      view.setUint32(0, kind);
-      view.setUint32(4, encoded.length);
-      new Uint8Array(this.#log, this.#position + headBytes, encoded.length).set(encoded);
+      const end = this.#position + entry.length;
+      this.#reach(end).set(entry, this.#position);
+      this.#places[kind]!.push(this.#position);
       this.#position = end;
       Atomics.store(this.#words, header.end, end);
-      return this.#add(kind, key, freeze(value, key));
     } finally {
       unlock(this.#words, header.lock);
     }
+    return this.#add(kind, key, value);
   }
 
-  #read(): void {
-    const end = Atomics.load(this.#words, header.end);
-    while (this.#position < end) {
-      const { kind, length } = headAt(this.#log, this.#position);
-      const value = valueAt(this.#log, this.#position, length);
-      this.#position += headBytes + length;
-      const key = canonical(value);
-      this.#add(kind, key, freeze(value, key));
-    }
+  /** The log, with at least this many bytes. */
+  #reach(end: number): Buffer {
+    if (end <= this.#bytes.length) return this.#bytes;
+    if (end > this.#log.byteLength && !growTo(this.#log, Math.max(end, Math.min(2 * end, 2 ** 30))))
+      throw new ModelError("the model's states contain too many different values");
+    return (this.#bytes = Buffer.from(this.#log, 0, this.#log.byteLength));
   }
 
-  #add(kind: number, key: string, value: Value): number {
-    const values = this.#values[kind] as Value[];
-    const id = values.length;
-    values.push(value);
-    (this.#ids[kind] as Map<string, number>).set(key, id);
-    this.#added(kind, id);
+  #decode(kind: number, id: number): Value {
+    const { json, end } = entryAt(this.#bytes, this.#places[kind]![id]!);
+    const encoded = JSON.parse(this.#bytes.toString("utf8", json, end)) as EncodedValue;
+    return (this.#values[kind]![id] = freeze(decodeValue(encoded)));
+  }
+
+  #add(kind: number, key: string, value: Value | undefined): number {
+    const id = this.#values[kind]!.push(value) - 1;
+    this.#ids[kind]!.set(key, id);
+    this.#added(kind, id, key);
     return id;
   }
 }

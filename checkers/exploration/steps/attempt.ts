@@ -2,7 +2,7 @@ import { ModelError, type Value } from "../../../model/index.ts";
 import { PackingOutgrown } from "../states/packing.ts";
 import { showCall } from "../states/show-value.ts";
 import { encodeValue } from "../states/value-codec.ts";
-import { enter, leave } from "./running-calls.ts";
+import { enter, leave } from "../../running-calls.ts";
 import { placeOfError, placeOfFunction } from "./source-place.ts";
 import { TrieConflict } from "./trie.ts";
 

@@ -159,7 +159,11 @@ export class DecisionGraph {
     this.widestFork = Math.max(this.widestFork, nodes.length);
     this.mostEffects = Math.max(this.mostEffects, enabled.length);
     const fork = this.#allocate(2 + enabled.length + nodes.length);
-    this.code.set([enabled.length, nodes.length, ...enabled, ...nodes], fork);
+    let to = fork;
+    this.code[to++] = enabled.length;
+    this.code[to++] = nodes.length;
+    for (const effect of enabled) this.code[to++] = effect;
+    for (const node of nodes) this.code[to++] = node;
     return 4 * fork + targetKind.fork;
   }
 
@@ -167,9 +171,8 @@ export class DecisionGraph {
    * Follows references as far as the known ids lead. Returns those that wait for an unknown id, and adds enabled
    * effects to `enabled`.
    */
-  #advance(references: readonly number[], enabled: number[]): number[] {
+  #advance(references: readonly number[], enabled: number[], rest: number[] = []): number[] {
     const waiting = this.#waiting;
-    const rest: number[] = [];
     for (const reference of references) {
       let at = reference;
       while (at > 0) {
@@ -180,7 +183,7 @@ export class DecisionGraph {
         at = waiting.advance(at, Math.max(0, id));
       }
       if (at > 0) rest.push(at);
-      else for (const begun of this.#advance(waiting.leaf(at, enabled), enabled)) rest.push(begun);
+      else this.#advance(waiting.leaf(at, enabled), enabled, rest);
     }
     return rest;
   }

@@ -29,9 +29,9 @@ export class Effects {
   readonly #recordAt: number[] = [];
   readonly #factAt: number[] = [];
   readonly #changedSetOf: number[] = [];
-  /** All different sets of components that effects change, each in ascending order. */
-  readonly changedSets: (readonly number[])[] = [];
-  readonly #setNumbers: Map<string, number> = new Map();
+  /** Sets of components that effects change, each in ascending order. */
+  readonly changedSets: (readonly number[])[] = [[]];
+  readonly #largerSets: Map<number, number> = new Map();
   /** The results of updates. */
   readonly updates: Updates;
   /** [instance, reads, writes, updates, (component, id) of each read and of each write, (component, number) of each update]. */
@@ -67,45 +67,56 @@ export class Effects {
    */
   add(evaluated: Evaluated): number {
     const { instance, reads, readIds, writes, writeIds, updated, changes } = evaluated;
-    for (const [i, component] of writes.entries()) {
-      if (!this.#packing.fits(component, writeIds[i]!)) throw new PackingOutgrown();
+    for (let i = 0; i < writes.length; i++) {
+      if (!this.#packing.fits(writes[i]!, writeIds[i]!)) throw new PackingOutgrown();
     }
     const at = this.#factsUsed;
     this.#factsUsed += factInts + 2 * (reads.length + writes.length + updated.length);
     this.#facts = withRoom(this.#facts, this.#factsUsed);
     const facts = this.#facts;
     let to = at;
-    for (const number of [instance, reads.length, writes.length, updated.length]) facts[to++] = number;
-    for (const [i, component] of reads.entries()) {
-      facts[to++] = component;
+    facts[to++] = instance;
+    facts[to++] = reads.length;
+    facts[to++] = writes.length;
+    facts[to++] = updated.length;
+    for (let i = 0; i < reads.length; i++) {
+      facts[to++] = reads[i]!;
       facts[to++] = readIds[i]!;
     }
-    for (const [i, component] of writes.entries()) {
-      facts[to++] = component;
+    for (let i = 0; i < writes.length; i++) {
+      facts[to++] = writes[i]!;
       facts[to++] = writeIds[i]!;
     }
-    for (const [i, component] of updated.entries()) {
-      facts[to++] = component;
-      facts[to++] = this.updates.number(component, changes[i]!);
+    for (let i = 0; i < updated.length; i++) {
+      facts[to++] = updated[i]!;
+      facts[to++] = this.updates.number(updated[i]!, changes[i]!);
     }
-    this.#changedSetOf.push(this.#numberOfSet([...writes, ...updated]));
+    let set = 0;
+    for (const component of writes) set = this.#setWith(set, component);
+    for (const component of updated) set = this.#setWith(set, component);
+    this.#changedSetOf.push(set);
     const effect = this.#factAt.push(at) - 1;
     this.#recordAt.push(this.#encode(effect));
     return effect;
   }
 
-  #numberOfSet(components: number[]): number {
-    const key = components.sort((a, b) => a - b).join();
-    const known = this.#setNumbers.get(key);
-    if (known !== undefined) return known;
-    const number = this.changedSets.push(components) - 1;
-    this.#setNumbers.set(key, number);
-    return number;
+  /** The number of a set with one more component. */
+  #setWith(set: number, component: number): number {
+    const key = set * (shapeMask + 1) + component;
+    let larger = this.#largerSets.get(key);
+    if (larger === undefined) {
+      larger = this.changedSets.push([...this.changedSets[set]!, component].sort((a, b) => a - b)) - 1;
+      this.#largerSets.set(key, larger);
+    }
+    return larger;
   }
 
   /** Calls `visit` with each component that an effect read, and its id. */
   forEachRead(effect: number, visit: (component: number, id: number) => void): void {
-    this.#forEach(effect, 0, visit);
+    this.#forEach(effect, 0, (read, id) => {
+      // Higher numbers are aspects. They leave the value of their component open.
+      if (read < this.#packing.word.length) visit(read, id);
+    });
   }
 
   /** Calls `visit` with each component that an effect writes, and its new id. */
@@ -151,48 +162,48 @@ export class Effects {
     for (let effect = 0; effect < this.count; effect++) this.#recordAt[effect] = this.#encode(effect);
   }
 
+  /** Appends an effect's record. It allocates nothing, because some models have an effect for almost every step. */
   #encode(effect: number): number {
-    const { hashes, hashAt, width } = this.#fingerprints;
+    const { width } = this.#fingerprints;
     const packing = this.#packing;
-    const old = new Map<number, number>();
-    this.forEachRead(effect, (component, id) => old.set(component, id));
-    const change = new Int32Array(width);
-    const flip = (component: number, id: number): void => {
-      const at = hashAt[component]! + id * width;
-      for (let i = 0; i < width; i++) change[i] = change[i]! ^ hashes[at + i]!;
-    };
-    const unread: number[] = [];
-    const words = new Map<number, [keep: number, bits: number]>();
-    this.forEachWrite(effect, (component, id) => {
-      const before = old.get(component);
-      if (before === undefined) unread.push(component);
-      else flip(component, before);
-      flip(component, id);
-      const word = packing.word[component]!;
-      const [keep, bits] = words.get(word) ?? [-1, 0];
-      words.set(word, [keep & ~packing.fieldMask(component), bits | (id << packing.shift[component]!)]);
-    });
-    const updates: number[] = [];
-    this.forEachUpdate(effect, (component, update) => updates.push(component, update));
+    const facts = this.#facts;
+    const fact = this.#factAt[effect]!;
+    const reads = fact + factInts;
+    const writes = reads + 2 * facts[fact + 1]!;
+    const updates = writes + 2 * facts[fact + 2]!;
+    const end = updates + 2 * facts[fact + 3]!;
     const at = this.#recordsUsed;
     assert(at < targetsMax, `effects that take fewer than ${targetsMax} ints`);
-    this.#recordsUsed += field.change + width + writeInts * words.size + unread.length + updates.length;
-    this.records = withRoom(this.records, this.#recordsUsed);
-    const { records } = this;
-    records[at + field.instance] = this.#facts[this.#factAt[effect]!]!;
-    records[at + field.effect] = effect;
-    records[at + field.predicates] = records[at + field.steps] = 0;
-    records[at + field.shape] =
-      words.size | (unread.length << shapeBits) | ((updates.length / updateInts) << (2 * shapeBits));
-    records.set(change, at + field.change);
-    let to = at + field.change + width;
-    for (const [word, [keep, bits]] of words) {
-      records[to++] = word;
-      records[to++] = keep;
-      records[to++] = bits;
+    const firstWrite = at + field.change + width;
+    const records = (this.records = withRoom(this.records, firstWrite + writeInts * (end - writes)));
+    for (let i = at; i < firstWrite; i++) records[i] = 0;
+    let to = firstWrite;
+    for (let w = writes; w < updates; w += 2) {
+      const component = facts[w]!;
+      const write = placeOf(packing.word[component]!, records, firstWrite, to, writeInts);
+      if (write === to) {
+        records[to++] = packing.word[component]!;
+        records[to++] = -1;
+        records[to++] = 0;
+      }
+      records[write + 1]! &= ~packing.fieldMask(component);
+      records[write + 2]! |= facts[w + 1]! << packing.shift[component]!;
     }
-    for (const component of unread) records[to++] = component;
-    for (const number of updates) records[to++] = number;
+    const firstUnread = to;
+    for (let w = writes; w < updates; w += 2) {
+      const component = facts[w]!;
+      const read = placeOf(component, facts, reads, writes, 2);
+      if (read === writes) records[to++] = component;
+      else this.#fingerprints.flip(component, facts[read + 1]!, records, at + field.change);
+      this.#fingerprints.flip(component, facts[w + 1]!, records, at + field.change);
+    }
+    const words = (firstUnread - firstWrite) / writeInts;
+    records[at + field.instance] = facts[fact]!;
+    records[at + field.effect] = effect;
+    records[at + field.shape] =
+      words | ((to - firstUnread) << shapeBits) | (facts[fact + 3]! << (2 * shapeBits));
+    for (let u = updates; u < end; u++) records[to++] = facts[u]!;
+    this.#recordsUsed = to;
     return at;
   }
 
@@ -209,23 +220,17 @@ export class Effects {
     const end = firstUpdate + updateInts * (shape >>> (2 * shapeBits));
     const prints = offset + packing.words;
     for (let i = 0; i < width; i++) row[prints + i] = row[prints + i]! ^ records[at + field.change + i]!;
-    const flip = (component: number, id: number): void => {
-      // Read again each time, because an update that is learnt here can move them.
-      const { hashes, hashAt } = fingerprints;
-      const from = hashAt[component]! + id * width;
-      for (let i = 0; i < width; i++) row[prints + i] = row[prints + i]! ^ hashes[from + i]!;
-    };
     for (let u = firstUnread; u < firstUpdate; u++) {
       const component = records[u]!;
-      flip(component, packing.idAt(component, row, offset));
+      fingerprints.flip(component, packing.idAt(component, row, offset), row, prints);
     }
     for (let u = firstUpdate; u < end; u += updateInts) {
       const component = records[u]!;
       const before = packing.idAt(component, row, offset);
       const after = this.updates.idAfter(records[u + 1]!, before);
       if (!packing.fits(component, after)) throw new PackingOutgrown();
-      flip(component, before);
-      flip(component, after);
+      fingerprints.flip(component, before, row, prints);
+      fingerprints.flip(component, after, row, prints);
       const to = offset + packing.word[component]!;
       const bits = after << packing.shift[component]!;
       row[to] = (row[to]! & ~packing.fieldMask(component)) | bits;
@@ -251,6 +256,13 @@ export class Effects {
 
 /** The number of ints before the pairs. */
 const factInts = 4;
+
+/** The position of the first entry of `stride` ints that begins with `wanted`; `end` if there is none. */
+function placeOf(wanted: number, array: Int32Array, begin: number, end: number, stride: number): number {
+  let at = begin;
+  while (at < end && array[at] !== wanted) at += stride;
+  return at;
+}
 
 function withRoom(array: Int32Array, length: number): Int32Array {
   if (length <= array.length) return array;

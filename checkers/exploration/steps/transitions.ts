@@ -249,18 +249,7 @@ export class Transitions implements Waiting {
     const { reads, ids, written, updated, changes } = this.#recorder;
     // Looks up all ids first, because new values move the hashes.
     const writeIds = written.map((component) => this.#recorder.writtenId(component));
-    // If only an aspect of a component was read, the component's value is not known.
-    const isWhole = (_: unknown, i: number): boolean => this.#aspects.componentOf(reads[i]!) === reads[i];
-    const readIds = ids.filter(isWhole);
-    return this.effects.add({
-      instance,
-      reads: reads.filter(isWhole),
-      readIds,
-      writes: written,
-      writeIds,
-      updated,
-      changes,
-    });
+    return this.effects.add({ instance, reads, readIds: ids, writes: written, writeIds, updated, changes });
   }
 
   #runParameters(index: number): number {

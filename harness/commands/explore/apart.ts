@@ -1,6 +1,6 @@
 import { Worker } from "node:worker_threads";
-import { watchThreads } from "../../../checkers/index.ts";
-import { InputError, OperationError } from "../../../model/index.ts";
+import { watchThreads } from "../../../checkers/running-calls.ts";
+import { InputError, OperationError } from "../../../model/errors.ts";
 import { parseDurationMs } from "../../terminal/command-line.ts";
 import { supervisedVariable, withInterruption } from "../../terminal/interruption.ts";
 

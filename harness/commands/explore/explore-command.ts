@@ -3,11 +3,10 @@ import {
   buildModel,
   describePath,
   traceOf,
-  withPromises,
-  worst,
   type Counterexample,
   type ExplorationOptions,
-} from "../../../checkers/index.ts";
+} from "../../../checkers/exploration/index.ts";
+import { worst } from "../../../checkers/verdict.ts";
 import { InputError, type Model, type Parameters } from "../../../model/index.ts";
 import { ExplorationLog, renderRun, storeExploration, type KeptExploration } from "../../../results/index.ts";
 import { exitWith, print, printJson, throwsWrongUsage } from "../../terminal/command-line.ts";
@@ -17,7 +16,13 @@ import { hintOfNames } from "../../terminal/names.ts";
 import { makeProgress } from "../../terminal/progress.ts";
 import { version } from "../../terminal/version.ts";
 import { commandFor, type Flags } from "./flags.ts";
-import { historyFiles, keptHistories, writeHistories, type ShownExploration } from "./histories.ts";
+import {
+  historyFiles,
+  keptHistories,
+  writeHistories,
+  type ShownExploration,
+  withItsPromises,
+} from "./histories.ts";
 import { withKnownDefects } from "./known-defects.ts";
 import { loadModel, type FoundModel } from "./load-model.ts";
 import { withoutEmptyPasses } from "./nothing-explored.ts";
@@ -53,7 +58,7 @@ export async function exploreCommand(words: readonly string[]): Promise<void> {
   const watch = watchOf(model, flags.watch ?? []);
   const { tests } = flags;
   if (tests !== undefined) {
-    for (const line of writeTests(found, model, { ...flags, tests })) print(line);
+    for (const line of await writeTests(found, model, { ...flags, tests })) print(line);
     return;
   }
   const startedAt = new Date().toISOString();
@@ -68,7 +73,7 @@ export async function exploreCommand(words: readonly string[]): Promise<void> {
   const { result } = explored;
   const telling = tellingOf(model, result);
   const whyOf = result.counterexample === null ? () => undefined : await explanationsOf(model);
-  const written = writeFiles(found, model, explored, flags);
+  const written = await writeFiles(found, model, explored, flags);
   const directory = flags.keep
     ? await keep(found, model, explored, flags, {
         startedAt,
@@ -177,7 +182,7 @@ async function keep(
 ): Promise<string> {
   const { result } = explored;
   const { counterexample } = result;
-  const judging = withPromises(model);
+  const judging = await withItsPromises(model);
   const trace = counterexample === null ? null : traceOf(judging, module, counterexample);
   const described = counterexample === null ? undefined : describePath(judging, counterexample);
   const others = (result.counterexamples ?? [])

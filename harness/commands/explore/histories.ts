@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ExplorationResult, HistoryExample, HistoryExploration } from "../../../checkers/index.ts";
-import { OperationError, encodeEvent, encodeHeader } from "../../../model/index.ts";
+import { OperationError, encodeEvent, encodeHeader, type Model } from "../../../model/index.ts";
 import type { KeptExploration } from "../../../results/index.ts";
 
 /** An exploration, with the histories that are worth showing, where the model records any. */
@@ -55,4 +55,11 @@ export function checkCommand({ path, example }: HistoryFile): string {
   const { as, initial } = example.promise;
   const chosen = initial === undefined ? "" : ` --initial ${JSON.stringify(initial)}`;
   return `zabcheck check ${path} --as ${as}${chosen}`;
+}
+
+/** A model with the promises about its histories among its invariants. Loads the checkers only if there are any. */
+export async function withItsPromises(model: Model<unknown>): Promise<Model<unknown>> {
+  if (model.history === undefined) return model;
+  const { withPromises } = await import("../../../checkers/model-histories/index.ts");
+  return withPromises(model);
 }

@@ -1,4 +1,4 @@
-import { withDefects } from "../../../checkers/index.ts";
+import { withDefects } from "../../../checkers/exploration/index.ts";
 import type { ModelDefinition } from "../../../model/index.ts";
 import type { ShownExploration } from "./histories.ts";
 

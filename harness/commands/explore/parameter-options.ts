@@ -5,7 +5,7 @@ import {
   type ParameterDeclaration,
   type Parameters,
 } from "../../../model/index.ts";
-import { optionName } from "../../../checkers/index.ts";
+import { optionName } from "../../../checkers/exploration/index.ts";
 import { integerBetween } from "../../terminal/command-line.ts";
 import { hintOfNames } from "../../terminal/names.ts";
 

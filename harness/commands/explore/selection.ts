@@ -2,12 +2,11 @@ import {
   explore,
   exploreEach,
   exploreEachDefect,
-  exploreHistories,
   propertiesOf,
   selectProperties,
   type ExplorationOptions,
   type ExplorationResult,
-} from "../../../checkers/index.ts";
+} from "../../../checkers/exploration/index.ts";
 import { InputError, type Model, type ModelDefinition } from "../../../model/index.ts";
 import { hintOfNames } from "../../terminal/names.ts";
 import type { Flags } from "./flags.ts";
@@ -36,6 +35,7 @@ export async function exploreSelected(
   const judged = promises.filter(({ name }) => property?.includes(name) !== false);
   if (model.history !== undefined && judged.length > 0) {
     const history = { ...model.history, promises: judged };
+    const { exploreHistories } = await import("../../../checkers/model-histories/index.ts");
     return exploreHistories({ ...selectProperties(model, property), history }, options);
   }
   // Who asks for a temporal property by its name wants to know, however long it takes.

@@ -1,4 +1,4 @@
-import { wordsOf, type Counterexample, type ExplorationResult } from "../../../checkers/index.ts";
+import { wordsOf, type Counterexample, type ExplorationResult } from "../../../checkers/exploration/index.ts";
 import { greatest, type Measure, type Model } from "../../../model/index.ts";
 
 /** What a model's own words and figures say of an exploration. */

@@ -7,8 +7,8 @@ import {
   type ExplorationResult,
   type ShownExpressions,
   type StepDetails,
-  type Verdict,
-} from "../../../checkers/index.ts";
+} from "../../../checkers/exploration/index.ts";
+import type { Verdict } from "../../../checkers/verdict.ts";
 import { isMeasuring, type Event } from "../../../model/index.ts";
 import { allVerdictLines } from "../../terminal/verdicts.ts";
 import { checkCommand, historyFiles, type ShownExploration } from "./histories.ts";

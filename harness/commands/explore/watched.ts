@@ -1,5 +1,10 @@
 import { compileFunction } from "node:vm";
-import { decodeValue, encodeValue, showValue, type ShownExpressions } from "../../../checkers/index.ts";
+import {
+  decodeValue,
+  encodeValue,
+  showValue,
+  type ShownExpressions,
+} from "../../../checkers/exploration/index.ts";
 import { InputError, nameOf, type Model, type Value } from "../../../model/index.ts";
 
 /**

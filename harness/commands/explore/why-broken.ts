@@ -1,12 +1,12 @@
 import { Session, type Debugger } from "node:inspector";
-import { parseSync } from "rolldown/utils";
+import { parseExpressionAt } from "acorn";
 import {
   decodeValue,
   encodeValue,
   placeOfFunction,
   showValue,
   type Counterexample,
-} from "../../../checkers/index.ts";
+} from "../../../checkers/exploration/index.ts";
 import type { Model, Now, Value } from "../../../model/index.ts";
 
 /** What is false in a property at the end of a counterexample, and where the property and the last action are defined. */
@@ -69,9 +69,9 @@ function falsePart(
   states: number,
 ): Pick<Why, "part" | "values"> | undefined {
   const text = holds.toString();
-  const { program, errors } = parseSync("condition.js", `(${text})`);
-  if (errors.length > 0) return undefined;
-  const results = resultsIn(program as unknown as Node);
+  const tree = treeOf(`(${text})`);
+  if (tree === undefined) return undefined;
+  const results = resultsIn(tree);
   const session = new Session();
   session.connect();
   let told: string | undefined;
@@ -131,6 +131,15 @@ function falsePart(
     delete shared[telling];
   }
   return found === undefined ? undefined : { ...found, values: [...found.values, ...inner] };
+}
+
+/** Undefined for the text of a method or a built-in function, which is not an expression. */
+function treeOf(text: string): Node | undefined {
+  try {
+    return parseExpressionAt(text, 0, { ecmaVersion: "latest", preserveParens: true }) as unknown as Node;
+  } catch {
+    return undefined;
+  }
 }
 
 /** An expression whose value a function returns, and the function's parameters. */

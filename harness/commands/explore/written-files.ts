@@ -1,17 +1,10 @@
 import { writeFileSync } from "node:fs";
-import {
-  dotOf,
-  itfOf,
-  traceOf,
-  walksOf,
-  withPromises,
-  type Counterexample,
-} from "../../../checkers/index.ts";
+import { dotOf, itfOf, traceOf, walksOf, type Counterexample } from "../../../checkers/exploration/index.ts";
 import { InputError, ModelError, OperationError, zookeeperModel, type Model } from "../../../model/index.ts";
 import { quoted } from "../../terminal/command-line.ts";
 import { translate } from "../../translation/index.ts";
 import type { Flags } from "./flags.ts";
-import { writeHistories, type ShownExploration } from "./histories.ts";
+import { writeHistories, type ShownExploration, withItsPromises } from "./histories.ts";
 import type { FoundModel } from "./load-model.ts";
 
 /** States of a graph that Graphviz can still draw. */
@@ -20,12 +13,12 @@ const dotStatesMax = 2000;
 const walkStepsMax = 30;
 
 /** Writes the files that were asked for. Returns what to say about them. Throws OperationError. */
-export function writeFiles(
+export async function writeFiles(
   found: FoundModel,
   model: Model<unknown>,
   { result, examples }: ShownExploration,
   flags: Flags,
-): string[] {
+): Promise<string[]> {
   const lines: string[] = [];
   const { counterexample } = result;
   if (flags.history !== undefined) {
@@ -43,7 +36,7 @@ export function writeFiles(
     lines.push(
       path === undefined
         ? `no trace was written to ${flags.trace}: nothing is broken`
-        : writeTrace(found, model, path, flags.trace),
+        : writeTrace(found, await withItsPromises(model), path, flags.trace),
     );
   }
   if (flags.schedule !== undefined) lines.push(...writeSchedule(model, counterexample, flags.schedule));
@@ -78,14 +71,15 @@ function writeSchedule(
 }
 
 /** `--tests N`: writes different traces, "lock-1.json" and so on. Returns what to say about them. */
-export function writeTests(
+export async function writeTests(
   found: FoundModel,
   model: Model<unknown>,
   flags: Flags & { readonly tests: number },
-): string[] {
+): Promise<string[]> {
   const walks = drawn(model, flags, flags.tests);
   const base = (flags.trace ?? `${model.name}.json`).replace(/(\.itf)?\.json$/, "");
-  const lines = walks.map((walk, index) => writeTrace(found, model, walk, `${base}-${index + 1}.json`));
+  const judging = await withItsPromises(model);
+  const lines = walks.map((walk, index) => writeTrace(found, judging, walk, `${base}-${index + 1}.json`));
   const fewer = `there are only ${walks.length} different walks of this length`;
   return walks.length < flags.tests ? [...lines, fewer] : lines;
 }
@@ -100,7 +94,7 @@ function drawn(model: Model<unknown>, { seed, depth }: Flags, count: number): re
 }
 
 function writeTrace(found: FoundModel, model: Model<unknown>, path: Counterexample, file: string): string {
-  const trace = traceOf(withPromises(model), found.module, path);
+  const trace = traceOf(model, found.module, path);
   const itf = file.replace(/(\.itf)?(\.json)?$/, ".itf.json");
   if (itf !== file) write(file, JSON.stringify(trace, null, 1));
   write(itf, JSON.stringify(itfOf(trace), null, 1));

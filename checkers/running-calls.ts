@@ -2,7 +2,8 @@ import { getEnvironmentData, setEnvironmentData, threadId } from "node:worker_th
 
 /*
  * Which function of a model each thread runs. A thread that is caught in an endless loop cannot say so, and hears no
- * signal. So each thread writes down what it calls, and another one watches.
+ * signal. So each thread writes down what it calls, and another one watches. This file is outside of `exploration`, so that
+ * the watching thread need not load the engine.
  */
 
 const key = "zabcheck.running-calls";
@@ -67,12 +68,12 @@ export function enter(name: string): void {
   for (let i = 0; i < length; i++) own[word.name + i] = name.charCodeAt(i);
   own[word.length] = length;
   own[word.depth]! += 1;
-  Atomics.add(own, word.ticks, 1);
+  own[word.ticks]! += 1;
 }
 
 /** Notes that it has returned. */
 export function leave(): void {
   if (own === undefined) return;
   own[word.depth]! -= 1;
-  Atomics.add(own, word.ticks, 1);
+  own[word.ticks]! += 1;
 }

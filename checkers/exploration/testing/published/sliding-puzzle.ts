@@ -1,0 +1,49 @@
+import { disabled, opaque, setOf, vocabulary, type FiniteSet, type Model } from "../../../../model/index.ts";
+
+type Square = readonly [x: number, y: number];
+
+interface Puzzle {
+  board: FiniteSet<FiniteSet<Square>>;
+}
+
+const { action } = vocabulary<Puzzle>();
+
+const klotski = ["abbc", "abbc", "deef", "dghf", "i  j"];
+const directions: readonly Square[] = [
+  [1, 0],
+  [0, 1],
+  [-1, 0],
+  [0, -1],
+];
+
+/** Klotski, with the whole board in one variable. Its states are those of SlidingPuzzles.tla in tlaplus/Examples. */
+export function slidingPuzzle(): Model<unknown> {
+  const squares = setOf(...klotski.flatMap((row, y) => Array.from(row, (_, x): Square => [x, y])));
+  const pieces = Array.from("abcdefghij", (letter) => squares.filter(([x, y]) => klotski[y]![x] === letter));
+
+  /** The piece beside an empty square slides into it. */
+  const Slide = action(
+    "Slide",
+    ({ board }) => {
+      const empty = squares.filter((square) => !board.some((piece) => piece.has(square)));
+      return [...empty].flatMap((square) => directions.map((direction) => [square, direction] as const));
+    },
+    ({ board }, next, [x, y], [dx, dy]) => {
+      const piece = board.find((each) => each.has([x + dx, y + dy]));
+      if (piece === undefined) return disabled;
+      const others = board.without(piece);
+      const moved = piece.map((square): Square => [square[0] - dx, square[1] - dy]);
+      if (moved.some((square) => !squares.has(square) || others.some((other) => other.has(square))))
+        return disabled;
+      next.board = others.with(moved);
+    },
+  );
+
+  return opaque({
+    name: "sliding-puzzle",
+    parameters: {},
+    identities: [],
+    initial: [{ board: setOf(...pieces) }],
+    actions: [Slide],
+  } satisfies Model<Puzzle>);
+}
