@@ -7,12 +7,6 @@ import { installedCommand } from "../testing/index.ts";
 
 const root = join(import.meta.dirname, "..", "..");
 
-/** The example for Node.js, as users copy it from the page. */
-function example(): string {
-  const page = readFileSync(join(root, "docs", "programs.md"), "utf8");
-  return /```js\n([^]*?)```/.exec(page)?.[1] ?? "";
-}
-
 /** What a run with copies of this program prints. */
 async function runOf(command: string, workload: string, ...flags: readonly string[]): Promise<string> {
   const results = mkdtempSync(join(tmpdir(), "zabcheck-programs-"));
@@ -37,7 +31,7 @@ function verdictOn(program: string, seed: number): Promise<string> {
 }
 
 test("the example leads as it should, and one that does not wait for its turn is found", async () => {
-  const right = example();
+  const right = readFileSync(join(root, "docs/programs/node_election.mjs"), "utf8");
   const wrong = right.replace("await look();\n  },", "lead(true);\n  },");
   expect(wrong).not.toBe(right);
   const [first, second] = await Promise.all([verdictOn(right, 1), verdictOn(wrong, 2)]);

@@ -11,7 +11,9 @@ import {
 import { print, printJson } from "../../terminal/command-line.ts";
 import { makeProgress } from "../../terminal/progress.ts";
 import { translate } from "../../translation/index.ts";
+import { demonstrateExhibit } from "../museum/demonstration.ts";
 import type { Exhibit } from "../museum/index.ts";
+import { measuredLine } from "../museum/measured.ts";
 import type { ShowingFlags } from "../museum/options.ts";
 import { perform } from "../museum/perform.ts";
 import { confirmations, type Confirmation } from "./confirmations.ts";
@@ -49,7 +51,7 @@ export async function confirmCommand(issue: string | undefined, flags: ShowingFl
     ...(shown.outcome === "violated" ? { anyViolation: true } : {}),
     steps,
   };
-  await perform(exhibit, flags, `zabcheck confirm ${name}`);
+  await perform(demonstrateExhibit(exhibit, flags.release), flags, `zabcheck confirm ${name}`);
 }
 
 /** The steps that have stock servers do what the model's counterexample does. */
@@ -67,6 +69,5 @@ async function stepsTo({ id, release, bounds = {}, beside = [] }: DefectRow): Pr
 
 function linesOf({ id, measured }: Confirmation): readonly string[] {
   const { summary } = defects.find((defect) => defect.id === id)!;
-  const seen = measured.map(({ release, shown, runs }) => `${shown} of ${runs} runs on ${release}`);
-  return [`${id}  ${summary}`, `    shown in ${seen.join(", ")}: zabcheck confirm ${id}`];
+  return [`${id}  ${summary}`, measuredLine(measured, `zabcheck confirm ${id}`)];
 }

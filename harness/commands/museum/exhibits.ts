@@ -1,3 +1,5 @@
+import type { TrackRecord } from "./measured.ts";
+
 /** The folder of what came of exhibits, among those of workloads. */
 export const museumScenario = "museum";
 
@@ -19,8 +21,7 @@ export interface Exhibit {
   readonly fixed?: string;
   /** The step that a release with the fix does not take, because its servers do something else from there on. */
   readonly fixedStopsAt?: string;
-  /** How many runs of the steps showed it when they were last measured. */
-  readonly measured: readonly { readonly release: string; readonly shown: number; readonly runs: number }[];
+  readonly measured: TrackRecord;
   /** Options of the workload, besides the ones that all exhibits have. */
   readonly workload?: Readonly<Record<string, string>>;
   /** As in docs/schedules.md. */

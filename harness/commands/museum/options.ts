@@ -13,7 +13,7 @@ export interface ShowingFlags {
 export function addMuseum(program: Command): void {
   const command = program
     .command("museum")
-    .description("list known defects of ZooKeeper, or show one on real servers")
+    .description("list known defects of ZooKeeper, its clients and other systems, or show one")
     .argument("[issue]", "such as 4925: runs its schedule on an affected release and on a fixed one");
   addShowingOptions(command).action(async (issue: string | undefined, flags: ShowingFlags) => {
     const { museumCommand } = await import("./museum-command.ts");
@@ -28,7 +28,7 @@ export function addShowingOptions(command: Command): Command {
       "runs on each release (default: up to 3, until one says something)",
       integerBetween(1, 100),
     )
-    .option("--release <version>", "run it on this release only")
+    .option("--release <version>", "run it on this release, or with this setting, only")
     .addOption(resultsOption())
     .option("--json", "print one JSON object")
     .addHelpText(

@@ -1,14 +1,9 @@
 import { worst, type Verdict } from "../../../checkers/index.ts";
-import { hasIssue, issueNamed, type KnownIssue } from "../../../checkers/known-issues.ts";
-import type { Manifest } from "../../../results/index.ts";
-import { readSchedule } from "../../faults/schedule.ts";
 import { run } from "../../run/run.ts";
 import { exitWith, print, printJson } from "../../terminal/command-line.ts";
 import { withInterruption } from "../../terminal/interruption.ts";
 import { makeProgress, type Progress } from "../../terminal/progress.ts";
-import { flagsForSteps } from "../run/flags-for-steps.ts";
-import { prepareRun } from "../run/run-command.ts";
-import type { Exhibit } from "./exhibits.ts";
+import type { Demonstration, DemonstrationSide } from "./demonstration.ts";
 import type { ShowingFlags } from "./options.ts";
 import { storeRecord } from "./record.ts";
 
@@ -29,21 +24,17 @@ const shareMin = 0.9;
 const attemptsMax = 3;
 
 /**
- * Performs an exhibit's steps on an affected release and on a fixed one, or on the release that the flags name. Prints and
- * stores what came of it, and sets the exit code. Throws what `run` throws.
+ * Performs the runs of each side. Prints and stores what came of it, and sets the exit code. Throws what `run` throws.
  */
-export async function perform(exhibit: Exhibit, flags: ShowingFlags, command: string): Promise<void> {
+export async function perform(exhibit: Demonstration, flags: ShowingFlags, command: string): Promise<void> {
   const progress = await makeProgress();
-  const { affected, fixed } = exhibit;
-  const releases =
-    flags.release === undefined ? [affected, ...(fixed === undefined ? [] : [fixed])] : [flags.release];
   const showings: Showing[] = [];
   const startedAt = new Date().toISOString();
   let isInterrupted = false;
   await withInterruption(async (interruption) => {
-    for (const release of releases) {
+    for (const side of exhibit.sides) {
       if (interruption.aborted) break;
-      const showing = await show(exhibit, release, flags, progress, interruption);
+      const showing = await show(side, flags, progress, interruption);
       showings.push(showing);
       if (flags.json !== true) print(lineOf(showing, exhibit));
     }
@@ -54,20 +45,20 @@ export async function perform(exhibit: Exhibit, flags: ShowingFlags, command: st
   const runs = showings.flatMap(({ directories }) => directories);
   const directory = await storeRecord(flags.results, subject, startedAt, { verdicts, runs, isInterrupted });
   progress.done();
-  if (flags.json === true) printJson({ ...described(exhibit), showings, directory });
+  if (flags.json === true) printJson({ ...exhibit.described, showings, directory });
   exitWith(isInterrupted ? "unknown" : worst(verdicts.map(({ verdict }) => verdict)));
 }
 
 /** Whether the harness still tells a release with the defect from one without it. */
-function verdictOf(showing: Showing, exhibit: Exhibit, { runs: asked }: ShowingFlags): Verdict {
+function verdictOf(showing: Showing, exhibit: Demonstration, { runs: asked }: ShowingFlags): Verdict {
   const { release, isAffected, runs, shown, unfinished } = showing;
-  const { issue } = issueOf(exhibit);
+  const issue = exhibit.defect;
   const detail = lineOf(showing, exhibit);
   const counts = { runs, shown };
   if (isAffected) {
     const name = `finds-${exhibit.name}`;
     const meaning = `The harness finds ${issue} on ${release}.`;
-    const isFound = shown >= (asked === undefined ? 1 : Math.max(1, Math.floor(shareMin * asked)));
+    const isFound = shown >= (asked === undefined ? 1 : Math.ceil(shareMin * asked));
     if (isFound) return { name, verdict: "holds", meaning, detail, counts };
     if (unfinished.length === runs) return { name, verdict: "unknown", meaning, detail, counts };
     const summary = `The harness no longer finds ${issue} on ${release}: ${shown} of ${runs} runs showed it`;
@@ -89,67 +80,31 @@ function verdictOf(showing: Showing, exhibit: Exhibit, { runs: asked }: ShowingF
 }
 
 async function show(
-  exhibit: Exhibit,
-  release: string,
+  { release, isAffected, stopsAt, prepare, shows }: DemonstrationSide,
   { runs, results }: ShowingFlags,
   progress: Progress,
   interruption: AbortSignal,
 ): Promise<Showing> {
-  const issue = issueOf(exhibit);
-  const schedule = readSchedule(exhibit.steps, exhibit.name);
   const directories: string[] = [];
   const unfinished: string[] = [];
-  const isAffected = hasIssue(release, issue);
   let shown = 0;
   const saysEnough = (): boolean =>
     runs === undefined && (isAffected ? shown > 0 : directories.length > unfinished.length);
   for (let seed = 1; seed <= (runs ?? attemptsMax) && !saysEnough() && !interruption.aborted; seed++) {
-    const request = await prepareRun(
-      "register",
-      flagsForSteps({
-        release,
-        seed,
-        results,
-        // Slowly, so that servers are synchronized by DIFF, and a loss is not written over.
-        rate: 30,
-        // Few, so that clients read what will be lost; not so few that it is written over before the end.
-        option: { keys: "20", ...exhibit.workload },
-      }),
-      progress,
-      { schedule, parameters: { exhibit: exhibit.name } },
-    );
+    const request = await prepare(seed, results, progress);
     const { manifest, directory } = await run(request, progress, interruption);
     const missed = manifest.verdicts.find(({ name, verdict }) => name === "tested" && verdict === "unknown");
-    const isNamed = isAffected && exhibit.anyViolation !== true;
-    if (isNamed ? shows(manifest, exhibit) : manifest.outcome === "violated") shown++;
-    else if (missed !== undefined && (isAffected || !missed.detail.includes(`'${exhibit.fixedStopsAt}'`)))
-      unfinished.push(missed.detail);
+    if (shows(manifest)) shown++;
+    else if (missed !== undefined && !missed.detail.includes(`'${stopsAt}'`)) unfinished.push(missed.detail);
     directories.push(directory);
   }
   return { release, isAffected, runs: directories.length, shown, unfinished, directories };
 }
 
-function shows({ verdicts }: Manifest, exhibit: Exhibit): boolean {
-  const { issue } = issueOf(exhibit);
-  return verdicts.some(
-    ({ verdict, issues = [] }) =>
-      (verdict === exhibit.outcome || verdict === "violated") && issues.some((each) => each.issue === issue),
-  );
-}
-
-export function issueOf({ issue }: Exhibit): KnownIssue {
-  return issueNamed(`ZOOKEEPER-${issue}`)!;
-}
-
-export function described(exhibit: Exhibit): object {
-  const { issue, summary, fixedIn } = issueOf(exhibit);
-  return { ...exhibit, issue, summary, fixedIn };
-}
-
-function lineOf(showing: Showing, exhibit: Exhibit): string {
+function lineOf(showing: Showing, exhibit: Demonstration): string {
   const { release, isAffected, runs, shown, unfinished, directories } = showing;
   const expected = isAffected ? "which has the defect" : "which does not have it";
   const missed =
     unfinished.length === 0 ? "" : `; ${unfinished.length} did not get to the end: ${unfinished[0]}`;
-  return `${release}, ${expected}: ${shown} of ${runs} runs showed ${issueOf(exhibit).issue}${missed} (${directories.at(-1)})`;
+  return `${release}, ${expected}: ${shown} of ${runs} runs showed ${exhibit.defect}${missed} (${directories.at(-1)})`;
 }
