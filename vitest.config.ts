@@ -1,13 +1,33 @@
-import { defineConfig, type ViteUserConfig } from "vitest/config";
+import { existsSync } from "node:fs";
+import { dirname, join, relative, resolve } from "node:path";
+import { defineConfig, type Plugin, type ViteUserConfigFnObject } from "vitest/config";
 
-const config: ViteUserConfig = defineConfig({
+const root = import.meta.dirname;
+
+/**
+ * `npm test` has just built the package, so its tests import the files that ship. Node also runs these much faster than
+ * sources that vitest has rewritten.
+ */
+const builtFiles: Plugin = {
+  name: "built-files",
+  enforce: "pre",
+  resolveId(source, importer) {
+    if (importer === undefined || !/^\..*\.ts$/.test(source)) return undefined;
+    const built = join(root, "dist", relative(root, resolve(dirname(importer), source))).replace(/ts$/, "js");
+    return existsSync(built) ? built : undefined;
+  },
+};
+
+const config: ViteUserConfigFnObject = defineConfig(({ mode }) => ({
+  plugins: mode === "built" ? [builtFiles] : [],
   test: {
     include: ["{model,checkers,clusters,results,harness}/**/*.test.ts"],
     exclude: ["**/node_modules/**", "dist/**", "results/runs/**", "**/*.large.test.ts"],
+    server: { deps: { external: [/\/dist\//] } },
     testTimeout: 120_000,
     hookTimeout: 60_000,
     maxWorkers: 3,
   },
-});
+}));
 
 export default config;

@@ -4,9 +4,11 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { dockerForTests } from "../../clusters/testing/index.ts";
 import { readManifest } from "../../results/index.ts";
-import { startModule } from "../../results/testing/index.ts";
+import { startProcess } from "../../results/testing/index.ts";
 import { families } from "../faults/index.ts";
+import { installed } from "../testing/index.ts";
 
+const { zabcheck: zabcheckPath } = await installed();
 const docker = await dockerForTests();
 let results = "";
 beforeAll(() => {
@@ -16,9 +18,13 @@ afterAll(() => rmSync(results, { recursive: true, force: true }));
 
 /** Runs the command and expects every promise to hold. Returns the counts of its recovery. */
 async function run(...words: readonly string[]): Promise<{ readonly [name: string]: number }> {
-  const cli = new URL("../cli.ts", import.meta.url);
-  const { code, stdout, stderr } = await startModule(cli, ["run", ...words, "--results", results, "--json"])
-    .ended;
+  const { code, stdout, stderr } = await startProcess(zabcheckPath, [
+    "run",
+    ...words,
+    "--results",
+    results,
+    "--json",
+  ]).ended;
   expect(code, `${words.join(" ")}\n${stderr}\n${stdout.slice(0, 3_000)}`).toBe(0);
   const { directory } = JSON.parse(stdout) as { directory: string };
   const recovery = readManifest(directory).verdicts.find(({ name }) => name === "recovery");

@@ -4,9 +4,11 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { dockerForTests } from "../../clusters/testing/index.ts";
 import { readManifest } from "../../results/index.ts";
-import { startModule } from "../../results/testing/index.ts";
+import { startProcess } from "../../results/testing/index.ts";
 import { workloads } from "../workloads/index.ts";
+import { installed } from "../testing/index.ts";
 
+const { zabcheck: zabcheckPath } = await installed();
 const docker = await dockerForTests();
 let results = "";
 beforeAll(() => {
@@ -34,10 +36,7 @@ async function under(
   writeFileSync(file, JSON.stringify(schedule));
   const cluster = ["--cluster", "docker", "--release", release, "--schedule", file];
   const words = ["run", workload, ...cluster, "--time", "34s", "--rate", "150", "--results", results];
-  const { code, stdout, stderr } = await startModule(new URL("../cli.ts", import.meta.url), [
-    ...words,
-    "--json",
-  ]).ended;
+  const { code, stdout, stderr } = await startProcess(zabcheckPath, [...words, "--json"]).ended;
   expect(stdout, stderr).not.toBe("");
   const { directory } = JSON.parse(stdout) as { directory: string };
   const violated = readManifest(directory).verdicts.filter(({ verdict }) => verdict === "violated");

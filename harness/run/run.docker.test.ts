@@ -8,8 +8,10 @@ import { checkZookeeper } from "../../checkers/index.ts";
 import { connectEngine, sweep } from "../../clusters/index.ts";
 import { dockerForTests } from "../../clusters/testing/index.ts";
 import { readRunHistory, readManifest, renderRun, runFiles } from "../../results/index.ts";
-import { startModule, type EndedProcess } from "../../results/testing/index.ts";
+import { startProcess, type EndedProcess } from "../../results/testing/index.ts";
+import { installed } from "../testing/index.ts";
 
+const { zabcheck: zabcheckPath } = await installed();
 const docker = await dockerForTests();
 
 describe.skipIf(docker.reason !== undefined)(docker.title("runs against real servers"), () => {
@@ -27,7 +29,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("runs against real ser
     ...more,
   ];
   const zabcheck = (...more: readonly string[]): Promise<EndedProcess> =>
-    startModule(new URL("../cli.ts", import.meta.url), words(...more)).ended;
+    startProcess(zabcheckPath, words(...more)).ended;
 
   /** The directory of the only run. */
   async function begun(): Promise<string> {
@@ -64,10 +66,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("runs against real ser
     "a killed run leaves a history that can be judged, and nothing on the machine after a sweep",
     { timeout: 180_000 },
     async () => {
-      const child = startModule(
-        new URL("../cli.ts", import.meta.url),
-        words("--faults", "pause", "--time", "120s", "--seed", "1"),
-      );
+      const child = startProcess(zabcheckPath, words("--faults", "pause", "--time", "120s", "--seed", "1"));
       const directory = await begun();
       for (let i = 0; i < 300; i++) {
         if (
@@ -98,8 +97,8 @@ describe.skipIf(docker.reason !== undefined)(docker.title("runs against real ser
     "an interrupted run is judged and kept, and its containers are removed",
     { timeout: 180_000 },
     async () => {
-      const child = startModule(
-        new URL("../cli.ts", import.meta.url),
+      const child = startProcess(
+        zabcheckPath,
         words("--faults", "pause", "--time", "600s", "--seed", "2", "--json"),
       );
       const directory = await begun();

@@ -2,24 +2,15 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test, vi } from "vitest";
-import type { Cluster } from "../../clusters/index.ts";
+import { EmbeddedCluster } from "../../clusters/index.ts";
 import { findRun, readManifest, runOutput } from "../../results/index.ts";
 import { main } from "../main.ts";
 
-/** An embedded ensemble that reports known defects, which normally only real servers do. */
-vi.mock("../run/clusters.ts", async (original) => {
-  const actual = await original<typeof import("../run/clusters.ts")>();
-  const finding = {
-    server: "server-2",
-    issue: "ZOOKEEPER-4882",
-    summary: "There is a hole in its transaction log, and it refuses to start.",
-  };
-  return {
-    ...actual,
-    makeCluster: async (...given: Parameters<typeof actual.makeCluster>): Promise<Cluster> =>
-      Object.assign(await actual.makeCluster(...given), { seenDefects: [finding, finding] }),
-  };
-});
+const finding = {
+  server: "server-2",
+  issue: "ZOOKEEPER-4882",
+  summary: "There is a hole in its transaction log, and it refuses to start.",
+};
 
 let results = "";
 let stdout = "";
@@ -27,6 +18,11 @@ beforeAll(() => (results = mkdtempSync(join(tmpdir(), "zabcheck-known-defects-")
 afterAll(() => rmSync(results, { recursive: true, force: true }));
 beforeEach(() => {
   stdout = "";
+  // Normally only real servers report known defects.
+  const { start } = EmbeddedCluster.prototype;
+  vi.spyOn(EmbeddedCluster.prototype, "start").mockImplementation(function (this: EmbeddedCluster) {
+    return start.call(Object.assign(this, { seenDefects: [finding, finding] }));
+  });
   vi.spyOn(process.stdout, "write").mockImplementation((text) => ((stdout += String(text)), true));
   vi.spyOn(process.stderr, "write").mockReturnValue(true);
 });

@@ -4,9 +4,11 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { dockerForTests } from "../../clusters/testing/index.ts";
 import { readManifest } from "../../results/index.ts";
-import { startModule } from "../../results/testing/index.ts";
+import { startProcess } from "../../results/testing/index.ts";
 import { workloads } from "./index.ts";
+import { installed } from "../testing/index.ts";
 
+const { zabcheck: zabcheckPath } = await installed();
 const docker = await dockerForTests();
 let results = "";
 beforeAll(() => {
@@ -16,9 +18,8 @@ afterAll(() => rmSync(results, { recursive: true, force: true }));
 
 /** Runs the command and expects every promise to hold. Returns the verdicts that nothing exercised. */
 async function run(...words: readonly string[]): Promise<readonly string[]> {
-  const cli = new URL("../cli.ts", import.meta.url);
   const flags = ["--results", results, "--json"];
-  const { code, stdout, stderr } = await startModule(cli, ["run", ...words, ...flags]).ended;
+  const { code, stdout, stderr } = await startProcess(zabcheckPath, ["run", ...words, ...flags]).ended;
   expect(code, `${words.join(" ")}\n${stderr}\n${stdout.slice(0, 3_000)}`).toBe(0);
   const { directory } = JSON.parse(stdout) as { directory: string };
   const { verdicts } = readManifest(directory);

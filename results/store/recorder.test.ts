@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import fc from "fast-check";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { HistoryDecoder, OperationError } from "../../model/index.ts";
-import { startModule } from "../testing/index.ts";
+import { startProcess } from "../testing/index.ts";
 import { HistoryRecorder } from "./recorder.ts";
 
 let folder = "";
@@ -69,10 +69,13 @@ test("a history that was torn anywhere can be read up to there", () => {
   expect(read(path)).toEqual({ events: 39, torn: true });
 });
 
+/** Node 20 needs compiled code. */
+const recording = join(import.meta.dirname, "../../dist/results/store/record-until-killed.child.js");
+
 test("a process that is killed at any moment leaves every appended event", { timeout: 180_000 }, async () => {
   for (let i = 0; i < 4; i++) {
     const path = join(folder, `history-${i}.jsonl`);
-    const child = startModule(new URL("./record-until-killed.child.ts", import.meta.url), [path, "through"]);
+    const child = startProcess(process.execPath, [recording, path, "through"]);
     await new Promise((resolve) => child.process.stdout?.once("data", resolve));
     await sleep(Math.random() * 150);
     child.process.kill("SIGKILL");

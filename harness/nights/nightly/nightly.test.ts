@@ -91,7 +91,8 @@ test("refuses an invalid plan, and one that is already running", async () => {
   const refused = await zabcheck(["nightly", plan, "--results", results]);
   expect([refused.code, refused.stdout]).toEqual([64, ""]);
   expect(refused.stderr).toMatch(/small\.json: runs\[0\]\.faults\[0\]: unknown fault 'kil'/);
-  writeFileSync(plan, JSON.stringify({ runs: [{ ...quick, faults: ["kill"], seeds: 3 }] }));
+  // Enough jobs that the night cannot end before it is interrupted.
+  writeFileSync(plan, JSON.stringify({ runs: [{ ...quick, faults: ["kill"], seeds: 300 }] }));
   const [program, ...rest] = [...command, "nightly", plan, "--results", results];
   const first = spawn(program, rest, { stdio: "ignore" });
   const over = new Promise((resolve) => first.once("exit", resolve));
