@@ -120,6 +120,8 @@ export interface Cluster {
    * servers are no processes of their own.
    */
   recordMessages?(path: string): void;
+  /** The same for every record that a server logs, every sync, and every epoch that it writes. */
+  recordDisks?(path: string): void;
   /** Before the start: calls `see` for every message between the servers that arrives, or that a fault holds. */
   watchMessages(see: (event: MessageEvent) => void): void;
   /**

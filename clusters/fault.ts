@@ -24,7 +24,15 @@ export type Fault =
    * Messages of these types from the first server to the second stay under way until the fault is undone, and with them
    * what follows them on their connection.
    */
-  | { readonly kind: "hold"; readonly links: readonly Link[]; readonly types: readonly MessageType[] }
+  | {
+      readonly kind: "hold";
+      readonly links: readonly Link[];
+      readonly types: readonly MessageType[];
+      /** Real servers: only messages with this zxid, in hexadecimal. */
+      readonly zxid?: string;
+      /** Real servers: each such message is lost, or its connection is reset. */
+      readonly instead?: "drop" | "cut";
+    }
   /**
    * The thread with this name, such as "SyncThread", stops at its next system call. The rest of the server keeps
    * running. A thread that replaces it later is not held.

@@ -35,6 +35,7 @@ import { releaseLabel, releaseOfTag } from "./images/names.ts";
 import { type Images, imagesOf } from "./images/of-ensemble.ts";
 import type { ProgressListener } from "./images/tool.ts";
 import { repairAll } from "./faults/repair.ts";
+import { DiskWatch } from "../interposer/disk-watch.ts";
 import { type Interposed, Interposer } from "../interposer/interposer.ts";
 import { UndoJournal } from "./undo-journal.ts";
 import { DockerServer } from "./docker-server.ts";
@@ -85,6 +86,7 @@ export class DockerCluster implements Cluster {
   #members: readonly DockerServer[] = [];
   #disks: Disks | undefined;
   /** Exists if messages are recorded, watched or held. */
+  #diskRecord: string | undefined;
   #interposer: Interposer | undefined;
   #network: string | undefined;
   /** The release of each image, if known: from the image's name or label, or from a server. */
@@ -168,6 +170,10 @@ export class DockerCluster implements Cluster {
     this.#interpose().record(path);
   }
 
+  recordDisks(path: string): void {
+    this.#diskRecord = path;
+  }
+
   watchMessages(see: (event: MessageEvent) => void): void {
     this.#interpose().listen(see);
   }
@@ -192,6 +198,9 @@ export class DockerCluster implements Cluster {
     try {
       await this.#create();
       this.#progress(`${this.#members.length} servers' containers made after ${seconds()} s`);
+      if (this.#diskRecord !== undefined)
+        for (const member of this.#members)
+          member.diskWatch = new DiskWatch(this.#engine, member.plan, this.#diskRecord);
       const servers = new Set(this.servers);
       const startServer = (member: DockerServer): Promise<void> | undefined =>
         servers.has(member.name) ? member.startServer() : undefined;

@@ -27,6 +27,7 @@ import {
   setPacketFilter,
   tableOf,
 } from "./packet-filter.ts";
+import type { DiskWatch } from "../interposer/disk-watch.ts";
 import { redirection } from "../interposer/redirection.ts";
 import { removeContainer, removeVolume } from "./removal.ts";
 import { Shell } from "./shell.ts";
@@ -74,6 +75,8 @@ export class DockerServer {
   killed = true;
   /** True if it was ever started. */
   started = false;
+  /** A thread can have only one tracer, so this pauses while a fault traces the server. */
+  diskWatch: DiskWatch | undefined;
 
   constructor(engine: Engine, plan: MemberPlan) {
     this.#engine = engine;
@@ -131,6 +134,14 @@ export class DockerServer {
     await this.#act("start", (server) => server.start());
     this.killed = false;
     this.started = true;
+    await this.#watchDisk();
+  }
+
+  async #watchDisk(): Promise<void> {
+    if (this.diskWatch === undefined || this.#tracers.size > 0) return;
+    await this.diskWatch.begin().catch(async (error: unknown) => {
+      if ((await this.state()).running) throw error;
+    });
   }
 
   /** Also ends what traces the server. A system call that a trace delays is never made. */
@@ -269,6 +280,7 @@ export class DockerServer {
    */
   async trace(name: string, words: readonly string[]): Promise<void> {
     this.#tracers.add(name);
+    await this.diskWatch?.end();
     try {
       const options = traceOptions(this.plan, name, toolText("trace-thread.sh"), words);
       const container = await this.#engine.createContainer(options);
@@ -306,6 +318,7 @@ export class DockerServer {
       await removeContainer(this.#engine, name);
       this.#tracers.delete(name);
     });
+    if (only !== undefined) await this.#watchDisk();
   }
 
   /** The server's files below an absolute folder, by path without a leading slash. Also works for a dead server. */
@@ -407,6 +420,7 @@ export class DockerServer {
   async remove(): Promise<void> {
     this.#shell?.close();
     this.#shell = undefined;
+    await this.diskWatch?.end();
     for (const name of this.#tracers) await removeContainer(this.#engine, name);
     await removeContainer(this.#engine, this.serverContainer);
     for (const former of this.#former) await removeContainer(this.#engine, former.id);

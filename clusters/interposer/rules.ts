@@ -14,7 +14,7 @@ export interface MessageRule {
   readonly to?: number;
   readonly types?: readonly MessageType[];
   /** Hexadecimal, without 0x. */
-  readonly zxid?: string;
+  readonly zxid?: string | undefined;
 }
 
 /** The table as `tools/quorum-messages.pl` reads it: the first rule that matches wins. Throws InputError for an unknown type. */

@@ -1,5 +1,5 @@
 import type { Fault, FaultKind, Link, ServerName } from "../../clusters/index.ts";
-import { InputError, messageTypes, type MessageType } from "../../model/index.ts";
+import { InputError, messageTypes, type MessageEvent, type MessageType } from "../../model/index.ts";
 import { between } from "./links.ts";
 import { parseDurationMs } from "../terminal/command-line.ts";
 
@@ -12,7 +12,7 @@ import { parseDurationMs } from "../terminal/command-line.ts";
 export type ScheduleStep =
   | { readonly do: "fault"; readonly kind: StepFault; readonly server: string; readonly delayMs: number }
   | { readonly do: "undo"; readonly kinds: readonly StepFault[]; readonly server: string }
-  | ({ readonly do: "hold" } & MessageSelection)
+  | ({ readonly do: "hold"; readonly instead?: "drop" | "cut" } & MessageSelection)
   | ({ readonly do: "release" } & MessageSelection)
   | ({ readonly do: "await message" } & MessageSelection & Patience)
   | { readonly do: "hold thread" | "release thread"; readonly thread: string; readonly server: string }
@@ -29,6 +29,8 @@ export type ScheduleStep =
 /** Messages of these types from one server to another; `all` stands for every server. */
 export interface MessageSelection {
   readonly types: readonly MessageType[];
+  /** Hexadecimal, without 0x. By default, any. */
+  readonly zxid?: string;
   readonly from: string;
   readonly to: string;
 }
@@ -56,7 +58,7 @@ const stepFaults: readonly StepFault[] = [
 ];
 
 const server = String.raw`(server-\d|leader|[A-Z])`;
-const messages = String.raw`([A-Z,]+) from ${server.replace(")", "|all)")} to ${server.replace(")", "|all)")}`;
+const messages = String.raw`([A-Z,]+(?: \d{1,9}:\d{1,9})?) from ${server.replace(")", "|all)")} to ${server.replace(")", "|all)")}`;
 
 const orTime = String.raw`(?: or (\S+))?`;
 
@@ -81,6 +83,8 @@ const forms: readonly (readonly [form: RegExp, step: (parts: readonly string[]) 
   ],
   [/^heal$/, () => ({ do: "heal" })],
   [new RegExp(`^hold ${messages}$`), (parts) => ({ do: "hold", ...selection(parts) })],
+  [new RegExp(`^drop ${messages}$`), (parts) => ({ do: "hold", instead: "drop", ...selection(parts) })],
+  [new RegExp(`^cut at ${messages}$`), (parts) => ({ do: "hold", instead: "cut", ...selection(parts) })],
   [new RegExp(`^release ${messages}$`), (parts) => ({ do: "release", ...selection(parts) })],
   [new RegExp(`^pass ${messages}$`), (parts) => ({ do: "pass", ...selection(parts) })],
   [/^release all$/, () => ({ do: "release all" })],
@@ -123,17 +127,35 @@ const stepHelp: readonly string[] = [
   `${stepFaults.join(" | ")} SERVER [by 5s]`,
   "start SERVER | resume SERVER | undo FAULT SERVER | heal",
   "hold TYPES from SERVER to SERVER | release TYPES from SERVER to SERVER | release all",
-  "pass TYPES from SERVER to SERVER",
+  "pass | drop | cut at TYPES [1:5] from SERVER to SERVER",
   "write at SERVER | read at SERVER | wait for answer 1 | wait until quiet",
   "hold thread SyncThread of SERVER | release thread SyncThread of SERVER",
   "wait for TYPES from SERVER to SERVER | wait until SERVER leads | follows | serves | is down",
   "wait 200ms | wait ... or 200ms | end",
 ];
 
+/** The actions of the model of Zab, and the message that makes a server take each. */
+const triggers: ReadonlyMap<string, MessageType> = new Map([
+  ["LeaderProcessCEPOCH", "FOLLOWERINFO"],
+  ["FollowerProcessNEWEPOCH", "LEADERINFO"],
+  ["LeaderProcessACKEPOCH", "ACKEPOCH"],
+  ["FollowerProcessNEWLEADER", "NEWLEADER"],
+  ["LeaderProcessACKLD", "ACK"],
+  ["FollowerProcessCOMMITLD", "UPTODATE"],
+  ["FollowerProcessPROPOSE", "PROPOSAL"],
+  ["LeaderProcessACK", "ACK"],
+  ["FollowerProcessCOMMIT", "COMMIT"],
+]);
+
 /** Throws InputError if the text is not a valid step. */
 export function parseStep(text: string): ScheduleStep {
+  const inMessages = text
+    .trim()
+    .replaceAll(/(\w+) at /g, (words, action: string) =>
+      triggers.has(action) ? `${triggers.get(action)} from all to ` : words,
+    );
   for (const [form, step] of forms) {
-    const match = form.exec(text.trim());
+    const match = form.exec(inMessages);
     if (match !== null) return step(match.slice(1));
   }
   throw new InputError(`'${text}' is not a step`, `expected one of: ${stepHelp.join("; ")}`);
@@ -155,11 +177,28 @@ function undo(kinds: readonly StepFault[], target: string): ScheduleStep {
   return { do: "undo", kinds, server: target };
 }
 
-function selection([types = "", from = "", to = ""]: readonly string[]): MessageSelection {
+function selection([which = "", from = "", to = ""]: readonly string[]): MessageSelection {
+  const [types = "", epoch, counter = ""] = which.split(/[ :]/);
+  const zxid = epoch === undefined ? {} : { zxid: ((BigInt(epoch) << 32n) + BigInt(counter)).toString(16) };
   const named = types.split(",");
   const unknown = named.find((type) => !messageTypes.includes(type as MessageType));
-  if (unknown === undefined) return { types: named as MessageType[], from, to };
+  if (unknown === undefined) return { types: named as MessageType[], ...zxid, from, to };
   throw new InputError(`unknown message type '${unknown}'`, `there are: ${messageTypes.join(", ")}`);
+}
+
+/** Whether a message has one of the selected types, and the selected zxid. */
+export function isSelected(
+  { types, zxid }: Pick<MessageSelection, "types" | "zxid">,
+  event: MessageEvent,
+): boolean {
+  return (
+    event.type !== undefined && types.includes(event.type) && (zxid === undefined || zxid === event.zxid)
+  );
+}
+
+/** True for steps that pick single messages, which only the interposer beside real servers can do. */
+export function needsInterposer(step: ScheduleStep): boolean {
+  return step.do === "pass" || "instead" in step || "zxid" in step;
 }
 
 /** The kind of fault that a cluster has to prepare for this step; undefined for steps without a fault. */

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
@@ -33,6 +33,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("the messages between 
     const record = join(folder, "messages.log");
     const cluster = await createDockerCluster({ release: "3.9.5", servers: 3 });
     cluster.recordMessages(record);
+    cluster.recordDisks(join(folder, "disks.log"));
     const seen = new SeenMessages(cluster).begin();
     await cluster.prepare(["hold"]);
     try {
@@ -56,6 +57,18 @@ describe.skipIf(docker.reason !== undefined)(docker.title("the messages between 
       await reader.request({ op: "sync", path: "/x" });
       expect(await dataAt(reader)).toBe("new");
 
+      const zxid = (writer.credentials.lastZxidSeen + 2).toString(16);
+      const cut = { types: ["PROPOSAL"], zxid, instead: "cut" } as const;
+      const cutting = await cluster.apply({ kind: "hold", links: [[leader, behind!]], ...cut });
+      for (const data of ["passes", "cuts"])
+        await writer.request({ op: "setData", path: "/x", data, version: -1 });
+      await expect
+        .poll(() => seen.events.find(({ action }) => action === "cut")?.zxid, { timeout: 10_000 })
+        .toBe(zxid);
+      await cutting.undo();
+      await expect.poll(() => reader.connected, { timeout: 10_000 }).toBe(false);
+      await cluster.awaitQuorum(60_000);
+
       const fault = await cluster.apply({ kind: "kill", servers: [other!] });
       await writer.request({ op: "setData", path: "/x", data: "newer", version: -1 });
       await fault.undo();
@@ -67,6 +80,9 @@ describe.skipIf(docker.reason !== undefined)(docker.title("the messages between 
     const verdict = checkConformance(readMessageRecord(record), { voters: 3 });
     expect(verdict).toMatchObject({ verdict: "holds" });
     expect(verdict.counts?.["steps"]).toBeGreaterThan(30);
+    const disks = readFileSync(join(folder, "disks.log"), "utf8");
+    expect(disks).toMatch(/ (server-\d) logged (log\.\w+) \d00000004\n[^]* \1 synced \2\n/);
+    expect(disks).toMatch(/ (server-\d) unwatched\n[^]* \1 watched\n/);
     rmSync(folder, { recursive: true });
   });
 });

@@ -28,6 +28,8 @@ export interface RunRequest {
   readonly report?: boolean;
   /** False if the messages between real servers are neither recorded nor judged. */
   readonly messages?: boolean;
+  /** True to record what real servers do to their disks. */
+  readonly diskEvents?: boolean;
   /** Additional parameters for the manifest, so that the run can be repeated. */
   readonly parameters: { readonly [name: string]: Json };
 }

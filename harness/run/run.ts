@@ -59,6 +59,7 @@ async function begin(request: RunRequest, directory: RunDirectory, progress: Pro
   progress.stage(cluster.kind === "connected" ? `connecting to ${many}` : `starting ${many}`);
   try {
     if (request.messages !== false) cluster.recordMessages?.(directory.file("messages"));
+    if (request.diskEvents === true) cluster.recordDisks?.(directory.file("disks"));
     await cluster.start();
     // For a cluster with a given image, the release is only known now.
     directory.update({ cluster: { ...directory.manifest.cluster, version: cluster.version } });

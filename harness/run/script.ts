@@ -1,7 +1,8 @@
 import { linksOf, type Fault, type Link, type ServerRole, type ServerName } from "../../clusters/index.ts";
-import { OperationError, type MessageEvent, type MessageType } from "../../model/index.ts";
+import { OperationError, type MessageEvent } from "../../model/index.ts";
 import {
   faultOfStep,
+  isSelected,
   kindOfStep,
   linksBetween,
   parseStep,
@@ -103,9 +104,11 @@ export class Script {
         const target = await this.#server(step.server);
         return this.#apply(id, faultOfStep(step, target, world.cluster.servers));
       }
-      case "hold":
+      case "hold": {
         this.#seen.events = [];
-        return this.#apply(id, { kind: "hold", links: await this.#links(step), types: step.types });
+        const { do: kind, from: _from, to: _to, ...which } = step;
+        return this.#apply(id, { kind, links: await this.#links(step), ...which });
+      }
       case "undo": {
         this.#seen.events = [];
         const target = await this.#server(step.server);
@@ -122,6 +125,7 @@ export class Script {
           ({ fault }) =>
             fault.kind === "hold" &&
             JSON.stringify(fault.links) === links &&
+            fault.zxid === step.zxid &&
             fault.types.join() === step.types.join(),
         );
       }
@@ -184,11 +188,12 @@ export class Script {
 
   async #awaitMessage(step: Extract<ScheduleStep, { do: "await message" }>): Promise<void> {
     const links = new Set((await this.#links(step)).map(([from, to]) => `${from} ${to}`));
-    const matches = ({ action, from, to, type }: MessageEvent): boolean => {
+    const matches = (event: MessageEvent): boolean => {
+      const { action, from, to } = event;
       const link = [`server-${from}`, `server-${to}`] as const;
-      if (type === undefined || !step.types.includes(type) || !links.has(link.join(" "))) return false;
+      if (!isSelected(step, event) || !links.has(link.join(" "))) return false;
       // What passed just before the hold took effect is not what the script waits for.
-      return action === "hold" || !this.#isHeld(link, type);
+      return action !== "pass" || !this.#isHeld(link, event);
     };
     const what = `${step.types.join(" or ")} from ${step.from} to ${step.to}`;
     const isHeldNow = (link: string): boolean => {
@@ -202,9 +207,10 @@ export class Script {
   }
 
   /** Lets held messages pass, up to and including the next one of these types. */
-  async #pass({ types, from, to }: MessageSelection): Promise<void> {
+  async #pass(selection: MessageSelection): Promise<void> {
+    const { types, from, to } = selection;
     const { world, seen } = this.#context;
-    const links = await this.#links({ types, from, to });
+    const links = await this.#links(selection);
     const what = `${types.join(" or ")} from ${from} to ${to}`;
     for (let isLast = false; !isLast;) {
       const [link, event] = await this.#awaited(
@@ -213,18 +219,18 @@ export class Script {
           links.map((each) => [each, seen.held(each)] as const).find(([, held]) => held !== undefined),
         pollMs.messages,
       );
-      isLast = types.includes(event!.type!);
+      isLast = isSelected(selection, event!);
       world.cluster.letPass?.(link);
       const hasPassed = async (): Promise<true | undefined> => seen.held(link) !== event || undefined;
       await this.#awaited(`the passing of ${what}`, hasPassed, pollMs.messages);
     }
   }
 
-  #isHeld([from, to]: Link, type: MessageType): boolean {
+  #isHeld([from, to]: Link, event: MessageEvent): boolean {
     return this.#inForce.some(
       ({ fault }) =>
         fault.kind === "hold" &&
-        fault.types.includes(type) &&
+        isSelected(fault, event) &&
         fault.links.some((link) => link[0] === from && link[1] === to),
     );
   }

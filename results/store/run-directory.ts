@@ -20,6 +20,7 @@ export const runFiles = {
   history: "history.jsonl",
   faults: "faults.jsonl",
   messages: "messages.log",
+  disks: "disks.log",
   servers: "servers",
   report: "report.html",
 } as const;

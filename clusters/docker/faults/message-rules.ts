@@ -22,8 +22,9 @@ function rulesOf(inForce: readonly Fault[]): readonly MessageRule[] {
   const rules = inForce.flatMap((fault): readonly MessageRule[] => {
     const links = linksOf(fault).map(([from, to]) => ({ from: numberOf(from), to: numberOf(to) }));
     if (fault.kind === "reset") return links.map((link) => ({ action: "cut", ...link }));
-    if (fault.kind === "hold") return links.map((link) => ({ action: "hold", ...link, types: fault.types }));
-    return [];
+    if (fault.kind !== "hold") return [];
+    const { types, zxid, instead } = fault;
+    return links.map((link) => ({ action: instead ?? "hold", ...link, types, zxid }));
   });
   // The first rule that matches decides.
   return rules.toSorted((one, other) => one.action.localeCompare(other.action));

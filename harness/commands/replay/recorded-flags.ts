@@ -35,6 +35,7 @@ const recordedSchema: z.ZodType<RecordedFlags> = z.looseObject({
   credentials: z.string().exactOptional(),
   faultCommand: z.string().exactOptional(),
   logPatterns: z.string().exactOptional(),
+  diskEvents: z.boolean().exactOptional(),
   messages: z.boolean().exactOptional(),
 });
 

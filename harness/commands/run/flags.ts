@@ -36,6 +36,7 @@ export interface RunFlags {
   readonly knownDefects?: KnownDefects;
   /** False with --no-messages. */
   readonly messages?: boolean;
+  readonly diskEvents?: boolean;
   readonly results: string;
   readonly json?: boolean;
 }

@@ -17,7 +17,7 @@ export function addRun(program: Command): void {
     program
       .command("run")
       .description("run a workload against an ensemble under faults, and check the history")
-      .argument("<workload>", "one of those below"),
+      .argument("<workload>", "one of those below, or a schedule (FILE.json) for the workload register"),
   )
     .option(
       "--faults <list>",
@@ -38,7 +38,12 @@ export function addRun(program: Command): void {
       ),
     )
     .option("--seed <number>", "seed of all random choices (default: a random one, printed)", parseSeed)
-    .option("--clients <number>", "number of clients", integerBetween(1, 1000), 10)
+    .option(
+      "--clients <number>",
+      "number of clients; programs and other systems have 3 by default",
+      integerBetween(1, 1000),
+      10,
+    )
     .option(
       "--rate <number>",
       "operations per second of all clients together, 0 for as many as possible (default: 1000 embedded, 2000 docker, 100 connect)",
@@ -77,6 +82,7 @@ export function addRun(program: Command): void {
       "docker: additional patterns for the servers' logs, as JSON (see zabcheck check-logs --help)",
     )
     .option("--no-messages", "docker: do not record and judge the messages between the servers")
+    .option("--disk-events", "docker: record each transaction, sync and epoch that a server writes (slower)")
     .addOption(knownDefectsOption())
     .addOption(resultsOption())
     .option("--json", "print one JSON object")
@@ -106,8 +112,10 @@ Examples:
         command: Command,
       ) => {
         const { runCommand } = await import("./run-command.ts");
-        await runCommand(workload, {
+        const isSchedule = workload.endsWith(".json");
+        await runCommand(isSchedule ? "register" : workload, {
           ...flags,
+          ...(isSchedule ? { schedule: workload } : {}),
           ...defaultsOfPrograms(command),
           ...flagsOfConnection(flags),
           ...(flags.system === undefined ? {} : { cluster: "docker" }),

@@ -23,6 +23,7 @@ import {
   stepOf,
   writtenSchedule,
 } from "../../faults/schedule.ts";
+import { needsInterposer, parseStep } from "../../faults/steps.ts";
 import { withInterruption } from "../../terminal/interruption.ts";
 import { counted, type KnownDefects } from "../../terminal/known-defects.ts";
 import { compiled, readLogPatterns, type WrittenLogPattern } from "../../run/log-patterns.ts";
@@ -112,6 +113,8 @@ export async function prepareRun(
   const { faults: wantedFaults, mishaps } = faultsOf(wanted);
   const isProgram = wanted.subject !== undefined || system !== undefined;
   const prepared = isProgram ? undefined : entry.prepare(wanted.option);
+  if (wanted.diskEvents === true && (wanted.cluster !== "docker" || system !== undefined))
+    throw new InputError("--disk-events needs real ZooKeeper servers", "use --cluster docker");
   const logPatterns = patternsOf(wanted);
   const chosen = given.schedule === undefined ? familiesOf(wantedFaults) : familiesIn(given.schedule);
   const { time: durationMs, servers, observers = 0, clients, results } = wanted;
@@ -154,6 +157,7 @@ export async function prepareRun(
     sessionTimeoutMs: flags.sessionTimeout,
     results,
     messages: flags.messages !== false && (await canRecordMessages(cluster, progress)),
+    diskEvents: flags.diskEvents === true,
     logPatterns: compiled(logPatterns),
     parameters: {
       faults,
@@ -263,9 +267,11 @@ async function prepareSteps(cluster: Cluster, schedule: Schedule): Promise<void>
         throw new InputError(`no ${kind} here: ${support.reason}`, "leave its steps out of the schedule");
       await cluster.prepare([kind]);
     }
-    const passes = schedule.some((entry) => stepOf(entry)?.startsWith("pass ") === true);
-    if (passes && cluster.letPass === undefined)
-      throw new InputError("no single messages pass here", "use --cluster docker");
+    const single = schedule
+      .map(stepOf)
+      .find((text) => text !== undefined && needsInterposer(parseStep(text)));
+    if (single !== undefined && cluster.letPass === undefined)
+      throw new InputError(`the step '${single}' needs real servers`, "use --cluster docker");
   } catch (error) {
     await cluster.stop();
     throw error;

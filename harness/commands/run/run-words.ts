@@ -76,6 +76,7 @@ export function wordsOfRun(name: string, flags: RunFlags, seed: number): readonl
     if (value !== undefined) words.push(`--${option}`, value);
   }
   if (flags.yes === true) words.push("--yes");
+  if (flags.diskEvents === true) words.push("--disk-events");
   if (flags.messages === false) words.push("--no-messages");
   return words.map(String);
 }

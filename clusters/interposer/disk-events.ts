@@ -1,0 +1,72 @@
+/** The system calls with which a server changes its files. */
+export const diskCalls = "write,fdatasync,fsync,ftruncate,/^rename";
+
+/** Something that a server did to its disk. */
+export interface DiskEvent {
+  /** Since 1970. */
+  readonly timeMs: number;
+  /** "logged log.100000001 100000002", "synced log.100000001", "truncated log.1", "epoch currentEpoch 2". */
+  readonly what: string;
+}
+
+/** A line of `strace -f -ttt -y -x -z` about a file in a folder `version-2`. */
+const form =
+  /^\d+ +(\d+\.\d+) (\w+)\((?:\d+<|(?:AT_FDCWD\S* )?")[\w/]*\/version-2\/([\w.]+)(?:>, "([^"]*)")?.* = (\d+)$/;
+
+const fileHeaderBytes = 16;
+/** A record is a checksum (8 bytes), a length (4), a session (8), a cxid (4), a zxid (8), the rest, and one byte at its end. */
+const record = { length: 8, zxid: 24, head: 32, frame: 13 } as const;
+
+/** Turns the system calls of one process of a server into disk events. */
+export class DiskEventReader {
+  /** What was written to each temporary file of an epoch. */
+  readonly #epochs = new Map<string, string>();
+  /** By log: the beginning of a record whose zxid has not come yet, and the bytes that are left of the record before. */
+  readonly #logs = new Map<string, { readonly begun: Buffer; readonly left: number }>();
+
+  read(line: string): readonly DiskEvent[] {
+    const [, seconds, call, file = "", data = "", count] = form.exec(line) ?? [];
+    if (call === undefined) return [];
+    return this.#events(call, file, data, Number(count)).map((what) => ({
+      timeMs: 1000 * Number(seconds),
+      what,
+    }));
+  }
+
+  #events(call: string, file: string, data: string, count: number): readonly string[] {
+    if (file.endsWith("Epoch.tmp")) {
+      if (call === "write") this.#epochs.set(file, data);
+      return call.startsWith("rename") ? [`epoch ${file.slice(0, -4)} ${this.#epochs.get(file) ?? "?"}`] : [];
+    }
+    if (call === "write" && file.startsWith("log.")) {
+      // strace shows all bytes in hexadecimal, unless all are printable.
+      const bytes = data.startsWith("\\x")
+        ? Buffer.from(data.replaceAll("\\x", ""), "hex")
+        : Buffer.from(data);
+      return this.#zxids(file, bytes.subarray(0, count), count).map((zxid) => `logged ${file} ${zxid}`);
+    }
+    // The next write begins with a record.
+    this.#logs.delete(file);
+    if (call === "ftruncate") return [`truncated ${file}`];
+    return call.endsWith("sync") ? [`synced ${file}`] : [];
+  }
+
+  /** The records that begin in a write of `count` bytes. strace shows only the first bytes of a large one. */
+  #zxids(file: string, shown: Buffer, count: number): readonly string[] {
+    const isFirst = shown.toString("latin1", 0, 4) === "ZKLG";
+    const { begun = Buffer.alloc(0), left = isFirst ? fileHeaderBytes : 0 } = this.#logs.get(file) ?? {};
+    const bytes = Buffer.concat([begun, shown]);
+    const zxids: string[] = [];
+    let at = left;
+    while (at + record.head <= bytes.length) {
+      // A checksum has only 32 bits. So the trace began within a record, and nothing can be read until the next sync.
+      if (bytes.readUInt32BE(at) !== 0) at = Infinity;
+      else {
+        zxids.push(bytes.readBigUInt64BE(at + record.zxid).toString(16));
+        at += record.frame + bytes.readUInt32BE(at + record.length);
+      }
+    }
+    this.#logs.set(file, { begun: bytes.subarray(at), left: Math.max(0, at - begun.length - count) });
+    return zxids;
+  }
+}
