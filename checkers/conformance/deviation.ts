@@ -27,7 +27,7 @@ type Misdeed = "changeHistories" | "leaveOut" | "hurry" | "forgetEpoch" | "keepT
 
 /** Known defects by what they make a server do. Its release and its log tell which of them it can be. */
 export const defectsThat: Readonly<Record<Misdeed, readonly number[]>> = {
-  changeHistories: [2845, 3911, 4394, 4643, 4646, 4712, 4882],
+  changeHistories: [2355, 2845, 3642, 3911, 4394, 4643, 4646, 4712, 4882],
   leaveOut: [4925, 4394, 4882, 3911, 4643, 4646],
   hurry: [4685],
   forgetEpoch: [2307],

@@ -14,6 +14,12 @@ export interface ServerFind {
   readonly verdict: Verdict;
 }
 
+export interface PerformedSteps {
+  readonly outcome: string;
+  readonly finds: readonly ServerFind[];
+  readonly directory: string;
+}
+
 /** Performs steps on three stock servers while clients write. Throws OperationError where there are none. */
 export async function perform(
   release: string,
@@ -21,11 +27,7 @@ export async function perform(
   { seed, results, origin }: { readonly seed: number; readonly results: string; readonly origin: string },
   progress: Progress,
   signal: AbortSignal,
-): Promise<{
-  readonly outcome: string;
-  readonly finds: readonly ServerFind[];
-  readonly directory: string;
-}> {
+): Promise<PerformedSteps> {
   const request = await prepareRun(
     "register",
     // Slowly and on many keys, so that servers are synchronized by DIFF, and no loss is written over.

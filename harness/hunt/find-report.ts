@@ -8,7 +8,7 @@ export interface FindEvidence {
   readonly meaning: string;
   /** How it happens in the model, one sentence a step; empty if only real servers showed it. */
   readonly steps: readonly string[];
-  /** The steps that real servers took (docs/schedules.md); empty if they did not. */
+  /** The steps for real servers (docs/schedules.md); empty if they cannot do it. */
   readonly schedule: readonly string[];
   /** What the servers' clients, disks or messages showed. */
   readonly shown?: string;
@@ -50,7 +50,7 @@ export function reportOf(find: Find, evidence: FindEvidence): string {
     lines.push(
       ...[
         "",
-        "## What was done to the servers",
+        "## The steps for real servers",
         "",
         "L is the leader at the beginning; A and B follow it.",
         "",
@@ -58,7 +58,11 @@ export function reportOf(find: Find, evidence: FindEvidence): string {
       ...schedule.map((step, index) => `${index + 1}. ${step}`),
     );
   }
-  return [...lines, "", "## To repeat it", "", `    ${command}`, ""].join("\n");
+  const onServers =
+    steps.length > 0 && schedule.length > 0
+      ? [`    zabcheck run schedule.json --cluster docker --release ${release} --time 3m`]
+      : [];
+  return [...lines, "", "## To repeat it", "", `    ${command}`, ...onServers, ""].join("\n");
 }
 
 export function describeServers({ shown, runs, note }: OnServers): string {

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { readSchedule, stepOf } from "../faults/schedule.ts";
 import { noProgress } from "../terminal/progress.ts";
-import { hunt } from "./hunt.ts";
+import { hunt, type HuntRequest } from "./hunt.ts";
 import { HuntJournal } from "./journal.ts";
 import { drawOrder } from "./message-orders.ts";
 import { rungs, type Rung } from "./rungs.ts";
@@ -30,9 +30,29 @@ describe("a hunt", () => {
     expect(finds.map(({ name }) => name)).toContain("read-only");
     expect(explored.map(({ name }) => name)).toEqual([small.name]);
     const report = readFileSync(join(folder, "read-only", "report.md"), "utf8");
-    expect(report).toContain("not performed: the model alone shows it");
+    expect(report).toContain("not performed: nothing makes a stock server take the step");
     expect(report).toMatch(/^1\. .*s\d/m);
   }, 600_000);
+
+  test("has servers perform what the model finds, and counts the runs that show it", async () => {
+    const own = join(folder, "confirmed");
+    const ending = new AbortController();
+    const verdict = { name: "final-agreement", verdict: "violated", detail: "server-3 differs" } as const;
+    const perform: HuntRequest["perform"] = async (_, steps, { seed }) => {
+      expect(steps).toContain("write at L");
+      if (seed === 3) ending.abort();
+      return {
+        outcome: "",
+        finds: seed === 1 ? [] : [{ name: "", issues: [], verdict }],
+        directory: `run-${seed}`,
+      };
+    };
+    const given = { withServers: true, perform, rungs: [{ name: "one write", bounds: { transactions: 1 } }] };
+    await hunt(HuntJournal.open(own, "3.9.5"), { ...request, ...given }, noProgress, ending.signal);
+    const report = readFileSync(join(own, "ZOOKEEPER-1549", "report.md"), "utf8");
+    expect(report).toContain("On unmodified servers: 1 of 2 runs (run-2)");
+    expect(report).toContain("server-3 differs");
+  });
 
   test("does not repeat what it has tried", async () => {
     const before = HuntJournal.open(folder, "3.9.5");

@@ -2,7 +2,8 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { OperationError } from "../../model/index.ts";
 import type { Progress } from "../terminal/progress.ts";
-import { performDrawn } from "./drawn-runs.ts";
+import { translate } from "../translation/index.ts";
+import { perform, performDrawn, type PerformedSteps } from "./drawn-runs.ts";
 import { exploringCommand, reportOf, type FindEvidence } from "./find-report.ts";
 import type { Find, HuntJournal } from "./journal.ts";
 import { drawOrder, type Strategy } from "./message-orders.ts";
@@ -19,10 +20,20 @@ export interface HuntRequest {
   readonly results: string;
   /** What to explore; by default every kind of fault within growing bounds. */
   readonly rungs?: readonly Rung[];
+  /** What performs the finds of the model; by default, servers in Docker. */
+  readonly perform?: typeof perform;
 }
 
 /** An exploration gets at most this share of the time that is left, so that a large one does not use up the hunt. */
 const shareMax = 0.25;
+const confirmationRuns = 3;
+
+/** Has stock servers take steps. Undefined if there are none, or no time is left. */
+type Servers = (
+  steps: readonly string[],
+  seed: number,
+  origin: string,
+) => Promise<PerformedSteps | undefined>;
 
 /**
  * Explores the model and has real servers take drawn orders of messages, in turns that get the same time. Whatever is
@@ -34,55 +45,77 @@ export async function hunt(
   progress: Progress,
   signal: AbortSignal,
 ): Promise<void> {
-  const { rungs = allRungs } = request;
+  const { release, results, rungs = allRungs, perform: confirm = perform } = request;
   const endAtMs = performance.now() + request.timeMs;
-  const leftMs = (): number => endAtMs - performance.now();
+  const leftMs = (): number => (signal.aborted ? 0 : endAtMs - performance.now());
   const spentMs = { model: 0, servers: 0 };
-  let obstacle = request.withServers ? undefined : "the hunt had no servers (--no-servers)";
-  while (leftMs() > 0 && !signal.aborted) {
+  let hasServers = request.withServers;
+  const withoutServers = (error: unknown): undefined => {
+    if (!(error instanceof OperationError)) throw error;
+    hasServers = false;
+    progress.note(`only the model is explored from now on: ${error.message}`);
+  };
+  const servers: Servers = async (steps, seed, origin) => {
+    if (!hasServers || leftMs() <= 0) return undefined;
+    const performed = await confirm(release, steps, { seed, results, origin }, progress, signal).catch(
+      withoutServers,
+    );
+    return signal.aborted ? undefined : performed;
+  };
+  while (leftMs() > 0) {
     const rung = rungs.find(({ name }) => journal.content.explored.every((each) => each.name !== name));
-    if (rung === undefined && obstacle !== undefined) return;
+    if (rung === undefined && !hasServers) return;
     const began = performance.now();
-    const usesModel = rung !== undefined && (obstacle !== undefined || spentMs.model <= spentMs.servers);
-    try {
-      if (usesModel) {
-        const limits = {
-          timeMs: Math.max(1000, shareMax * leftMs()),
-          signal,
-          ...(request.memoryBytesMax === undefined ? {} : { memoryBytesMax: request.memoryBytesMax }),
-        };
-        const { finds } = journal.content;
-        const result = await exploreRung(request.release, rung, finds, limits, progress);
-        for (const find of result.finds) {
-          if (signal.aborted || finds.some(({ name }) => name === find.name)) continue;
-          keep(journal, request.release, find);
-          progress.note(`found ${find.name}: ${find.counterexample.property} is broken`);
-        }
-        // An exploration that was interrupted is repeated when the hunt continues.
-        if (!signal.aborted) journal.addExplored(result.explored);
-      } else await searchOrders(journal, request, progress, signal);
-    } catch (error) {
-      if (!(error instanceof OperationError) || usesModel) throw error;
-      obstacle = error.message;
-      progress.note(`only the model is explored from now on: ${obstacle}`);
-    }
+    const usesModel = rung !== undefined && (!hasServers || spentMs.model <= spentMs.servers);
+    if (usesModel) {
+      const limits = {
+        timeMs: Math.max(1000, shareMax * leftMs()),
+        signal,
+        ...(request.memoryBytesMax === undefined ? {} : { memoryBytesMax: request.memoryBytesMax }),
+      };
+      const { finds } = journal.content;
+      const result = await exploreRung(release, rung, finds, limits, progress);
+      for (const find of result.finds) {
+        if (signal.aborted || finds.some(({ name }) => name === find.name)) continue;
+        progress.note(`found ${find.name}: ${find.counterexample.property} is broken`);
+        await keep(journal, find, { release, servers });
+      }
+      // An exploration that was interrupted is repeated when the hunt continues.
+      if (!signal.aborted) journal.addExplored(result.explored);
+    } else await searchOrders(journal, request, progress, signal).catch(withoutServers);
     spentMs[usesModel ? "model" : "servers"] += performance.now() - began;
   }
 }
 
-/** Writes down what the model shows. */
-function keep(
+/** Writes down what the model shows. Then stock servers take the same steps, if they can. */
+async function keep(
   journal: HuntJournal,
-  release: string,
   { name, issues, parameters, counterexample, steps, meaning }: ModelFind,
-): void {
+  { release, servers }: { readonly release: string; readonly servers: Servers },
+): Promise<void> {
   const { property } = counterexample;
-  const onServers = { shown: 0, runs: 0, note: "the model alone shows it" };
-  store(
-    journal,
-    { name, issues, property, by: "the model", onServers },
-    { release, meaning, steps, schedule: [], command: exploringCommand(parameters, property) },
-  );
+  const find = { name, issues, property, by: "the model" };
+  const translation = translate(parameters, counterexample);
+  const schedule = "steps" in translation ? translation.steps : [];
+  const evidence = { release, meaning, steps, schedule, command: exploringCommand(parameters, property) };
+  const note = "obstacle" in translation ? translation.obstacle : "the model alone shows it";
+  store(journal, { ...find, onServers: { shown: 0, runs: 0, note } }, evidence);
+  const seen: { readonly detail: string; readonly directory: string }[] = [];
+  for (let runs = 1; runs <= confirmationRuns && schedule.length > 0; runs++) {
+    const performed = await servers(schedule, runs, name);
+    if (performed === undefined) return;
+    const { finds, directory } = performed;
+    // Another known defect that breaks no promise does not confirm this one.
+    const shows = finds.find((each) => each.verdict.verdict === "violated" || each.issues.includes(name));
+    if (shows !== undefined) seen.push({ detail: shows.verdict.detail, directory });
+    const [first] = seen;
+    const onServers = { shown: seen.length, runs, note: first?.directory ?? directory };
+    store(
+      journal,
+      { ...find, onServers },
+      first === undefined ? evidence : { ...evidence, shown: first.detail },
+    );
+  }
 }
 
 /** The strategies take turns. */

@@ -25,6 +25,7 @@ const late = "by 10s";
 
 /** Translates a counterexample of the model `zookeeper`, explored with these parameters, into steps that stock servers take. */
 export function translate(parameters: Parameters, counterexample: Counterexample): Translation {
+  if (Number(parameters["observers"]) > 0) return { obstacle: "schedules from the model have no observers" };
   const moments = momentsOf(parameters, counterexample);
   if (moments.length === 0) return { obstacle: "nothing happens" };
   const letters = lettersFor(moments);

@@ -29,7 +29,8 @@ export function addHunt(program: Command): void {
     .addHelpText(
       "after",
       `
-It explores the model in growing bounds. In between, it tries drawn orders of messages on unmodified servers. Each find gets a
+It explores the model in growing bounds, and has unmodified servers perform what it finds.
+In between, it tries drawn orders of messages on them. Each find gets a
 report that can be filed. The hunt remembers what it has tried, and continues there when it is called again.`,
     )
     .action(async (flags: HuntFlags) => {
