@@ -1,4 +1,11 @@
-import { type Event, hindranceOf, isSettling, pairOperations } from "../../model/index.ts";
+import {
+  clientOfProgram,
+  programOf,
+  type Event,
+  hindranceOf,
+  isSettling,
+  pairOperations,
+} from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../zookeeper/promises/promise-check.ts";
 
@@ -24,7 +31,18 @@ export function checkProgress(events: readonly Event[]): Verdict {
     const waitedNs = end.time - Math.max(begin.time, invocation.time);
     const late = 2 * waitedNs < allNs ? "its client was still busy when the time was up" : undefined;
     const what = `${process}'s ${f}, begun at event ${invocation.index}, has not ended after ${Math.round(waitedNs / 1e6)} ms without a fault`;
-    promise.broken(what, end, [invocation], hindrance ?? late);
+    promise.broken(what + whatProgramOwes(events, process, f), end, [invocation], hindrance ?? late);
   }
   return promise.verdict(what, "operations");
+}
+
+/** What a client waits for, in the words of the contract with programs; empty for our own clients. */
+function whatProgramOwes(events: readonly Event[], client: string, operation: string): string {
+  const program = programOf(events);
+  if (program === undefined) return "";
+  const open = events.findLast(({ process, f }) => f === "unanswered" && clientOfProgram(process) === client);
+  if (open === undefined && operation !== "lead") return "";
+  const what =
+    open === undefined ? "has joined, and never says that it leads" : `does not answer ${String(open.value)}`;
+  return `: '${program.command}' ${what} (see ${client}.txt)`;
 }

@@ -2,6 +2,7 @@
 import json, os, sys, threading
 from kazoo.client import KazooClient, KazooState
 from kazoo.exceptions import KazooException
+from kazoo.retry import KazooRetry
 
 printing = threading.Lock()
 
@@ -11,16 +12,20 @@ def say(**line):
         print(json.dumps(line), flush=True)
 
 
-zookeeper = KazooClient(os.environ["ZABCHECK_SERVERS"], int(os.environ["ZABCHECK_SESSION_MS"]) / 1000)
+path = os.environ["ZABCHECK_PATH"]
+forever = KazooRetry(max_tries=-1, max_delay=1)
+zookeeper = KazooClient(os.environ["ZABCHECK_SERVERS"], int(os.environ["ZABCHECK_SESSION_MS"]) / 1000,
+                        connection_retry=forever, command_retry=forever.copy())
 stop = threading.Event()  # somebody else may lead from now on
 taking_part = threading.Event()
 
 
 def lead():
     stop.clear()
-    say(event="leader", value=True)
-    stop.wait()
-    say(event="leader", value=False)
+    if taking_part.is_set() and zookeeper.connected:
+        say(event="leader", value=True)
+        stop.wait()
+        say(event="leader", value=False)
 
 
 def take_part(election):
@@ -29,6 +34,10 @@ def take_part(election):
             election.run(lead)
         except KazooException:
             pass  # the connection broke, or the session has expired
+    # kazoo tries only once to delete the znode of a candidate that gives up. If it stays, nobody leads.
+    for name in zookeeper.retry(zookeeper.get_children, path):
+        if name.startswith(election.lock.prefix):
+            zookeeper.retry(zookeeper.delete, f"{path}/{name}", recursive=True)
 
 
 def listen(state):
@@ -43,7 +52,7 @@ for line in sys.stdin:
         zookeeper.start(timeout=30)
     elif request["op"] == "join":
         # One that was cancelled while it led would give up at once.
-        election = zookeeper.Election(os.environ["ZABCHECK_PATH"], os.environ["ZABCHECK_CLIENT"])
+        election = zookeeper.Election(path, os.environ["ZABCHECK_CLIENT"])
         taking_part.set()
         candidate = threading.Thread(target=take_part, args=[election])
         candidate.start()

@@ -57,7 +57,7 @@ function placed(servers: readonly ServerEvent[], { events, zeroMs }: RunRemains)
 
 function countSessions(
   events: readonly Event[],
-): Pick<RunEvidence, "disconnections" | "movedSessions" | "expiredSessions"> {
+): Pick<RunEvidence, "disconnections" | "movedSessions" | "expiredSessions" | "hasPrograms"> {
   const lastServer = new Map<string, string>();
   let [disconnections, movedSessions] = [0, 0];
   const expired = new Set<string>();
@@ -71,7 +71,12 @@ function countSessions(
     }
     if (isInvoluntaryEnd(event)) disconnections++;
   }
-  return { disconnections, movedSessions, expiredSessions: expired.size };
+  return {
+    disconnections,
+    movedSessions,
+    expiredSessions: expired.size,
+    ...(programOf(events) === undefined ? {} : { hasPrograms: true }),
+  };
 }
 
 /** A checker's count; null if the checker was not used or had no cases. */

@@ -32,9 +32,13 @@ function figures(evidence: RunEvidence): readonly string[] {
     ...told(elections, "election", "elections"),
     ...told(deposedLeaders, "deposed leader", "deposed leaders"),
     ...Object.entries(synchronizations ?? {}).map(([kind, count]) => `${count} ${kind}`),
-    ...told(evidence.disconnections, "disconnection", "disconnections"),
-    ...told(evidence.movedSessions, "moved session", "moved sessions"),
-    ...told(evidence.expiredSessions, "expired session", "expired sessions"),
+    ...(evidence.hasPrograms === true
+      ? []
+      : [
+          ...told(evidence.disconnections, "disconnection", "disconnections"),
+          ...told(evidence.movedSessions, "moved session", "moved sessions"),
+          ...told(evidence.expiredSessions, "expired session", "expired sessions"),
+        ]),
     ...told(evidence.unanswered, "unanswered operation", "unanswered operations"),
     ...told(staleReads, "stale read", "stale reads"),
   ];

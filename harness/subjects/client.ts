@@ -228,6 +228,12 @@ export class SubjectClient {
     }
   }
 
+  /** Records the request that the program has not answered, if there is one. */
+  noteUnanswered(): void {
+    const line = this.#program?.unanswered;
+    if (line !== undefined) this.#tell("unanswered", line);
+  }
+
   /** Ends the program and its network. Idempotent. */
   async close(): Promise<void> {
     const program = this.#program;

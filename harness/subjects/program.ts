@@ -18,6 +18,8 @@ const linesPerSecondMax = 10_000;
 const farewellMs = 3_000;
 /** How much of a wrong line a message shows. */
 const shownMax = 120;
+/** How much one copy may write to standard error. A program that logs in an endless loop must not fill the disk. */
+const transcriptMebibytesMax = 64;
 
 export interface SubjectProgramOptions extends BodyOptions {
   /** A file that gets all that the program writes, with what it was sent. */
@@ -32,9 +34,15 @@ export class SubjectProgram {
   readonly #options: SubjectProgramOptions;
   readonly #body: Body;
   readonly #ended: Promise<void>;
-  readonly #waiting = new Map<number, (answer: SubjectAnswer | undefined) => void>();
+  readonly #waiting = new Map<
+    number,
+    { readonly line: string; resolve(answer: SubjectAnswer | undefined): void }
+  >();
   #requests = 0;
   #rest = "";
+  #logged = 0;
+  /** The end of its standard error. */
+  #complaints = "";
   #second = { begunMs: 0, lines: 0 };
   /** True when its end is no surprise. */
   #isOver = false;
@@ -44,9 +52,14 @@ export class SubjectProgram {
     this.#body = body;
     body.stdin.on("error", () => {});
     body.stdout.setEncoding("utf8").on("data", (text: string) => this.#read(text));
-    body.stderr.on("data", (bytes: Buffer) => this.#note(bytes));
+    body.stderr.setEncoding("utf8").on("data", (text: string) => {
+      this.#complaints = (this.#complaints + text).slice(-shownMax);
+      this.#logged += text.length;
+      if (this.#logged <= transcriptMebibytesMax * 2 ** 20) return this.#note(text);
+      this.#fail(`it logged more than ${transcriptMebibytesMax} MiB${this.#lastWords()}`, "let it log less");
+    });
     this.#ended = body.ended.then((how) =>
-      this.#fail(`it ended with ${how}`, "start it by hand to see why", true),
+      this.#fail(`it ended with ${how}${this.#lastWords()}`, "start it by hand to see why", true),
     );
   }
 
@@ -66,14 +79,22 @@ export class SubjectProgram {
     if (this.#isOver) return undefined;
     const request: SubjectRequest = { id: ++this.#requests, op, ...(value === undefined ? {} : { value }) };
     const line = `${JSON.stringify(request)}\n`;
-    this.#note(`> ${line}`);
     return new Promise((resolve) => {
-      this.#waiting.set(request.id, (answer) => {
-        if (answer !== undefined) onAnswer?.(answer);
-        resolve(answer);
+      this.#waiting.set(request.id, {
+        line: line.trim(),
+        resolve(answer) {
+          if (answer !== undefined) onAnswer?.(answer);
+          resolve(answer);
+        },
       });
+      this.#note(`> ${line}`);
       this.#body.stdin.write(line);
     });
+  }
+
+  /** The oldest request without an answer, as it was sent. */
+  get unanswered(): string | undefined {
+    return this.#waiting.values().next().value?.line;
   }
 
   freeze(): void {
@@ -103,13 +124,22 @@ export class SubjectProgram {
     this.#body.kill();
   }
 
-  #note(text: string | Buffer): void {
-    appendFileSync(this.#options.transcript, text);
+  #lastWords(): string {
+    const line = this.#complaints.trim().split("\n").at(-1);
+    return line === "" ? "" : `, and its last error was ${JSON.stringify(line)}`;
+  }
+
+  #note(text: string): void {
+    try {
+      appendFileSync(this.#options.transcript, text);
+    } catch (error) {
+      this.#fail(`its output cannot be stored: ${String(error)}`, "free some disk space");
+    }
   }
 
   #end(): void {
     this.#isOver = true;
-    for (const resolve of this.#waiting.values()) resolve(undefined);
+    for (const { resolve } of this.#waiting.values()) resolve(undefined);
     this.#waiting.clear();
   }
 
@@ -141,7 +171,7 @@ export class SubjectProgram {
       return this.#fail(`it wrote ${shown}, which is not an answer`, expected);
     }
     if (isSubjectEvent(parsed)) return this.#options.onEvent(parsed);
-    const resolve = this.#waiting.get(parsed.id);
+    const resolve = this.#waiting.get(parsed.id)?.resolve;
     if (resolve === undefined) {
       return this.#fail(
         `it answered the request ${parsed.id}, which is not open`,

@@ -81,7 +81,10 @@ export function subjectWorkload(wish: SubjectWish): PreparedWorkload {
       const suffering = client.suffer();
       while (!worker.world.stopping) await task.turn(client, worker);
       await suffering;
-      return () => task.settle(client, worker);
+      return async () => {
+        await task.settle(client, worker);
+        client.noteUnanswered();
+      };
     },
     async read(session) {
       await session.perform({ op: "getChildren", path }, { synced: true });

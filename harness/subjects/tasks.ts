@@ -11,8 +11,8 @@ const holdMs = 200;
 /** Some keep it for longer than a session lasts without its connection, so that somebody else may get it meanwhile. */
 const longHolds = 0.4;
 const longHoldTimeouts = 6;
-/** How many candidates do not wait until it is their turn. */
-const impatience = 0.3;
+/** How many candidates do not wait until it is their turn. Some give up only when others wait behind them. */
+const impatience = 0.7;
 
 /** Takes what only one may have, keeps it for a while, and gives it back. */
 function oneAtATime(take: "acquire" | "lead", give: "release" | "leave"): SubjectTask {
@@ -24,10 +24,10 @@ function oneAtATime(take: "acquire" | "lead", give: "release" | "leave"): Subjec
     async turn(client, { random, world }) {
       await world.sleep(random.between(0, restMs));
       const longMs = longHoldTimeouts * world.options.sessionTimeoutMs;
-      const someMs = random.between(1, random.chance(longHolds) ? longMs : holdMs);
-      const forMs = client.keepMs === 0 ? someMs : client.keepMs;
+      const someMs = (): number => random.between(1, random.chance(longHolds) ? longMs : holdMs);
+      const forMs = client.keepMs === 0 ? someMs() : client.keepMs;
       const isImpatient = take === "lead" && client.keepMs === 0 && random.chance(impatience);
-      const taken = isImpatient ? client.leadWithin(random.between(1, holdMs)) : client.perform(take);
+      const taken = isImpatient ? client.leadWithin(someMs()) : client.perform(take);
       if ((await taken) === undefined) return;
       // One that has lost it may get it back.
       await client.pause(forMs);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { withMeaning } from "../../checkers/index.ts";
+import { checkProgress, withMeaning } from "../../checkers/index.ts";
 import { HistoryBuilder, settlingDraft } from "../../model/index.ts";
 import { judgesOf, programChecks, type ProgramWorkload } from "./program-checks.ts";
 
@@ -87,4 +87,10 @@ test("a reader that never hears of the last configuration is found", async () =>
       .ok("client-1", { version: number, number });
   expect(await violated("configuration", read(2))).toEqual([]);
   expect(await violated("configuration", read(1))).toEqual(["configuration-last"]);
+});
+
+test("a program that leaves a request unanswered is named, with the request", async () => {
+  const history = builder().invoke("client-0", "lead").add(settlingDraft("settling")).at(30e9);
+  history.add({ ...start, f: "unanswered", value: '{"id":2,"op":"join"}' }).add(settlingDraft("settled"));
+  expect(checkProgress(history.events).detail).toContain(`'./mine' does not answer {"id":2,"op":"join"}`);
 });

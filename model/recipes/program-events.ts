@@ -10,9 +10,18 @@ import type { Event, Json } from "../history.ts";
  *   frozen, awake     its process was stopped, and goes on
  *   cut, mended       it lost its network, and has it again
  *   killed            its process has ended, and it believes nothing
+ *   unanswered        the run is over, and it has not answered a request; value: that line
  */
 export type ProgramEvent =
-  "program" | "believes" | "believes-no-more" | "frozen" | "awake" | "cut" | "mended" | "killed";
+  | "program"
+  | "believes"
+  | "believes-no-more"
+  | "frozen"
+  | "awake"
+  | "cut"
+  | "mended"
+  | "killed"
+  | "unanswered";
 
 /** What the event `program` says. */
 export interface ProgramStart {

@@ -23,6 +23,8 @@ export interface RunEvidence {
   /** The number of leaders that lost their quorum while their process was running. */
   readonly deposedLeaders: number | null;
   readonly synchronizations: SynchronizationCounts | null;
+  /** True if the clients were programs. Their connections and sessions are not seen, so the next three figures say nothing. */
+  readonly hasPrograms?: true;
   /** Connections that clients lost without closing them. */
   readonly disconnections: number;
   /** Sessions that continued on another server. */
@@ -79,6 +81,7 @@ export const runEvidenceSchema: z.ZodType<RunEvidence> = z.object({
   elections: count.nullable().describe("leaders that a quorum followed; null without logs"),
   deposedLeaders: count.nullable().describe("leaders that lost their quorum while they were running"),
   synchronizations: z.object({ DIFF: count, TRUNC: count, SNAP: count }).nullable(),
+  hasPrograms: z.literal(true).exactOptional(),
   disconnections: count,
   movedSessions: count,
   expiredSessions: count,

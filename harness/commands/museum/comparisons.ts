@@ -84,7 +84,8 @@ export const comparisons: readonly Comparison[] = [
     flags: async (version, tell) => ({
       system: "etcd",
       clients: 5,
-      time: 20_000,
+      sessionTimeout: 500,
+      time: 40_000,
       subject: await etcd3Election(version, tell),
     }),
     shows: violates("one-holder"),
