@@ -164,8 +164,8 @@ function acknowledged(
             where,
           })),
     );
-    if (entry === undefined) counts.inSnapshotsOnly += 1;
-    else counts.logged += 1;
+    if (entry !== undefined) counts.logged += 1;
+    else if (having.length > 0) counts.inSnapshotsOnly += 1;
     if (having.filter((server) => voters.has(server)).length < quorum) {
       const where = having.length === 0 ? "no server" : namesOf(having);
       broken.push({ operation, summary: `${what} is on ${where}; ${of}` });

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { HistoryBuilder, type Event } from "../../model/index.ts";
-import { firstFinalProcess, testedVerdict, type RunToTest } from "./tested.ts";
+import { firstFinalProcess } from "../../model/processes.ts";
+import { testedVerdict, type RunToTest } from "./tested.ts";
 
 const clients = 2;
 const kill = { startMs: 1000, holdMs: 1000, family: "kill", plan: { target: "leader" } } as const;

@@ -1,5 +1,6 @@
 import type { Verdict } from "../../checkers/index.ts";
 import { clientProcess, type Event, programOf } from "../../model/index.ts";
+import { workerOf } from "../../model/processes.ts";
 import { isStep, type Schedule, stepOf } from "../faults/schedule.ts";
 import { duration } from "../terminal/progress.ts";
 import { outcomesOf, type FaultResult } from "./fault-effects.ts";
@@ -62,9 +63,7 @@ function countOperations({ events, clients }: RunToTest): ReadonlyMap<string, An
   const programs =
     programOf(events) === undefined ? [] : Array.from({ length: clients }, (_, i) => clientProcess(i));
   const isWorker = (process: Event["process"]): boolean =>
-    typeof process === "number"
-      ? process % (clients + 1) < clients && !isFinal(process, clients)
-      : programs.includes(process);
+    typeof process === "number" ? workerOf(process, clients) !== undefined : programs.includes(process);
   for (const event of events) {
     const { process, f, type } = event;
     if (!isWorker(process)) continue;
@@ -130,16 +129,4 @@ function missingSubject({ subject }: RunToTest): readonly string[] {
   return [
     `Nothing tested the workload's own properties: ${subject.map(({ name }) => name).join(", ")} had nothing to judge.`,
   ];
-}
-
-/**
- * The first number of a process that reads through each server in the end; no worker and none of its successors has it. The
- * numbers above are the run's own, too.
- */
-export function firstFinalProcess(clients: number): number {
-  return (clients + 1) * 1_000_000;
-}
-
-function isFinal(process: number, clients: number): boolean {
-  return process >= firstFinalProcess(clients);
 }

@@ -1,7 +1,8 @@
 import type { Verdict } from "../../checkers/index.ts";
 import type { Cluster } from "../../clusters/index.ts";
 import { OperationError } from "../../model/index.ts";
-import { firstFinalProcess, isAnswer } from "../evidence/tested.ts";
+import { firstFinalProcess } from "../../model/processes.ts";
+import { isAnswer } from "../evidence/tested.ts";
 import { duration } from "../terminal/progress.ts";
 import type { Settle } from "../workloads/workload.ts";
 import type { FaultRunner } from "./fault-runner.ts";

@@ -123,6 +123,7 @@ export function followed<S extends Value, State extends ServiceState<S>>(
   follow: (next: State, client: Client, before: S, taken: Taken) => void,
 ): Action<State>[] {
   return actions.map(({ name, effect, ...rest }) => ({
+    wrapped: effect,
     ...(rest as object as Action<State>),
     name,
     effect: (now, next, ...parameters) => {

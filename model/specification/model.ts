@@ -35,6 +35,8 @@ export interface Action<State> {
   /** The parameter lists to try in each state. Each one for which the action is enabled gives a successor. */
   readonly parameters: ParameterLists<State, readonly Value[]>;
   readonly effect: Effect<State, readonly Value[]>;
+  /** The effect that has the guards, if `effect` only calls it and adds to it. Pages show these guards. */
+  readonly wrapped?: Effect<never, readonly Value[]>;
   /** Who acts: the lane in a space-time diagram. By default the first identity among the parameters. */
   readonly actor?: (...parameters: readonly Value[]) => Identity | undefined;
   /** True for faults such as crashes, timeouts and lost messages. */

@@ -26,6 +26,10 @@ export function refinement<State>(
   name: Named,
   { initial, abstract, of }: Refinement<State>,
 ): StepProperty<State> {
+  if (!Array.isArray(initial) || !Array.isArray(abstract?.initial) || typeof of !== "function")
+    throw new ModelError(
+      "refinement expects { initial: your states, abstract: a built model, of: (now) => its state }",
+    );
   const [example] = abstract.initial as readonly { readonly [variable: string]: Value }[];
   const compared = Object.keys(example!).filter((variable) => !abstract.ghosts?.includes(variable as never));
   const keyOf = (state: object): string =>

@@ -6,7 +6,7 @@ export function faultColour(family: string): string {
 /** The styles of every page, light and dark. The names of colours say what they mean. */
 export const styleSheet: string = `
 :root {
-  --page: #f7f7f5; --card: #ffffff; --ink: #1d2129; --soft: #5d6573; --faint: #8b93a1; --line: #e3e4e0; --well: #f1f1ee;
+  --page: #f7f7f5; --card: #ffffff; --ink: #1d2129; --soft: #5d6573; --faint: #6b7381; --line: #e3e4e0; --well: #f1f1ee;
   --holds: #1b7f4b; --holds-well: #e4f4ea; --violated: #c2255c; --violated-well: #fdeaf0; --unknown: #9a6700; --unknown-well: #fdf3d8; --known-defect: #b4441a; --known-defect-well: #fce9df;
   --read: #4479d6; --write: #14917f; --fail: #a9b0bc; --info: #d99a1c; --other: #8d7bd8;
   --partition: #d9730d; --loss: #c98a1b; --delay: #b5942a; --reset: #e2551f; --kill: #c92a2a; --pause: #7048e8;
@@ -17,7 +17,7 @@ export const styleSheet: string = `
 }
 @media (prefers-color-scheme: dark) {
   :root {
-    --page: #14161a; --card: #1c1f25; --ink: #e6e8ec; --soft: #a3abb8; --faint: #747d8c; --line: #2d323b; --well: #23272e;
+    --page: #14161a; --card: #1c1f25; --ink: #e6e8ec; --soft: #a3abb8; --faint: #8f98a7; --line: #2d323b; --well: #23272e;
     --holds: #4cc38a; --holds-well: #15301f; --violated: #ff6b97; --violated-well: #3a1623; --unknown: #e8b33f; --unknown-well: #33280d; --known-defect: #f08a5d; --known-defect-well: #3a1e12;
     --read: #6c9cf0; --write: #3fbfab; --fail: #626b79; --info: #e3ae45; --other: #a797ee;
     --partition: #f08c3a; --loss: #e0a93f; --delay: #cdb04f; --reset: #ff7a4a; --kill: #ff6b6b; --pause: #9775fa;

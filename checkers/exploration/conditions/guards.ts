@@ -16,7 +16,7 @@ import {
  * Empty if it has none at its beginning, or if its text cannot be read.
  */
 export function guardsOf(action: Action<unknown>, parameters: readonly Value[]): readonly string[] {
-  const text = functionText(action.effect);
+  const text = functionText(action.wrapped ?? action.effect);
   if (text === undefined) return [];
   // The first two parameters are the states.
   const names = new Map<string, string>();

@@ -1,4 +1,4 @@
-import { showCall } from "../states/show-value.ts";
+import { showCall, showValue } from "../states/show-value.ts";
 import type { EncodedValue } from "../states/value-codec.ts";
 import { describeReturn } from "./broken-promise.ts";
 import { changeLines } from "./changes.ts";
@@ -13,6 +13,8 @@ export interface StepDetails {
   readonly changes: boolean;
   /** Variables whose changes are not shown. */
   readonly hidden: readonly string[];
+  /** True if the model has several initial states. Then a path says where it begins. */
+  readonly hasSeveralStarts?: boolean;
 }
 
 const indent = "       ";
@@ -25,7 +27,13 @@ export function pathLines(
 ): readonly string[] {
   const watched = (state: Counterexample["initial"]): readonly string[] =>
     watch(state).map((line) => indent + line);
-  const first = watched(initial);
+  const variables =
+    details.hasSeveralStarts === true ? Object.entries(initial as Record<string, EncodedValue>) : [];
+  const shown = variables.filter(([name]) => !details.hidden.includes(name));
+  const first = [
+    ...shown.map(([name, value]) => `${indent}${name}: ${showValue(value)}`),
+    ...watched(initial),
+  ];
   const repeats = loop === undefined || loop.at === steps.length ? -1 : loop.at;
   const again = "     the next steps repeat forever:";
   const lost = `     from here on, ${property} cannot be reached; the next steps show why:`;

@@ -343,6 +343,9 @@ function judgementOf(
     const detail = `not broken in ${(walks?.count ?? 0).toLocaleString("en")} random walks; ${bounds}`;
     return { name, verdict: "unknown", detail };
   }
+  // The state that broke another property may break this one, too.
+  if (ending === "violation")
+    return { name, verdict: "unknown", detail: `not decided in ${bounds}: ${describeEnding(ending)}` };
   if (ending !== "complete") {
     return { name, verdict: "unknown", detail: `not broken in ${bounds}, but ${describeEnding(ending)}` };
   }

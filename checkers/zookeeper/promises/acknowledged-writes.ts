@@ -7,7 +7,7 @@ import type { KnownWrite } from "../replay/known-writes.ts";
 import type { LostWrite, LostWrites } from "./lost-writes.ts";
 
 /** The number of lost writes in the sentence. The evidence lists more of them. */
-const namedMax = 10;
+const namedMax = 3;
 const evidenceMax = 1000;
 
 /** Every acknowledged write is visible in all later answers. */

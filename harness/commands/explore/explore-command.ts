@@ -85,7 +85,15 @@ export async function exploreCommand(words: readonly string[]): Promise<void> {
   else {
     const variant = found.definition.variants?.[flags.variant ?? ""]?.summary;
     const hidden = hiddenVariables(model, flags.hide ?? []);
-    const shown = { ...telling, changes: flags.changes === true, hidden, watch, whyOf, variant };
+    const shown = {
+      ...telling,
+      changes: flags.changes === true,
+      hidden,
+      watch,
+      whyOf,
+      variant,
+      hasSeveralStarts: model.initial.length > 1,
+    };
     for (const line of [...linesOf(explored, shown, directory), ...written]) print(line);
     if (directory !== null) print(`report: ${directory}/report.html`);
   }

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { livenessOf, thisOwner, type Owner } from "../../../clusters/index.ts";
 import { OperationError } from "../../../model/index.ts";
 import { nightFiles, type NightEnding, type JobResult } from "../summary/index.ts";
-import { nextJob, type Capacity } from "./admission.ts";
+import { nextJob, type Capacity } from "./next-job.ts";
 import { killGroup } from "./child.ts";
 import { freeBytes, freeBytesMin, Reserve } from "./disk-space.ts";
 import type { Job } from "./job.ts";

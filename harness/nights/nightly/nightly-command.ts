@@ -14,7 +14,7 @@ import {
 } from "../../terminal/index.ts";
 import type { NightlyFlags } from "./flags.ts";
 import { readLogPatterns } from "../../run/index.ts";
-import type { Capacity } from "./admission.ts";
+import type { Capacity } from "./next-job.ts";
 import { makeDisplay, type Display } from "./display.ts";
 import { openNight, type Night } from "./night.ts";
 import { parsePlan, planText, readPlan, type NightlyPlan, type WrittenPlan } from "./plan.ts";

@@ -4,7 +4,7 @@ import type { Redis } from "ioredis";
 import { OperationError } from "../../../model/index.ts";
 import type { WorkerFlags } from "./flags.ts";
 import { ownCommand, version, withInterruption } from "../../terminal/index.ts";
-import { nextJob, type Capacity } from "../nightly/admission.ts";
+import { nextJob, type Capacity } from "../nightly/next-job.ts";
 import { lineOf } from "../nightly/display.ts";
 import { doJob } from "../nightly/do-job.ts";
 import type { Disposition } from "../nightly/job-result.ts";

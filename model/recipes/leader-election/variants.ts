@@ -31,7 +31,8 @@ function deciding(decide: Parameters<typeof mistaken>[2]): ElectionChange["candi
 export const elections: Variants<ElectionChange> = {
   recipe: { summary: "the recipe", holds: true, change: { candidate: unchanged } },
   "no-protection": {
-    summary: "a create whose reply was lost is repeated without looking for the first znode",
+    summary:
+      "a create whose reply was lost is repeated without looking for the first znode, which then blocks the queue",
     holds: false,
     property: "SomebodyWillLead",
     source: "ZooKeeper FAQ, recoverable errors; Curator's protected create",

@@ -48,7 +48,7 @@ export function serviceExplanation(
     case "LoseReply":
       return request === null
         ? undefined
-        : `ZooKeeper does what ${name} asked for: ${requestWords(request)}. But the reply is lost, so ${name} does not know that it was done.`;
+        : `ZooKeeper does it, but the reply is lost, so ${name} does not know that it was done: ${requestWords(request)}.`;
     case "LoseRequest":
       return request === null
         ? undefined

@@ -7,7 +7,7 @@ import { askModel } from "../explore/ask-model.ts";
 import { NextSteps } from "../explore/next.tsx";
 import type { ChosenPath } from "../explore/walk.ts";
 import { PathView } from "./path-view.tsx";
-import type { ShownPath } from "./path.ts";
+import { explainedAt, type ShownPath } from "./path.ts";
 import { Save } from "./save.tsx";
 
 /** A counterexample, and what could happen instead or after it. */
@@ -45,11 +45,15 @@ export function Found({
 /** What is wrong, in a few lines for somebody who sees the model for the first time. */
 function Story({
   exploration: { result, about },
-  shown: { path, details },
+  shown,
 }: {
   readonly exploration: KeptExploration;
   readonly shown: ShownPath;
 }): ComponentChild {
+  const { path, details } = shown;
+  const faults = path.steps.flatMap(({ fault }, i) =>
+    fault ? [`Step ${i + 1}: ${explainedAt(shown, i + 1)}`] : [],
+  );
   const isWitness = path.kind === "witness";
   const meaning = [...result.verdicts, ...result.witnesses].find(
     ({ name }) => name === path.property,
@@ -59,7 +63,8 @@ function Story({
     ["The model", about?.summary],
     ["Seeded defect", about?.variant],
     [isWitness ? "Shown" : "Expected", meaning],
-    [isWitness ? "Last step" : "Instead", last],
+    ["Faults", faults.length === 0 ? undefined : faults.join(" ")],
+    ["Last step", last],
   ] as const;
   return (
     <dl class="story">

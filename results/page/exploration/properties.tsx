@@ -31,8 +31,8 @@ export function Properties({
       ))}
       <details>
         <summary>
-          {broken.length > 0 ? "The other properties" : "Properties"}: {holding === 0 ? "none" : holding}{" "}
-          tested here and {holding === 1 ? "holds" : "hold"}
+          {broken.length > 0 ? "The other properties" : "Properties"}:{" "}
+          {holding === 0 ? "none applies" : holding === 1 ? "1 holds" : `${holding} hold`} here
         </summary>
         {others.map((each) => (
           <Property key={each.name} property={each} step={step} />

@@ -152,6 +152,7 @@ export function VariableChoice({
 
 /** Variables that say nothing about this path: they have one value from its beginning to its end. */
 export function unchangedVariables({ path }: ShownPath): readonly string[] {
+  if (path.steps.length === 0) return [];
   const changed = new Set(path.steps.flatMap(({ changes }) => changes.map(({ entry }) => variableOf(entry))));
   return Object.keys(path.initial as object).filter((name) => !changed.has(name));
 }

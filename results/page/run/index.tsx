@@ -74,6 +74,6 @@ function RunFacts({
 
 /** What was judged from several runs has no operations of its own. */
 function leadOf(manifest: Manifest): string {
-  if (manifest.parameters["runs"] !== undefined) return "The verdicts hold for the runs below.";
+  if (manifest.parameters["runs"] !== undefined) return "The verdicts are about the runs below.";
   return manifest.outcome === null ? "" : boundsOf(manifest);
 }

@@ -68,9 +68,10 @@ function OpenHistory({
   const window = useTimeWindow(history, parameters, marked);
   const grouping = groupings.find((each) => each === parameters.get("by")) ?? "process";
   const filter = filterOf(parameters);
+  const clients = files.manifest?.parameters["clients"];
   const lanes = useMemo(
-    () => arrangeLanes(history, grouping, filter),
-    [history, grouping, filter.process, filter.key, filter.server, filter.outcome],
+    () => arrangeLanes(history, grouping, filter, typeof clients === "number" ? clients : undefined),
+    [history, clients, grouping, filter.process, filter.key, filter.server, filter.outcome],
   );
   const servers = useServers(files, history);
   const bands = useMemo(

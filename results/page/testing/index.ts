@@ -69,7 +69,7 @@ export interface PageTests {
 }
 
 /**
- * Prepares the tests of a file: builds the page from the current sources, starts a browser, and ends it. Each look fails
+ * Prepares the tests of a file: builds the page unless `npm test` has done so, starts a browser, and ends it. Each look fails
  * if the page reports an error, breaks its policy, or asks for anything from elsewhere.
  */
 export function pageTests(): PageTests {
@@ -82,8 +82,10 @@ export function pageTests(): PageTests {
   beforeAll(async () => {
     if (!hasBrowser) return;
     const built = join(folder, "page");
-    await build({ root: fileURLToPath(new URL("..", import.meta.url)), build: { outDir: built } });
-    files = readPageFiles(built);
+    const isBuilt = process.env["MODE"] === "built";
+    if (!isBuilt)
+      await build({ root: fileURLToPath(new URL("..", import.meta.url)), build: { outDir: built } });
+    files = isBuilt ? readPageFiles() : readPageFiles(built);
     browser = await chromium.launch({ executablePath: browserPath, args: flags });
   }, 900_000);
   afterAll(async () => {

@@ -48,7 +48,7 @@ export function Charts({ history, lanes, window, shades }: Scene): ComponentChil
     <figure class="rates">
       <figcaption>
         <span class="legend">
-          Latency:
+          Latency of answers:
           {lines.map(({ name, colour }) => (
             <Swatch key={name} name={name} colour={colour} />
           ))}

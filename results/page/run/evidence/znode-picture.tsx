@@ -7,8 +7,8 @@ import type { History } from "../history/history.ts";
 import { kindOf } from "../history/history-intake.ts";
 import { kinds } from "../history/operation-table.ts";
 
-/** The greatest number of operations in the picture, besides the evidence. */
-const othersMax = 5;
+/** Other writes fill the picture up to this many operations. More would push the evidence out of view. */
+const filledUpTo = 4;
 const involvedMax = 24;
 const rowHeight = 44;
 /** Of the time between two moments, while an operation is going on and while there is none. */
@@ -126,7 +126,11 @@ function around(history: History, numbers: ReadonlyMap<number, number>, key: num
   const until = involved.reduce((latest, row) => Math.max(latest, operations.end[row]!), 0);
   const from = involved.reduce((earliest, row) => Math.min(earliest, operations.start[row]!), Infinity);
   const others: number[] = [];
-  for (let row = operations.count - 1; row >= 0 && others.length < othersMax && key !== 0; row--) {
+  for (
+    let row = operations.count - 1;
+    row >= 0 && involved.length + others.length < filledUpTo && key !== 0;
+    row--
+  ) {
     const isNear = operations.start[row]! <= until && operations.end[row]! >= from;
     if (operations.key[row] !== key || !isNear || numbers.has(row)) continue;
     if (kindOf(functions.at(operations.f[row]!), "ok") === "write") others.push(row);

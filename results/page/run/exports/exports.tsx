@@ -17,14 +17,16 @@ export function Exports({ history, window, lanes, bands }: Scene): ComponentChil
       const seen = await seenOperations(history, lanes, window);
       if (program === "Perfetto") {
         save("trace.json", perfettoTrace(seen, lanes.labels, bands));
-        say(`Open trace.json in ui.perfetto.dev: ${count(seen.length)} operations.`);
+        say(
+          `Open trace.json in ui.perfetto.dev: ${count(seen.length)} operations. These are the ones in view.`,
+        );
       } else if (seen.length > shivizMax) {
         say(
           `ShiViz can show ${count(shivizMax)} operations, and here are ${count(seen.length)}: zoom in, or filter.`,
         );
       } else {
         save("shiviz.log", [shivizLog(seen)]);
-        say(`Open shiviz.log in ShiViz: ${count(seen.length)} operations.`);
+        say(`Open shiviz.log in ShiViz: ${count(seen.length)} operations. These are the ones in view.`);
       }
     } catch (error) {
       say(`The operations cannot be read: ${error instanceof Error ? error.message : String(error)}`);

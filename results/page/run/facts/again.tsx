@@ -14,7 +14,7 @@ export function boundsOf({ parameters, operations, schedule, cluster }: Manifest
   const virtual = cluster.kind === "embedded" ? " of virtual time" : "";
   const by = typeof clients === "number" ? ` by ${clients} clients` : "";
   const defect = cluster.defect === null ? "" : `, with the seeded defect ${cluster.defect}`;
-  return `${count(operations)} operations${time}${virtual}${by}, ${schedule.length} faults scheduled${defect}. The verdicts hold for this history.`;
+  return `${count(operations)} operations${time}${virtual}${by}, ${schedule.length} faults scheduled${defect}. The verdicts are about this history only.`;
 }
 
 /** How to repeat the run, and its result as text. */

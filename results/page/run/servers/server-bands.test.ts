@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { Event } from "../../../../model/history.ts";
 import { messagesIn } from "./messages.ts";
-import { serverBand } from "./server-bands.ts";
+import { serverBand, withLeaders } from "./server-bands.ts";
 
 const zeroMs = Date.UTC(2026, 0, 2, 3, 4, 5);
 
@@ -69,4 +69,13 @@ it("shows the messages that arrived, without pings, and without a torn last line
   expect(messagesIn(text, (timeMs) => timeMs - 1000)).toEqual([
     { at: 1, from: "server-1", to: "server-2", label: "PROPOSAL 0x100000007 session 0x1 op setData" },
   ]);
+});
+
+it("names the leader that a server follows", () => {
+  const bands = ["leads, epoch 1", "leads, epoch 2", "follows, epoch 2"].map((label, i) => ({
+    label: `server-${i + 1}`,
+    spans: [{ from: 0, to: 1, label, colour: "" }],
+    moments: [],
+  }));
+  expect(withLeaders(bands)[2]?.spans[0]?.label).toBe("follows server-2, epoch 2");
 });

@@ -134,3 +134,15 @@ function hitsOf(server: string, events: readonly Event[], originNs: number, span
     return state === undefined ? [] : [{ state, from: startNs - originNs, to: endNs - originNs }];
   });
 }
+
+/** Names the leader in the spans of followers and observers: the server that led the same epoch. */
+export function withLeaders(bands: readonly Band[]): readonly Band[] {
+  const leaderOf = (epoch: string): string | undefined =>
+    bands.find(({ spans }) => spans.some(({ label }) => label === `${words.leads}, ${epoch}`))?.label;
+  const named = (span: Span): Span => {
+    const [role, epoch = ""] = span.label.split(", ");
+    const leader = role === words.follows || role === words.observes ? leaderOf(epoch) : undefined;
+    return leader === undefined ? span : { ...span, label: `${role} ${leader}, ${epoch}` };
+  };
+  return bands.map((band) => ({ ...band, spans: band.spans.map(named) }));
+}

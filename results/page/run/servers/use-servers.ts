@@ -5,7 +5,7 @@ import { store } from "../../common/store.ts";
 import type { History } from "../history/history.ts";
 import type { Arrow, Band } from "../timeline/bands.ts";
 import { messagesIn } from "./messages.ts";
-import { serverBand } from "./server-bands.ts";
+import { serverBand, withLeaders } from "./server-bands.ts";
 
 /** What is known of a run besides its history. */
 export interface RunFiles {
@@ -69,5 +69,5 @@ async function readServers({ listing, manifest }: RunFiles, history: History): P
         messagesIn(text, at).filter(({ at }) => at >= 0 && at <= spanNs),
       )
     : [];
-  return { bands, messages: messages ?? [], problems };
+  return { bands: withLeaders(bands), messages: messages ?? [], problems };
 }

@@ -14,6 +14,13 @@ test("a process that replaces another one gets its row, and what clients do abov
   expect([...lanes.laneOf]).toEqual([2, 0, 1, 0, 0]);
 });
 
+test("in a run, a process gets the row of its own client, whichever row is free", () => {
+  const builder = new HistoryBuilder().invoke(2, "create").ok(2);
+  builder.invoke(0, "getData").invoke(1, "getData").info(0).info(1).invoke(4, "getData").ok(4);
+  const { labels, laneOf } = arrangeLanes(historyOf(builder.events), "process", {}, 2);
+  expect([...laneOf].map((lane) => labels[lane])).toEqual(["harness", "client 0", "client 1", "client 1"]);
+});
+
 test("rows by znode hold what happens at once below each other", () => {
   const builder = new HistoryBuilder();
   const get = (process: number, path: string): unknown => builder.invoke(process, "getData", { path });

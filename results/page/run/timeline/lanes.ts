@@ -1,3 +1,4 @@
+import { workerOf } from "../../../../model/processes.ts";
 import type { History } from "../history/history.ts";
 import { kinds, type Kind } from "../history/operation-table.ts";
 
@@ -41,10 +42,16 @@ export interface Lanes {
 /** The greatest number of rows of one key or server. What happens at once beyond that covers each other. */
 const rowsOfGroupMax = 24;
 
-export function arrangeLanes(history: History, grouping: Grouping, filter: Filter = {}): Lanes {
+/** `clients`: how many the run had; undefined for a history that somebody else recorded. */
+export function arrangeLanes(
+  history: History,
+  grouping: Grouping,
+  filter: Filter = {},
+  clients?: number,
+): Lanes {
   const { count, start, end } = history.operations;
   const passes = passesOf(history, filter);
-  const { groupOf, labels } = grouping === "process" ? workers(history) : named(history, grouping);
+  const { groupOf, labels } = grouping === "process" ? workers(history, clients) : named(history, grouping);
   const rowsOfGroups: { readonly freeAt: number[]; readonly lanes: number[] }[] = labels.map(() => ({
     freeAt: [],
     lanes: [],
@@ -148,9 +155,9 @@ function named({ operations, keys, servers }: History, grouping: "key" | "server
 
 /**
  * One group for each worker. An operation with an unknown outcome ends its process, and the worker continues under a new
- * number (Jepsen's rule). So a process takes the row of one that has ended before it began.
+ * number (Jepsen's rule). If the number of clients is unknown, a process takes the row of any that ended before it began.
  */
-function workers({ operations, processes }: History): Groups {
+function workers({ operations, processes }: History, clients: number | undefined): Groups {
   const { count, process, start, end } = operations;
   const first = new Float64Array(processes.length).fill(-1);
   const last = new Float64Array(processes.length);
@@ -166,9 +173,13 @@ function workers({ operations, processes }: History): Groups {
   const groups = new Int32Array(processes.length);
   const rows: { readonly name: string; readonly isNumber: boolean; until: number }[] = [];
   for (const number of order) {
-    const name = processes.at(number);
+    const own = processes.at(number);
+    const isKnown = clients !== undefined && /^\d+$/.test(own);
+    const name = isKnown ? String(workerOf(Number(own), clients) ?? "harness") : own;
     const isNumber = /^\d+$/.test(name);
-    let row = rows.findIndex((each) => isNumber && each.isNumber && each.until <= first[number]!);
+    let row = rows.findIndex((each) =>
+      isKnown ? each.name === name : isNumber && each.isNumber && each.until <= first[number]!,
+    );
     if (row === -1) row = rows.push({ name, isNumber, until: 0 }) - 1;
     rows[row]!.until = last[number]!;
     groups[number] = row;

@@ -67,7 +67,9 @@ export function Timeline(scene: Scene): ComponentChild {
       lane < lanes.labels.length && y < sheet.height;
       lane++, y += laneHeight
     ) {
-      drawText(context, visible(lanes.labels[lane]!), 0, y + laneHeight / 2, gutterOf(sheet.width) - 20);
+      // Paths differ at their ends.
+      const label = lanes.labels[lane]!.replace(/^\/.*\//s, "…/");
+      drawText(context, visible(label), 0, y + laneHeight / 2, gutterOf(sheet.width) - 20);
     }
     drawOperations(sheet, lanes, window, rows, { marked, selected, found }, (operation) =>
       texts.of(operation),

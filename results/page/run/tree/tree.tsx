@@ -36,17 +36,27 @@ export function Tree(props: {
   );
 }
 
-/** The log with the most transactions, and the clients' answers if the run has none that can be read here. */
-async function readTree({ listing }: RunFiles, history: History): Promise<TreeHistory> {
+const answers = "answers";
+
+/** The servers whose logs can be read here, the longest log first; and the clients' answers, which show lost writes, too. */
+function sourcesOf({ listing }: RunFiles): readonly string[] {
   const logs = listing.files.filter(({ path }) => /^servers\/[^/]+\/log\.jsonl$/.test(path));
-  const [longest] = logs.toSorted((one, other) => other.bytes - one.bytes);
-  const observed = await history.file.tree();
-  if (longest === undefined) return { ...observed, source: "What clients' answers showed" };
-  const changes = changesInLog(await store.text(listing.entry.id, longest.path));
+  return [
+    ...logs.toSorted((one, other) => other.bytes - one.bytes).map(({ path }) => path.split("/")[1]!),
+    answers,
+  ];
+}
+
+function titleOf(source: string): string {
+  return source === answers ? "What clients' answers showed" : `The transaction log of ${source}`;
+}
+
+async function readTree({ listing }: RunFiles, history: History, source: string): Promise<TreeHistory> {
+  const observed = { ...(await history.file.tree()), source: titleOf(source) };
+  if (source === answers) return observed;
   return {
-    changes,
-    watches: observed.watches,
-    source: `The transaction log of ${longest.path.split("/")[1]!}`,
+    ...observed,
+    changes: changesInLog(await store.text(listing.entry.id, `servers/${source}/log.jsonl`)),
   };
 }
 
@@ -59,17 +69,34 @@ function OpenTree({
   readonly files: RunFiles;
   readonly parameters: URLSearchParams;
 }): ComponentChild {
-  const read = useLoaded(() => readTree(files, history), [files.listing.entry.id, history]);
+  const sources = sourcesOf(files);
+  const source = sources.find((each) => each === parameters.get("source")) ?? sources[0]!;
+  const read = useLoaded(() => readTree(files, history, source), [files.listing.entry.id, history, source]);
   return (
-    <Show loaded={read} what="the znodes">
-      {(tree) =>
-        tree.changes.length === 0 ? (
-          <p>This history names no znode with its zxid.</p>
-        ) : (
-          <TreeAt tree={tree} history={history} parameters={parameters} />
-        )
-      }
-    </Show>
+    <>
+      <label>
+        Read from{" "}
+        <select
+          value={source}
+          onChange={({ currentTarget }) => setParameters({ source: currentTarget.value })}
+        >
+          {sources.map((each) => (
+            <option key={each} value={each}>
+              {each === answers ? "the clients' answers" : `the log of ${each}`}
+            </option>
+          ))}
+        </select>
+      </label>
+      <Show loaded={read} what="the znodes">
+        {(tree) =>
+          tree.changes.length === 0 ? (
+            <p>This history names no znode with its zxid.</p>
+          ) : (
+            <TreeAt tree={tree} history={history} parameters={parameters} />
+          )
+        }
+      </Show>
+    </>
   );
 }
 
@@ -154,7 +181,10 @@ function TreeAt({
             ))}
       </p>
       {zxids[place] === zxid ? null : (
-        <p class="issue">No transaction {hex(zxid)} is there: this is the state before it.</p>
+        <p class="issue">
+          This source has no transaction {hex(zxid)}, so this is the state before it. A lost write shows only
+          in the clients' answers.
+        </p>
       )}
       {isComparing ? (
         <Differences differences={differenceOf(changes, Math.min(since, zxid), Math.max(since, zxid))} />

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { nextJob } from "./admission.ts";
+import { nextJob } from "./next-job.ts";
 import { job } from "../testing/jobs.ts";
 import type { Job } from "./job.ts";
 
