@@ -1,10 +1,11 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { logFile, logRecord } from "../../clusters/index.ts";
 import type { Event, Transaction } from "../../model/index.ts";
 import { faultsProcess } from "../run/fault-runner.ts";
+import { writeReadableLog } from "./readable-log.ts";
 import { judgeDisks } from "./judge-disks.ts";
 
 let folder = "";
@@ -104,4 +105,12 @@ test("is unknown if the disks were not collected or are empty", () => {
 test("judges a single server by its answers", () => {
   put("server-1", logFile(transactions));
   expect(judgeDisks({ folder, events, voters: ["server-1"] })).toMatchObject([{ verdict: "holds" }]);
+});
+
+test("the page gets the log that reaches furthest without a gap", () => {
+  put("server-1", logFile(transactions.toSpliced(1, 1)));
+  put("server-2", logFile(transactions.toSpliced(2, 1)));
+  judgeDisks({ folder, events, voters, onRead: (disks) => writeReadableLog(folder, disks) });
+  const text = readFileSync(join(folder, "server-2", "log.jsonl"), "utf8");
+  expect(text.match(/0x1\d{8}\b/g)).toEqual(["0x100000001", "0x100000002"]);
 });

@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { checkTransactionLogs, type Verdict } from "../../checkers/index.ts";
 import { readServerDisks, serversOf, type Fault, type ServerName } from "../../clusters/index.ts";
-import type { Event } from "../../model/index.ts";
+import type { Event, ServerDisk } from "../../model/index.ts";
 import { faultsProcess } from "../run/fault-runner.ts";
 
 /** The disks of a run's servers, and the clients' history. */
@@ -11,6 +11,8 @@ export interface DiskRemains {
   readonly folder: string;
   readonly events: readonly Event[];
   readonly voters: readonly ServerName[];
+  /** Gets the decoded disks, so that nobody has to read them again. */
+  readonly onRead?: (disks: readonly ServerDisk[]) => void;
 }
 
 const named = {
@@ -22,14 +24,16 @@ const named = {
  * Judges the transaction logs and snapshots of a run's servers together with its history, like `check-logs`. Returns
  * a verdict for each property that does not hold. If all hold, it returns one verdict named `disks`.
  */
-export function judgeDisks({ folder, events, voters }: DiskRemains): readonly Verdict[] {
+export function judgeDisks({ folder, events, voters, onRead }: DiskRemains): readonly Verdict[] {
   const directories = existsSync(folder) ? readdirSync(folder).map((name) => join(folder, name)) : [];
   if (directories.length === 0) {
     return [{ ...named, verdict: "unknown", detail: "The servers' disks could not be collected." }];
   }
   try {
     const damaged = damagedOnPurpose(events);
-    const verdicts = checkTransactionLogs(readServerDisks(directories), { history: events, voters, damaged });
+    const disks = readServerDisks(directories);
+    onRead?.(disks);
+    const verdicts = checkTransactionLogs(disks, { history: events, voters, damaged });
     const wrong = verdicts.filter(({ verdict }) => verdict !== "holds");
     return wrong.length === 0 ? [agreement(verdicts, directories.length)] : wrong;
   } catch (error) {

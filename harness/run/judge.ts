@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { withLikelyIssues, withMeaning, withSameCauses, worst, type Verdict } from "../../checkers/index.ts";
 import { renderRun, type RunDirectory } from "../../results/index.ts";
+import { writeReadableLog } from "../evidence/readable-log.ts";
 import { judgeDisks } from "../evidence/judge-disks.ts";
 import { judgeMessages } from "../evidence/judge-messages.ts";
 import { judgeServers } from "../evidence/judge-servers.ts";
@@ -38,7 +39,10 @@ export async function judge(
   const { events } = world.recorder;
   if (cluster.kind === "embedded" || cluster.kind === "docker") {
     progress.stage("comparing the servers' disks");
-    verdicts.push(...judgeDisks({ folder: directory.file("servers"), events, voters: cluster.voters }));
+    const folder = directory.file("servers");
+    // Embedded servers write a readable log themselves.
+    const readable = cluster.kind === "docker" ? { onRead: writeReadableLog.bind(undefined, folder) } : {};
+    verdicts.push(...judgeDisks({ folder, events, voters: cluster.voters, ...readable }));
   }
   if (existsSync(directory.file("messages"))) {
     progress.stage("comparing the servers' messages with the model of Zab");

@@ -47,7 +47,7 @@ a { color: var(--read); }
 .messages .unexplained line { stroke: var(--violated); stroke-width: 2.6; } .messages .unexplained text { fill: var(--violated); font-weight: 600; }
 .meaning { color: var(--soft); font-size: 13px; }
 .subtitle { color: var(--soft); margin: 6px 0 0; }
-.lead { margin: 10px 0 0; max-width: 90ch; }
+.lead { margin: 10px 0 14px; max-width: 90ch; }
 section { background: var(--card); border: 1px solid var(--line); border-radius: 12px; padding: 18px 20px; margin-bottom: 18px; }
 .badge { display: inline-flex; align-items: center; gap: 5px; padding: 2px 10px; border-radius: 999px; font-weight: 600; font-size: 13px; white-space: nowrap; }
 .top .badge { font-size: 15px; padding: 4px 14px; }

@@ -7,7 +7,7 @@ import { nightsBefore, type Listing } from "../page/common/data.ts";
 import type { StoreReader } from "./store-reader.ts";
 
 /** Files that no view shows: a report cannot contain itself, and servers' disks are not for browsers. */
-const leftOut = /^report\.html$|^servers\/[^/]+\/version-2\//;
+const leftOut = /^report\.html$|^servers\/.+\/version-2\//;
 /** Beyond this size, a file is compressed less, because that would take too long. */
 const thoroughBytesMax = 50_000_000;
 

@@ -75,6 +75,17 @@ export const confirmations: readonly Confirmation[] = [
     ],
   },
   {
+    id: 3642,
+    outcome: "violated",
+    measured: [],
+  },
+  {
+    id: 3023,
+    outcome: "known-defect",
+    // From the fix on, a follower has no such thread before UPTODATE.
+    measured: [],
+  },
+  {
     id: 2845,
     outcome: "violated",
     measured: [

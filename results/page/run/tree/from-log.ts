@@ -9,10 +9,11 @@ import {
 } from "../../../../model/sequential/index.ts";
 import type { Change } from "./changes.ts";
 
-/** A line of `log.jsonl`, which embedded servers leave. */
+/** A line of `log.jsonl`. */
 type Line = Omit<TransactionHeader, "zxid"> & {
   readonly zxid: string;
-  readonly committed: boolean;
+  /** Only embedded servers know it. */
+  readonly committed?: boolean;
   readonly body: TransactionBody;
 };
 
@@ -27,7 +28,7 @@ export function changesInLog(text: string): readonly Change[] {
     .filter((line) => line !== "")
     .flatMap((line) => {
       const { committed, body, ...rest } = JSON.parse(line) as Line;
-      if (!committed) return [];
+      if (committed === false) return [];
       const header = { ...rest, zxid: Number(rest.zxid) };
       const bodies = body.type === "multi" ? body.transactions : [body];
       const touched = bodies.flatMap((part) => pathsOf(part, tree, header.session));

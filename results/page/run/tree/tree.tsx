@@ -70,7 +70,9 @@ function OpenTree({
   readonly parameters: URLSearchParams;
 }): ComponentChild {
   const sources = sourcesOf(files);
-  const source = sources.find((each) => each === parameters.get("source")) ?? sources[0]!;
+  // The log of a real server may end early, at a gap.
+  const usual = files.manifest?.cluster.kind === "embedded" ? sources[0]! : answers;
+  const source = sources.find((each) => each === parameters.get("source")) ?? usual;
   const read = useLoaded(() => readTree(files, history, source), [files.listing.entry.id, history, source]);
   return (
     <>

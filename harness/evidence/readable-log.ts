@@ -1,0 +1,31 @@
+import { join } from "node:path";
+import type { ServerDisk, Transaction } from "../../model/index.ts";
+import { writeAtomically } from "../../results/index.ts";
+
+/** A browser replays them all when the reader opens the tree. */
+const transactionsMax = 100_000;
+
+/** Writes `log.jsonl`, from which the page builds the tree, for the server whose log can be replayed furthest. */
+export function writeReadableLog(folder: string, disks: readonly ServerDisk[]): void {
+  const logs = disks.map((disk) => ({ name: disk.name, log: unbrokenLog(disk) }));
+  const [longest] = logs.toSorted((one, other) => other.log.length - one.log.length);
+  if (longest === undefined || longest.log.length === 0) return;
+  const lines = longest.log
+    .slice(0, transactionsMax)
+    .map(
+      ({ header, body }) => `${JSON.stringify({ ...header, zxid: `0x${header.zxid.toString(16)}`, body })}\n`,
+    );
+  writeAtomically(join(folder, longest.name, "log.jsonl"), lines.join(""));
+}
+
+/** A server's transactions up to the first gap, such as the one that a SNAP leaves. */
+function unbrokenLog({ logs, snapshots }: ServerDisk): readonly Transaction[] {
+  const all = logs.flatMap(({ records }) => records.map(({ transaction }) => transaction));
+  const gap = all.findIndex(({ header: { zxid } }, at) => {
+    const before = all[at - 1]?.header.zxid ?? 0;
+    if (zxid === before + 1) return false;
+    const beginsEpoch = zxid > before && zxid % 2 ** 32 === 1;
+    return !beginsEpoch || snapshots.some(({ newestZxid }) => newestZxid > before && newestZxid < zxid - 1);
+  });
+  return gap === -1 ? all : all.slice(0, gap);
+}
