@@ -107,7 +107,14 @@ export class ConnectedCluster implements Cluster {
     const status = await this.#status(this.servers[0]!);
     if (status?.release !== undefined) this.#version = `zookeeper ${status.release}`;
     const client = await keeper.client();
-    await expectDone(client, { op: "create", path: home, data: "", mode: "persistent" }, "NodeExists");
+    try {
+      await expectDone(client, { op: "create", path: home, data: "", mode: "persistent" }, "NodeExists");
+    } catch (error) {
+      // There is nothing to remove, and the attempt would hide this error.
+      this.#keeper = undefined;
+      await keeper.close();
+      throw error;
+    }
     const sign = `${this.folder}/${signOfLife}`;
     const operations = [
       { op: "create", path: this.folder, data: "", mode: "persistent" },
@@ -250,6 +257,6 @@ async function expectDone(
   throw new OperationError(
     "connect",
     `could not ${request.op} ${where}: ${error}`,
-    "do you have the right to?",
+    "does the ensemble need --credentials?",
   );
 }
