@@ -300,6 +300,7 @@ export const defects: readonly Defect[] = [
       "A follower that loses its leader after SNAP keeps the snapshot in memory and not on its disk, so that its log gets a hole.",
     loses: "acknowledged writes",
     needs: "a leader dies while it sends a snapshot, and crashes",
+    seenOn: ["3.6.2"],
     method: "Learner.shutdown",
     fixedIn: ["3.5.10", "3.6.3", "3.7.0"],
   },

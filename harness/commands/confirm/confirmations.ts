@@ -36,7 +36,7 @@ export const confirmations: readonly Confirmation[] = [
     // The fix has A wait for the thread that the steps hold.
     fixedStopsAt: "wait for DIFF,TRUNC,SNAP from B to A",
     measured: [
-      { release: "3.8.6", shown: 4, runs: 4 },
+      { release: "3.8.6", shown: 10, runs: 10 },
       { release: "3.9.4", shown: 0, runs: 2 },
     ],
   },
@@ -77,13 +77,18 @@ export const confirmations: readonly Confirmation[] = [
   {
     id: 3642,
     outcome: "violated",
-    measured: [],
+    measured: [
+      { release: "3.6.2", shown: 10, runs: 10 },
+      { release: "3.6.3", shown: 0, runs: 2 },
+    ],
   },
   {
     id: 3023,
     outcome: "known-defect",
-    // From the fix on, a follower has no such thread before UPTODATE.
-    measured: [],
+    measured: [
+      { release: "3.9.2", shown: 10, runs: 10 },
+      { release: "3.9.3", shown: 0, runs: 2 },
+    ],
   },
   {
     id: 2845,

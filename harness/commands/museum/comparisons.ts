@@ -41,7 +41,10 @@ export const comparisons: readonly Comparison[] = [
     summary: "LeaderLatch has two leaders without end, after all servers were down.",
     affected: ["5.5.0", "5.4.0", "5.6.0"],
     unaffected: ["5.7.0", "5.3.0", "5.8.0", "5.9.0"],
-    measured: [],
+    measured: [
+      { release: "5.5.0", shown: 10, runs: 10 },
+      { release: "5.7.0", shown: 0, runs: 5 },
+    ],
     workload: "leader-election",
     flags: async (version, tell) => ({
       ...twoCandidates,
@@ -65,7 +68,10 @@ export const comparisons: readonly Comparison[] = [
     summary: "LeaderLatch never has a leader again, after all candidates were frozen.",
     affected: ["5.7.1", "5.5.0", "5.6.0", "5.7.0"],
     unaffected: ["5.8.0", "5.3.0", "5.9.0"],
-    measured: [],
+    measured: [
+      { release: "5.7.1", shown: 10, runs: 10 },
+      { release: "5.8.0", shown: 0, runs: 5 },
+    ],
     workload: "leader-election",
     flags: async (version, tell) => ({
       ...twoCandidates,
@@ -79,7 +85,10 @@ export const comparisons: readonly Comparison[] = [
     summary: "The npm package etcd3 elects a second leader when a waiting candidate gives up.",
     affected: ["1.1.1", "1.1.0"],
     unaffected: ["1.1.2"],
-    measured: [],
+    measured: [
+      { release: "1.1.1", shown: 9, runs: 10 },
+      { release: "1.1.2", shown: 0, runs: 5 },
+    ],
     workload: "leader-election",
     flags: async (version, tell) => ({
       system: "etcd",
@@ -95,7 +104,10 @@ export const comparisons: readonly Comparison[] = [
     summary: "Two clients hold kazoo's lock if the application ignores that its session is lost.",
     affected: ["ignores-lost"],
     unaffected: ["listens"],
-    measured: [],
+    measured: [
+      { release: "ignores-lost", shown: 10, runs: 10 },
+      { release: "listens", shown: 0, runs: 5 },
+    ],
     workload: "lock",
     flags: async (choice, tell) => ({
       clients: 2,
@@ -112,7 +124,10 @@ export const comparisons: readonly Comparison[] = [
     summary: "A deposed etcd leader answers serializable reads with old values.",
     affected: ["reads=serializable"],
     unaffected: ["reads=linearizable"],
-    measured: [],
+    measured: [
+      { release: "reads=serializable", shown: 10, runs: 10 },
+      { release: "reads=linearizable", shown: 0, runs: 5 },
+    ],
     workload: "register",
     flags: withSetting({ system: "etcd" }),
     steps: cutLeader,
@@ -123,7 +138,10 @@ export const comparisons: readonly Comparison[] = [
     summary: "Two clients hold a Redis lock after a failover, unless they wait for the replicas.",
     affected: ["wait=none"],
     unaffected: ["wait=all"],
-    measured: [],
+    measured: [
+      { release: "wait=none", shown: 9, runs: 10 },
+      { release: "wait=all", shown: 0, runs: 5 },
+    ],
     workload: "lock",
     flags: withSetting({ system: "redis" }),
     steps: cutLeader,
@@ -134,7 +152,10 @@ export const comparisons: readonly Comparison[] = [
     summary: "A Consul server that is cut off answers stale reads with old values.",
     affected: ["reads=stale"],
     unaffected: ["reads=consistent"],
-    measured: [],
+    measured: [
+      { release: "reads=stale", shown: 9, runs: 10 },
+      { release: "reads=consistent", shown: 0, runs: 5 },
+    ],
     workload: "register",
     flags: withSetting({ system: "consul" }),
     steps: cutLeader,
@@ -145,7 +166,10 @@ export const comparisons: readonly Comparison[] = [
     summary: "Without a lock-delay, Consul gives a lock away before its frozen holder can notice the loss.",
     affected: ["lockDelay=0s"],
     unaffected: ["lockDelay=15s"],
-    measured: [],
+    measured: [
+      { release: "lockDelay=0s", shown: 10, runs: 10 },
+      { release: "lockDelay=15s", shown: 0, runs: 5 },
+    ],
     workload: "lock",
     flags: withSetting({
       system: "consul",
@@ -162,7 +186,10 @@ export const comparisons: readonly Comparison[] = [
     summary: "Two Eureka peers list different members for as long as they are cut off from each other.",
     affected: ["register=one"],
     unaffected: ["register=all"],
-    measured: [],
+    measured: [
+      { release: "register=one", shown: 10, runs: 10 },
+      { release: "register=all", shown: 0, runs: 5 },
+    ],
     workload: "membership",
     flags: withSetting({
       system: "eureka",
