@@ -250,7 +250,15 @@ export function buildModel(
   try {
     const model = definition.build(parameters, options.variant);
     checkModel(model);
-    return model;
+    // Workers and traces build the model again from these, so nothing that its author left out may be missing.
+    const missing = Object.entries(parameters).filter(
+      ([name]) => !Object.hasOwn(model.parameters ?? {}, name),
+    );
+    return {
+      ...model,
+      parameters: { ...model.parameters, ...Object.fromEntries(missing) },
+      ...(options.variant === undefined ? {} : { variant: options.variant }),
+    };
   } catch (error) {
     if (error instanceof InputError) throw error;
     const reason = error instanceof Error ? error.message : String(error);
