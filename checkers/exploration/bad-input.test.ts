@@ -53,6 +53,10 @@ async function messageOf(model: Model<unknown>, symmetry = false): Promise<strin
 
 const escaped: { next?: State } = {};
 
+/** Run from its sources, the engine takes this file for a part of itself, and names no place in it. */
+const place =
+  process.env["MODE"] === "built" ? "checkers/exploration/bad-input.test.ts:\\d+" : "the model sample";
+
 describe("a model that", () => {
   it("throws gets an error with the action and the path", async () => {
     const model = modelWith({
@@ -65,8 +69,8 @@ describe("a model that", () => {
         }),
       ],
     });
-    expect(await messageOf(model)).toBe(
-      "the model sample: Second(): no such luck, after 1 step, the last being First()",
+    expect(await messageOf(model)).toMatch(
+      new RegExp(String.raw`^${place}: Second\(\): no such luck, after 1 step, the last being First\(\)$`),
     );
   });
 
@@ -150,7 +154,7 @@ describe("a model that", () => {
       ],
     });
     expect(await messageOf(model)).toMatch(
-      /^the model sample: Make\(\): list: .*(cannot be part of a state|not a safe integer)/,
+      new RegExp(String.raw`^${place}: Make\(\): list: .*(cannot be part of a state|not a safe integer)`),
     );
   });
 

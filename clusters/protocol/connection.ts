@@ -61,7 +61,7 @@ interface OpenRequest {
  * the protocol. A watch event is delivered before the replies that came after it, and after the callers of those that
  * came before it have run.
  */
-export class Connection implements ClusterClient {
+export class ServerConnection implements ClusterClient {
   readonly server: ServerName;
   readonly #options: ConnectionOptions;
   readonly #socket: Socket;

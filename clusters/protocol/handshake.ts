@@ -1,7 +1,7 @@
 import { createConnection, isIP, type Socket } from "node:net";
 import { connect as connectSecurely } from "node:tls";
 import type { ConnectResult } from "../cluster.ts";
-import { Connection, type ConnectionOptions } from "./connection.ts";
+import { ServerConnection, type ConnectionOptions } from "./connection.ts";
 import { ProtocolError } from "./errors.ts";
 import { frameBytesMaxDefault, FrameReader } from "./frames.ts";
 import { JuteReader } from "./jute-reader.ts";
@@ -35,7 +35,7 @@ export async function connectToServer(options: ConnectionOptions): Promise<Conne
   });
 }
 
-/** Lasts from the connection attempt to the server's answer. Then a Connection takes over the socket. */
+/** Lasts from the connection attempt to the server's answer. Then a ServerConnection takes over the socket. */
 class Handshake {
   readonly #options: ConnectionOptions;
   readonly #socket: Socket;
@@ -98,7 +98,7 @@ class Handshake {
     this.#settled = true;
     clearTimeout(this.#timer);
     this.#socket.removeAllListeners();
-    const client = new Connection(this.#options, this.#socket, this.#frames, response);
+    const client = new ServerConnection(this.#options, this.#socket, this.#frames, response);
     this.#resolve({ connected: true, client });
   }
 

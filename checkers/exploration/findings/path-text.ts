@@ -27,8 +27,11 @@ export function pathLines(
 ): readonly string[] {
   const watched = (state: Counterexample["initial"]): readonly string[] =>
     watch(state).map((line) => indent + line);
+  const showsValues = details.changes || (words[0] ?? null) === null;
   const variables =
-    details.hasSeveralStarts === true ? Object.entries(initial as Record<string, EncodedValue>) : [];
+    details.hasSeveralStarts === true && showsValues
+      ? Object.entries(initial as Record<string, EncodedValue>)
+      : [];
   const shown = variables.filter(([name]) => !details.hidden.includes(name));
   const first = [
     ...shown.map(([name, value]) => `${indent}${name}: ${showValue(value)}`),
