@@ -350,7 +350,8 @@ my $input = "";
 note("ready\n");
 flush();
 
-while (1) {
+# The sockets to wait for, as `select` takes them.
+sub awaited {
     my ($readable, $writable) = ("", "");
     vec($readable, 0, 1) = $watched;
     vec($readable, $_, 1) = 1 for keys %listeners;
@@ -359,22 +360,35 @@ while (1) {
         vec($readable, fileno $flow->{in}, 1) = 1
             if !$flow->{ended} && length $flow->{unsent} < UNSENT_MAX && (!$flow->{held} || length $flow->{buffer} < UNSENT_MAX);
     }
-    select($readable, $writable, undef, $batch eq "" ? undef : BATCH_SECONDS);
+    return ($readable, $writable);
+}
+
+# Kept for as long as messages only pass, which is nearly always.
+my @awaited;
+
+while (1) {
+    @awaited = awaited() unless @awaited && $watched;
+    my ($readable, $writable) = @awaited;
+    if (select($readable, $writable, undef, $batch eq "" ? undef : BATCH_SECONDS) < 0) { @awaited = (); next }
     $now = now();
     if (vec($readable, 0, 1)) {
         sysread(STDIN, $input, 65_536, length $input) or unwatched();
         command($1) while $input =~ s/^([^\n]*)\n//;
+        @awaited = ();
     }
-    for my $number (keys %listeners) { accept_from(@{ $listeners{$number} }) if vec($readable, $number, 1) }
-    for my $number (keys %by_out) {
+    for my $number ($writable =~ /[^\0]/ ? keys %by_out : ()) {
         my $flow = $by_out{$number} or next;
         next unless vec($writable, $number, 1);
         transmit($flow);
         finish($flow) if $flow->{ended} && $flow->{other};
+        @awaited = ();
     }
-    for my $number (keys %by_in) {
-        my $flow = $by_in{$number} or next;
-        receive($flow) if vec($readable, $number, 1);
+    my ($ready, $number) = (unpack("b*", $readable), 0);
+    while (($number = index($ready, "1", $number + 1)) > 0) {
+        my $flow = $by_in{$number};
+        if ($flow) { receive($flow) }
+        elsif ($listeners{$number}) { accept_from(@{ $listeners{$number} }) }
+        @awaited = () if !$flow || !$flow->{other} || $flow->{ended} || $flow->{held} || $flow->{unsent} ne "";
     }
     flush() if $urgent || length $batch > BATCH_BYTES || $batch ne "" && $now - $batch_since >= BATCH_SECONDS;
     $urgent = 0;
