@@ -15,4 +15,6 @@ test("progress says how many states there are, how fast they are found, how deep
   expect(lines.at(-1)).toBe(
     "exploring zab: 1,200,000 states, 0 a second, depth 14, 45,000 still to explore, 312 MB of memory",
   );
+  show({ distinct: 7, level: 1, waiting: 6, bytes: 312e6 });
+  expect(lines.at(-1)).toContain("7 states, 0 a second");
 });

@@ -16,6 +16,8 @@ export function progressOf(
   const samples: { readonly atMs: number; readonly distinct: number }[] = [];
   return ({ distinct, level, waiting, bytes }) => {
     const atMs = performance.now();
+    // With --continue, the next exploration counts from zero.
+    if (distinct < (samples.at(-1)?.distinct ?? 0)) samples.length = 0;
     samples.push({ atMs, distinct });
     while (samples.length > 2 && atMs - samples[1]!.atMs > rateMs) samples.shift();
     const [first] = samples;
