@@ -184,6 +184,7 @@ export const defects: readonly Defect[] = [
       "A server that has to truncate its log to the start of an epoch keeps the first transaction of that epoch.",
     loses: "agreement: one server keeps a write that was never committed",
     needs: "crashes, and a server that is late for an election",
+    seenOn: ["3.9.5"],
     method: "FileTxnLog.truncate",
     since: ["3.5.0"],
     fixedIn: [],
