@@ -250,7 +250,7 @@ export function buildModel(
   try {
     const model = definition.build(parameters, options.variant);
     checkModel(model);
-    // Workers and traces build the model again from these, so nothing that its author left out may be missing.
+    // Workers and traces build the model again from its parameters and its variant, so both must be complete.
     const missing = Object.entries(parameters).filter(
       ([name]) => !Object.hasOwn(model.parameters ?? {}, name),
     );

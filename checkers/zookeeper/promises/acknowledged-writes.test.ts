@@ -71,6 +71,24 @@ describe("acknowledged-writes", () => {
     expect(verdictOf(history)?.detail).toContain("1 acknowledged write was lost: `y` to `/a`");
   });
 
+  test("notices that a replaced write is still missing several writes later", () => {
+    const history = written();
+    for (const [i, version] of [2, 1, 2].entries()) {
+      const zxid = epoch + 3 + i;
+      const after = statAt(epoch + 1, { mzxid: zxid, version, dataLength: 1 });
+      history.ok(
+        client(i + 1, servers[i]),
+        "setData",
+        { path: "/a", data: `${i}`, version: -1 },
+        zxid,
+        after,
+      );
+    }
+    expect(verdictOf(history)?.evidence).toContainEqual(
+      expect.objectContaining({ write: "`0` to `/a`", missingOn: ["server-2", "server-3"] }),
+    );
+  });
+
   test("is the cause of other violations that only the lost write explains", () => {
     const history = written("x", "x", "y");
     expect(verdictOf(history, "reads-from-snapshot")?.sameCauseAs).toBe("acknowledged-writes");

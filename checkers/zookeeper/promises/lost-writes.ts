@@ -122,7 +122,7 @@ class LostWritesSearch {
     }
   };
 
-  /** For each write of a path: the first of the setData before it that lead up to it, one version after the other. */
+  /** For each write of a path: where its series of setData with consecutive versions begins. */
   #risingSince(path: string): readonly number[] {
     const known = this.#rising.get(path);
     if (known !== undefined) return known;
