@@ -4,7 +4,7 @@ export * from "./fault.ts";
 export * from "./connected/index.ts";
 export * from "./docker/index.ts";
 export * from "./embedded/index.ts";
-export { readMessageRecord } from "./interposer/record.ts";
+export * from "./interposer/index.ts";
 export * from "./protocol/index.ts";
 export * from "./serving/index.ts";
 export { clientCommand, type System, systems } from "./systems/index.ts";

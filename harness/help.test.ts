@@ -1,6 +1,6 @@
 import type { Command, Option } from "commander";
 import { expect, test } from "vitest";
-import { models } from "../model/index.ts";
+import { models } from "../model/registry.ts";
 import { commandFor } from "./commands/explore/flags.ts";
 import { makeProgram } from "./main.ts";
 

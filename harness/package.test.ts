@@ -48,13 +48,18 @@ async function loadedBy(...words: readonly string[]): Promise<readonly string[]>
   });
 }
 
-test("a small check loads only what it needs", async () => {
+/** A history of one operation. */
+function historyOf(f: string, value: unknown, answer: unknown = value): string {
   const lines = [
     { format: "zabcheck-history", version: 1 },
-    { index: 0, time: 0, process: 0, type: "invoke", f: "read", value: null },
-    { index: 1, time: 1, process: 0, type: "ok", f: "read", value: null },
+    { index: 0, time: 0, process: 0, type: "invoke", f, value },
+    { index: 1, time: 1, process: 0, type: "ok", f, value: answer, zxid: 1, session: "0x1" },
   ];
-  writeFileSync(join(folder, "history.jsonl"), lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
+  return lines.map((line) => `${JSON.stringify(line)}\n`).join("");
+}
+
+test("a small check loads only what it needs", async () => {
+  writeFileSync(join(folder, "history.jsonl"), historyOf("read", null));
   const loaded = await loadedBy("check", "history.jsonl", "--as", "register");
   expect(loaded).toContain("zabcheck/dist/checkers/linearizability/linearizable.js");
   const packages = new Set(loaded.map((url) => url.split("/")[0]));
@@ -62,7 +67,7 @@ test("a small check loads only what it needs", async () => {
   const rooms = new Set(loaded.map((url) => /^zabcheck\/dist\/(.*)\/[^/]*$/.exec(url)?.[1]));
   for (const heavy of [
     "model/zab",
-    "checkers/exploration/program",
+    "checkers/exploration/search",
     "checkers/zookeeper/replay",
     "clusters",
     "results",
@@ -71,6 +76,17 @@ test("a small check loads only what it needs", async () => {
     expect([...rooms]).not.toContain(heavy);
   for (const reader of ["jepsen-log", "jepsen-maps", "etcd-report"])
     expect(loaded).not.toContain(`zabcheck/dist/checkers/readers/${reader}.js`);
+});
+
+test("a check of ZooKeeper's promises loads neither models nor other checkers", async () => {
+  writeFileSync(
+    join(folder, "zookeeper.jsonl"),
+    historyOf("exists", { path: "/a" }, { path: "/a", stat: null }),
+  );
+  const loaded = await loadedBy("check", "zookeeper.jsonl", "--as", "zookeeper");
+  expect(loaded).toContain("zabcheck/dist/checkers/zookeeper/check.js");
+  const heavy = /\/(?:specification|recipes|exploration|linearizability|clusters)\//;
+  expect(loaded.filter((url) => heavy.test(url))).toEqual([]);
 });
 
 test("a small exploration loads neither the checkers of histories nor the bundler", async () => {

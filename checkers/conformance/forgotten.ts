@@ -1,4 +1,4 @@
-import type { ZabZxid } from "../../model/index.ts";
+import type { ZabZxid } from "../../model/zab/index.ts";
 import { later, same } from "./zxids.ts";
 
 /** The zxids of committed transactions that the model's histories no longer hold, in order. */

@@ -1,18 +1,15 @@
 import {
   disabled,
   draft,
-  oneSided,
   servers,
   setOf,
-  zabModel,
   type Action,
   type Model,
   type Now,
   type Server,
   type Value,
-  type Zab,
-  type ZabZxid,
 } from "../../model/index.ts";
+import { oneSided, zabModel, type Zab, type ZabZxid } from "../../model/zab/index.ts";
 import { Impossible } from "./deviation.ts";
 import { Forgotten } from "./forgotten.ts";
 import { later, same } from "./zxids.ts";

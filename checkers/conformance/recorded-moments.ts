@@ -1,4 +1,5 @@
-import type { MessageEvent, ZabZxid } from "../../model/index.ts";
+import type { MessageEvent } from "../../model/index.ts";
+import type { ZabZxid } from "../../model/zab/index.ts";
 import type { LearnerConnection } from "./links.ts";
 import { same, zxidOf } from "./zxids.ts";
 

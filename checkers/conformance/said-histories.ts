@@ -1,4 +1,5 @@
-import type { MessageEvent, ZabZxid } from "../../model/index.ts";
+import type { MessageEvent } from "../../model/index.ts";
+import type { ZabZxid } from "../../model/zab/index.ts";
 import { zxidOf } from "./zxids.ts";
 
 /** What each server says of the end of its own history, by the event's position: in votes for itself, and in ACKEPOCH. */

@@ -1,4 +1,4 @@
-import type { ZabZxid } from "../../model/index.ts";
+import type { ZabZxid } from "../../model/zab/index.ts";
 import { defectsThat, Impossible } from "./deviation.ts";
 import type { LearnerConnection } from "./links.ts";
 import type { ModelServers } from "./model-servers.ts";

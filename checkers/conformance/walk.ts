@@ -1,4 +1,5 @@
-import type { MessageEvent, ZabZxid } from "../../model/index.ts";
+import type { MessageEvent } from "../../model/index.ts";
+import type { ZabZxid } from "../../model/zab/index.ts";
 import { defectsThat, type Deviation, Impossible } from "./deviation.ts";
 import { endOf, type LearnerConnection, linksOf } from "./links.ts";
 import { ModelServers } from "./model-servers.ts";

@@ -1,4 +1,4 @@
-import type { ZabZxid } from "../../model/index.ts";
+import type { ZabZxid } from "../../model/zab/index.ts";
 
 export function zxidOf(hex: string): ZabZxid {
   return [

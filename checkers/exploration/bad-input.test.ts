@@ -2,8 +2,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { dieHard } from "../../model/examples/index.ts";
 import {
-  dieHard,
   each,
   InputError,
   opaque,
@@ -11,11 +11,11 @@ import {
   servers,
   table,
   vocabulary,
-  zabModel,
   type Model,
   type PerServer,
   type Server,
 } from "../../model/index.ts";
+import { zabModel } from "../../model/zab/index.ts";
 import { explore } from "./explore.ts";
 
 interface State {

@@ -6,7 +6,7 @@ import {
   type Model,
   type ModelDefinition,
   type Parameters,
-} from "../../model/index.ts";
+} from "../../model/specification/index.ts";
 import { explore } from "./explore.ts";
 import type { Counterexample } from "./findings/counterexample.ts";
 import type { ExplorationResult } from "./findings/result.ts";

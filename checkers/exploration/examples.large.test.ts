@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { paxosCommit, raft, twoPhaseCommit } from "../../model/index.ts";
+import { paxosCommit, raft, twoPhaseCommit } from "../../model/examples/index.ts";
 import { explore } from "./explore.ts";
 
 const rows = [

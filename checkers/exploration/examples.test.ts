@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
+import { fastLeaderElection } from "../../model/fast-leader-election/index.ts";
 import {
-  fastLeaderElection,
   fencingLock,
   paxos,
   paxosCommit,
@@ -8,9 +8,8 @@ import {
   redlock,
   threePhaseCommit,
   twoPhaseCommit,
-  type ModelDefinition,
-  type Parameters,
-} from "../../model/index.ts";
+} from "../../model/examples/index.ts";
+import type { ModelDefinition, Parameters } from "../../model/index.ts";
 import { completeParameters } from "./input/parameters.ts";
 import { explore } from "./explore.ts";
 

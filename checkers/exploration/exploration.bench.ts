@@ -1,6 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import { zabModel, type Model, type Parameters } from "../../model/index.ts";
+import { zabModel } from "../../model/zab/index.ts";
+import type { Model, Parameters } from "../../model/index.ts";
 import { buildModel, explore } from "./explore.ts";
 import type { ExplorationOptions } from "./options.ts";
 

@@ -1,5 +1,7 @@
 import { expect, it } from "vitest";
-import { dieHard, disabled, opaque, project, update, vocabulary, zabModel } from "../../model/index.ts";
+import { dieHard } from "../../model/examples/index.ts";
+import { disabled, opaque, project, update, vocabulary } from "../../model/index.ts";
+import { zabModel } from "../../model/zab/index.ts";
 import { explore } from "./explore.ts";
 
 it("counts Die Hard as TLC does", async () => {

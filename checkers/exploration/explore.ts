@@ -1,6 +1,7 @@
 import { rmSync } from "node:fs";
 import { totalmem } from "node:os";
-import { InputError, ModelError, models, type Model, type ModelDefinition } from "../../model/index.ts";
+import { InputError } from "../../model/errors.ts";
+import { ModelError, type Model, type ModelDefinition } from "../../model/specification/index.ts";
 import { BreadthFirst, frontierShare, type SearchOptions } from "./search/breadth-first.ts";
 import {
   Checkpoints,
@@ -81,7 +82,7 @@ async function exploreWith(
   spill: string | null,
 ): Promise<ExplorationResult> {
   const workers = workersOf(options);
-  const reference = workers === 1 ? undefined : referenceOf(subject, model, options);
+  const reference = workers === 1 ? undefined : await referenceOf(subject, model, options);
   const view = options.view === true;
   const symmetry = options.symmetry === true;
   const identity = identityOf(model, { symmetry, view, deadlock: options.deadlock === true });
@@ -273,12 +274,12 @@ export function buildModel(
   }
 }
 
-function referenceOf(
+async function referenceOf(
   subject: ModelDefinition | Model<unknown>,
   model: Model<unknown>,
   { module, properties }: ExplorationOptions,
-): ModelReference {
-  if (module === undefined && !models.some(({ name }) => name === subject.name)) {
+): Promise<ModelReference> {
+  if (module === undefined && !(await isBuiltIn(subject.name))) {
     throw new InputError(
       `several workers cannot find the model ${subject.name}, because it is not built in`,
       "pass the URL of its module, or use one worker",
@@ -291,6 +292,11 @@ function referenceOf(
     variant: model.variant ?? null,
     properties,
   };
+}
+
+async function isBuiltIn(name: string): Promise<boolean> {
+  const { models } = await import("../../model/registry.ts");
+  return models.some((each) => each.name === name);
 }
 
 async function alone(search: BreadthFirst): Promise<readonly ViolatingStep[]> {

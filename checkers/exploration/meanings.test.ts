@@ -1,5 +1,9 @@
 import { expect, it } from "vitest";
-import { models, twoPhaseCommit, zabModel, zookeeperModel, type Model } from "../../model/index.ts";
+import { models } from "../../model/registry.ts";
+import { twoPhaseCommit } from "../../model/examples/index.ts";
+import { zabModel } from "../../model/zab/index.ts";
+import { zookeeperModel } from "../../model/zookeeper/index.ts";
+import type { Model } from "../../model/index.ts";
 import { buildModel, explore } from "./explore.ts";
 
 interface Property {

@@ -1,5 +1,6 @@
 import { availableParallelism } from "node:os";
-import { InputError, type Model, type Parameters } from "../../model/index.ts";
+import { InputError } from "../../model/errors.ts";
+import type { Model, Parameters } from "../../model/specification/index.ts";
 import { workersMax } from "./storage/coverage.ts";
 
 /** How to explore. */

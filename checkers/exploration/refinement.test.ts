@@ -7,11 +7,11 @@ import {
   refinement,
   servers,
   table,
-  twoPhaseCommit,
   vocabulary,
   type Model,
   type PerServer,
 } from "../../model/index.ts";
+import { twoPhaseCommit } from "../../model/examples/index.ts";
 
 interface Commit {
   rmState: PerServer<string>;

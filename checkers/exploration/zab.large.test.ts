@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { zabModel } from "../../model/index.ts";
+import { zabModel } from "../../model/zab/index.ts";
 import { explore } from "./explore.ts";
 import { completeParameters } from "./input/parameters.ts";
 

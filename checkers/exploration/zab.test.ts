@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { InputError, zabModel, type Parameters } from "../../model/index.ts";
+import { InputError, type Parameters } from "../../model/index.ts";
+import { zabModel } from "../../model/zab/index.ts";
 import { exploreNaively } from "./testing/slow-twin.ts";
 import { completeParameters } from "./input/parameters.ts";
 import { explore } from "./explore.ts";

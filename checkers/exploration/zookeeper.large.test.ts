@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { defectRows, repairs, zookeeperModel } from "../../model/index.ts";
+import { defectRows, repairs, zookeeperModel } from "../../model/zookeeper/index.ts";
 import { exploreEachDefect } from "./explore-each-defect.ts";
 import { explore } from "./explore.ts";
 import { testDefects, testRepairs } from "./testing/test-defects.ts";

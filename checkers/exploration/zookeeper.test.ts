@@ -1,5 +1,6 @@
 import { expect, it, vi } from "vitest";
-import { defectRows, InputError, repairs, zookeeperModel, type Parameters } from "../../model/index.ts";
+import { defectRows, repairs, zookeeperModel } from "../../model/zookeeper/index.ts";
+import { InputError, type Parameters } from "../../model/index.ts";
 import { exploreEachDefect } from "./explore-each-defect.ts";
 import { explore } from "./explore.ts";
 import type { ExplorationResult } from "./findings/result.ts";

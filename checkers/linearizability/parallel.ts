@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { availableParallelism } from "node:os";
-import { Worker } from "node:worker_threads";
+import type { Worker } from "node:worker_threads";
 import type { Event, Json, SequentialSpecification } from "../../model/index.ts";
 import {
   decideAll,
@@ -60,13 +60,9 @@ export async function linearizableInParallel<State>(
   return verdictOn(objects, findings, specification, operations.length);
 }
 
-/** The compiled worker: beside this file, beside the bundle that holds it, or in `dist` when tests run the source. */
+/** The compiled worker: beside this file, or in `dist` when tests run the source. */
 function workerFile(): URL | undefined {
-  const places = [
-    "./parallel-worker.js",
-    "../checkers/linearizability/parallel-worker.js",
-    "../../dist/checkers/linearizability/parallel-worker.js",
-  ];
+  const places = ["./parallel-worker.js", "../../dist/checkers/linearizability/parallel-worker.js"];
   return places.map((place) => new URL(place, import.meta.url)).find((file) => existsSync(file));
 }
 
@@ -78,6 +74,7 @@ async function decideInWorkers(
   findings: (ObjectFinding | undefined)[],
   allKeys: boolean,
 ): Promise<void> {
+  const { Worker } = await import("node:worker_threads");
   const waiting = [...open];
   const workers = Array.from({ length: count }, () => new Worker(file));
   let isOver = false;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
+import { replicatedService } from "../../model/examples/index.ts";
 import {
-  replicatedService,
   successors,
   type Model,
   type ModelDefinition,

@@ -1,4 +1,5 @@
-import { type Event, hindranceOf, isSettling, type Json, pairOperations } from "../../model/index.ts";
+import { type Event, type Json, pairOperations } from "../../model/index.ts";
+import { hindranceOf, isSettling } from "../../model/recipes/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../zookeeper/promises/promise-check.ts";
 

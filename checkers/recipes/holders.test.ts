@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { HistoryBuilder, type Json, type ProgramEvent } from "../../model/index.ts";
+import { HistoryBuilder, type Json } from "../../model/index.ts";
+import type { ProgramEvent } from "../../model/recipes/index.ts";
 import { checkHolders } from "./holders.ts";
 import { outcome } from "./testing/histories.ts";
 

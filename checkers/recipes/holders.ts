@@ -1,4 +1,5 @@
-import { clientOfProgram, type Event, type Json, programOf, type ProgramEvent } from "../../model/index.ts";
+import { clientOfProgram, programOf, type ProgramEvent } from "../../model/recipes/index.ts";
+import type { Event, Json } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../zookeeper/promises/promise-check.ts";
 

@@ -1,15 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import {
-  candidatesPath,
-  type Event,
-  guardPath,
-  type Json,
-  nodeName,
-  parseLeadership,
-  sequenceNumber,
-  type Zxid,
-} from "../../model/index.ts";
+import { candidatesPath, guardPath, parseLeadership } from "../../model/recipes/index.ts";
+import { type Event, type Json, nodeName, sequenceNumber, type Zxid } from "../../model/index.ts";
 import { simulatedHistory } from "../zookeeper/testing/simulated-history.ts";
 import { election, outcome } from "./testing/histories.ts";
 import { checkLeadership } from "./leadership.ts";

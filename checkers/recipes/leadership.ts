@@ -1,16 +1,11 @@
 import {
   candidatesPath,
-  type Event,
   guardPath,
-  type Json,
   type LeadershipEvent,
-  nodeName,
-  parentPath,
   parseLeadership,
   parseTokens,
-  sequenceNumber,
-  type Zxid,
-} from "../../model/index.ts";
+} from "../../model/recipes/index.ts";
+import { type Event, type Json, nodeName, parentPath, sequenceNumber, type Zxid } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { firstAtLeast } from "../ascending.ts";
 import { PromiseCheck } from "../zookeeper/promises/promise-check.ts";

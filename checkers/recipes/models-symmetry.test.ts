@@ -1,5 +1,7 @@
 import { expect, it } from "vitest";
-import { mention, recipeModels, replicatedService, type ModelDefinition } from "../../model/index.ts";
+import { mention, type ModelDefinition } from "../../model/index.ts";
+import { recipeModels } from "../../model/registry.ts";
+import { replicatedService } from "../../model/examples/index.ts";
 import { buildModel } from "../exploration/index.ts";
 import { exchangeIdentities } from "./testing/models-symmetry.ts";
 

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { greatest, isMeasuring, recipeModels } from "../../model/index.ts";
+import { greatest, isMeasuring } from "../../model/index.ts";
+import { recipeModels } from "../../model/registry.ts";
 import { buildModel, explore } from "../exploration/index.ts";
 import { sayings } from "./testing/models.ts";
 import { exchangeIdentities } from "./testing/models-symmetry.ts";

@@ -8,12 +8,9 @@ import {
   queueModel,
   readWriteLockModel,
   uniqueIdsModel,
-  greatest,
-  isMeasuring,
-  recipeModels,
-  type ModelDefinition,
-  type Parameters,
-} from "../../model/index.ts";
+} from "../../model/recipes/index.ts";
+import { greatest, isMeasuring, type ModelDefinition, type Parameters } from "../../model/index.ts";
+import { recipeModels } from "../../model/registry.ts";
 import { buildModel, explore } from "../exploration/index.ts";
 import { sayings } from "./testing/models.ts";
 

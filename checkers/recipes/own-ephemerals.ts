@@ -1,4 +1,5 @@
-import { type Event, hindranceOf, isFinalRead, type Json, pairOperations } from "../../model/index.ts";
+import { type Event, isFinalRead, type Json, pairOperations } from "../../model/index.ts";
+import { hindranceOf } from "../../model/recipes/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../zookeeper/promises/promise-check.ts";
 

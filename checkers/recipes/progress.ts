@@ -1,11 +1,5 @@
-import {
-  clientOfProgram,
-  programOf,
-  type Event,
-  hindranceOf,
-  isSettling,
-  pairOperations,
-} from "../../model/index.ts";
+import { clientOfProgram, programOf, hindranceOf, isSettling } from "../../model/recipes/index.ts";
+import { type Event, pairOperations } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../zookeeper/promises/promise-check.ts";
 

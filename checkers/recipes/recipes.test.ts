@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { candidatesPath, type Event, guardPath, HistoryBuilder, type Json } from "../../model/index.ts";
+import { candidatesPath, guardPath } from "../../model/recipes/index.ts";
+import { type Event, HistoryBuilder, type Json } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { checkBarriers } from "./barriers.ts";
 import { type Candidacy, reignsOf } from "./candidates.ts";

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { type Event, HistoryBuilder, type Json, settlingDraft, watchEventDraft } from "../../model/index.ts";
+import { type Event, HistoryBuilder, type Json, watchEventDraft } from "../../model/index.ts";
+import { settlingDraft } from "../../model/recipes/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { checkAccounts } from "./accounts.ts";
 import { checkBarriers } from "./barriers.ts";

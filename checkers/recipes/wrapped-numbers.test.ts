@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { candidatesPath, elementOf, HistoryBuilder, inSequence } from "../../model/index.ts";
+import { candidatesPath, elementOf, inSequence } from "../../model/recipes/index.ts";
+import { HistoryBuilder } from "../../model/index.ts";
 import { brokenIn, client, SmallHistory, statAt } from "../zookeeper/testing/small-history.ts";
 import { checkUniqueIds } from "./collections.ts";
 import { checkLeadership } from "./leadership.ts";

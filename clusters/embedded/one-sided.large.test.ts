@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
-import { judgeState, stateKey, successors, type Model, type Now, type Zab } from "../../model/index.ts";
+import { judgeState, stateKey, successors, type Model, type Now } from "../../model/index.ts";
+import type { Zab } from "../../model/zab/index.ts";
 import { oneSidedZab } from "./testing/one-sided-zab.ts";
 
 // The embedded ensemble is compared with a variant of the published model, so the variant's own invariants are

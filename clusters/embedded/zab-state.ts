@@ -1,4 +1,5 @@
-import type { Phase, Transaction, Zxid } from "../../model/index.ts";
+import type { Phase } from "../../model/zab/index.ts";
+import type { Transaction, Zxid } from "../../model/index.ts";
 import type { PendingRequest } from "./client-connection.ts";
 
 /** The position of a server in the ensemble, from 0. Voters come first, then observers. */

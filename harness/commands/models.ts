@@ -9,7 +9,7 @@ export function addModels(program: Command): void {
     .description("list the models, their parameters and their seeded defects")
     .option("--json", "print one JSON object")
     .action(async ({ json }: { readonly json?: boolean }) => {
-      const { models } = await import("../../model/index.ts");
+      const { models } = await import("../../model/registry.ts");
       if (json === true) printJson({ models: models.map(jsonOf) });
       else for (const line of models.flatMap(linesOf)) print(line);
     });

@@ -14,7 +14,7 @@ import {
   type FaultInterval,
   type FaultOutcome,
 } from "../../results/index.ts";
-import { faultsProcess } from "../run/fault-runner.ts";
+import { faultsProcess } from "../../model/processes.ts";
 import { isFault, type Schedule } from "../faults/schedule.ts";
 import { isOwnDeparture } from "../run/session.ts";
 

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { logChecks, type JudgedServerLogs, type Verdict } from "../../checkers/index.ts";
 import type { Event } from "../../model/index.ts";
-import { readManifest, runFiles } from "../../results/index.ts";
+import { readManifest, runFiles } from "../../results/store/index.ts";
 import { judgeDisks } from "./judge-disks.ts";
 import { judgeMessages } from "./judge-messages.ts";
 import { judgeServers } from "./judge-servers.ts";

@@ -1,9 +1,11 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { checkTransactionLogs, type Verdict } from "../../checkers/index.ts";
-import { readServerDisks, serversOf, type Fault, type ServerName } from "../../clusters/index.ts";
+import { readServerDisks } from "../../clusters/protocol/index.ts";
+import { serversOf } from "../../clusters/fault.ts";
+import type { Fault, ServerName } from "../../clusters/cluster.ts";
 import type { Event, ServerDisk } from "../../model/index.ts";
-import { faultsProcess } from "../run/fault-runner.ts";
+import { faultsProcess } from "../../model/processes.ts";
 
 /** The disks of a run's servers, and the clients' history. */
 export interface DiskRemains {

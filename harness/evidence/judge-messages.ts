@@ -1,16 +1,12 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import {
-  checkConformance,
-  readHistory,
-  withLikelyIssues,
-  type RecordEnd,
-  type Verdict,
-} from "../../checkers/index.ts";
-import { readMessageRecord, type Fault } from "../../clusters/index.ts";
+import { checkConformance, type RecordEnd } from "../../checkers/conformance/index.ts";
+import { readHistory, withLikelyIssues, type Verdict } from "../../checkers/index.ts";
+import { readMessageRecord } from "../../clusters/interposer/index.ts";
+import type { Fault } from "../../clusters/cluster.ts";
 import { InputError, type Event } from "../../model/index.ts";
-import { readManifest, runFiles } from "../../results/index.ts";
-import { faultsProcess } from "../run/fault-runner.ts";
+import { readManifest, runFiles } from "../../results/store/index.ts";
+import { faultsProcess } from "../../model/processes.ts";
 import { judgeServers } from "./judge-servers.ts";
 
 /** The record of what a run's servers sent each other. */

@@ -8,15 +8,10 @@ import {
   type LogPattern,
   type ReadServerLog,
 } from "../../checkers/index.ts";
-import {
-  type Cluster,
-  serversOf,
-  type Fault,
-  type FaultKind,
-  type ServerName,
-} from "../../clusters/index.ts";
+import type { Cluster, Fault, FaultKind, ServerName } from "../../clusters/cluster.ts";
+import { serversOf } from "../../clusters/fault.ts";
 import type { Event, SeenDefect } from "../../model/index.ts";
-import { faultsProcess } from "../run/fault-runner.ts";
+import { faultsProcess } from "../../model/processes.ts";
 
 /**
  * The errors that each kind of fault causes. They can appear later, because lost data shows when the server reads its

@@ -1,5 +1,6 @@
 import type { ReadServerLog, ServerEvent, ServerEventKind, Verdict } from "../../checkers/index.ts";
-import { parseSessionEvent, programOf, type Event } from "../../model/index.ts";
+import { parseSessionEvent, type Event } from "../../model/index.ts";
+import { programOf } from "../../model/recipes/index.ts";
 import type { RunEvidence } from "../../results/index.ts";
 import type { Schedule } from "../faults/schedule.ts";
 import { faultEvidence, isInvoluntaryEnd, isUnanswered, type PlacedServerEvent } from "./fault-effects.ts";

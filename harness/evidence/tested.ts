@@ -1,5 +1,6 @@
 import type { Verdict } from "../../checkers/index.ts";
-import { clientProcess, type Event, programOf } from "../../model/index.ts";
+import { clientProcess, programOf } from "../../model/recipes/index.ts";
+import type { Event } from "../../model/index.ts";
 import { workerOf } from "../../model/processes.ts";
 import { isStep, type Schedule, stepOf } from "../faults/schedule.ts";
 import { duration } from "../terminal/progress.ts";

@@ -1,5 +1,11 @@
-import { buildModel, exploreEachDefect, wordsOf, type Counterexample } from "../../checkers/index.ts";
-import { defects, nameOfDefect, zookeeperModel, type Parameters } from "../../model/index.ts";
+import {
+  buildModel,
+  exploreEachDefect,
+  wordsOf,
+  type Counterexample,
+} from "../../checkers/exploration/index.ts";
+import { defects, nameOfDefect, type Parameters } from "../../model/index.ts";
+import { zookeeperModel } from "../../model/zookeeper/index.ts";
 import type { Progress } from "../terminal/progress.ts";
 import type { ExploredRung, Find } from "./journal.ts";
 import type { Rung } from "./rungs.ts";

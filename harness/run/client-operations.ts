@@ -1,4 +1,5 @@
-import { clientProcess, doneBy, type Json } from "../../model/index.ts";
+import { clientProcess, doneBy } from "../../model/recipes/index.ts";
+import type { Json } from "../../model/index.ts";
 import type { Worker } from "../workloads/workload.ts";
 
 /**

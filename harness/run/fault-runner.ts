@@ -1,3 +1,4 @@
+import { faultsProcess } from "../../model/processes.ts";
 import { appendFileSync } from "node:fs";
 import type { AppliedFault, Fault, ServerName } from "../../clusters/index.ts";
 import { OperationError, type Json } from "../../model/index.ts";
@@ -20,7 +21,6 @@ import type { Scene } from "./world.ts";
  * Faults may overlap, so an action and its outcome belong together by `id`, which is the fault's position in the schedule.
  * The single faults of an aimed one have higher numbers.
  */
-export const faultsProcess = "faults";
 
 /** The longest sleep without a check whether the run has ended. */
 const sliceMs = 200;

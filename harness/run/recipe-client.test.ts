@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { Decisions, RecipeEvent, RecipeRequest, ZnodeRequest } from "../../model/index.ts";
+import type { Decisions, RecipeEvent, RecipeRequest } from "../../model/recipes/index.ts";
+import type { ZnodeRequest } from "../../model/index.ts";
 import { RecipeClient } from "./recipe-client.ts";
 import type { Performed, SessionOptions } from "./session.ts";
 import type { Worker } from "../workloads/workload.ts";

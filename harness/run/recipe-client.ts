@@ -1,17 +1,19 @@
 import {
   OperationError,
   type CreateMode,
-  type Decisions,
-  type RecipeAnswer,
-  type RecipeError,
-  type RecipeEvent,
-  type RecipeRequest,
   type SubRequest,
   type Value,
   type WatchEvent,
   type ZnodeRequest,
   type ZnodeResult,
 } from "../../model/index.ts";
+import type {
+  Decisions,
+  RecipeAnswer,
+  RecipeError,
+  RecipeEvent,
+  RecipeRequest,
+} from "../../model/recipes/index.ts";
 import type { Performed, Session } from "./session.ts";
 import type { Worker } from "../workloads/workload.ts";
 

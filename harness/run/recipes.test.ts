@@ -18,8 +18,8 @@ import {
   type Decisions,
   type RecipeEvent,
   type RecipeRequest,
-  type Value,
-} from "../../model/index.ts";
+} from "../../model/recipes/index.ts";
+import type { Value } from "../../model/index.ts";
 import { HistoryRecorder } from "../../results/index.ts";
 import { RecipeClient } from "./recipe-client.ts";
 import { Session } from "./session.ts";

@@ -1,5 +1,5 @@
 import type { Cluster } from "../../clusters/index.ts";
-import { settlingDraft } from "../../model/index.ts";
+import { settlingDraft } from "../../model/recipes/index.ts";
 import type { HistoryRecorder, Recorded } from "../../results/index.ts";
 import type { Errands } from "./errands.ts";
 import { Random } from "../../model/random.ts";

@@ -1,6 +1,7 @@
 import { dirname, join } from "node:path";
 import type { Endpoint, ServerName } from "../../clusters/index.ts";
-import { OperationError, type Json, type ProgramEvent, programProcess } from "../../model/index.ts";
+import { OperationError, type Json } from "../../model/index.ts";
+import { type ProgramEvent, programProcess } from "../../model/recipes/index.ts";
 import type { Random } from "../../model/random.ts";
 import { ClientOperations } from "../run/client-operations.ts";
 import type { Worker } from "../workloads/workload.ts";

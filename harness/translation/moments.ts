@@ -3,13 +3,12 @@ import {
   isIdentity,
   judgeState,
   take,
-  zookeeperModel,
   type Model,
   type Parameters,
   type Server,
   type Value,
-  type ZooKeeperState,
 } from "../../model/index.ts";
+import { zookeeperModel, type ZooKeeperState } from "../../model/zookeeper/index.ts";
 
 /** One step of a counterexample of the model `zookeeper`. */
 export interface Moment {

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
-import { explore, type Counterexample } from "../../checkers/index.ts";
-import { defectRows, repairs, zookeeperModel, type DefectId, type Parameters } from "../../model/index.ts";
+import { explore, type Counterexample } from "../../checkers/exploration/index.ts";
+import { defectRows, repairs, zookeeperModel } from "../../model/zookeeper/index.ts";
+import type { DefectId, Parameters } from "../../model/index.ts";
 import { readSchedule } from "../faults/schedule.ts";
 import { translate, type Translation } from "./translation.ts";
 

@@ -1,5 +1,6 @@
-import type { Counterexample } from "../../checkers/index.ts";
-import { zookeeperModel, type Parameters, type Server, type ZooKeeperState } from "../../model/index.ts";
+import type { Counterexample } from "../../checkers/exploration/index.ts";
+import { zookeeperModel, type ZooKeeperState } from "../../model/zookeeper/index.ts";
+import type { Parameters, Server } from "../../model/index.ts";
 import { lettersFor, type Letters } from "./letters.ts";
 import {
   endsUnlogged,

@@ -22,7 +22,8 @@ import {
   withOriginals,
   checkZookeeper,
 } from "../../checkers/index.ts";
-import { type Json, guardPath, modeOfLock, nodeName } from "../../model/index.ts";
+import { type Json, nodeName } from "../../model/index.ts";
+import { guardPath, modeOfLock } from "../../model/recipes/index.ts";
 import { plainVerdict } from "../terminal/verdicts.ts";
 import type { WorkloadName } from "./names.ts";
 import {

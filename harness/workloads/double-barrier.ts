@@ -6,7 +6,7 @@ import {
   type ParticipantDecisions,
   type ParticipantState,
   type RecipeEvent,
-} from "../../model/index.ts";
+} from "../../model/recipes/index.ts";
 import { ClientOperations } from "../run/client-operations.ts";
 import { RecipeClient } from "../run/recipe-client.ts";
 import { workloadChecks } from "./checks.ts";

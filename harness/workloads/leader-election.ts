@@ -12,8 +12,8 @@ import {
   type CandidateState,
   type RecipeEvent,
   type StepReason,
-  type Zxid,
-} from "../../model/index.ts";
+} from "../../model/recipes/index.ts";
+import type { Zxid } from "../../model/index.ts";
 import { RecipeClient } from "../run/recipe-client.ts";
 import { workloadChecks } from "./checks.ts";
 import { titled } from "./names.ts";

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { checkProgress, withMeaning } from "../../checkers/index.ts";
-import { HistoryBuilder, settlingDraft } from "../../model/index.ts";
+import { HistoryBuilder } from "../../model/index.ts";
+import { settlingDraft } from "../../model/recipes/index.ts";
 import { judgesOf, programChecks, type ProgramWorkload } from "./program-checks.ts";
 
 const start = {

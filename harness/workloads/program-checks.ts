@@ -11,7 +11,8 @@ import {
   linearizable,
   type Verdict,
 } from "../../checkers/index.ts";
-import { byCopy, casRegister, clientOfProgram, type Event, type Json, programOf } from "../../model/index.ts";
+import { byCopy, clientOfProgram, programOf } from "../../model/recipes/index.ts";
+import { casRegister, type Event, type Json } from "../../model/index.ts";
 import { plainVerdict } from "../terminal/verdicts.ts";
 import { clientFunctions, workloadChecks } from "./checks.ts";
 import type { WorkloadName } from "./names.ts";

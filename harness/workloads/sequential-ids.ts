@@ -6,7 +6,7 @@ import {
   type RecipeEvent,
   type TakerDecisions,
   type TakerState,
-} from "../../model/index.ts";
+} from "../../model/recipes/index.ts";
 import { ClientOperations } from "../run/client-operations.ts";
 import { RecipeClient } from "../run/recipe-client.ts";
 import { workloadChecks } from "./checks.ts";

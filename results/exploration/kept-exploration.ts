@@ -1,4 +1,9 @@
-import type { DescribedPath, ExplorationResult, PathDetails, SpaceTime } from "../../checkers/index.ts";
+import type {
+  DescribedPath,
+  ExplorationResult,
+  PathDetails,
+  SpaceTime,
+} from "../../checkers/exploration/index.ts";
 import type { Event } from "../../model/index.ts";
 
 /** The stored result of an exploration. */

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { worst } from "../../checkers/verdict.ts";
-import type { Trace } from "../../checkers/index.ts";
+import type { Trace } from "../../checkers/exploration/index.ts";
 import { InputError } from "../../model/index.ts";
 import type { Manifest } from "../store/manifest.ts";
 import { RunDirectory, writeAtomically } from "../store/run-directory.ts";

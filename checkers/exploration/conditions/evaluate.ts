@@ -1,4 +1,4 @@
-import { FiniteSet, type Value } from "../../../model/index.ts";
+import { FiniteSet, type Value } from "../../../model/specification/index.ts";
 import { childOf, type SyntaxNode } from "./syntax.ts";
 
 /** What names mean in an expression. */

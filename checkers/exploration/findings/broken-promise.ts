@@ -5,7 +5,7 @@ import {
   type Now,
   type Successor,
   type TemporalProperty,
-} from "../../../model/index.ts";
+} from "../../../model/specification/index.ts";
 import { conditionsOf, type Broken } from "../graph/promises.ts";
 import { showCall } from "../states/show-value.ts";
 import { encodeValue } from "../states/value-codec.ts";

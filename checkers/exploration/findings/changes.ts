@@ -1,4 +1,4 @@
-import { canonical } from "../../../model/index.ts";
+import { canonical } from "../../../model/specification/index.ts";
 import { showValue } from "../states/show-value.ts";
 import { decodeValue, type EncodedValue } from "../states/value-codec.ts";
 import type { CounterexampleStep, EntryChange } from "./counterexample.ts";

@@ -7,7 +7,7 @@ import {
   type Action,
   type Identity,
   type Value,
-} from "../../../model/index.ts";
+} from "../../../model/specification/index.ts";
 import { encodeValue, type EncodedValue } from "../states/value-codec.ts";
 import { forEachEntry, type Layout } from "../states/layout.ts";
 import { showCall } from "../states/show-value.ts";

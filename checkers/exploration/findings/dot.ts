@@ -1,4 +1,10 @@
-import { canonical, stateKey, successors, type Model, type Value } from "../../../model/index.ts";
+import {
+  canonical,
+  stateKey,
+  successors,
+  type Model,
+  type Value,
+} from "../../../model/specification/index.ts";
 import { encodeValue } from "../states/value-codec.ts";
 import { changesBetween, type Counterexample } from "./counterexample.ts";
 import { layoutOf } from "../states/layout.ts";

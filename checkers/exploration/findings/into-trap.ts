@@ -1,4 +1,4 @@
-import { stateKey, successors, type Model, type Now } from "../../../model/index.ts";
+import { stateKey, successors, type Model, type Now } from "../../../model/specification/index.ts";
 import type { Counterexample, PathStep } from "./counterexample.ts";
 
 /** The largest number of states to look through. */

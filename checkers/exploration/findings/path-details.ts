@@ -6,7 +6,7 @@ import {
   type Now,
   type Source,
   type Value,
-} from "../../../model/index.ts";
+} from "../../../model/specification/index.ts";
 import { guardsOf } from "../conditions/guards.ts";
 import { whyFalse, type FalsePart } from "../conditions/why-false.ts";
 import { showValue } from "../states/show-value.ts";

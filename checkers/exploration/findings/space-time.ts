@@ -1,4 +1,4 @@
-import { nameOf, type Model } from "../../../model/index.ts";
+import { nameOf, type Model } from "../../../model/specification/index.ts";
 import { decodeValue, type EncodedValue } from "../states/value-codec.ts";
 import type { EntryChange, Counterexample, CounterexampleStep } from "./counterexample.ts";
 

@@ -1,5 +1,5 @@
+import { InputError } from "../../../model/errors.ts";
 import {
-  InputError,
   judgeState,
   judgeStep,
   stateKey,
@@ -8,7 +8,7 @@ import {
   type Model,
   type ModelDefinition,
   type Parameters,
-} from "../../../model/index.ts";
+} from "../../../model/specification/index.ts";
 import { signatureOf } from "../storage/checkpoint.ts";
 import { decodeValue, type EncodedValue } from "../states/value-codec.ts";
 import { isBrokenBy } from "./broken-promise.ts";

@@ -1,4 +1,11 @@
-import { canonical, Random, successors, type Model, type Now, type Value } from "../../../model/index.ts";
+import {
+  canonical,
+  successors,
+  type Model,
+  type Now,
+  type Value,
+} from "../../../model/specification/index.ts";
+import { Random } from "../../../model/random.ts";
 import { layoutOf } from "../states/layout.ts";
 import { tellCounterexample, type Counterexample, type PathStep } from "./counterexample.ts";
 

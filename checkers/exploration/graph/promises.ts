@@ -4,7 +4,7 @@ import {
   type Now,
   type TemporalProperty,
   type Value,
-} from "../../../model/index.ts";
+} from "../../../model/specification/index.ts";
 import type { Path } from "../search/paths.ts";
 import type { Instance } from "../steps/transitions.ts";
 import { attempt } from "../steps/attempt.ts";

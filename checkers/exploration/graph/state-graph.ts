@@ -1,4 +1,5 @@
-import { assert, truthOf, type Now } from "../../../model/index.ts";
+import { assert } from "../../../model/errors.ts";
+import { truthOf, type Now } from "../../../model/specification/index.ts";
 import { pathTo, type Path } from "../search/paths.ts";
 import type { Program } from "../search/program.ts";
 import { leastFingerprint } from "../states/fingerprints.ts";

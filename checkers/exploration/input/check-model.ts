@@ -5,7 +5,7 @@ import {
   parameterFunctions,
   type Action,
   type Model,
-} from "../../../model/index.ts";
+} from "../../../model/specification/index.ts";
 
 /** The fields of a model, as modules in JavaScript may misspell them. */
 const fields: { readonly [K in keyof Required<Model<unknown>>]: "list" | "function" | "other" } = {

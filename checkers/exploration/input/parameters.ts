@@ -1,9 +1,9 @@
-import {
-  InputError,
-  type ModelDefinition,
-  type ParameterDeclaration,
-  type Parameters,
-} from "../../../model/index.ts";
+import { InputError } from "../../../model/errors.ts";
+import type {
+  ModelDefinition,
+  ParameterDeclaration,
+  Parameters,
+} from "../../../model/specification/index.ts";
 
 /**
  * Completes and checks a model's parameters. Parameters that are not given have the variant's default, or else the

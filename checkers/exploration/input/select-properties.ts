@@ -4,7 +4,7 @@ import {
   type Model,
   type ModelDefinition,
   type Witness,
-} from "../../../model/index.ts";
+} from "../../../model/specification/index.ts";
 
 /**
  * The model with only the properties that are named; all if no names are given. A witness that is named becomes the

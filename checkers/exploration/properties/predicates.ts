@@ -8,7 +8,7 @@ import {
   type Now,
   type Value,
   type Witness,
-} from "../../../model/index.ts";
+} from "../../../model/specification/index.ts";
 import type { Effects } from "../steps/effects.ts";
 import { field } from "../steps/effect-record.ts";
 import type { Knowledge } from "./property-knowledge.ts";

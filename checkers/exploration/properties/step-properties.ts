@@ -8,7 +8,7 @@ import {
   type StepProperty,
   type Taken,
   type Value,
-} from "../../../model/index.ts";
+} from "../../../model/specification/index.ts";
 import { stateView } from "../steps/state-view.ts";
 import type { Effects } from "../steps/effects.ts";
 import { field } from "../steps/effect-record.ts";

@@ -1,7 +1,8 @@
 import { Worker } from "node:worker_threads";
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { ModelError, OperationError, type Parameters } from "../../../model/index.ts";
+import { ModelError, type Parameters } from "../../../model/specification/index.ts";
+import { OperationError } from "../../../model/errors.ts";
 import type { ExplorationIdentity } from "../storage/checkpoint.ts";
 import type { ViolatingStep } from "./expansion.ts";
 import type { SharedMemory } from "../storage/shared-memory.ts";

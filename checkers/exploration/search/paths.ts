@@ -1,4 +1,4 @@
-import { ModelError, take } from "../../../model/index.ts";
+import { ModelError, take } from "../../../model/specification/index.ts";
 import { entriesOf } from "../states/layout.ts";
 import { showCall, showValue } from "../states/show-value.ts";
 import { encodeValue } from "../states/value-codec.ts";

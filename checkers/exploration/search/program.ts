@@ -1,4 +1,4 @@
-import { ModelError, type Model, type Value } from "../../../model/index.ts";
+import { ModelError, type Model, type Value } from "../../../model/specification/index.ts";
 import { Aspects } from "../steps/projected-reads.ts";
 import { Fingerprints, type Permutation } from "../states/fingerprints.ts";
 import { Knowledge } from "../properties/property-knowledge.ts";

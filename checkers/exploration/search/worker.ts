@@ -1,11 +1,6 @@
 import { parentPort, workerData } from "node:worker_threads";
-import {
-  ModelError,
-  models,
-  OperationError,
-  type Model,
-  type ModelDefinition,
-} from "../../../model/index.ts";
+import { ModelError, type Model, type ModelDefinition } from "../../../model/specification/index.ts";
+import { OperationError } from "../../../model/errors.ts";
 import { Checkpoints, engineVersion } from "../storage/checkpoint.ts";
 import { BreadthFirst } from "./breadth-first.ts";
 import { type ModelReference, type WorkerOrder, type WorkerReport } from "./crew.ts";
@@ -68,7 +63,10 @@ async function find({
   variant,
   properties,
 }: ModelReference): Promise<Model<unknown>> {
-  const known: readonly ModelDefinition[] = module === null ? models : definitionsOf(await import(module));
+  const known: readonly ModelDefinition[] =
+    module === null
+      ? (await import("../../../model/registry.ts")).models
+      : definitionsOf(await import(module));
   const definition = known.find((each) => each.name === name);
   if (definition === undefined) throw new ModelError(`a worker could not find the model ${name}`);
   return selectProperties(definition.build(parameters, variant ?? undefined), properties);

@@ -1,4 +1,5 @@
-import { assert, canonical, permute, type Identity, type Value } from "../../../model/index.ts";
+import { assert } from "../../../model/errors.ts";
+import { canonical, permute, type Identity, type Value } from "../../../model/specification/index.ts";
 import { hashInPlace, hashText, type Hash } from "./hash.ts";
 import { componentName, type Layout } from "./layout.ts";
 import { int32Max } from "./growable-memory.ts";

@@ -1,4 +1,11 @@
-import { isTable, ModelError, nameOf, type Identity, type Model, type Value } from "../../../model/index.ts";
+import {
+  isTable,
+  ModelError,
+  nameOf,
+  type Identity,
+  type Model,
+  type Value,
+} from "../../../model/specification/index.ts";
 
 /** A variable's structure: a single entry, or a table with an entry (or another table) for each identity. */
 export type Shape =

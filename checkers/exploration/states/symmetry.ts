@@ -8,7 +8,7 @@ import {
   type Identity,
   type Model,
   type Now,
-} from "../../../model/index.ts";
+} from "../../../model/specification/index.ts";
 import type { Permutation } from "./fingerprints.ts";
 
 /** Beyond this many permutations, a state's fingerprints would take more memory than symmetry saves. */

@@ -1,4 +1,10 @@
-import { FiniteSet, identityNamed, isIdentity, nameOf, type Value } from "../../../model/index.ts";
+import {
+  FiniteSet,
+  identityNamed,
+  isIdentity,
+  nameOf,
+  type Value,
+} from "../../../model/specification/index.ts";
 
 /** A value as JSON: identities `{"#id": "s1"}`, sets `{"#set": [...]}`, tables of identities `{"#map": [[key, value], ...]}`. */
 export type EncodedValue =

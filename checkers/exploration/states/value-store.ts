@@ -1,4 +1,4 @@
-import { canonical, freeze, ModelError, type Value } from "../../../model/index.ts";
+import { canonical, freeze, ModelError, type Value } from "../../../model/specification/index.ts";
 import { decodeValue, encodeValue, type EncodedValue } from "./value-codec.ts";
 import { growable, growTo, int32Max, lock, unlock } from "./growable-memory.ts";
 

@@ -1,4 +1,4 @@
-import { ModelError, type Value } from "../../../model/index.ts";
+import { ModelError, type Value } from "../../../model/specification/index.ts";
 import { PackingOutgrown } from "../states/packing.ts";
 import { showCall } from "../states/show-value.ts";
 import { encodeValue } from "../states/value-codec.ts";

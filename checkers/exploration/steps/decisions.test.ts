@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { zabModel } from "../../../model/index.ts";
+import { zabModel } from "../../../model/zab/index.ts";
 import { buildModel } from "../explore.ts";
 import { Program } from "../search/program.ts";
 import { DepthFirst } from "../search/sequential.ts";

@@ -1,4 +1,4 @@
-import { assert } from "../../../model/index.ts";
+import { assert } from "../../../model/errors.ts";
 import { rowBits } from "./step-loops.ts";
 import type { Ids, Packing } from "../states/packing.ts";
 

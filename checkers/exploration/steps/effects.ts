@@ -1,4 +1,4 @@
-import { assert } from "../../../model/index.ts";
+import { assert } from "../../../model/errors.ts";
 import { targetsMax } from "./decisions.ts";
 import type { EntryUpdate } from "./state-view.ts";
 import type { Fingerprints } from "../states/fingerprints.ts";

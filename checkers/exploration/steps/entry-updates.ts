@@ -1,4 +1,5 @@
-import { assert, type Value } from "../../../model/index.ts";
+import { assert } from "../../../model/errors.ts";
+import type { Value } from "../../../model/specification/index.ts";
 import { attempt } from "./attempt.ts";
 import type { EntryUpdate } from "./state-view.ts";
 import type { Fingerprints } from "../states/fingerprints.ts";

@@ -1,4 +1,4 @@
-import { canonical, freeze, ModelError, type Value } from "../../../model/index.ts";
+import { canonical, freeze, ModelError, type Value } from "../../../model/specification/index.ts";
 import type { Show } from "./state-view.ts";
 import type { Layout } from "../states/layout.ts";
 import type { ValueStore } from "../states/value-store.ts";

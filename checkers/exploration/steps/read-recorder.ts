@@ -1,4 +1,4 @@
-import { canonical, ModelError, type Value } from "../../../model/index.ts";
+import { canonical, ModelError, type Value } from "../../../model/specification/index.ts";
 import type { Aspects } from "./projected-reads.ts";
 import {
   stateView,

@@ -6,7 +6,7 @@ import {
   updating,
   type Identity,
   type Value,
-} from "../../../model/index.ts";
+} from "../../../model/specification/index.ts";
 import { forEachEntry, type Layout, type Shape } from "../states/layout.ts";
 
 /** Reads and writes of components by one evaluation of a model's function. */

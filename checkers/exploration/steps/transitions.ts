@@ -10,7 +10,7 @@ import {
   type Now,
   type ParametersOf,
   type Value,
-} from "../../../model/index.ts";
+} from "../../../model/specification/index.ts";
 import type { Aspects } from "./projected-reads.ts";
 import { attempt, dependsOnMore } from "./attempt.ts";
 import { DecisionGraph, type Waiting } from "./decisions.ts";

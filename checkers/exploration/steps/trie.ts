@@ -1,4 +1,4 @@
-import { assert } from "../../../model/index.ts";
+import { assert } from "../../../model/errors.ts";
 import { int32Max } from "../states/growable-memory.ts";
 import type { Ids } from "../states/packing.ts";
 

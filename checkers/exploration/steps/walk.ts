@@ -1,4 +1,4 @@
-import { assert } from "../../../model/index.ts";
+import { assert } from "../../../model/errors.ts";
 import { headInts, nothing, targetKind } from "./decisions.ts";
 import { rowBits, walkGeneration } from "./step-loops.ts";
 import type { Row } from "../states/packing.ts";

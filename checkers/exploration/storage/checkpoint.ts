@@ -15,7 +15,8 @@ import {
   writeSync,
 } from "node:fs";
 import { join } from "node:path";
-import { InputError, OperationError, type Model } from "../../../model/index.ts";
+import { InputError, OperationError } from "../../../model/errors.ts";
+import type { Model } from "../../../model/specification/index.ts";
 import { chunkField, type Frontier } from "./frontier.ts";
 import { hashText } from "../states/hash.ts";
 import { growTo } from "../states/growable-memory.ts";

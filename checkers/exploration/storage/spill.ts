@@ -1,6 +1,6 @@
 import { closeSync, fsyncSync, mkdirSync, openSync, readdirSync, readSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import { OperationError } from "../../../model/index.ts";
+import { OperationError } from "../../../model/errors.ts";
 
 const bufferBytes = 2 ** 20;
 /** The buffers of all runs that are read at the same time. */

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { dieHard } from "../../../model/index.ts";
+import { dieHard } from "../../../model/examples/index.ts";
 import { exploreNaively } from "./slow-twin.ts";
 
 it("counts Die Hard as TLC does", () => {

@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
-import { zookeeperModel, repairs, type DefectRow, type Parameters } from "../../../model/index.ts";
+import { zookeeperModel, repairs, type DefectRow } from "../../../model/zookeeper/index.ts";
+import type { Parameters } from "../../../model/index.ts";
 import { defectsBehind } from "../defects-behind.ts";
 import { explore } from "../explore.ts";
 import type { ExplorationResult } from "../findings/result.ts";

@@ -1,12 +1,10 @@
 import fc from "fast-check";
+import { candidatesPath, guardPath, leadershipDraft } from "../../../model/recipes/index.ts";
 import {
-  candidatesPath,
   type Event,
-  guardPath,
   HistoryBuilder,
   isWrite,
   type Json,
-  leadershipDraft,
   RequestPreparation,
   type WriteRequest,
   znodeCompletion,

@@ -1,20 +1,15 @@
 import {
   type CreateMode,
   type ErrorCode,
-  type Event,
-  type EventHead,
-  type EventType,
   isFinalRead,
-  type Json,
-  type JsonObject,
   parseSessionEvent,
   parseWatchEvent,
   type SessionEvent,
-  type Stat,
   type SubResult,
   type ZnodeRequest,
-  type Zxid,
-} from "../../../model/index.ts";
+} from "../../../model/sequential/znodes/index.ts";
+import type { Event, EventType, Json, JsonObject, Stat, Zxid } from "../../../model/history.ts";
+import type { EventHead } from "../../../model/history-operations.ts";
 import { kindNamed, type OperationKind } from "./operation-kinds.ts";
 
 type Op = ZnodeRequest["op"];

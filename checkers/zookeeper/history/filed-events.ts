@@ -1,5 +1,7 @@
 import { closeSync, openSync, readSync } from "node:fs";
-import { type Event, OperationError, parseExactJson } from "../../../model/index.ts";
+import type { Event } from "../../../model/history.ts";
+import { OperationError } from "../../../model/errors.ts";
+import { parseExactJson } from "../../../model/long-integers.ts";
 import { firstThat } from "../../ascending.ts";
 import type { RecordedEvents } from "./recorded-events.ts";
 

@@ -1,4 +1,5 @@
-import { InputError, type ZnodeRequest } from "../../../model/index.ts";
+import { InputError } from "../../../model/errors.ts";
+import type { ZnodeRequest } from "../../../model/sequential/znodes/index.ts";
 
 type Op = ZnodeRequest["op"];
 

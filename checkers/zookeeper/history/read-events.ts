@@ -1,17 +1,15 @@
 import {
   authenticate,
   type AuthId,
-  byIndex,
   checkAnswer,
   checkedOperation,
-  type Event,
-  type EventHead,
-  HistoryRules,
   sessionsProcess,
   watchesProcess,
   type WatchEventType,
   type ZnodeRequest,
-} from "../../../model/index.ts";
+} from "../../../model/sequential/znodes/index.ts";
+import { byIndex, type EventHead, HistoryRules } from "../../../model/history-operations.ts";
+import type { Event } from "../../../model/history.ts";
 import { EventRecord } from "./event-record.ts";
 import { isUnjudgedRead, kindNamed, type OperationKind } from "./operation-kinds.ts";
 import { ListedEvents, type RecordedEvents } from "./recorded-events.ts";

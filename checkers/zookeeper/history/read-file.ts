@@ -1,4 +1,4 @@
-import { HistoryLines } from "../../../model/index.ts";
+import { HistoryLines } from "../../../model/history-lines.ts";
 import { chunksOf } from "../../readers/read-file.ts";
 import { tornWarnings } from "../../readers/zabcheck-jsonl.ts";
 import { EventLines } from "./frequent-lines/event-lines.ts";

@@ -2,15 +2,13 @@ import {
   type AuthId,
   type CreateMode,
   type ErrorCode,
-  type JsonObject,
   noOwner,
-  type Stat,
   type SubRequest,
   type SubResult,
   type WriteRequest,
   type ZnodeRequest,
-  type Zxid,
-} from "../../../model/index.ts";
+} from "../../../model/sequential/znodes/index.ts";
+import type { JsonObject, Stat, Zxid } from "../../../model/history.ts";
 import { type EventRecord, leaderErrors } from "./event-record.ts";
 import type { OperationKind } from "./operation-kinds.ts";
 import { EventReference, type RecordedEvents } from "./recorded-events.ts";

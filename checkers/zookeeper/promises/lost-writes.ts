@@ -1,4 +1,5 @@
-import { childPath, countFrom, type Stat, type Zxid } from "../../../model/index.ts";
+import { childPath, countFrom } from "../../../model/sequential/znodes/index.ts";
+import type { Stat, Zxid } from "../../../model/history.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import type { Step } from "../history/steps.ts";
 import { eachSighting } from "../replay/implied-transactions.ts";

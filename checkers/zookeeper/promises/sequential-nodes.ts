@@ -1,4 +1,10 @@
-import { countFrom, countMax, isSequential, parentPath, sequenceNumber } from "../../../model/index.ts";
+import {
+  countFrom,
+  countMax,
+  isSequential,
+  parentPath,
+  sequenceNumber,
+} from "../../../model/sequential/znodes/index.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { nameOf, show } from "./describe.ts";

@@ -1,4 +1,4 @@
-import { countFrom } from "../../../model/index.ts";
+import { countFrom } from "../../../model/sequential/znodes/index.ts";
 import type { See } from "../history/show-steps.ts";
 import { isUnknownSession, type Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";

@@ -1,4 +1,5 @@
-import { byteLength, noOwner, type Stat } from "../../../model/index.ts";
+import { byteLength, noOwner } from "../../../model/sequential/znodes/index.ts";
+import type { Stat } from "../../../model/history.ts";
 import type { See } from "../history/show-steps.ts";
 import type { Step } from "../history/steps.ts";
 import { eachSighting } from "../replay/implied-transactions.ts";

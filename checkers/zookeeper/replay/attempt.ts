@@ -4,12 +4,11 @@ import {
   noOwner,
   ownerKind,
   permission,
-  type Stat,
   statOf,
   type Znode,
   type ZnodeTree,
-  type Zxid,
-} from "../../../model/index.ts";
+} from "../../../model/sequential/znodes/index.ts";
+import type { Stat, Zxid } from "../../../model/history.ts";
 import type { WritesByZxid } from "./writes-by-zxid.ts";
 import { Choices } from "./choices.ts";
 import { eachSighting, type ImpliedChange, type ImpliedTransaction } from "./implied-transactions.ts";

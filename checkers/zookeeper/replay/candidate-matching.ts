@@ -1,4 +1,5 @@
-import { byteLength, noOwner, parentPath, type SubRequest, type Zxid } from "../../../model/index.ts";
+import { byteLength, noOwner, parentPath, type SubRequest } from "../../../model/sequential/znodes/index.ts";
+import type { Zxid } from "../../../model/history.ts";
 import { isUnknownSession } from "../history/steps.ts";
 import type { ImpliedChange, ImpliedTransaction } from "./implied-transactions.ts";
 import { type UnansweredWrite, createsPath, type UnansweredWrites } from "./unanswered-writes.ts";

@@ -3,12 +3,12 @@ import {
   clientOwner,
   cversionOf,
   type ErrorCode,
-  type Stat,
   type SubRequest,
   type TransactionBody,
   type WriteRequest,
   type Znode,
-} from "../../../model/index.ts";
+} from "../../../model/sequential/znodes/index.ts";
+import type { Stat } from "../../../model/history.ts";
 import type { Step } from "../history/steps.ts";
 
 /** How the answer to a write differs from the transaction that the replay prepares. */

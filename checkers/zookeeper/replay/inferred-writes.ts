@@ -8,8 +8,8 @@ import {
   type SubRequest,
   type TransactionBody,
   type Znode,
-  type Zxid,
-} from "../../../model/index.ts";
+} from "../../../model/sequential/znodes/index.ts";
+import type { Zxid } from "../../../model/history.ts";
 import { isUnknownSession } from "../history/steps.ts";
 import { bodyFor } from "./prepared-writes.ts";
 import type { Choices } from "./choices.ts";

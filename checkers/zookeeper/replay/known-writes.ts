@@ -1,4 +1,10 @@
-import { childPath, parentPath, type SubRequest, type SubResult, type Zxid } from "../../../model/index.ts";
+import {
+  childPath,
+  parentPath,
+  type SubRequest,
+  type SubResult,
+} from "../../../model/sequential/znodes/index.ts";
+import type { Zxid } from "../../../model/history.ts";
 import { firstThat } from "../../ascending.ts";
 import type { Step } from "../history/steps.ts";
 import type { Happening } from "./state.ts";

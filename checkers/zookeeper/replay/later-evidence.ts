@@ -4,9 +4,8 @@ import {
   noOwner,
   parentPath,
   sequenceNumber,
-  type Stat,
-  type Zxid,
-} from "../../../model/index.ts";
+} from "../../../model/sequential/znodes/index.ts";
+import type { Stat, Zxid } from "../../../model/history.ts";
 import { firstAtLeast } from "../../ascending.ts";
 import { eachSighting, type SeeStat } from "./implied-transactions.ts";
 import type { See } from "../history/show-steps.ts";

@@ -5,8 +5,8 @@ import {
   type SubRequest,
   type TransactionBody,
   type WriteRequest,
-  type Zxid,
-} from "../../../model/index.ts";
+} from "../../../model/sequential/znodes/index.ts";
+import type { Zxid } from "../../../model/history.ts";
 import { headerOf, type InferenceHost, type TransactionPlace } from "./inference.ts";
 import type { UnansweredWrite } from "./unanswered-writes.ts";
 

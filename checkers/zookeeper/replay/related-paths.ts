@@ -1,4 +1,4 @@
-import { parentPath } from "../../../model/index.ts";
+import { parentPath } from "../../../model/sequential/znodes/index.ts";
 import type { Step } from "../history/steps.ts";
 import type { UnansweredWrite } from "./unanswered-writes.ts";
 

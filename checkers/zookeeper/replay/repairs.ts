@@ -6,8 +6,8 @@ import {
   sequenceNumber,
   sequenceSuffix,
   statOf,
-  type Zxid,
-} from "../../../model/index.ts";
+} from "../../../model/sequential/znodes/index.ts";
+import type { Zxid } from "../../../model/history.ts";
 import { eachSighting } from "./implied-transactions.ts";
 import { type Difference, type ReadDifference, unknownStat } from "./differences.ts";
 import type { ReplayState } from "./state.ts";

@@ -1,4 +1,5 @@
-import { countFrom, parentPath, sequenceNumber, type Zxid } from "../../../model/index.ts";
+import { countFrom, parentPath, sequenceNumber } from "../../../model/sequential/znodes/index.ts";
+import type { Zxid } from "../../../model/history.ts";
 import { firstThat } from "../../ascending.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 

@@ -6,14 +6,13 @@ import {
   RequestPreparation,
   type ServerFeatures,
   serverFeatures,
-  type Stat,
   statOf,
   type TransactionBody,
   type TransactionHeader,
   type TreeListener,
   ZnodeTree,
-  type Zxid,
-} from "../../../model/index.ts";
+} from "../../../model/sequential/znodes/index.ts";
+import type { Stat, Zxid } from "../../../model/history.ts";
 import type { Choices } from "./choices.ts";
 import type { ChangeType } from "./implied-transactions.ts";
 import { type Step, unknownOwner } from "../history/steps.ts";

@@ -1,4 +1,4 @@
-import { parentPath, type SubRequest } from "../../../model/index.ts";
+import { parentPath, type SubRequest } from "../../../model/sequential/znodes/index.ts";
 import type { Step } from "../history/steps.ts";
 
 /** The paths that unanswered writes may have changed. */

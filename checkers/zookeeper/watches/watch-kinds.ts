@@ -1,4 +1,4 @@
-import { parentPath, type WatcherKind, type WatchEventType } from "../../../model/index.ts";
+import { parentPath, type WatcherKind, type WatchEventType } from "../../../model/sequential/znodes/index.ts";
 import type { ChangeType } from "../replay/implied-transactions.ts";
 import type { Step } from "../history/steps.ts";
 

@@ -1,4 +1,5 @@
-import { parentPath, type WatchEventType, type Zxid } from "../../../model/index.ts";
+import { parentPath, type WatchEventType } from "../../../model/sequential/znodes/index.ts";
+import type { Zxid } from "../../../model/history.ts";
 import { firstThat } from "../../ascending.ts";
 import type { WritesByZxid } from "../replay/writes-by-zxid.ts";
 import type { ChangeType } from "../replay/implied-transactions.ts";

@@ -1,15 +1,13 @@
 import {
   each,
-  oneSided,
   opaque,
   pairs,
   servers,
-  zabModel,
   type Action,
   type Model,
   type ModelDefinition,
-  type Zab,
 } from "../../../model/index.ts";
+import { oneSided, zabModel, type Zab } from "../../../model/zab/index.ts";
 
 const unlimited = Number.MAX_SAFE_INTEGER;
 const replaced: readonly string[] = ["Timeout", "Restart", "FilterNonexistentMessage"];

@@ -5,15 +5,13 @@ import {
   nameOf,
   servers as identities,
   take,
-  oneSided,
-  zabModel,
   type Action,
   type Model,
   type Now,
   type Server,
   type Value,
-  type Zab,
 } from "../../../model/index.ts";
+import { oneSided, zabModel, type Zab } from "../../../model/zab/index.ts";
 import type { EmbeddedEnsemble } from "../ensemble.ts";
 import type { LearnerLink } from "../learner-link.ts";
 import type { LinkMessage } from "../messages.ts";

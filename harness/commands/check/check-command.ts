@@ -87,7 +87,7 @@ async function checkFile(file: string, flags: CheckFlags): Promise<Checked> {
 }
 
 async function checkInPlace(file: string): Promise<Checked> {
-  const { judgeZookeeper, readZookeeperFile } = await import("../../../checkers/index.ts");
+  const { judgeZookeeper, readZookeeperFile } = await import("../../../checkers/zookeeper/index.ts");
   const began = performance.now();
   const { history, operations, warnings: found } = readZookeeperFile(file);
   const warnings = [...found, ...notJudged(file, history.others)];

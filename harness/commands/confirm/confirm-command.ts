@@ -1,13 +1,6 @@
-import { explore } from "../../../checkers/index.ts";
-import {
-  defectRows,
-  defects,
-  InputError,
-  OperationError,
-  repairs,
-  zookeeperModel,
-  type DefectRow,
-} from "../../../model/index.ts";
+import { explore } from "../../../checkers/exploration/index.ts";
+import { defectRows, repairs, zookeeperModel, type DefectRow } from "../../../model/zookeeper/index.ts";
+import { defects, InputError, OperationError } from "../../../model/index.ts";
 import { print, printJson } from "../../terminal/command-line.ts";
 import { makeProgress } from "../../terminal/progress.ts";
 import { translate } from "../../translation/index.ts";

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { defectRows, defects, hasDefect } from "../../../model/index.ts";
+import { defectRows } from "../../../model/zookeeper/index.ts";
+import { defects, hasDefect } from "../../../model/index.ts";
 import { confirmations } from "./confirmations.ts";
 
 test.each(confirmations.map((confirmation) => [confirmation.id, confirmation] as const))(

@@ -1,4 +1,5 @@
-import { InputError, releases } from "../../../model/index.ts";
+import { InputError } from "../../../model/index.ts";
+import { releases } from "../../../model/zookeeper/index.ts";
 import { print, printJson } from "../../terminal/command-line.ts";
 import { hintOfNames } from "../../terminal/names.ts";
 import { columns, defectsOf, newestOfEachLine } from "./table.ts";

@@ -1,11 +1,5 @@
-import {
-  defects,
-  hasDefect,
-  nameOfDefect,
-  releases as allReleases,
-  type Defect,
-  type DefectId,
-} from "../../../model/index.ts";
+import { defects, hasDefect, nameOfDefect, type Defect, type DefectId } from "../../../model/index.ts";
+import { releases as allReleases } from "../../../model/zookeeper/index.ts";
 import { confirmations } from "../confirm/confirmations.ts";
 import { exhibits } from "../museum/index.ts";
 

@@ -1,5 +1,6 @@
-import { describeBounds, explore, worst, type Outcome, type Verdict } from "../../../checkers/index.ts";
-import { zabModel } from "../../../model/index.ts";
+import { describeBounds, explore } from "../../../checkers/exploration/index.ts";
+import { worst, type Outcome, type Verdict } from "../../../checkers/index.ts";
+import { zabModel } from "../../../model/zab/index.ts";
 import { exitWith, print, printJson } from "../../terminal/command-line.ts";
 import type { DemoFlags } from "./flags.ts";
 import type { RunFlags } from "../run/flags.ts";

@@ -1,6 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ExplorationResult, HistoryExample, HistoryExploration } from "../../../checkers/index.ts";
+import type { ExplorationResult } from "../../../checkers/exploration/index.ts";
+import type { HistoryExample, HistoryExploration } from "../../../checkers/model-histories/index.ts";
 import { OperationError, encodeEvent, encodeHeader, type Model } from "../../../model/index.ts";
 import type { KeptExploration } from "../../../results/index.ts";
 

@@ -2,7 +2,8 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { definitionsOf, enter, leave, placeOfError, shownPath } from "../../../checkers/exploration/index.ts";
-import { InputError, models, type ModelDefinition } from "../../../model/index.ts";
+import { InputError, type ModelDefinition } from "../../../model/index.ts";
+import { models } from "../../../model/registry.ts";
 import { hintOfNames } from "../../terminal/names.ts";
 import { isModule } from "./options.ts";
 

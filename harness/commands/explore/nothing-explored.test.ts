@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { buildModel, explore } from "../../../checkers/index.ts";
+import { buildModel, explore } from "../../../checkers/exploration/index.ts";
 import { opaque, vocabulary, type ModelDefinition } from "../../../model/index.ts";
 import { plainly } from "./histories.ts";
 import { withoutEmptyPasses } from "./nothing-explored.ts";

@@ -1,4 +1,5 @@
-import type { ExplorationResult, Verdict } from "../../../checkers/index.ts";
+import type { ExplorationResult } from "../../../checkers/exploration/index.ts";
+import type { Verdict } from "../../../checkers/index.ts";
 import type { Model } from "../../../model/index.ts";
 import type { ShownExploration } from "./histories.ts";
 

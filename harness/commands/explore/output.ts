@@ -1,5 +1,5 @@
 import { worst } from "../../../checkers/verdict.ts";
-import type { Counterexample } from "../../../checkers/index.ts";
+import type { Counterexample } from "../../../checkers/exploration/index.ts";
 import type { ShownExploration } from "./histories.ts";
 import type { Telling } from "./telling.ts";
 import type { Why } from "./why-broken.ts";

@@ -1,4 +1,4 @@
-import type { ExplorationProgress } from "../../../checkers/index.ts";
+import type { ExplorationProgress } from "../../../checkers/exploration/index.ts";
 import type { Progress } from "../../terminal/progress.ts";
 
 /** The rate is that of the last few seconds. */

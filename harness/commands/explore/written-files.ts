@@ -1,6 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { dotOf, itfOf, traceOf, walksOf, type Counterexample } from "../../../checkers/exploration/index.ts";
-import { InputError, ModelError, OperationError, zookeeperModel, type Model } from "../../../model/index.ts";
+import { InputError, ModelError, OperationError, type Model } from "../../../model/index.ts";
+import { zookeeperModel } from "../../../model/zookeeper/index.ts";
 import { quoted } from "../../terminal/command-line.ts";
 import { translate } from "../../translation/index.ts";
 import type { Flags } from "./flags.ts";

@@ -1,5 +1,6 @@
 import { join } from "node:path";
-import { InputError, zookeeperModel } from "../../../model/index.ts";
+import { InputError } from "../../../model/index.ts";
+import { zookeeperModel } from "../../../model/zookeeper/index.ts";
 import { describeServers } from "../../hunt/find-report.ts";
 import { hunt } from "../../hunt/hunt.ts";
 import { HuntJournal } from "../../hunt/journal.ts";

@@ -4,12 +4,13 @@ import {
   buildModel,
   replay,
   stepLines,
-  withPromises,
   wordsOf,
   type TraceReplay,
   type Trace,
-} from "../../../checkers/index.ts";
-import { InputError, models, type ModelDefinition } from "../../../model/index.ts";
+} from "../../../checkers/exploration/index.ts";
+import { withPromises } from "../../../checkers/model-histories/index.ts";
+import { InputError, type ModelDefinition } from "../../../model/index.ts";
+import { models } from "../../../model/registry.ts";
 import { exitWith, print, printJson } from "../../terminal/command-line.ts";
 import { readJsonFile } from "../../json-file.ts";
 import { named } from "../../terminal/named.ts";

@@ -1,7 +1,9 @@
 import { readFileSync } from "node:fs";
 import { beforeAll, expect } from "vitest";
-import { buildModel, describePath, explore, traceOf } from "../../../checkers/index.ts";
-import { leaderElectionModel, zabModel, type ModelDefinition } from "../../../model/index.ts";
+import { buildModel, describePath, explore, traceOf } from "../../../checkers/exploration/index.ts";
+import { leaderElectionModel } from "../../../model/recipes/index.ts";
+import { zabModel } from "../../../model/zab/index.ts";
+import type { ModelDefinition } from "../../../model/index.ts";
 import { storeExploration } from "../../exploration/index.ts";
 import { pageTests } from "../testing/index.ts";
 

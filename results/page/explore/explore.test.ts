@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
-import { asTrace, replay } from "../../../checkers/index.ts";
-import { zabModel } from "../../../model/index.ts";
+import { asTrace, replay } from "../../../checkers/exploration/index.ts";
+import { zabModel } from "../../../model/zab/index.ts";
 import { pageTests } from "../testing/index.ts";
 
 const { store, served, test } = pageTests();

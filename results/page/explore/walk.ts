@@ -15,7 +15,6 @@ import {
   InputError,
   judgeState,
   judgeStep,
-  models,
   stateKey,
   successors,
   withProperties,
@@ -24,6 +23,7 @@ import {
   type Now,
   type Parameters,
 } from "../../../model/index.ts";
+import { models } from "../../../model/registry.ts";
 
 /** A model as the command line names it. */
 export interface ChosenModel {

@@ -1,12 +1,11 @@
 import {
   type CreateMode,
   createModes,
-  type EventType,
-  type JsonObject,
   sessionsProcess,
   watchesProcess,
   type ZnodeRequest,
-} from "../../../../model/index.ts";
+} from "../../../../model/sequential/znodes/index.ts";
+import type { EventType, JsonObject } from "../../../../model/history.ts";
 import type { EventRecord } from "../event-record.ts";
 import { FieldNames, LineScanner, type ReadField } from "./line-scanner.ts";
 import { MultiFields } from "./multi-fields.ts";

@@ -2,10 +2,10 @@ import {
   type CreateMode,
   createModes,
   type ErrorCode,
-  type Stat,
   type SubRequest,
   type SubResult,
-} from "../../../../model/index.ts";
+} from "../../../../model/sequential/znodes/index.ts";
+import type { Stat } from "../../../../model/history.ts";
 import { FieldNames, type LineScanner, type ReadField } from "./line-scanner.ts";
 import type { StatFields } from "./stat-fields.ts";
 

@@ -1,0 +1,1 @@
+export { readMessageRecord } from "./record.ts";
