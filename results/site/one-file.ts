@@ -33,7 +33,7 @@ export function inlineEntry(
     const file = reader.file(path);
     if (file === undefined) return [];
     const content = readFileSync(file);
-    const level = content.length > thoroughBytesMax ? 1 : 6;
+    const level = content.length > thoroughBytesMax ? 3 : 6;
     return [[path, gzipSync(content, { level }).toString("base64")]];
   });
   const data = {

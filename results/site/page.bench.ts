@@ -2,10 +2,12 @@
  * Measures how long the page takes to open a history of a million operations, and how many pictures a second it draws
  * while the timeline moves. Run: npm run build && npm run bench page
  */
+import { execFileSync } from "node:child_process";
 import { createWriteStream, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { once } from "node:events";
 import { availableParallelism, loadavg, tmpdir } from "node:os";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { chromium } from "playwright-core";
 import { encodeEvent, encodeHeader, type Event } from "../../model/index.ts";
 import { manifestFor } from "../page/testing/store.ts";
@@ -72,6 +74,27 @@ const pan = `new Promise((resolve) => {
   requestAnimationFrame(step);
 })`;
 
+async function measure(title: string, url: string): Promise<void> {
+  console.log(title);
+  for (let round = 0; round < rounds; round++) {
+    const page = await browser.newPage({ viewport: { width: 1280, height: 900 } });
+    page.setDefaultTimeout(300_000);
+    const begun = performance.now();
+    await page.goto(url);
+    await page.getByLabel(/^1.000.000 operations in/).waitFor();
+    const opened = (performance.now() - begun) / 1000;
+    // Half of the run is seen, which is the most that can be moved.
+    await page.getByRole("button", { name: "Zoom in" }).click();
+    await page.waitForTimeout(1000);
+    const rate = Number(await page.evaluate(pan));
+    const load = `load ${loadavg()[0]!.toFixed(1)} on ${availableParallelism()} processors`;
+    console.log(
+      `  opened in ${opened.toFixed(2)} s, moves at ${rate.toFixed(0)} pictures a second (${load})`,
+    );
+    await page.close();
+  }
+}
+
 const folder = mkdtempSync(join(tmpdir(), "zabcheck-bench-"));
 const browser = await chromium.launch({
   executablePath: process.env["CHROMIUM"] ?? "/usr/bin/chromium",
@@ -83,21 +106,11 @@ try {
   writeFileSync(join(run, "manifest.json"), JSON.stringify(manifestFor({ operations })));
   await writeHistory(join(run, "history.jsonl"));
   const server = await servePage(new StoreReader(folder, "0.0.0"), { page: readPageFiles("dist/page") });
-  for (let round = 0; round < rounds; round++) {
-    const page = await browser.newPage({ viewport: { width: 1280, height: 900 } });
-    page.setDefaultTimeout(300_000);
-    const begun = performance.now();
-    await page.goto(`${server.url}#/run/register/million`);
-    await page.getByLabel(/^1.000.000 operations in/).waitFor();
-    const opened = (performance.now() - begun) / 1000;
-    // Half of the run is seen, which is the most that can be moved.
-    await page.getByRole("button", { name: "Zoom in" }).click();
-    await page.waitForTimeout(1000);
-    const rate = Number(await page.evaluate(pan));
-    const load = `load ${loadavg()[0]!.toFixed(1)} on ${availableParallelism()} processors`;
-    console.log(`opened in ${opened.toFixed(2)} s, moves at ${rate.toFixed(0)} pictures a second (${load})`);
-    await page.close();
-  }
+  const served = `${server.url}#/run/register/million`;
+  await measure("served, before the run has its report", served);
+  const report = execFileSync(process.execPath, ["dist/harness/cli.js", "report", run], { encoding: "utf8" });
+  await measure("served", served);
+  await measure("report.html from the disk", pathToFileURL(report.trim()).href);
   await server.close();
 } finally {
   await browser.close();

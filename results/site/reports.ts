@@ -1,9 +1,13 @@
+import { statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { pathLines } from "../../checkers/exploration/index.ts";
+import { chunksOf } from "../../checkers/readers/index.ts";
 import { worst, type Verdict } from "../../checkers/verdict.ts";
 import type { Event } from "../../model/history.ts";
 import { encodeEvent, encodeHeader } from "../../model/history-codec.ts";
+import { columnFile, encodeColumns } from "../columns/column-file.ts";
+import { HistoryIntake } from "../columns/history-intake.ts";
 import { isExploration, readExploration } from "../exploration/store-exploration.ts";
 import type { CheckedFile, Entry } from "../page/common/data.ts";
 import { explorationHeadline, gravest, headlineOf } from "../report/headline.ts";
@@ -14,6 +18,9 @@ import { inlineEntry } from "./one-file.ts";
 import { inlinedDocument, readPageFiles } from "./page-files.ts";
 import { StoreReader } from "./store-reader.ts";
 
+/** The page reads a smaller history in a tenth of a second. For a larger one, it gets the columns ready-made. */
+const largeHistoryBytes = 16_000_000;
+
 /**
  * Writes the report.html of a run or an exploration, which is the page with its data inside, and returns its path. Also
  * works for killed runs. Throws InputError if the directory contains none.
@@ -22,9 +29,19 @@ export async function renderRun(directory: string): Promise<string> {
   const manifest = readManifest(directory);
   const path = join(directory, runFiles.report);
   const text = isExploration(directory) ? textOfExploration(directory) : textOfRun(manifest);
+  const history = join(directory, runFiles.history);
+  if ((statSync(history, { throwIfNoEntry: false })?.size ?? 0) >= largeHistoryBytes)
+    writeAtomically(join(directory, columnFile), columnsOf(chunksOf(history)));
   const reader = new StoreReader(dirname(directory), manifest.zabcheck, () => false);
   writeAtomically(path, inlineEntry(reader, basename(directory), { text }));
   return path;
+}
+
+function columnsOf(history: Iterable<Uint8Array>): Uint8Array {
+  const intake = new HistoryIntake(runFiles.history);
+  for (const chunk of history) intake.write(chunk);
+  intake.finish();
+  return encodeColumns(intake.history);
 }
 
 function textOfRun(manifest: Manifest): string {
@@ -66,14 +83,19 @@ export function renderHistory({ title, notes, verdicts, events }: CheckedHistory
     endedAt: null,
   };
   const facts: CheckedFile = { verdicts, notes };
+  const history = Buffer.concat(
+    [encodeHeader(), ...events.map(encodeEvent)].map((line) => Buffer.from(line)),
+  );
   const contents = {
-    [runFiles.manifest]: [JSON.stringify(facts)],
-    [runFiles.history]: [encodeHeader(), ...events.map(encodeEvent)],
+    [runFiles.manifest]: Buffer.from(JSON.stringify(facts)),
+    [runFiles.history]: history,
+    ...(history.length >= largeHistoryBytes ? { [columnFile]: columnsOf([history]) } : {}),
   };
-  const packed = Object.entries(contents).map(([path, parts]) => {
-    const bytes = Buffer.concat(parts.map((part) => Buffer.from(part)));
-    return { path, bytes: bytes.length, content: gzipSync(bytes).toString("base64") };
-  });
+  const packed = Object.entries(contents).map(([path, bytes]) => ({
+    path,
+    bytes: bytes.length,
+    content: gzipSync(bytes).toString("base64"),
+  }));
   return inlinedDocument(
     readPageFiles(),
     {

@@ -116,7 +116,7 @@ export class RunDirectory {
 }
 
 /** Writes a file atomically: a reader sees the old content or the new, whatever happens. */
-export function writeAtomically(path: string, content: string): void {
+export function writeAtomically(path: string, content: string | Uint8Array): void {
   const draft = `${path}.${process.pid}.tmp`;
   try {
     writeFileSync(draft, content, { flush: true });

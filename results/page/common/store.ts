@@ -48,11 +48,11 @@ function openStore(): Store {
   return remoteStore(document.documentElement.dataset["holder"] === "served");
 }
 
-function withReaders(parts: Pick<Store, "kind" | "index" | "listing" | "url"> & Partial<Store>): Store {
+function withReaders(
+  parts: Pick<Store, "kind" | "index" | "listing" | "url" | "tail"> & Partial<Store>,
+): Store {
   const read = async (id: string, path: string): Promise<Response> => get(await parts.url(id, path), path);
   return {
-    tail: async (id, path, from) =>
-      new Uint8Array(await (await read(id, path)).arrayBuffer()).subarray(from) as Uint8Array<ArrayBuffer>,
     link: parts.url,
     hrefOf: hrefOfEntry,
     follow: () => () => {},
@@ -172,7 +172,9 @@ function inlinedStore({ index, listings, files }: Inlined): Store {
   const [own] = index.entries;
   const url = (id: string, path: string): Promise<string> => {
     const name = `${id}/${path}`;
-    const url = urls.get(name) ?? unpack(files[name], path);
+    const url =
+      urls.get(name) ??
+      unpack(files[name], path).then(async (file) => URL.createObjectURL(await file.blob()));
     urls.set(name, url);
     return url;
   };
@@ -186,6 +188,10 @@ function inlinedStore({ index, listings, files }: Inlined): Store {
       return listing;
     },
     url,
+    async tail(id, path, from) {
+      const file = await unpack(files[`${id}/${path}`], path);
+      return new Uint8Array(await file.arrayBuffer()).subarray(from);
+    },
     link: async (id, path) =>
       files[`${id}/${path}`] === undefined ? pathBetween(own?.id ?? "", `${id}/${path}`) : url(id, path),
     hrefOf(entry, parameters) {
@@ -205,9 +211,11 @@ function pathBetween(folder: string, file: string): string {
   return "../".repeat(from.length - shared) + encodePath(to.slice(shared).join("/"));
 }
 
-async function unpack(packed: string | undefined, name: string): Promise<string> {
+async function unpack(packed: string | undefined, name: string): Promise<Response> {
   if (packed === undefined) throw new Error(`${name} is not in this file.`);
-  const bytes = Uint8Array.from(atob(packed), (character) => character.charCodeAt(0));
-  const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip"));
-  return URL.createObjectURL(await new Response(stream).blob());
+  return new Response(new Blob([fromBase64(packed)]).stream().pipeThrough(new DecompressionStream("gzip")));
 }
+
+/** Browsers since 2025 do this themselves, many times faster. */
+const { fromBase64 = (text: string) => Uint8Array.from(atob(text), (character) => character.charCodeAt(0)) } =
+  Uint8Array as { fromBase64?: (text: string) => Uint8Array<ArrayBuffer> };

@@ -33,8 +33,7 @@ export function RunHistory({
   readonly parameters: URLSearchParams;
   readonly files: RunFiles;
 }): ComponentChild {
-  const { id, state } = files.listing.entry;
-  const opened = useRunHistory(id, state === "going on");
+  const opened = useRunHistory(files.listing);
   switch (opened.state) {
     case "reading":
       return (

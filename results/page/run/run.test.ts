@@ -1,9 +1,12 @@
-import { readFileSync } from "node:fs";
+import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { beforeAll, expect } from "vitest";
 import type { Verdict } from "../../../checkers/index.ts";
 import type { Event } from "../../../model/history.ts";
 import { HistoryBuilder } from "../../../model/history-builder.ts";
+import { renderRun } from "../../site/index.ts";
+import type { Manifest } from "../../store/manifest.ts";
 import { HistoryRecorder } from "../../store/recorder.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
 import { pageTests } from "../testing/index.ts";
@@ -55,15 +58,16 @@ beforeAll(() => {
     detail: "a write was lost",
     violation: { summary: "The write of 305 was lost.", events: [...invoked, ...read], earliest: read[1]! },
   };
-  const run = RunDirectory.create(
-    store,
-    manifestFor({ outcome: "violated", verdicts: [verdict], operations: 400 }),
-  );
+  ({ id } = storeRun(events, { outcome: "violated", verdicts: [verdict], operations: 400 }));
+});
+
+function storeRun(events: readonly Event[], facts: Partial<Manifest>): { id: string; run: RunDirectory } {
+  const run = RunDirectory.create(store, manifestFor(facts));
   const recorder = new HistoryRecorder(run.file("history"), false);
   for (const { index: _, ...event } of events) recorder.append(event);
   recorder.close();
-  id = run.path.slice(store.length + 1);
-});
+  return { id: run.path.slice(store.length + 1), run };
+}
 
 async function parameters(page: Page): Promise<URLSearchParams> {
   return new URLSearchParams(((await page.evaluate("location.hash")) as string).split("?")[1]);
@@ -152,4 +156,48 @@ test("what is seen can be saved for Perfetto and for ShiViz, also from a file on
     await page.getByRole("button", { name: "ShiViz" }).click();
     expect(readFileSync(await (await logged).path(), "utf8")).toMatch(/^client-\d \{"client-\d":1\}\n/);
   });
+});
+
+test("a large history opens from its columns, unless it has changed since", async () => {
+  const ballast = { process: "watches", type: "info", f: "event", value: "x".repeat(500_000) } as const;
+  const events = [...history(), ...Array.from({ length: 33 }, () => ({ ...ballast, index: 0, time: 4e9 }))];
+  const { id, run } = storeRun(events, { seed: 2 });
+  await renderRun(run.path);
+  // Without its header, the history cannot be read from the start. So the operations must come from the columns.
+  writeFileSync(run.file("history"), "X", { flag: "r+" });
+  const look = { hash: `#/run/${id}?find=value+36` };
+  for (const open of [served, inlined.bind(undefined, id)]) {
+    await open(look, async ({ page, text }) => {
+      expect(await text("in 10 operations")).toContain("400 operations");
+      await page.getByRole("button", { name: "next one" }).click();
+      await text(/"data": "value 36/);
+    });
+  }
+  appendFileSync(run.file("history"), "\n");
+  await served(look, async ({ text }) => void (await text("this is not a history of zabcheck")));
+});
+
+test("messages between servers are arrows that say what they carry", async () => {
+  const builder = new HistoryBuilder().invoke(0, "sync", null).at(2e9).ok(0, null);
+  const { id, run } = storeRun(builder.events, { seed: 3, logsZeroMs: 0, messagesZeroMs: 5000 });
+  for (const server of ["server-1", "server-2"]) {
+    mkdirSync(join(run.file("servers"), server), { recursive: true });
+    writeFileSync(join(run.file("servers"), server, "server.log"), "0.000000 starts\n");
+  }
+  const pictures: string[] = [];
+  for (const type of ["PING", "COMMIT"]) {
+    writeFileSync(run.file("messages"), `6999.000 pass 2>1 2888 2.1 6 ${type} 100000001\n`);
+    await served({ hash: `#/run/${id}` }, async ({ page, text }) => {
+      const canvas = page.locator(".timeline > canvas").first();
+      await expect
+        .poll(async () => (await canvas.boundingBox())?.height, { timeout: 60_000 })
+        .toBeGreaterThan(50);
+      pictures.push((await canvas.screenshot()).toString("base64"));
+      if (type === "PING") return;
+      const { width, height } = (await canvas.boundingBox())!;
+      await canvas.hover({ position: { x: width - 3, y: height - 5 } });
+      await text("server-2 to server-1: COMMIT 0x100000001");
+    });
+  }
+  expect(new Set(pictures).size).toBe(2);
 });

@@ -3,7 +3,7 @@ import { useMemo, useState } from "preact/hooks";
 import { count } from "../../common/format.ts";
 import { Data } from "../../common/text.tsx";
 import type { History } from "../history/history.ts";
-import { kinds } from "../history/operation-table.ts";
+import { kinds } from "../../../columns/operation-table.ts";
 import { outcomeOf, outcomes } from "../timeline/lanes.ts";
 import { quantiles } from "./rates.ts";
 

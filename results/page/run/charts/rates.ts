@@ -1,5 +1,5 @@
-import { kinds } from "../history/operation-table.ts";
-import type { OperationTable } from "../history/operation-table.ts";
+import { kinds } from "../../../columns/operation-table.ts";
+import type { OperationTable } from "../../../columns/operation-table.ts";
 import { outcomeOf, outcomes, type OperationEnding } from "../timeline/lanes.ts";
 
 /** What ended within a short time. */

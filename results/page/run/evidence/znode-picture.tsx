@@ -4,8 +4,8 @@ import { setParameters } from "../../common/route.ts";
 import { Data, visible } from "../../common/text.tsx";
 import { OperationTexts } from "../history/operation-texts.ts";
 import type { History } from "../history/history.ts";
-import { kindOf } from "../history/history-intake.ts";
-import { kinds } from "../history/operation-table.ts";
+import { kindOf } from "../../../columns/history-intake.ts";
+import { kinds } from "../../../columns/operation-table.ts";
 
 /** Other writes fill the picture up to this many operations. More would push the evidence out of view. */
 const filledUpTo = 4;

@@ -1,4 +1,4 @@
-import { kinds } from "../history/operation-table.ts";
+import { kinds } from "../../../columns/operation-table.ts";
 import type { Band } from "../timeline/bands.ts";
 import type { SeenOperation } from "./seen-operations.ts";
 

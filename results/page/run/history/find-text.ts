@@ -1,19 +1,22 @@
 import { firstAtLeast, firstThat } from "../../../../checkers/ascending.ts";
-import type { OperationTable } from "./operation-table.ts";
+import type { OperationTable } from "../../../columns/operation-table.ts";
 
 /** Each byte becomes one character, so that positions in the text are positions in the file. */
 const bytewise = new TextDecoder("latin1");
+
+/** Where the lines of the operations begin in the file. */
+export type LinePlaces = Pick<OperationTable, "count" | "invokedAt" | "completedAt">;
 
 /** The operations whose request or answer contains this text, as rows in ascending order. */
 export async function findText(
   url: string,
   text: string,
-  operations: OperationTable,
+  places: LinePlaces,
 ): Promise<Int32Array<ArrayBuffer>> {
   const wanted = bytewise.decode(new TextEncoder().encode(JSON.stringify(text).slice(1, -1)));
   const body = (await fetch(url, { cache: "no-cache" })).body;
   const found = new Set<number>();
-  const rowAt = rowFinder(operations);
+  const rowAt = rowFinder(places);
   let rest = "";
   let position = 0;
   const search = (lines: string): void => {
@@ -50,7 +53,7 @@ function isName(text: string, at: number): boolean {
 }
 
 /** Finds the operation whose invocation or completion has its line at a byte; -1 if there is none. */
-function rowFinder({ count, invokedAt, completedAt }: OperationTable): (byte: number) => number {
+function rowFinder({ count, invokedAt, completedAt }: LinePlaces): (byte: number) => number {
   const byCompletion = Int32Array.from({ length: count }, (_, row) => row).sort(
     (a, b) => completedAt[a]! - completedAt[b]!,
   );

@@ -1,6 +1,7 @@
 import type { Event } from "../../../../model/history.ts";
 // oxlint-disable-next-line import/default -- Vite makes the default export.
 import Worker from "./history.worker.ts?worker&inline";
+import type { OperationTable } from "../../../columns/operation-table.ts";
 import type { TreeHistory } from "../tree/changes.ts";
 import { History, type HistoryDetails } from "./history.ts";
 import type { Answer, Question } from "./questions.ts";
@@ -12,12 +13,17 @@ type Asked = Question extends infer Each ? (Each extends Question ? Omit<Each, "
 export class HistoryInWorker implements HistoryDetails {
   readonly #worker = new Worker();
   readonly #waiting = new Map<number, (answer: Answer) => void>();
+  readonly #url: () => Promise<string>;
   readonly #progress: (bytes: number) => void;
   #number = 0;
-  #isOpen = false;
+  #opening: Promise<Answer> | undefined;
 
-  /** `progress` is called with the number of bytes that were read, from time to time. */
-  constructor(progress: (bytes: number) => void) {
+  /**
+   * `url` is called when the file is first needed, because a report must unpack it. `progress` is called from time to time
+   * with the number of bytes that were read.
+   */
+  constructor(url: () => Promise<string>, progress: (bytes: number) => void) {
+    this.#url = url;
     this.#progress = progress;
     this.#worker.addEventListener("message", ({ data }: MessageEvent<Answer>) => {
       if ("progress" in data) this.#progress(data.progress);
@@ -29,12 +35,8 @@ export class HistoryInWorker implements HistoryDetails {
   }
 
   /** Reads the file, or what is new in it. `isGrowing` says that it may end in the middle of a line. */
-  async read(url: string, isGrowing: boolean): Promise<History> {
-    const isOpen = this.#isOpen;
-    this.#isOpen = true;
-    // In a page from the disk, a worker may not read the page's own blobs by their addresses.
-    const source = url.startsWith("blob:") && !isOpen ? await (await fetch(url)).blob() : url;
-    const answer = await this.#ask(isOpen ? { ask: "more", isGrowing } : { ask: "open", source, isGrowing });
+  async read(isGrowing: boolean): Promise<History> {
+    const answer = await this.#ask({ ask: "more", isGrowing });
     return new History((answer as Extract<Answer, { readonly history: unknown }>).history, this);
   }
 
@@ -43,8 +45,10 @@ export class HistoryInWorker implements HistoryDetails {
     return (answer as Extract<Answer, { readonly events: unknown }>).events;
   }
 
-  async find(text: string): Promise<Int32Array> {
-    const answer = await this.#ask({ ask: "find", text });
+  async find(text: string, { count, invokedAt, completedAt }: OperationTable): Promise<Int32Array> {
+    // Without `slice`, the worker would get a copy of all columns that share their memory.
+    const lines = { count, invokedAt: invokedAt.slice(), completedAt: completedAt.slice() };
+    const answer = await this.#ask({ ask: "find", text, lines });
     return (answer as Extract<Answer, { readonly rows: unknown }>).rows;
   }
 
@@ -57,7 +61,21 @@ export class HistoryInWorker implements HistoryDetails {
     this.#worker.terminate();
   }
 
-  #ask(question: Asked): Promise<Answer> {
+  async #ask(question: Asked): Promise<Answer> {
+    await (this.#opening ??= this.#open());
+    return this.#send(question);
+  }
+
+  async #open(): Promise<Answer> {
+    const url = await this.#url();
+    // In a page from the disk, a worker may not read the page's own blobs by their addresses.
+    return this.#send({
+      ask: "open",
+      source: url.startsWith("blob:") ? await (await fetch(url)).blob() : url,
+    });
+  }
+
+  #send(question: Asked): Promise<Answer> {
     const number = this.#number++;
     return new Promise((resolve, reject) => {
       this.#waiting.set(number, (answer) =>

@@ -1,15 +1,15 @@
 import type { Event } from "../../../../model/history.ts";
 import { firstAtLeast } from "../../../../checkers/ascending.ts";
 import type { TreeHistory } from "../tree/changes.ts";
-import { NameList } from "./names.ts";
-import type { OperationTable, ReadHistory } from "./operation-table.ts";
+import { NameList } from "../../../columns/names.ts";
+import type { OperationTable, ReadHistory } from "../../../columns/operation-table.ts";
 
 /** Reads what the columns of a history leave out. */
 export interface HistoryDetails {
   /** The events whose lines begin at these bytes. A line that is not valid JSON is given as text. */
   events(positions: readonly number[]): Promise<readonly (Event | string)[]>;
   /** The operations whose request or answer contains a text, as rows in ascending order. */
-  find(text: string): Promise<Int32Array>;
+  find(text: string, operations: OperationTable): Promise<Int32Array>;
   /** What clients saw of the znodes. */
   tree(): Promise<Pick<TreeHistory, "changes" | "watches">>;
 }

@@ -3,11 +3,11 @@ import { HistoryLines } from "../../../../model/history-lines.ts";
 import { ObservedTree } from "../tree/from-history.ts";
 import { FileParts } from "./file-parts.ts";
 import { findText } from "./find-text.ts";
-import { HistoryIntake } from "./history-intake.ts";
+import { HistoryIntake } from "../../../columns/history-intake.ts";
 import type { Answer, Question } from "./questions.ts";
 
-/** Reads a history away from the page, so that this continues to answer. */
-let intake = new HistoryIntake("history.jsonl");
+/** Reads a history in a worker, so that the page stays responsive. */
+const intake = new HistoryIntake("history.jsonl");
 let file: FileParts | undefined;
 let address = "";
 
@@ -92,9 +92,8 @@ async function answerTo(question: Question): Promise<Answer> {
   switch (question.ask) {
     case "open":
       address = typeof question.source === "string" ? question.source : URL.createObjectURL(question.source);
-      intake = new HistoryIntake("history.jsonl");
       file = new FileParts(address);
-      return readOn(question.isGrowing);
+      return { number: 0, isOpen: true };
     case "more":
       return readOn(question.isGrowing);
     case "events":
@@ -102,7 +101,7 @@ async function answerTo(question: Question): Promise<Answer> {
     case "tree":
       return { number: 0, tree: await readTree() };
     case "find":
-      return { number: 0, rows: await findText(address, question.text, intake.history.operations) };
+      return { number: 0, rows: await findText(address, question.text, question.lines) };
   }
 }
 

@@ -1,20 +1,22 @@
 import type { Event } from "../../../../model/history.ts";
 import type { TreeHistory } from "../tree/changes.ts";
-import type { ReadHistory } from "./operation-table.ts";
+import type { LinePlaces } from "./find-text.ts";
+import type { ReadHistory } from "../../../columns/operation-table.ts";
 
 /** What the page asks the worker that reads the history. Each question has a number, and so has its answer. */
 export type Question = { readonly number: number } & (
-  | { readonly ask: "open"; readonly source: string | Blob; readonly isGrowing: boolean }
-  /** Reads what was written since. */
+  | { readonly ask: "open"; readonly source: string | Blob }
+  /** Reads what it has not read yet. */
   | { readonly ask: "more"; readonly isGrowing: boolean }
   /** Reads the lines that begin at these bytes. */
   | { readonly ask: "events"; readonly positions: readonly number[] }
-  | { readonly ask: "find"; readonly text: string }
+  | { readonly ask: "find"; readonly text: string; readonly lines: LinePlaces }
   /** What clients saw of the znodes. */
   | { readonly ask: "tree" }
 );
 
 export type Answer = { readonly number: number } & (
+  | { readonly isOpen: true }
   | { readonly history: ReadHistory }
   | { readonly events: readonly (Event | string)[] }
   | { readonly rows: Int32Array<ArrayBuffer> }

@@ -1,7 +1,10 @@
 import { useEffect, useState } from "preact/hooks";
+import { columnFile, decodeColumns } from "../../../columns/column-file.ts";
+import type { ReadHistory } from "../../../columns/operation-table.ts";
+import type { Listing } from "../../common/data.ts";
 import { store } from "../../common/store.ts";
 import { HistoryInWorker } from "./history-file.ts";
-import type { History } from "./history.ts";
+import { History } from "./history.ts";
 
 export type OpenedHistory =
   | { readonly state: "reading"; readonly bytes: number }
@@ -9,21 +12,25 @@ export type OpenedHistory =
   | { readonly state: "failed"; readonly error: unknown };
 
 /** Reads a run's history in a worker. While the run is going on, it reads on as the file grows. */
-export function useRunHistory(id: string, isGrowing: boolean): OpenedHistory {
+export function useRunHistory(listing: Listing): OpenedHistory {
+  const { id, state } = listing.entry;
+  const isGrowing = state === "going on";
   const [opened, setOpened] = useState<OpenedHistory>({ state: "reading", bytes: 0 });
   useEffect(() => {
     let isOver = false;
     let isReading = false;
     let isAskedAgain = false;
-    const file = new HistoryInWorker((bytes) =>
-      setOpened((before) => (before.state === "reading" ? { state: "reading", bytes } : before)),
+    const file = new HistoryInWorker(
+      () => store.url(id, "history.jsonl"),
+      (bytes) => setOpened((before) => (before.state === "reading" ? { state: "reading", bytes } : before)),
     );
     const read = async (): Promise<void> => {
       isAskedAgain = isReading;
       if (isReading) return;
       isReading = true;
       try {
-        const history = await file.read(await store.url(id, "history.jsonl"), isGrowing);
+        const columns = isGrowing ? undefined : await readColumns(listing);
+        const history = columns === undefined ? await file.read(isGrowing) : new History(columns, file);
         if (!isOver) setOpened({ state: "open", history });
       } catch (error) {
         if (!isOver) setOpened({ state: "failed", error });
@@ -40,4 +47,12 @@ export function useRunHistory(id: string, isGrowing: boolean): OpenedHistory {
     };
   }, [id, isGrowing]);
   return opened;
+}
+
+/** The columns that were stored with the run's report; undefined if there are none that fit the history. */
+async function readColumns({ entry, files }: Listing): Promise<ReadHistory | undefined> {
+  const history = files.find(({ path }) => path === "history.jsonl");
+  if (history === undefined || !files.some(({ path }) => path === columnFile)) return undefined;
+  const { buffer } = await store.tail(entry.id, columnFile, 0);
+  return decodeColumns(buffer, history.bytes);
 }

@@ -1,6 +1,6 @@
 import type { Event } from "../../../../model/history.ts";
 import { encodeEvent, encodeHeader } from "../../../../model/history-codec.ts";
-import { HistoryIntake } from "../history/history-intake.ts";
+import { HistoryIntake } from "../../../columns/history-intake.ts";
 import { History } from "../history/history.ts";
 
 /** The history of these events, as the page sees it after reading its file. */

@@ -5,7 +5,7 @@ import { setParameters } from "../../common/route.ts";
 import { visible } from "../../common/text.tsx";
 import { timeAround } from "../evidence/evidence-of.ts";
 import { Exports } from "../exports/exports.tsx";
-import type { NameList } from "../history/names.ts";
+import type { NameList } from "../../../columns/names.ts";
 import type { History } from "../history/history.ts";
 import { groupings, outcomes, type Filter, type Grouping } from "./lanes.ts";
 import type { Search } from "./search.tsx";

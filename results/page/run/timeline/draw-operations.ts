@@ -1,5 +1,5 @@
 import { firstThat } from "../../../../checkers/ascending.ts";
-import { kinds, type Kind } from "../history/operation-table.ts";
+import { kinds, type Kind } from "../../../columns/operation-table.ts";
 import { axisOf, drawText, gutterOf, type Sheet } from "./drawing.ts";
 import type { Lanes } from "./lanes.ts";
 import type { TimeWindow } from "./time-window.ts";

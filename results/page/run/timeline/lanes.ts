@@ -1,6 +1,6 @@
 import { workerOf } from "../../../../model/processes.ts";
 import type { History } from "../history/history.ts";
-import { kinds, type Kind } from "../history/operation-table.ts";
+import { kinds, type Kind } from "../../../columns/operation-table.ts";
 
 /** What a row of the timeline stands for. */
 export const groupings = ["process", "key", "server"] as const;

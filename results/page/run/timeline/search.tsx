@@ -20,7 +20,7 @@ export function useFound(history: History, text: string): Search {
   useEffect(() => {
     if (text === "") return undefined;
     let isOver = false;
-    history.file.find(text).then(
+    history.file.find(text, history.operations).then(
       (rows) => isOver || setResult({ text, rows }),
       (error: unknown) => isOver || setResult({ text, error }),
     );

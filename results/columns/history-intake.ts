@@ -1,6 +1,6 @@
-import type { Event, EventType, Json } from "../../../../model/history.ts";
-import { HistoryLines } from "../../../../model/history-lines.ts";
-import { HistoryRules, type EventHead } from "../../../../model/history-operations.ts";
+import type { Event, EventType, Json } from "../../model/history.ts";
+import { HistoryLines } from "../../model/history-lines.ts";
+import { HistoryRules, type EventHead } from "../../model/history-operations.ts";
 import { EventScanner, newVocabulary, watchesProcess, type SharedTexts } from "./event-scanner.ts";
 import { grown, Names } from "./names.ts";
 import { kinds, type Kind, type ReadHistory } from "./operation-table.ts";

@@ -1,4 +1,4 @@
-import type { EventType } from "../../../../model/history.ts";
+import type { EventType } from "../../model/history.ts";
 import { Names } from "./names.ts";
 
 /** The process of the events of watches, as in `model/sequential/znodes/history-form.ts`, whose models are not needed here. */

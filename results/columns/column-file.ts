@@ -1,0 +1,66 @@
+import type { ReadHistory } from "./operation-table.ts";
+
+/*
+ * A history's columns as a file, so that the page need not read a large history line by line. The first line is JSON: the
+ * history, with a `Place` for each array. The bytes of the arrays follow, each at a multiple of eight.
+ */
+
+/** The name of the file, which lies beside the history. */
+export const columnFile = "history.columns";
+
+/** Increase this when the columns change. The page then ignores older files. */
+const version = 1;
+const arrayTypes = { Uint8Array, Int32Array, Float64Array } as const;
+
+interface Place {
+  readonly type: keyof typeof arrayTypes;
+  /** In bytes after the first line. */
+  readonly at: number;
+  readonly length: number;
+}
+
+/** The content of the file. */
+export function encodeColumns(history: ReadHistory): Uint8Array<ArrayBuffer> {
+  const parts: { readonly at: number; readonly bytes: Uint8Array }[] = [];
+  let end = 0;
+  const text = JSON.stringify({ version, history }, (_, value: unknown) => {
+    if (!ArrayBuffer.isView(value)) return value;
+    const at = end;
+    parts.push({ at, bytes: new Uint8Array(value.buffer, value.byteOffset, value.byteLength) });
+    end += aligned(value.byteLength);
+    return { type: value.constructor.name, at, length: (value as Uint8Array).length };
+  });
+  const line = new TextEncoder().encode(`${text}\n`);
+  const start = aligned(line.length);
+  const file = new Uint8Array(start + end);
+  file.set(line);
+  for (const { at, bytes } of parts) file.set(bytes, start + at);
+  return file;
+}
+
+/**
+ * Reads the file without copying its arrays. Returns undefined if it is cut off, has another version, or was made from a
+ * history of another size.
+ */
+export function decodeColumns(file: ArrayBuffer, historyBytes: number): ReadHistory | undefined {
+  const lineBytes = new Uint8Array(file).indexOf(10) + 1;
+  const withArrays = (part: unknown): unknown => {
+    if (typeof part !== "object" || part === null) return part;
+    if (!("type" in part))
+      return Object.fromEntries(Object.entries(part).map(([name, each]) => [name, withArrays(each)]));
+    const { type, at, length } = part as Place;
+    return new arrayTypes[type](file, aligned(lineBytes) + at, length);
+  };
+  try {
+    const line = new TextDecoder().decode(new Uint8Array(file, 0, lineBytes));
+    const head = JSON.parse(line) as { readonly version: number; readonly history: ReadHistory };
+    if (head.version !== version || head.history.bytes !== historyBytes) return undefined;
+    return { ...head.history, operations: withArrays(head.history.operations) as ReadHistory["operations"] };
+  } catch {
+    return undefined;
+  }
+}
+
+function aligned(bytes: number): number {
+  return 8 * Math.ceil(bytes / 8);
+}
