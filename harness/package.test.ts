@@ -49,11 +49,11 @@ async function loadedBy(...words: readonly string[]): Promise<readonly string[]>
 }
 
 /** A history of one operation. */
-function historyOf(f: string, value: unknown, answer: unknown = value): string {
+function historyOf(f: string, value: unknown): string {
   const lines = [
     { format: "zabcheck-history", version: 1 },
     { index: 0, time: 0, process: 0, type: "invoke", f, value },
-    { index: 1, time: 1, process: 0, type: "ok", f, value: answer, zxid: 1, session: "0x1" },
+    { index: 1, time: 1, process: 0, type: "ok", f, value, zxid: 1, session: "0x1" },
   ];
   return lines.map((line) => `${JSON.stringify(line)}\n`).join("");
 }
@@ -79,10 +79,7 @@ test("a small check loads only what it needs", async () => {
 });
 
 test("a check of ZooKeeper's promises loads neither models nor other checkers", async () => {
-  writeFileSync(
-    join(folder, "zookeeper.jsonl"),
-    historyOf("exists", { path: "/a" }, { path: "/a", stat: null }),
-  );
+  writeFileSync(join(folder, "zookeeper.jsonl"), historyOf("sync", { path: "/" }));
   const loaded = await loadedBy("check", "zookeeper.jsonl", "--as", "zookeeper");
   expect(loaded).toContain("zabcheck/dist/checkers/zookeeper/check.js");
   const heavy = /\/(?:specification|recipes|exploration|linearizability|clusters)\//;

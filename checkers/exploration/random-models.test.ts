@@ -2,10 +2,11 @@ import fc from "fast-check";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import type { Model } from "../../model/index.ts";
 import { explore } from "./explore.ts";
 import type { ExplorationOptions } from "./options.ts";
+import { Transitions } from "./steps/transitions.ts";
 import { exploreNaively, type NaiveOptions, type NaiveResult } from "./testing/slow-twin.ts";
 import { ladderOf, ladderPlan } from "./testing/ladders.ts";
 import { modelOf, modelPlan } from "./testing/random-models.ts";
@@ -83,6 +84,27 @@ it("agrees with the slow twin when a view leaves out ghosts", async () => {
     fc.asyncProperty(modelPlan, fc.boolean(), async (plan, symmetry) => {
       await compare(modelOf(plan), { view: true, symmetry });
     }),
+    runs,
+  );
+});
+
+it("agrees with the slow twin whichever actions are direct, also if that changes with every walk", async () => {
+  const { start } = Transitions.prototype;
+  using walks = vi.spyOn(Transitions.prototype, "start");
+  const models = fc.oneof(modelPlan.map(modelOf), ladderPlan.map(ladderOf));
+  await fc.assert(
+    fc.asyncProperty(
+      models,
+      fc.infiniteStream(fc.boolean()),
+      fc.boolean(),
+      async (model, coins, deadlock) => {
+        walks.mockClear().mockImplementation(function (this: Transitions, row, at) {
+          this.setDirect(model.actions.map(() => coins.next().value as boolean));
+          return start.call(this, row, at);
+        });
+        await compare(model, { deadlock });
+      },
+    ),
     runs,
   );
 });

@@ -5,7 +5,7 @@ import { each, pairs, servers, table, type PerServer, type Server } from "./iden
 import { forAll, judgeState, judgeStep, project, update, type Model, type Taken } from "./model.ts";
 import { vocabulary } from "./vocabulary.ts";
 import { disabled, vacuous } from "./returned.ts";
-import { at, canonical, FiniteSet, freeze, ModelError, setOf, type Value } from "./value.ts";
+import { at, canonical, FiniteSet, freeze, hashOf, ModelError, setOf, type Value } from "./value.ts";
 
 const set = servers(2, { symmetric: true });
 const [s1, s2] = set.members as readonly [Server, Server];
@@ -46,6 +46,11 @@ function equal(one: Value, other: Value): boolean {
   );
 }
 
+function halvesOf(hashed: Value): readonly number[] {
+  const { lo, hi } = hashOf(hashed);
+  return [lo, hi];
+}
+
 describe("a value", () => {
   it("has the text of another exactly when they are equal", () => {
     fc.assert(
@@ -56,7 +61,40 @@ describe("a value", () => {
     );
   });
 
-  it("keeps its text when it is frozen, and whatever the order of its fields", () => {
+  it("has the hash of another exactly when they have the same text", () => {
+    const awkward = [
+      -0,
+      2 ** 31,
+      -(2 ** 31),
+      2 ** 32,
+      2 ** 32 - 1,
+      "x",
+      "\0",
+      { x: "y" },
+      { y: "x" },
+      { x: "x" },
+      { y: "y" },
+    ];
+    const some = [...fc.sample(value, 200), ...awkward];
+    const all = [
+      ...some,
+      ...some.flatMap((x) => some.flatMap((y): Value[] => [[x, y], setOf(x, y), { x, y }])),
+    ];
+    const pairs = all.map((each) => [canonical(each), halvesOf(each).join()] as const);
+    const { size } = new Set(pairs.map((pair) => pair.join()));
+    expect([0, 1].map((side) => new Set(pairs.map((pair) => pair[side])).size)).toEqual([size, size]);
+  });
+
+  it("has a hash whose halves collide as rarely as random numbers", () => {
+    const hashes = Array.from({ length: 2 ** 19 }, (_, n) =>
+      halvesOf([n & 63, { x: (n >> 6) & 63, y: n >> 12 }]),
+    );
+    // 32 collisions are expected in each half.
+    for (const half of [0, 1])
+      expect(hashes.length - new Set(hashes.map((each) => each[half])).size).toBeLessThan(64);
+  });
+
+  it("keeps its text and its hash when it is frozen, and whatever the order of its fields", () => {
     fc.assert(
       fc.property(
         fc.dictionary(fc.constantFrom("x", "y", "z"), value, { noNullPrototype: true }),
@@ -64,7 +102,9 @@ describe("a value", () => {
           const reversed = Object.fromEntries(Object.entries(record).toReversed());
           expect(canonical(reversed)).toBe(canonical(record));
           const before = canonical(record);
+          const hash = halvesOf(reversed);
           expect(canonical(freeze(record))).toBe(before);
+          expect(halvesOf(record)).toEqual(hash);
         },
       ),
     );
@@ -76,12 +116,26 @@ describe("a value", () => {
     ["NaN", Number.NaN],
     ["a function", () => 1],
     ["an instance of a class", new Date(0)],
+    ["a record with a reserved name", { "#id": 1 }],
   ])("is never %s", (_, wrong) => {
     expect(() => canonical([wrong] as unknown as Value)).toThrow(ModelError);
+    expect(() => hashOf([wrong] as unknown as Value)).toThrow(ModelError);
   });
 });
 
 describe("a finite set", () => {
+  it.each([3, 300])("of %i lists has exactly these", (size) => {
+    const even = new FiniteSet(Array.from({ length: size }, (_, n) => [2 * n]));
+    for (let n = 0; n < 2 * size; n++) expect(even.has([n])).toBe(n % 2 === 0);
+  });
+
+  it("tells elements apart whose hashes agree in one half", () => {
+    const byHalf = new Map<number, number>();
+    let n = 0;
+    for (; !byHalf.has(hashOf([n]).lo); n++) byHalf.set(hashOf([n]).lo, n);
+    expect(setOf([byHalf.get(hashOf([n]).lo)!]).has([n])).toBe(false);
+  });
+
   it("behaves like a set of texts", () => {
     fc.assert(
       fc.property(

@@ -43,6 +43,10 @@ describe("the text of a frozen value", () => {
   });
 });
 
+it("freezes the parts of a value whose outside is already frozen", () => {
+  expect(Object.isFrozen(freeze(Object.freeze({ list: [1] })).list)).toBe(true);
+});
+
 describe("a measure", () => {
   const measure = { name: "woken", most: 3, of: (now: unknown) => now as number };
 

@@ -1,4 +1,6 @@
+import { hashInPlace, hashSeeds, hashText, mix, type Hash } from "./hash.ts";
 import { renamed, type Identity } from "./identity.ts";
+import { WithMemo } from "./memo.ts";
 
 /** Values that states consist of: plain, immutable and finite. */
 export type Value =
@@ -50,26 +52,17 @@ export function canonical(value: Value): string {
     case "number":
       if (!Number.isSafeInteger(value)) throw new ModelError(`${value} is not a safe integer`);
       return Object.is(value, -0) ? "0" : String(value);
-    case "object":
+    case "object": {
       if (value === null) return "N";
       if (value instanceof FiniteSet) return value.key;
-      return Object.hasOwn(value, frozenText)
-        ? (value as unknown as Frozen)[frozenText]
-        : canonicalObject(value);
+      const memo = WithMemo.memoOf(value);
+      return memo === undefined ? canonicalObject(value) : (memo.text ??= canonicalObject(value));
+    }
     default:
       throw new ModelError(
         `${value === undefined ? "undefined" : `a ${typeof value}`} cannot be part of a state`,
       );
   }
-}
-
-/**
- * The text of a frozen value: a property that is not copied or listed. New values mostly consist of old ones, whose texts are
- * known then. (A WeakMap would take three times as long.)
- */
-const frozenText: unique symbol = Symbol("canonical text");
-interface Frozen {
-  readonly [frozenText]: string;
 }
 
 function canonicalObject(value: readonly Value[] | { readonly [name: string]: Value }): string {
@@ -79,20 +72,28 @@ function canonicalObject(value: readonly Value[] | { readonly [name: string]: Va
   return `${text}]`;
 }
 
-const quotedTexts = new Map<string, string>();
-const quotedTextsMax = 10_000;
+/** Remembers the results of a function for the first 10,000 texts. */
+function cached<T>(compute: (text: string) => T): (text: string) => T {
+  const results = new Map<string, T>();
+  return (text) => {
+    const known = results.get(text);
+    if (known !== undefined) return known;
+    const result = compute(text);
+    if (results.size < 10_000) results.set(text, result);
+    return result;
+  };
+}
 
-function quoted(text: string): string {
-  const known = quotedTexts.get(text);
-  if (known !== undefined) return known;
-  const result = JSON.stringify(text);
-  if (quotedTexts.size < quotedTextsMax) quotedTexts.set(text, result);
-  return result;
+const quoted = cached((text) => JSON.stringify(text));
+const hashOfText = cached(hashText);
+
+function isPlain(record: object): boolean {
+  const prototype: unknown = Object.getPrototypeOf(record);
+  return prototype === Object.prototype || prototype === null;
 }
 
 function canonicalRecord(record: { readonly [name: string]: Value }): string {
-  const prototype: unknown = Object.getPrototypeOf(record);
-  if (prototype !== Object.prototype && prototype !== null) {
+  if (!isPlain(record)) {
     throw new ModelError(
       record.constructor === Object
         ? "a table of the state cannot be a value by itself: copy it, { ...table }"
@@ -129,6 +130,61 @@ function shapeOf(names: readonly string[]): Shape {
   return shape;
 }
 
+/**
+ * A hash that equal values share. New values mostly consist of frozen ones, whose hashes are known. Throws ModelError as
+ * `canonical` does.
+ */
+export function hashOf(value: Value): Hash {
+  if (typeof value === "string") return hashOfText(value);
+  if (typeof value === "number" && Number.isSafeInteger(value))
+    return mix(value | 0, Math.floor(value / 2 ** 32) | 0);
+  if (typeof value === "boolean" || value === null)
+    return mix(value === null ? 2 : Number(value), hashSeeds.constant);
+  if (typeof value !== "object") return refuse(value);
+  const memo = WithMemo.memoOf(value);
+  if (memo !== undefined) return memo;
+  if (Array.isArray(value)) return hashOfList(value, hashSeeds.list);
+  if (value instanceof FiniteSet) return hashOfList(listOf(value), hashSeeds.set);
+  return hashOfRecord(value as { readonly [name: string]: Value });
+}
+
+function hashOfList(list: readonly Value[], seed: number): Hash {
+  let { lo, hi } = mix(list.length, seed);
+  for (let i = 0; i < list.length; i++) {
+    const element = list[i] as Value;
+    if (typeof element === "number" && (element | 0) === element) lo ^= element;
+    else {
+      const part = hashOf(element);
+      lo ^= part.lo;
+      hi ^= part.hi;
+    }
+    ({ lo, hi } = mix(lo, hi));
+  }
+  return { lo, hi };
+}
+
+/** A sum, because the order of fields does not matter. */
+function hashOfRecord(record: { readonly [name: string]: Value }): Hash {
+  if (!isPlain(record)) return refuse(record);
+  let lo = 0;
+  let hi: number = hashSeeds.record;
+  for (const name in record) {
+    if (name[0] === "#") return refuse(record);
+    const field = hashInPlace(hashOfText(name), hashOf(record[name] as Value));
+    lo = (lo + field.lo) | 0;
+    hi = (hi + field.hi) | 0;
+  }
+  return mix(lo, hi);
+}
+
+/** Lets `canonical` say why this is not a value. */
+function refuse(value: Value): never {
+  throw new Error(`${canonical(value)} has no hash`);
+}
+
+/** A set's own array of elements. */
+let listOf: <T extends Value>(set: FiniteSet<T>) => readonly T[];
+
 /** Makes a set from sorted texts, all different, and their elements. */
 let inOrder: <T extends Value>(keys: readonly string[], elements: readonly T[]) => FiniteSet<T>;
 
@@ -138,12 +194,17 @@ function elementsOf<T extends Value>(this: FiniteSet<T>): readonly T[] {
 
 const none: readonly never[] = [];
 
+/** In a set up to this size, comparing all hashes is cheaper than making an element's text. */
+const scannedMax = 128;
+
 /** An immutable set of values. Sets with the same elements are equal and are iterated in the same order. */
 export class FiniteSet<T extends Value> implements Iterable<T> {
   /** The elements' texts, sorted, and the elements in the same order. */
   #keys: readonly string[] = none;
   #elements: readonly T[] = none;
   #key: string | undefined;
+  /** Half of each element's hash, once `has` has needed them. */
+  #hashes: readonly number[] | undefined;
   /**
    * The elements, for `JSON.stringify`. It is a property of each set so that `structuredClone`, which would silently lose
    * the elements, refuses to copy a set.
@@ -151,6 +212,7 @@ export class FiniteSet<T extends Value> implements Iterable<T> {
   readonly toJSON: () => readonly T[] = elementsOf;
 
   static {
+    listOf = (set) => set.#elements;
     inOrder = <U extends Value>(keys: readonly string[], elements: readonly U[]): FiniteSet<U> => {
       const set = new FiniteSet<U>();
       set.#keys = keys;
@@ -188,8 +250,17 @@ export class FiniteSet<T extends Value> implements Iterable<T> {
 
   has(element: T): boolean {
     if (typeof element !== "object") return this.#elements.includes(element);
-    const key = canonical(element);
-    return this.#keys[this.#place(key)] === key;
+    if (this.size > scannedMax) {
+      const key = canonical(element);
+      return this.#keys[this.#place(key)] === key;
+    }
+    const hashes = (this.#hashes ??= this.#elements.map((each) => hashOf(each).lo));
+    const { lo } = hashOf(element);
+    for (let i = 0; i < hashes.length; i++) {
+      if (hashes[i] === lo && (this.#elements[i] === element || this.#keys[i] === canonical(element)))
+        return true;
+    }
+    return false;
   }
 
   with(...elements: readonly T[]): FiniteSet<T> {
@@ -215,8 +286,12 @@ export class FiniteSet<T extends Value> implements Iterable<T> {
   }
 
   without(...elements: readonly T[]): FiniteSet<T> {
-    const gone = elements.map(canonical);
-    return this.#keep((i) => !gone.includes(this.#keys[i] as string));
+    return elements.reduce<FiniteSet<T>>((set, element) => set.#withoutOne(element), this);
+  }
+
+  #withoutOne(element: T): FiniteSet<T> {
+    const place = this.#keys.indexOf(canonical(element));
+    return place < 0 ? this : inOrder(this.#keys.toSpliced(place, 1), this.#elements.toSpliced(place, 1));
   }
 
   union(other: Iterable<T>): FiniteSet<T> {
@@ -228,14 +303,10 @@ export class FiniteSet<T extends Value> implements Iterable<T> {
   }
 
   filter(keep: (element: T) => boolean): FiniteSet<T> {
-    return this.#keep((i) => keep(this.#elements[i] as T));
-  }
-
-  #keep(isKept: (index: number) => boolean): FiniteSet<T> {
     const keys: string[] = [];
     const elements: T[] = [];
     for (let i = 0; i < this.#elements.length; i++) {
-      if (!isKept(i)) continue;
+      if (!keep(this.#elements[i] as T)) continue;
       keys.push(this.#keys[i] as string);
       elements.push(this.#elements[i] as T);
     }
@@ -281,15 +352,24 @@ function permuted(value: Value, permutation: ReadonlyMap<Identity, Identity>): V
 
 /**
  * Makes a value and everything in it immutable. A model that changes one in place then throws an error and damages
- * nothing. `text`: its canonical text, if that is known.
+ * nothing. Throws ModelError as `canonical` does.
  */
-export function freeze<T extends Value>(value: T, text?: string): T {
-  if (typeof value !== "object" || value === null || Object.isFrozen(value)) return value;
-  if (value instanceof FiniteSet) for (const element of value) freeze(element);
-  else for (const part of Array.isArray(value) ? value : Object.values(value)) freeze(part);
-  if (!(value instanceof FiniteSet) && Object.isExtensible(value))
-    Object.defineProperty(value, frozenText, { value: text ?? canonical(value) });
+export function freeze<T extends Value>(value: T): T {
+  if (typeof value !== "object" || value === null || isFrozen(value)) return value;
+  const parts = partsOf(value);
+  for (let i = 0; i < parts.length; i++) freeze(parts[i] as Value);
+  if (Object.isExtensible(value)) new WithMemo(value, hashOf(value));
   return Object.freeze(value);
+}
+
+/** True if `freeze` has frozen this object. */
+export function isFrozen(value: object): boolean {
+  return WithMemo.memoOf(value) !== undefined;
+}
+
+/** The elements of a list or a set, or the values of a record's fields. */
+export function partsOf(value: Value & object): readonly Value[] {
+  return Array.isArray(value) ? value : value instanceof FiniteSet ? listOf(value) : Object.values(value);
 }
 
 /**

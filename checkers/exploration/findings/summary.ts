@@ -65,7 +65,8 @@ export function summarise(ended: Ended): ExplorationResult {
   const { program, memory, seconds } = ended;
   const { model } = program;
   const control = new Int32Array(memory.control);
-  const actions = actionCoverage(ended);
+  const { actionsOfInstances, valuePairs } = program.census();
+  const actions = actionCoverage(ended, actionsOfInstances);
   const generated = model.initial.length + actions.reduce((sum, action) => sum + action.generated, 0);
   const distinct = control[word.distinct]!;
   const partial = {
@@ -88,7 +89,8 @@ export function summarise(ended: Ended): ExplorationResult {
     counterexample: counterexampleOf(ended),
     notJudged: ended.notJudged,
     // TLC's estimate: each successor that was taken for a known state could collide with each stored state.
-    collisionProbability: (distinct * Math.max(1, generated - distinct)) / 2 ** 64,
+    // Any two values of a variable could collide, too.
+    collisionProbability: (distinct * Math.max(1, generated - distinct) + valuePairs) / 2 ** 64,
     memory: { visitedBytes: ended.visitedBytes, frontierBytes: ended.frontierBytes },
     ...(ended.walks === undefined ? {} : { walks: ended.walks }),
   };
@@ -100,8 +102,10 @@ function endingOf(stop: number): Ending {
   return name === "none" ? "complete" : (name as Ending);
 }
 
-function actionCoverage({ program, memory }: Ended): ActionCoverage[] {
-  const { actionsOfInstances, model } = program;
+function actionCoverage(
+  { program: { model }, memory }: Ended,
+  actionsOfInstances: readonly number[],
+): ActionCoverage[] {
   const coverage = new Coverage(memory.coverage, 0);
   const sums = model.actions.map(() => [0, 0] as [number, number]);
   for (const [instance, actionIndex] of actionsOfInstances.entries()) {

@@ -23,7 +23,8 @@ export class Notes<T> {
   /** The list of an effect, from the position of its record; undefined if it has to be made. */
   get(at: number): readonly T[] | undefined {
     // Numbers of outdated lists are below `usual`.
-    return this.#lists[this.#effects.records[at + this.#field]! - this.usual];
+    const index = this.#effects.records[at + this.#field]! - this.usual;
+    return index < 0 ? undefined : this.#lists[index];
   }
 
   set(at: number, list: readonly T[]): readonly T[] {

@@ -42,6 +42,9 @@ const symmetrySamples = 4;
  */
 const reorderings: readonly number[] = [8_000, 80_000];
 
+/** The direct actions are chosen after this many states, and again whenever the number of states has doubled. */
+const firstChoice = 2000;
+
 /** The share of the allowed memory that the frontier may take before it goes to disk. */
 export const frontierShare = 0.2;
 /** The smallest number of states that is worth writing to disk. */
@@ -66,6 +69,8 @@ export class BreadthFirst {
   /** The number of expanded states, and how often the decisions were discarded. */
   #expanded = 0;
   #reordered = 0;
+  /** The number of expanded states when the direct actions were last chosen. */
+  #chosenAt = 0;
   /** The number of chunks taken. */
   #chunks = 0;
 
@@ -162,6 +167,10 @@ export class BreadthFirst {
   }
 
   #expand(chunk: number): boolean {
+    if (this.#expanded >= Math.max(firstChoice, 2 * this.#chosenAt)) {
+      this.program.transitions.reconsider(this.#expanded - this.#chosenAt);
+      this.#chosenAt = this.#expanded;
+    }
     this.#expanded += this.frontier.rowCount(chunk);
     if (this.#expanded > (reorderings[this.#reordered] ?? Number.POSITIVE_INFINITY)) {
       this.#reordered++;

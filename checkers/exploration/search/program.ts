@@ -1,4 +1,4 @@
-import { ModelError, type Model, type Value } from "../../../model/specification/index.ts";
+import { ModelError, type Hash, type Model, type Value } from "../../../model/specification/index.ts";
 import { Aspects } from "../steps/projected-reads.ts";
 import { Fingerprints, type Permutation } from "../states/fingerprints.ts";
 import { Knowledge } from "../properties/property-knowledge.ts";
@@ -19,7 +19,7 @@ import { attempt } from "../steps/attempt.ts";
 import { Recorder } from "../steps/read-recorder.ts";
 import { StepProperties, stepFlags, stutteringPredicates } from "../properties/step-properties.ts";
 import { Transitions } from "../steps/transitions.ts";
-import { loggedNumbers, ValueStore } from "../states/value-store.ts";
+import { ValueStore } from "../states/value-store.ts";
 
 /** The largest number of projections to remember. */
 const projectionsMax = 2 ** 22;
@@ -158,14 +158,25 @@ export class Program {
 
   /** The memory for everything that this worker has learnt, in bytes. */
   get bytes(): number {
-    return this.transitions.bytes + this.predicates.bytes + this.stepProperties.bytes;
+    return this.store.bytes + this.transitions.bytes + this.predicates.bytes + this.stepProperties.bytes;
   }
 
-  /** For each instance, including those of other workers: the place of its action in the model. */
-  get actionsOfInstances(): readonly number[] {
-    return this.#isShared
-      ? loggedNumbers(this.#values, this.layout.variables.length)
-      : this.transitions.instances.map(({ actionIndex }) => actionIndex);
+  /**
+   * What all workers have met: for each instance the place of its action in the model, and the number of pairs of values
+   * that could have the same hash.
+   */
+  census(): { readonly actionsOfInstances: readonly number[]; readonly valuePairs: number } {
+    // A second store reads the log much faster, because it computes no fingerprints.
+    const store = this.#isShared
+      ? new ValueStore(this.#values, this.#packingKind + 1, false, () => {})
+      : this.store;
+    store.catchUp();
+    const kind = this.layout.variables.length;
+    const actionOf = (_: unknown, id: number): number => (store.value(kind, id) as readonly number[])[0]!;
+    return {
+      actionsOfInstances: Array.from({ length: store.count(kind) }, actionOf),
+      valuePairs: store.pairs,
+    };
   }
 
   /** Adopts what other workers have learnt. Call it before reading their rows. */
@@ -235,10 +246,10 @@ export class Program {
     return this.store.value(this.layout.components[component]!.variable.index, id);
   }
 
-  #added(kind: number, id: number, text: string): void {
+  #added(kind: number, id: number, hash: Hash): void {
     const value = (): Value => this.store.value(kind, id);
     if (kind < this.layout.variables.length) {
-      this.fingerprints.add(kind, id, text, value);
+      this.fingerprints.add(kind, id, hash, value);
       this.transitions.noteValue(id);
     } else if (kind < this.#packingKind) this.transitions.addInstance(value());
     // Not used immediately, because this can happen in the middle of a walk.

@@ -1,6 +1,13 @@
 import { assert } from "../../../model/errors.ts";
-import { canonical, permute, type Identity, type Value } from "../../../model/specification/index.ts";
-import { hashInPlace, hashText, type Hash } from "./hash.ts";
+import {
+  hashInPlace,
+  hashOf,
+  hashText,
+  permute,
+  type Hash,
+  type Identity,
+  type Value,
+} from "../../../model/specification/index.ts";
 import { componentName, type Layout } from "./layout.ts";
 import { int32Max } from "./growable-memory.ts";
 import type { Ids, Row } from "./packing.ts";
@@ -56,14 +63,14 @@ export class Fingerprints {
     );
   }
 
-  /** Adds the hashes of a variable's new value, whose canonical text is given. A value that a view hides hashes to 0. */
-  add(variable: number, id: number, text: string, value: () => Value): void {
+  /** Adds the hashes of a variable's new value, whose own hash is given. A value that a view hides hashes to 0. */
+  add(variable: number, id: number, own: Hash, value: () => Value): void {
     const isHidden = this.#layout.variables[variable]?.isHidden !== false;
     const components = this.#componentsOf[variable] ?? [];
     if (components.some((component) => id >= this.#room[component]!)) this.#widen(components);
     if (isHidden) return;
     for (const [p, permutation] of this.permutations.entries()) {
-      const hash = hashText(p === 0 ? text : canonical(permute(value(), permutation)));
+      const hash = p === 0 ? own : hashOf(permute(value(), permutation));
       for (const component of components) {
         const { lo, hi } = hashInPlace(this.#places[p]?.[component] as Hash, hash);
         const at = this.hashAt[component]! + id * this.width + 2 * p;

@@ -1,80 +1,79 @@
-import { canonical, freeze, ModelError, type Value } from "../../../model/specification/index.ts";
-import { decodeValue, encodeValue, type EncodedValue } from "./value-codec.ts";
+import {
+  FiniteSet,
+  freeze,
+  hashOf,
+  ModelError,
+  partsOf,
+  type Hash,
+  type Value,
+} from "../../../model/specification/index.ts";
 import { growable, growTo, int32Max, lock, unlock } from "./growable-memory.ts";
+import { IdTable } from "./id-table.ts";
 
-/** Words of the log's header; entries follow, each [kind, bytes of the text, bytes of the JSON, canonical text, JSON]. */
-const header = { lock: 0, end: 1, bytes: 16 } as const;
+/** The ints at the beginning of the log. Entries follow. */
+const header = { lock: 0, end: 1, ints: 2 } as const;
+
+/**
+ * The ints of an entry. The body of a list or a set has the ids of its parts. That of a record has the ids of its names,
+ * then those of their values. Any other value has the characters of its JSON.
+ */
+const entry = { kind: 0, lo: 1, hi: 2, form: 3, length: 4, body: 5 } as const;
+const forms = { json: 0, list: 1, set: 2, record: 3 } as const;
 
 /**
  * Makes the log of all values, in the order in which they were first met. Workers share it, and it determines the ids
  * of values.
  */
-export function makeValueLog(bytesMax: number = int32Max - 2 ** 16): SharedArrayBuffer {
-  const log = growable(2 ** 16, bytesMax);
-  new Int32Array(log, 0, 4)[header.end] = header.bytes;
+export function makeValueLog(): SharedArrayBuffer {
+  const log = growable(2 ** 16, int32Max - 2 ** 16);
+  new Int32Array(log, 0, header.ints)[header.end] = header.ints;
   return log;
 }
 
 /** The written part of a log. */
 export function logBytes(log: SharedArrayBuffer): Uint8Array {
-  return new Uint8Array(log, 0, Atomics.load(new Int32Array(log, 0, 4), header.end));
+  return new Uint8Array(log, 0, 4 * Atomics.load(new Int32Array(log, 0, header.ints), header.end));
 }
 
-/**
- * For the values of one kind in a log, which are lists that begin with a number: these numbers, in the order of the values'
- * ids.
- */
-export function loggedNumbers(log: SharedArrayBuffer, wanted: number): number[] {
-  const numbers: number[] = [];
-  const bytes = Buffer.from(log, 0, logBytes(log).length);
-  for (let at: number = header.bytes; at < bytes.length;) {
-    const { kind, text, json, end } = entryAt(bytes, at);
-    // The text begins with "[12,".
-    if (kind === wanted) numbers.push(Number.parseInt(bytes.toString("utf8", text + 1, json), 10));
-    at = end;
-  }
-  return numbers;
-}
-
-const headBytes = 12;
-
-/** An entry's kind, and the positions of its parts. */
-function entryAt(bytes: Buffer, at: number): Record<"kind" | "text" | "json" | "end", number> {
-  const text = at + headBytes;
-  const json = text + bytes.readUInt32BE(at + 4);
-  return { kind: bytes.readUInt32BE(at), text, json, end: json + bytes.readUInt32BE(at + 8) };
-}
-
-type Added = (kind: number, id: number, text: string) => void;
+type Added = (kind: number, id: number, hash: Hash) => void;
 
 /**
  * Gives equal values of one kind the same small id, and one frozen object in each worker (hash-consing). A kind is a
- * variable, or the instances of actions.
+ * variable, or the instances of actions. Like states, values count as equal if their 64-bit hashes are.
  */
 export class ValueStore {
   readonly #log: SharedArrayBuffer;
-  readonly #words: Int32Array;
   /** A value from another worker is undefined until it is needed. `#places` has its position in the log. */
   readonly #values: (Value | undefined)[][];
   readonly #places: number[][];
-  readonly #ids: Map<string, number>[];
+  readonly #ids: IdTable[];
+  /** One more kind, for the parts of logged values. So each part is written once, and decoded once. */
+  readonly #partKind: number;
   readonly #added: Added;
   readonly #isShared: boolean;
-  #bytes: Buffer = Buffer.alloc(0);
-  #position: number = header.bytes;
+  #ints: Int32Array;
+  #position: number = header.ints;
 
-  /**
-   * `added` is called with each new id, including those from other workers. If the store is not shared, it only reads the
-   * log: writing takes as long as everything else that is done with a new value.
-   */
+  /** `added` is called with each new id, including those from other workers. A store that is not shared only reads the log. */
   constructor(log: SharedArrayBuffer, kinds: number, isShared: boolean, added: Added) {
     this.#log = log;
     this.#isShared = isShared;
-    this.#words = new Int32Array(log, 0, 4);
+    this.#ints = new Int32Array(log, 0, header.ints);
     this.#added = added;
-    this.#values = Array.from({ length: kinds }, () => []);
-    this.#places = Array.from({ length: kinds }, () => []);
-    this.#ids = Array.from({ length: kinds }, () => new Map());
+    this.#partKind = kinds;
+    this.#values = Array.from({ length: kinds + 1 }, () => []);
+    this.#places = this.#values.map(() => []);
+    this.#ids = this.#values.map(() => new IdTable());
+  }
+
+  /** The memory that it takes besides the heap and the log. */
+  get bytes(): number {
+    return this.#ids.reduce((sum, { bytes }) => sum + bytes, 0);
+  }
+
+  /** The number of pairs of values whose hashes must differ. */
+  get pairs(): number {
+    return this.#values.reduce((sum, { length }) => sum + (length * (length - 1)) / 2, 0);
   }
 
   count(kind: number): number {
@@ -83,76 +82,97 @@ export class ValueStore {
 
   value(kind: number, id: number): Value {
     const value = this.#values[kind]![id];
-    return value === undefined ? this.#decode(kind, id) : value;
+    if (value !== undefined) return value;
+    return (this.#values[kind]![id] = freeze(this.#decode(this.#places[kind]![id]!)));
   }
 
-  /** The id of a value. The value is frozen. Throws ModelError if it is not a valid value. */
+  /** The id of a value. A new value is frozen. Throws ModelError if it is not a valid value. */
   id(kind: number, value: Value): number {
-    const key = canonical(value);
-    const known = this.#ids[kind]!.get(key);
-    if (known === undefined) {
-      freeze(value, key);
-      return this.#isShared ? this.#append(kind, key, value) : this.#add(kind, key, value);
-    }
-    // This saves decoding it later.
-    if (this.#isShared) this.#values[kind]![known] ??= freeze(value, key);
-    return known;
+    const hash = hashOf(value);
+    const known = this.#ids[kind]!.find(hash);
+    if (known >= 0) return known;
+    freeze(value);
+    return this.#isShared ? this.#append(kind, hash, value) : this.#add(kind, hash, value);
   }
 
   /** Reads the values that other workers have added. Call it before reading their rows. */
   catchUp(): void {
-    const written = Atomics.load(this.#words, header.end);
+    const written = Atomics.load(this.#ints, header.end);
     while (this.#position < written) {
-      const bytes = this.#reach(written);
-      const { kind, text, json, end } = entryAt(bytes, this.#position);
-      this.#places[kind]!.push(this.#position);
-      this.#position = end;
-      this.#add(kind, bytes.toString("utf8", text, json), undefined);
+      const ints = this.#reach(written);
+      const at = this.#position;
+      const kind = ints[at + entry.kind]!;
+      this.#places[kind]!.push(at);
+      this.#position += entry.body + ints[at + entry.length]!;
+      this.#add(kind, { lo: ints[at + entry.lo]!, hi: ints[at + entry.hi]! }, undefined);
     }
   }
 
-  #append(kind: number, key: string, value: Value): number {
+  #append(kind: number, hash: Hash, value: Value): number {
     // As much as possible happens outside of the lock.
-    const entry = Buffer.from(" ".repeat(headBytes) + key + JSON.stringify(encodeValue(value)));
-    const textBytes = Buffer.byteLength(key);
-    entry.writeUInt32BE(kind, 0);
-    entry.writeUInt32BE(textBytes, 4);
-    entry.writeUInt32BE(entry.length - headBytes - textBytes, 8);
+    const { form, body } = this.#encode(value);
     this.catchUp();
-    lock(this.#words, header.lock);
+    lock(this.#ints, header.lock);
     try {
       this.catchUp();
-      const known = this.#ids[kind]!.get(key);
-      if (known !== undefined) return known;
-      const end = this.#position + entry.length;
-      this.#reach(end).set(entry, this.#position);
-      this.#places[kind]!.push(this.#position);
+      const known = this.#ids[kind]!.find(hash);
+      if (known >= 0) return known;
+      const at = this.#position;
+      const end = at + entry.body + body.length;
+      const ints = this.#reach(end);
+      ints[at + entry.kind] = kind;
+      ints[at + entry.lo] = hash.lo;
+      ints[at + entry.hi] = hash.hi;
+      ints[at + entry.form] = form;
+      ints[at + entry.length] = body.length;
+      for (let i = 0; i < body.length; i++) ints[at + entry.body + i] = body[i]!;
+      this.#places[kind]!.push(at);
       this.#position = end;
-      Atomics.store(this.#words, header.end, end);
+      Atomics.store(ints, header.end, end);
     } finally {
-      unlock(this.#words, header.lock);
+      unlock(this.#ints, header.lock);
     }
-    return this.#add(kind, key, value);
+    return this.#add(kind, hash, value);
   }
 
-  /** The log, with at least this many bytes. */
-  #reach(end: number): Buffer {
-    if (end <= this.#bytes.length) return this.#bytes;
-    if (end > this.#log.byteLength && !growTo(this.#log, Math.max(end, Math.min(2 * end, 2 ** 30))))
+  /** The log, with at least this many ints. */
+  #reach(end: number): Int32Array {
+    if (end <= this.#ints.length) return this.#ints;
+    const bytes = 4 * end;
+    if (bytes > this.#log.byteLength && !growTo(this.#log, Math.max(bytes, Math.min(2 * bytes, 2 ** 30))))
       throw new ModelError("the model's states contain too many different values");
-    return (this.#bytes = Buffer.from(this.#log, 0, this.#log.byteLength));
+    return (this.#ints = new Int32Array(this.#log, 0, this.#log.byteLength >>> 2));
   }
 
-  #decode(kind: number, id: number): Value {
-    const { json, end } = entryAt(this.#bytes, this.#places[kind]![id]!);
-    const encoded = JSON.parse(this.#bytes.toString("utf8", json, end)) as EncodedValue;
-    return (this.#values[kind]![id] = freeze(decodeValue(encoded)));
+  #encode(value: Value): { readonly form: number; readonly body: readonly number[] } {
+    if (typeof value !== "object" || value === null)
+      return { form: forms.json, body: Array.from(JSON.stringify(value), (each) => each.codePointAt(0)!) };
+    const form = Array.isArray(value) ? forms.list : value instanceof FiniteSet ? forms.set : forms.record;
+    const parts = form === forms.record ? [...Object.keys(value), ...partsOf(value)] : partsOf(value);
+    const body: number[] = [];
+    for (let i = 0; i < parts.length; i++) body.push(this.id(this.#partKind, parts[i]!));
+    return { form, body };
   }
 
-  #add(kind: number, key: string, value: Value | undefined): number {
-    const id = this.#values[kind]!.push(value) - 1;
-    this.#ids[kind]!.set(key, id);
-    this.#added(kind, id, key);
+  #decode(at: number): Value {
+    const ints = this.#ints;
+    const form = ints[at + entry.form]!;
+    const parts: Value[] = [];
+    for (let i = 0; i < ints[at + entry.length]!; i++) {
+      const part = ints[at + entry.body + i]!;
+      parts.push(form === forms.json ? String.fromCodePoint(part) : this.value(this.#partKind, part));
+    }
+    if (form === forms.json) return JSON.parse(parts.join("")) as Value;
+    if (form === forms.list) return parts;
+    if (form === forms.set) return new FiniteSet(parts);
+    const names = parts.splice(0, parts.length / 2) as string[];
+    return Object.fromEntries(names.map((name, i) => [name, parts[i]!]));
+  }
+
+  #add(kind: number, hash: Hash, value: Value | undefined): number {
+    const id = this.#ids[kind]!.add(hash);
+    this.#values[kind]!.push(value);
+    if (kind !== this.#partKind) this.#added(kind, id, hash);
     return id;
   }
 }

@@ -9,22 +9,29 @@ import { TrieConflict } from "./trie.ts";
 export const dependsOnMore =
   "depends on something besides the state and its parameters (or passes a new function to project each time)";
 
-/**
- * Runs a function of the model, `author`. Turns an error into a ModelError that names the function, its parameters if it
- * has any, and its place.
- */
+/** Runs a function of the model, `author`. Turns an error into a ModelError (see `failureOf`). */
 export function attempt<T>(name: string, author: unknown, run: () => T, parameters?: readonly Value[]): T {
   enter(name);
   try {
     return run();
   } catch (error) {
-    if (error instanceof PackingOutgrown) throw error;
-    const place = placeOfError(error) ?? placeOfFunction(author);
-    const call = parameters === undefined ? name : showCall(name, parameters.map(encodeValue));
-    throw new ModelError(`${call}: ${reasonOf(error)}`, { cause: error, place });
+    throw failureOf(error, name, author, parameters);
   } finally {
     leave();
   }
+}
+
+/** Turns what a function of the model threw into a ModelError that names the function, its parameters, and its place. */
+export function failureOf(
+  error: unknown,
+  name: string,
+  author: unknown,
+  parameters?: readonly Value[],
+): Error {
+  if (error instanceof PackingOutgrown) return error;
+  const place = placeOfError(error) ?? placeOfFunction(author);
+  const call = parameters === undefined ? name : showCall(name, parameters.map(encodeValue));
+  return new ModelError(`${call}: ${reasonOf(error)}`, { cause: error, place });
 }
 
 function reasonOf(error: unknown): string {

@@ -403,7 +403,8 @@ function hashOf(start: number, list: readonly number[]): number {
   return Math.imul(hash + list.length, 0xc2b2ae35);
 }
 
-function same(one: readonly number[], other: readonly number[]): boolean {
+/** True if two lists are equal. */
+export function same(one: readonly number[], other: readonly number[]): boolean {
   if (one.length !== other.length) return false;
   for (let i = 0; i < one.length; i++) if (one[i] !== other[i]) return false;
   return true;

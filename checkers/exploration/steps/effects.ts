@@ -39,6 +39,8 @@ export class Effects {
   #factsUsed = 0;
   /** Positions begin at 2, so that 0 can mean "none". */
   #recordsUsed = 2;
+  /** The number of the first temporary effect; -1 if effects are permanent. */
+  #firstTemporary = -1;
   readonly #fingerprints: Fingerprints;
   #packing: Packing;
 
@@ -98,6 +100,20 @@ export class Effects {
     const effect = this.#factAt.push(at) - 1;
     this.#recordAt.push(this.#encode(effect));
     return effect;
+  }
+
+  /** Effects that are added from now on last until `dropTemporary`. */
+  beginTemporary(): void {
+    if (this.#firstTemporary < 0) this.#firstTemporary = this.count;
+  }
+
+  dropTemporary(): void {
+    const first = this.#firstTemporary;
+    this.#firstTemporary = -1;
+    if (first < 0 || first === this.count) return;
+    this.#factsUsed = this.#factAt[first]!;
+    this.#recordsUsed = this.#recordAt[first]!;
+    this.#factAt.length = this.#recordAt.length = this.#changedSetOf.length = first;
   }
 
   /** The number of a set with one more component. */

@@ -1,4 +1,10 @@
-import { canonical, ModelError, type Value } from "../../../model/specification/index.ts";
+import {
+  canonical,
+  ModelError,
+  type Action,
+  type Now,
+  type Value,
+} from "../../../model/specification/index.ts";
 import type { Aspects } from "./projected-reads.ts";
 import {
   stateView,
@@ -36,11 +42,11 @@ export class Recorder {
   readonly #layout: Layout;
   readonly #store: ValueStore;
   readonly #aspects: Aspects;
-  /** The number of the evaluation that last read a component or aspect. */
+  /** The number of the evaluation that last read a component or aspect. It can pass 2^31. */
   readonly #readIn: number[];
-  readonly #writtenIn: Int32Array;
+  readonly #writtenIn: Float64Array;
   readonly #pending: Value[] = [];
-  readonly #updatedIn: Int32Array;
+  readonly #updatedIn: Float64Array;
   readonly #change: EntryUpdate[] = [];
   readonly #changeNumbers: WeakMap<ChangeBy, number> = new WeakMap();
   #changesMet = 0;
@@ -55,12 +61,12 @@ export class Recorder {
     this.#store = store;
     this.#aspects = aspects;
     this.#readIn = layout.components.map(() => 0);
-    this.#writtenIn = new Int32Array(layout.components.length);
+    this.#writtenIn = new Float64Array(layout.components.length);
     this.now = stateView(layout, {
       read: (component) => this.#read(component),
       project: (component, show, more) => this.#project(component, show, more),
     });
-    this.#updatedIn = new Int32Array(layout.components.length);
+    this.#updatedIn = new Float64Array(layout.components.length);
     const draft: Access = {
       read: (component) => this.#readDraft(component),
       write: (component, value) => this.#write(component, value),
@@ -89,12 +95,15 @@ export class Recorder {
   }
 
   /** Evaluates an effect. Afterwards `written` and `updated` say what it changed. */
-  write<T>(state: Ids, run: () => T): T {
-    return this.#run("writing", state, () => {
-      const result = run();
-      this.#settleUpdates();
+  write(state: Ids, action: Action<unknown>, parameters: readonly Value[]): unknown {
+    this.#begin("writing", state);
+    try {
+      const result = action.effect(this.now as Now<unknown>, this.next, ...parameters);
+      if (this.updated.length > 0) this.#settleUpdates();
       return result;
-    });
+    } finally {
+      this.#mode = "idle";
+    }
   }
 
   /** The id of the value that was written to a component. Throws ModelError if it is not a valid value. */
@@ -114,6 +123,15 @@ export class Recorder {
   }
 
   #run<T>(mode: Mode, state: Ids, run: () => T): T {
+    this.#begin(mode, state);
+    try {
+      return run();
+    } finally {
+      this.#mode = "idle";
+    }
+  }
+
+  #begin(mode: Mode, state: Ids): void {
     this.#state = state;
     this.#evaluation++;
     empty(this.reads);
@@ -122,11 +140,6 @@ export class Recorder {
     empty(this.updated);
     empty(this.changes);
     this.#mode = mode;
-    try {
-      return run();
-    } finally {
-      this.#mode = "idle";
-    }
   }
 
   #read(component: number): Value {

@@ -1,4 +1,5 @@
 import {
+  isFrozen,
   isIdentity,
   ModelError,
   nameOf,
@@ -59,7 +60,7 @@ function view(shapes: Shapes, name: string, access: ViewAccess): object {
 function accessorsOf(shape: Shape, name: string, access: ViewAccess): PropertyDescriptor {
   const set = (value: Value): void => {
     if (access.write === undefined) throw new ModelError(`${name} was written outside of an action`);
-    forEachEntry(shape, value, name, (component, entry) => access.write?.(component, entry));
+    forEachEntry(shape, value, name, access.write);
   };
   if (shape.kind === "entry") return { get: () => access.read(shape.component), set };
   const table = view(shape.entries as unknown as Shapes, name, access);
@@ -115,18 +116,18 @@ function refusing(shapes: Shapes, name: string): object {
 
 /** Replaces views within a value by plain records with their present contents. Returns the value itself if it has none. */
 export function withoutViews(value: Value): Value {
-  if (typeof value !== "object" || value === null) return value;
-  const isPlain = Array.isArray(value) || Object.getPrototypeOf(value) === Object.prototype;
-  if (isPlain ? Object.isFrozen(value) || !hasView(value) : !views.has(value)) return value;
+  if (!hasView(value)) return value;
   if (Array.isArray(value)) return value.map(withoutViews);
   return Object.fromEntries(
-    Object.entries(value).map(([name, entry]) => [name, withoutViews(entry as Value)]),
+    Object.entries(value as object).map(([name, entry]) => [name, withoutViews(entry as Value)]),
   );
 }
 
-function hasView(value: object): boolean {
-  const isOne = (part: Value): boolean => withoutViews(part) !== part;
-  if (Array.isArray(value)) return value.some(isOne);
-  for (const name in value) if (isOne((value as { readonly [name: string]: Value })[name]!)) return true;
+function hasView(value: Value): boolean {
+  if (typeof value !== "object" || value === null || isFrozen(value)) return false;
+  if (Array.isArray(value)) return value.some(hasView);
+  if (Object.getPrototypeOf(value) !== Object.prototype) return views.has(value);
+  const record = value as { readonly [name: string]: Value };
+  for (const name in record) if (hasView(record[name]!)) return true;
   return false;
 }

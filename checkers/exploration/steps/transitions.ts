@@ -12,13 +12,15 @@ import {
   type Value,
 } from "../../../model/specification/index.ts";
 import type { Aspects } from "./projected-reads.ts";
-import { attempt, dependsOnMore } from "./attempt.ts";
-import { DecisionGraph, type Waiting } from "./decisions.ts";
+import { attempt, dependsOnMore, failureOf } from "./attempt.ts";
+import { enter, leave } from "../../running-calls.ts";
+import { DecisionGraph, same, type Waiting } from "./decisions.ts";
 import { Effects } from "./effects.ts";
 import type { Fingerprints } from "../states/fingerprints.ts";
 import type { Layout } from "../states/layout.ts";
 import type { Ids, Packing, Row } from "../states/packing.ts";
 import type { Recorder } from "./read-recorder.ts";
+import { Novelty } from "./novelty.ts";
 import { Trie } from "./trie.ts";
 import type { ValueStore } from "../states/value-store.ts";
 
@@ -31,6 +33,8 @@ export interface Instance {
 
 /** A function that computes an action's parameter lists from the state. */
 interface ParameterSource {
+  /** For messages. */
+  readonly name: string;
   readonly actionIndex: number;
   readonly lists: ParametersOf<unknown, readonly Value[]>;
 }
@@ -47,9 +51,13 @@ const dead = -1;
 const alwaysTwice = 500;
 const sometimesTwice = 50;
 
+/** An action is run directly if at least this share of its calls read a new combination of values. */
+const directShare = 0.8;
+
 /**
  * What the actions of a model do. For each instance, the author's function is run once for each combination of values
- * that it reads. After that its effect is replayed on ids.
+ * that it reads. After that its effect is replayed on ids. If the combinations rarely repeat, remembering them only costs
+ * time and memory. Such an action is *direct*: it runs in every state.
  */
 export class Transitions implements Waiting {
   readonly instances: Instance[] = [];
@@ -79,6 +87,12 @@ export class Transitions implements Waiting {
   /** The ids of the current state. */
   readonly #ids: Ids;
   readonly #nodesMax: number | undefined;
+  /** For each action. */
+  readonly #novelty: readonly Novelty[];
+  #isDirect: readonly boolean[];
+  /** The fixed instances of direct actions, and the places of their functions in `#parameters`. */
+  #directInstances: readonly number[] = [];
+  #directSources: readonly number[] = [];
   #packing: Packing;
   /** True if a variable has got its second value since the decisions were made. */
   #isOutdated = false;
@@ -102,9 +116,17 @@ export class Transitions implements Waiting {
     this.#own = new Trie(layout.components.length, (asked) => aspects.componentOf(asked));
     this.#ids = new Int32Array(layout.components.length);
     this.#parameters = model.actions.flatMap((action, actionIndex) =>
-      (parameterFunctions(action) ?? []).map((lists) => ({ actionIndex, lists })),
+      (parameterFunctions(action) ?? []).map((lists) => ({
+        name: `the parameters of ${action.name}`,
+        actionIndex,
+        lists,
+      })),
     );
     this.#parameterRoots = this.#parameters.map(() => 0);
+    this.#novelty = model.actions.map(
+      (action) => new Novelty(fixedLists(action).length, parameterFunctions(action)?.length ?? 0),
+    );
+    this.#isDirect = model.actions.map(() => false);
     this.#packing = packing;
     this.effects = new Effects(fingerprints, packing, {
       nameOf: (component) => layout.components[component]?.name ?? "?",
@@ -148,16 +170,60 @@ export class Transitions implements Waiting {
     if (id === 1) this.#isOutdated = true;
   }
 
+  /** Chooses the direct actions again, from what they have read in the states since the last call. */
+  reconsider(states: number): void {
+    this.setDirect(this.#novelty.map((novelty) => novelty.takeShare(states) >= directShare));
+  }
+
+  /** Says for each action whether it is direct. The effects of direct actions are valid only until the next walk. */
+  setDirect(isDirect: readonly boolean[]): void {
+    if (isDirect.every((each, action) => each === this.#isDirect[action])) return;
+    this.#isDirect = isDirect;
+    this.#directInstances = this.#fixedInstances(true);
+    this.#directSources = this.#sources(true);
+    this.forgetDecisions();
+  }
+
+  get hasDirect(): boolean {
+    return this.#directInstances.length + this.#directSources.length > 0;
+  }
+
+  /** Runs the direct actions on a row, and calls `enabled` with the record of each effect. Call it last in a walk. */
+  runDirect(row: Row, at: number, enabled: (record: number) => void): void {
+    this.effects.beginTemporary();
+    this.#packing.unpack(row, at, this.#ids);
+    this.#runEach(this.#directInstances, enabled);
+    for (const source of this.#directSources) this.#runEach(this.#instancesFrom(source), enabled);
+  }
+
+  #runEach(instances: readonly number[], enabled: (record: number) => void): void {
+    for (const instance of instances) {
+      const effect = this.#evaluate(instance);
+      if (effect >= 0) enabled(this.effects.recordOf(effect));
+    }
+  }
+
+  #fixedInstances(isDirect: boolean): number[] {
+    return this.#model.actions.flatMap((action, index) =>
+      this.#isDirect[index] === isDirect ? fixedLists(action).map((list) => this.#instance(index, list)) : [],
+    );
+  }
+
+  #sources(isDirect: boolean): number[] {
+    return this.#parameters.flatMap(({ actionIndex }, source) =>
+      this.#isDirect[actionIndex] === isDirect ? [source] : [],
+    );
+  }
+
   /** The target at which a walk begins. */
   start(row: Row, at: number): number {
+    this.effects.dropTemporary();
     if (this.#isOutdated || this.decisions.isFull) this.forgetDecisions();
     if (this.decisions.start !== 0) return this.decisions.start;
     this.#packing.unpack(row, at, this.#ids);
-    const fixed = this.#model.actions.flatMap((action, actionIndex) =>
-      fixedLists(action).map((list) => this.#rootOf(this.#instance(actionIndex, list))),
-    );
-    const dependent = this.#parameterRoots.map((root, index) =>
-      root === 0 ? this.#runParameters(index) : root,
+    const fixed = this.#fixedInstances(false).map((instance) => this.#rootOf(instance));
+    const dependent = this.#sources(false).map(
+      (source) => this.#parameterRoots[source] || this.#runParameters(source),
     );
     const references = [...fixed, ...dependent];
     return this.decisions.begin(references);
@@ -214,35 +280,60 @@ export class Transitions implements Waiting {
 
   /** Runs an instance's effect on the current state, and remembers what it read and wrote. */
   #run(instance: number): void {
-    const { action, parameters } = this.instances[instance]!;
-    const recorder = this.#recorder;
-    this.evaluations++;
-    this.#roots[instance] = attempt(
-      action.name,
-      action.effect,
-      () => {
-        const effect = (): unknown =>
-          recorder.write(this.#ids, () =>
-            action.effect(recorder.now as Now<unknown>, recorder.next, ...parameters),
-          );
-        const result = effect();
-        const taken = isTaken(result);
-        if (this.evaluations <= alwaysTwice || this.evaluations % sometimesTwice === 0) {
-          const once = this.#done(result);
-          if (this.#done(effect()) !== once) throw new ModelError(dependsOnMore);
-        }
-        const leaf = !taken ? dead : -3 - 2 * this.#addEffect(instance);
-        return this.#insert(this.#roots[instance]!, instance, leaf);
-      },
-      parameters,
-    );
+    const effect = this.#evaluate(instance);
+    try {
+      this.#roots[instance] = this.#insert(
+        this.#roots[instance]!,
+        instance,
+        effect < 0 ? dead : -3 - 2 * effect,
+      );
+    } catch (error) {
+      throw this.#failure(error, instance);
+    }
   }
 
-  /** What the last effect read and wrote, as a text. */
-  #done(result: unknown): string {
+  /** Runs an instance on the current state. Returns the number of its new effect; -1 if it is not enabled. */
+  #evaluate(instance: number): number {
+    const { action, actionIndex, parameters } = this.instances[instance]!;
+    const recorder = this.#recorder;
+    this.evaluations++;
+    enter(action.name);
+    try {
+      const result = recorder.write(this.#ids, action, parameters);
+      const taken = isTaken(result);
+      if (this.evaluations <= alwaysTwice || this.evaluations % sometimesTwice === 0) {
+        const once = this.#done(result);
+        const again = this.#done(recorder.write(this.#ids, action, parameters));
+        if (!same(once, again)) throw new ModelError(dependsOnMore);
+      }
+      this.#novelty[actionIndex]!.noteReads(instance, recorder.ids);
+      return taken ? this.#addEffect(instance) : -1;
+    } catch (error) {
+      throw this.#failure(error, instance);
+    } finally {
+      leave();
+    }
+  }
+
+  #failure(error: unknown, instance: number): Error {
+    const { action, parameters } = this.instances[instance]!;
+    return failureOf(error, action.name, action.effect, parameters);
+  }
+
+  /** What the last effect read and wrote, as one list. */
+  #done(result: unknown): readonly number[] {
     const { reads, ids, written, updated } = this.#recorder;
     const writtenIds = written.map((component) => this.#recorder.writtenId(component));
-    return [result === disabled ? "disabled" : "enabled", reads, ids, written, writtenIds, updated].join(";");
+    return [
+      Number(result === disabled),
+      reads.length,
+      written.length,
+      ...reads,
+      ...ids,
+      ...written,
+      ...writtenIds,
+      ...updated,
+    ];
   }
 
   #addEffect(instance: number): number {
@@ -252,17 +343,25 @@ export class Transitions implements Waiting {
     return this.effects.add({ instance, reads, readIds: ids, writes: written, writeIds, updated, changes });
   }
 
-  #runParameters(index: number): number {
-    const { actionIndex, lists } = this.#parameters[index]!;
-    const recorder = this.#recorder;
-    const root = attempt(`the parameters of ${this.#model.actions[actionIndex]?.name}`, lists, () => {
-      const found = recorder.readThrough(this.#ids, () => listsOf(lists(recorder.now as Now<unknown>)));
-      const instances = found.map((list) => this.#instance(actionIndex, list));
-      const leaf = instances.length === 0 ? dead : -2 - 2 * (this.#lists.push(instances) - 1);
-      return this.#insert(this.#parameterRoots[index]!, -1 - index, leaf);
-    });
-    this.#parameterRoots[index] = root;
+  /** Runs a function of parameter lists on the current state, and remembers its result. Returns its root. */
+  #runParameters(source: number): number {
+    const { name, lists } = this.#parameters[source]!;
+    const instances = this.#instancesFrom(source);
+    const leaf = instances.length === 0 ? dead : -2 - 2 * (this.#lists.push(instances) - 1);
+    const root = attempt(name, lists, () => this.#insert(this.#parameterRoots[source]!, -1 - source, leaf));
+    this.#parameterRoots[source] = root;
     return root;
+  }
+
+  #instancesFrom(source: number): number[] {
+    const { name, actionIndex, lists } = this.#parameters[source]!;
+    const recorder = this.#recorder;
+    return attempt(name, lists, () => {
+      const found = recorder.readThrough(this.#ids, () => listsOf(lists(recorder.now as Now<unknown>)));
+      this.#novelty[actionIndex]!.noteReads(-1 - source, recorder.ids);
+      this.#novelty[actionIndex]!.noteLists(found.length);
+      return found.map((list) => this.#instance(actionIndex, list));
+    });
   }
 
   /** Adds what the last evaluation read to the trie of its owner. */

@@ -59,7 +59,7 @@ export class Trie {
       const key = slots[start + 2 * slot]!;
       if (key === id + 1) return slots[start + 2 * slot + 1]!;
       if (key === 0) return 0;
-      slot = (slot + 1) & mask;
+      slot = (slot + stepOf(id)) & mask;
     }
   }
 
@@ -133,7 +133,8 @@ export class Trie {
     const mask = this.#nodes[4 * node + 2]!;
     const slots = this.#slots;
     let slot = id & mask;
-    while (slots[start + 2 * slot] !== 0 && slots[start + 2 * slot] !== id + 1) slot = (slot + 1) & mask;
+    while (slots[start + 2 * slot] !== 0 && slots[start + 2 * slot] !== id + 1)
+      slot = (slot + stepOf(id)) & mask;
     const isNew = slots[start + 2 * slot] === 0;
     slots[start + 2 * slot] = id + 1;
     slots[start + 2 * slot + 1] = reference;
@@ -159,6 +160,11 @@ export class Trie {
     while (this.#slotsUsed > this.#slots.length) this.#slots = doubled(this.#slots);
     return start;
   }
+}
+
+/** The distance to the next slot for an id (double hashing). Ids come in long runs, which linear probing would have to cross. */
+function stepOf(id: number): number {
+  return (Math.imul(id, 0x9e3779b1) >>> 8) | 1;
 }
 
 function doubled(array: Int32Array): Int32Array {

@@ -15,7 +15,7 @@ export class Walk {
   /** The records of the enabled effects, and the positions of the rows in which they are enabled. */
   effects: Int32Array = new Int32Array(1 << 12);
   offsets: Int32Array = new Int32Array(1 << 12);
-  /** The position of the row for which something was last learnt. */
+  /** The position of the row on which the model's functions ran last. */
   at = 0;
   readonly #transitions: Transitions;
   #items: Int32Array = new Int32Array(1 << 12);
@@ -40,8 +40,21 @@ export class Walk {
       this.#follow(start, row, first + row * stride);
     }
     while (state[0]! > 0) this.#generation(rows, first, stride);
+    if (this.#transitions.hasDirect) {
+      for (let row = 0; row < count; row++) {
+        this.at = first + row * stride;
+        this.#transitions.runDirect(rows, this.at, this.#addDirect);
+      }
+    }
     return state[1]!;
   }
+
+  readonly #addDirect = (record: number): void => {
+    this.#reserve(1);
+    const enabled = this.#state[1]!++;
+    this.effects[enabled] = record;
+    this.offsets[enabled] = this.at;
+  };
 
   #generation(rows: Row, first: number, stride: number): void {
     const count = this.#state[0]!;

@@ -18,7 +18,7 @@ import { join } from "node:path";
 import { InputError, OperationError } from "../../../model/errors.ts";
 import type { Model } from "../../../model/specification/index.ts";
 import { chunkField, type Frontier } from "./frontier.ts";
-import { hashText } from "../states/hash.ts";
+import { hashText } from "../../../model/specification/index.ts";
 import { growTo } from "../states/growable-memory.ts";
 import { word, type SharedMemory } from "./shared-memory.ts";
 import { chunkFile, runFile } from "./spill.ts";
@@ -28,7 +28,7 @@ import { logBytes } from "../states/value-store.ts";
  * Changed with every change of the engine that affects workers or checkpoints. A worker or a checkpoint from another
  * version is then recognised.
  */
-export const engineVersion = "6";
+export const engineVersion = "7";
 
 /** What identifies an exploration. A checkpoint of another exploration cannot be resumed. */
 export interface ExplorationIdentity {

@@ -1,0 +1,44 @@
+import fc from "fast-check";
+import { expect, it } from "vitest";
+import { canonical, FiniteSet, type Value } from "../../../model/index.ts";
+import { IdTable } from "./id-table.ts";
+import { makeValueLog, ValueStore } from "./value-store.ts";
+
+const { value } = fc.letrec<{ value: Value }>((tie) => ({
+  value: fc.oneof(
+    { maxDepth: 3 },
+    fc.constantFrom(null, true, false, 0, -1, 2 ** 40, "", "0", "\ud800", "🦓"),
+    fc.array(tie("value"), { maxLength: 3 }),
+    fc.array(tie("value"), { maxLength: 3 }).map((elements) => new FiniteSet(elements)),
+    fc.dictionary(fc.constantFrom("x", "0", "__proto__"), tie("value"), { maxKeys: 3 }),
+  ),
+}));
+
+it("numbers values as a list of their texts would, whichever worker meets them", () => {
+  fc.assert(
+    fc.property(fc.array(fc.tuple(fc.nat(1), value), { minLength: 40, maxLength: 80 }), (met) => {
+      const log = makeValueLog();
+      const stores = [0, 1, 2].map(() => new ValueStore(log, 1, true, () => {}));
+      const texts = [...new Set(met.map(([, each]) => canonical(each)))];
+      for (const [worker, each] of met)
+        expect(stores[worker]!.id(0, each)).toBe(texts.indexOf(canonical(each)));
+      for (const store of stores) {
+        store.catchUp();
+        expect(Array.from({ length: store.count(0) }, (_, id) => canonical(store.value(0, id)))).toEqual(
+          texts,
+        );
+      }
+    }),
+  );
+});
+
+it("compares both halves of a hash", () => {
+  const table = new IdTable();
+  table.add({ lo: 0, hi: 0 });
+  const hashes = [
+    { lo: 0, hi: 0 },
+    { lo: 0, hi: 1 },
+    { lo: 2 ** 20, hi: 0 },
+  ];
+  expect(hashes.map((hash) => table.find(hash))).toEqual([0, -1, -1]);
+});

@@ -1,0 +1,50 @@
+import { expect, it, vi } from "vitest";
+import { disabled, opaque, vocabulary, type Model } from "../../../model/index.ts";
+import { explore } from "../explore.ts";
+import { Transitions } from "./transitions.ts";
+
+const { action, eventually, weakFairness } = vocabulary<{ lap: number; place: number }>();
+const places = 5000;
+
+/** A runner. In the first lap every place is new, and in later laps none is. */
+function race(laps: number, stumblesAt = -1): Model<unknown> {
+  const Run = action(
+    "Run",
+    ({ place }) => [[(place + 1) % places === 0]],
+    (now, next, endsLap) => {
+      if (now.place === stumblesAt) throw new Error("stumbles");
+      if (endsLap && now.lap === laps) return disabled;
+      if (endsLap) next.lap = now.lap + 1;
+      next.place = (now.place + 1) % places;
+    },
+  );
+  return opaque({
+    name: "race",
+    parameters: {},
+    identities: [],
+    initial: [{ lap: 1, place: 0 }],
+    actions: [Run],
+    fairness: [weakFairness([Run])],
+    temporalProperties: [eventually("Ends", ({ lap, place }) => lap === laps && place === places - 1)],
+  });
+}
+
+it("runs an action directly while it reads new values, and remembers it again when they repeat", async () => {
+  using choices = vi.spyOn(Transitions.prototype, "setDirect");
+  expect((await explore(race(4))).distinct).toBe(4 * places);
+  expect(choices.mock.calls.flat(2)).toEqual([true, true, false, false]);
+});
+
+it("keeps no effects of a direct action, and judges temporal properties with it", async () => {
+  using choices = vi.spyOn(Transitions.prototype, "setDirect");
+  const { verdicts } = await explore(race(1));
+  expect(verdicts).toMatchObject([{ name: "Ends", verdict: "holds" }]);
+  expect((choices.mock.contexts[0] as Transitions).effects.count).toBeLessThan(places / 2);
+});
+
+it("shows the state in which a direct action fails", async () => {
+  await expect(explore(race(1, 3000))).rejects.toMatchObject({
+    message: expect.stringContaining("Run(false): stumbles"),
+    details: expect.arrayContaining([expect.stringMatching(/place\D*3000/)]),
+  });
+});

@@ -1,0 +1,44 @@
+/** A 64-bit hash as two 32-bit halves. It depends only on contents, so it is the same in every worker and every run. */
+export interface Hash {
+  readonly lo: number;
+  readonly hi: number;
+}
+
+/**
+ * Scrambles 64 bits. Different inputs give different results, because each of the three rounds can be undone. A round is
+ * the finalizer of MurmurHash3 (Appleby 2011).
+ */
+export function mix(lo: number, hi: number): Hash {
+  const first = finalize(lo ^ Math.imul(hi, 0x9e3779b1) ^ 0x2c1b3c6d);
+  const second = finalize((hi + first) | 0);
+  return { lo: finalize(first ^ second), hi: second };
+}
+
+function finalize(bits: number): number {
+  let h = Math.imul(bits ^ (bits >>> 16), 0x85ebca6b);
+  h = Math.imul(h ^ (h >>> 13), 0xc2b2ae35);
+  return h ^ (h >>> 16);
+}
+
+/** The high halves with which hashes begin, so that values of different types differ. A safe integer's is at most 2^21. */
+export const hashSeeds = {
+  constant: 0x10000000,
+  text: 0x20000000,
+  list: 0x30000000,
+  set: 0x40000000,
+  record: 0x50000000,
+} as const;
+
+/** The hash of a text's 16-bit units. */
+export function hashText(text: string): Hash {
+  let { lo, hi } = mix(text.length, hashSeeds.text);
+  for (let i = 0; i < text.length; i++) ({ lo, hi } = mix(lo ^ text.charCodeAt(i), hi));
+  return { lo, hi };
+}
+
+/** The hash of a value in a place, such as a field or a variable. */
+export function hashInPlace(place: Hash, value: Hash): Hash {
+  // Without this, `{ a: "b" }` and `{ b: "a" }` would have the same hash.
+  const { lo, hi } = mix(place.hi, place.lo);
+  return mix(lo ^ value.lo, hi ^ value.hi);
+}
