@@ -220,7 +220,7 @@ describe("a history that is read without its events", () => {
       [[second], `${file}:2: ok setData of process 0 completes nothing`],
       [
         [{ ...first, value: { path: "/a" } }],
-        "event 0 (invoke setData of 0): expected data to be text or null",
+        `${file}:2: event 0 (invoke setData of 0): expected data to be text or null`,
       ],
     ];
     for (const [events, message] of refused) {

@@ -1,4 +1,5 @@
-import { HistoryLines } from "../../../model/history-lines.ts";
+import { InputError } from "../../../model/errors.ts";
+import { HistoryLines, type TornLine } from "../../../model/history-lines.ts";
 import { chunksOf } from "../../readers/read-file.ts";
 import { tornWarnings } from "../../readers/zabcheck-jsonl.ts";
 import { EventLines } from "./frequent-lines/event-lines.ts";
@@ -47,7 +48,14 @@ export function readZookeeperFile(file: string): FiledHistory {
       },
     },
   );
-  for (const chunk of chunksOf(file)) lines.write(chunk);
-  const torn = lines.end();
+  let torn: TornLine | undefined;
+  try {
+    for (const chunk of chunksOf(file)) lines.write(chunk);
+    torn = lines.end();
+  } catch (error) {
+    if (!(error instanceof InputError) || error.message.startsWith(`${file}:`)) throw error;
+    // The checks of an operation's form know only its event.
+    throw new InputError(`${lines.location}: ${error.message}`, error.hint, error);
+  }
   return { history: intake.end(), operations: intake.operations, warnings: tornWarnings(file, torn) };
 }
