@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { defineConfig, type Plugin, type ViteUserConfigFnObject } from "vitest/config";
+import { BaseSequencer, type TestSpecification } from "vitest/node";
 
 const root = import.meta.dirname;
 
@@ -18,6 +19,16 @@ const builtFiles: Plugin = {
   },
 };
 
+/** Vitest starts large files first. These are small but take long, so they would run alone at the end. */
+const slowFiles = /\/(?:exploration\/zookeeper|docker\/docker\.docker)\.test\.ts$/;
+
+class SlowFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const rank = ({ moduleId }: TestSpecification): number => (slowFiles.test(moduleId) ? 0 : 1);
+    return (await super.sort(files)).toSorted((one, other) => rank(one) - rank(other));
+  }
+}
+
 const config: ViteUserConfigFnObject = defineConfig(({ mode }) => ({
   plugins: mode === "built" ? [builtFiles] : [],
   test: {
@@ -27,6 +38,7 @@ const config: ViteUserConfigFnObject = defineConfig(({ mode }) => ({
     testTimeout: 120_000,
     hookTimeout: 60_000,
     maxWorkers: 3,
+    sequence: { sequencer: SlowFirst },
   },
 }));
 

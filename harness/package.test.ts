@@ -8,6 +8,7 @@ import { installed } from "./testing/index.ts";
 
 const execute = promisify(execFile);
 let folder = "";
+const storedRun = join("short", "register", "latest");
 
 async function run(command: string, words: readonly string[], cwd: string): Promise<string> {
   try {
@@ -18,12 +19,17 @@ async function run(command: string, words: readonly string[], cwd: string): Prom
   }
 }
 
-/** A user's project in which the package is installed. */
+/** A user's project in which the package is installed, with one short run. */
 beforeAll(async () => {
   const { folder: project } = await installed();
   folder = mkdtempSync(join(tmpdir(), "zabcheck-package-"));
   symlinkSync(join(project, "node_modules"), join(folder, "node_modules"));
   writeFileSync(join(folder, "package.json"), JSON.stringify({ name: "consumer", type: "module" }));
+  await run(
+    join(folder, "node_modules", ".bin", "zabcheck"),
+    ["run", "register", "--time", "1s", "--seed", "1", "--results", "short"],
+    folder,
+  );
 }, 300_000);
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -48,18 +54,13 @@ async function loadedBy(...words: readonly string[]): Promise<readonly string[]>
   });
 }
 
-/** A history of one operation. */
-function historyOf(f: string, value: unknown): string {
+test("a small check loads only what it needs", async () => {
   const lines = [
     { format: "zabcheck-history", version: 1 },
-    { index: 0, time: 0, process: 0, type: "invoke", f, value },
-    { index: 1, time: 1, process: 0, type: "ok", f, value, zxid: 1, session: "0x1" },
+    { index: 0, time: 0, process: 0, type: "invoke", f: "read", value: null },
+    { index: 1, time: 1, process: 0, type: "ok", f: "read", value: null },
   ];
-  return lines.map((line) => `${JSON.stringify(line)}\n`).join("");
-}
-
-test("a small check loads only what it needs", async () => {
-  writeFileSync(join(folder, "history.jsonl"), historyOf("read", null));
+  writeFileSync(join(folder, "history.jsonl"), lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
   const loaded = await loadedBy("check", "history.jsonl", "--as", "register");
   expect(loaded).toContain("zabcheck/dist/checkers/linearizability/linearizable.js");
   const packages = new Set(loaded.map((url) => url.split("/")[0]));
@@ -79,8 +80,7 @@ test("a small check loads only what it needs", async () => {
 });
 
 test("a check of ZooKeeper's promises loads neither models nor other checkers", async () => {
-  writeFileSync(join(folder, "zookeeper.jsonl"), historyOf("sync", { path: "/" }));
-  const loaded = await loadedBy("check", "zookeeper.jsonl", "--as", "zookeeper");
+  const loaded = await loadedBy("check", join(storedRun, "history.jsonl"), "--as", "zookeeper");
   expect(loaded).toContain("zabcheck/dist/checkers/zookeeper/check.js");
   const heavy = /\/(?:specification|recipes|exploration|linearizability|clusters)\//;
   expect(loaded.filter((url) => heavy.test(url))).toEqual([]);
@@ -101,14 +101,7 @@ test("--version loads no command", async () => {
 });
 
 test("the verdict on a stored run needs neither Docker's client nor the libraries that draw charts", async () => {
-  await run(
-    join(folder, "node_modules", ".bin", "zabcheck"),
-    ["run", "register", "--time", "1s", "--seed", "1", "--results", "short"],
-    folder,
-  );
-  const packages = new Set(
-    (await loadedBy("check", join("short", "register", "latest"))).map((url) => url.split("/")[0]),
-  );
+  const packages = new Set((await loadedBy("check", storedRun)).map((url) => url.split("/")[0]));
   expect([...packages]).toContain("zabcheck");
   for (const heavy of ["dockerode", "rolldown"]) expect([...packages]).not.toContain(heavy);
 });

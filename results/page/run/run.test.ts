@@ -116,7 +116,7 @@ test("rows, filters and the search change what is shown, and a link shows the sa
     await page.getByRole("button", { name: "next one" }).click();
     expect(await text("Request")).toContain("value 36");
     await go(`#/run/${id}?event=602`);
-    expect(await text("Request")).toContain("</script><script>document.title");
+    expect(await text("gnp.exe")).toContain("</script><script>document.title");
     expect(await text("Request")).toContain("<U+202E>gnp.exe");
     expect(await page.title()).toBe("register on embedded: violated");
   });
