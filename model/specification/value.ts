@@ -118,7 +118,7 @@ const shapes = new Map<string, Shape>();
 const shapesMax = 10_000;
 
 function shapeOf(names: readonly string[]): Shape {
-  const key = names.join("\0");
+  const key = JSON.stringify(names);
   const known = shapes.get(key);
   if (known !== undefined) return known;
   const marked = names.find((name) => name.startsWith("#"));

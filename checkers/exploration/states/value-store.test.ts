@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { canonical, FiniteSet, type Value } from "../../../model/index.ts";
 import { IdTable } from "./id-table.ts";
 import { makeValueLog, ValueStore } from "./value-store.ts";
@@ -41,4 +41,26 @@ it("compares both halves of a hash", () => {
     { lo: 2 ** 20, hi: 0 },
   ];
   expect(hashes.map((hash) => table.find(hash))).toEqual([0, -1, -1]);
+});
+
+it("gives another worker frozen values with separate parts, whose fields keep their order", () => {
+  const log = makeValueLog();
+  const [one, other] = [0, 1].map(() => new ValueStore(log, 1, true, () => {})) as [ValueStore, ValueStore];
+  one.id(0, [
+    { a: 0, b: 0 },
+    { a: 0, b: 0 },
+    { b: 0, a: 0 },
+  ]);
+  other.catchUp();
+  const parts = other.value(0, 0) as readonly object[];
+  expect(new Set(parts).size).toBe(3);
+  expect(parts.map((part) => Object.keys(part).join())).toEqual(["a,b", "a,b", "b,a"]);
+  expect([parts, ...parts].every(Object.isFrozen)).toBe(true);
+});
+
+it("notices a value that another worker adds just before the lock is taken", () => {
+  const log = makeValueLog();
+  const [one, other] = [0, 1].map(() => new ValueStore(log, 1, true, () => {})) as [ValueStore, ValueStore];
+  vi.spyOn(one, "catchUp").mockImplementationOnce(() => void other.id(0, 7));
+  expect([one.id(0, 8), one.id(0, 7)]).toEqual([1, 0]);
 });

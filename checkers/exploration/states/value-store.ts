@@ -13,12 +13,15 @@ import { IdTable } from "./id-table.ts";
 /** The ints at the beginning of the log. Entries follow. */
 const header = { lock: 0, end: 1, ints: 2 } as const;
 
+/** The ints of an entry. The body of an atom (a text, a large number, a boolean or null) is its JSON, as code points. */
+const entry = { kind: 0, lo: 1, hi: 2, length: 3, body: 4 } as const;
+
 /**
- * The ints of an entry. The body of a list or a set has the ids of its parts. That of a record has the ids of its names,
- * then those of their values. Any other value has the characters of its JSON.
+ * The body of any other entry is [form, number]: the integer itself, the atom's id, or the number of parts. The bodies of the
+ * parts follow; a record has its names first. Equal parts are not shared. A model could notice that, through `===` or the
+ * order of fields, and would behave differently with several workers.
  */
-const entry = { kind: 0, lo: 1, hi: 2, form: 3, length: 4, body: 5 } as const;
-const forms = { json: 0, list: 1, set: 2, record: 3 } as const;
+const forms = { integer: 0, atom: 1, list: 2, set: 3, record: 4 } as const;
 
 /**
  * Makes the log of all values, in the order in which they were first met. Workers share it, and it determines the ids
@@ -47,8 +50,8 @@ export class ValueStore {
   readonly #values: (Value | undefined)[][];
   readonly #places: number[][];
   readonly #ids: IdTable[];
-  /** One more kind, for the parts of logged values. So each part is written once, and decoded once. */
-  readonly #partKind: number;
+  /** One more kind, for the atoms in logged values. */
+  readonly #atomKind: number;
   readonly #added: Added;
   readonly #isShared: boolean;
   #ints: Int32Array;
@@ -60,7 +63,7 @@ export class ValueStore {
     this.#isShared = isShared;
     this.#ints = new Int32Array(log, 0, header.ints);
     this.#added = added;
-    this.#partKind = kinds;
+    this.#atomKind = kinds;
     this.#values = Array.from({ length: kinds + 1 }, () => []);
     this.#places = this.#values.map(() => []);
     this.#ids = this.#values.map(() => new IdTable());
@@ -83,16 +86,18 @@ export class ValueStore {
   value(kind: number, id: number): Value {
     const value = this.#values[kind]![id];
     if (value !== undefined) return value;
-    return (this.#values[kind]![id] = freeze(this.#decode(this.#places[kind]![id]!)));
+    return (this.#values[kind]![id] = freeze(this.#decodeEntry(this.#places[kind]![id]!)));
   }
 
   /** The id of a value. A new value is frozen. Throws ModelError if it is not a valid value. */
   id(kind: number, value: Value): number {
     const hash = hashOf(value);
     const known = this.#ids[kind]!.find(hash);
-    if (known >= 0) return known;
-    freeze(value);
-    return this.#isShared ? this.#append(kind, hash, value) : this.#add(kind, hash, value);
+    if (known < 0 && !this.#isShared) return this.#add(kind, hash, freeze(value));
+    const id = known < 0 ? this.#append(kind, hash, freeze(value)) : known;
+    // This saves decoding it later.
+    if (this.#isShared) this.#values[kind]![id] ??= freeze(value);
+    return id;
   }
 
   /** Reads the values that other workers have added. Call it before reading their rows. */
@@ -110,7 +115,10 @@ export class ValueStore {
 
   #append(kind: number, hash: Hash, value: Value): number {
     // As much as possible happens outside of the lock.
-    const { form, body } = this.#encode(value);
+    const body =
+      kind === this.#atomKind
+        ? Array.from(JSON.stringify(value), (each) => each.codePointAt(0)!)
+        : this.#encode(value, []);
     this.catchUp();
     lock(this.#ints, header.lock);
     try {
@@ -123,7 +131,6 @@ export class ValueStore {
       ints[at + entry.kind] = kind;
       ints[at + entry.lo] = hash.lo;
       ints[at + entry.hi] = hash.hi;
-      ints[at + entry.form] = form;
       ints[at + entry.length] = body.length;
       for (let i = 0; i < body.length; i++) ints[at + entry.body + i] = body[i]!;
       this.#places[kind]!.push(at);
@@ -144,35 +151,45 @@ export class ValueStore {
     return (this.#ints = new Int32Array(this.#log, 0, this.#log.byteLength >>> 2));
   }
 
-  #encode(value: Value): { readonly form: number; readonly body: readonly number[] } {
-    if (typeof value !== "object" || value === null)
-      return { form: forms.json, body: Array.from(JSON.stringify(value), (each) => each.codePointAt(0)!) };
-    const form = Array.isArray(value) ? forms.list : value instanceof FiniteSet ? forms.set : forms.record;
-    const parts = form === forms.record ? [...Object.keys(value), ...partsOf(value)] : partsOf(value);
-    const body: number[] = [];
-    for (let i = 0; i < parts.length; i++) body.push(this.id(this.#partKind, parts[i]!));
-    return { form, body };
+  /** Appends a value to a body. */
+  #encode(value: Value, body: number[]): number[] {
+    if (typeof value === "number" && (value | 0) === value) body.push(forms.integer, value);
+    else if (typeof value !== "object" || value === null)
+      body.push(forms.atom, this.id(this.#atomKind, value));
+    else {
+      const form = Array.isArray(value) ? forms.list : value instanceof FiniteSet ? forms.set : forms.record;
+      const parts = form === forms.record ? [...Object.keys(value), ...partsOf(value)] : partsOf(value);
+      body.push(form, parts.length);
+      for (let i = 0; i < parts.length; i++) this.#encode(parts[i]!, body);
+    }
+    return body;
   }
 
-  #decode(at: number): Value {
-    const ints = this.#ints;
-    const form = ints[at + entry.form]!;
+  #decodeEntry(at: number): Value {
+    const body = at + entry.body;
+    if (this.#ints[at + entry.kind] !== this.#atomKind) return this.#decode({ at: body });
+    const points = this.#ints.subarray(body, body + this.#ints[at + entry.length]!);
+    return JSON.parse(Array.from(points, (point) => String.fromCodePoint(point)).join("")) as Value;
+  }
+
+  #decode(cursor: { at: number }): Value {
+    const form = this.#ints[cursor.at++]!;
+    const number = this.#ints[cursor.at++]!;
+    if (form === forms.integer) return number;
+    if (form === forms.atom) return this.value(this.#atomKind, number);
     const parts: Value[] = [];
-    for (let i = 0; i < ints[at + entry.length]!; i++) {
-      const part = ints[at + entry.body + i]!;
-      parts.push(form === forms.json ? String.fromCodePoint(part) : this.value(this.#partKind, part));
-    }
-    if (form === forms.json) return JSON.parse(parts.join("")) as Value;
-    if (form === forms.list) return parts;
+    for (let i = 0; i < number; i++) parts.push(this.#decode(cursor));
+    // A copy takes less memory than an array that has grown.
+    if (form === forms.list) return parts.slice();
     if (form === forms.set) return new FiniteSet(parts);
-    const names = parts.splice(0, parts.length / 2) as string[];
+    const names = parts.splice(0, number / 2) as string[];
     return Object.fromEntries(names.map((name, i) => [name, parts[i]!]));
   }
 
   #add(kind: number, hash: Hash, value: Value | undefined): number {
     const id = this.#ids[kind]!.add(hash);
     this.#values[kind]!.push(value);
-    if (kind !== this.#partKind) this.#added(kind, id, hash);
+    if (kind !== this.#atomKind) this.#added(kind, id, hash);
     return id;
   }
 }

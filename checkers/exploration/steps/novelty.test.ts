@@ -3,7 +3,7 @@ import { disabled, opaque, vocabulary, type Model } from "../../../model/index.t
 import { explore } from "../explore.ts";
 import { Transitions } from "./transitions.ts";
 
-const { action, eventually, weakFairness } = vocabulary<{ lap: number; place: number }>();
+const { action, invariant, eventually, weakFairness } = vocabulary<{ lap: number; place: number }>();
 const places = 5000;
 
 /** A runner. In the first lap every place is new, and in later laps none is. */
@@ -37,9 +37,15 @@ it("runs an action directly while it reads new values, and remembers it again wh
 
 it("keeps no effects of a direct action, and judges temporal properties with it", async () => {
   using choices = vi.spyOn(Transitions.prototype, "setDirect");
-  const { verdicts } = await explore(race(1));
+  const { verdicts, collisionProbability } = await explore(race(1));
   expect(verdicts).toMatchObject([{ name: "Ends", verdict: "holds" }]);
-  expect((choices.mock.contexts[0] as Transitions).effects.count).toBeLessThan(places / 2);
+  const { effects } = choices.mock.contexts[0] as Transitions;
+  expect(effects.count).toBeLessThan(places / 2);
+  expect(effects.records.findLastIndex((int) => int !== 0)).toBeLessThan(
+    effects.recordOf(effects.count - 1) + 100,
+  );
+  // Any two places could have the same hash.
+  expect(collisionProbability).toBeGreaterThan(places ** 2 / 2 ** 66);
 });
 
 it("shows the state in which a direct action fails", async () => {
@@ -47,4 +53,22 @@ it("shows the state in which a direct action fails", async () => {
     message: expect.stringContaining("Run(false): stumbles"),
     details: expect.arrayContaining([expect.stringMatching(/place\D*3000/)]),
   });
+});
+
+it("judges a direct step that is the first to write a variable", async () => {
+  const { counterexample } = await explore({
+    ...race(2),
+    invariants: [invariant("FirstLap", ({ lap }) => lap === 1) as never],
+  });
+  expect(counterexample?.length).toBe(places + 1);
+});
+
+it("finds thousands of direct steps from one state", async () => {
+  const Jump = action(
+    "Jump",
+    ({ place }) => Array.from({ length: place === 3000 ? 9000 : place < 3000 ? 1 : 0 }, (_, far) => [far]),
+    (now, next, far) => void (next.place = now.place + 1 + far),
+  );
+  const model = { ...race(1), actions: [Jump as never], fairness: [], temporalProperties: [] };
+  expect((await explore(model)).distinct).toBe(12_001);
 });
