@@ -15,6 +15,8 @@ export interface DecoderOptions {
   /** For messages. */
   readonly file: string;
   readonly lineBytesMax?: number;
+  /** Read invalid UTF-8 as "\ufffd". This suits a viewer; a checker would confuse different values. */
+  readonly isLenient?: boolean;
 }
 
 /** Receives the lines of a history, in order. Both functions throw InputError for an event that breaks a rule. */
@@ -24,7 +26,6 @@ export interface LineSink {
   recognise?(bytes: Uint8Array, from: number): number;
 }
 
-const utf8 = new TextDecoder("utf-8", { fatal: true });
 const nothing = new Uint8Array(0);
 const lineFeed = 10;
 
@@ -39,6 +40,7 @@ export class HistoryLines {
   readonly #file: string;
   readonly #lineBytesMax: number;
   readonly #sink: LineSink;
+  readonly #utf8: InstanceType<typeof TextDecoder>;
   #restParts: Uint8Array[] = [];
   #restBytes = 0;
   #line = 0;
@@ -52,6 +54,7 @@ export class HistoryLines {
     this.#file = options.file;
     this.#lineBytesMax = options.lineBytesMax ?? historyLineBytesMax;
     this.#sink = sink;
+    this.#utf8 = new TextDecoder("utf-8", { fatal: options.isLenient !== true });
   }
 
   /** The number of the last line that was read. The header is line 1. */
@@ -91,7 +94,7 @@ export class HistoryLines {
       if (this.#line === 0) throw this.#broken(1, "the file is empty; expected a history");
       return undefined;
     }
-    const text = decodeOrUndefined(rest);
+    const text = this.#textOf(rest);
     // A whole event that only lacks its line feed is kept; no proper prefix of a line is valid JSON.
     if (text !== undefined && parseOrUndefined(text) !== undefined) {
       this.#lineAt = this.#cutAt;
@@ -125,7 +128,7 @@ export class HistoryLines {
 
   /** Reads bytes that hold whole lines only, without the last line feed. */
   #cut(bytes: Uint8Array): void {
-    const text = this.#sink.recognise === undefined ? decodeOrUndefined(bytes) : undefined;
+    const text = this.#sink.recognise === undefined ? this.#textOf(bytes) : undefined;
     if (text === undefined) this.#cutBytes(bytes);
     else for (const line of text.split("\n")) this.#readLine(line);
     this.#cutAt += bytes.length + 1;
@@ -152,12 +155,20 @@ export class HistoryLines {
   #decoded(bytes: Uint8Array, from: number): number {
     const feed = bytes.indexOf(lineFeed, from);
     const end = feed === -1 ? bytes.length : feed;
-    const line = decodeOrUndefined(bytes.subarray(from, end));
+    const line = this.#textOf(bytes.subarray(from, end));
     if (line === undefined) {
       throw this.#broken(this.#line + 1, "these bytes are not text in UTF-8; expected an event in JSON");
     }
     this.#readLine(line);
     return end;
+  }
+
+  #textOf(bytes: Uint8Array): string | undefined {
+    try {
+      return this.#utf8.decode(bytes);
+    } catch {
+      return undefined;
+    }
   }
 
   #readLine(text: string): void {
@@ -252,13 +263,6 @@ export class HistoryDecoder {
 
 const anEvent = "an event in JSON: {index, time, process, type, f, value}";
 const types: ReadonlySet<unknown> = new Set<EventType>(["invoke", "ok", "fail", "info"]);
-function decodeOrUndefined(bytes: Uint8Array): string | undefined {
-  try {
-    return utf8.decode(bytes);
-  } catch {
-    return undefined;
-  }
-}
 
 function parseOrUndefined(text: string): unknown {
   try {

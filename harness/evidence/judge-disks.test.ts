@@ -5,7 +5,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { logFile, logRecord } from "../../clusters/index.ts";
 import type { Event, Transaction } from "../../model/index.ts";
 import { faultsProcess } from "../../model/processes.ts";
-import { writeReadableLog } from "./readable-log.ts";
+import { writeReadableLogs } from "./readable-log.ts";
 import { judgeDisks } from "./judge-disks.ts";
 
 let folder = "";
@@ -107,10 +107,13 @@ test("judges a single server by its answers", () => {
   expect(judgeDisks({ folder, events, voters: ["server-1"] })).toMatchObject([{ verdict: "holds" }]);
 });
 
-test("the page gets the log that reaches furthest without a gap", () => {
+test("the page gets each server's log up to its first gap", () => {
   put("server-1", logFile(transactions.toSpliced(1, 1)));
   put("server-2", logFile(transactions.toSpliced(2, 1)));
-  judgeDisks({ folder, events, voters, onRead: (disks) => writeReadableLog(folder, disks) });
-  const text = readFileSync(join(folder, "server-2", "log.jsonl"), "utf8");
-  expect(text.match(/0x1\d{8}\b/g)).toEqual(["0x100000001", "0x100000002"]);
+  judgeDisks({ folder, events, voters, onRead: (disks) => writeReadableLogs(folder, disks) });
+  const texts = ["server-1", "server-2"].map((name) => readFileSync(join(folder, name, "log.jsonl"), "utf8"));
+  expect(texts.map((text) => text.match(/0x1\d{8}\b/g))).toEqual([
+    ["0x100000001"],
+    ["0x100000001", "0x100000002"],
+  ]);
 });

@@ -5,17 +5,17 @@ import { writeAtomically } from "../../results/index.ts";
 /** A browser replays them all when the reader opens the tree. */
 const transactionsMax = 100_000;
 
-/** Writes `log.jsonl`, from which the page builds the tree, for the server whose log can be replayed furthest. */
-export function writeReadableLog(folder: string, disks: readonly ServerDisk[]): void {
-  const logs = disks.map((disk) => ({ name: disk.name, log: unbrokenLog(disk) }));
-  const [longest] = logs.toSorted((one, other) => other.log.length - one.log.length);
-  if (longest === undefined || longest.log.length === 0) return;
-  const lines = longest.log
-    .slice(0, transactionsMax)
-    .map(
-      ({ header, body }) => `${JSON.stringify({ ...header, zxid: `0x${header.zxid.toString(16)}`, body })}\n`,
-    );
-  writeAtomically(join(folder, longest.name, "log.jsonl"), lines.join(""));
+/** Writes each server's `log.jsonl`, from which the page builds the tree. */
+export function writeReadableLogs(folder: string, disks: readonly ServerDisk[]): void {
+  for (const disk of disks) {
+    const lines = unbrokenLog(disk)
+      .slice(0, transactionsMax)
+      .map(
+        ({ header, body }) =>
+          `${JSON.stringify({ ...header, zxid: `0x${header.zxid.toString(16)}`, body })}\n`,
+      );
+    if (lines.length > 0) writeAtomically(join(folder, disk.name, "log.jsonl"), lines.join(""));
+  }
 }
 
 /** A server's transactions up to the first gap, such as the one that a SNAP leaves. */

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { withLikelyIssues, withMeaning, withSameCauses, worst, type Verdict } from "../../checkers/index.ts";
 import { renderRun, type RunDirectory } from "../../results/index.ts";
-import { writeReadableLog } from "../evidence/readable-log.ts";
+import { writeReadableLogs } from "../evidence/readable-log.ts";
 import { judgeDisks } from "../evidence/judge-disks.ts";
 import { judgeMessages } from "../evidence/judge-messages.ts";
 import { judgeServers } from "../evidence/judge-servers.ts";
@@ -41,7 +41,7 @@ export async function judge(
     progress.stage("comparing the servers' disks");
     const folder = directory.file("servers");
     // Embedded servers write a readable log themselves.
-    const readable = cluster.kind === "docker" ? { onRead: writeReadableLog.bind(undefined, folder) } : {};
+    const readable = cluster.kind === "docker" ? { onRead: writeReadableLogs.bind(undefined, folder) } : {};
     verdicts.push(...judgeDisks({ folder, events, voters: cluster.voters, ...readable }));
   }
   if (existsSync(directory.file("messages"))) {

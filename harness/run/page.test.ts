@@ -1,4 +1,5 @@
-import { relative } from "node:path";
+import { realpathSync } from "node:fs";
+import { join, relative } from "node:path";
 import { expect } from "vitest";
 import { pageTests } from "../../results/page/testing/index.ts";
 import { main } from "../main.ts";
@@ -34,4 +35,28 @@ test("the page of a run shows what its servers did, and a lost write in the tree
     await text("Show all znodes");
     expect(await tree.innerText()).toContain(lost);
   });
+});
+
+/** Explores Zab, and returns the address of its page. */
+async function explored(options: string): Promise<string> {
+  await main(["explore", "zab", ...options.split(" "), "--results", store]);
+  return `#/exploration/${relative(store, realpathSync(join(store, "explore-zab", "latest")))}`;
+}
+
+test("the page of a witness claims no proof, and draws a timeout as a cut", async () => {
+  await served(
+    { hash: await explored("--servers 2 --restarts 0 --show TwoEpochsCommit") },
+    async ({ page, text }) => {
+      await text("This path shows TwoEpochsCommit. A server commits transactions of two epochs.");
+      await page.locator(".space-time .cut.link").waitFor();
+      expect(await page.title()).not.toContain("holds");
+    },
+  );
+});
+
+test("the page of a simulation shows an ordinary walk", async () => {
+  await served(
+    { hash: await explored("--simulate --walks 1 --depth 7") },
+    async ({ text }) => void (await text("7 of 7")),
+  );
 });

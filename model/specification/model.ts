@@ -145,6 +145,8 @@ export interface Presentation<State> {
   readonly channel?: keyof State & string;
   /** A message in a few words. */
   readonly message?: (message: Value) => string;
+  /** What a step does between lanes, in order, as far as `channel` does not show it. */
+  readonly traffic?: (before: Now<State>, after: Now<State>, taken: Taken) => readonly Traffic[];
   /** A step in the words of the system's users. Undefined if the action's name and parameters say enough. */
   readonly step?: (before: Now<State>, after: Now<State>, taken: Taken) => string | undefined;
   /** One sentence that says what a step does and why it matters, for people who do not know the system. */
@@ -152,6 +154,11 @@ export interface Presentation<State> {
   /** By the action's name: where it is described or implemented. */
   readonly sources?: { readonly [action: string]: readonly Source[] };
 }
+
+/** Something between two lanes of a diagram. `receive` and `lose` take the oldest message that is under way. */
+export type Traffic = { readonly from: string; readonly to: string } & (
+  { readonly kind: "send"; readonly text: string } | { readonly kind: "receive" | "lose" | "cut" }
+);
 
 /** A place to read on, in a publication or in the source of the modelled system. */
 export interface Source {

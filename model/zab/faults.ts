@@ -1,4 +1,11 @@
-import { disabled, type Action } from "../specification/index.ts";
+import {
+  disabled,
+  nameOf,
+  type Action,
+  type Server,
+  type Taken,
+  type Traffic,
+} from "../specification/index.ts";
 import { followerShutdown, leaderShutdown, loseLearner } from "./switching.ts";
 import { zab, type Zab } from "./state.ts";
 import { zxidZero } from "./zxid.ts";
@@ -53,4 +60,10 @@ export function faults(constants: Constants): Action<Zab>[] {
   );
 
   return [Timeout, Restart];
+}
+
+/** Diagrams draw a timeout as a cut between its two servers. */
+export function cuts(_before: unknown, _after: unknown, { action, parameters }: Taken): readonly Traffic[] {
+  const [i, j] = parameters as readonly [Server, Server];
+  return action === "Timeout" ? [{ kind: "cut", from: nameOf(i), to: nameOf(j) }] : [];
 }

@@ -4,7 +4,7 @@ import { constantsOf } from "./constants.ts";
 import { discovery } from "./discovery.ts";
 import { election } from "./election.ts";
 import { explanation, sources } from "./explanations.ts";
-import { faults } from "./faults.ts";
+import { cuts, faults } from "./faults.ts";
 import { fairness, temporalProperties } from "./liveness.ts";
 import { describeMessage, type Message } from "./messages.ts";
 import { invariants } from "./properties.ts";
@@ -70,6 +70,7 @@ export const zabModel: ModelDefinition = {
       presentation: {
         channel: "msgs",
         message: (message: Value) => describeMessage(message as unknown as Message),
+        traffic: cuts,
         explanation,
         sources,
       },

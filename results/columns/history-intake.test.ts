@@ -125,11 +125,11 @@ test("keeps what stands before a torn or a broken line, and says where that is",
   expect(older.problem).toContain("version 0 of the format; expected version 1");
 });
 
-test("invalid UTF-8 in a value does not hide the operation", () => {
+test.each([true, false])("invalid UTF-8 does not hide an operation (scanner: %s)", (recognises) => {
   const text = `${encodeHeader()}{"index":0,"time":1,"process":0,"type":"invoke","f":"setData","value":{"path":"/a","data":"?"}}\n`;
   const bytes = encoder.encode(text);
   bytes[text.indexOf("?")] = 0xff;
-  const { operations, problem } = read(bytes);
+  const { operations, problem } = read(bytes, { recognises });
   expect(problem).toBeUndefined();
   expect(operations.count).toBe(1);
 });

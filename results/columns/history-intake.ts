@@ -75,7 +75,7 @@ export class HistoryIntake {
       () => this.#count++,
     );
     this.#lines = new HistoryLines(
-      { file },
+      { file, isLenient: true },
       {
         recognise: (bytes, from) => (recognises ? this.#recognise(bytes, from) : -1),
         take: (event) => this.#take(event),

@@ -46,6 +46,7 @@ export function storeExploration(
       mode: result.mode,
       symmetry: result.symmetry,
       view: [...result.view],
+      ...(result.counterexample?.kind === "witness" ? { showsWitness: true } : {}),
     },
     schedule: [],
     host,

@@ -31,9 +31,11 @@ export function headlineOf(verdicts: readonly Verdict[]): string {
   }
 }
 
-/** One sentence that says what an exploration found. */
-export function explorationHeadline(verdicts: readonly Verdict[]): string {
+/** One sentence that says what an exploration found. If it shows a witness, its only verdict is about that. */
+export function explorationHeadline(verdicts: readonly Verdict[], showsWitness: boolean = false): string {
   const worst = gravest(verdicts);
+  if (showsWitness && worst !== undefined)
+    return `This path shows ${worst.name}. ${worst.meaning ?? ""}`.trim();
   const tested = verdicts.filter(({ vacuous }) => vacuous !== true).length;
   if (worst?.verdict === "holds" && tested > 0) {
     return `${tested === 1 ? "The only tested property holds" : `All ${tested} tested properties hold`} within these bounds.`;

@@ -46,10 +46,15 @@ function describeRun(directory: string, id: string, isAlive: IsAlive): Entry {
     state,
     title: `${isModel ? "" : `${scenario} on `}${cluster.version}${variant}`,
     headline: sentence(manifest, state),
-    outcome,
+    // The search for a witness judges no property.
+    outcome: showsWitness(manifest) ? null : outcome,
     startedAt,
     endedAt,
   };
+}
+
+function showsWitness({ parameters }: Manifest): boolean {
+  return parameters["showsWitness"] === true;
 }
 
 function stateOf({ status, writer }: Manifest, directory: string, isAlive: IsAlive): EntryState {
@@ -72,7 +77,7 @@ function sentence(manifest: Manifest, state: EntryState): string {
     case "failed":
       return `The ${what} failed: ${error ?? "unknown reason"}`;
     default:
-      return what === "run" ? headlineOf(verdicts) : explorationHeadline(verdicts);
+      return what === "run" ? headlineOf(verdicts) : explorationHeadline(verdicts, showsWitness(manifest));
   }
 }
 

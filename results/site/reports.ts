@@ -56,7 +56,12 @@ function textOfExploration(directory: string): string {
   const { counterexample, verdicts } = result;
   const plain = { changes: false, hidden: [], watch: () => [] };
   const steps = counterexample === null ? [] : ["", ...pathLines(counterexample, words, plain)];
-  return [explorationHeadline(verdicts), ...steps, "", `Reproduce: ${command}`].join("\n");
+  return [
+    explorationHeadline(verdicts, counterexample?.kind === "witness"),
+    ...steps,
+    "",
+    `Reproduce: ${command}`,
+  ].join("\n");
 }
 
 export interface CheckedHistory {

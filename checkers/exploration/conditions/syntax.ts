@@ -18,7 +18,7 @@ export interface FunctionText {
   readonly statements: readonly SyntaxNode[];
 }
 
-const options = { ecmaVersion: "latest", preserveParens: true } as const;
+const options = { checkPrivateFields: false, ecmaVersion: "latest", preserveParens: true } as const;
 
 /** Reads one expression. Throws SyntaxError if there is anything else. */
 export function parseExpression(source: string): SyntaxNode {

@@ -1,4 +1,4 @@
-import { nameOf, type Model } from "../../../model/specification/index.ts";
+import { nameOf, type Model, type Now } from "../../../model/specification/index.ts";
 import { decodeValue, type EncodedValue } from "../states/value-codec.ts";
 import type { EntryChange, Counterexample, CounterexampleStep } from "./counterexample.ts";
 
@@ -21,6 +21,14 @@ export interface MessageArrow {
 export interface SpaceTime {
   readonly lanes: readonly string[];
   readonly arrows: readonly MessageArrow[];
+  /** Steps that break the connection between two lanes. Explorations that an older zabcheck stored lack them. */
+  readonly cuts?: readonly Cut[];
+}
+
+interface Cut {
+  readonly step: number;
+  readonly from: string;
+  readonly to: string;
 }
 
 interface UnderWay {
@@ -34,7 +42,7 @@ interface UnderWay {
  */
 export function spaceTimeOf(model: Model<unknown>, counterexample: Counterexample): SpaceTime {
   const channel = model.presentation?.channel;
-  const arrows: MessageArrow[] = [];
+  const { arrows, cuts } = trafficOf(model, counterexample);
   const underWay = new Map<string, UnderWay[]>();
   const tell = (message: EncodedValue): string =>
     model.presentation?.message?.(decodeValue(message)) ?? JSON.stringify(message);
@@ -64,7 +72,35 @@ export function spaceTimeOf(model: Model<unknown>, counterexample: Counterexampl
     if (ends === undefined) continue;
     for (const { sent, text } of queue) arrows.push({ ...ends, sent, taken: null, lost: false, text });
   }
-  return { lanes: lanesOf(model, counterexample, arrows), arrows };
+  return { lanes: lanesOf(model, counterexample, [...arrows, ...cuts]), arrows, cuts };
+}
+
+/** The messages and cuts that the model describes itself. */
+function trafficOf(
+  { presentation }: Model<unknown>,
+  { initial, steps }: Counterexample,
+): { arrows: MessageArrow[]; cuts: Cut[] } {
+  const arrows: MessageArrow[] = [];
+  const cuts: Cut[] = [];
+  const stateAt = (step: number): Now<unknown> =>
+    decodeValue(steps[step - 1]?.state ?? initial) as Now<unknown>;
+  for (const [index, { action, parameters }] of steps.entries()) {
+    const step = index + 1;
+    const taken = { action, parameters: parameters.map(decodeValue) };
+    for (const each of presentation?.traffic?.(stateAt(index), stateAt(step), taken) ?? []) {
+      const { from, to, kind } = each;
+      if (kind === "cut") cuts.push({ step, from, to });
+      else if (kind === "send")
+        arrows.push({ from, to, sent: step, taken: null, lost: false, text: each.text });
+      else {
+        const oldest = arrows.findIndex(
+          (arrow) => arrow.from === from && arrow.to === to && arrow.taken === null,
+        );
+        if (oldest >= 0) arrows[oldest] = { ...arrows[oldest]!, taken: step, lost: kind === "lose" };
+      }
+    }
+  }
+  return { arrows, cuts };
 }
 
 /**
@@ -109,11 +145,11 @@ function initialChannels(initial: EncodedValue, channel: string | undefined): [s
 function lanesOf(
   model: Model<unknown>,
   { steps }: Counterexample,
-  arrows: readonly MessageArrow[],
+  links: readonly Pick<Cut, "from" | "to">[],
 ): string[] {
   const used = new Set<string>([
     ...steps.flatMap(({ actor }) => (actor === null ? [] : [actor])),
-    ...arrows.flatMap(({ from, to }) => [from, to]),
+    ...links.flatMap(({ from, to }) => [from, to]),
   ]);
   const known = model.identities.flatMap(({ members }) => members.map(nameOf));
   const ordered = [

@@ -261,8 +261,8 @@ function recoveryVerdict({ name, required, trap }: Recovery, bounds: string): Ve
   if (trap !== undefined) {
     const steps = trap.path.instances.length;
     const summary =
-      `${name}: a path of ${steps} steps leads to a state from which it cannot be reached; ` +
-      `none of the ${number(trap.states)} states that can be reached from there satisfies it`;
+      `After ${steps} steps, ${name} cannot be reached any more: ` +
+      `it is false in all ${number(trap.states)} states that can follow`;
     return {
       name,
       verdict: "violated",

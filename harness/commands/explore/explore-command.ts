@@ -35,7 +35,7 @@ import { linesOf } from "./text.ts";
 import { tellingOf } from "./telling.ts";
 import { watchOf } from "./watched.ts";
 import type { Why } from "./why-broken.ts";
-import { writeFiles, writeTests } from "./written-files.ts";
+import { sampleWalk, writeFiles, writeTests } from "./written-files.ts";
 
 /** Runs `zabcheck explore` on its own words. Throws InputError. */
 export async function exploreCommand(words: readonly string[]): Promise<void> {
@@ -193,7 +193,8 @@ async function keep(
   const judging = await withItsPromises(model);
   const trace = counterexample === null ? null : traceOf(judging, module, counterexample);
   const described = counterexample === null ? undefined : describePath(judging, counterexample);
-  const others = (result.counterexamples ?? [])
+  const isUneventful = flags.simulate === true && counterexample === null;
+  const others = (isUneventful ? sampleWalk(model, flags) : (result.counterexamples ?? []))
     .filter((each) => each.property !== counterexample?.property)
     .map((each) => describePath(judging, each));
   const host = { zabcheck: version(), host: hostOf(), seed: flags.seed };

@@ -74,9 +74,12 @@ function shownWitness(result: ExplorationResult, name: string): ExplorationResul
   const detail = seen
     ? `seen after ${counterexample.length - 1} steps`
     : `not seen ${far} ${distinct.toLocaleString("en")} states`;
+  const meaning = result.verdicts.find((each) => each.name === name)?.meaning;
   return {
     ...result,
-    verdicts: [{ name, verdict: seen ? "holds" : "unknown", detail }],
+    verdicts: [
+      { name, verdict: seen ? "holds" : "unknown", detail, ...(meaning === undefined ? {} : { meaning }) },
+    ],
     counterexample: seen ? { ...counterexample, kind: "witness" } : null,
   };
 }

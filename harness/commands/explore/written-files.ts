@@ -85,6 +85,11 @@ export async function writeTests(
   return walks.length < flags.tests ? [...lines, fewer] : lines;
 }
 
+/** One random walk, short enough to read on a page. */
+export function sampleWalk(model: Model<unknown>, flags: Flags): readonly Counterexample[] {
+  return drawn(model, { ...flags, depth: Math.min(flags.depth ?? walkStepsMax, walkStepsMax) }, 1);
+}
+
 function drawn(model: Model<unknown>, { seed, depth }: Flags, count: number): readonly Counterexample[] {
   try {
     return walksOf(model, { count, seed, depthMax: depth ?? walkStepsMax });

@@ -8,7 +8,7 @@ import {
 } from "../../specification/index.ts";
 import { requestWords, type RecipeRequest } from "./requests.ts";
 import type { ServiceState } from "./service.ts";
-import { serviceWords } from "./words.ts";
+import { serviceTraffic, serviceWords } from "./words.ts";
 
 type State = Now<ServiceState>;
 
@@ -21,7 +21,7 @@ const recipes = "https://zookeeper.apache.org/doc/r3.9.4/recipes.html";
 export function recipePresentation(
   title: string,
   section: string,
-): Required<Pick<Presentation<ServiceState>, "step" | "explanation" | "sources">> {
+): Required<Pick<Presentation<ServiceState>, "step" | "traffic" | "explanation" | "sources">> {
   const recipe: Source = { title: `ZooKeeper Recipes: ${title}`, url: `${recipes}#${section}` };
   const errors: Source = {
     title: "ZooKeeper Recipes: Recoverable Errors and the GUID",
@@ -30,6 +30,7 @@ export function recipePresentation(
   const ofRecipe = Object.fromEntries(["Command", "Answer", "Notify"].map((action) => [action, [recipe]]));
   return {
     step: serviceWords,
+    traffic: serviceTraffic,
     explanation: serviceExplanation,
     sources: { ...ofRecipe, LoseRequest: [errors, recipe], LoseReply: [errors, recipe] },
   };

@@ -5,6 +5,7 @@ import {
   type FiniteSet,
   type Now,
   type Taken,
+  type Traffic,
   type Value,
 } from "../../specification/index.ts";
 import { answerWords, isRead, requestWords, type RecipeRequest, type RecipeWatchEvent } from "./requests.ts";
@@ -23,6 +24,43 @@ export function serviceWords(before: State, after: State, { action, parameters }
   const others = woken.filter((other) => other !== client).map(nameOf);
   const wakes = others.length === 0 ? "" : `; that wakes ${others.join(", ")}`;
   return `${nameOf(client)}: ${what}${sequel(before, after, action, client)}${wakes}`;
+}
+
+/** The requests, replies and watch events of a step, as messages between its client and ZooKeeper. */
+export function serviceTraffic(
+  before: State,
+  after: State,
+  { action, parameters }: Taken,
+): readonly Traffic[] {
+  const client = parameters[0] as Client;
+  const request = before.request[client] as RecipeRequest | null | undefined;
+  // A recipe's own actions need not belong to a client.
+  if (request === undefined) return [];
+  const up = { from: nameOf(client), to: "ZooKeeper" };
+  const down = { from: up.to, to: up.from };
+  const sent = sentBy(before, after, action, client);
+  const traffic: Traffic[] = [];
+  if (action === "Answer" || action === "LoseReply") {
+    const text = `reply to ${requestWords(request!)}`;
+    traffic.push({ ...up, kind: "receive" }, { ...down, kind: "send", text });
+    traffic.push({ ...down, kind: action === "Answer" ? "receive" : "lose" });
+  } else if (action === "Notify") {
+    const text = eventWords(eventTold(before, after, client));
+    traffic.push({ ...down, kind: "send", text }, { ...down, kind: "receive" });
+  } else if (request !== null && (sent !== null || after.request[client] === null)) {
+    traffic.push({ ...up, kind: "lose" });
+  } else if (action === "LoseRequest") traffic.push({ ...up, kind: "cut" });
+  return sent === null ? traffic : [...traffic, { ...up, kind: "send", text: requestWords(sent) }];
+}
+
+/** The request that a client sends in a step; null if it sends none. */
+function sentBy(before: State, after: State, action: string, client: Client): RecipeRequest | null {
+  const old = before.request[client] as RecipeRequest | null;
+  const sent = after.request[client] as RecipeRequest | null;
+  const isAnswered = action === "Answer" || action === "LoseRequest" || action === "LoseReply";
+  return sent !== null && (isAnswered || old === null || requestWords(old) !== requestWords(sent))
+    ? sent
+    : null;
 }
 
 function happening(
@@ -113,11 +151,8 @@ function eventWords(event: RecipeWatchEvent | undefined): string {
 
 /** What the client does next: what it sends, or what it has become. */
 function sequel(before: State, after: State, action: string, client: Client): string {
-  const old = before.request[client] as RecipeRequest | null;
-  const sent = after.request[client] as RecipeRequest | null;
-  const isAnswered = action === "Answer" || action === "LoseRequest" || action === "LoseReply";
-  if (sent !== null && (isAnswered || old === null || requestWords(old) !== requestWords(sent)))
-    return `; it sends ${requestWords(sent)}`;
+  const sent = sentBy(before, after, action, client);
+  if (sent !== null) return `; it sends ${requestWords(sent)}`;
   const [was, is] = [phaseOf(before, client), phaseOf(after, client)];
   return was === is || is === undefined ? "" : `; it is ${is}`;
 }

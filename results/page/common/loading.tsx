@@ -11,21 +11,23 @@ export type Loaded<T> =
 
 /**
  * Loads something once, and again when one of `inputs` changes. With `follow`, also when this entry (or, for "", the
- * index) changes in the store. The old value stays until the new one is there.
+ * index) changes in the store. The old value stays until the new one is there, and also if an update fails.
  */
 export function useLoaded<T>(load: () => Promise<T>, inputs: readonly unknown[], follow?: string): Loaded<T> {
   const [loaded, setLoaded] = useState<Loaded<T>>({ state: "loading" });
   const round = useRef(0);
   useEffect(() => {
-    const again = (): void => {
+    const again = (isUpdate = true): void => {
       const mine = ++round.current;
       const isLast = (): boolean => mine === round.current;
       load().then(
         (value) => isLast() && setLoaded({ state: "loaded", value }),
-        (error: unknown) => isLast() && setLoaded({ state: "failed", error }),
+        (error: unknown) =>
+          isLast() &&
+          setLoaded((old) => (isUpdate && old.state === "loaded" ? old : { state: "failed", error })),
       );
     };
-    again();
+    again(false);
     const end = follow === undefined ? undefined : store.follow(follow, again);
     return () => {
       round.current++;

@@ -6,7 +6,7 @@ import { capital, type DiagramRow, type ShownPath } from "./path.ts";
 /** In pixels. The list of steps beside the diagram has rows of the same height. */
 export const rowHeight = 48;
 export const headHeight = 34;
-const laneMin = 62;
+const laneMin = 36;
 const laneMax = 124;
 
 /**
@@ -27,7 +27,7 @@ export function Diagram({
   readonly width: number;
   readonly choose: (step: number) => void;
 }): ComponentChild {
-  const { lanes, arrows } = shown.spaceTime;
+  const { lanes, arrows, cuts = [] } = shown.spaceTime;
   const laneWidth = Math.max(laneMin, Math.min(laneMax, available / Math.max(1, lanes.length)));
   const width = laneWidth * Math.max(1, lanes.length);
   const height = headHeight + rowHeight * rows.length;
@@ -83,10 +83,17 @@ export function Diagram({
       {shown.path.steps.map(({ actor, fault, action }, index) => {
         const at = index + 1;
         const [cx, cy] = [x(actor ?? ""), y(at)];
+        const cut = cuts.find((each) => each.step === at);
         return (
           <g key={at} class={`event ${at > step ? "later" : at === step ? "now" : ""}`}>
             <title>{`${at}. ${action}`}</title>
-            {fault ? <path class="fault" d={cross(cx, cy, 6)} /> : <circle cx={cx} cy={cy} r="5.5" />}
+            {cut !== undefined ? (
+              <path class="cut link" d={brokenLink(x(cut.from), x(cut.to), cy)} />
+            ) : fault ? (
+              <path class="fault" d={cross(cx, cy, 6)} />
+            ) : (
+              <circle cx={cx} cy={cy} r="5.5" />
+            )}
           </g>
         );
       })}
@@ -135,6 +142,13 @@ function Message({
 
 function cross(x: number, y: number, size: number): string {
   return `M${x - size} ${y - size} L${x + size} ${y + size} M${x + size} ${y - size} L${x - size} ${y + size}`;
+}
+
+/** A line between two lanes with a gap and two slashes. The gap is beside the first lane, so it never lies on a third. */
+function brokenLink(x1: number, x2: number, y: number): string {
+  const side = Math.sign(x2 - x1);
+  const [near, far] = [x1 + 14 * side, x1 + 22 * side];
+  return `M${x1} ${y} H${near} m-3 7 l6 -14 M${x2} ${y} H${far} m-3 7 l6 -14`;
 }
 
 /** The first word, which is the message's type. The title has the rest. */

@@ -144,3 +144,16 @@ test("two counterexamples stand side by side, and steps that agree are level", a
     await text("Leadership1 is broken.");
   });
 });
+
+test("a recipe's diagram shows ZooKeeper, the lost reply, the guards and the goal", async () => {
+  await served({ hash: `#/exploration/${noProtection}` }, async ({ page, text }) => {
+    expect(await text("Why it could happen")).toMatch(/SomebodyWillLead not reached/);
+    const diagram = page.locator(".space-time");
+    expect(await diagram.locator("text.lane").allTextContents()).toEqual(["c1", "c2", "ZooKeeper"]);
+    expect(await diagram.locator(".message.lost title").allTextContents()).toEqual([
+      expect.stringMatching(/^Reply to create/),
+    ]);
+    expect(await diagram.locator(".message.received").count()).toBe(13);
+    expect(await diagram.locator(".message.waiting").count()).toBe(0);
+  });
+});

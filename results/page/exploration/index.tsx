@@ -87,8 +87,8 @@ function Paths({
 }): ComponentChild {
   const main = pathIn(exploration);
   const wanted = parameters.get("with") ?? "";
-  const paths: readonly ShownPath[] = main === undefined ? [] : [main, ...(exploration.others ?? [])];
-  const chosen = paths.find(({ path }) => path.property === parameters.get("property")) ?? main;
+  const paths: readonly ShownPath[] = [...(main === undefined ? [] : [main]), ...(exploration.others ?? [])];
+  const chosen = paths.find(({ path }) => path.property === parameters.get("property")) ?? paths[0];
   const beside = useLoaded(async (): Promise<ShownPath | undefined> => {
     const own = paths.find(({ path }) => `.${path.property}` === wanted);
     if (wanted === "" || own !== undefined) return own;
@@ -151,8 +151,12 @@ function CompareChoice({
 }): ComponentChild {
   const index = useLoaded(() => store.index(), []);
   const entries = index.state === "loaded" ? index.value.entries : [];
+  // One that has ended without an outcome shows a witness.
   const others = entries.filter(
-    (entry) => entry.kind === "exploration" && entry.id !== id && entry.outcome === "violated",
+    (entry) =>
+      entry.kind === "exploration" &&
+      entry.id !== id &&
+      (entry.outcome === "violated" || (entry.outcome === null && entry.state === "ended")),
   );
   if (own.length + others.length === 0) return null;
   return (

@@ -11,7 +11,7 @@ const marks = {
   witness: { true: ["●", "seen"], false: ["○", "not seen"] },
 } as const;
 
-/** What each property says of the state after a step. What is broken comes first, with the values that break it. */
+/** What each property says of the state after a step. The path's own property and the broken ones come first. */
 export function Properties({
   shown,
   step,
@@ -21,17 +21,19 @@ export function Properties({
 }): ComponentChild {
   const properties = shown.details?.properties ?? [];
   if (properties.length === 0) return null;
-  const broken = properties.filter((each) => isPromise(each) && each.values[step] === false);
-  const others = properties.filter((each) => !broken.includes(each));
+  const first = properties.filter(
+    (each) => each.name === shown.path.property || (isPromise(each) && each.values[step] === false),
+  );
+  const others = properties.filter((each) => !first.includes(each));
   const holding = others.filter((each) => isPromise(each) && each.values[step] === true).length;
   return (
     <div class="properties">
-      {broken.map((each) => (
+      {first.map((each) => (
         <Property key={each.name} property={each} step={step} />
       ))}
       <details>
         <summary>
-          {broken.length > 0 ? "The other properties" : "Properties"}:{" "}
+          {first.length > 0 ? "The other properties" : "Properties"}:{" "}
           {holding === 0 ? "none applies" : holding === 1 ? "1 holds" : `${holding} hold`} here
         </summary>
         {others.map((each) => (

@@ -52,7 +52,7 @@ export function StateTable({
   );
   const values = new Map(entries);
   const before = new Map(path.steps[step - 1]?.changes.map((change) => [change.entry, change.before]));
-  const lanes = spaceTime.lanes.filter((lane) => lane !== "");
+  const lanes = spaceTime.lanes.filter((lane) => entries.some(([entry]) => entry.endsWith(`[${lane}]`)));
   const ofLane = (entry: string): boolean => lanes.some((lane) => entry === `${variableOf(entry)}[${lane}]`);
   const rows = [...new Set(entries.filter(([entry]) => ofLane(entry)).map(([entry]) => variableOf(entry)))];
   // Empty channels and sets would hide the rest.
@@ -116,7 +116,7 @@ function Cell({
   return (
     <ins class="changed">
       <del>
-        <Data text={showValue(before)} max={30} />
+        <Data text={showValue(before).replace(/^(.{30}).+/su, "$1…")} />
       </del>{" "}
       <ValueView value={value} />
     </ins>

@@ -13,6 +13,7 @@ import type { History } from "./history/history.ts";
 import { useRunHistory } from "./history/use-run-history.ts";
 import { OperationDetails } from "./operation/details.tsx";
 import { useServers, type RunFiles } from "./servers/use-servers.ts";
+import { BandList } from "./timeline/band-list.tsx";
 import { faultBands, leadershipBands } from "./timeline/bands.ts";
 import { Controls } from "./timeline/controls.tsx";
 import { useFound } from "./timeline/search.tsx";
@@ -116,7 +117,8 @@ function OpenHistory({
         <Controls scene={scene} grouping={grouping} filter={filter} search={search} />
         <Charts {...scene} />
         <Timeline {...scene} />
-        <Legend />
+        <Legend hasMessages={messages.length > 0} />
+        <BandList {...scene} />
         <LatencyTable history={history} />
         {selected === -1 ? null : <OperationDetails history={history} operation={selected} window={window} />}
       </section>

@@ -130,6 +130,9 @@ test("the timeline moves by hand, by keyboard and by its buttons, also on a smal
     await rows.focus();
     await page.keyboard.press("ArrowRight");
     await text("1.25 s to 2.25 s");
+    await page.keyboard.press("Enter");
+    await text(/"data": "value 125"/);
+    await page.keyboard.press("Escape");
     await page.keyboard.press("Home");
     await text("0.00 s to 3.99 s");
     await page.getByRole("button", { name: "Go to the violation" }).click();
@@ -197,6 +200,8 @@ test("messages between servers are arrows that say what they carry", async () =>
       const { width, height } = (await canvas.boundingBox())!;
       await canvas.hover({ position: { x: width - 3, y: height - 5 } });
       await text("server-2 to server-1: COMMIT 0x100000001");
+      await page.getByText("in view, as text").press("Enter");
+      await page.locator("details").getByText("server-2 to server-1: COMMIT").waitFor();
     });
   }
   expect(new Set(pictures).size).toBe(2);

@@ -9,13 +9,14 @@ import { lengthText, type TimeWindow } from "../timeline/time-window.ts";
 import { quantiles, ratesOf, type Bin } from "./rates.ts";
 import "./charts.css";
 
+/** Blue, grey, yellow and black differ for people who confuse red and green. */
 const lines = [
   { name: "median", colour: "var(--read)" },
-  { name: "95 %", colour: "var(--write)" },
+  { name: "95 %", colour: "var(--fail)" },
   { name: "99 %", colour: "var(--info)" },
-  { name: "longest", colour: "var(--violated)" },
+  { name: "longest", colour: "var(--ink)" },
 ] as const;
-const colourOfOutcome = { ok: "var(--write)", fail: "var(--fail)", info: "var(--info)" } as const;
+const colourOfOutcome = { ok: "var(--read)", fail: "var(--fail)", info: "var(--info)" } as const;
 
 /** While the window moves, the charts are drawn this often. */
 const everyMs = 120;

@@ -64,7 +64,10 @@ async function eventsAt(positions: readonly number[]): Promise<readonly (Event |
 /** Reads the answers once more, because the columns do not hold them. It ends at a line that cannot be read. */
 async function readTree(): Promise<Pick<ObservedTree, "changes" | "watches">> {
   const observed = new ObservedTree();
-  const lines = new HistoryLines({ file: "history.jsonl" }, { take: (event) => observed.take(event) });
+  const lines = new HistoryLines(
+    { file: "history.jsonl", isLenient: true },
+    { take: (event) => observed.take(event) },
+  );
   const reader = (await fetch(address, { cache: "no-cache" })).body!.getReader();
   try {
     for (;;) {

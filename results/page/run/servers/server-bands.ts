@@ -1,7 +1,7 @@
 import { readServerLines, type ServerEvent } from "../../../../checkers/server-logs/index.ts";
 import type { Event, Json } from "../../../../model/history.ts";
 import { faultIntervals } from "../../../report/fault-intervals.ts";
-import type { Band, Span } from "../timeline/bands.ts";
+import type { Arrow, Band, Span } from "../timeline/bands.ts";
 
 /** A server's log, and how its clock relates to the run's. */
 export interface ServerLogText {
@@ -135,14 +135,24 @@ function hitsOf(server: string, events: readonly Event[], originNs: number, span
   });
 }
 
-/** Names the leader in the spans of followers and observers: the server that led the same epoch. */
-export function withLeaders(bands: readonly Band[]): readonly Band[] {
-  const leaderOf = (epoch: string): string | undefined =>
-    bands.find(({ spans }) => spans.some(({ label }) => label === `${words.leads}, ${epoch}`))?.label;
-  const named = (span: Span): Span => {
-    const [role, epoch = ""] = span.label.split(", ");
-    const leader = role === words.follows || role === words.observes ? leaderOf(epoch) : undefined;
-    return leader === undefined ? span : { ...span, label: `${role} ${leader}, ${epoch}` };
+/**
+ * Names the leader in the spans of followers and observers: the server that led the same epoch. The log of a real server
+ * does not name the epoch, so there it is the sender of LEADERINFO.
+ */
+export function withLeaders(bands: readonly Band[], messages: readonly Arrow[]): readonly Band[] {
+  const greetings = messages.filter(({ label }) => label.startsWith("LEADERINFO 0x"));
+  const termOf = (server: string, span: Span, epoch: string | undefined): string | undefined => {
+    const leader = bands.find(({ spans }) => spans.some(({ label }) => label === `${words.leads}, ${epoch}`));
+    if (leader !== undefined) return `${leader.label}, ${epoch}`;
+    const last = greetings.findLast(
+      ({ to, at }) => to === server && at < span.to && Math.max(0, at) >= span.from,
+    );
+    return last && `${last.from}, epoch ${Math.floor(Number(last.label.split(" ")[1]) / 2 ** 32)}`;
   };
-  return bands.map((band) => ({ ...band, spans: band.spans.map(named) }));
+  const named = (server: string, span: Span): Span => {
+    const [role, epoch] = span.label.split(", ");
+    const term = role === words.follows || role === words.observes ? termOf(server, span, epoch) : undefined;
+    return term === undefined ? span : { ...span, label: `${role} ${term}` };
+  };
+  return bands.map((band) => ({ ...band, spans: band.spans.map((span) => named(band.label, span)) }));
 }

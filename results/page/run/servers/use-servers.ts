@@ -64,10 +64,7 @@ async function readServers({ listing, manifest }: RunFiles, history: History): P
   const hasMessages =
     messagesZeroMs !== undefined && listing.files.some(({ path }) => path === "messages.log");
   const at = (timeMs: number): number => (timeMs - messagesZeroMs!) * 1e6 - originNs;
-  const messages = hasMessages
-    ? await attempt("messages.log", (text) =>
-        messagesIn(text, at).filter(({ at }) => at >= 0 && at <= spanNs),
-      )
-    : [];
-  return { bands: withLeaders(bands), messages: messages ?? [], problems };
+  const all = hasMessages ? ((await attempt("messages.log", (text) => messagesIn(text, at))) ?? []) : [];
+  const messages = all.filter(({ at }) => at >= 0 && at <= spanNs);
+  return { bands: withLeaders(bands, all), messages, problems };
 }

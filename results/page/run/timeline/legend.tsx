@@ -8,8 +8,8 @@ const entries = [
   ["info", "info: nobody knows whether it happened"],
 ] as const;
 
-/** What the bars mean, and what the hand can do. */
-export function Legend(): ComponentChild {
+/** What the bars mean, and how to move the timeline. */
+export function Legend({ hasMessages }: { readonly hasMessages: boolean }): ComponentChild {
   return (
     <div class="legend">
       {entries.map(([kind, text]) => (
@@ -18,8 +18,10 @@ export function Legend(): ComponentChild {
           {text}
         </span>
       ))}
+      <span>● a notable line of a log</span>
+      {hasMessages ? <span>↓ a message between servers; zoom in to see them</span> : null}
       <span class="hint">
-        Drag to move, Ctrl and wheel to zoom, Shift and drag to choose a part, click for details
+        Drag to move, Ctrl and wheel to zoom, Shift and drag to choose a part, click or Enter for details
       </span>
     </div>
   );

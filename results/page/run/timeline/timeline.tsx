@@ -129,6 +129,13 @@ export function Timeline(scene: Scene): ComponentChild {
       "+": () => window.zoom(0.5, undefined, true),
       "-": () => window.zoom(2, undefined, true),
       Home: () => window.glideTo(0, window.spanNs),
+      // Selects the next operation in view that passes the filters.
+      Enter() {
+        const { start, end, index } = history.operations;
+        const isSeen = (row: number): boolean =>
+          lanes.laneOf[row] !== -1 && end[row]! >= window.from && start[row]! <= window.to;
+        setParameters({ event: index.find((_, row) => row > selected && isSeen(row)) });
+      },
     };
     const action = event.ctrlKey || event.altKey || event.metaKey ? undefined : actions[event.key];
     if (action === undefined) return;
@@ -149,7 +156,7 @@ export function Timeline(scene: Scene): ComponentChild {
         style={{ height: `${height}px` }}
         tabIndex={0}
         role="group"
-        aria-label={`${count(lanes.operations.length)} operations in ${lanes.labels.length} rows. Arrow keys move, plus and minus zoom, Home shows the whole run.`}
+        aria-label={`${count(lanes.operations.length)} operations in ${lanes.labels.length} rows. Arrow keys move, plus and minus zoom, Home shows the whole run, Enter selects the next operation.`}
         onKeyDown={press}
         onScroll={() => drawAgain(undefined)}
       >

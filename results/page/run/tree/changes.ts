@@ -20,15 +20,19 @@ export interface TimedWatch {
   readonly setAt: Zxid;
   /** Infinity if it never fired. */
   readonly firedAt: Zxid;
+  /** When its session ended; Infinity if it did not. */
+  readonly endedAt: Zxid;
 }
 
 /** Everything that is known of the znodes of a run. */
 export interface TreeHistory {
-  /** Where it comes from, for people. */
+  /** The server whose log it comes from, or "answers". */
   readonly source: string;
   /** In the order of their zxids. */
   readonly changes: readonly Change[];
   readonly watches: readonly TimedWatch[];
+  /** The transactions that the source knows, in ascending order. Some change no znode. */
+  readonly zxids: readonly Zxid[];
 }
 
 /** A znode at one zxid. */
@@ -74,7 +78,7 @@ function textOf(znode: ZnodeThen | undefined): string {
   return znode === undefined ? "" : JSON.stringify([znode.data, znode.stat]);
 }
 
-/** The watches that were set and had not fired right after this zxid. */
+/** The watches that were waiting right after this zxid. */
 export function watchesAt(watches: readonly TimedWatch[], zxid: Zxid): readonly TimedWatch[] {
-  return watches.filter(({ setAt, firedAt }) => setAt <= zxid && firedAt > zxid);
+  return watches.filter(({ setAt, firedAt, endedAt }) => setAt <= zxid && Math.min(firedAt, endedAt) > zxid);
 }

@@ -1,65 +1,86 @@
-import { isStat, type Event, type Json, type Stat, type Zxid } from "../../../../model/history.ts";
+import { isStat, type Event, type Json, type Zxid } from "../../../../model/history.ts";
 import type { Change, TimedWatch } from "./changes.ts";
+import { deletion, impliedChanges, type Observation } from "./implied-changes.ts";
 
 type Fields = { readonly [name: string]: Json | undefined };
+type Watch = { path: string; session: string; setAt: Zxid; firedAt: Zxid };
 
 /** Gathers what clients' answers say of the znodes. What nobody wrote or read is missing. */
 export class ObservedTree {
-  readonly #changes: Change[] = [];
-  readonly #watches: { path: string; session: string; setAt: Zxid; firedAt: Zxid }[] = [];
+  readonly #observations: Observation[] = [];
+  readonly #watches: Watch[] = [];
+  /** The watches that have not fired, by `keyOf`. */
+  readonly #waiting = new Map<string, Watch>();
+  readonly #ends = new Map<string, Zxid>();
+  /** The greatest zxid so far. It dates events that have none. */
+  #latest: Zxid = 0;
 
   take(event: Event): void {
-    const { process, type, f, zxid, session, value } = event;
-    if (zxid === undefined || !isFields(value)) return;
-    if (process === "watches") this.#fire(String(value["path"]), session, zxid);
-    else if (type === "ok") {
-      const parts = f === "multi" ? partsOf(value) : [{ op: f.replace("sync+", ""), fields: value }];
-      for (const { op, fields } of parts) this.#answer(op, fields, zxid, session);
+    const { process, type, f, zxid, session, value, error } = event;
+    if (!isFields(value)) return;
+    this.#latest = Math.max(this.#latest, zxid ?? 0);
+    const op = f.replace("sync+", "");
+    if (process === "watches") this.#fire(f, value, session, zxid ?? this.#latest);
+    else if (f === "session-expired" || (f === "closeSession" && type === "ok"))
+      this.#end(session, zxid ?? this.#latest);
+    else if (zxid !== undefined && (type === "ok" || (op === "exists" && error === "NoNode"))) {
+      const parts = f === "multi" ? partsOf(value) : [{ op, fields: value }];
+      for (const part of parts) this.#answer(part.op, part.fields, zxid, session);
     }
   }
 
   get changes(): readonly Change[] {
-    // A write and a read of it have the same zxid. The write comes first.
-    return this.#changes.toSorted(
-      (one, other) => one.zxid - other.zxid || Number(one.kind === "seen") - Number(other.kind === "seen"),
-    );
+    return impliedChanges(this.#observations);
   }
 
   get watches(): readonly TimedWatch[] {
-    return this.#watches;
+    return this.#watches.map((watch) => ({ ...watch, endedAt: this.#ends.get(watch.session) ?? Infinity }));
   }
 
   #answer(op: string, fields: Fields, zxid: Zxid, session: string | undefined): void {
-    const { path, data, stat, watch } = fields;
+    const { path, data, stat, watch, children } = fields;
     if (typeof path !== "string") return;
-    if (watch === true && session !== undefined) {
-      this.#watches.push({ path, session, setAt: zxid, firedAt: Infinity });
-    }
+    if (watch === true && session !== undefined)
+      this.#watch(op === "getChildren", { path, session, setAt: zxid, firedAt: Infinity });
     const by = session === undefined ? {} : { session };
-    const text = typeof data === "string" ? data : null;
-    const known: Stat | undefined = isStat(stat) ? stat : undefined;
-    if (op === "delete") this.#changes.push({ zxid, path, kind: "deleted", data: null, stat: null, ...by });
-    else if (known === undefined) return;
-    else if (op === "create" || op === "setData") {
-      this.#changes.push({
-        zxid,
-        path,
-        kind: op === "create" ? "created" : "written",
-        data: text,
-        stat: known,
-        ...by,
-      });
-    } else if (op === "getData") {
-      this.#changes.push({ zxid, path, kind: "seen", data: text, stat: known });
+    if (op === "delete") this.#observations.push({ ...deletion(path, zxid), ...by });
+    if (!isStat(stat)) return;
+    const znode = { zxid, path, data: typeof data === "string" ? data : null, stat };
+    if (op === "create") this.#observations.push({ ...znode, ...by, kind: "created" });
+    else if (op === "setData") this.#observations.push({ ...znode, ...by, kind: "written" });
+    else if (op === "getData") this.#observations.push({ ...znode, kind: "seen" });
+    else if (Array.isArray(children))
+      this.#observations.push({ kind: "listed", zxid: stat.pzxid, path, names: children.map(String), stat });
+  }
+
+  #watch(isOnChildren: boolean, watch: Watch): void {
+    const key = keyOf(isOnChildren, watch.path, watch.session);
+    if (this.#waiting.has(key)) return;
+    this.#waiting.set(key, watch);
+    this.#watches.push(watch);
+  }
+
+  #fire(type: string, { path, watchZxid }: Fields, session: string | undefined, zxid: Zxid): void {
+    const isDeleted = type === "NodeDeleted";
+    if (isDeleted && typeof watchZxid === "number" && watchZxid > 0)
+      this.#observations.push(deletion(String(path), watchZxid));
+    for (const isOnChildren of isDeleted ? [false, true] : [type === "NodeChildrenChanged"]) {
+      const key = keyOf(isOnChildren, String(path), session);
+      const watch = this.#waiting.get(key);
+      if (watch !== undefined) watch.firedAt = zxid;
+      this.#waiting.delete(key);
     }
   }
 
-  #fire(path: string, session: string | undefined, zxid: Zxid): void {
-    for (const watch of this.#watches) {
-      if (watch.path === path && watch.session === session && watch.firedAt === Infinity)
-        watch.firedAt = zxid;
-    }
+  #end(session: string | undefined, zxid: Zxid): void {
+    if (session === undefined || this.#ends.has(session)) return;
+    this.#ends.set(session, zxid);
+    this.#observations.push({ kind: "ended", zxid, session });
   }
+}
+
+function keyOf(isOnChildren: boolean, path: string, session: string | undefined): string {
+  return `${isOnChildren} ${session} ${path}`;
 }
 
 /** The parts of a multi with their results. */

@@ -7,7 +7,7 @@ import {
   type TransactionBody,
   type TransactionHeader,
 } from "../../../../model/sequential/index.ts";
-import type { Change } from "./changes.ts";
+import type { Change, TreeHistory } from "./changes.ts";
 
 /** A line of `log.jsonl`. */
 type Line = Omit<TransactionHeader, "zxid"> & {
@@ -17,19 +17,29 @@ type Line = Omit<TransactionHeader, "zxid"> & {
   readonly body: TransactionBody;
 };
 
+/** What a server's log says. */
+export interface ReplayedLog extends Pick<TreeHistory, "changes" | "zxids"> {
+  /** When each session ended. */
+  readonly ends: ReadonlyMap<string, Zxid>;
+}
+
 /**
  * Applies a server's committed transactions to the reference tree, and notes what became of each znode. Throws an error if
  * a line is not a transaction.
  */
-export function changesInLog(text: string): readonly Change[] {
+export function replayLog(text: string): ReplayedLog {
   const tree = new ZnodeTree();
-  return text
+  const zxids: Zxid[] = [];
+  const ends = new Map<string, Zxid>();
+  const changes = text
     .split("\n")
     .filter((line) => line !== "")
     .flatMap((line) => {
       const { committed, body, ...rest } = JSON.parse(line) as Line;
       if (committed === false) return [];
       const header = { ...rest, zxid: Number(rest.zxid) };
+      zxids.push(header.zxid);
+      if (body.type === "closeSession") ends.set(header.session, header.zxid);
       const bodies = body.type === "multi" ? body.transactions : [body];
       const touched = bodies.flatMap((part) => pathsOf(part, tree, header.session));
       const before = new Set(touched.filter((path) => tree.node(path) !== undefined));
@@ -39,6 +49,7 @@ export function changesInLog(text: string): readonly Change[] {
       const grown = [...parents].filter((path) => tree.node(path)?.pzxid === header.zxid);
       return [...changed, ...grown.map((path) => childrenOf(tree, path, header.zxid))];
     });
+  return { changes, zxids, ends };
 }
 
 function pathsOf(

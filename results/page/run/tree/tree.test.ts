@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { Event } from "../../../../model/history.ts";
 import { differenceOf, treeAt, watchesAt } from "./changes.ts";
 import { ObservedTree } from "./from-history.ts";
-import { changesInLog } from "./from-log.ts";
+import { replayLog } from "./from-log.ts";
 
 const acl = [{ permissions: 31, scheme: "world", id: "anyone" }];
 const created = { type: "create", data: "", acl, parentCversion: -1 };
@@ -16,7 +16,7 @@ function log(...bodies: readonly (readonly [session: string, body: object])[]): 
     .join("");
 }
 
-const changes = changesInLog(
+const { changes, zxids, ends } = replayLog(
   log(
     ["0xa", { type: "createSession", timeoutMs: 2000 }],
     ["0xa", { ...created, path: "/a", ephemeral: false }],
@@ -49,6 +49,10 @@ test("a server's log gives the tree at each zxid, with Stat, writer and ephemera
   expect(treeAt(changes, 99).get("/a")!.data).toBe("newer");
 });
 
+test("a log also knows transactions that change no znode, and when sessions ended", () => {
+  expect([zxids, [...ends]]).toEqual([[1, 2, 3, 4, 5, 6, 7], [["0xa", 6]]]);
+});
+
 test("the difference between two zxids names what changed, and nothing else", () => {
   const paths = differenceOf(changes, 4, 6).map(({ path, after }) => [path, after === undefined]);
   expect(paths).toEqual([
@@ -64,7 +68,7 @@ const stat = {
   ...{ ephemeralOwner: "0x0", dataLength: 1, numChildren: 0 },
 };
 
-test("answers of clients give what they showed, and the watches between being set and firing", () => {
+function observer() {
   const observed = new ObservedTree();
   const event = (zxid: number, f: string, value: object, process: number | string = 0): void =>
     observed.take({
@@ -77,6 +81,11 @@ test("answers of clients give what they showed, and the watches between being se
       zxid,
       session: "0xa",
     } as unknown as Event);
+  return { observed, event };
+}
+
+test("answers of clients give what they showed, and the watches between being set and firing", () => {
+  const { observed, event } = observer();
   event(5, "sync+getData", { path: "/a", data: "2", watch: true, stat: { ...stat, version: 1 } });
   event(1, "create", { path: "/a", data: "1", stat });
   event(7, "NodeDataChanged", { path: "/a" }, "watches");
@@ -86,4 +95,33 @@ test("answers of clients give what they showed, and the watches between being se
   expect(treeAt(observed.changes, 7).get("/a")).toMatchObject({ data: "2", stat: { version: 1 } });
   expect(treeAt(observed.changes, 8).size).toBe(0);
   expect([4, 5, 6, 7].map((zxid) => watchesAt(observed.watches, zxid).length)).toEqual([0, 1, 1, 0]);
+});
+
+test.each([
+  ["its session is closed", 5, "closeSession", {}, 0],
+  ["a watch says so", 5, "NodeDeleted", { path: "/a/e", watchZxid: 5 }, "watches"],
+  [
+    "a later list lacks it",
+    9,
+    "getChildren",
+    { path: "/a", children: [], stat: { ...stat, pzxid: 5, cversion: 2 } },
+    0,
+  ],
+])("an ephemeral is gone if %s, and its parent counts that", (_, zxid, f, value, process) => {
+  const { observed, event } = observer();
+  event(1, "create", { path: "/a", data: "", stat });
+  event(2, "create", { path: "/a/e", data: "", stat: { ...stat, ephemeralOwner: "0xa" } });
+  event(zxid, f, value, process);
+  const [before, after] = [treeAt(observed.changes, 4), treeAt(observed.changes, 5)];
+  expect([before.has("/a/e"), after.has("/a/e")]).toEqual([true, false]);
+  expect(before.get("/a")!.stat).toMatchObject({ numChildren: 1, cversion: 1, pzxid: 2 });
+  expect(after.get("/a")!.stat).toMatchObject({ numChildren: 0, cversion: 2, pzxid: 5 });
+});
+
+test("a watch on children outlasts a change of data, but not its session", () => {
+  const { observed, event } = observer();
+  event(1, "getChildren", { path: "/a", watch: true, children: [], stat });
+  event(2, "NodeDataChanged", { path: "/a" }, "watches");
+  event(3, "closeSession", {});
+  expect([2, 3].map((zxid) => watchesAt(observed.watches, zxid).length)).toEqual([1, 0]);
 });

@@ -1,5 +1,5 @@
 import type { ComponentChild } from "preact";
-import { useMemo, useState } from "preact/hooks";
+import { useEffect, useMemo, useState } from "preact/hooks";
 import { firstThat } from "../../../../checkers/ascending.ts";
 import { count } from "../../common/format.ts";
 import { Show, useLoaded } from "../../common/loading.tsx";
@@ -10,7 +10,7 @@ import type { History } from "../history/history.ts";
 import type { RunFiles } from "../servers/use-servers.ts";
 import { timeText } from "../timeline/time-window.ts";
 import { differenceOf, treeAt, watchesAt, type TreeHistory } from "./changes.ts";
-import { changesInLog } from "./from-log.ts";
+import { replayLog } from "./from-log.ts";
 import { appliedBy, momentOf } from "./moments.ts";
 import { Differences, Sessions, Znodes } from "./znodes.tsx";
 import "./tree.css";
@@ -51,13 +51,22 @@ function titleOf(source: string): string {
   return source === answers ? "What clients' answers showed" : `The transaction log of ${source}`;
 }
 
-async function readTree({ listing }: RunFiles, history: History, source: string): Promise<TreeHistory> {
-  const observed = { ...(await history.file.tree()), source: titleOf(source) };
-  if (source === answers) return observed;
-  return {
-    ...observed,
-    changes: changesInLog(await store.text(listing.entry.id, `servers/${source}/log.jsonl`)),
+/** Reads the wanted source. By default it reads the longest log, unless that ends early, as a real server's can at a gap. */
+async function readTree(files: RunFiles, history: History, wanted: string | undefined): Promise<TreeHistory> {
+  const { changes, watches } = await history.file.tree();
+  const observed = {
+    source: answers,
+    changes,
+    watches,
+    zxids: [...new Set(changes.map(({ zxid }) => zxid))],
   };
+  const source = wanted ?? sourcesOf(files)[0]!;
+  if (source === answers) return observed;
+  const { ends, ...log } = replayLog(await store.text(files.listing.entry.id, `servers/${source}/log.jsonl`));
+  const lastWrite = changes.findLast(({ kind }) => kind !== "seen")?.zxid ?? 0;
+  if (wanted === undefined && (log.zxids.at(-1) ?? 0) < lastWrite) return observed;
+  const ended = watches.map((watch) => ({ ...watch, endedAt: ends.get(watch.session) ?? watch.endedAt }));
+  return { source, ...log, watches: ended };
 }
 
 function OpenTree({
@@ -70,10 +79,13 @@ function OpenTree({
   readonly parameters: URLSearchParams;
 }): ComponentChild {
   const sources = sourcesOf(files);
-  // The log of a real server may end early, at a gap.
-  const usual = files.manifest?.cluster.kind === "embedded" ? sources[0]! : answers;
-  const source = sources.find((each) => each === parameters.get("source")) ?? usual;
-  const read = useLoaded(() => readTree(files, history, source), [files.listing.entry.id, history, source]);
+  const wanted = sources.find((each) => each === parameters.get("source"));
+  const read = useLoaded(() => readTree(files, history, wanted), [files.listing.entry.id, history, wanted]);
+  const source = wanted ?? (read.state === "loaded" ? read.value.source : sources[0]);
+  // A link to a zxid leads here, far down the page.
+  useEffect(() => {
+    if (read.state === "loaded" && parameters.has("zxid")) document.querySelector("#tree")?.scrollIntoView();
+  }, [read.state]);
   return (
     <>
       <label>
@@ -112,7 +124,7 @@ function hex(zxid: number): string {
 }
 
 function TreeAt({
-  tree: { changes, watches, source },
+  tree: { changes, watches, source, zxids },
   history,
   parameters,
 }: {
@@ -120,7 +132,6 @@ function TreeAt({
   readonly history: History;
   readonly parameters: URLSearchParams;
 }): ComponentChild {
-  const zxids = useMemo(() => [...new Set(changes.map(({ zxid }) => zxid))], [changes]);
   const asked = zxidIn(parameters.get("zxid"));
   const zxid = Number.isNaN(asked) ? zxids.at(-1)! : asked;
   const since = zxidIn(parameters.get("since"));
@@ -135,7 +146,10 @@ function TreeAt({
   return (
     <>
       <p class="note">
-        {source}: {count(zxids.length)} zxids
+        {titleOf(source)}: {count(zxids.length)} zxids.{" "}
+        {source === answers
+          ? "A change that no client saw is missing, or appears later than it happened."
+          : null}
       </p>
       <div class="choose">
         <button type="button" aria-label="previous zxid" onClick={() => go(place - 1)}>
@@ -178,11 +192,11 @@ function TreeAt({
           ? null
           : [...appliedBy(history, moment)].map(([server, applied]) => (
               <span key={server} class={`badge plain ${applied < zxid ? "behind" : ""}`}>
-                <Data text={server} /> had answered up to {hex(applied)}
+                <Data text={server} /> had applied at least {hex(applied)}
               </span>
             ))}
       </p>
-      {zxids[place] === zxid ? null : (
+      {zxids[place] === zxid || source === answers ? null : (
         <p class="issue">
           This source has no transaction {hex(zxid)}, so this is the state before it. A lost write shows only
           in the clients' answers.
@@ -193,7 +207,11 @@ function TreeAt({
       ) : (
         <>
           <Znodes znodes={znodes} zxid={zxid} />
-          <Sessions znodes={znodes} watches={watchesAt(watches, zxid)} />
+          <Sessions
+            znodes={znodes}
+            watches={watchesAt(watches, zxid)}
+            fired={watches.filter(({ firedAt }) => firedAt === zxid)}
+          />
         </>
       )}
     </>

@@ -128,20 +128,23 @@ function changedFields(before: Stat | undefined, after: Stat | undefined): strin
     .join(", ");
 }
 
-/** The sessions that own ephemeral znodes or wait for a watch. */
+/** The sessions that own ephemeral znodes or have watches. */
 export function Sessions({
   znodes,
   watches,
+  fired,
 }: {
   readonly znodes: readonly ZnodeThen[];
   readonly watches: readonly TimedWatch[];
+  readonly fired: readonly TimedWatch[];
 }): ComponentChild {
   const owned = Map.groupBy(
     znodes.filter(({ stat }) => stat.ephemeralOwner !== "0x0"),
     ({ stat }) => stat.ephemeralOwner,
   );
   const watched = Map.groupBy(watches, ({ session }) => session);
-  const sessions = [...new Set([...owned.keys(), ...watched.keys()])].sort();
+  const woken = Map.groupBy(fired, ({ session }) => session);
+  const sessions = [...new Set([...owned.keys(), ...watched.keys(), ...woken.keys()])].sort();
   if (sessions.length === 0) return null;
   const listOf = (paths: readonly string[] = []): ComponentChild => (
     <Data text={[...new Set(paths)].sort().join("\n")} />
@@ -154,6 +157,7 @@ export function Sessions({
             <th>session</th>
             <th>its ephemeral znodes</th>
             <th>its watches that have not fired</th>
+            <th>its watches that this zxid fired</th>
           </tr>
         </thead>
         <tbody>
@@ -162,6 +166,7 @@ export function Sessions({
               <td class="mono">{session}</td>
               <td class="value mono">{listOf(owned.get(session)?.map(({ path }) => path))}</td>
               <td class="value mono">{listOf(watched.get(session)?.map(({ path }) => path))}</td>
+              <td class="value mono">{listOf(woken.get(session)?.map(({ path }) => path))}</td>
             </tr>
           ))}
         </tbody>

@@ -1,0 +1,45 @@
+import type { ComponentChild } from "preact";
+import { useState } from "preact/hooks";
+import { count } from "../../common/format.ts";
+import { Data } from "../../common/text.tsx";
+import { seenArrows } from "./draw-arrows.ts";
+import { timeText } from "./time-window.ts";
+import type { Scene } from "./timeline.tsx";
+
+const linesMax = 500;
+
+/** What the rows above the operations show, as text that needs no mouse and can be copied. */
+export function BandList(scene: Scene): ComponentChild {
+  const [isOpen, setOpen] = useState(false);
+  const lines = isOpen ? linesOf(scene) : [];
+  return (
+    <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
+      <summary>Faults, servers and messages in view, as text</summary>
+      <div class="scroll mono">
+        {lines.slice(0, linesMax).map((line, at) => (
+          <div key={at}>
+            <Data text={line} />
+          </div>
+        ))}
+      </div>
+      {lines.length > linesMax ? (
+        <p class="note">Zoom in to see the other {count(lines.length - linesMax)}.</p>
+      ) : null}
+    </details>
+  );
+}
+
+function linesOf({ bands, messages, window }: Scene): readonly string[] {
+  const ofBands = bands.flatMap(({ label: name, spans, moments }) =>
+    [...spans, ...moments.map(({ at, label }) => ({ from: at, to: at, label }))]
+      .filter(({ from, to }) => to >= window.from && from <= window.to)
+      .map(({ from, label }) => ({ at: from, text: `${name}: ${label}` })),
+  );
+  const sent = seenArrows(messages, window).map(({ at, from, to, label }) => ({
+    at,
+    text: `${from} to ${to}: ${label}`,
+  }));
+  return [...ofBands, ...sent]
+    .toSorted((one, other) => one.at - other.at)
+    .map(({ at, text }) => `${timeText(at, 1e3)} ${text}`);
+}
