@@ -51,7 +51,7 @@ export function linesOf(
     ...(isOfHistory ? [] : counterexamples).flatMap((each) => counterexampleLines(each, result.mode, shown)),
     ...exampleLines(explored, shown, directory),
     "",
-    `probability that a state was missed (two of one fingerprint): below ${result.collisionProbability.toExponential(1)}`,
+    `probability that a state was missed (a collision of fingerprints): below ${result.collisionProbability.toExponential(1)}`,
   ];
 }
 

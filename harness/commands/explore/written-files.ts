@@ -86,8 +86,16 @@ export async function writeTests(
 }
 
 /** One random walk, short enough to read on a page. */
-export function sampleWalk(model: Model<unknown>, flags: Flags): readonly Counterexample[] {
-  return drawn(model, { ...flags, depth: Math.min(flags.depth ?? walkStepsMax, walkStepsMax) }, 1);
+export function sampleWalk(
+  model: Model<unknown>,
+  { seed, depth = walkStepsMax }: Flags,
+): readonly Counterexample[] {
+  try {
+    return walksOf(model, { count: 1, seed, depthMax: Math.min(depth, walkStepsMax) });
+  } catch {
+    // The model may fail in a state that the simulation did not meet. The simulation's result must not be lost.
+    return [];
+  }
 }
 
 function drawn(model: Model<unknown>, { seed, depth }: Flags, count: number): readonly Counterexample[] {

@@ -18,7 +18,7 @@ export function Explored({
       {seconds.toFixed(1)} s; {mode}, {workers} {workers === 1 ? "worker" : "workers"}; bounds:{" "}
       {describeBounds(result)}.{" "}
       {ending === "complete" ? "Everything was explored." : "Not everything was explored."} The probability
-      that a state was missed because two have one fingerprint is below{" "}
+      that a state was missed because two fingerprints collide is below{" "}
       {collisionProbability.toExponential(0)}.
     </p>
   );
