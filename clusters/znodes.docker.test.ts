@@ -48,6 +48,17 @@ describe.skipIf(docker.reason !== undefined).each(releases)(
 
     test("random operations give the same answers and events", { timeout: 240_000 }, async () => {
       let list = 0;
+      const addAuth = { op: "addAuth", scheme: "digest", auth: "u:p" } as const;
+      const acl = [{ permissions: 31, scheme: "auth", id: "" }];
+      const create = { op: "create", path: "/a", data: null, mode: "persistent" } as const;
+      const requests = [
+        addAuth,
+        addAuth,
+        { ...create, path: "" },
+        { ...create, acl },
+        { op: "getACL", path: "/a" },
+      ] as const;
+      const authenticatesTwice = requests.map((request) => ({ do: "request", client: 0, request }) as const);
       await fc.assert(
         fc.asyncProperty(clientSteps, async (steps) => {
           const both = new SideBySide(cluster, release, `/list-${++list}`);
@@ -59,7 +70,8 @@ describe.skipIf(docker.reason !== undefined).each(releases)(
           }
         }),
         {
-          numRuns: lists,
+          numRuns: lists + 1,
+          examples: [[authenticatesTwice]],
           ...(process.env["ZNODES_SEED"] === undefined ? {} : { seed: Number(process.env["ZNODES_SEED"]) }),
         },
       );

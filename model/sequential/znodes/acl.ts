@@ -46,7 +46,9 @@ export function resolveAcl(
     if (entry.scheme === "auth") {
       const own = identities.filter((identity) => identity.scheme === "digest");
       if (own.length === 0) return undefined;
-      for (const { scheme, id } of own) resolved.push({ permissions: entry.permissions, scheme, id });
+      // A connection that authenticates twice in the same way has that identity once.
+      for (const id of new Set(own.map((identity) => identity.id)))
+        resolved.push({ permissions: entry.permissions, scheme: "digest", id });
     } else if (isValidEntry(entry)) resolved.push(entry);
     else return undefined;
   }
