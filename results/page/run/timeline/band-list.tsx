@@ -2,7 +2,6 @@ import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
 import { count } from "../../common/format.ts";
 import { Data } from "../../common/text.tsx";
-import { seenArrows } from "./draw-arrows.ts";
 import { timeText } from "./time-window.ts";
 import type { Scene } from "./timeline.tsx";
 
@@ -35,10 +34,12 @@ function linesOf({ bands, messages, window }: Scene): readonly string[] {
       .filter(({ from, to }) => to >= window.from && from <= window.to)
       .map(({ from, label }) => ({ at: from, text: `${name}: ${label}` })),
   );
-  const sent = seenArrows(messages, window).map(({ at, from, to, label }) => ({
-    at,
-    text: `${from} to ${to}: ${label}`,
-  }));
+  const sent = messages
+    .filter(({ at }) => at >= window.from && at <= window.to)
+    .map(({ at, from, to, label }) => ({
+      at,
+      text: `${from} to ${to}: ${label}`,
+    }));
   return [...ofBands, ...sent]
     .toSorted((one, other) => one.at - other.at)
     .map(({ at, text }) => `${timeText(at, 1e3)} ${text}`);

@@ -41,6 +41,8 @@ export function impliedChanges(observations: readonly Observation[]): readonly C
   };
   const apply = (change: Change): void => {
     const { kind, path, zxid } = change;
+    // A multi can delete a znode and create it again. The watch event is then about the old znode.
+    if (kind === "deleted" && change.session === undefined && znodes.get(path)?.stat.czxid === zxid) return;
     const more = kind === "created" ? 1 : kind === "deleted" && znodes.has(path) ? -1 : 0;
     add(change);
     if (more === 0) return;
@@ -57,7 +59,7 @@ export function impliedChanges(observations: readonly Observation[]): readonly C
     const { zxid } = each;
     if (each.kind === "ended") {
       for (const [path, { stat }] of znodes)
-        if (stat.ephemeralOwner === each.session) apply(deletion(path, zxid));
+        if (stat.ephemeralOwner === each.session) apply({ ...deletion(path, zxid), session: each.session });
     } else if (each.kind === "listed") {
       const names = new Set(each.names);
       for (const path of children.get(each.path) ?? [])
@@ -68,6 +70,7 @@ export function impliedChanges(observations: readonly Observation[]): readonly C
   return changes;
 }
 
+/** The deletion of a znode by an unknown session. */
 export function deletion(path: string, zxid: Zxid): Change {
   return { kind: "deleted", zxid, path, data: null, stat: null };
 }

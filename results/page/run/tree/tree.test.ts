@@ -125,3 +125,11 @@ test("a watch on children outlasts a change of data, but not its session", () =>
   event(3, "closeSession", {});
   expect([2, 3].map((zxid) => watchesAt(observed.watches, zxid).length)).toEqual([1, 0]);
 });
+
+test("a late watch event does not remove a znode that the same multi created again", () => {
+  const { observed, event } = observer();
+  const operations = ["delete", "create"].map((op) => ({ op, path: "/a" }));
+  event(2, "multi", { operations, results: [{}, { stat: { ...stat, czxid: 2 } }] });
+  event(2, "NodeDeleted", { path: "/a", watchZxid: 2 }, "watches");
+  expect(treeAt(observed.changes, 2).has("/a")).toBe(true);
+});
