@@ -6,14 +6,14 @@ export interface Memo extends Hash {
 }
 
 /** A constructor that returns another object makes its subclasses add their fields to that object. */
-// oxlint-disable-next-line typescript/no-extraneous-class
+// oxlint-disable-next-line typescript/no-extraneous-class -- The constructor is its only purpose.
 class Existing {
   constructor(value: object) {
     return value;
   }
 }
 
-/** Keeps a memo in a private field of a value, where no model can see or copy it. A WeakMap takes three times as long. */
+/** Keeps a memo in a private field of a value, where no model can see or copy it. */
 export class WithMemo extends Existing {
   readonly #memo: Memo;
 

@@ -18,7 +18,7 @@ const entry = { kind: 0, lo: 1, hi: 2, length: 3, body: 4 } as const;
 
 /**
  * The body of any other entry is [form, number]: the integer itself, the atom's id, or the number of parts. The bodies of the
- * parts follow; a record has its names first. Equal parts are not shared. A model could notice that, through `===` or the
+ * parts follow; a record has its names first. Equal parts stay separate. A model could notice shared parts through `===` or the
  * order of fields, and would behave differently with several workers.
  */
 const forms = { integer: 0, atom: 1, list: 2, set: 3, record: 4 } as const;

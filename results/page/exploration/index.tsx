@@ -151,7 +151,7 @@ function CompareChoice({
 }): ComponentChild {
   const index = useLoaded(() => store.index(), []);
   const entries = index.state === "loaded" ? index.value.entries : [];
-  // One that has ended without an outcome shows a witness.
+  // An exploration that has ended without an outcome shows a witness.
   const others = entries.filter(
     (entry) =>
       entry.kind === "exploration" &&

@@ -137,7 +137,7 @@ function hitsOf(server: string, events: readonly Event[], originNs: number, span
 
 /**
  * Names the leader in the spans of followers and observers: the server that led the same epoch. The log of a real server
- * does not name the epoch, so there it is the sender of LEADERINFO.
+ * may not name the epoch. Its leader is then the sender of LEADERINFO.
  */
 export function withLeaders(bands: readonly Band[], messages: readonly Arrow[]): readonly Band[] {
   const greetings = messages.filter(({ label }) => label.startsWith("LEADERINFO 0x"));

@@ -51,7 +51,7 @@ function titleOf(source: string): string {
   return source === answers ? "What clients' answers showed" : `The transaction log of ${source}`;
 }
 
-/** Reads the wanted source. By default it reads the longest log, unless that ends early, as a real server's can at a gap. */
+/** Reads the wanted source. The default is the longest log, or the clients' answers if that log ends early. */
 async function readTree(files: RunFiles, history: History, wanted: string | undefined): Promise<TreeHistory> {
   const { changes, watches } = await history.file.tree();
   const observed = {
