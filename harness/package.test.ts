@@ -84,6 +84,8 @@ test("a check of ZooKeeper's promises loads neither models nor other checkers", 
   expect(loaded).toContain("zabcheck/dist/checkers/zookeeper/check.js");
   const heavy = /\/(?:specification|recipes|exploration|linearizability|clusters)\//;
   expect(loaded.filter((url) => heavy.test(url))).toEqual([]);
+  const forOtherFiles = /\/(?:edn|detect|event-list|check-in-memory)\.js$/;
+  expect(loaded.filter((url) => forOtherFiles.test(url))).toEqual([]);
 });
 
 test("a small exploration loads neither the checkers of histories nor the bundler", async () => {

@@ -2,9 +2,6 @@ import { InputError } from "../../model/errors.ts";
 import type { Format } from "./history-reader.ts";
 import { isJepsenLog } from "./jepsen-log-lines.ts";
 
-/** Bytes from the beginning of a file that detection looks at. */
-export const detectionBytes: number = 64 * 1024;
-
 /** Files that are not text, by the bytes they have at an offset. */
 const binaries: readonly {
   readonly bytes: readonly number[];

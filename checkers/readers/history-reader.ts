@@ -1,4 +1,4 @@
-import type { Event } from "../../model/index.ts";
+import type { Event, TornLine } from "../../model/index.ts";
 
 /** The formats that histories come in. */
 export const formats = ["zabcheck", "jepsen-edn", "jepsen-json", "jepsen-log", "etcd-report"] as const;
@@ -34,3 +34,9 @@ export interface ParsedHistory {
 
 /** The longest line, or form of EDN or JSON, that is read, in bytes. */
 export const textBytesMax: number = 32 * 1024 * 1024;
+
+/** The warning about a last line that was left out. */
+export function tornWarnings(file: string, torn: TornLine | undefined): readonly string[] {
+  if (torn === undefined) return [];
+  return [`${file}:${torn.line}: the last line is cut off after ${torn.bytes} bytes and was left out`];
+}

@@ -1,7 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { linearizable } from "../linearizability/index.ts";
 import { casRegister, type Event, type Json } from "../../model/index.ts";
-import { detectFormat, type ParsedHistory } from "./index.ts";
+import { detectFormat } from "./detect.ts";
+import type { ParsedHistory } from "./index.ts";
 import { readPieces } from "./testing/pieces.ts";
 
 /** Reads a text by what it looks like, in small pieces. */

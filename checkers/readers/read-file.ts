@@ -1,13 +1,15 @@
 import { closeSync, existsSync, fstatSync, readSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { InputError } from "../../model/errors.ts";
-import { detectFormat, detectionBytes } from "./detect.ts";
+import type { Json } from "../../model/index.ts";
 import { etcdClientsIn, historiesIn } from "./directory.ts";
 import type { Format, ParsedHistory, HistoryReader } from "./history-reader.ts";
 import { bytesAt, openFile, unreadable } from "./open-file.ts";
 import { isPacked, unpackChunks, unpackedBytesOf } from "./unpack.ts";
 
 const chunkBytes = 1 << 20;
+/** The number of bytes at the beginning of a file from which its format is detected. */
+const detectionBytes = 64 * 1024;
 
 /** A history with the file that it was read from. */
 export interface FileHistory extends ParsedHistory {
@@ -34,6 +36,11 @@ export async function readerOf(format: Format): Promise<(file: string) => Histor
       return (file) => new JepsenMapsReader(file, format);
     }
   }
+}
+
+/** Parses one value in EDN, and loads the parser for that. Throws EdnError. */
+export async function readEdnValue(text: string): Promise<Json> {
+  return (await import("./edn.ts")).parseEdn(text);
 }
 
 /** The header and the first event, of index 0. */
@@ -99,6 +106,7 @@ async function readFirst(
 }
 
 async function readFile(path: string, format: Format | "auto"): Promise<FileHistory> {
+  const { detectFormat } = await import("./detect.ts");
   let reader: HistoryReader | undefined;
   for await (const chunk of unpackedChunksOf(path)) {
     if (reader === undefined) {

@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { etcd, InputError } from "../../model/index.ts";
 import { linearizable } from "../linearizability/index.ts";
-import { detectFormat, readHistory, type Format, type ParsedHistory } from "./index.ts";
+import { detectFormat } from "./detect.ts";
+import { readHistory, type Format, type ParsedHistory } from "./index.ts";
 import { readerFor, readPieces } from "./testing/pieces.ts";
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);

@@ -1,9 +1,9 @@
 import { HistoryLines } from "../../model/history-lines.ts";
 import { HistoryRules } from "../../model/history-operations.ts";
-import type { Event, TornLine } from "../../model/index.ts";
+import type { Event } from "../../model/index.ts";
 import { firstThat } from "../ascending.ts";
 import { EventList } from "./event-list.ts";
-import type { ParsedHistory, HistoryReader } from "./history-reader.ts";
+import { tornWarnings, type ParsedHistory, type HistoryReader } from "./history-reader.ts";
 
 /**
  * Reads this project's own JSON lines. A torn last line, left by a writer that was cut off, is a warning. A file whose
@@ -52,10 +52,4 @@ export class ZabcheckReader implements HistoryReader {
     };
     return { format: "zabcheck", events, warnings, isExcerpt: false, locate };
   }
-}
-
-/** What to say of a last line that was left out. */
-export function tornWarnings(file: string, torn: TornLine | undefined): readonly string[] {
-  if (torn === undefined) return [];
-  return [`${file}:${torn.line}: the last line is cut off after ${torn.bytes} bytes and was left out`];
 }

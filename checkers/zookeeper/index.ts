@@ -3,8 +3,7 @@
  *
  *   history/    reads a recording into steps: one operation with its outcome
  *   replay/     applies the writes to a tree in the order of their zxids, and compares every answer with it.
- *   Unanswered
- *               writes are inserted where an answer shows their effect
+ *               Unanswered writes are inserted where an answer shows their effect
  *   promises/   one file for each promise: staleness, the order within a session, lost writes, and so on
  *   watches/    computes the events that each watch has to send; `missed-events.ts` finds those that were not sent
  *   check.ts    runs all checks and makes the verdicts

@@ -1,7 +1,7 @@
 import { InputError } from "../../../model/errors.ts";
 import { HistoryLines, type TornLine } from "../../../model/history-lines.ts";
 import { chunksOf } from "../../readers/read-file.ts";
-import { tornWarnings } from "../../readers/zabcheck-jsonl.ts";
+import { tornWarnings } from "../../readers/history-reader.ts";
 import { EventLines } from "./frequent-lines/event-lines.ts";
 import { FiledEvents } from "./filed-events.ts";
 import { StepReader } from "./read-events.ts";

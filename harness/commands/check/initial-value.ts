@@ -1,4 +1,4 @@
-import { parseEdn, type Format } from "../../../checkers/readers/index.ts";
+import { readEdnValue, type Format } from "../../../checkers/readers/index.ts";
 import { InputError } from "../../../model/errors.ts";
 import type { Json } from "../../../model/index.ts";
 
@@ -13,12 +13,12 @@ export interface InitialValue {
 }
 
 /** Parses a value in JSON, or `nil` in EDN. Throws InputError for anything else. */
-export function parseInitial(text: string): Json {
+export async function parseInitial(text: string): Promise<Json> {
   try {
     return JSON.parse(text) as Json;
   } catch {
     try {
-      return parseEdn(text);
+      return await readEdnValue(text);
     } catch (error) {
       const hint = "give a value such as 0, nil or '[1,2]'";
       throw new InputError(`--initial ${text} is not a value in JSON or EDN`, hint, error);

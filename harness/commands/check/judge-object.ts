@@ -36,7 +36,7 @@ export async function judgeObject(
   name: string,
   flags: CheckFlags,
 ): Promise<HistoryJudgement> {
-  const given = flags.initial === undefined ? undefined : parseInitial(flags.initial);
+  const given = flags.initial === undefined ? undefined : await parseInitial(flags.initial);
   const specification = specificationNamed(name, given);
   const { history, warnings } = withoutUnclear(
     whole,

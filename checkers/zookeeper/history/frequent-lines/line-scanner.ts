@@ -65,7 +65,7 @@ export class LineScanner {
   at = 0;
   isLost = false;
   /** Texts by a hash of their bytes, so that equal texts share one string. */
-  readonly #texts = Array.from({ length: cachedTexts }, () => "");
+  readonly #texts = Array<string>(cachedTexts).fill("");
   /** The hash of the text that was skipped last. */
   #hash = 0;
 

@@ -1,0 +1,33 @@
+import type { Format, Outcome, Verdict } from "../../../checkers/index.ts";
+import { worst } from "../../../checkers/verdict.ts";
+import type { InitialValue } from "./initial-value.ts";
+
+/** The outcome for one file. */
+export interface CheckedFile {
+  readonly file: string;
+  /** For a directory: the history file that was read. */
+  readonly read?: string;
+  readonly format?: Format;
+  readonly verdict: Outcome;
+  /** The reason why the file could not be judged. */
+  readonly error?: string;
+  /** The time until the verdict was known, without reading the file and explaining violations. */
+  readonly seconds: number;
+  readonly readSeconds: number;
+  readonly operations: number;
+  readonly initial?: InitialValue;
+  readonly warnings: readonly string[];
+  readonly checks: readonly Verdict[];
+}
+
+/** The worst of the verdicts; unknown if nothing was exercised. */
+export function outcomeOf(
+  file: string,
+  verdicts: readonly Verdict[],
+  warnings: readonly string[],
+): { readonly verdict: Outcome; readonly warnings: readonly string[] } {
+  if (verdicts.some((each) => each.vacuous !== true))
+    return { verdict: worst(verdicts.map((each) => each.verdict)), warnings };
+  const warning = `${file}: nothing in this history tests this type; is --as correct?`;
+  return { verdict: "unknown", warnings: [...warnings, warning] };
+}
