@@ -53,6 +53,8 @@ export class Predicates {
   readonly projections: Projections;
   /** For each effect: the predicates whose result it can change. */
   readonly notes: Notes<number>;
+  /** For each effect: an empty list if none of its steps can leave the constraint. */
+  readonly constraintNotes: Notes<number>;
   evaluations = 0;
   readonly #effects: Effects;
   /** The number of predicates without the constraint, which is the last one. */
@@ -100,6 +102,7 @@ export class Predicates {
     this.#roots = this.all.map(() => 0);
     this.#trie = new Trie(this.#components);
     this.notes = new Notes(effects, field.predicates, (list) => list);
+    this.constraintNotes = new Notes(effects, field.constraint, (list) => list.length);
     this.projections = new Projections(projections);
     this.catchUp();
   }
@@ -111,6 +114,20 @@ export class Predicates {
   /** True if a state satisfies the model's constraint. */
   constraint(ids: Ids): boolean {
     return !this.hasConstraint || this.#outcome(this.#checked, ids) !== outcome.false;
+  }
+
+  /** The same for the state after an effect, given by its record. It also fills `constraintNotes`. */
+  constraintAfter(at: number, ids: Ids): boolean {
+    if (!this.constraint(ids)) return false;
+    if (this.constraintNotes.get(at) !== undefined) return true;
+    const [effects, p] = [this.#effects, this.#checked];
+    const effect = effects.records[at + field.effect]!;
+    const changed = effects.changedSets[effects.changedSet(effect)]!;
+    const alwaysStays =
+      !changed.some((component) => this.#knowledge.reads(p, component)) ||
+      this.#trie.asksOnly(this.#roots[p]!, ids, (component) => effects.determines(effect, component));
+    this.constraintNotes.set(at, alwaysStays ? [] : [p]);
+    return true;
   }
 
   /**
@@ -145,6 +162,7 @@ export class Predicates {
     this.#version = version;
     this.#packing = packing;
     this.notes.forget();
+    this.constraintNotes.forget();
     this.#affectedBy = [];
     const read = new Set<number>();
     for (let p = 0; p < this.#checked; p++) {

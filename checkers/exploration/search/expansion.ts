@@ -3,7 +3,7 @@ import { leastFingerprint } from "../states/fingerprints.ts";
 import type { Frontier } from "../storage/frontier.ts";
 import { appendSuccessors, fingerprintSuccessors } from "../steps/step-loops.ts";
 import { insertFingerprints, touchHomes } from "../storage/visited-loops.ts";
-import { countInstances, noteParents, selectNoted } from "./expansion-loops.ts";
+import { countInstances, dropCleared, noteParents, selectNoted } from "./expansion-loops.ts";
 import { PackingOutgrown, type Row } from "../states/packing.ts";
 import { NextLevel } from "./next-level.ts";
 import type { Program } from "./program.ts";
@@ -11,7 +11,7 @@ import { slotInts, type Visited } from "../storage/visited.ts";
 import { Walk } from "../steps/walk.ts";
 
 /** The number of successors that are looked up together, so that their cache misses overlap. */
-export const batchMax = 4096;
+export const batchMax = 512;
 
 /** A violation at a step or at an initial state. For an initial state, `parent` is -1 and `instance` is its number. */
 export interface ViolatingStep {
@@ -374,19 +374,19 @@ export class Expansion {
   }
 
   /**
-   * Moves the fingerprints of unvisited successors that satisfy the constraint to the beginning of the batch. Returns how
-   * many there are.
+   * Moves the fingerprints of successors that satisfy the constraint to the beginning of the batch, and returns how many
+   * there are. It may leave out visited ones.
    */
   #withinConstraint(source: Source, steps: Steps, begin: number, end: number): number {
-    let kept = 0;
-    for (let i = begin; i < end; i++) {
-      if (this.#visited.slot(this.#lo[i]!, this.#hi[i]!) >= 0) continue;
-      if (!this.#satisfiesConstraint(source, steps, i)) continue;
-      this.#lo[begin + kept] = this.#lo[i]!;
-      this.#hi[begin + kept] = this.#hi[i]!;
-      this.#within[kept++] = i;
+    const { records } = this.#program.transitions.effects;
+    const { usual } = this.#program.predicates.constraintNotes;
+    const [lo, hi, within] = [this.#lo, this.#hi, this.#within];
+    const doubtful = selectNoted(records, field.constraint, usual, steps.effects, begin, end, this.#selected);
+    for (let s = 0; s < doubtful; s++) {
+      const i = this.#selected[s]!;
+      if (this.#visited.slot(lo[i]!, hi[i]!) >= 0 || !this.#satisfiesConstraint(source, steps, i)) lo[i] = 0;
     }
-    return kept;
+    return dropCleared(lo, hi, begin, end, within);
   }
 
   /** True if a successor satisfies the constraint. One that does not is judged, but neither stored nor expanded. */
@@ -403,7 +403,7 @@ export class Expansion {
     transitions.effects.replay(at, scratch, 0);
     this.subject = firstNumber + (from - first) / stride;
     const ids = this.#program.idsOf(scratch, 0);
-    if (predicates.constraint(ids)) return true;
+    if (predicates.constraintAfter(at, ids)) return true;
     const broken = predicates.checkAfter(at, ids);
     if (broken !== undefined) {
       const instance = transitions.effects.records[at + field.instance]!;

@@ -108,7 +108,8 @@ export class Program {
     const steps = model.stepProperties ?? [];
     const parts = steps.reduce((sum, { parameters }) => sum + parameters.length, 0);
     const flags = firstFlag + stepFlags * steps.length;
-    this.knowledge = new Knowledge(ofStates.length + parts, components, flags, options.shared?.knowledge);
+    // One more predicate is the constraint.
+    this.knowledge = new Knowledge(ofStates.length + parts + 1, components, flags, options.shared?.knowledge);
     const { knowledge } = this;
     const projections = options.shared?.projections ?? makeHashCache(projectionsMax);
     this.shared = { knowledge: knowledge.buffer, projections };

@@ -1,7 +1,7 @@
 /**
  * Fields of an effect's record, with which the effect is replayed on rows.
  *
- * - `predicates`, `steps`: lists of the properties that the effect concerns (see `EffectLists`), 0 at first.
+ * - `predicates`, `steps`, `constraint`: lists of the conditions that the effect concerns (see `Notes`), 0 at first.
  * - `shape`: three numbers in one: written words, components that are written but not read, and updates.
  * - `change`: the known part of the change of the fingerprints.
  *
@@ -14,8 +14,9 @@ export const field = {
   effect: 1,
   predicates: 2,
   steps: 3,
-  shape: 4,
-  change: 5,
+  constraint: 4,
+  shape: 5,
+  change: 6,
 } as const;
 /** The number of bits for each number in `shape`. */
 export const shapeBits = 10;

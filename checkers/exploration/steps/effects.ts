@@ -150,6 +150,14 @@ export class Effects {
     return this.#changedSetOf[effect]!;
   }
 
+  /** True if an effect reads or writes a component. The component then has the same value after each of its steps. */
+  determines(effect: number, component: number): boolean {
+    const facts = this.#facts;
+    const at = this.#factAt[effect]!;
+    const end = at + factInts + 2 * (facts[at + 1]! + facts[at + 2]!);
+    return placeOf(component, facts, at + factInts, end, 2) < end;
+  }
+
   /** The id of a component after an effect, from its id before. */
   idAfter(effect: number, component: number, before: number): number {
     let after = before;

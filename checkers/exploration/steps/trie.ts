@@ -70,6 +70,14 @@ export class Trie {
     return reference;
   }
 
+  /** True if all components on a state's path pass a test. The path must be known. */
+  asksOnly(root: number, ids: Ids, test: (component: number) => boolean): boolean {
+    let reference = root;
+    while (reference > 0 && test(this.component(reference)))
+      reference = this.child(reference, ids[this.component(reference)]!);
+    return reference < 0;
+  }
+
   /**
    * Adds a path: the components that were read, in order, their ids, and the leaf. Returns the root, which is new if
    * `root` is 0. Throws TrieConflict if the path contradicts an earlier one. Then the function depends on something

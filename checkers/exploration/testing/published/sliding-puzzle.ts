@@ -8,7 +8,9 @@ interface Puzzle {
 
 const { action } = vocabulary<Puzzle>();
 
-const klotski = ["abbc", "abbc", "deef", "dghf", "i  j"];
+/** A letter for each piece, row by row. */
+export const klotski: readonly string[] = ["abbc", "abbc", "deef", "dghf", "i  j"];
+
 const directions: readonly Square[] = [
   [1, 0],
   [0, 1],
@@ -16,10 +18,11 @@ const directions: readonly Square[] = [
   [0, -1],
 ];
 
-/** Klotski, with the whole board in one variable. Its states are those of SlidingPuzzles.tla in tlaplus/Examples. */
-export function slidingPuzzle(): Model<unknown> {
-  const squares = setOf(...klotski.flatMap((row, y) => Array.from(row, (_, x): Square => [x, y])));
-  const pieces = Array.from("abcdefghij", (letter) => squares.filter(([x, y]) => klotski[y]![x] === letter));
+/** The whole board is one variable. With `klotski`, its states are those of SlidingPuzzles.tla in tlaplus/Examples. */
+export function slidingPuzzle(rows: readonly string[]): Model<unknown> {
+  const squares = setOf(...rows.flatMap((row, y) => Array.from(row, (_, x): Square => [x, y])));
+  const letters = new Set(rows.join("").replaceAll(" ", ""));
+  const pieces = Array.from(letters, (letter) => squares.filter(([x, y]) => rows[y]![x] === letter));
 
   /** The piece beside an empty square slides into it. */
   const Slide = action(

@@ -2,7 +2,7 @@ import type { ModelDefinition } from "../../../../model/index.ts";
 import { keyValueStore } from "./key-value-store.ts";
 import { lamportMutex } from "./lamport-mutex.ts";
 import { readersWriters } from "./readers-writers.ts";
-import { slidingPuzzle } from "./sliding-puzzle.ts";
+import { klotski, slidingPuzzle } from "./sliding-puzzle.ts";
 import { terminationDetection } from "./termination-detection.ts";
 
 const ports = {
@@ -10,7 +10,11 @@ const ports = {
   "lamport-mutex": () => lamportMutex({ processes: 3, clockMax: 6, fairness: "none" }),
   ewd998: () => terminationDetection({ nodes: 3, most: 3, isFair: false }),
   "readers-writers": () => readersWriters(4),
-  "sliding-puzzle": slidingPuzzle,
+  "sliding-puzzle": () => slidingPuzzle(klotski),
+  // Larger bounds, in which start-up and compilation matter less.
+  "lamport-mutex-large": () => lamportMutex({ processes: 3, clockMax: 10, fairness: "none" }),
+  "ewd998-large": () => terminationDetection({ nodes: 3, most: 5, isFair: false }),
+  "sliding-puzzle-large": () => slidingPuzzle(["abbc", "abbc", "deef", "dghf", "i   "]),
 };
 
 export const portNames: readonly string[] = Object.keys(ports);
