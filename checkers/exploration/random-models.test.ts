@@ -6,6 +6,7 @@ import { expect, it, vi } from "vitest";
 import type { Model } from "../../model/index.ts";
 import { explore } from "./explore.ts";
 import type { ExplorationOptions } from "./options.ts";
+import { Outcomes } from "./properties/outcomes.ts";
 import { Transitions } from "./steps/transitions.ts";
 import { exploreNaively, type NaiveOptions, type NaiveResult } from "./testing/slow-twin.ts";
 import { ladderOf, ladderPlan } from "./testing/ladders.ts";
@@ -105,6 +106,20 @@ it("agrees with the slow twin whichever actions are direct, also if that changes
         await compare(model, { deadlock });
       },
     ),
+    runs,
+  );
+});
+
+it("agrees with the slow twin whichever conditions are direct, also if that changes all the time", async () => {
+  using isDirect = vi.spyOn(Outcomes.prototype, "isDirect", "get");
+  const models = fc.oneof(modelPlan.map(modelOf), ladderPlan.map(ladderOf));
+  const coins = fc.array(fc.boolean(), { minLength: 1 });
+  await fc.assert(
+    fc.asyncProperty(models, coins, async (model, choices) => {
+      let asked = 0;
+      isDirect.mockClear().mockImplementation(() => choices[asked++ % choices.length]!);
+      await compare(model, {});
+    }),
     runs,
   );
 });

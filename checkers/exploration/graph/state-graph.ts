@@ -1,5 +1,6 @@
 import { assert } from "../../../model/errors.ts";
 import { truthOf, type Now } from "../../../model/specification/index.ts";
+import { Outcomes } from "../properties/outcomes.ts";
 import { pathTo, type Path } from "../search/paths.ts";
 import type { Program } from "../search/program.ts";
 import { leastFingerprint } from "../states/fingerprints.ts";
@@ -185,16 +186,16 @@ export class StateGraph {
     author: unknown = holds,
   ): (state: number) => boolean {
     const { recorder } = this.program;
-    let root = 0;
+    const outcomes = new Outcomes(this.#trie);
     return (state) => {
       const ids = this.program.idsOf(this.#rows, state * this.#packing.words);
-      let leaf = this.#trie.find(root, ids);
+      let leaf = outcomes.find(ids);
       if (leaf === 0) {
         this.look();
         leaf = attempt(name, author, () =>
           recorder.read(ids, true, () => truthOf(holds(recorder.now as Now<unknown>))) ? -1 : -2,
         );
-        root = this.#trie.insert(root, recorder.reads, recorder.ids, leaf);
+        outcomes.add(recorder.reads, recorder.ids, leaf);
       }
       return leaf === -1;
     };

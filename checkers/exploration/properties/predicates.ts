@@ -14,6 +14,7 @@ import { field } from "../steps/effect-record.ts";
 import type { Knowledge } from "./property-knowledge.ts";
 import { Notes } from "./effect-lists.ts";
 import type { Ids, Packing } from "../states/packing.ts";
+import { Outcomes } from "./outcomes.ts";
 import { Projections } from "./judged-projections.ts";
 import type { Recorder } from "../steps/read-recorder.ts";
 import { attempt } from "../steps/attempt.ts";
@@ -55,13 +56,12 @@ export class Predicates {
   readonly notes: Notes<number>;
   /** For each effect: an empty list if none of its steps can leave the constraint. */
   readonly constraintNotes: Notes<number>;
-  evaluations = 0;
   readonly #effects: Effects;
   /** The number of predicates without the constraint, which is the last one. */
   readonly #checked: number;
   readonly #recorder: Recorder;
   readonly #trie: Trie;
-  readonly #roots: number[];
+  readonly #outcomes: readonly Outcomes[];
   readonly #knowledge: Knowledge;
   readonly #components: number;
   #packing: Packing;
@@ -99,8 +99,8 @@ export class Predicates {
               falseFlag: -1,
             },
           ];
-    this.#roots = this.all.map(() => 0);
     this.#trie = new Trie(this.#components);
+    this.#outcomes = this.all.map(() => new Outcomes(this.#trie));
     this.notes = new Notes(effects, field.predicates, (list) => list);
     this.constraintNotes = new Notes(effects, field.constraint, (list) => list.length);
     this.projections = new Projections(projections);
@@ -125,7 +125,7 @@ export class Predicates {
     const changed = effects.changedSets[effects.changedSet(effect)]!;
     const alwaysStays =
       !changed.some((component) => this.#knowledge.reads(p, component)) ||
-      this.#trie.asksOnly(this.#roots[p]!, ids, (component) => effects.determines(effect, component));
+      this.#trie.asksOnly(this.#outcomes[p]!.root, ids, (component) => effects.determines(effect, component));
     this.constraintNotes.set(at, alwaysStays ? [] : [p]);
     return true;
   }
@@ -190,7 +190,7 @@ export class Predicates {
   }
 
   #outcome(p: number, ids: Ids): number {
-    let leaf = this.#trie.find(this.#roots[p]!, ids);
+    let leaf = this.#outcomes[p]!.find(ids);
     if (leaf === 0) leaf = this.#learn(p, ids);
     const { trueFlag, falseFlag } = this.all[p]!;
     if (leaf === outcome.true && trueFlag >= 0) this.#knowledge.setFlag(trueFlag);
@@ -201,12 +201,11 @@ export class Predicates {
   #learn(p: number, ids: Ids): number {
     const { name, kind, judge, author } = this.all[p]!;
     const recorder = this.#recorder;
-    this.evaluations++;
     return attempt(name, author, () => {
       const leaf = outcomeOf(
         recorder.read(ids, kind !== "constraint", () => judge(recorder.now as Now<unknown>)),
       );
-      this.#roots[p] = this.#trie.insert(this.#roots[p]!, recorder.reads, recorder.ids, leaf);
+      this.#outcomes[p]!.add(recorder.reads, recorder.ids, leaf);
       for (const component of recorder.reads) this.#knowledge.noteRead(p, component);
       return leaf;
     });

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { opaque, update, vocabulary, type Model, type StepProperty } from "../../../model/index.ts";
+import { disabled, opaque, update, vocabulary, type Model, type StepProperty } from "../../../model/index.ts";
 import { explore } from "../explore.ts";
 
 interface State {
@@ -52,4 +52,25 @@ it("distinguishes steps by the results of updates", async () => {
     stepProperty("NotSo", (before, after) => !(before.sum === from && after.sum === to));
   expect(await lengthOf(holds(5, 7))).toBe(5);
   expect(await lengthOf(holds(5, 8))).toBeUndefined();
+});
+
+it("tells the action to a property whose parameters do not show that it needs it", async () => {
+  const wrapped = stepProperty("NoResetAtTwo", (...given) => {
+    const [before, , taken] = given;
+    return taken.action !== "Reset" || before.first !== 2;
+  });
+  const model = stepsFromAll(wrapped);
+  const Reset = action("Reset", [[]], (now, next) => (now.sum < 5 ? disabled : void (next.sum = 0)));
+  const { counterexample } = await explore({ ...model, actions: [...model.actions, Reset as never] });
+  expect(counterexample?.length).toBe(5);
+});
+
+it("reports an error of a property only if the model has a step with that error", async () => {
+  const failsUnless = (isFine: (after: State) => boolean) =>
+    stepProperty("Fails", (_, after) => {
+      if (!isFine(after)) throw new Error("is not fine");
+      return true;
+    });
+  expect(await lengthOf(failsUnless(({ sum }) => sum > 0))).toBeUndefined();
+  await expect(lengthOf(failsUnless(({ first }) => first !== 2))).rejects.toThrow("Fails: is not fine");
 });

@@ -1,5 +1,6 @@
 import {
   fixedLists,
+  judgementOf,
   parameterFunctions,
   vacuous,
   type Judgement,
@@ -16,6 +17,7 @@ import type { Knowledge } from "./property-knowledge.ts";
 import type { Layout } from "../states/layout.ts";
 import { Notes } from "./effect-lists.ts";
 import type { Packing, Row } from "../states/packing.ts";
+import { Outcomes } from "./outcomes.ts";
 import { outcome, outcomeOf, type Predicate } from "./predicates.ts";
 import { attempt } from "../steps/attempt.ts";
 import type { Instance } from "../steps/transitions.ts";
@@ -39,12 +41,12 @@ interface Part {
   readonly exercised: number;
   readonly mayExercise: number;
   readonly mayBreak: number;
-  root: number;
+  readonly outcomes: Outcomes;
 }
 
 /**
  * A question that remains about each step of an effect: for which part, and from which node of its trie. The reference
- * can also be the leaf "false".
+ * can also be the leaf "false", or 0 if the trie does not know the effect's path.
  */
 interface Question {
   readonly part: number;
@@ -62,9 +64,7 @@ interface Question {
 export class StepProperties {
   readonly parts: readonly Part[];
   readonly notes: Notes<Question>;
-  evaluations = 0;
   readonly #effects: Effects;
-  readonly #instances: readonly Instance[];
   readonly #components: number;
   /** The trie's components are those of the state before, those of the state after, and the instance. */
   readonly #trie: Trie;
@@ -96,7 +96,6 @@ export class StepProperties {
     firstFlag: number,
   ) {
     this.#effects = effects;
-    this.#instances = instances;
     this.#knowledge = knowledge;
     this.#packing = packing;
     this.#components = layout.components.length;
@@ -109,8 +108,11 @@ export class StepProperties {
       store.value(layout.components[component]!.variable.index, this.#read(shift + component));
     this.#before = stateView(layout, { read: reader(0) });
     this.#after = stateView(layout, { read: reader(components) });
-    this.#taken = this.#takenView();
-    this.parts = partsOf(model, firstPredicate, firstFlag);
+    this.#taken = takenView(() => {
+      const { action, parameters } = instances[this.#read(2 * components)]!;
+      return { action: action.name, parameters };
+    });
+    this.parts = partsOf(model, this.#trie, firstPredicate, firstFlag);
   }
 
   get bytes(): number {
@@ -140,6 +142,7 @@ export class StepProperties {
       let leaf = reference;
       while (leaf > 0) leaf = this.#trie.child(leaf, this.#idIn(this.#trie.component(leaf), at, row, from));
       if (leaf === 0) leaf = this.#learn(part, at, row, from);
+      else this.parts[part]!.outcomes.noteFound();
       this.#noteExercised(part, leaf);
       if (leaf === outcome.false) broken ??= this.parts[part]!.name;
     }
@@ -167,11 +170,12 @@ export class StepProperties {
     if (concerned.length === 0) return [];
     this.#noteKnown(effect, at);
     return concerned.flatMap((part) => {
-      let reference = this.parts[part]!.root;
-      if (reference === 0) reference = this.#askFirst(part, at, row, from);
+      const { outcomes } = this.parts[part]!;
+      if (outcomes.root === 0) this.#learn(part, at, row, from);
+      let reference = outcomes.root;
       for (let id: number; reference > 0 && (id = this.#known[this.#trie.component(reference)]!) >= 0;) {
         let next = this.#trie.child(reference, id);
-        if (next === 0) {
+        if (next === 0 && !outcomes.isDirect) {
           // Learns the path for this step. Then the trie is known at least as far as this effect decides it.
           this.#learn(part, at, row, from);
           next = this.#trie.child(reference, id);
@@ -179,13 +183,8 @@ export class StepProperties {
         reference = next;
       }
       if (reference === outcome.true) this.#noteExercised(part, reference);
-      return reference > 0 || reference === outcome.false ? [{ part, reference }] : [];
+      return reference >= 0 || reference === outcome.false ? [{ part, reference }] : [];
     });
-  }
-
-  #askFirst(part: number, at: number, row: Row, from: number): number {
-    this.#learn(part, at, row, from);
-    return this.parts[part]!.root;
   }
 
   #isConcerned(part: number, changed: readonly number[]): boolean {
@@ -226,14 +225,13 @@ export class StepProperties {
   #learn(index: number, at: number, row: Row, from: number): number {
     const part = this.parts[index]!;
     this.#noteStep(at, row, from);
-    const known = this.#trie.find(part.root, this.#step);
+    const known = part.outcomes.find(this.#step);
     if (known !== 0) return known;
-    this.evaluations++;
     this.#reads.length = this.#ids.length = 0;
     return attempt(part.name, part.author, () => {
       const [before, after] = [this.#before as Now<unknown>, this.#after as Now<unknown>];
       const leaf = outcomeOf(part.judge(before, after, this.#taken));
-      part.root = this.#trie.insert(part.root, this.#reads, this.#ids, leaf);
+      part.outcomes.add(this.#reads, this.#ids, leaf);
       for (const read of this.#reads) {
         if (read === 2 * this.#components) continue;
         const component = read % this.#components;
@@ -270,25 +268,12 @@ export class StepProperties {
     }
     return id;
   }
-
-  /** The action of the current step. Looking at it counts as a read. */
-  #takenView(): Taken {
-    const instance = (): Instance => this.#instances[this.#read(2 * this.#components)]!;
-    return {
-      get action(): string {
-        return instance().action.name;
-      },
-      get parameters(): readonly Value[] {
-        return instance().parameters;
-      },
-    };
-  }
 }
 
 /** The number of flags for each step property. The first one means "exercised". */
 export const stepFlags = 3;
 
-function partsOf(model: Model<unknown>, firstPredicate: number, firstFlag: number): Part[] {
+function partsOf(model: Model<unknown>, trie: Trie, firstPredicate: number, firstFlag: number): Part[] {
   const areFixed = model.actions.every((action) => parameterFunctions(action) === undefined);
   let predicate = firstPredicate;
   return (model.stepProperties ?? []).flatMap((property, index) => {
@@ -303,7 +288,7 @@ function partsOf(model: Model<unknown>, firstPredicate: number, firstFlag: numbe
       exercised: flag,
       mayExercise: flag + 1,
       mayBreak: flag + 2,
-      root: 0,
+      outcomes: new Outcomes(trie),
     }));
   });
 }
@@ -313,17 +298,51 @@ export function stutteringPredicates(model: Model<unknown>, parts: readonly Part
   const all: readonly Taken[] = model.actions.flatMap((action) =>
     fixedLists(action).map((parameters) => ({ action: action.name, parameters })),
   );
-  const nobody: readonly Taken[] = [{ action: "", parameters: [] }];
   return parts
     .filter(({ stuttering }) => stuttering >= 0)
-    .map(({ name, judge, author, namesAction, mayExercise, mayBreak }) => ({
-      name,
+    .map((part) => ({
+      name: part.name,
       kind: "stuttering",
-      judge: (now) => together((namesAction ? all : nobody).map((taken) => judge(now, now, taken))),
-      author,
-      trueFlag: mayExercise,
-      falseFlag: mayBreak,
+      judge: stutteringOf(part, all),
+      author: part.author,
+      trueFlag: part.mayExercise,
+      falseFlag: part.mayBreak,
     }));
+}
+
+/**
+ * A property on steps that change nothing, for each of these actions. It is false if it fails with an error: the model may
+ * have no such step, and checking all real steps shows whether it has.
+ */
+function stutteringOf({ judge, namesAction }: Part, all: readonly Taken[]): Predicate["judge"] {
+  // A property can look at the action without naming it: `(...all) => ...`.
+  let hasLooked = false;
+  const unnamed = takenView(() => {
+    hasLooked = true;
+    return { action: "", parameters: [] };
+  });
+  const actions = namesAction ? all : [unnamed];
+  return (now) => {
+    hasLooked = false;
+    try {
+      const judgement = together(actions.map((taken) => judgementOf(judge(now, now, taken))));
+      return !hasLooked && judgement;
+    } catch {
+      return false;
+    }
+  };
+}
+
+/** An action with its parameters that calls `look` whenever a property looks at it. */
+function takenView(look: () => Taken): Taken {
+  return {
+    get action(): string {
+      return look().action;
+    },
+    get parameters(): readonly Value[] {
+      return look().parameters;
+    },
+  };
 }
 
 function together(judgements: readonly Judgement[]): Judgement {

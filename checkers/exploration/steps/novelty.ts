@@ -4,8 +4,8 @@ const sampling = 32;
 const samplesMax = 2 ** 18;
 
 /**
- * Estimates how often the functions of one action read a combination of values for the first time (distinct sampling:
- * Gibbons, VLDB 2001). The estimate only decides how the action is run, so it cannot change a result.
+ * Estimates how often the functions of one action or condition read a combination of values for the first time (distinct
+ * sampling: Gibbons, VLDB 2001). The estimate only decides how they are run, so it cannot change a result.
  */
 export class Novelty {
   readonly #samples: Set<number> = new Set();

@@ -18,6 +18,8 @@ export class Trie {
   #slots: Int32Array = new Int32Array(2 * 8 * 1024);
   /** For each node: the components that are asked for at the node or below it, as bits. */
   #below: Int32Array;
+  /** The nodes of the path that is being inserted. */
+  readonly #path: number[] = [];
   #nodesUsed = 1;
   #slotsUsed = 0;
   /** The number of words in a set of components. */
@@ -70,7 +72,7 @@ export class Trie {
     return reference;
   }
 
-  /** True if all components on a state's path pass a test. The path must be known. */
+  /** True if a state's path is known and all components on it pass a test. */
   asksOnly(root: number, ids: Ids, test: (component: number) => boolean): boolean {
     let reference = root;
     while (reference > 0 && test(this.component(reference)))
@@ -92,7 +94,7 @@ export class Trie {
     const first = node;
     for (let i = 0; i < components.length; i++) {
       if (node < 0 || this.component(node) !== components[i]) throw new TrieConflict("another read");
-      this.#addBelow(node, components, i);
+      this.#path[i] = node;
       const id = ids[i]!;
       let next = this.child(node, id);
       if (i === components.length - 1) {
@@ -104,6 +106,7 @@ export class Trie {
       }
       node = next;
     }
+    this.#addBelow(components);
     return first;
   }
 
@@ -119,12 +122,14 @@ export class Trie {
     return node;
   }
 
-  #addBelow(node: number, components: readonly number[], from: number): void {
-    const at = node * this.setWords;
-    for (let i = from; i < components.length; i++) {
-      const component = this.#componentOf(components[i]!);
-      const word = at + (component >>> 5);
-      this.#below[word]! |= 1 << (component & 31);
+  #addBelow(components: readonly number[]): void {
+    for (let word = 0; word < this.setWords; word++) {
+      let bits = 0;
+      for (let i = components.length - 1; i >= 0; i--) {
+        const component = this.#componentOf(components[i]!);
+        if (component >>> 5 === word) bits |= 1 << (component & 31);
+        this.#below[this.#path[i]! * this.setWords + word]! |= bits;
+      }
     }
   }
 

@@ -1,0 +1,40 @@
+import { expect, it } from "vitest";
+import { disabled, opaque, project, update, vocabulary, type Now } from "../../../model/index.ts";
+import { explore } from "../explore.ts";
+import { exploreNaively } from "../testing/slow-twin.ts";
+
+interface State {
+  age: number;
+  sum: number;
+  flag: boolean;
+}
+
+const { action } = vocabulary<State>();
+const isSmall = (sum: number): boolean => sum < 20;
+const addOne = (sum: number): number => sum + 1;
+
+/* Each effect stays within the constraint in its first steps, and leaves it in later ones. */
+const actions = [
+  action("Age", [[]], (now, next) => (now.age === 12 ? disabled : void (next.age = now.age + 1))),
+  action("Raise", [[]], (_, next) => void (next.flag = true)),
+  action("Add", [[]], (now, next) => (project(now, "sum", isSmall) ? update(next, "sum", addOne) : disabled)),
+];
+
+it.each<[string, (now: Now<State>) => boolean]>([
+  ["a variable only in late states", (now) => now.age < 8 || !now.flag],
+  ["what an effect writes, and then something else", (now) => !now.flag || now.age < 8],
+  ["what an effect projects and updates", (now) => now.sum < 8],
+  ["only what an effect writes", (now) => now.age < 8],
+])("applies a constraint that reads %s", async (_, constraint) => {
+  const initial = [{ age: 0, sum: 0, flag: false }];
+  const model = opaque<State>({
+    name: "bounded",
+    parameters: {},
+    identities: [],
+    initial,
+    actions,
+    constraint,
+  });
+  const { generated, distinct } = exploreNaively(model);
+  expect(await explore(model)).toMatchObject({ generated, distinct });
+});
