@@ -16,7 +16,7 @@ import {
   type Server,
 } from "../../model/index.ts";
 import { zabModel } from "../../model/zab/index.ts";
-import { explore } from "./explore.ts";
+import { buildModel, explore } from "./explore.ts";
 
 interface State {
   role: PerServer<string>;
@@ -258,6 +258,19 @@ describe("a checkpoint", () => {
     await explore(zabModel, { parameters, checkpoint: folder, depthMax: 8 });
   });
   afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+  it("of a model with other witnesses, initial states or parameter lists is refused", async () => {
+    const model = buildModel(zabModel, { parameters });
+    const changes: readonly Partial<Model<unknown>>[] = [
+      { witnesses: model.witnesses!.slice(1) },
+      { initial: [...model.initial, ...model.initial] },
+      { actions: model.actions.with(0, { ...model.actions[0]!, parameters: [] }) },
+      { invariants: model.invariants!.with(0, { ...model.invariants![0]!, parameters: [[0]] }) },
+    ];
+    for (const change of changes)
+      await expect(explore({ ...model, ...change }, { resume: folder })).rejects.toThrow("structure differs");
+    expect((await explore(model, { resume: folder, depthMax: 9 })).depth).toBe(9);
+  });
 
   it("of another model, other bounds or another version is refused", async () => {
     await expect(explore(dieHard, { resume: folder })).rejects.toThrow(

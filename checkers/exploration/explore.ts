@@ -85,21 +85,22 @@ async function exploreWith(
   const reference = workers === 1 ? undefined : await referenceOf(subject, model, options);
   const view = options.view === true;
   const symmetry = options.symmetry === true;
-  const identity = identityOf(model, { symmetry, view, deadlock: options.deadlock === true });
+  const identity = (): ExplorationIdentity =>
+    identityOf(model, { symmetry, view, deadlock: options.deadlock === true });
   const values = makeValueLog();
-  if (options.resume !== undefined) readCheckpointValues(options.resume, identity, values);
+  if (options.resume !== undefined) readCheckpointValues(options.resume, identity(), values);
   const program = new Program(model, values, {
     view,
     permutations: symmetry ? symmetriesOf(model) : [],
     isShared: workers > 1 || options.checkpoint !== undefined,
     unpacked: options.mode === "depth-first" || options.mode === "simulation",
   });
-  const memory = makeSharedMemory(values, program.shared);
+  const memory = makeSharedMemory(values, program.knowledge.buffer);
   const memoryBytesMax = options.memoryBytesMax ?? totalmem() / 2;
   const secondsBefore =
     options.resume === undefined
       ? 0
-      : readCheckpoint(options.resume, identity, memory, chunkIntsFor(program.strideMax), {
+      : readCheckpoint(options.resume, identity(), memory, chunkIntsFor(program.strideMax), {
           folder: spill,
           frontierBytesMax: frontierShare * memoryBytesMax,
         });
@@ -107,7 +108,7 @@ async function exploreWith(
   const checkpoints =
     options.checkpoint === undefined
       ? undefined
-      : new Checkpoints(options.checkpoint, identity, memory, spill, secondsBefore);
+      : new Checkpoints(options.checkpoint, identity(), memory, spill, secondsBefore);
   const searchOptions: SearchOptions = {
     deadlock: options.deadlock === true,
     worker: 0,
@@ -308,7 +309,7 @@ interface Together {
   readonly reference: ModelReference;
   readonly memory: SharedMemory;
   readonly view: boolean;
-  readonly identity: ExplorationIdentity;
+  readonly identity: () => ExplorationIdentity;
   readonly searchOptions: SearchOptions;
   readonly secondsBefore: number;
   readonly options: ExplorationOptions;
@@ -331,7 +332,9 @@ async function together(first: BreadthFirst, it: Together): Promise<readonly Vio
     depthMax,
     spill,
     checkpoint:
-      directory === undefined ? null : { directory, identity: it.identity, secondsBefore: it.secondsBefore },
+      directory === undefined
+        ? null
+        : { directory, identity: it.identity(), secondsBefore: it.secondsBefore },
   }));
   const reports = await runCrew(orders);
   return [...first.findings, ...reports.flatMap(({ findings }) => findings)];

@@ -172,7 +172,7 @@ async function exploreApart(
   const values = makeValueLog();
   const bare = { ...model, invariants: [], stepProperties: [], witnesses: [] };
   const program = new Program(bare, values, { view: false, permutations: [] });
-  const memory = makeSharedMemory(values, program.shared);
+  const memory = makeSharedMemory(values, program.knowledge.buffer);
   const search = new BreadthFirst(program, memory, {
     deadlock: false,
     worker: 0,

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import fc from "fast-check";
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 import * as engine from "../../model/index.ts";
 import { zabModel } from "../../model/zab/index.ts";
 import type { ModelDefinition, Now } from "../../model/index.ts";
@@ -170,3 +170,34 @@ it("counts the same with several workers if states differ only in ghosts", { tim
     );
   });
 });
+
+it.each([0, 3999])(
+  "judges state %i while another worker reads a variable for the first time",
+  async (bad) => {
+    const folder = mkdtempSync(join(tmpdir(), "zabcheck-late-read-"));
+    onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+    const file = join(folder, "late-read.mjs");
+    // The first worker to reach the last level pauses before it reads x. Meanwhile the other one takes all other chunks.
+    writeFileSync(
+      file,
+      `let hasPaused = false;
+    const holds = (now) => {
+      if (now.time < 3) return true;
+      if (!hasPaused) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 200);
+      hasPaused = true;
+      return now.x !== ${bad};
+    };
+    const effect = (now, next) => void (next.time = Math.min(3, now.time + 1));
+    const build = () => ({
+      name: "late-read", parameters: {}, identities: [],
+      initial: Array.from({ length: 4000 }, (_, x) => ({ time: 0, x })),
+      actions: [{ name: "Tick", parameters: [[]], effect }],
+      invariants: [{ name: "Safe", parameters: [[]], holds }],
+    });
+    export const lateRead = { kind: "model", name: "late-read", summary: "reads x late", parameters: {}, build };`,
+    );
+    const module = pathToFileURL(file).href;
+    const { lateRead } = (await import(module)) as { readonly lateRead: ModelDefinition };
+    expect((await explore(lateRead, { module, workers: 2 })).counterexample?.length).toBe(4);
+  },
+);

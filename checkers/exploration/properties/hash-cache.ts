@@ -1,37 +1,20 @@
-import { growable, growTo } from "../states/growable-memory.ts";
-
-/**
- * The words before the slots: the number of slots minus one, and the number of hashes added since the cache last grew.
- */
-const header = { mask: 0, added: 1, count: 2 } as const;
 const firstSlots = 2 ** 6;
+const slotsMax = 2 ** 22;
 const growth = 4;
 
-/** Makes the memory for a cache that can grow to `slotsMax` hashes, a power of 4. */
-export function makeHashCache(slotsMax: number): SharedArrayBuffer {
-  const buffer = growable(bytesFor(firstSlots), bytesFor(slotsMax));
-  new Int32Array(buffer)[header.mask] = firstSlots - 1;
-  return buffer;
-}
-
-function bytesFor(slots: number): number {
-  return 4 * header.count + 8 * slots;
-}
-
 /**
- * A set of 64-bit hashes that all workers share, and that may forget some: a new hash can replace an old one, and most
- * are lost when it grows. Use it for work that may be done twice, but must not be left undone.
+ * A set of 64-bit hashes that may forget some: a new hash can replace an old one, and all are lost when it grows. Use it
+ * for work that may be done twice, but must not be left undone.
  */
 export class HashCache {
   /** Keeps V8 from removing reads whose only purpose is to fetch slots into the processor's cache. */
   touched = 0;
-  readonly #buffer: SharedArrayBuffer;
-  readonly #header: Int32Array;
-  #slots: Int32Array = new Int32Array(0);
+  #slots: Int32Array = new Int32Array(2 * firstSlots);
+  /** The number of hashes added since the cache last grew. */
+  #added = 0;
 
-  constructor(buffer: SharedArrayBuffer) {
-    this.#buffer = buffer;
-    this.#header = new Int32Array(buffer, 0, header.count);
+  get bytes(): number {
+    return this.#slots.byteLength;
   }
 
   /**
@@ -39,21 +22,15 @@ export class HashCache {
    * hashes are moved to its beginning. Returns how many are new.
    */
   add(lo: Int32Array, hi: Int32Array, count: number, positions: Int32Array): number {
-    const mask = Atomics.load(this.#header, header.mask);
-    const ints = 2 * (mask + 1);
-    if (this.#slots.length < ints) this.#slots = new Int32Array(this.#buffer, 4 * header.count, ints);
-    this.touched ^= touchCached(this.#slots, mask, lo, count);
-    const added = addCached(this.#slots, mask, lo, hi, count, positions);
-    this.#growAfter(added);
+    const slots = this.#slots.length >>> 1;
+    this.touched ^= touchCached(this.#slots, slots - 1, lo, count);
+    const added = addCached(this.#slots, slots - 1, lo, hi, count, positions);
+    this.#added += added;
+    if (2 * this.#added >= slots && slots < slotsMax) {
+      this.#slots = new Int32Array(2 * growth * slots);
+      this.#added = 0;
+    }
     return added;
-  }
-
-  #growAfter(count: number): void {
-    const added = Atomics.add(this.#header, header.added, count) + count;
-    const slots = Atomics.load(this.#header, header.mask) + 1;
-    if (2 * added < slots || !growTo(this.#buffer, bytesFor(growth * slots))) return;
-    Atomics.store(this.#header, header.added, 0);
-    Atomics.compareExchange(this.#header, header.mask, slots - 1, growth * slots - 1);
   }
 }
 

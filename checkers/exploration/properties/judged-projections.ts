@@ -4,13 +4,13 @@ import type { Packing, Row } from "../states/packing.ts";
 
 /**
  * Finds new states that need not be judged, because they agree with an earlier state in everything that predicates have
- * ever read. It remembers hashes of these parts of rows, for all workers. If a hash is forgotten, a state is judged
- * once more.
+ * ever read. It remembers hashes of these parts of rows. If a hash is forgotten, a state is judged once more.
+ *
+ * Workers must not share the hashes. A hash is added before its state is judged. If a predicate then reads something new,
+ * only the worker that judges the state notices in time, and goes back to the states that it has skipped.
  */
 export class Projections {
-  /** The number of hashes that this worker has added. */
-  added = 0;
-  readonly #seen: HashCache;
+  readonly #seen: HashCache = new HashCache();
   /**
    * The start value of hashes. It differs for other components and other packings, so that their hashes are not
    * found.
@@ -23,13 +23,11 @@ export class Projections {
   #lo: Int32Array = new Int32Array(0);
   #hi: Int32Array = new Int32Array(0);
 
-  constructor(buffer: SharedArrayBuffer) {
-    this.#seen = new HashCache(buffer);
+  get bytes(): number {
+    return this.#seen.bytes;
   }
 
-  /**
-   * Changes the components that are hashed. `version` must be the same for all workers that hash the same components.
-   */
+  /** Changes the components that are hashed. `version` must change whenever they do. */
   reset(version: number, packing: Packing, components: readonly number[]): void {
     const masks = new Map<number, number>();
     for (const component of components) {
@@ -77,9 +75,7 @@ export class Projections {
       lo,
       hi,
     );
-    const count = this.#seen.add(lo, hi, noted, unseen);
-    this.added += count;
-    return count;
+    return this.#seen.add(lo, hi, noted, unseen);
   }
 
   #reserve(rows: number): void {

@@ -51,7 +51,7 @@ export class Predicates {
   readonly all: readonly Predicate[];
   readonly hasConstraint: boolean;
   /** Which states need not be judged. */
-  readonly projections: Projections;
+  readonly projections: Projections = new Projections();
   /** For each effect: the predicates whose result it can change. */
   readonly notes: Notes<number>;
   /** For each effect: an empty list if none of its steps can leave the constraint. */
@@ -75,7 +75,6 @@ export class Predicates {
     recorder: Recorder,
     effects: Effects,
     knowledge: Knowledge,
-    projections: SharedArrayBuffer,
     packing: Packing,
   ) {
     this.#recorder = recorder;
@@ -103,12 +102,11 @@ export class Predicates {
     this.#outcomes = this.all.map(() => new Outcomes(this.#trie));
     this.notes = new Notes(effects, field.predicates, (list) => list);
     this.constraintNotes = new Notes(effects, field.constraint, (list) => list.length);
-    this.projections = new Projections(projections);
     this.catchUp();
   }
 
   get bytes(): number {
-    return this.#trie.bytes;
+    return this.#trie.bytes + this.projections.bytes;
   }
 
   /** True if a state satisfies the model's constraint. */

@@ -1,3 +1,5 @@
+const mark = { none: 0, set: 1, counted: 2 } as const;
+
 /**
  * What all workers have found out about a model's properties: which components each predicate has read, and flags, such
  * as which properties were exercised.
@@ -28,23 +30,27 @@ export class Knowledge {
   }
 
   reads(predicate: number, component: number): boolean {
-    return this.#reads[predicate * this.#components + component] === 1;
+    return this.#reads[predicate * this.#components + component]! > mark.none;
   }
 
   /** Notes that a predicate reads a component. */
   noteRead(predicate: number, component: number): void {
-    if (this.reads(predicate, component)) return;
-    this.#reads[predicate * this.#components + component] = 1;
-    Atomics.add(this.#words, 0, 1);
+    this.#note(this.#reads, predicate * this.#components + component);
   }
 
   flag(flag: number): boolean {
-    return this.#flags[flag] === 1;
+    return this.#flags[flag]! > mark.none;
   }
 
   setFlag(flag: number): void {
-    if (this.flag(flag)) return;
-    this.#flags[flag] = 1;
+    this.#note(this.#flags, flag);
+  }
+
+  /** Sets a mark. Afterwards the version counts it, even if another worker is setting the same mark just now. */
+  #note(marks: Uint8Array, at: number): void {
+    if (marks[at] === mark.counted) return;
+    Atomics.store(marks, at, mark.set);
     Atomics.add(this.#words, 0, 1);
+    Atomics.store(marks, at, mark.counted);
   }
 }

@@ -162,6 +162,7 @@ export class BreadthFirst {
     this.program.catchUp();
     this.#heaps.look();
     if (this.#heaps.isFull || !this.#expand(chunk)) this.stop(stopReason.memory);
+    else this.#sampleSymmetry(chunk);
     this.#count();
     this.frontier.release(chunk);
   }
@@ -176,7 +177,6 @@ export class BreadthFirst {
       this.#reordered++;
       this.program.transitions.forgetDecisions();
     }
-    this.#sampleSymmetry(chunk);
     try {
       return this.#expansion.expand(chunk);
     } catch (error) {
@@ -316,7 +316,6 @@ export class BreadthFirst {
       this.parentBytes +
       this.frontier.bytes +
       this.#memory.values.byteLength +
-      this.#memory.projections.byteLength +
       this.#heaps.bytes +
       this.#options.workers * (workerBytes + this.program.bytes)
     );

@@ -14,15 +14,11 @@ import {
   type Row,
 } from "../states/packing.ts";
 import { Predicates, statePredicates } from "../properties/predicates.ts";
-import { makeHashCache } from "../properties/hash-cache.ts";
 import { attempt } from "../steps/attempt.ts";
 import { Recorder } from "../steps/read-recorder.ts";
 import { StepProperties, stepFlags, stutteringPredicates } from "../properties/step-properties.ts";
 import { Transitions } from "../steps/transitions.ts";
 import { ValueStore } from "../states/value-store.ts";
-
-/** The largest number of projections to remember. */
-const projectionsMax = 2 ** 22;
 
 /** Options that change how a model is explored. */
 export interface ProgramOptions {
@@ -39,14 +35,8 @@ export interface ProgramOptions {
   readonly isShared?: boolean;
   /** The largest number of decisions to keep; by default as many as possible. */
   readonly nodesMax?: number;
-  /** The memory of another worker, if there are several. */
-  readonly shared?: SharedLearning;
-}
-
-/** What workers learn together about properties. */
-export interface SharedLearning {
-  readonly knowledge: SharedArrayBuffer;
-  readonly projections: SharedArrayBuffer;
+  /** What all workers know about properties, if there are several workers. */
+  readonly knowledge?: SharedArrayBuffer;
 }
 
 /**
@@ -61,7 +51,6 @@ export class Program {
   readonly fingerprints: Fingerprints;
   readonly transitions: Transitions;
   readonly knowledge: Knowledge;
-  readonly shared: SharedLearning;
   readonly predicates: Predicates;
   readonly stepProperties: StepProperties;
   /** All packings so far. New rows have the last one. */
@@ -109,10 +98,8 @@ export class Program {
     const parts = steps.reduce((sum, { parameters }) => sum + parameters.length, 0);
     const flags = firstFlag + stepFlags * steps.length;
     // One more predicate is the constraint.
-    this.knowledge = new Knowledge(ofStates.length + parts + 1, components, flags, options.shared?.knowledge);
+    this.knowledge = new Knowledge(ofStates.length + parts + 1, components, flags, options.knowledge);
     const { knowledge } = this;
-    const projections = options.shared?.projections ?? makeHashCache(projectionsMax);
-    this.shared = { knowledge: knowledge.buffer, projections };
     const startOfSteps = ofStates.length;
     this.stepProperties = new StepProperties(
       model,
@@ -126,15 +113,7 @@ export class Program {
       firstFlag,
     );
     const predicates = [...ofStates, ...stutteringPredicates(model, this.stepProperties.parts)];
-    this.predicates = new Predicates(
-      predicates,
-      model.constraint,
-      recorder,
-      effects,
-      knowledge,
-      projections,
-      first,
-    );
+    this.predicates = new Predicates(predicates, model.constraint, recorder, effects, knowledge, first);
     if (options.unpacked === true) this.packings.push(first);
     this.store.catchUp();
     if (options.unpacked !== true && this.#announced.length === 0) {

@@ -34,7 +34,7 @@ async function work(order: WorkerOrder): Promise<WorkerReport> {
   const program = new Program(model, order.memory.values, {
     view: order.view,
     permutations: order.symmetry ? symmetriesOf(model) : [],
-    shared: order.memory,
+    knowledge: order.memory.knowledge,
     isShared: true,
   });
   const { checkpoint } = order;

@@ -1,5 +1,18 @@
 import { expect, it } from "vitest";
-import { clients, nameOf, servers, type Identity, type Model } from "../../../model/index.ts";
+import {
+  clients,
+  disabled,
+  each,
+  nameOf,
+  opaque,
+  servers,
+  table,
+  vocabulary,
+  type Identity,
+  type Model,
+  type PerServer,
+} from "../../../model/index.ts";
+import { explore } from "../explore.ts";
 import { symmetries } from "../testing/slow-twin.ts";
 import { symmetriesOf } from "./symmetry.ts";
 
@@ -40,4 +53,23 @@ it.each<{ readonly sets: Sets; readonly count: number }>([
 it("refuses too many permutations", () => {
   expect(symmetriesOf(modelWith([[7, true]]))).toHaveLength(5039);
   expect(() => symmetriesOf(modelWith([[8, true]]))).toThrow(/40,320 permutations/);
+});
+
+it("refuses a step property or a constraint that distinguishes symmetric identities", async () => {
+  type State = { count: PerServer<number> };
+  const { action, stepProperty } = vocabulary<State>();
+  const both = servers(2, { symmetric: true });
+  const second = both.members[1]!;
+  const Count = action("Count", each(both), (now, next, s) =>
+    now.count[s] > 1 ? disabled : void (next.count[s] = now.count[s] + 1),
+  );
+  const initial = [{ count: table(both, () => 0) }];
+  const model = { name: "counters", parameters: {}, identities: [both], initial, actions: [Count] };
+  const exploreWith = (more: Partial<Model<State>>) =>
+    explore(opaque<State>({ ...model, ...more }), { symmetry: true });
+  const Small = stepProperty("Small", (_, after) => after.count[second] < 2);
+  await expect(exploreWith({ stepProperties: [Small] })).rejects.toThrow("Small has another result");
+  await expect(exploreWith({ constraint: (now) => now.count[second] < 2 })).rejects.toThrow(
+    "the constraint has another result",
+  );
 });

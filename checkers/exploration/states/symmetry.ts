@@ -1,15 +1,20 @@
 import {
+  canonical,
   judgeState,
+  judgeStep,
   ModelError,
   nameOf,
+  permute,
   permuteState,
   stateKey,
   successors,
   type Identity,
   type Model,
   type Now,
+  type Value,
 } from "../../../model/specification/index.ts";
 import type { Permutation } from "./fingerprints.ts";
+import { entriesOf, layoutOf, stateOf, type Layout } from "./layout.ts";
 
 /** Beyond this many permutations, a state's fingerprints would take more memory than symmetry saves. */
 const permutationsMax = 5040;
@@ -95,7 +100,42 @@ function whatDiffers(
     }
     if (expected.some((key, index) => key !== found[index])) return `${name} leads to other states`;
   }
+  return whatDiffersInSteps(model, state, image, permutation);
+}
+
+function whatDiffersInSteps(
+  model: Model<unknown>,
+  state: unknown,
+  image: unknown,
+  permutation: Permutation,
+): string | undefined {
+  const intern = interning(layoutOf(model));
+  const [before, beforeImage] = [intern(state), intern(image)];
+  for (const { action, parameters, state: next } of successors(model, state)) {
+    const [after, afterImage] = [intern(next), intern(permuteState(next, permutation))];
+    if (model.constraint?.(after) !== model.constraint?.(afterImage))
+      return "the constraint has another result";
+    const takenImage = { action, parameters: permute(parameters, permutation) };
+    for (const property of model.stepProperties ?? []) {
+      const said = judgeStep(property, before, after, { action, parameters });
+      if (said !== judgeStep(property, beforeImage, afterImage, takenImage))
+        return `${property.name} has another result`;
+    }
+  }
   return undefined;
+}
+
+/** Makes equal entries of states one object, as in the engine. Step properties often compare them with `===`. */
+function interning(layout: Layout): (state: unknown) => Now<unknown> {
+  const known = new Map<string, Value>();
+  return (state) => {
+    const entries = entriesOf(layout, state);
+    return stateOf(layout, (component) => {
+      const key = canonical(entries[component]!);
+      if (!known.has(key)) known.set(key, entries[component]!);
+      return known.get(key)!;
+    }) as Now<unknown>;
+  };
 }
 
 /** The keys of the successors for each action, sorted. */

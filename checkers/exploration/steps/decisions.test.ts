@@ -21,7 +21,7 @@ async function exploreWith(nodesMax: number): Promise<readonly [states: number, 
     begun++;
     forget();
   };
-  const search = new DepthFirst(program, makeSharedMemory(values, program.shared), {
+  const search = new DepthFirst(program, makeSharedMemory(values, program.knowledge.buffer), {
     deadlock: false,
     memoryBytesMax: 2 ** 30,
     depthMax: Number.POSITIVE_INFINITY,

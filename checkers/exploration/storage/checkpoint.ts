@@ -16,9 +16,9 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { InputError, OperationError } from "../../../model/errors.ts";
-import type { Model } from "../../../model/specification/index.ts";
+import { fixedLists, hashText, parameterFunctions, type Model } from "../../../model/specification/index.ts";
+import { attempt } from "../steps/attempt.ts";
 import { chunkField, type Frontier } from "./frontier.ts";
-import { hashText } from "../../../model/specification/index.ts";
 import { growTo } from "../states/growable-memory.ts";
 import { word, type SharedMemory } from "./shared-memory.ts";
 import { chunkFile, runFile } from "./spill.ts";
@@ -41,6 +41,8 @@ export interface ExplorationIdentity {
   readonly deadlock: boolean;
   /** A hash of the model's code. */
   readonly signature: string;
+  /** A hash of its initial states, parameter lists, witnesses, ghosts and identities. */
+  readonly structure: string;
 }
 
 export function identityOf(
@@ -56,6 +58,7 @@ export function identityOf(
     view: options.view,
     deadlock: options.deadlock,
     signature: signatureOf(model),
+    structure: structureOf(model),
   };
 }
 
@@ -69,7 +72,25 @@ export function signatureOf(model: Model<unknown>): string {
     String(model.constraint),
     ...(model.temporalProperties ?? []).map(({ name, from, to }) => `${name} ${String(from)} ${String(to)}`),
   ];
-  const { lo, hi } = hashText(texts.join("\n"));
+  return digestOf(texts.join("\n"));
+}
+
+function structureOf(model: Model<unknown>): string {
+  const { initial, actions, invariants, stepProperties, witnesses, ghosts, identities } = model;
+  const declared = [
+    initial,
+    actions.map((action) => parameterFunctions(action)?.map(String) ?? fixedLists(action)),
+    invariants?.map(({ parameters }) => parameters),
+    stepProperties?.map(({ parameters }) => parameters),
+    witnesses?.map(({ name, seen }) => [name, String(seen)]),
+    ghosts,
+    identities,
+  ];
+  return digestOf(attempt("an initial state or a parameter", undefined, () => JSON.stringify(declared)));
+}
+
+function digestOf(text: string): string {
+  const { lo, hi } = hashText(text);
   return `${(hi >>> 0).toString(16)}${(lo >>> 0).toString(16).padStart(8, "0")}`;
 }
 

@@ -8,10 +8,7 @@ const stride = 2;
 /** The frontiers of two workers on one memory, and a way to fill a chunk of theirs. */
 function twoWorkers(): readonly [Frontier, Frontier] {
   const buffer = (): SharedArrayBuffer => growable(2 ** 10, 2 ** 16);
-  const memory = makeSharedMemory(buffer(), {
-    knowledge: buffer(),
-    projections: buffer(),
-  });
+  const memory = makeSharedMemory(buffer(), buffer());
   const of = (worker: number): Frontier =>
     new Frontier(memory, {
       worker,

@@ -73,15 +73,9 @@ export interface SharedMemory {
   readonly coverage: SharedArrayBuffer;
   /** See `Knowledge`. */
   readonly knowledge: SharedArrayBuffer;
-  /** See `Projections`. */
-  readonly projections: SharedArrayBuffer;
 }
 
-export function makeSharedMemory(
-  values: SharedArrayBuffer,
-  learnt: Pick<SharedMemory, "knowledge" | "projections">,
-): SharedMemory {
-  const { knowledge, projections } = learnt;
+export function makeSharedMemory(values: SharedArrayBuffer, knowledge: SharedArrayBuffer): SharedMemory {
   const small = 2 ** 16;
   return {
     control: new SharedArrayBuffer(4 * word.count),
@@ -96,7 +90,6 @@ export function makeSharedMemory(
     diskChunks: [growable(small, 2 ** 28), growable(small, 2 ** 28)],
     coverage: growable(small, 2 ** 30),
     knowledge,
-    projections,
   };
 }
 
