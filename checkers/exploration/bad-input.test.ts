@@ -261,6 +261,7 @@ describe("a checkpoint", () => {
 
   it("of a model with other witnesses, initial states or parameter lists is refused", async () => {
     const model = buildModel(zabModel, { parameters });
+    await explore(model, { checkpoint: folder, depthMax: 8 });
     const changes: readonly Partial<Model<unknown>>[] = [
       { witnesses: model.witnesses!.slice(1) },
       { initial: [...model.initial, ...model.initial] },

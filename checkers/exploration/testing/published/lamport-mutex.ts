@@ -35,6 +35,8 @@ export function lamportMutex(options: {
   readonly processes: number;
   readonly clockMax: number;
   readonly fairness: "none" | "each step but requests" | "some step but requests";
+  /** Also check TypeOK, which reads the whole state. */
+  readonly checksTypes?: boolean;
 }): Model<unknown> {
   const { processes, clockMax, fairness } = options;
   const all = clients(processes, { symmetric: false });
@@ -87,6 +89,21 @@ export function lamportMutex(options: {
     next.acknowledged[self] = setOf();
   });
 
+  const areProcesses = (set: FiniteSet<Client>): boolean => set.every((process) => place(process) >= 0);
+  const TypeOK = invariant(
+    "TypeOK",
+    ({ clock, requests, acknowledged, network, critical }) =>
+      areProcesses(critical) &&
+      all.members.every(
+        (p) =>
+          clock[p] > 0 &&
+          areProcesses(acknowledged[p]) &&
+          all.members.every(
+            (q) => requests[p][q] >= 0 && network[p][q].every((message) => message.clock >= 0),
+          ),
+      ),
+  );
+
   const answers = [ReceiveRequest, ReceiveAck, ReceiveRelease, Enter, Exit];
   return opaque({
     name: "lamport-mutex",
@@ -109,7 +126,10 @@ export function lamportMutex(options: {
         : fairness === "some step but requests"
           ? [weakFairness(answers)]
           : answers.map((answer) => weakFairness([answer], (...parameters) => parameters)),
-    invariants: [invariant("Exclusion", ({ critical }) => critical.size <= 1)],
+    invariants: [
+      invariant("Exclusion", ({ critical }) => critical.size <= 1),
+      ...(options.checksTypes === true ? [TypeOK] : []),
+    ],
     temporalProperties: [
       leadsTo(
         "WhoAsksEnters",

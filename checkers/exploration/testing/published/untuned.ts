@@ -11,9 +11,11 @@ const ports = {
   ewd998: () => terminationDetection({ nodes: 3, most: 3, isFair: false }),
   "readers-writers": () => readersWriters(4),
   "sliding-puzzle": () => slidingPuzzle(klotski),
+  "lamport-mutex-typed": () =>
+    lamportMutex({ processes: 3, clockMax: 6, fairness: "none", checksTypes: true }),
   // Larger bounds, in which start-up and compilation matter less.
   "lamport-mutex-large": () => lamportMutex({ processes: 3, clockMax: 10, fairness: "none" }),
-  "ewd998-large": () => terminationDetection({ nodes: 3, most: 5, isFair: false }),
+  "ewd998-large": () => terminationDetection({ nodes: 3, most: 4, isFair: false }),
   "sliding-puzzle-large": () => slidingPuzzle(["abbc", "abbc", "deef", "dghf", "i   "]),
 };
 
