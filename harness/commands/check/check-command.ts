@@ -2,7 +2,7 @@ import type { Format } from "../../../checkers/index.ts";
 import { isWholeHistory } from "../../../checkers/readers/index.ts";
 import { worst } from "../../../checkers/verdict.ts";
 import { InputError, OperationError } from "../../../model/errors.ts";
-import { outcomeOf, type CheckedFile } from "./checked-file.ts";
+import { outcomeOf, type FileOutcome } from "./file-outcome.ts";
 import { initialLine } from "./initial-value.ts";
 import { notJudged } from "./not-judged.ts";
 import { runWithServers } from "./run-beside.ts";
@@ -24,7 +24,7 @@ export async function checkFiles(files: readonly string[], flags: CheckFlags): P
     process.exitCode = code;
     return;
   }
-  const checked: CheckedFile[] = [];
+  const checked: FileOutcome[] = [];
   let failure: number | undefined;
   for (const file of files) {
     try {
@@ -37,7 +37,7 @@ export async function checkFiles(files: readonly string[], flags: CheckFlags): P
       const nothing = { seconds: 0, readSeconds: 0, operations: 0, warnings: [], checks: [] };
       checked.push({ file, verdict: "unknown", error: error.message, ...nothing });
     }
-    if (flags.json !== true) printChecked(checked.at(-1) as CheckedFile, files.length > 1);
+    if (flags.json !== true) printChecked(checked.at(-1) as FileOutcome, files.length > 1);
   }
   const verdict = worst(checked.map((one) => one.verdict));
   if (flags.json === true) {
@@ -58,14 +58,14 @@ export async function checkFiles(files: readonly string[], flags: CheckFlags): P
 const zookeeperNames: ReadonlySet<string | undefined> = new Set(["zookeeper", "znodes"]);
 
 /** ZooKeeper's promises are judged without loading the events into memory, unless a report needs them. */
-async function checkFile(file: string, flags: CheckFlags): Promise<CheckedFile> {
+async function checkFile(file: string, flags: CheckFlags): Promise<FileOutcome> {
   const isInPlace = zookeeperNames.has(flags.as) && flags.report === undefined && flags.initial === undefined;
   return isInPlace && isWholeHistory(file, flags.format as Format | "auto")
     ? checkInPlace(file)
     : (await import("./check-in-memory.ts")).checkInMemory(file, flags);
 }
 
-async function checkInPlace(file: string): Promise<CheckedFile> {
+async function checkInPlace(file: string): Promise<FileOutcome> {
   const { judgeZookeeper, readZookeeperFile } = await import("../../../checkers/zookeeper/index.ts");
   const began = performance.now();
   const { history, operations, warnings: found } = readZookeeperFile(file);
@@ -85,7 +85,7 @@ async function checkInPlace(file: string): Promise<CheckedFile> {
   };
 }
 
-function printChecked(checked: CheckedFile, isOneOfMany: boolean): void {
+function printChecked(checked: FileOutcome, isOneOfMany: boolean): void {
   const { file, read, format, operations, seconds, initial, error } = checked;
   if (isOneOfMany) print(`${file}: ${error === undefined ? checked.verdict : "not judged"}`);
   if (error !== undefined) return;

@@ -3,7 +3,7 @@ import { readHistory } from "../../../checkers/readers/index.ts";
 import { withSameCauses } from "../../../checkers/same-cause.ts";
 import { worst } from "../../../checkers/verdict.ts";
 import { plainVerdict } from "../../terminal/verdicts.ts";
-import { outcomeOf, type CheckedFile } from "./checked-file.ts";
+import { outcomeOf, type FileOutcome } from "./file-outcome.ts";
 import { withDeepValue } from "./deep-values.ts";
 import { namedByLine } from "./event-lines.ts";
 import type { CheckFlags } from "./flags.ts";
@@ -12,7 +12,7 @@ import { judge } from "./judges.ts";
 import { runWithServers } from "./run-beside.ts";
 
 /** Reads all events of a history into memory and judges them. Throws InputError if the file is not such a history. */
-export async function checkInMemory(file: string, flags: CheckFlags): Promise<CheckedFile> {
+export async function checkInMemory(file: string, flags: CheckFlags): Promise<FileOutcome> {
   const began = performance.now();
   const history = await readHistory(file, flags.format as Format | "auto");
   const readSeconds = (performance.now() - began) / 1000;
@@ -39,7 +39,7 @@ async function checkHistory(
   history: FileHistory,
   flags: CheckFlags,
   run: string | undefined,
-): Promise<Pick<CheckedFile, "verdict" | "seconds" | "initial" | "warnings" | "checks">> {
+): Promise<Pick<FileOutcome, "verdict" | "seconds" | "initial" | "warnings" | "checks">> {
   const start = performance.now();
   const { verdicts, initial, warnings: noted = [] } = await judge(history, flags);
   const seconds = (performance.now() - start) / 1000;

@@ -3,7 +3,7 @@ import { worst } from "../../../checkers/verdict.ts";
 import type { InitialValue } from "./initial-value.ts";
 
 /** The outcome for one file. */
-export interface CheckedFile {
+export interface FileOutcome {
   readonly file: string;
   /** For a directory: the history file that was read. */
   readonly read?: string;
