@@ -1,6 +1,7 @@
 import { Coverage } from "../storage/coverage.ts";
 import type { ViolatingStep } from "./expansion.ts";
 import { leastFingerprint } from "../states/fingerprints.ts";
+import { checkSymmetry } from "../states/symmetry.ts";
 import { Heaps } from "../storage/heap-limit.ts";
 import { located, type Path } from "./paths.ts";
 import type { Program } from "./program.ts";
@@ -37,6 +38,9 @@ interface Node {
   readonly before: Node | undefined;
   readonly instance: number;
 }
+
+/** The number of states at the beginning in which symmetry is checked. */
+const symmetryStates = 128;
 
 /** The common part of searches that follow one path at a time. */
 abstract class Sequential {
@@ -119,6 +123,19 @@ abstract class Sequential {
     return stays ? next : undefined;
   }
 
+  /** Checks whether the model is as symmetric as it claims: in the first states, then at every power of two. */
+  #sampleSymmetry({ row }: Node): void {
+    const { program } = this;
+    const { permutations } = program.fingerprints;
+    const turn = this.visited.distinct;
+    if (permutations.length === 1 || (turn > symmetryStates && (turn & (turn - 1)) !== 0)) return;
+    checkSymmetry(
+      program.model,
+      program.stateOf(row, 0),
+      permutations[1 + (turn % (permutations.length - 1))]!,
+    );
+  }
+
   /** Adds a state. Returns true if it is new. */
   protected add(node: Node): boolean {
     const { program, visited } = this;
@@ -133,6 +150,7 @@ abstract class Sequential {
     if (!visited.add(lo, hi)) return false;
     this.control[word.distinct]! += 1;
     this.control[word.inTable]! += 1;
+    if (this.finding === undefined) this.#sampleSymmetry(node);
     if (node.depth > this.depth) this.control[word.level] = this.depth = node.depth;
     return true;
   }

@@ -55,7 +55,7 @@ it("refuses too many permutations", () => {
   expect(() => symmetriesOf(modelWith([[8, true]]))).toThrow(/40,320 permutations/);
 });
 
-it("refuses a step property or a constraint that distinguishes symmetric identities", async () => {
+it.each(["breadth-first", "depth-first"] as const)("refuses asymmetric conditions, %s", async (mode) => {
   type State = { count: PerServer<number> };
   const { action, stepProperty } = vocabulary<State>();
   const both = servers(2, { symmetric: true });
@@ -66,10 +66,20 @@ it("refuses a step property or a constraint that distinguishes symmetric identit
   const initial = [{ count: table(both, () => 0) }];
   const model = { name: "counters", parameters: {}, identities: [both], initial, actions: [Count] };
   const exploreWith = (more: Partial<Model<State>>) =>
-    explore(opaque<State>({ ...model, ...more }), { symmetry: true });
+    explore(opaque<State>({ ...model, ...more }), { symmetry: true, mode });
   const Small = stepProperty("Small", (_, after) => after.count[second] < 2);
   await expect(exploreWith({ stepProperties: [Small] })).rejects.toThrow("Small has another result");
   await expect(exploreWith({ constraint: (now) => now.count[second] < 2 })).rejects.toThrow(
     "the constraint has another result",
   );
+  await expect(
+    exploreWith({ recoverable: [{ name: "Counts", to: (now) => now.count[second] > 0 }] }),
+  ).rejects.toThrow("Counts has another result");
+  const fails = (): never => {
+    throw new Error("is broken");
+  };
+  await expect(exploreWith({ recoverable: [{ name: "Fails", to: fails }] })).rejects.toMatchObject({
+    message: expect.stringContaining("is broken"),
+    hint: "correct the model",
+  });
 });

@@ -69,7 +69,14 @@ export class SymmetryError extends ModelError {
  */
 export function checkSymmetry(model: Model<unknown>, state: unknown, permutation: Permutation): void {
   const image = permuteState(state, permutation);
-  const told = whatDiffers(model, state, image, permutation);
+  let told: string | undefined;
+  try {
+    told = whatDiffers(model, state, image, permutation);
+  } catch (error) {
+    if (error instanceof ModelError) throw error;
+    const reason = error instanceof Error ? error.message : String(error);
+    throw new ModelError(`a condition failed during the check of symmetry: ${reason}`, { cause: error });
+  }
   if (told === undefined) return;
   const moved = [...permutation].filter(([from, to]) => from !== to);
   const renaming = moved.map(([from, to]) => `${nameOf(from)} for ${nameOf(to)}`).join(", ");
@@ -88,8 +95,12 @@ function whatDiffers(
     const said = judgeState(invariant, state as Now<unknown>);
     if (said !== judgeState(invariant, image as Now<unknown>)) return `${invariant.name} has another result`;
   }
-  for (const { name, seen } of model.witnesses ?? []) {
-    if (seen(state as Now<unknown>) !== seen(image as Now<unknown>)) return `${name} has another result`;
+  const conditions = [
+    ...(model.witnesses ?? []).map(({ name, seen }) => ({ name, test: seen })),
+    ...(model.recoverable ?? []).flatMap(({ name, from, to }) => [from, to].map((test) => ({ name, test }))),
+  ];
+  for (const { name, test } of conditions) {
+    if (test?.(state as Now<unknown>) !== test?.(image as Now<unknown>)) return `${name} has another result`;
   }
   const ofState = byAction(model, state, permutation);
   const ofImage = byAction(model, image, undefined);
