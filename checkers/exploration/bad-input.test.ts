@@ -269,7 +269,10 @@ describe("a checkpoint", () => {
       { invariants: model.invariants!.with(0, { ...model.invariants![0]!, parameters: [[0]] }) },
     ];
     for (const change of changes)
-      await expect(explore({ ...model, ...change }, { resume: folder })).rejects.toThrow("structure differs");
+      await expect(explore({ ...model, ...change }, { resume: folder })).rejects.toMatchObject({
+        message: expect.stringContaining("structure differs"),
+        hint: "start over without --resume",
+      });
     expect((await explore(model, { resume: folder, depthMax: 9 })).depth).toBe(9);
   });
 

@@ -357,14 +357,20 @@ function readHeader(directory: string): Header {
   return it as Header;
 }
 
+/** Names for the fields of an identity whose values mean nothing to users. */
+const internalFields: { readonly [field: string]: string } = {
+  engine: "zabcheck's engine",
+  signature: "the model's code",
+  structure: "the model's structure",
+};
+
 function checkIdentity(directory: string, header: Header, identity: ExplorationIdentity): void {
   const before = header.identity as unknown as Record<string, unknown>;
   for (const [field, value] of Object.entries(identity)) {
     if (before[field] === value) continue;
-    const what =
-      field === "signature" ? "the model's code" : field === "engine" ? "zabcheck's engine" : field;
+    const what = internalFields[field] ?? field;
     const hint =
-      field === "signature" || field === "engine"
+      field in internalFields
         ? "start over without --resume"
         : `there it is ${show(before[field])}, here ${show(value)}`;
     throw new InputError(
