@@ -26,18 +26,20 @@ test.skipIf(docker.reason !== undefined)(
           "server-2",
           "side",
           `perl -e 'use Socket; socket(S, AF_INET, SOCK_STREAM, 0);
-            print connect(S, pack_sockaddr_in(${port}, inet_aton("${address}"))) ? "accepted" : "$!"'`,
+            print connect(S, pack_sockaddr_in(${port}, inet_aton("${address}"))) ? "accepted" : "$!";
+            $SIG{PIPE} = "IGNORE"; syswrite(S, "test")'`,
         );
       await cluster.apply({ kind: "kill", servers: ["server-1"] });
       for (const port of [2888, 3888]) {
         expect(await dial(port)).toBe("Connection refused");
+        // Server 2 also connects to the election port, so the listener waits for our own connection.
         const listening = inside(
           cluster,
           "server-1",
           "side",
           `perl -e 'use Socket; socket(S, AF_INET, SOCK_STREAM, 0); setsockopt(S, SOL_SOCKET, SO_REUSEADDR, 1);
             bind(S, pack_sockaddr_in(${port + 20_000}, INADDR_ANY)) or die; listen(S, 1);
-            alarm 20; accept(C, S); print "arrived"'`,
+            alarm 20; do { accept(C, S); sysread(C, $said, 4) } until $said eq "test"; print "arrived"'`,
         );
         await until(async () => (await dial(port)) === "accepted", `way from ${port} to a port of no server`);
         expect(await listening).toBe("arrived");
