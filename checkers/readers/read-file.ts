@@ -38,7 +38,7 @@ export async function readerOf(format: Format): Promise<(file: string) => Histor
   }
 }
 
-/** Parses one value in EDN, and loads the parser for that. Throws EdnError. */
+/** Loads the EDN parser and parses one value. Throws EdnError. */
 export async function readEdnValue(text: string): Promise<Json> {
   return (await import("./edn.ts")).parseEdn(text);
 }

@@ -2,7 +2,7 @@ import type { Ids } from "../states/packing.ts";
 import { Novelty } from "../steps/novelty.ts";
 import type { Trie } from "../steps/trie.ts";
 
-/** A condition becomes direct if at least this share of the questions to it are about a new combination of values. */
+/** A condition becomes direct if at least this share of its lookups have a new combination of values. */
 const directShare = 1 / 3;
 /** The choice is made after this many evaluations, and again whenever their number has doubled. */
 const firstChoice = 2000;
@@ -17,7 +17,7 @@ export class Outcomes {
   readonly #trie: Trie;
   readonly #novelty: Novelty = new Novelty(1, 0);
   #isDirect = false;
-  /** The number of questions since the last choice. */
+  /** The number of lookups since the last choice. */
   #asked = 0;
   #evaluations = 0;
   #nextChoice = firstChoice;
@@ -36,7 +36,7 @@ export class Outcomes {
     return this.isDirect ? 0 : this.#trie.find(this.root, ids);
   }
 
-  /** Counts a question that the caller has answered from the trie, without `find`. */
+  /** Counts a lookup that the caller has made in the trie, without `find`. */
   noteFound(): void {
     this.#asked++;
   }

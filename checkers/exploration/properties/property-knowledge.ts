@@ -1,3 +1,4 @@
+/** A read or a flag is `set` first, and `counted` once the version has changed for it. */
 const mark = { none: 0, set: 1, counted: 2 } as const;
 
 /**

@@ -311,8 +311,8 @@ export function stutteringPredicates(model: Model<unknown>, parts: readonly Part
 }
 
 /**
- * A property on steps that change nothing, for each of these actions. It is false if it fails with an error: the model may
- * have no such step, and checking all real steps shows whether it has.
+ * Judges a property on a step that changes nothing, for each of these actions. False means that all real steps must be
+ * checked. An error also gives false, because the model may never take such a step.
  */
 function stutteringOf({ judge, namesAction }: Part, all: readonly Taken[]): Predicate["judge"] {
   // A property can look at the action without naming it: `(...all) => ...`.

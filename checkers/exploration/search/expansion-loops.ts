@@ -73,7 +73,7 @@ export function selectNoted(
 }
 
 /**
- * Closes the gaps of fingerprints whose low half was set to 0. Writes the earlier positions of the others into `kept`, and
+ * Removes the fingerprints whose low half was set to 0. Writes the earlier positions of the others into `kept`, and
  * returns how many there are.
  */
 export function dropCleared(

@@ -97,7 +97,7 @@ export class Program {
     const steps = model.stepProperties ?? [];
     const parts = steps.reduce((sum, { parameters }) => sum + parameters.length, 0);
     const flags = firstFlag + stepFlags * steps.length;
-    // One more predicate is the constraint.
+    // The constraint needs one more predicate.
     this.knowledge = new Knowledge(ofStates.length + parts + 1, components, flags, options.knowledge);
     const { knowledge } = this;
     const startOfSteps = ofStates.length;

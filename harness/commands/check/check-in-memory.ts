@@ -46,7 +46,7 @@ async function checkHistory(
   const tested = wasAnswered(history) ? verdicts : verdicts.map(untested);
   const { verdict: ofHistory, warnings } = outcomeOf(history.file, tested, [...history.warnings, ...noted]);
   const ofServers = run === undefined ? undefined : await judgeRun(run, history, tested);
-  // From here on, violations are explained: on a verdict's first reading.
+  // A violation is explained when its verdict is first read, which happens below.
   const found = withSameCauses([...tested, ...(ofServers?.verdicts ?? [])]);
   const all = ofServers?.explain(found) ?? found;
   const verdict = worst([ofHistory, ...all.slice(tested.length).map((each) => each.verdict)]);
