@@ -1,7 +1,8 @@
-import { expect, it } from "vitest";
-import { disabled, opaque, project, update, vocabulary, type Now } from "../../../model/index.ts";
+import { expect, it, vi } from "vitest";
+import { disabled, opaque, project, update, vocabulary, type Model, type Now } from "../../../model/index.ts";
 import { explore } from "../explore.ts";
 import { exploreNaively } from "../testing/slow-twin.ts";
+import { Predicates } from "./predicates.ts";
 
 interface State {
   age: number;
@@ -20,14 +21,9 @@ const actions = [
   action("Add", [[]], (now, next) => (project(now, "sum", isSmall) ? update(next, "sum", addOne) : disabled)),
 ];
 
-it.each<[string, (now: Now<State>) => boolean]>([
-  ["a variable only in late states", (now) => now.age < 8 || !now.flag],
-  ["what an effect writes, and then something else", (now) => !now.flag || now.age < 8],
-  ["what an effect projects and updates", (now) => now.sum < 8],
-  ["only what an effect writes", (now) => now.age < 8],
-])("applies a constraint that reads %s", async (_, constraint) => {
+function bounded(constraint: (now: Now<State>) => boolean): Model<unknown> {
   const initial = [{ age: 0, sum: 0, flag: false }];
-  const model = opaque<State>({
+  return opaque<State>({
     name: "bounded",
     parameters: {},
     identities: [],
@@ -35,6 +31,21 @@ it.each<[string, (now: Now<State>) => boolean]>([
     actions,
     constraint,
   });
+}
+
+it.each<[string, (now: Now<State>) => boolean]>([
+  ["a variable only in late states", (now) => now.age < 8 || !now.flag],
+  ["what an effect writes, and then something else", (now) => !now.flag || now.age < 8],
+  ["what an effect projects and updates", (now) => now.sum < 8],
+  ["only what an effect writes", (now) => now.age < 8],
+])("applies a constraint that reads %s", async (_, constraint) => {
+  const model = bounded(constraint);
   const { generated, distinct } = exploreNaively(model);
   expect(await explore(model)).toMatchObject({ generated, distinct });
+});
+
+it("skips the constraint for steps that cannot leave it", async () => {
+  using asked = vi.spyOn(Predicates.prototype, "constraint");
+  const { distinct } = await explore(bounded((now) => now.age < 8));
+  expect(asked.mock.calls.length).toBeLessThan(distinct / 2);
 });
