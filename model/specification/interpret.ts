@@ -15,9 +15,10 @@ export interface Successor<State> {
 
 /** Every successor, in the order of the actions and of their parameters. Throws ModelError where the model does. */
 export function successors<State>(model: Model<State>, state: State): Successor<State>[] {
+  const copy = copier(state as Value);
   return model.actions.flatMap((action) => {
     return parameterLists(action, state as Now<State>).flatMap((parameters) => {
-      const next = take(action, state, parameters);
+      const next = takeInto(copy() as State, action, state, parameters);
       return next === undefined ? [] : [{ action: action.name, parameters, state: next }];
     });
   });
@@ -29,7 +30,15 @@ export function take<State>(
   state: State,
   parameters: readonly Value[],
 ): State | undefined {
-  const next = draft(state);
+  return takeInto(draft(state), action, state, parameters);
+}
+
+function takeInto<State>(
+  next: State,
+  action: Action<State>,
+  state: State,
+  parameters: readonly Value[],
+): State | undefined {
   let taken: boolean;
   try {
     taken = isTaken(action.effect(state as Now<State>, next, ...parameters));
@@ -44,14 +53,22 @@ export function take<State>(
 
 /** A copy that has its own tables and shares all other values. */
 export function draft<State>(state: State): State {
-  return copyTables(state as Value) as State;
+  return copier(state as Value)() as State;
 }
 
-function copyTables(value: Value, depth: number = 0): Value {
-  if (typeof value !== "object" || value === null) return value;
-  if (depth > 0 && !isTable(value)) return value;
+/** Makes drafts of one value. It looks for the tables only once, because that costs far more than copying them. */
+function copier(value: Value): () => Value {
+  if (typeof value !== "object" || value === null) return () => value;
   const entries = Object.entries(value as { readonly [name: string]: Value });
-  return Object.fromEntries(entries.map(([name, entry]) => [name, copyTables(entry, depth + 1)]));
+  const original = Object.fromEntries(entries);
+  const tables = entries
+    .filter(([, entry]) => isTable(entry))
+    .map(([name, entry]) => ({ name, copy: copier(entry) }));
+  return () => {
+    const made = { ...original };
+    for (const { name, copy } of tables) made[name] = copy();
+    return made;
+  };
 }
 
 /** Whether a value is a table of identities. A variable that is one is split into its entries. */

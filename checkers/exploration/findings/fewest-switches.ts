@@ -90,11 +90,13 @@ class Levels {
     const { transitions, stride } = this.#program;
     const walk = new Walk(transitions);
     const next = new Map<number, Reached>();
+    const after = new Int32Array(stride);
     for (const { row, ways } of this.#level.values()) {
+      if (this.size > statesMax) return;
       const enabled = walk.run(row, 0, stride, 1);
       for (let i = 0; i < enabled; i++) {
         const at = walk.effects[i]!;
-        const after = row.slice();
+        after.set(row);
         transitions.effects.replay(at, after, 0);
         const instance = transitions.effects.records[at + field.instance]!;
         if (isLast && this.#kind !== "deadlock") {
@@ -108,7 +110,7 @@ class Levels {
           if (this.#seen.has(key) || !this.#program.predicates.constraint(this.#program.idsOf(after, 0)))
             continue;
           this.#seen.add(key);
-          reached = { row: after, ways: [] };
+          reached = { row: after.slice(), ways: [] };
           next.set(key, reached);
         }
         for (const way of ways) keepBest(reached.ways, this.#after(way, instance));

@@ -11,6 +11,7 @@ import {
   type Identity,
   type Model,
   type Now,
+  type Successor,
   type Value,
 } from "../../../model/specification/index.ts";
 import type { Permutation } from "./fingerprints.ts";
@@ -102,8 +103,14 @@ function whatDiffers(
   for (const { name, test } of conditions) {
     if (test?.(state as Now<unknown>) !== test?.(image as Now<unknown>)) return `${name} has another result`;
   }
-  const ofState = byAction(model, state, permutation);
-  const ofImage = byAction(model, image, undefined);
+  const steps = successors(model, state);
+  const images = steps.map((step) => ({
+    action: step.action,
+    parameters: permute(step.parameters, permutation),
+    state: permuteState(step.state, permutation),
+  }));
+  const ofState = byAction(images);
+  const ofImage = byAction(successors(model, image));
   for (const { name } of model.actions) {
     const [expected, found] = [ofState.get(name) ?? [], ofImage.get(name) ?? []];
     if (expected.length !== found.length) {
@@ -111,24 +118,25 @@ function whatDiffers(
     }
     if (expected.some((key, index) => key !== found[index])) return `${name} leads to other states`;
   }
-  return whatDiffersInSteps(model, state, image, permutation);
+  return whatDiffersInSteps(model, { state, steps }, { state: image, steps: images });
 }
 
-function whatDiffersInSteps(
-  model: Model<unknown>,
-  state: unknown,
-  image: unknown,
-  permutation: Permutation,
-): string | undefined {
+interface Expanded {
+  readonly state: unknown;
+  readonly steps: readonly Successor<unknown>[];
+}
+
+/** Each step of `image` is the permuted step at the same position of `original`. */
+function whatDiffersInSteps(model: Model<unknown>, original: Expanded, image: Expanded): string | undefined {
   const intern = interning(layoutOf(model));
-  const [before, beforeImage] = [intern(state), intern(image)];
-  for (const { action, parameters, state: next } of successors(model, state)) {
-    const [after, afterImage] = [intern(next), intern(permuteState(next, permutation))];
+  const [before, beforeImage] = [intern(original.state), intern(image.state)];
+  for (const [index, { state: next, ...taken }] of original.steps.entries()) {
+    const { state: nextImage, ...takenImage } = image.steps[index]!;
+    const [after, afterImage] = [intern(next), intern(nextImage)];
     if (model.constraint?.(after) !== model.constraint?.(afterImage))
       return "the constraint has another result";
-    const takenImage = { action, parameters: permute(parameters, permutation) };
     for (const property of model.stepProperties ?? []) {
-      const said = judgeStep(property, before, after, { action, parameters });
+      const said = judgeStep(property, before, after, taken);
       if (said !== judgeStep(property, beforeImage, afterImage, takenImage))
         return `${property.name} has another result`;
     }
@@ -150,14 +158,10 @@ function interning(layout: Layout): (state: unknown) => Now<unknown> {
 }
 
 /** The keys of the successors for each action, sorted. */
-function byAction(
-  model: Model<unknown>,
-  state: unknown,
-  permutation: Permutation | undefined,
-): ReadonlyMap<string, readonly string[]> {
+function byAction(steps: readonly Successor<unknown>[]): ReadonlyMap<string, readonly string[]> {
   const keys = new Map<string, string[]>();
-  for (const { action, state: after } of successors(model, state)) {
-    const key = stateKey(permutation === undefined ? after : permuteState(after, permutation));
+  for (const { action, state } of steps) {
+    const key = stateKey(state);
     const group = keys.get(action);
     if (group === undefined) keys.set(action, [key]);
     else group.push(key);
