@@ -38,6 +38,8 @@ const config: ViteUserConfigFnObject = defineConfig(({ mode }) => ({
     testTimeout: 120_000,
     hookTimeout: 60_000,
     maxWorkers: 3,
+    // A new process for each file would load and compile the same modules more than 200 times.
+    isolate: false,
     sequence: { sequencer: SlowFirst },
   },
 }));

@@ -88,7 +88,8 @@ export type ServerRole = "leader" | "follower" | "observer" | "standalone" | "no
 
 /** Whether a kind of fault is supported, and by what means, or why not. */
 export type Support =
-  { readonly supported: true; readonly how: string } | { readonly supported: false; readonly reason: string };
+  | { readonly supported: true; readonly how: string }
+  | { readonly supported: false; readonly reason: string };
 
 /**
  * An ensemble under test. Faults accumulate until they are undone. `undo` is idempotent, and `heal` undoes all

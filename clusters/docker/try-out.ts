@@ -45,7 +45,8 @@ export async function tryOut(
     id = container.id;
     await container.start();
     const ended = (await Promise.race([container.wait(), afterMs(trialMsMax)])) as
-      { StatusCode: number } | undefined;
+      | { StatusCode: number }
+      | undefined;
     const output = String(await container.logs({ stdout: true, stderr: true })).slice(-outputCharsMax);
     if (ended === undefined) return { code: -1, output: `no end within ${trialMsMax} ms: ${output}` };
     return { code: ended.StatusCode, output };

@@ -4,7 +4,16 @@ import type { Zxid } from "../../model/index.ts";
 import type { ServerRole } from "../cluster.ts";
 
 export type FourLetterWord =
-  "srvr" | "ruok" | "mntr" | "stat" | "conf" | "cons" | "isro" | "wchs" | "dump" | "envi";
+  | "srvr"
+  | "ruok"
+  | "mntr"
+  | "stat"
+  | "conf"
+  | "cons"
+  | "isro"
+  | "wchs"
+  | "dump"
+  | "envi";
 
 export interface FourLetterOptions {
   readonly host: string;
@@ -16,7 +25,8 @@ export interface FourLetterOptions {
 }
 
 export type FourLetterReply =
-  { readonly answered: true; readonly text: string } | { readonly answered: false; readonly reason: string };
+  | { readonly answered: true; readonly text: string }
+  | { readonly answered: false; readonly reason: string };
 
 /** Sends a server one of its four-letter words, or lines of another text protocol. Never throws: it is normal here that a server does not answer. */
 export function askServer(

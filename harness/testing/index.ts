@@ -98,7 +98,9 @@ async function install(folder: string): Promise<void> {
   const source = join(folder, "source");
   mkdirSync(source);
   const tsc = join(repository, "node_modules", ".bin", "tsc");
-  await execute(tsc, ["-p", "tsconfig.build.json", "--outDir", join(source, "dist")], { cwd: repository });
+  await execute(tsc, ["-p", "tsconfig.build.json", "--noCheck", "--outDir", join(source, "dist")], {
+    cwd: repository,
+  });
   const vite = join(repository, "node_modules", ".bin", "vite");
   await execute(vite, ["build", "results/page", "--outDir", join(source, "dist", "page")], {
     cwd: repository,

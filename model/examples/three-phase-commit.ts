@@ -28,7 +28,12 @@ type TransactionManagerState =
   | "Committed"
   | "NetworkPartitions";
 type ResourceManagerState =
-  "Initial" | "AcceptedCanCommit" | "AbortedTransaction" | "PreCommitted" | "Committed" | "NetworkPartitions";
+  | "Initial"
+  | "AcceptedCanCommit"
+  | "AbortedTransaction"
+  | "PreCommitted"
+  | "Committed"
+  | "NetworkPartitions";
 
 interface ThreePhase {
   rmStates: PerServer<ResourceManagerState>;

@@ -19,7 +19,13 @@ export interface TimedCall extends Call {
 }
 
 export type DataType =
-  "register" | "cas-register" | "set" | "queue" | "stack" | "priority-queue" | "append-list";
+  | "register"
+  | "cas-register"
+  | "set"
+  | "queue"
+  | "stack"
+  | "priority-queue"
+  | "append-list";
 
 /**
  * A sequential specification: what an object does when operations come one at a time.

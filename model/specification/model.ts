@@ -26,7 +26,9 @@ export type Effect<State, P extends readonly Value[]> = (
  * functions are faster if each reads only a part of the state, such as the messages of one server.
  */
 export type ParameterLists<State, P extends readonly Value[]> =
-  readonly P[] | ParametersOf<State, P> | readonly ParametersOf<State, P>[];
+  | readonly P[]
+  | ParametersOf<State, P>
+  | readonly ParametersOf<State, P>[];
 export type ParametersOf<State, P extends readonly Value[]> = (now: Now<State>) => Iterable<P>;
 
 export interface Action<State> {
@@ -157,7 +159,8 @@ export interface Presentation<State> {
 
 /** Something between two lanes of a diagram. `receive` and `lose` take the oldest message that is under way. */
 export type Traffic = { readonly from: string; readonly to: string } & (
-  { readonly kind: "send"; readonly text: string } | { readonly kind: "receive" | "lose" | "cut" }
+  | { readonly kind: "send"; readonly text: string }
+  | { readonly kind: "receive" | "lose" | "cut" }
 );
 
 /** A place to read on, in a publication or in the source of the modelled system. */

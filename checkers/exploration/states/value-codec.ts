@@ -8,7 +8,12 @@ import {
 
 /** A value as JSON: identities `{"#id": "s1"}`, sets `{"#set": [...]}`, tables of identities `{"#map": [[key, value], ...]}`. */
 export type EncodedValue =
-  null | boolean | number | string | readonly EncodedValue[] | { readonly [name: string]: EncodedValue };
+  | null
+  | boolean
+  | number
+  | string
+  | readonly EncodedValue[]
+  | { readonly [name: string]: EncodedValue };
 
 export function encodeValue(value: Value): EncodedValue {
   if (isIdentity(value)) return { "#id": nameOf(value) };

@@ -38,7 +38,9 @@ function assign(
 
 /** An order of the values' operations, or operations that rule out any; undefined where this can't be decided. */
 export type Arranged =
-  { readonly order: readonly number[] } | { readonly involved: readonly number[] } | undefined;
+  | { readonly order: readonly number[] }
+  | { readonly involved: readonly number[] }
+  | undefined;
 
 /** What differs between kinds of containers. */
 export interface ContainerKind {

@@ -79,7 +79,9 @@ function deadlines(
 }
 
 type Task =
-  { readonly from: number; readonly to: number } | { readonly emit: number } | { readonly empty: number };
+  | { readonly from: number; readonly to: number }
+  | { readonly emit: number }
+  | { readonly empty: number };
 
 function nest(
   values: readonly ValueLifetime[],

@@ -317,7 +317,14 @@ class World {
 }
 
 export type Damage =
-  "none" | "lost" | "twice" | "moved" | "elsewhere" | "retyped" | "without zxid" | "other zxid";
+  | "none"
+  | "lost"
+  | "twice"
+  | "moved"
+  | "elsewhere"
+  | "retyped"
+  | "without zxid"
+  | "other zxid";
 
 /** A plan for a history. One watch event can be lost, duplicated, moved or changed. */
 export interface Plan {

@@ -50,7 +50,8 @@ export function readerDecisions(path: string): ReaderDecisions {
 
 /** What the writer knows: what it writes at the moment. */
 export type WriterState =
-  { readonly phase: "idle" } | { readonly phase: "writing" | "creating"; readonly data: string };
+  | { readonly phase: "idle" }
+  | { readonly phase: "writing" | "creating"; readonly data: string };
 
 /** `write`: the command's tag becomes the configuration. */
 export type WriterDecisions = Decisions<WriterState, "write">;

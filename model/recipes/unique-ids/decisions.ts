@@ -9,7 +9,8 @@ import type { RecipeRequest, RecipeResult } from "../service/index.ts";
 
 /** What a client knows: the id that it was given last, once it was. */
 export type TakerState =
-  { readonly phase: "idle" | "taking" } | { readonly phase: "given"; readonly id: number };
+  | { readonly phase: "idle" | "taking" }
+  | { readonly phase: "given"; readonly id: number };
 
 export type TakerDecisions = Decisions<TakerState, "generate">;
 

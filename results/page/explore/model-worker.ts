@@ -14,7 +14,8 @@ export interface Asked {
 }
 
 export type Answered =
-  { readonly id: number; readonly answer: unknown } | { readonly id: number; readonly problem: string };
+  | { readonly id: number; readonly answer: unknown }
+  | { readonly id: number; readonly problem: string };
 
 addEventListener("message", ({ data }: MessageEvent<Asked>) => {
   const { id, call, given } = data;

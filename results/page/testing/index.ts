@@ -5,7 +5,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { chromium, type Browser, type Page } from "playwright-core";
-import { build } from "vite";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import {
   inlineEntry,
@@ -16,7 +15,10 @@ import {
   type PageFiles,
 } from "../../site/index.ts";
 
-const browserPath = process.env["CHROMIUM"] ?? "/usr/bin/chromium";
+/** The headless shell needs half the processor time, because it does not draw a browser's own controls. */
+const headlessShell = "/usr/bin/chromium-headless-shell";
+const browserPath =
+  process.env["CHROMIUM"] ?? (existsSync(headlessShell) ? headlessShell : "/usr/bin/chromium");
 const flags = [
   "--headless",
   "--no-sandbox",
@@ -64,7 +66,7 @@ export interface PageTests {
   written(look: Look, test: (seen: Seen) => Promise<void>): Promise<void>;
   /** Opens a self-contained file with this entry's data from the disk. */
   inlined(id: string, look: Look, test: (seen: Seen) => Promise<void>): Promise<void>;
-  /** A test in the browser. It is skipped if there is none; CHROMIUM names another than /usr/bin/chromium. */
+  /** A test in the browser. It is skipped if there is none; set CHROMIUM to the path of yours. */
   readonly test: (name: string, body: () => Promise<void>) => void;
 }
 
@@ -83,8 +85,10 @@ export function pageTests(): PageTests {
     if (!hasBrowser) return;
     const built = join(folder, "page");
     const isBuilt = process.env["MODE"] === "built";
-    if (!isBuilt)
+    if (!isBuilt) {
+      const { build } = await import("vite");
       await build({ root: fileURLToPath(new URL("..", import.meta.url)), build: { outDir: built } });
+    }
     files = isBuilt ? readPageFiles() : readPageFiles(built);
     browser = await chromium.launch({ executablePath: browserPath, args: flags });
   }, 900_000);

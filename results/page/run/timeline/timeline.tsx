@@ -172,7 +172,8 @@ export function Timeline(scene: Scene): ComponentChild {
 }
 
 type Tip = { readonly x: number; readonly y: number } & (
-  { readonly operation: number } | { readonly text: string }
+  | { readonly operation: number }
+  | { readonly text: string }
 );
 
 function bandText({ bands, messages, window }: Scene, width: number, { x, y }: CanvasPoint): string {
