@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { dieHard } from "../../model/examples/index.ts";
 import {
   each,
@@ -17,6 +17,7 @@ import {
 } from "../../model/index.ts";
 import { zabModel } from "../../model/zab/index.ts";
 import { buildModel, explore } from "./explore.ts";
+import { Heaps } from "./storage/heap-limit.ts";
 
 interface State {
   role: PerServer<string>;
@@ -237,6 +238,8 @@ it("refuses more workers than the machine can run", async () => {
 });
 
 it("reports unknown when memory runs out, and what was explored", async () => {
+  // The real heap also holds what other tests have left.
+  using _ = vi.spyOn(Heaps.prototype, "bytes", "get").mockReturnValue(30 * 2 ** 20);
   const result = await explore(zabModel, { memoryBytesMax: 100 * 2 ** 20 });
   expect(result.ending).toBe("memory");
   expect(result.distinct).toBeGreaterThan(1000);

@@ -23,7 +23,7 @@ async function exploreWith(nodesMax: number): Promise<readonly [states: number, 
   };
   const search = new DepthFirst(program, makeSharedMemory(values, program.knowledge.buffer), {
     deadlock: false,
-    memoryBytesMax: 2 ** 30,
+    memoryBytesMax: Number.POSITIVE_INFINITY,
     depthMax: Number.POSITIVE_INFINITY,
   });
   await search.run();
