@@ -1,28 +1,18 @@
 import { Command } from "commander";
 import {
   buildModel,
-  describePath,
-  traceOf,
   type Counterexample,
   type ExplorationOptions,
 } from "../../../checkers/exploration/index.ts";
 import { worst } from "../../../checkers/verdict.ts";
 import { InputError, type Model, type Parameters } from "../../../model/index.ts";
-import { ExplorationLog, renderRun, storeExploration, type KeptExploration } from "../../../results/index.ts";
+import type { ExplorationLog } from "../../../results/index.ts";
 import { exitWith, print, printJson, throwsWrongUsage } from "../../terminal/command-line.ts";
-import { hostOf } from "../../terminal/host.ts";
 import { withInterruption } from "../../terminal/interruption.ts";
 import { hintOfNames } from "../../terminal/names.ts";
 import { makeProgress } from "../../terminal/progress.ts";
-import { version } from "../../terminal/version.ts";
 import { commandFor, type Flags } from "./flags.ts";
-import {
-  historyFiles,
-  keptHistories,
-  writeHistories,
-  type ShownExploration,
-  withItsPromises,
-} from "./histories.ts";
+import type { ShownExploration } from "./histories.ts";
 import { withKnownDefects } from "./known-defects.ts";
 import { loadModel, type FoundModel } from "./load-model.ts";
 import { withoutEmptyPasses } from "./nothing-explored.ts";
@@ -35,7 +25,7 @@ import { linesOf } from "./text.ts";
 import { tellingOf } from "./telling.ts";
 import { watchOf } from "./watched.ts";
 import type { Why } from "./why-broken.ts";
-import { sampleWalk, writeFiles, writeTests } from "./written-files.ts";
+import { writeFiles, writeTests } from "./written-files.ts";
 
 /** Runs `zabcheck explore` on its own words. Throws InputError. */
 export async function exploreCommand(words: readonly string[]): Promise<void> {
@@ -61,26 +51,18 @@ export async function exploreCommand(words: readonly string[]): Promise<void> {
     for (const line of await writeTests(found, model, { ...flags, tests })) print(line);
     return;
   }
-  const startedAt = new Date().toISOString();
-  const log = new ExplorationLog(flags.results, {
-    ...{ model: found.definition.name, variant: flags.variant ?? null, startedAt },
-    ...{ zabcheck: version(), host: hostOf(), seed: flags.seed },
-  });
+  const keeping = flags.keep
+    ? (await import("./keep.ts")).startKeeping(found, model, flags, words)
+    : undefined;
   const explored = await withKnownDefects(
     found.definition,
-    withoutEmptyPasses(await exploreWithProgress(found, model, parameters, flags, log), model),
+    withoutEmptyPasses(await exploreWithProgress(found, model, parameters, flags, keeping?.log), model),
   );
   const { result } = explored;
   const telling = tellingOf(model, result);
   const whyOf = result.counterexample === null ? () => undefined : await explanationsOf(model);
   const written = await writeFiles(found, model, explored, flags);
-  const directory = flags.keep
-    ? await keep(found, model, explored, flags, {
-        startedAt,
-        log,
-        command: ["zabcheck explore", ...words].join(" "),
-      })
-    : null;
+  const directory = (await keeping?.finish(explored)) ?? null;
   if (flags.json === true) printJson(outputOf(explored, telling, whyOf, directory));
   else {
     const variant = found.definition.variants?.[flags.variant ?? ""]?.summary;
@@ -105,7 +87,7 @@ async function exploreWithProgress(
   model: Model<unknown>,
   parameters: Parameters,
   flags: Flags,
-  log: ExplorationLog,
+  log: ExplorationLog | undefined,
 ): Promise<ShownExploration> {
   const progress = await makeProgress();
   const { definition, code } = found;
@@ -135,7 +117,7 @@ async function exploreWithProgress(
     ...(flags.liveness === undefined ? {} : { liveness: flags.liveness }),
     onProgress(now) {
       show(now);
-      if (flags.keep) log.add(now, performance.now() - startMs);
+      log?.add(now, performance.now() - startMs);
     },
   };
   try {
@@ -145,7 +127,7 @@ async function exploreWithProgress(
       "showing what was found so far",
     );
   } catch (error) {
-    log.discard();
+    log?.discard();
     throw error;
   } finally {
     progress.done();
@@ -179,48 +161,6 @@ function modeOf({ simulate, depthFirst }: Flags): NonNullable<ExplorationOptions
   if (simulate === true && depthFirst === true)
     throw new InputError("--simulate and --depth-first", "choose one of them");
   return simulate === true ? "simulation" : depthFirst === true ? "depth-first" : "breadth-first";
-}
-
-async function keep(
-  { definition, module }: FoundModel,
-  model: Model<unknown>,
-  explored: ShownExploration,
-  flags: Flags,
-  { startedAt, command, log }: { startedAt: string; command: string; log: ExplorationLog },
-): Promise<string> {
-  const { result } = explored;
-  const { counterexample } = result;
-  const judging = await withItsPromises(model);
-  const trace = counterexample === null ? null : traceOf(judging, module, counterexample);
-  const described = counterexample === null ? undefined : describePath(judging, counterexample);
-  const isUneventful = flags.simulate === true && counterexample === null;
-  const others = (isUneventful ? sampleWalk(model, flags) : (result.counterexamples ?? []))
-    .filter((each) => each.property !== counterexample?.property)
-    .map((each) => describePath(judging, each));
-  const host = { zabcheck: version(), host: hostOf(), seed: flags.seed };
-  const { summary, source, variants } = definition;
-  const variant = variants?.[flags.variant ?? ""]?.summary;
-  const kept: KeptExploration = {
-    result,
-    spaceTime: described?.spaceTime ?? null,
-    words: described?.words ?? [],
-    ...(described === undefined ? {} : { details: described.details }),
-    ...(others.length === 0 ? {} : { others }),
-    about: {
-      summary,
-      ...(source === undefined ? {} : { source }),
-      ...(variant === undefined ? {} : { variant }),
-      isBuiltIn: module === null,
-    },
-    measures: tellingOf(model, result).measures,
-    histories: keptHistories(explored),
-    command,
-    startedAt,
-  };
-  const directory = storeExploration(flags.results, kept, trace, host, log.run);
-  writeHistories(historyFiles(explored, directory));
-  await renderRun(directory);
-  return directory;
 }
 
 function generalCommand(): Command {

@@ -1,0 +1,81 @@
+import { describePath, traceOf } from "../../../checkers/exploration/index.ts";
+import type { Model } from "../../../model/index.ts";
+import { ExplorationLog, renderRun, storeExploration, type KeptExploration } from "../../../results/index.ts";
+import { hostOf } from "../../terminal/host.ts";
+import { version } from "../../terminal/version.ts";
+import type { Flags } from "./flags.ts";
+import {
+  historyFiles,
+  keptHistories,
+  withItsPromises,
+  writeHistories,
+  type ShownExploration,
+} from "./histories.ts";
+import type { FoundModel } from "./load-model.ts";
+import { tellingOf } from "./telling.ts";
+import { sampleWalk } from "./written-files.ts";
+
+/** Stores an exploration: its progress while it runs, and its result at the end. */
+export interface Keeping {
+  readonly log: ExplorationLog;
+  /** Stores the result with its report, and returns the directory. */
+  finish(explored: ShownExploration): Promise<string>;
+}
+
+/** Call it when the exploration starts. `words` are those after `zabcheck explore`. */
+export function startKeeping(
+  found: FoundModel,
+  model: Model<unknown>,
+  flags: Flags,
+  words: readonly string[],
+): Keeping {
+  const startedAt = new Date().toISOString();
+  const log = new ExplorationLog(flags.results, {
+    ...{ model: found.definition.name, variant: flags.variant ?? null, startedAt },
+    ...{ zabcheck: version(), host: hostOf(), seed: flags.seed },
+  });
+  const command = ["zabcheck explore", ...words].join(" ");
+  return { log, finish: (explored) => keep(found, model, explored, flags, { startedAt, command, log }) };
+}
+
+async function keep(
+  { definition, module }: FoundModel,
+  model: Model<unknown>,
+  explored: ShownExploration,
+  flags: Flags,
+  { startedAt, command, log }: { startedAt: string; command: string; log: ExplorationLog },
+): Promise<string> {
+  const { result } = explored;
+  const { counterexample } = result;
+  const judging = await withItsPromises(model);
+  const trace = counterexample === null ? null : traceOf(judging, module, counterexample);
+  const described = counterexample === null ? undefined : describePath(judging, counterexample);
+  const isUneventful = flags.simulate === true && counterexample === null;
+  const others = (isUneventful ? sampleWalk(model, flags) : (result.counterexamples ?? []))
+    .filter((each) => each.property !== counterexample?.property)
+    .map((each) => describePath(judging, each));
+  const host = { zabcheck: version(), host: hostOf(), seed: flags.seed };
+  const { summary, source, variants } = definition;
+  const variant = variants?.[flags.variant ?? ""]?.summary;
+  const kept: KeptExploration = {
+    result,
+    spaceTime: described?.spaceTime ?? null,
+    words: described?.words ?? [],
+    ...(described === undefined ? {} : { details: described.details }),
+    ...(others.length === 0 ? {} : { others }),
+    about: {
+      summary,
+      ...(source === undefined ? {} : { source }),
+      ...(variant === undefined ? {} : { variant }),
+      isBuiltIn: module === null,
+    },
+    measures: tellingOf(model, result).measures,
+    histories: keptHistories(explored),
+    command,
+    startedAt,
+  };
+  const directory = storeExploration(flags.results, kept, trace, host, log.run);
+  writeHistories(historyFiles(explored, directory));
+  await renderRun(directory);
+  return directory;
+}
