@@ -1,7 +1,7 @@
 import { availableParallelism } from "node:os";
 import { InputError } from "../../model/errors.ts";
 import type { Model, Parameters } from "../../model/specification/index.ts";
-import { workersMax } from "./storage/coverage.ts";
+import { workersMax } from "./storage/shared-memory.ts";
 
 /** How to explore. */
 export interface ExplorationOptions {

@@ -42,3 +42,9 @@ export function hashInPlace(place: Hash, value: Hash): Hash {
   const { lo, hi } = mix(place.hi, place.lo);
   return mix(lo ^ value.lo, hi ^ value.hi);
 }
+
+/** The hash of a set, from its size and the sums of the halves of its elements' hashes. */
+export function hashOfSet(size: number, sumLo: number, sumHi: number): Hash {
+  // Without the size, an element whose hash is 0 would not count.
+  return mix(sumLo, sumHi ^ (hashSeeds.set + size));
+}

@@ -1,4 +1,4 @@
-export { hashInPlace, hashText, type Hash } from "./hash.ts";
+export { hashInPlace, hashOfSet, hashText, type Hash } from "./hash.ts";
 export * from "./identity.ts";
 export * from "./interpret.ts";
 export * from "./measure.ts";

@@ -1,4 +1,4 @@
-import { hashInPlace, hashSeeds, hashText, mix, type Hash } from "./hash.ts";
+import { hashInPlace, hashOfSet, hashSeeds, hashText, mix, type Hash } from "./hash.ts";
 import { renamed, type Identity } from "./identity.ts";
 import { WithMemo } from "./memo.ts";
 
@@ -114,20 +114,35 @@ interface Shape {
   readonly labels: readonly string[];
 }
 
-const shapes = new Map<string, Shape>();
-const shapesMax = 10_000;
+/** A trie over field names, in the order that records have them. */
+interface Shapes {
+  shape: Shape | undefined;
+  readonly longer: Map<string, Shapes>;
+}
+
+const shapes: Shapes = { shape: undefined, longer: new Map() };
+let shapesLeft = 50_000;
 
 function shapeOf(names: readonly string[]): Shape {
-  const key = JSON.stringify(names);
-  const known = shapes.get(key);
-  if (known !== undefined) return known;
+  let node = shapes;
+  for (const name of names) {
+    let next = node.longer.get(name);
+    if (next === undefined) {
+      if (shapesLeft === 0) return makeShape(names);
+      shapesLeft--;
+      node.longer.set(name, (next = { shape: undefined, longer: new Map() }));
+    }
+    node = next;
+  }
+  return (node.shape ??= makeShape(names));
+}
+
+function makeShape(names: readonly string[]): Shape {
   const marked = names.find((name) => name.startsWith("#"));
   if (marked !== undefined) throw new ModelError(`field '${marked}': a field's name must not begin with '#'`);
   const sorted = names.toSorted();
   const labels = sorted.map((name, i) => `${i === 0 ? "" : ","}${quoted(name)}:`);
-  const shape = { names: sorted, labels };
-  if (shapes.size < shapesMax) shapes.set(key, shape);
-  return shape;
+  return { names: sorted, labels };
 }
 
 /**
@@ -143,13 +158,13 @@ export function hashOf(value: Value): Hash {
   if (typeof value !== "object") return refuse(value);
   const memo = WithMemo.memoOf(value);
   if (memo !== undefined) return memo;
-  if (Array.isArray(value)) return hashOfList(value, hashSeeds.list);
-  if (value instanceof FiniteSet) return hashOfList(listOf(value), hashSeeds.set);
+  if (Array.isArray(value)) return hashOfList(value);
+  if (value instanceof FiniteSet) return hashOfElements(listOf(value));
   return hashOfRecord(value as { readonly [name: string]: Value });
 }
 
-function hashOfList(list: readonly Value[], seed: number): Hash {
-  let { lo, hi } = mix(list.length, seed);
+function hashOfList(list: readonly Value[]): Hash {
+  let { lo, hi } = mix(list.length, hashSeeds.list);
   for (let i = 0; i < list.length; i++) {
     const element = list[i] as Value;
     if (typeof element === "number" && (element | 0) === element) lo ^= element;
@@ -161,6 +176,17 @@ function hashOfList(list: readonly Value[], seed: number): Hash {
     ({ lo, hi } = mix(lo, hi));
   }
   return { lo, hi };
+}
+
+function hashOfElements(elements: readonly Value[]): Hash {
+  let lo = 0;
+  let hi = 0;
+  for (let i = 0; i < elements.length; i++) {
+    const element = hashOf(elements[i] as Value);
+    lo = (lo + element.lo) | 0;
+    hi = (hi + element.hi) | 0;
+  }
+  return hashOfSet(elements.length, lo, hi);
 }
 
 /** A sum, because the order of fields does not matter. */

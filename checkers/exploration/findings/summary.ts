@@ -106,7 +106,7 @@ function actionCoverage(
   { program: { model }, memory }: Ended,
   actionsOfInstances: readonly number[],
 ): ActionCoverage[] {
-  const coverage = new Coverage(memory.coverage, 0);
+  const coverage = new Coverage(memory.coverage);
   const sums = model.actions.map(() => [0, 0] as [number, number]);
   for (const [instance, actionIndex] of actionsOfInstances.entries()) {
     const [generated, distinct] = coverage.of(instance);

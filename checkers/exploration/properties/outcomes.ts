@@ -15,7 +15,7 @@ export class Outcomes {
   /** The condition's root in the trie; 0 until a result is remembered. */
   root = 0;
   readonly #trie: Trie;
-  readonly #novelty: Novelty = new Novelty(1, 0);
+  readonly #novelty: Novelty = new Novelty();
   #isDirect = false;
   /** The number of lookups since the last choice. */
   #asked = 0;
@@ -46,7 +46,7 @@ export class Outcomes {
     if (!this.isDirect) this.root = this.#trie.insert(this.root, reads, ids, leaf);
     this.#novelty.noteReads(1, ids);
     if (++this.#evaluations < this.#nextChoice) return;
-    this.#isDirect = this.#novelty.takeShare(this.#asked) >= directShare;
+    this.#isDirect = this.#novelty.take() >= directShare * this.#asked;
     this.#asked = 0;
     this.#nextChoice *= 2;
   }

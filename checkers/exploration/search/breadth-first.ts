@@ -6,6 +6,7 @@ import { Heaps } from "../storage/heap-limit.ts";
 import { located, pathTo } from "./paths.ts";
 import type { Program } from "./program.ts";
 import { Random } from "../../../model/random.ts";
+import { lock, unlock } from "../states/growable-memory.ts";
 import { checkSymmetry } from "../states/symmetry.ts";
 import { settle, writeOut, type Unsettled } from "../storage/delayed-duplicates.ts";
 import { pauseReason, stopReason, word, type SharedMemory } from "../storage/shared-memory.ts";
@@ -42,9 +43,6 @@ const symmetrySamples = 4;
  */
 const reorderings: readonly number[] = [8_000, 80_000];
 
-/** The direct actions are chosen after this many states, and again whenever the number of states has doubled. */
-const firstChoice = 2000;
-
 /** The share of the allowed memory that the frontier may take before it goes to disk. */
 export const frontierShare = 0.2;
 /** The smallest number of states that is worth writing to disk. */
@@ -69,8 +67,6 @@ export class BreadthFirst {
   /** The number of expanded states, and how often the decisions were discarded. */
   #expanded = 0;
   #reordered = 0;
-  /** The number of expanded states when the direct actions were last chosen. */
-  #chosenAt = 0;
   /** The number of chunks taken. */
   #chunks = 0;
 
@@ -90,7 +86,7 @@ export class BreadthFirst {
       hasMemory: () => this.#hasMemory(0),
       spill: spill === null ? undefined : { folder: spill, frontierBytesMax: frontierShare * memoryBytesMax },
     });
-    this.coverage = new Coverage(memory.coverage, options.worker);
+    this.coverage = new Coverage(memory.coverage);
     const surroundings = {
       makeRoom: (states: number): boolean => this.#makeRoom(states),
       found: (finding: ViolatingStep): void => this.#found(finding),
@@ -168,9 +164,9 @@ export class BreadthFirst {
   }
 
   #expand(chunk: number): boolean {
-    if (this.#expanded >= Math.max(firstChoice, 2 * this.#chosenAt)) {
-      this.program.transitions.reconsider(this.#expanded - this.#chosenAt);
-      this.#chosenAt = this.#expanded;
+    if (this.#expanded >= this.program.transitions.nextChoice) {
+      this.#countInstances();
+      this.program.transitions.reconsider(this.#expanded);
     }
     this.#expanded += this.frontier.rowCount(chunk);
     if (this.#expanded > (reorderings[this.#reordered] ?? Number.POSITIVE_INFINITY)) {
@@ -240,15 +236,19 @@ export class BreadthFirst {
     expansion.added = 0;
   }
 
-  /**
-   * Adds this worker's counts for each instance. Only when all workers meet, because others write to the same memory.
-   */
+  /** Adds this worker's counts for each instance to the shared ones. */
   #countInstances(): void {
     const { generated, fresh } = this.#expansion;
-    for (let instance = 0; instance < generated.length; instance++) {
-      if (generated[instance] === 0) continue;
-      this.coverage.add(instance, generated[instance]!, fresh[instance]!);
-      generated[instance] = fresh[instance] = 0;
+    lock(this.control, word.lock);
+    try {
+      for (let instance = 0; instance < generated.length; instance++) {
+        if (generated[instance] === 0 && fresh[instance] === 0) continue;
+        this.coverage.add(instance, generated[instance]!, fresh[instance]!);
+        this.program.transitions.noteSteps(instance, generated[instance]!);
+        generated[instance] = fresh[instance] = 0;
+      }
+    } finally {
+      unlock(this.control, word.lock);
     }
   }
 

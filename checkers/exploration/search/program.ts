@@ -1,6 +1,7 @@
 import { ModelError, type Hash, type Model, type Value } from "../../../model/specification/index.ts";
 import { Aspects } from "../steps/projected-reads.ts";
-import { Fingerprints, type Permutation } from "../states/fingerprints.ts";
+import { Fingerprints } from "../states/fingerprints.ts";
+import type { Permutation } from "../states/permuted-hashes.ts";
 import { Knowledge } from "../properties/property-knowledge.ts";
 import { entriesOf, layoutOf, stateOf, type Layout } from "../states/layout.ts";
 import { shapeMask } from "../steps/effect-record.ts";
@@ -138,7 +139,13 @@ export class Program {
 
   /** The memory for everything that this worker has learnt, in bytes. */
   get bytes(): number {
-    return this.store.bytes + this.transitions.bytes + this.predicates.bytes + this.stepProperties.bytes;
+    return (
+      this.store.bytes +
+      this.fingerprints.hashes.byteLength +
+      this.transitions.bytes +
+      this.predicates.bytes +
+      this.stepProperties.bytes
+    );
   }
 
   /**

@@ -62,7 +62,7 @@ abstract class Sequential {
     this.control = new Int32Array(memory.control);
     this.heaps = new Heaps(this.control, 0);
     this.visited = new Visited(this.control, memory.visited);
-    this.#coverage = new Coverage(memory.coverage, 0);
+    this.#coverage = new Coverage(memory.coverage);
     this.#walk = new Walk(program.transitions);
   }
 
@@ -139,8 +139,8 @@ abstract class Sequential {
   /** Adds a state. Returns true if it is new. */
   protected add(node: Node): boolean {
     const { program, visited } = this;
-    this.heaps.look();
-    if (this.heaps.isFull || this.bytes > this.options.memoryBytesMax) this.stop(stopReason.memory);
+    if (this.heaps.look() && (this.heaps.isFull || this.bytes > this.options.memoryBytesMax))
+      this.stop(stopReason.memory);
     while (!visited.hasRoom(1) && !this.stopped) {
       const more = visited.bytesGrown - visited.bytes;
       if (this.bytes + more > this.options.memoryBytesMax || !visited.grow()) this.stop(stopReason.memory);
@@ -157,6 +157,7 @@ abstract class Sequential {
 
   protected count(instance: number, isNew: boolean): void {
     this.#coverage.add(instance, 1, isNew ? 1 : 0);
+    this.program.transitions.noteSteps(instance, 1);
   }
 
   protected instanceOf(effectAt: number): number {
@@ -203,7 +204,9 @@ export class DepthFirst extends Sequential {
       if (node !== undefined && this.add(node)) stack.push(node);
     }
     const rowBytes = 4 * this.program.stride + rowOverheadBytes;
-    while (stack.length > 0 && !this.stopped) {
+    const { transitions } = this.program;
+    for (let expanded = 0; stack.length > 0 && !this.stopped; expanded++) {
+      if (expanded >= transitions.nextChoice) transitions.reconsider(expanded);
       const node = stack.pop() as Node;
       if (node.depth > this.options.depthMax) {
         this.unexpanded++;

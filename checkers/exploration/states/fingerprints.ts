@@ -1,19 +1,9 @@
 import { assert } from "../../../model/errors.ts";
-import {
-  hashInPlace,
-  hashOf,
-  hashText,
-  permute,
-  type Hash,
-  type Identity,
-  type Value,
-} from "../../../model/specification/index.ts";
+import { hashInPlace, hashText, type Hash, type Value } from "../../../model/specification/index.ts";
 import { componentName, type Layout } from "./layout.ts";
 import { int32Max } from "./growable-memory.ts";
 import type { Ids, Row } from "./packing.ts";
-
-/** A renaming of identities. */
-export type Permutation = ReadonlyMap<Identity, Identity>;
+import { PermutedHashes, type Permutation } from "./permuted-hashes.ts";
 
 /** The initial room for ids. It is small, so that even the small models of tests outgrow it. */
 const firstRoom = 2;
@@ -37,12 +27,14 @@ export class Fingerprints {
   /** For each component: the number of ids that fit. */
   readonly #room: Int32Array;
   readonly #layout: Layout;
+  readonly #permuted: PermutedHashes;
   /** `#places[p][component]`: the hash of the place to which the permutation moves the component. */
   readonly #places: readonly (readonly Hash[])[];
   readonly #componentsOf: readonly (readonly number[])[];
 
   constructor(layout: Layout, permutations: readonly Permutation[] = []) {
     this.#layout = layout;
+    this.#permuted = new PermutedHashes(permutations);
     this.permutations = [identical, ...permutations];
     this.width = 2 * this.permutations.length;
     const components = layout.components.length;
@@ -69,8 +61,8 @@ export class Fingerprints {
     const components = this.#componentsOf[variable] ?? [];
     if (components.some((component) => id >= this.#room[component]!)) this.#widen(components);
     if (isHidden) return;
-    for (const [p, permutation] of this.permutations.entries()) {
-      const hash = p === 0 ? own : hashOf(permute(value(), permutation));
+    const hashes = this.permutations.length === 1 ? [own] : [own, ...this.#permuted.of(value())];
+    for (const [p, hash] of hashes.entries()) {
       for (const component of components) {
         const { lo, hi } = hashInPlace(this.#places[p]?.[component] as Hash, hash);
         const at = this.hashAt[component]! + id * this.width + 2 * p;

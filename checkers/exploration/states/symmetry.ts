@@ -14,7 +14,7 @@ import {
   type Successor,
   type Value,
 } from "../../../model/specification/index.ts";
-import type { Permutation } from "./fingerprints.ts";
+import type { Permutation } from "./permuted-hashes.ts";
 import { entriesOf, layoutOf, stateOf, type Layout } from "./layout.ts";
 
 /** Beyond this many permutations, a state's fingerprints would take more memory than symmetry saves. */

@@ -1,18 +1,11 @@
 import fc from "fast-check";
 import { expect, it, vi } from "vitest";
-import { canonical, FiniteSet, type Value } from "../../../model/index.ts";
+import { canonical } from "../../../model/index.ts";
+import { valuesOf } from "../testing/random-values.ts";
 import { IdTable } from "./id-table.ts";
 import { makeValueLog, ValueStore } from "./value-store.ts";
 
-const { value } = fc.letrec<{ value: Value }>((tie) => ({
-  value: fc.oneof(
-    { maxDepth: 3 },
-    fc.constantFrom(null, true, false, 0, -1, 2 ** 40, "", "0", "\ud800", "🦓"),
-    fc.array(tie("value"), { maxLength: 3 }),
-    fc.array(tie("value"), { maxLength: 3 }).map((elements) => new FiniteSet(elements)),
-    fc.dictionary(fc.constantFrom("x", "0", "__proto__"), tie("value"), { maxKeys: 3 }),
-  ),
-}));
+const value = valuesOf([null, true, false, 0, -1, 2 ** 40, "", "0", "\ud800", "🦓"], ["x", "0", "__proto__"]);
 
 it("numbers values as a list of their texts would, whichever worker meets them", () => {
   fc.assert(

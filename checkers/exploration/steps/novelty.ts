@@ -9,17 +9,7 @@ const samplesMax = 2 ** 18;
  */
 export class Novelty {
   readonly #samples: Set<number> = new Set();
-  readonly #fixed: number;
-  readonly #sources: number;
   #fresh = 0;
-  #lists = 0;
-  #listed = 0;
-
-  /** The action has `fixed` parameter lists, or `sources` functions that compute them. */
-  constructor(fixed: number, sources: number) {
-    this.#fixed = fixed;
-    this.#sources = sources;
-  }
 
   /** Notes the ids that a function has read. `owner` identifies the function and its parameters. */
   noteReads(owner: number, ids: readonly number[]): void {
@@ -33,17 +23,61 @@ export class Novelty {
     this.#fresh += sampling;
   }
 
+  /** The number of new combinations since the last call. */
+  take(): number {
+    const fresh = this.#fresh;
+    this.#fresh = 0;
+    return fresh;
+  }
+}
+
+/** An action is run directly if at least this share of its calls, or of its steps, read a new combination of values. */
+const directShare = 0.8;
+/** Remembering a new step costs about as much as this many calls of an instance that is not enabled. */
+const callsPerStep = 20;
+
+/** Decides whether remembering pays for one action. */
+export class ActionNovelty {
+  readonly #ofSteps: Novelty = new Novelty();
+  readonly #ofOtherCalls: Novelty = new Novelty();
+  readonly #fixed: number;
+  readonly #sources: number;
+  #lists = 0;
+  #listed = 0;
+  #steps = 0;
+
+  /** The action has `fixed` parameter lists, or `sources` functions that compute them. */
+  constructor(fixed: number, sources: number) {
+    this.#fixed = fixed;
+    this.#sources = sources;
+  }
+
+  /** Notes what a call has read (see `Novelty.noteReads`), and whether it took a step. */
+  noteCall(owner: number, ids: readonly number[], isStep: boolean): void {
+    (isStep ? this.#ofSteps : this.#ofOtherCalls).noteReads(owner, ids);
+  }
+
   /** Notes how many parameter lists a function has computed. */
   noteLists(count: number): void {
     this.#lists++;
     this.#listed += count;
   }
 
-  /** The share of new combinations in the states since the last call, from 0 to about 1. */
-  takeShare(states: number): number {
-    const callsPerState = this.#fixed + this.#sources * (1 + this.#listed / Math.max(1, this.#lists));
-    const share = this.#fresh / Math.max(1, states * callsPerState);
-    this.#fresh = 0;
-    return share;
+  /** Counts steps, including those that were replayed. */
+  noteSteps(count: number): void {
+    this.#steps += count;
+  }
+
+  /** True if the action should be direct, judged by the states since the last call. */
+  choosesDirect(states: number): boolean {
+    const calls = Math.max(
+      1,
+      states * (this.#fixed + this.#sources * (1 + this.#listed / Math.max(1, this.#lists))),
+    );
+    const [steps, newSteps, newOthers] = [this.#steps, this.#ofSteps.take(), this.#ofOtherCalls.take()];
+    this.#steps = 0;
+    if (newSteps + newOthers >= directShare * calls) return true;
+    // A guard such as `pc[p] === "Read"` repeats, even if no step behind it ever does.
+    return newSteps >= directShare * steps && callsPerStep * newSteps >= calls;
   }
 }

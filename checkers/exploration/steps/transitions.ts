@@ -20,7 +20,7 @@ import type { Fingerprints } from "../states/fingerprints.ts";
 import type { Layout } from "../states/layout.ts";
 import type { Ids, Packing, Row } from "../states/packing.ts";
 import type { Recorder } from "./read-recorder.ts";
-import { Novelty } from "./novelty.ts";
+import { ActionNovelty } from "./novelty.ts";
 import { Trie } from "./trie.ts";
 import type { ValueStore } from "../states/value-store.ts";
 
@@ -51,8 +51,8 @@ const dead = -1;
 const alwaysTwice = 500;
 const sometimesTwice = 50;
 
-/** An action is run directly if at least this share of its calls read a new combination of values. */
-const directShare = 0.8;
+/** The direct actions are chosen after this many states, and again whenever the number of states has doubled. */
+const firstChoice = 2000;
 
 /**
  * What the actions of a model do. For each instance, the author's function is run once for each combination of values
@@ -88,7 +88,7 @@ export class Transitions implements Waiting {
   readonly #ids: Ids;
   readonly #nodesMax: number | undefined;
   /** For each action. */
-  readonly #novelty: readonly Novelty[];
+  readonly #novelty: readonly ActionNovelty[];
   #isDirect: readonly boolean[];
   /** The fixed instances of direct actions, and the places of their functions in `#parameters`. */
   #directInstances: readonly number[] = [];
@@ -96,6 +96,8 @@ export class Transitions implements Waiting {
   #packing: Packing;
   /** True if a variable has got its second value since the decisions were made. */
   #isOutdated = false;
+  /** The number of expanded states when the direct actions were last chosen. */
+  #chosenAt = 0;
 
   constructor(
     model: Model<unknown>,
@@ -124,7 +126,7 @@ export class Transitions implements Waiting {
     );
     this.#parameterRoots = this.#parameters.map(() => 0);
     this.#novelty = model.actions.map(
-      (action) => new Novelty(fixedLists(action).length, parameterFunctions(action)?.length ?? 0),
+      (action) => new ActionNovelty(fixedLists(action).length, parameterFunctions(action)?.length ?? 0),
     );
     this.#isDirect = model.actions.map(() => false);
     this.#packing = packing;
@@ -170,9 +172,20 @@ export class Transitions implements Waiting {
     if (id === 1) this.#isOutdated = true;
   }
 
-  /** Chooses the direct actions again, from what they have read in the states since the last call. */
-  reconsider(states: number): void {
-    this.setDirect(this.#novelty.map((novelty) => novelty.takeShare(states) >= directShare));
+  /** Notes that an instance was taken this many times. */
+  noteSteps(instance: number, count: number): void {
+    this.#novelty[this.instances[instance]!.actionIndex]!.noteSteps(count);
+  }
+
+  /** The number of expanded states at which `reconsider` is due. */
+  get nextChoice(): number {
+    return Math.max(firstChoice, 2 * this.#chosenAt);
+  }
+
+  /** Chooses the direct actions again, from what they have read since the last call. `expanded` counts all states so far. */
+  reconsider(expanded: number): void {
+    this.setDirect(this.#novelty.map((novelty) => novelty.choosesDirect(expanded - this.#chosenAt)));
+    this.#chosenAt = expanded;
   }
 
   /** Says for each action whether it is direct. The effects of direct actions are valid only until the next walk. */
@@ -306,7 +319,7 @@ export class Transitions implements Waiting {
         const again = this.#done(recorder.write(this.#ids, action, parameters));
         if (!same(once, again)) throw new ModelError(dependsOnMore);
       }
-      this.#novelty[actionIndex]!.noteReads(instance, recorder.ids);
+      this.#novelty[actionIndex]!.noteCall(instance, recorder.ids, taken);
       return taken ? this.#addEffect(instance) : -1;
     } catch (error) {
       throw this.#failure(error, instance);
@@ -358,7 +371,7 @@ export class Transitions implements Waiting {
     const recorder = this.#recorder;
     return attempt(name, lists, () => {
       const found = recorder.readThrough(this.#ids, () => listsOf(lists(recorder.now as Now<unknown>)));
-      this.#novelty[actionIndex]!.noteReads(-1 - source, recorder.ids);
+      this.#novelty[actionIndex]!.noteCall(-1 - source, recorder.ids, false);
       this.#novelty[actionIndex]!.noteLists(found.length);
       return found.map((list) => this.#instance(actionIndex, list));
     });

@@ -1,6 +1,5 @@
 import { getHeapStatistics } from "node:v8";
-import { workersMax } from "./coverage.ts";
-import { word } from "./shared-memory.ts";
+import { word, workersMax } from "./shared-memory.ts";
 
 /** If a heap is fuller than this, the exploration ends. Otherwise the runtime would end the process. */
 const fullest = 0.85;
@@ -30,9 +29,11 @@ export class Heaps {
     return 1024 * kibibytes;
   }
 
-  /** Measures the heap now and then. Call it often. */
-  look(): void {
-    if (++this.#asked % looksMin === 0) this.#look();
+  /** Measures the heap now and then. Call it often. Returns true if it has measured. */
+  look(): boolean {
+    if (++this.#asked % looksMin !== 0) return false;
+    this.#look();
+    return true;
   }
 
   #look(): void {

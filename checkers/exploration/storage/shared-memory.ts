@@ -1,5 +1,8 @@
 import { bufferBytesMax, growable, growTo } from "../states/growable-memory.ts";
 
+/** The largest number of workers. */
+export const workersMax = 64;
+
 /** The words of the control block, which all workers share. */
 export const word = {
   lock: 0,
@@ -69,7 +72,7 @@ export interface SharedMemory {
   readonly free: SharedArrayBuffer;
   /** The fields of each chunk on disk, for list 0 and for list 1. */
   readonly diskChunks: readonly [SharedArrayBuffer, SharedArrayBuffer];
-  /** For each instance and worker: [generated, distinct] as doubles. */
+  /** For each instance: [generated, distinct] as doubles. */
   readonly coverage: SharedArrayBuffer;
   /** See `Knowledge`. */
   readonly knowledge: SharedArrayBuffer;

@@ -1,0 +1,53 @@
+import {
+  canonical,
+  FiniteSet,
+  hashOf,
+  hashOfSet,
+  permute,
+  type Hash,
+  type Identity,
+  type Value,
+} from "../../../model/specification/index.ts";
+
+/** A renaming of identities. */
+export type Permutation = ReadonlyMap<Identity, Identity>;
+
+/** The limit for remembered hashes of elements. */
+const rememberedMax = 2 ** 18;
+
+/**
+ * Computes the hash of a value under each permutation. A model has many sets of messages, but few messages. So each
+ * element of a set is permuted only once, and the set itself is never permuted.
+ */
+export class PermutedHashes {
+  readonly #permutations: readonly Permutation[];
+  readonly #ofElements: Map<string, readonly Hash[]> = new Map();
+
+  constructor(permutations: readonly Permutation[]) {
+    this.#permutations = permutations;
+  }
+
+  /** `hashOf(permute(value, permutation))` for each permutation. */
+  of(value: Value): readonly Hash[] {
+    if (!(value instanceof FiniteSet)) return this.#permutations.map((each) => hashOf(permute(value, each)));
+    const elements = Array.from(value, (element) => this.#ofElement(element));
+    return this.#permutations.map((_, p) => {
+      let lo = 0;
+      let hi = 0;
+      for (const hashes of elements) {
+        lo = (lo + hashes[p]!.lo) | 0;
+        hi = (hi + hashes[p]!.hi) | 0;
+      }
+      return hashOfSet(value.size, lo, hi);
+    });
+  }
+
+  #ofElement(element: Value): readonly Hash[] {
+    const key = canonical(element);
+    const known = this.#ofElements.get(key);
+    if (known !== undefined) return known;
+    const hashes = this.of(element);
+    if (this.#ofElements.size * hashes.length < rememberedMax) this.#ofElements.set(key, hashes);
+    return hashes;
+  }
+}
