@@ -1,7 +1,9 @@
 import { type ChildProcess, spawn } from "node:child_process";
+import { randomUUID } from "node:crypto";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import type { Link, ServerName } from "../fault.ts";
 import { createDockerCluster, type DockerCluster } from "./docker-cluster.ts";
@@ -156,6 +158,30 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
     expect(await inside(cluster, "server-1", "server", "pgrep -c strace")).toBe("0");
   });
 
+  /**
+   * Holds the thread that logs, and writes new data that the server then serves. If the thread was busy, for example with
+   * an expired session, holding it can stall the whole server. Then this tries again.
+   */
+  const writeWhileHeld = async (server: ServerName) => {
+    for (let attempt = 0; attempt < 3; attempt++) {
+      const data = randomUUID();
+      const fault = await cluster.apply({ kind: "hold-thread", servers: [server], thread: "SyncThread" });
+      const served = write(cluster, "/held", data).then(() => read(cluster, "/held", server));
+      const answer = await Promise.race([
+        served.catch(() => undefined),
+        sleep(10_000, undefined, { ref: false }),
+      ]);
+      if (answer !== undefined) {
+        expect(answer).toBe(data);
+        return { fault, data };
+      }
+      await fault.undo();
+      await Promise.allSettled([served]);
+      await cluster.awaitQuorum(30_000);
+    }
+    throw new Error(`${server} does not serve while its thread is held`);
+  };
+
   test(
     "hold thread: it stands still, and the server serves on, until it is released",
     { timeout: timeoutMs },
@@ -163,7 +189,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
       const server = await followerOf(cluster);
       const ofThread = `$(grep -lx 'SyncThread:.*' /proc/1/task/*/comm | head -n 1 | sed s/comm/status/)`;
       const state = () => inside(cluster, server, "server", `sed -n 's/^State:.//p' ${ofThread}`);
-      const fault = await cluster.apply({ kind: "hold-thread", servers: [server], thread: "SyncThread" });
+      const { fault } = await writeWhileHeld(server);
       await until(async () => (await state()) === "t (tracing stop)", "thread that stands still");
       expect((await cluster.roles()).get(server)).toBe("follower");
       await write(cluster, "/held", "by the others");
@@ -181,16 +207,12 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
       const server = await followerOf(cluster);
       const folder = mkdtempSync(join(tmpdir(), "zabcheck-killed-"));
       try {
-        await cluster.apply({ kind: "hold-thread", servers: [server], thread: "SyncThread" });
-        await write(cluster, "/unwritten", "logged by the others");
-        expect(await read(cluster, "/unwritten", server)).toBe("logged by the others");
+        const { data } = await writeWhileHeld(server);
         await cluster.apply({ kind: "kill", servers: [server] });
         await cluster.collect(folder);
         const files = readdirSync(folder, { recursive: true, encoding: "utf8" });
         const logs = files.filter((file) => /\/log\.[0-9a-f]+$/.test(file));
-        const having = logs.filter((file) =>
-          readFileSync(join(folder, file)).includes("logged by the others"),
-        );
+        const having = logs.filter((file) => readFileSync(join(folder, file)).includes(data));
         expect(having.map((file) => file.split("/")[0]).toSorted()).toEqual(others(server));
       } finally {
         rmSync(folder, { recursive: true });

@@ -10,7 +10,10 @@ const held = new WeakMap<DockerServer, ReadonlySet<string>>();
 /** Longer than any run, in µs. The thread continues when strace ends. */
 const endlessUs = 86_400_000_000;
 
-/** Holds threads of a server. strace delays whatever system call they make next. */
+/**
+ * Holds threads of a server. strace delays whatever system call they make next. Holding a busy thread can stall the whole
+ * server: under constant writes, this happened about once in six times. With an idle thread it did not happen.
+ */
 export const threads: Mechanism = {
   undo: (member, fault) =>
     isOfThread(fault) ? [{ step: "remove", container: containerOf(member, fault.thread) }] : [],
