@@ -86,7 +86,7 @@ async function exploreWith(
   const view = options.view === true;
   const symmetry = options.symmetry === true;
   const identity = (): ExplorationIdentity =>
-    identityOf(model, { symmetry, view, deadlock: options.deadlock === true });
+    identityOf(model, { ...options, symmetry, view, deadlock: options.deadlock === true });
   const values = makeValueLog();
   if (options.resume !== undefined) readCheckpointValues(options.resume, identity(), values);
   const program = new Program(model, values, {

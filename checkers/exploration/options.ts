@@ -39,6 +39,8 @@ export interface ExplorationOptions {
   readonly checkpoint?: string;
   /** Continue from the checkpoint in this folder. */
   readonly resume?: string;
+  /** The text of the model's files. A checkpoint can only be resumed with the same text. */
+  readonly sourceText?: string;
   /** Spill to this folder when memory runs out. */
   readonly spill?: string;
   /** The number of levels to explore, or of steps in a path. */

@@ -43,11 +43,18 @@ export interface ExplorationIdentity {
   readonly signature: string;
   /** A hash of its initial states, parameter lists, witnesses, ghosts and identities. */
   readonly structure: string;
+  /** A hash of its files, which also hold its helper functions and constants. */
+  readonly sourceText: string;
 }
 
 export function identityOf(
   model: Model<unknown>,
-  options: { readonly symmetry: boolean; readonly view: boolean; readonly deadlock: boolean },
+  options: {
+    readonly symmetry: boolean;
+    readonly view: boolean;
+    readonly deadlock: boolean;
+    readonly sourceText?: string;
+  },
 ): ExplorationIdentity {
   return {
     engine: engineVersion,
@@ -59,6 +66,7 @@ export function identityOf(
     deadlock: options.deadlock,
     signature: signatureOf(model),
     structure: structureOf(model),
+    sourceText: digestOf(options.sourceText ?? ""),
   };
 }
 
@@ -362,6 +370,7 @@ const internalFields: { readonly [field: string]: string } = {
   engine: "zabcheck's engine",
   signature: "the model's code",
   structure: "the model's structure",
+  sourceText: "the text of the model's files",
 };
 
 function checkIdentity(directory: string, header: Header, identity: ExplorationIdentity): void {

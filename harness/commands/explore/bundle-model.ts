@@ -16,7 +16,9 @@ const extensions: readonly string[] = [".js", ".mjs", ".cjs", ".ts", ".mts", ".c
  *
  * Throws InputError with file and line if the file cannot be read or translated.
  */
-export async function bundleModel(file: string): Promise<string> {
+export async function bundleModel(
+  file: string,
+): Promise<{ readonly code: string; readonly sourceText: string }> {
   if (!extensions.includes(extname(file)))
     throw new InputError(
       `${shownPath(file)}: is neither JavaScript nor TypeScript`,
@@ -39,7 +41,11 @@ export async function bundleModel(file: string): Promise<string> {
     });
     // What is left of it belongs to the bundler, which finds built-in modules with it. A data: URL would not do.
     const code = output[0].code.replaceAll("import.meta.url", JSON.stringify(pathToFileURL(file).href));
-    return `data:text/javascript;base64,${Buffer.from(code).toString("base64")}`;
+    const files = output[0].moduleIds.filter((id) => existsSync(id));
+    return {
+      code: `data:text/javascript;base64,${Buffer.from(code).toString("base64")}`,
+      sourceText: files.map((id) => readFileSync(id, "utf8")).join("\0"),
+    };
   } catch (error) {
     throw refused(error, file);
   }

@@ -90,7 +90,7 @@ async function exploreWithProgress(
   log: ExplorationLog | undefined,
 ): Promise<ShownExploration> {
   const progress = await makeProgress();
-  const { definition, code } = found;
+  const { definition, code, sourceText = "" } = found;
   progress.stage(`exploring ${definition.name}`);
   const timeMs = flags.time;
   const show = progressOf(progress, timeMs);
@@ -100,6 +100,7 @@ async function exploreWithProgress(
     parameters,
     ...(flags.variant === undefined ? {} : { variant: flags.variant }),
     ...(code === null ? {} : { module: code }),
+    sourceText,
     mode: modeOf(flags),
     symmetry: flags.symmetry ?? definition.exploration?.symmetry ?? false,
     view: flags.view === true,

@@ -14,6 +14,8 @@ export interface FoundModel {
   readonly module: string | null;
   /** The URL from which workers import the module. */
   readonly code: string | null;
+  /** The text of the module and of the files that it imports. */
+  readonly sourceText?: string;
 }
 
 /**
@@ -36,11 +38,12 @@ export async function loadModule(file: string, wanted: string | undefined): Prom
   const path = shownPath(file);
   if (!existsSync(file)) throw new InputError(`${path}: no such file`, "give a module that exports a model");
   const { bundleModel } = await import("./bundle-model.ts");
-  const code = await bundleModel(file);
+  const { code, sourceText } = await bundleModel(file);
   return {
     definition: definitionIn(await run(code, path), path, wanted),
     module: pathToFileURL(file).href,
     code,
+    sourceText,
   };
 }
 

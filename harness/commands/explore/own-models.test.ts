@@ -184,6 +184,24 @@ test("a model's parameters are options, whatever their names are, and flags can 
   expect((await explore("./parameters.js")).stderr).toMatch(/does not declare its parameter 'N' as expected/);
 });
 
+test("a checkpoint survives a move of the model, but not a change of a function that it imports", async () => {
+  const text = `import { most } from "./most.js";\n${counter().replace("now.n < 4", "now.n <= most()")}`;
+  for (const [place, most] of [
+    ["first", 3],
+    ["moved", 3],
+    ["changed", 0],
+  ] as const) {
+    write(`${place}/model.js`, text);
+    write(`${place}/most.js`, `export const most = () => ${most};`);
+  }
+  await explore("./first/model.js", "--checkpoint", "checkpoint");
+  expect(await explore("./moved/model.js", "--resume", "checkpoint")).toMatchObject({ code: 0 });
+  expect(await explore("./changed/model.js", "--resume", "checkpoint")).toMatchObject({
+    code: 64,
+    stderr: expect.stringContaining("the text of the model's files"),
+  });
+});
+
 const spinning = {
   action: counter().replace("return disabled", "for (;;);"),
   property: counter().replace("now.n < 4", "{ for (;;); }"),
