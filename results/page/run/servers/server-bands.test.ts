@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { messagesIn } from "./messages.ts";
-import { withLeaders } from "./server-bands.ts";
+import { withLeaders, withPausesApart } from "./server-bands.ts";
 
 test("a real follower's leader and epoch are those of the LEADERINFO that it received in that term", () => {
   const record = [
@@ -15,5 +15,17 @@ test("a real follower's leader and epoch are those of the LEADERINFO that it rec
     "follows server-3, epoch 1",
     "follows",
     "follows server-2, epoch 10",
+  ]);
+});
+
+test("a pause interrupts the roles that it covers", () => {
+  const part = (label: string, from: number, to: number) => ({ label, from, to, colour: "" });
+  const pause = part("is paused", 3, 5);
+  const spans = [part("follows", 0, 1), part("leads", 1, 9), pause];
+  expect(withPausesApart({ label: "server-1", spans, moments: [] }).spans).toEqual([
+    part("follows", 0, 1),
+    part("leads", 1, 3),
+    part("leads", 5, 9),
+    pause,
   ]);
 });

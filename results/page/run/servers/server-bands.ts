@@ -156,3 +156,19 @@ export function withLeaders(bands: readonly Band[], messages: readonly Arrow[]):
   };
   return bands.map((band) => ({ ...band, spans: band.spans.map((span) => named(band.label, span)) }));
 }
+
+/** Cuts the pauses out of a server's roles, so that their labels do not overlap. */
+export function withPausesApart(band: Band): Band {
+  const pauses = band.spans.filter(({ label }) => label === words.paused);
+  const roles = pauses.reduce(
+    (spans, pause) =>
+      spans
+        .flatMap((span) => [
+          { ...span, to: Math.min(span.to, pause.from) },
+          { ...span, from: Math.max(span.from, pause.to) },
+        ])
+        .filter(({ from, to }) => from < to),
+    band.spans.filter(({ label }) => label !== words.paused),
+  );
+  return { ...band, spans: [...roles, ...pauses] };
+}

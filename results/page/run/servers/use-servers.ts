@@ -5,7 +5,7 @@ import { store } from "../../common/store.ts";
 import type { History } from "../history/history.ts";
 import type { Arrow, Band } from "../timeline/bands.ts";
 import { messagesIn } from "./messages.ts";
-import { serverBand, withLeaders } from "./server-bands.ts";
+import { serverBand, withLeaders, withPausesApart } from "./server-bands.ts";
 
 /** What is known of a run besides its history. */
 export interface RunFiles {
@@ -66,5 +66,5 @@ async function readServers({ listing, manifest }: RunFiles, history: History): P
   const at = (timeMs: number): number => (timeMs - messagesZeroMs!) * 1e6 - originNs;
   const all = hasMessages ? ((await attempt("messages.log", (text) => messagesIn(text, at))) ?? []) : [];
   const messages = all.filter(({ at }) => at >= 0 && at <= spanNs);
-  return { bands: withLeaders(bands, all), messages, problems };
+  return { bands: withLeaders(bands, all).map(withPausesApart), messages, problems };
 }
