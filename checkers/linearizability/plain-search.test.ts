@@ -42,7 +42,8 @@ test.each(["queue", "growing set", "append-list"])(
       const type = repeatingTypes(10)[name] as SimulatedType;
       const shape = { processes: 60, operations: 60, unanswered: 2, failed: 0 };
       const operations = operationsOf(simulatedHistory(type, shape, 0, drawFrom(seed)));
-      if (searchPlainly(operations, type.specification, quick).outcome === "unknown") lost++;
+      // Three cases show that these histories are hard, and each one uses up the whole budget.
+      if (lost < 3 && searchPlainly(operations, type.specification, quick).outcome === "unknown") lost++;
       const { verdict } = linearizableOperations(operations, type.specification, { timeMs: 5_000 });
       expect(verdict, `seed ${seed}`).toBe("holds");
     }

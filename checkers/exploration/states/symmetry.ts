@@ -128,6 +128,7 @@ interface Expanded {
 
 /** Each step of `image` is the permuted step at the same position of `original`. */
 function whatDiffersInSteps(model: Model<unknown>, original: Expanded, image: Expanded): string | undefined {
+  if (model.constraint === undefined && (model.stepProperties ?? []).length === 0) return undefined;
   const intern = interning(layoutOf(model));
   const [before, beforeImage] = [intern(original.state), intern(image.state)];
   for (const [index, { state: next, ...taken }] of original.steps.entries()) {
