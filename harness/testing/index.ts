@@ -98,7 +98,7 @@ async function install(folder: string): Promise<void> {
   const source = join(folder, "source");
   mkdirSync(source);
   const tsc = join(repository, "node_modules", ".bin", "tsc");
-  await execute(tsc, ["-p", "tsconfig.build.json", "--noCheck", "--outDir", join(source, "dist")], {
+  await execute(tsc, ["-p", "tsconfig.build.json", "--outDir", join(source, "dist")], {
     cwd: repository,
   });
   const vite = join(repository, "node_modules", ".bin", "vite");
