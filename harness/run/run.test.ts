@@ -9,7 +9,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { findRun, readRunHistory, readManifest, runOutput } from "../../results/index.ts";
 import { main } from "../main.ts";
 import { catchPrinted, stderr, stdout } from "../testing/printed.ts";
@@ -120,6 +120,7 @@ function interruptAfterFault(): void {
     clearInterval(timer);
     process.emit("SIGINT");
   }, 20);
+  onTestFinished(() => clearInterval(timer));
 }
 
 test("an interrupted run heals the ensemble, and checks and keeps its results", async () => {
@@ -147,7 +148,8 @@ test("a run that is interrupted before its first fault is unknown, and says so",
   const schedule = join(results, "late.json");
   const late = { startMs: 3.6e9, holdMs: 1000, family: "pause", plan: { target: "leader" } };
   writeFileSync(schedule, JSON.stringify([late]));
-  setTimeout(() => process.emit("SIGINT"), 400);
+  const timer = setTimeout(() => process.emit("SIGINT"), 400);
+  onTestFinished(() => clearTimeout(timer));
   expect(await zabcheck("run", "register", "--time", "999h", "--schedule", schedule, "--rate", "200")).toBe(
     2,
   );

@@ -121,15 +121,19 @@ interface Shapes {
 }
 
 const shapes: Shapes = { shape: undefined, longer: new Map() };
-let shapesLeft = 50_000;
+const shapesMax = 50_000;
+let shapeCount = 0;
 
 function shapeOf(names: readonly string[]): Shape {
+  if (shapeCount > shapesMax) {
+    shapes.longer.clear();
+    shapeCount = 0;
+  }
   let node = shapes;
   for (const name of names) {
     let next = node.longer.get(name);
     if (next === undefined) {
-      if (shapesLeft === 0) return makeShape(names);
-      shapesLeft--;
+      shapeCount++;
       node.longer.set(name, (next = { shape: undefined, longer: new Map() }));
     }
     node = next;

@@ -298,7 +298,7 @@ export class BreadthFirst {
       frontier,
       coverage,
       parents: new Int32Array(this.#memory.parents, 0, this.#memory.parents.byteLength >>> 2),
-      strides: program.packings.map(({ words }) => words + program.fingerprints.width),
+      strides: program.allStrides(),
       width: program.fingerprints.width,
       folder: this.#options.spill ?? "",
     };

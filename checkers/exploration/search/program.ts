@@ -59,8 +59,8 @@ export class Program {
   readonly #values: SharedArrayBuffer;
   readonly #isShared: boolean;
   readonly #packingKind: number;
-  /** Packings that were read from the log but are not used yet, as the bits of their variables. */
-  #announced: (readonly number[])[] = [];
+  /** Packings that were read from the log but are not used yet. */
+  #announced: Packing[] = [];
   readonly #ids: Ids;
 
   constructor(model: Model<unknown>, values: SharedArrayBuffer, options: ProgramOptions) {
@@ -130,6 +130,12 @@ export class Program {
   /** The number of ints in a row: its packed ids and its fingerprints. */
   get stride(): number {
     return this.packing.words + this.fingerprints.width;
+  }
+
+  /** The stride of each packing that any worker has made. It adopts none of them, so it is safe in the middle of a chunk. */
+  allStrides(): readonly number[] {
+    this.store.catchUp();
+    return [...this.packings, ...this.#announced].map(({ words }) => words + this.fingerprints.width);
   }
 
   /** The largest number of ints that a row can have. */
@@ -240,18 +246,20 @@ export class Program {
       this.transitions.noteValue(id);
     } else if (kind < this.#packingKind) this.transitions.addInstance(value());
     // Not used immediately, because this can happen in the middle of a walk.
-    else this.#announced.push(value() as readonly number[]);
+    else this.#announce(value() as readonly number[]);
+  }
+
+  #announce(announced: readonly number[]): void {
+    // Two workers can widen different fields at the same time. No field may get narrower.
+    const before = (this.#announced.at(-1) ?? this.packings.at(-1))?.bits ?? [];
+    const bits = announced.map((width, variable) => Math.max(width, before[variable] ?? 0));
+    this.#announced.push(new Packing(this.layout, bits));
   }
 
   /** Starts to use the packings that were announced. New rows have the last one. */
   #takePackings(): void {
     if (this.#announced.length === 0) return;
-    for (const announced of this.#announced) {
-      // Two workers can widen different fields at the same time. No field may get narrower.
-      const before = this.packings.at(-1)?.bits ?? [];
-      const bits = announced.map((width, variable) => Math.max(width, before[variable] ?? 0));
-      this.packings.push(new Packing(this.layout, bits));
-    }
+    this.packings.push(...this.#announced);
     this.#announced = [];
     this.transitions.repack(this.packing);
   }

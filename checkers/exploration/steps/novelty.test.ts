@@ -1,6 +1,7 @@
 import { expect, it, vi } from "vitest";
 import { disabled, opaque, vocabulary, type Model } from "../../../model/index.ts";
 import { explore } from "../explore.ts";
+import { ActionNovelty } from "./novelty.ts";
 import { Transitions } from "./transitions.ts";
 
 const { action, invariant, eventually, weakFairness } = vocabulary<{ lap: number; place: number }>();
@@ -58,6 +59,12 @@ it.each([
     expect(choices.mock.calls.flat(2)).toEqual(chosen);
   },
 );
+
+it("makes an action direct that is never enabled but always reads new values", () => {
+  const novelty = new ActionNovelty(1, 0);
+  for (let id = 0; id < places; id++) novelty.noteCall(1, [id], false);
+  expect(novelty.choosesDirect(places)).toBe(true);
+});
 
 it("keeps no effects of a direct action, and judges temporal properties with it", async () => {
   using choices = vi.spyOn(Transitions.prototype, "setDirect");

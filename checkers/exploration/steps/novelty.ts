@@ -31,9 +31,9 @@ export class Novelty {
   }
 }
 
-/** An action is run directly if at least this share of its calls, or of its steps, read a new combination of values. */
+/** Remembering does not pay if at least this share of the reads are new. */
 const directShare = 0.8;
-/** Remembering a new step costs about as much as this many calls of an instance that is not enabled. */
+/** An estimate: remembering a new step costs as much as this many disabled calls. */
 const callsPerStep = 20;
 
 /** Decides whether remembering pays for one action. */
@@ -77,7 +77,7 @@ export class ActionNovelty {
     const [steps, newSteps, newOthers] = [this.#steps, this.#ofSteps.take(), this.#ofOtherCalls.take()];
     this.#steps = 0;
     if (newSteps + newOthers >= directShare * calls) return true;
-    // A guard such as `pc[p] === "Read"` repeats, even if no step behind it ever does.
+    // Disabled calls often read the same values, so steps are judged separately.
     return newSteps >= directShare * steps && callsPerStep * newSteps >= calls;
   }
 }

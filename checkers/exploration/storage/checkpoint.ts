@@ -43,8 +43,8 @@ export interface ExplorationIdentity {
   readonly signature: string;
   /** A hash of its initial states, parameter lists, witnesses, ghosts and identities. */
   readonly structure: string;
-  /** A hash of its files, which also hold its helper functions and constants. */
-  readonly sourceText: string;
+  /** A hash of the option `sourceText`, which also covers helper functions and constants. */
+  readonly sourceHash: string;
 }
 
 export function identityOf(
@@ -66,7 +66,7 @@ export function identityOf(
     deadlock: options.deadlock,
     signature: signatureOf(model),
     structure: structureOf(model),
-    sourceText: digestOf(options.sourceText ?? ""),
+    sourceHash: digestOf(options.sourceText ?? ""),
   };
 }
 
@@ -334,7 +334,7 @@ export function readCheckpointValues(
   const header = readHeader(directory);
   checkIdentity(directory, header, identity);
   readWhole(join(directory, header.folder, "values"), values, header.files["values"]!);
-  new Int32Array(values, 0, 2).set([0, header.files["values"]!]);
+  new Int32Array(values, 0, 2).set([0, header.files["values"]! / Int32Array.BYTES_PER_ELEMENT]);
 }
 
 function readHeader(directory: string): Header {
@@ -370,7 +370,7 @@ const internalFields: { readonly [field: string]: string } = {
   engine: "zabcheck's engine",
   signature: "the model's code",
   structure: "the model's structure",
-  sourceText: "the text of the model's files",
+  sourceHash: "the text of the model's files",
 };
 
 function checkIdentity(directory: string, header: Header, identity: ExplorationIdentity): void {

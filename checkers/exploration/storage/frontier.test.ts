@@ -67,3 +67,12 @@ it("divides a small level into chunks for all, and no others", () => {
   expect(most).toBe(8);
   expect(share(100_000)).toBe(512);
 });
+
+it("filters rows that another worker wrote after the memory had grown", () => {
+  const [one, other] = twoWorkers();
+  for (let made = 0; made < 100; made++) {
+    const chunk = fill(one, 1);
+    one.rows[one.offset(chunk)] = 7;
+  }
+  expect(other.filterUnsettled([stride], (rows, at) => rows[at] !== 7)).toBe(100);
+});

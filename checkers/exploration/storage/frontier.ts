@@ -352,7 +352,8 @@ export class Frontier {
     stride: number,
     keep: (rows: Row, at: number, stride: number, number: number, to: number) => boolean,
   ): number {
-    const rows = this.#rows.ints;
+    // Another worker may have made the chunk, beyond the end of this worker's view.
+    const rows = this.#rows.whole;
     const first = this.firstNumber(chunk);
     const count = this.rowCount(chunk);
     let kept = 0;

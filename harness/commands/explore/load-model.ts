@@ -14,7 +14,7 @@ export interface FoundModel {
   readonly module: string | null;
   /** The URL from which workers import the module. */
   readonly code: string | null;
-  /** The text of the module and of the files that it imports. */
+  /** The text of the module and of the files that were bundled with it. */
   readonly sourceText?: string;
 }
 

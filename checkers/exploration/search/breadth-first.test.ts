@@ -1,0 +1,16 @@
+import { expect, it, vi } from "vitest";
+import { dieHard } from "../../../model/examples/index.ts";
+import { explore } from "../explore.ts";
+import { Coverage } from "../storage/coverage.ts";
+import { word } from "../storage/shared-memory.ts";
+import { BreadthFirst } from "./breadth-first.ts";
+
+it("holds the lock while it adds to the counts that workers share", async () => {
+  using searches = vi.spyOn(BreadthFirst.prototype, "begin");
+  const locks = new Set<number>();
+  using _ = vi.spyOn(Coverage.prototype, "add").mockImplementation(() => {
+    locks.add((searches.mock.contexts[0] as BreadthFirst).control[word.lock]!);
+  });
+  await explore(dieHard);
+  expect([...locks]).toEqual([1]);
+});

@@ -1,0 +1,15 @@
+import { expect, it } from "vitest";
+import { opaque } from "../../../model/index.ts";
+import { makeValueLog } from "../states/value-store.ts";
+import { Program } from "./program.ts";
+
+it("knows the strides of another worker's packings before it adopts them", () => {
+  const stateOf = (n: number) => ({ a: n, b: n, c: n, d: n, e: n, f: n });
+  const model = opaque({ name: "wide", parameters: {}, identities: [], initial: [stateOf(0)], actions: [] });
+  const log = makeValueLog();
+  const worker = (): Program => new Program(model, log, { view: false, permutations: [], isShared: true });
+  const [one, other] = [worker(), worker()];
+  for (let n = 0; n < 5; n++) one.rowOf(stateOf(n));
+  expect(other.allStrides()).toEqual([3, 4]);
+  expect([one.stride, other.stride]).toEqual([4, 3]);
+});
