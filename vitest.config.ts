@@ -37,6 +37,8 @@ const config: ViteUserConfigFnObject = defineConfig(({ mode }) => ({
     server: { deps: { external: [/\/dist\//] } },
     testTimeout: 120_000,
     hookTimeout: 60_000,
+    // See results/page/testing/index.ts. No other failure is repeated.
+    retry: { count: 2, condition: /ERR_NETWORK_CHANGED/ },
     maxWorkers: 3,
     // A new process for each file would load and compile the same modules more than 200 times.
     isolate: false,

@@ -100,6 +100,11 @@ export function pageTests(): PageTests {
   const look = async (url: string, how: Look, body: (seen: Seen) => Promise<void>): Promise<void> => {
     const { hash = "", width = 1280, scheme = "light" } = how;
     const context = await browser!.newContext({ viewport: { width, height: 900 }, colorScheme: scheme });
+    // Chromium drops all requests when a test of Docker adds a network. vitest.config.ts repeats a test that fails this way.
+    let dropped: string | undefined;
+    context.on("requestfailed", (request) => {
+      dropped ??= /ERR_NETWORK_CHANGED/.exec(request.failure()?.errorText ?? "")?.[0];
+    });
     try {
       const page = await context.newPage();
       page.setDefaultTimeout(60_000);
@@ -138,6 +143,8 @@ export function pageTests(): PageTests {
         },
       });
       expect(complaints).toEqual([]);
+    } catch (error) {
+      throw dropped === undefined ? error : new Error(dropped, { cause: error });
     } finally {
       await context.close();
     }
