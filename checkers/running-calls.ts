@@ -61,12 +61,17 @@ export function isEnding(): boolean {
   return all !== undefined && Atomics.load(all, ending) === 1;
 }
 
+let lastName = "";
+
 /** Notes that a function of a model is called. `leave` must follow. */
 export function enter(name: string): void {
   if (own === undefined) return;
-  const length = Math.min(name.length, nameMax);
-  for (let i = 0; i < length; i++) own[word.name + i] = name.charCodeAt(i);
-  own[word.length] = length;
+  if (name !== lastName) {
+    const length = Math.min(name.length, nameMax);
+    for (let i = 0; i < length; i++) own[word.name + i] = name.charCodeAt(i);
+    own[word.length] = length;
+    lastName = name;
+  }
   own[word.depth]! += 1;
   own[word.ticks]! += 1;
 }

@@ -32,7 +32,7 @@ export {
   type PerServer,
   type Server,
 } from "./specification/identity.ts";
-export { setOf, type FiniteSet, type Value } from "./specification/value.ts";
+export { equal, setOf, type FiniteSet, type Value } from "./specification/value.ts";
 export { refinement } from "./specification/refinement.ts";
 // Models that record what their clients see.
 export { complete, invoke, type RecordedHistory } from "./specification/recorded-history.ts";

@@ -86,6 +86,34 @@ describe("a model that", () => {
     expect(await messageOf(model)).toMatch(/Push\(\): changes a value of the state in place/);
   });
 
+  it.each<[string, (list: number[]) => unknown]>([
+    ["sort", (list) => list.sort((a, b) => b - a)],
+    ["pop", (list) => list.pop()],
+    ["an assignment", (list) => (list[1] = 7)],
+  ])("changes a list by %s is refused in every kind of function", async (_, change) => {
+    const initial = [{ role: table(set, () => "idle"), list: [1, 2] }];
+    const changes = (now: { readonly list: readonly number[] }): boolean =>
+      change(now.list as number[]) !== null;
+    for (const part of [
+      { actions: [action("Change", [[]], (_, next) => void changes(next))] },
+      {
+        actions: [
+          action(
+            "Change",
+            (now) => (changes(now) ? [[]] : []),
+            () => {},
+          ),
+        ],
+      },
+      { invariants: [invariant("Change", changes)] },
+      { stepProperties: [vocabulary<State>().stepProperty("Change", changes)] },
+      { constraint: changes },
+    ])
+      expect(await messageOf(modelWith({ initial, ...part }))).toMatch(
+        /changes a value of the state in place/,
+      );
+  });
+
   it("projects an entry to something that is not a value is refused", async () => {
     const nothing = (): unknown => undefined;
     const model = modelWith({

@@ -116,6 +116,7 @@ async function exploreWith(
     memoryBytesMax,
     spill,
     depthMax: options.depthMax ?? Number.POSITIVE_INFINITY,
+    checksEqualValues: options.module !== undefined,
     betweenLevels: (frontier) => checkpoints?.consider(frontier, (performance.now() - started) / 1000),
   };
   const setting: Setting = { program, memory, view, options };

@@ -180,6 +180,7 @@ async function exploreApart(
     memoryBytesMax: memoryMax(options),
     spill: null,
     depthMax: Number.POSITIVE_INFINITY,
+    checksEqualValues: false,
   });
   search.begin();
   const release = watch(search, memory, options);

@@ -4,17 +4,22 @@ export interface Hash {
   readonly hi: number;
 }
 
+/** The high half of the last hash. Functions that run for each value return only the low half, and so allocate nothing. */
+export const last = { hi: 0 };
+
 /**
  * Scrambles 64 bits. Different inputs give different results, because each of the three rounds can be undone. A round is
  * the finalizer of MurmurHash3 (Appleby 2011).
  */
-export function mix(lo: number, hi: number): Hash {
+export function mix(lo: number, hi: number): number {
   const first = finalize(lo ^ Math.imul(hi, 0x9e3779b1) ^ 0x2c1b3c6d);
   const second = finalize((hi + first) | 0);
-  return { lo: finalize(first ^ second), hi: second };
+  last.hi = second;
+  return finalize(first ^ second);
 }
 
-function finalize(bits: number): number {
+/** Scrambles 32 bits. Different inputs give different results. */
+export function finalize(bits: number): number {
   let h = Math.imul(bits ^ (bits >>> 16), 0x85ebca6b);
   h = Math.imul(h ^ (h >>> 13), 0xc2b2ae35);
   return h ^ (h >>> 16);
@@ -31,20 +36,30 @@ export const hashSeeds = {
 
 /** The hash of a text's 16-bit units. */
 export function hashText(text: string): Hash {
-  let { lo, hi } = mix(text.length, hashSeeds.text);
-  for (let i = 0; i < text.length; i++) ({ lo, hi } = mix(lo ^ text.charCodeAt(i), hi));
-  return { lo, hi };
+  let lo = mix(text.length, hashSeeds.text);
+  for (let i = 0; i < text.length; i++) lo = mix(lo ^ text.charCodeAt(i), last.hi);
+  return { lo, hi: last.hi };
 }
 
-/** The hash of a value in a place, such as a field or a variable. */
+/** The hash of the name of a place, such as a field or a variable. */
+export function hashPlace(name: string): Hash {
+  // It must differ from the text's hash. Otherwise `{ a: "b" }` and `{ b: "a" }` would have the same hash.
+  const { lo, hi } = hashText(name);
+  return { lo: mix(hi, lo), hi: last.hi };
+}
+
+/** The hash of a value in a place (see `hashPlace`). */
 export function hashInPlace(place: Hash, value: Hash): Hash {
-  // Without this, `{ a: "b" }` and `{ b: "a" }` would have the same hash.
-  const { lo, hi } = mix(place.hi, place.lo);
-  return mix(lo ^ value.lo, hi ^ value.hi);
+  return { lo: mix(place.lo ^ value.lo, place.hi ^ value.hi), hi: last.hi };
 }
 
 /** The hash of a set, from its size and the sums of the halves of its elements' hashes. */
 export function hashOfSet(size: number, sumLo: number, sumHi: number): Hash {
+  return { lo: mixSet(size, sumLo, sumHi), hi: last.hi };
+}
+
+/** The same as two halves, like `mix`. */
+export function mixSet(size: number, sumLo: number, sumHi: number): number {
   // Without the size, an element whose hash is 0 would not count.
   return mix(sumLo, sumHi ^ (hashSeeds.set + size));
 }

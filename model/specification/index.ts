@@ -1,8 +1,10 @@
-export { hashInPlace, hashOfSet, hashText, type Hash } from "./hash.ts";
+export { hashInPlace, hashOfSet, hashPlace, hashText, type Hash } from "./hash.ts";
 export * from "./identity.ts";
 export * from "./interpret.ts";
 export * from "./measure.ts";
 export * from "./model.ts";
+export * from "./model-error.ts";
+export * from "./permute.ts";
 export * from "./recorded-history.ts";
 export * from "./refinement.ts";
 export * from "./returned.ts";

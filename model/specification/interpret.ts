@@ -1,4 +1,6 @@
-import { canonical, freeze, ModelError, permute, type Value } from "./value.ts";
+import { ModelError } from "./model-error.ts";
+import { canonical, freeze, type Value } from "./value.ts";
+import { permute } from "./permute.ts";
 import { isIdentity, type Identity } from "./identity.ts";
 import { parameterLists, type Action, type Model, type Now } from "./model.ts";
 import { isTaken } from "./returned.ts";

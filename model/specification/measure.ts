@@ -1,5 +1,5 @@
 import type { Measure, Witness } from "./model.ts";
-import { ModelError } from "./value.ts";
+import { ModelError } from "./model-error.ts";
 
 /** Witnesses that together give a measure's maximum: "clients woken: 1 or more", "clients woken: 2 or more", ... */
 export function measuring<State>({ name, most, of }: Measure<State>): Witness<State>[] {

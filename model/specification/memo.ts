@@ -1,10 +1,3 @@
-import type { Hash } from "./hash.ts";
-
-/** What is remembered about a frozen value: its hash, and its canonical text once that was needed. */
-export interface Memo extends Hash {
-  text: string | undefined;
-}
-
 /** A constructor that returns another object makes its subclasses add their fields to that object. */
 // oxlint-disable-next-line typescript/no-extraneous-class -- The constructor is its only purpose.
 class Existing {
@@ -13,16 +6,33 @@ class Existing {
   }
 }
 
-/** Keeps a memo in a private field of a value, where no model can see or copy it. */
+/** Keeps the hash and the canonical text of a frozen value in private fields, where no model can see or copy them. */
 export class WithMemo extends Existing {
-  readonly #memo: Memo;
+  readonly #lo: number;
+  readonly #hi: number;
+  #text: string | undefined;
 
-  constructor(value: object, { lo, hi }: Hash) {
+  constructor(value: object, lo: number, hi: number) {
     super(value);
-    this.#memo = { lo, hi, text: undefined };
+    this.#lo = lo;
+    this.#hi = hi;
   }
 
-  static memoOf(value: object): Memo | undefined {
-    return #memo in value ? value.#memo : undefined;
+  /** True if a value has these fields. The other functions need them. */
+  static has(value: object): boolean {
+    return #lo in value;
+  }
+
+  static lo(value: object): number {
+    return (value as WithMemo).#lo;
+  }
+
+  static hi(value: object): number {
+    return (value as WithMemo).#hi;
+  }
+
+  /** The text, which is computed when it is first needed. */
+  static text<T extends object>(value: T, compute: (value: T) => string): string {
+    return ((value as object as WithMemo).#text ??= compute(value));
   }
 }

@@ -2,7 +2,8 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { clients, servers, type Identity } from "./identity.ts";
 import { complete, eventsOf, invoke, type RecordedHistory } from "./recorded-history.ts";
-import { canonical, permute, type Value } from "./value.ts";
+import { permute } from "./permute.ts";
+import { canonical, type Value } from "./value.ts";
 
 const all = clients(3, { symmetric: true }).members;
 const [one, two] = all as readonly [(typeof all)[number], (typeof all)[number]];

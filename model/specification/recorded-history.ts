@@ -1,6 +1,7 @@
 import type { Event, EventType, Json, Stat } from "../history.ts";
 import { isIdentity, nameOf, type Identity } from "./identity.ts";
-import { FiniteSet, ModelError, type Value } from "./value.ts";
+import { ModelError } from "./model-error.ts";
+import { FiniteSet, type Value } from "./value.ts";
 
 /*
  * HISTORIES OF MODELS. A model can record what its clients call, and what they are answered, in a variable of its own. The

@@ -1,7 +1,8 @@
 import { draft, successors } from "./interpret.ts";
 import type { Model, Now, StepProperty } from "./model.ts";
 import { vacuous, type Judgement } from "./returned.ts";
-import { canonical, freeze, ModelError, type Value } from "./value.ts";
+import { ModelError } from "./model-error.ts";
+import { canonical, freeze, type Value } from "./value.ts";
 import { vocabulary, type Named } from "./vocabulary.ts";
 
 /** Successors that a refinement remembers: states of the abstract model. */

@@ -1,4 +1,5 @@
-import { ModelError, type Value } from "./value.ts";
+import { ModelError } from "./model-error.ts";
+import type { Value } from "./value.ts";
 
 /*
  * What the functions of a model may return. Modules in JavaScript were not checked by a compiler. A value that only looks

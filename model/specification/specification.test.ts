@@ -5,7 +5,8 @@ import { each, pairs, servers, table, type PerServer, type Server } from "./iden
 import { forAll, judgeState, judgeStep, project, update, type Model, type Taken } from "./model.ts";
 import { vocabulary } from "./vocabulary.ts";
 import { disabled, vacuous } from "./returned.ts";
-import { at, canonical, FiniteSet, freeze, hashOf, ModelError, setOf, type Value } from "./value.ts";
+import { ModelError } from "./model-error.ts";
+import { at, canonical, equal, FiniteSet, freeze, hashOf, setOf, type Value } from "./value.ts";
 
 const set = servers(2, { symmetric: true });
 const [s1, s2] = set.members as readonly [Server, Server];
@@ -29,12 +30,12 @@ const { value } = fc.letrec<{ value: Value }>((tie) => ({
 }));
 
 /** Equal in content, the obvious way. */
-function equal(one: Value, other: Value): boolean {
+function areAlike(one: Value, other: Value): boolean {
   if (typeof one !== "object" || typeof other !== "object" || one === null || other === null)
     return Object.is(one, other) || (one === 0 && other === 0);
   if (one instanceof FiniteSet || other instanceof FiniteSet) {
     if (!(one instanceof FiniteSet && other instanceof FiniteSet) || one.size !== other.size) return false;
-    return [...one].every((a) => [...other].some((b) => equal(a, b)));
+    return [...one].every((a) => [...other].some((b) => areAlike(a, b)));
   }
   if (Array.isArray(one) !== Array.isArray(other)) return false;
   const [a, b] = [one, other] as unknown as Record<string | symbol, Value>[];
@@ -42,7 +43,7 @@ function equal(one: Value, other: Value): boolean {
   const others = Reflect.ownKeys(other).filter((key) => key !== "length");
   return (
     keys.length === others.length &&
-    keys.every((key) => others.includes(key) && equal(a?.[key] as Value, b?.[key] as Value))
+    keys.every((key) => others.includes(key) && areAlike(a?.[key] as Value, b?.[key] as Value))
   );
 }
 
@@ -55,7 +56,8 @@ describe("a value", () => {
   it("has the text of another exactly when they are equal", () => {
     fc.assert(
       fc.property(value, value, (one, other) => {
-        expect(canonical(one) === canonical(other)).toBe(equal(one, other));
+        expect(canonical(one) === canonical(other)).toBe(areAlike(one, other));
+        expect(equal(one, other)).toBe(areAlike(one, other));
       }),
       { numRuns: 2000 },
     );
@@ -88,10 +90,12 @@ describe("a value", () => {
     expect([0, 1].map((side) => new Set(pairs.map((pair) => pair[side])).size)).toEqual([size, size]);
   });
 
-  it("has a hash whose halves collide as rarely as random numbers", () => {
-    const hashes = Array.from({ length: 2 ** 19 }, (_, n) =>
-      halvesOf([n & 63, { x: (n >> 6) & 63, y: n >> 12 }]),
-    );
+  it.each<[string, (n: number) => Value]>([
+    ["records in lists", (n) => [n & 63, { x: (n >> 6) & 63, y: n >> 12 }]],
+    ["lists of small numbers", (n) => Array.from(n.toString(3), Number)],
+    ["lists of high bits", (n) => [(n & 1023) << 22, (n >> 10) << 22]],
+  ])("has a hash whose halves collide as rarely as random numbers: %s", (_, valueOf) => {
+    const hashes = Array.from({ length: 2 ** 19 }, (_, n) => halvesOf(valueOf(n)));
     // 32 collisions are expected in each half.
     for (const half of [0, 1])
       expect(hashes.length - new Set(hashes.map((each) => each[half])).size).toBeLessThan(64);
@@ -123,6 +127,8 @@ describe("a value", () => {
   ])("is never %s", (_, wrong) => {
     expect(() => canonical([wrong] as unknown as Value)).toThrow(ModelError);
     expect(() => hashOf([wrong] as unknown as Value)).toThrow(ModelError);
+    expect(() => setOf(wrong as Value)).toThrow(ModelError);
+    expect(() => setOf<Value>().with([wrong as Value])).toThrow(ModelError);
   });
 });
 
@@ -157,6 +163,13 @@ describe("a finite set", () => {
           expect(canonical(one.union(b))).toBe(canonical(new FiniteSet([...a, ...b])));
           const rest = [...texts].filter((text) => !b.map(canonical).includes(text));
           expect(textsOf(one.without(...b))).toEqual(rest.sort());
+          const other = new FiniteSet(b);
+          expect(textsOf(one.difference(other))).toEqual(rest.sort());
+          expect(textsOf(one.intersection(other))).toEqual(
+            [...texts].filter((text) => !rest.includes(text)).sort(),
+          );
+          expect(one.isSubsetOf(other)).toBe(rest.length === 0);
+          expect(one.isSubsetOf(one.union(other))).toBe(true);
           const isFlat = (each: Value): boolean => typeof each !== "object";
           expect(canonical(one.filter(isFlat))).toBe(canonical(new FiniteSet(a.filter(isFlat))));
           expect(canonical(one.map((each) => [each]))).toBe(
@@ -174,6 +187,35 @@ describe("a finite set", () => {
       fc.property(fc.array(value, { maxLength: 6 }), (elements) => {
         const backwards = new FiniteSet(elements.toReversed());
         expect([...new FiniteSet(elements)].map(canonical)).toEqual([...backwards].map(canonical));
+      }),
+    );
+  });
+
+  it("orders any values in one way: each part of a sorted list is sorted", () => {
+    fc.assert(
+      fc.property(fc.array(value, { minLength: 10, maxLength: 30 }), (elements) => {
+        const sorted = [...new FiniteSet(elements)];
+        for (const [i, first] of sorted.entries()) {
+          for (const later of sorted.slice(i + 1)) expect([...setOf(later, first)][0]).toBe(first);
+        }
+      }),
+    );
+  });
+
+  it("orders numbers by size, and records by their fields in alphabetical order", () => {
+    expect([...setOf(10, -1, 2)]).toEqual([-1, 2, 10]);
+    expect([...setOf({ b: 0, a: 1 }, { b: 1, a: 0 })].map(({ a }) => a)).toEqual([0, 1]);
+  });
+
+  it("has each of its subsets once", () => {
+    fc.assert(
+      fc.property(fc.array(value, { maxLength: 5 }), (elements) => {
+        const lists = elements.reduce<Value[][]>(
+          (all, x) => all.flatMap((list) => [list, [...list, x]]),
+          [[]],
+        );
+        const expected = new FiniteSet(lists.map((list) => new FiniteSet(list)));
+        expect(canonical(new FiniteSet(elements).subsets())).toBe(canonical(expected));
       }),
     );
   });

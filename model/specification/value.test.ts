@@ -1,7 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { clients, mention, servers, type Identity } from "./identity.ts";
 import { greatest, isMeasuring, measuring } from "./measure.ts";
-import { canonical, freeze, ModelError, permute, setOf } from "./value.ts";
+import { permute } from "./permute.ts";
+import { ModelError } from "./model-error.ts";
+import { canonical, freeze, setOf } from "./value.ts";
 
 const [one, two] = clients(2, { symmetric: true }).members;
 const [server] = servers(1, { symmetric: true }).members;

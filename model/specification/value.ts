@@ -1,6 +1,7 @@
-import { hashInPlace, hashOfSet, hashSeeds, hashText, mix, type Hash } from "./hash.ts";
-import { renamed, type Identity } from "./identity.ts";
+import { finalize, hashPlace, hashSeeds, hashText, last, mix, mixSet, type Hash } from "./hash.ts";
+import type { Identity } from "./identity.ts";
 import { WithMemo } from "./memo.ts";
+import { ModelError } from "./model-error.ts";
 
 /** Values that states consist of: plain, immutable and finite. */
 export type Value =
@@ -13,30 +14,7 @@ export type Value =
   | FiniteSet<Value>
   | { readonly [name: string]: Value };
 
-/**
- * A model that cannot be evaluated: it threw an error, or it made a value that cannot be hashed. This is the user's
- * fault: exit code 64.
- */
-export class ModelError extends Error {
-  override readonly name: string = "ModelError";
-  /** Where in the model's source: "lock.js:14". */
-  readonly place: string | undefined;
-  /** The state in which it happened, one line for each entry. */
-  readonly state: readonly string[];
-
-  constructor(
-    message: string,
-    more: {
-      readonly cause?: unknown;
-      readonly place?: string | undefined;
-      readonly state?: readonly string[];
-    } = {},
-  ) {
-    super(message, "cause" in more ? { cause: more.cause } : undefined);
-    this.place = more.place;
-    this.state = more.state ?? [];
-  }
-}
+type Fields = { readonly [name: string]: Value };
 
 /**
  * A text that two values share exactly when they are equal. The order of a set's elements and of a record's fields does
@@ -54,9 +32,7 @@ export function canonical(value: Value): string {
       return Object.is(value, -0) ? "0" : String(value);
     case "object": {
       if (value === null) return "N";
-      if (value instanceof FiniteSet) return value.key;
-      const memo = WithMemo.memoOf(value);
-      return memo === undefined ? canonicalObject(value) : (memo.text ??= canonicalObject(value));
+      return WithMemo.has(value) ? WithMemo.text(value, canonicalObject) : canonicalObject(value);
     }
     default:
       throw new ModelError(
@@ -65,8 +41,9 @@ export function canonical(value: Value): string {
   }
 }
 
-function canonicalObject(value: readonly Value[] | { readonly [name: string]: Value }): string {
-  if (!Array.isArray(value)) return canonicalRecord(value as { readonly [name: string]: Value });
+function canonicalObject(value: Value & object): string {
+  if (value instanceof FiniteSet) return `{${listOf(value).map(canonical).join(",")}}`;
+  if (!Array.isArray(value)) return canonicalRecord(value as Fields);
   let text = "[";
   for (let i = 0; i < value.length; i++) text += (i === 0 ? "" : ",") + canonical(value[i] as Value);
   return `${text}]`;
@@ -86,13 +63,20 @@ function cached<T>(compute: (text: string) => T): (text: string) => T {
 
 const quoted = cached((text) => JSON.stringify(text));
 const hashOfText = cached(hashText);
+const labelOf = cached((name) => `${quoted(fieldName(name))}:`);
+const placeOfField = cached((name) => hashPlace(fieldName(name)));
+
+function fieldName(name: string): string {
+  if (name.startsWith("#")) throw new ModelError(`field '${name}': a field's name must not begin with '#'`);
+  return name;
+}
 
 function isPlain(record: object): boolean {
   const prototype: unknown = Object.getPrototypeOf(record);
   return prototype === Object.prototype || prototype === null;
 }
 
-function canonicalRecord(record: { readonly [name: string]: Value }): string {
+function canonicalRecord(record: Fields): string {
   if (!isPlain(record)) {
     throw new ModelError(
       record.constructor === Object
@@ -100,53 +84,10 @@ function canonicalRecord(record: { readonly [name: string]: Value }): string {
         : `an instance of ${record.constructor?.name ?? "a class"} cannot be part of a state: use plain records, arrays and finite sets`,
     );
   }
-  const { names, labels } = shapeOf(Object.keys(record));
-  let text = "(";
-  for (let i = 0; i < names.length; i++) {
-    text += (labels[i] as string) + canonical(record[names[i] as string] as Value);
-  }
-  return `${text})`;
-}
-
-/** A record's field names in the order of its text, and the text before each field's value. */
-interface Shape {
-  readonly names: readonly string[];
-  readonly labels: readonly string[];
-}
-
-/** A trie over field names, in the order that records have them. */
-interface Shapes {
-  shape: Shape | undefined;
-  readonly longer: Map<string, Shapes>;
-}
-
-const shapes: Shapes = { shape: undefined, longer: new Map() };
-const shapesMax = 50_000;
-let shapeCount = 0;
-
-function shapeOf(names: readonly string[]): Shape {
-  if (shapeCount > shapesMax) {
-    shapes.longer.clear();
-    shapeCount = 0;
-  }
-  let node = shapes;
-  for (const name of names) {
-    let next = node.longer.get(name);
-    if (next === undefined) {
-      shapeCount++;
-      node.longer.set(name, (next = { shape: undefined, longer: new Map() }));
-    }
-    node = next;
-  }
-  return (node.shape ??= makeShape(names));
-}
-
-function makeShape(names: readonly string[]): Shape {
-  const marked = names.find((name) => name.startsWith("#"));
-  if (marked !== undefined) throw new ModelError(`field '${marked}': a field's name must not begin with '#'`);
-  const sorted = names.toSorted();
-  const labels = sorted.map((name, i) => `${i === 0 ? "" : ","}${quoted(name)}:`);
-  return { names: sorted, labels };
+  const fields = Object.keys(record)
+    .sort()
+    .map((name) => labelOf(name) + canonical(record[name] as Value));
+  return `(${fields.join(",")})`;
 }
 
 /**
@@ -154,55 +95,66 @@ function makeShape(names: readonly string[]): Shape {
  * `canonical` does.
  */
 export function hashOf(value: Value): Hash {
-  if (typeof value === "string") return hashOfText(value);
-  if (typeof value === "number" && Number.isSafeInteger(value))
-    return mix(value | 0, Math.floor(value / 2 ** 32) | 0);
-  if (typeof value === "boolean" || value === null)
-    return mix(value === null ? 2 : Number(value), hashSeeds.constant);
-  if (typeof value !== "object") return refuse(value);
-  const memo = WithMemo.memoOf(value);
-  if (memo !== undefined) return memo;
-  if (Array.isArray(value)) return hashOfList(value);
-  if (value instanceof FiniteSet) return hashOfElements(listOf(value));
-  return hashOfRecord(value as { readonly [name: string]: Value });
+  return { lo: lowHalf(value), hi: last.hi };
 }
 
-function hashOfList(list: readonly Value[]): Hash {
-  let { lo, hi } = mix(list.length, hashSeeds.list);
+/** The low half of a value's hash. The high half is left in `last`. */
+function lowHalf(value: Value): number {
+  if (typeof value === "string") {
+    const { lo, hi } = hashOfText(value);
+    last.hi = hi;
+    return lo;
+  }
+  if (typeof value === "object" && value !== null) {
+    if (WithMemo.has(value)) {
+      last.hi = WithMemo.hi(value);
+      return WithMemo.lo(value);
+    }
+    if (Array.isArray(value)) return hashList(value);
+    return value instanceof FiniteSet ? hashElements(listOf(value)) : hashRecord(value as Fields);
+  }
+  if (typeof value === "boolean" || value === null)
+    return mix(value === null ? 2 : Number(value), hashSeeds.constant);
+  if (typeof value !== "number" || !Number.isSafeInteger(value)) return refuse(value);
+  return mix(value | 0, Math.floor(value / 2 ** 32) | 0);
+}
+
+/** Two cheap rounds for each element, one in each half, and a thorough one at the end. */
+function hashList(list: readonly Value[]): number {
+  let lo = 0x2c1b3c6d;
+  let hi = hashSeeds.list + list.length;
   for (let i = 0; i < list.length; i++) {
     const element = list[i] as Value;
     if (typeof element === "number" && (element | 0) === element) lo ^= element;
     else {
-      const part = hashOf(element);
-      lo ^= part.lo;
-      hi ^= part.hi;
+      lo ^= lowHalf(element);
+      hi ^= last.hi;
     }
-    ({ lo, hi } = mix(lo, hi));
+    lo = finalize(lo);
+    hi = finalize((hi + lo) | 0);
   }
-  return { lo, hi };
+  return mix(lo, hi);
 }
 
-function hashOfElements(elements: readonly Value[]): Hash {
+function hashElements(elements: readonly Value[]): number {
   let lo = 0;
   let hi = 0;
   for (let i = 0; i < elements.length; i++) {
-    const element = hashOf(elements[i] as Value);
-    lo = (lo + element.lo) | 0;
-    hi = (hi + element.hi) | 0;
+    lo = (lo + lowHalf(elements[i] as Value)) | 0;
+    hi = (hi + last.hi) | 0;
   }
-  return hashOfSet(elements.length, lo, hi);
+  return mixSet(elements.length, lo, hi);
 }
 
 /** A sum, because the order of fields does not matter. */
-function hashOfRecord(record: { readonly [name: string]: Value }): Hash {
+function hashRecord(record: Fields): number {
   if (!isPlain(record)) return refuse(record);
   let lo = 0;
   let hi: number = hashSeeds.record;
   for (const name in record) {
-    if (name[0] === "#") return refuse(record);
-    const field = hashInPlace(hashOfText(name), hashOf(record[name] as Value));
-    lo = (lo + field.lo) | 0;
-    hi = (hi + field.hi) | 0;
+    const place = placeOfField(name);
+    lo = (lo + mix(place.lo ^ lowHalf(record[name] as Value), place.hi ^ last.hi)) | 0;
+    hi = (hi + last.hi) | 0;
   }
   return mix(lo, hi);
 }
@@ -212,11 +164,73 @@ function refuse(value: Value): never {
   throw new Error(`${canonical(value)} has no hash`);
 }
 
+/** True if two values have the same contents: TLA+'s `=`. Lists, records and sets must not be compared with `===`. */
+export function equal(one: Value, other: Value): boolean {
+  return compare(one, other) === 0;
+}
+
+/** The order of values of different types. */
+const ranks = { string: 0, number: 1, false: 2, null: 3, true: 4, record: 5, list: 6, set: 7 } as const;
+
+function rankOf(value: Value): number {
+  if (typeof value === "string") return ranks.string;
+  if (typeof value === "boolean") return value ? ranks.true : ranks.false;
+  if (typeof value !== "object") return Number.isSafeInteger(value) ? ranks.number : refuse(value);
+  if (value === null) return ranks.null;
+  if (Array.isArray(value)) return ranks.list;
+  if (value instanceof FiniteSet) return ranks.set;
+  return isPlain(value) ? ranks.record : refuse(value);
+}
+
+/**
+ * A total order of values: negative if `one` comes first, 0 if they are equal. Numbers ascend. Texts, lists and sets are in
+ * lexicographic order. Throws ModelError if the result depends on something that is not a value.
+ */
+function compare(one: Value, other: Value): number {
+  if (one === other) return 0;
+  if (typeof one === "number" && typeof other === "number") return one - other;
+  if (typeof one === "string" && typeof other === "string") return one < other ? -1 : 1;
+  if (Array.isArray(one) && Array.isArray(other)) return compareLists(one, other);
+  const rank = rankOf(one);
+  return (
+    rank - rankOf(other) ||
+    (rank === ranks.set
+      ? compareLists(listOf(one as FiniteSet<Value>), listOf(other as FiniteSet<Value>))
+      : compareRecords(one as Fields, other as Fields))
+  );
+}
+
+function compareLists(one: readonly Value[], other: readonly Value[]): number {
+  const length = Math.min(one.length, other.length);
+  for (let i = 0; i < length; i++) {
+    const order = compare(one[i] as Value, other[i] as Value);
+    if (order !== 0) return order;
+  }
+  return one.length - other.length;
+}
+
+/** Of the fields in which records differ, the one with the least name decides. A record that lacks it comes last. */
+function compareRecords(one: Fields, other: Fields): number {
+  let least: string | undefined;
+  let order = 0;
+  for (const name in one) {
+    if (least !== undefined && name > least) continue;
+    const ofField = Object.hasOwn(other, name) ? compare(one[name] as Value, other[name] as Value) : -1;
+    if (ofField === 0) continue;
+    least = name;
+    order = ofField;
+  }
+  for (const name in other) {
+    if ((least === undefined || name < least) && !Object.hasOwn(one, name)) [least, order] = [name, 1];
+  }
+  return order;
+}
+
 /** A set's own array of elements. */
 let listOf: <T extends Value>(set: FiniteSet<T>) => readonly T[];
 
-/** Makes a set from sorted texts, all different, and their elements. */
-let inOrder: <T extends Value>(keys: readonly string[], elements: readonly T[]) => FiniteSet<T>;
+/** Makes a set from elements that are sorted and all different. */
+let inOrder: <T extends Value>(elements: readonly T[]) => FiniteSet<T>;
 
 function elementsOf<T extends Value>(this: FiniteSet<T>): readonly T[] {
   return [...this];
@@ -224,15 +238,42 @@ function elementsOf<T extends Value>(this: FiniteSet<T>): readonly T[] {
 
 const none: readonly never[] = [];
 
-/** In a set up to this size, comparing all hashes is cheaper than making an element's text. */
+/** The position of an element in a sorted list. If it is not there: -1 minus the position where it belongs. */
+function search(sorted: readonly Value[], element: Value): number {
+  let from = 0;
+  let to = sorted.length;
+  while (from < to) {
+    const middle = (from + to) >>> 1;
+    const order = compare(sorted[middle] as Value, element);
+    if (order === 0) return middle;
+    if (order < 0) from = middle + 1;
+    else to = middle;
+  }
+  return -1 - from;
+}
+
+/** Throws ModelError if this is not a value. */
+function checked<T extends Value>(value: T): T {
+  if (typeof value !== "string" && !Number.isSafeInteger(value)) hashOf(value);
+  return value;
+}
+
+/** Adds an element to a sorted list, unless it is there. Throws ModelError if it is not a value. */
+function insert<T extends Value>(sorted: T[], element: T): void {
+  // Elements often come in order.
+  const last = sorted.length - 1;
+  const place = last < 0 || compare(sorted[last] as T, element) < 0 ? last + 1 : -1 - search(sorted, element);
+  if (place < 0) return;
+  for (let i = last; i >= place; i--) sorted[i + 1] = sorted[i] as T;
+  sorted[place] = checked(element);
+}
+
+/** In a set up to this size, comparing all hashes is cheaper than a binary search. */
 const scannedMax = 128;
 
-/** An immutable set of values. Sets with the same elements are equal and are iterated in the same order. */
+/** An immutable set of values. Sets with the same elements are equal. Elements are iterated in ascending order. */
 export class FiniteSet<T extends Value> implements Iterable<T> {
-  /** The elements' texts, sorted, and the elements in the same order. */
-  #keys: readonly string[] = none;
   #elements: readonly T[] = none;
-  #key: string | undefined;
   /** Half of each element's hash, once `has` has needed them. */
   #hashes: readonly number[] | undefined;
   /**
@@ -243,9 +284,8 @@ export class FiniteSet<T extends Value> implements Iterable<T> {
 
   static {
     listOf = (set) => set.#elements;
-    inOrder = <U extends Value>(keys: readonly string[], elements: readonly U[]): FiniteSet<U> => {
+    inOrder = <U extends Value>(elements: readonly U[]): FiniteSet<U> => {
       const set = new FiniteSet<U>();
-      set.#keys = keys;
       set.#elements = elements;
       return set;
     };
@@ -253,16 +293,10 @@ export class FiniteSet<T extends Value> implements Iterable<T> {
 
   constructor(elements: Iterable<T> = none) {
     if (elements === none) return;
-    const byKey = new Map<string, T>();
-    for (const element of elements) byKey.set(canonical(element), element);
-    if (byKey.size === 0) return;
-    this.#keys = [...byKey.keys()].sort();
-    this.#elements = this.#keys.map((key) => byKey.get(key) as T);
-  }
-
-  get key(): string {
-    this.#key ??= `{${this.#keys.join(",")}}`;
-    return this.#key;
+    const sorted: T[] = [];
+    for (const element of elements) insert(sorted, element);
+    // A copy takes less memory than an array that has grown.
+    this.#elements = sorted.slice();
   }
 
   get size(): number {
@@ -279,53 +313,59 @@ export class FiniteSet<T extends Value> implements Iterable<T> {
   }
 
   has(element: T): boolean {
-    if (typeof element !== "object") return this.#elements.includes(element);
-    if (this.size > scannedMax) {
-      const key = canonical(element);
-      return this.#keys[this.#place(key)] === key;
-    }
-    const hashes = (this.#hashes ??= this.#elements.map((each) => hashOf(each).lo));
-    const { lo } = hashOf(element);
+    const elements = this.#elements;
+    if (elements.length > scannedMax) return search(elements, element) >= 0;
+    if (typeof element !== "object") return elements.includes(element);
+    const hashes = (this.#hashes ??= elements.map(lowHalf));
+    const lo = lowHalf(element);
     for (let i = 0; i < hashes.length; i++) {
-      if (hashes[i] === lo && (this.#elements[i] === element || this.#keys[i] === canonical(element)))
-        return true;
+      if (hashes[i] === lo && compare(elements[i] as T, element) === 0) return true;
     }
     return false;
   }
 
+  isSubsetOf(other: FiniteSet<T>): boolean {
+    return this.size <= other.size && this.every((element) => other.has(element));
+  }
+
   with(...elements: readonly T[]): FiniteSet<T> {
-    return elements.reduce<FiniteSet<T>>((set, element) => set.#withOne(element), this);
-  }
-
-  #withOne(element: T): FiniteSet<T> {
-    const key = canonical(element);
-    const place = this.#place(key);
-    if (this.#keys[place] === key) return this;
-    return inOrder(this.#keys.toSpliced(place, 0, key), this.#elements.toSpliced(place, 0, element));
-  }
-
-  /** The position of a text, or the position where it belongs. */
-  #place(key: string): number {
-    let [from, to] = [0, this.#keys.length];
-    while (from < to) {
-      const middle = (from + to) >>> 1;
-      if ((this.#keys[middle] as string) < key) from = middle + 1;
-      else to = middle;
-    }
-    return from;
+    return this.union(elements);
   }
 
   without(...elements: readonly T[]): FiniteSet<T> {
-    return elements.reduce<FiniteSet<T>>((set, element) => set.#withoutOne(element), this);
-  }
-
-  #withoutOne(element: T): FiniteSet<T> {
-    const place = this.#keys.indexOf(canonical(element));
-    return place < 0 ? this : inOrder(this.#keys.toSpliced(place, 1), this.#elements.toSpliced(place, 1));
+    let rest = this.#elements;
+    for (const element of elements) {
+      const place = search(rest, element);
+      if (place >= 0) rest = rest.toSpliced(place, 1);
+    }
+    return rest === this.#elements ? this : inOrder(rest);
   }
 
   union(other: Iterable<T>): FiniteSet<T> {
-    return this.with(...other);
+    let all = this.#elements;
+    for (const element of other instanceof FiniteSet ? (other as FiniteSet<T>).#elements : other) {
+      const place = search(all, element);
+      if (place < 0) all = all.toSpliced(-1 - place, 0, checked(element));
+    }
+    return all === this.#elements ? this : inOrder(all);
+  }
+
+  intersection(other: FiniteSet<T>): FiniteSet<T> {
+    return this.filter((element) => other.has(element));
+  }
+
+  difference(other: FiniteSet<T>): FiniteSet<T> {
+    return this.filter((element) => !other.has(element));
+  }
+
+  /** All subsets, including the empty set and this one: TLA+'s SUBSET. */
+  subsets(): FiniteSet<FiniteSet<T>> {
+    // Each list is followed by those that begin with it, which is their order.
+    const from = (first: number, chosen: readonly T[]): FiniteSet<T>[] => [
+      inOrder(chosen),
+      ...this.#elements.slice(first).flatMap((element, i) => from(first + i + 1, [...chosen, element])),
+    ];
+    return inOrder(from(0, none));
   }
 
   map<U extends Value>(transform: (element: T) => U): FiniteSet<U> {
@@ -333,14 +373,8 @@ export class FiniteSet<T extends Value> implements Iterable<T> {
   }
 
   filter(keep: (element: T) => boolean): FiniteSet<T> {
-    const keys: string[] = [];
-    const elements: T[] = [];
-    for (let i = 0; i < this.#elements.length; i++) {
-      if (!keep(this.#elements[i] as T)) continue;
-      keys.push(this.#keys[i] as string);
-      elements.push(this.#elements[i] as T);
-    }
-    return elements.length === this.#elements.length ? this : inOrder(keys, elements);
+    const kept = this.#elements.filter((element) => keep(element));
+    return kept.length === this.size ? this : inOrder(kept);
   }
 
   some(test: (element: T) => boolean): boolean {
@@ -351,7 +385,7 @@ export class FiniteSet<T extends Value> implements Iterable<T> {
     return this.#elements.every((element) => test(element));
   }
 
-  /** The first element, in the set's order, that passes the test: TLA+'s CHOOSE. */
+  /** The least element that passes the test: TLA+'s CHOOSE. */
   find(test: (element: T) => boolean): T | undefined {
     return this.#elements.find((element) => test(element));
   }
@@ -362,24 +396,6 @@ export function setOf<T extends Value>(...elements: readonly T[]): FiniteSet<T> 
   return new FiniteSet(elements);
 }
 
-/** The value with each identity replaced, also within texts. Identities that the permutation does not name stay. */
-export function permute<T extends Value>(value: T, permutation: ReadonlyMap<Identity, Identity>): T {
-  return permuted(value, permutation) as T;
-}
-
-function permuted(value: Value, permutation: ReadonlyMap<Identity, Identity>): Value {
-  if (typeof value === "string") return renamed(value, permutation);
-  if (typeof value !== "object" || value === null) return value;
-  if (value instanceof FiniteSet) return value.map((element) => permuted(element, permutation));
-  if (Array.isArray(value))
-    return (value as readonly Value[]).map((element) => permuted(element, permutation));
-  const source = value as { readonly [name: string]: Value };
-  const result: Record<string, Value> = {};
-  for (const name in source)
-    result[renamed(name, permutation)] = permuted(source[name] as Value, permutation);
-  return result;
-}
-
 /**
  * Makes a value and everything in it immutable. A model that changes one in place then throws an error and damages
  * nothing. Throws ModelError as `canonical` does.
@@ -388,13 +404,13 @@ export function freeze<T extends Value>(value: T): T {
   if (typeof value !== "object" || value === null || isFrozen(value)) return value;
   const parts = partsOf(value);
   for (let i = 0; i < parts.length; i++) freeze(parts[i] as Value);
-  if (Object.isExtensible(value)) new WithMemo(value, hashOf(value));
+  if (Object.isExtensible(value)) new WithMemo(value, lowHalf(value), last.hi);
   return Object.freeze(value);
 }
 
 /** True if `freeze` has frozen this object. */
 export function isFrozen(value: object): boolean {
-  return WithMemo.memoOf(value) !== undefined;
+  return WithMemo.has(value);
 }
 
 /** The elements of a list or a set, or the values of a record's fields. */

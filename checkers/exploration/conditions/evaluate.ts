@@ -1,4 +1,4 @@
-import { FiniteSet, type Value } from "../../../model/specification/index.ts";
+import { equal, FiniteSet, type Value } from "../../../model/specification/index.ts";
 import { childOf, type SyntaxNode } from "./syntax.ts";
 
 /** What names mean in an expression. */
@@ -24,7 +24,7 @@ const methods = {
     "at concat every filter find findIndex findLast findLastIndex flat flatMap includes indexOf join " +
       "lastIndexOf map reduce reduceRight slice some toReversed toSorted with",
   ),
-  set: names("every filter find has map some union with without"),
+  set: names("difference every filter find has intersection isSubsetOf map some union with without"),
 } as const;
 
 /** Functions that every expression can use. */
@@ -140,7 +140,8 @@ class Evaluation {
     const callee = childOf(node, "callee");
     const given = this.#list(node["arguments"] as readonly SyntaxNode[], scope) as never[];
     if (callee.type !== "MemberExpression") {
-      const called = this.of(callee, scope);
+      const isEqual = callee["name"] === "equal" && !scope.has("equal");
+      const called = isEqual ? equal : this.of(callee, scope);
       if (typeof called !== "function") throw new Error("only functions can be called");
       return (called as (...given: never[]) => unknown)(...given);
     }

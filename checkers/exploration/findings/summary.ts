@@ -1,4 +1,4 @@
-import type { Invariant } from "../../../model/index.ts";
+import { judgeState, ModelError, type Invariant, type Model, type Now } from "../../../model/index.ts";
 import type { Verdict } from "../../verdict.ts";
 import { Coverage } from "../storage/coverage.ts";
 import { describeLoop, loopOf } from "./broken-promise.ts";
@@ -23,6 +23,7 @@ import {
   type WitnessCoverage,
 } from "./result.ts";
 import { encodeValue } from "../states/value-codec.ts";
+import { comparesByIdentity } from "../steps/equal-values.ts";
 import { stepFlags } from "../properties/step-properties.ts";
 import { stopReason, word, type SharedMemory } from "../storage/shared-memory.ts";
 
@@ -198,6 +199,7 @@ function counterexampleOf({ program, violation, recoveries, promises }: Ended): 
   const initial = program.model.initial[told.path.initial];
   const path = replayInstances(initial, told.path.instances);
   const { layout, model } = program;
+  if (told.kind === "invariant") confirmBroken(model, told.property, path.at(-1)?.state ?? initial);
   const counterexample = tellCounterexample(layout, told.property, told.kind, initial, path);
   if (told.kind === "temporal")
     return { ...counterexample, loop: loopOf(model, initial, path, unkept!.broken!) };
@@ -209,6 +211,15 @@ function counterexampleOf({ program, violation, recoveries, promises }: Ended): 
     length: path.length + 1,
     trap: end,
   };
+}
+
+/** Throws ModelError if the replayed path ends in a state that keeps the invariant. Such a counterexample would be false. */
+function confirmBroken(model: Model<unknown>, name: string, state: unknown): void {
+  const invariant = model.invariants!.find((each) => each.name === name)!;
+  if (judgeState(invariant, state as Now<unknown>) === false) return;
+  throw new ModelError(
+    `${name} was broken, but holds when the same steps are repeated; the model probably ${comparesByIdentity}`,
+  );
 }
 
 function verdictsOf(ended: Ended, result: Omit<ExplorationResult, "verdicts">): Verdict[] {

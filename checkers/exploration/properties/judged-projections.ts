@@ -19,6 +19,8 @@ export class Projections {
   /** The words of rows that are hashed, and a mask for each. */
   #words: Int32Array = new Int32Array(0);
   #masks: Int32Array = new Int32Array(0);
+  /** True if predicates read the whole state. Then no new state agrees with an earlier one. */
+  #isWhole = false;
   /** The hashes of the current rows. */
   #lo: Int32Array = new Int32Array(0);
   #hi: Int32Array = new Int32Array(0);
@@ -34,6 +36,7 @@ export class Projections {
       const word = packing.word[component]!;
       masks.set(word, (masks.get(word) ?? 0) | packing.fieldMask(component));
     }
+    this.#isWhole = components.length === packing.word.length;
     this.#words = Int32Array.from(masks.keys());
     this.#masks = Int32Array.from(masks.values());
     this.#seed = [version, ...packing.bits].reduce((seed, part) => Math.imul(seed ^ part, 0x9e3779b1), 0);
@@ -75,7 +78,7 @@ export class Projections {
       lo,
       hi,
     );
-    return this.#seen.add(lo, hi, noted, unseen);
+    return this.#isWhole ? noted : this.#seen.add(lo, hi, noted, unseen);
   }
 
   #reserve(rows: number): void {

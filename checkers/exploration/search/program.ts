@@ -165,7 +165,7 @@ export class Program {
       : this.store;
     store.catchUp();
     const kind = this.layout.variables.length;
-    const actionOf = (_: unknown, id: number): number => (store.value(kind, id) as readonly number[])[0]!;
+    const actionOf = (_: unknown, id: number): number => (store.kept(kind, id) as readonly number[])[0]!;
     return {
       actionsOfInstances: Array.from({ length: store.count(kind) }, actionOf),
       valuePairs: store.pairs,
@@ -240,7 +240,7 @@ export class Program {
   }
 
   #added(kind: number, id: number, hash: Hash): void {
-    const value = (): Value => this.store.value(kind, id);
+    const value = (): Value => this.store.kept(kind, id);
     if (kind < this.layout.variables.length) {
       this.fingerprints.add(kind, id, hash, value);
       this.transitions.noteValue(id);

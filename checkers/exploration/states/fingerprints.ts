@@ -1,5 +1,5 @@
 import { assert } from "../../../model/errors.ts";
-import { hashInPlace, hashText, type Hash, type Value } from "../../../model/specification/index.ts";
+import { hashInPlace, hashPlace, type Hash, type Value } from "../../../model/specification/index.ts";
 import { componentName, type Layout } from "./layout.ts";
 import { int32Max } from "./growable-memory.ts";
 import type { Ids, Row } from "./packing.ts";
@@ -47,7 +47,7 @@ export class Fingerprints {
     this.#places = this.permutations.map((permutation) =>
       layout.components.map(({ variable, path }) => {
         const moved = path.map((identity) => permutation.get(identity) ?? identity);
-        return hashText(componentName(variable.name, moved));
+        return hashPlace(componentName(variable.name, moved));
       }),
     );
     this.#componentsOf = layout.variables.map((variable) =>

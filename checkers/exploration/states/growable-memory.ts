@@ -58,3 +58,14 @@ export function unlock(words: Int32Array, index: number): void {
   Atomics.store(words, index, 0);
   Atomics.notify(words, index, 1);
 }
+
+/**
+ * The array itself if it has this length, or else a copy that is at least four times as long. Pages that were never
+ * written take no memory, so long steps waste nothing and save copying.
+ */
+export function withRoom(array: Int32Array, length: number): Int32Array {
+  if (length <= array.length) return array;
+  const longer = new Int32Array(Math.max(length, Math.min(4 * array.length, int32Max)));
+  longer.set(array);
+  return longer;
+}

@@ -106,7 +106,7 @@ export function forEachEntry(
 
 /** The entries of a whole state in the order of components. */
 export function entriesOf(layout: Layout, state: unknown): Value[] {
-  const entries: Value[] = Array.from({ length: layout.components.length });
+  const entries: Value[] = layout.components.map(() => null);
   const record = state as { readonly [name: string]: Value };
   const names = Object.keys(record);
   const unknown = names.find((name) => !layout.variables.some((variable) => variable.name === name));

@@ -40,8 +40,16 @@ export function logBytes(log: SharedArrayBuffer): Uint8Array {
 
 type Added = (kind: number, id: number, hash: Hash) => void;
 
+/** A value that no model can change: a private copy of a list, with frozen elements, or else the value itself, frozen. */
+function toKeep(value: Value): Value {
+  if (!Array.isArray(value)) return freeze(value);
+  const list = value as readonly Value[];
+  for (let i = 0; i < list.length; i++) freeze(list[i]!);
+  return list.slice();
+}
+
 /**
- * Gives equal values of one kind the same small id, and one frozen object in each worker (hash-consing). A kind is a
+ * Gives equal values of one kind the same small id, and one object in each worker (hash-consing). A kind is a
  * variable, or the instances of actions. Like states, values count as equal if their 64-bit hashes are.
  */
 export class ValueStore {
@@ -49,6 +57,8 @@ export class ValueStore {
   /** A value from another worker is undefined until it is needed. `#places` has its position in the log. */
   readonly #values: (Value | undefined)[][];
   readonly #places: number[][];
+  /** Frozen copies of the lists in `#values`, by the list. Few explorations need them. */
+  readonly #frozen: Map<Value, Value> = new Map();
   readonly #ids: IdTable[];
   /** One more kind, for the atoms in logged values. */
   readonly #atomKind: number;
@@ -83,20 +93,30 @@ export class ValueStore {
     return this.#values[kind]!.length;
   }
 
+  /** The frozen value of an id; the same object each time. */
   value(kind: number, id: number): Value {
-    const value = this.#values[kind]![id];
-    if (value !== undefined) return value;
-    return (this.#values[kind]![id] = freeze(this.#decodeEntry(this.#places[kind]![id]!)));
+    const value = this.kept(kind, id);
+    if (!Array.isArray(value)) return value;
+    let frozen = this.#frozen.get(value);
+    if (frozen === undefined) this.#frozen.set(value, (frozen = freeze(value.slice())));
+    return frozen;
   }
 
-  /** The id of a value. A new value is frozen. Throws ModelError if it is not a valid value. */
+  /** The store's own object for an id. A list is not frozen, so a model must only get a copy of it (see `LentLists`). */
+  kept(kind: number, id: number): Value {
+    const value = this.#values[kind]![id];
+    if (value !== undefined) return value;
+    return (this.#values[kind]![id] = toKeep(this.#decodeEntry(this.#places[kind]![id]!)));
+  }
+
+  /** The id of a value. The parts of a new value are frozen. Throws ModelError if it is not a valid value. */
   id(kind: number, value: Value): number {
     const hash = hashOf(value);
     const known = this.#ids[kind]!.find(hash);
-    if (known < 0 && !this.#isShared) return this.#add(kind, hash, freeze(value));
-    const id = known < 0 ? this.#append(kind, hash, freeze(value)) : known;
+    if (known < 0 && !this.#isShared) return this.#add(kind, hash, toKeep(value));
+    const id = known < 0 ? this.#append(kind, hash, toKeep(value)) : known;
     // This saves decoding it later.
-    if (this.#isShared) this.#values[kind]![id] ??= freeze(value);
+    if (this.#isShared) this.#values[kind]![id] ??= toKeep(value);
     return id;
   }
 

@@ -1,4 +1,5 @@
 import { assert } from "../../../model/errors.ts";
+import { withRoom } from "../states/growable-memory.ts";
 import { rowBits } from "./step-loops.ts";
 import type { Ids, Packing } from "../states/packing.ts";
 
@@ -42,10 +43,11 @@ const fewValues = 8;
 const fewCombinations = 4096;
 /**
  * A table has at least `sparse` places for each child. It grows up to `sparsest` places for each child as long as
- * children collide.
+ * children collide, unless it is large: then cache misses cost more than collisions.
  */
 const sparse = 2;
 const sparsest = 8;
+const smallTable = 64;
 
 interface Node {
   /** The components that the node looks at, all in one word. */
@@ -115,7 +117,7 @@ export class DecisionGraph {
   }
 
   get bytes(): number {
-    return this.code.byteLength + this.heads.byteLength + nodeBytes * this.#nodes.length;
+    return 4 * this.#used + (4 * headInts + nodeBytes) * this.#nodes.length;
   }
 
   /** Makes the first target, from these references. */
@@ -310,7 +312,7 @@ export class DecisionGraph {
         return node;
     }
     const node = this.#nodes.length;
-    assert(node < this.#nodesMax, `fewer than ${this.#nodesMax} decisions in one walk`);
+    assert(node < this.#nodesMax, "fewer decisions in one walk than the limit");
     this.#nodes.push({ components, members, known: relevant, children: 0 });
     alike.push(node);
     this.#newHead(node, components);
@@ -319,7 +321,7 @@ export class DecisionGraph {
 
   #newHead(node: number, components: readonly number[]): void {
     const at = headInts * node;
-    if (at + headInts > this.heads.length) this.heads = doubled(this.heads);
+    this.heads = withRoom(this.heads, at + headInts);
     this.heads[at] = this.#packing.word[components[0]!]!;
     this.heads[at + 1] = components.reduce((mask, component) => mask | this.#packing.fieldMask(component), 0);
     this.heads[at + 2] = 0;
@@ -331,7 +333,8 @@ export class DecisionGraph {
     it.children++;
     const head = headInts * node;
     const size = (): number => this.heads[head + 2]! + 1;
-    while (size() < sparse * it.children || (size() < sparsest * it.children && this.#isTaken(head, key))) {
+    const roomy = Math.min(sparsest * it.children, smallTable);
+    while (size() < sparse * it.children || (size() < roomy && this.#isTaken(head, key))) {
       this.#widen(head);
     }
     const pair = this.#freePair(head, key);
@@ -369,8 +372,8 @@ export class DecisionGraph {
   #allocate(length: number): number {
     const at = this.#used;
     this.#used += length;
-    assert(this.#used <= targetsMax, `at most ${targetsMax} ints of decisions in one walk`);
-    while (this.#used > this.code.length) this.code = doubled(this.code);
+    assert(this.#used <= targetsMax, "decisions whose places fit into a target");
+    this.code = withRoom(this.code, this.#used);
     return at;
   }
 }
@@ -408,10 +411,4 @@ export function same(one: readonly number[], other: readonly number[]): boolean 
   if (one.length !== other.length) return false;
   for (let i = 0; i < one.length; i++) if (one[i] !== other[i]) return false;
   return true;
-}
-
-function doubled(array: Int32Array): Int32Array {
-  const result = new Int32Array(2 * array.length);
-  result.set(array);
-  return result;
 }

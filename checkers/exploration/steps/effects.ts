@@ -2,6 +2,7 @@ import { assert } from "../../../model/errors.ts";
 import { targetsMax } from "./decisions.ts";
 import type { EntryUpdate } from "./state-view.ts";
 import type { Fingerprints } from "../states/fingerprints.ts";
+import { withRoom } from "../states/growable-memory.ts";
 import { Updates, type Values } from "./entry-updates.ts";
 import { field, shapeBits, shapeMask, updateInts, writeInts } from "./effect-record.ts";
 import { PackingOutgrown, type Packing, type Row } from "../states/packing.ts";
@@ -56,7 +57,7 @@ export class Effects {
   }
 
   get bytes(): number {
-    return this.records.byteLength + this.#facts.byteLength + 16 * this.count + this.updates.bytes;
+    return 4 * (this.#recordsUsed + this.#factsUsed) + 16 * this.count + this.updates.bytes;
   }
 
   recordOf(effect: number): number {
@@ -197,7 +198,7 @@ export class Effects {
     const updates = writes + 2 * facts[fact + 2]!;
     const end = updates + 2 * facts[fact + 3]!;
     const at = this.#recordsUsed;
-    assert(at < targetsMax, `effects that take fewer than ${targetsMax} ints`);
+    assert(at < targetsMax, "effects whose places fit into a target");
     const firstWrite = at + field.change + width;
     const records = (this.records = withRoom(this.records, firstWrite + writeInts * (end - writes)));
     for (let i = at; i < firstWrite; i++) records[i] = 0;
@@ -286,11 +287,4 @@ function placeOf(wanted: number, array: Int32Array, begin: number, end: number, 
   let at = begin;
   while (at < end && array[at] !== wanted) at += stride;
   return at;
-}
-
-function withRoom(array: Int32Array, length: number): Int32Array {
-  if (length <= array.length) return array;
-  const result = new Int32Array(Math.max(length, 2 * array.length));
-  result.set(array);
-  return result;
 }

@@ -3,7 +3,7 @@ import type { Value } from "../../../model/specification/index.ts";
 import { attempt } from "./attempt.ts";
 import type { EntryUpdate } from "./state-view.ts";
 import type { Fingerprints } from "../states/fingerprints.ts";
-import { int32Max } from "../states/growable-memory.ts";
+import { int32Max, withRoom } from "../states/growable-memory.ts";
 
 /** Translates between a component's ids and its values. */
 export interface Values {
@@ -38,7 +38,7 @@ export class Updates {
   }
 
   get bytes(): number {
-    return this.heads.byteLength + this.table.byteLength + 100 * this.#components.length;
+    return 4 * this.#used + 100 * this.#components.length;
   }
 
   /** The number of an update. */
@@ -54,7 +54,7 @@ export class Updates {
     this.#changes.push(change);
     this.#known.push(0);
     const head = updateHeadInts * update;
-    if (head + updateHeadInts > this.heads.length) this.heads = withRoom(this.heads, 2 * this.heads.length);
+    this.heads = withRoom(this.heads, head + updateHeadInts);
     this.heads[head] = this.#allocate(2);
     this.heads[head + 1] = 1;
     return update;
@@ -123,14 +123,7 @@ export class Updates {
     const start = this.#used;
     this.#used += this.#entryInts * entries;
     assert(this.#used < int32Max, "updates whose places are Int32s");
-    if (this.#used > this.table.length)
-      this.table = withRoom(this.table, Math.max(this.#used, 2 * this.table.length));
+    this.table = withRoom(this.table, this.#used);
     return start;
   }
-}
-
-function withRoom(array: Int32Array, length: number): Int32Array {
-  const result = new Int32Array(length);
-  result.set(array);
-  return result;
 }

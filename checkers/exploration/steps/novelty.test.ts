@@ -94,6 +94,17 @@ it("judges a direct step that is the first to write a variable", async () => {
   expect(counterexample?.length).toBe(places + 1);
 });
 
+it("calls a function of parameter lists once for all actions that share it", async () => {
+  const lists = vi.fn(({ place }: { readonly place: number }) =>
+    place < places ? [[place + 1] as const] : [],
+  );
+  const actions = ["Run", "Walk", "Crawl"].map(
+    (name) => action(name, lists, (_, next, to) => void (next.place = to)) as never,
+  );
+  const { generated } = await explore({ ...race(1), actions, fairness: [], temporalProperties: [] });
+  expect([generated, lists.mock.calls.length]).toEqual([1 + 3 * places, places + 1]);
+});
+
 it("finds thousands of direct steps from one state", async () => {
   const Jump = action(
     "Jump",

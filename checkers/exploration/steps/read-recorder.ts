@@ -5,6 +5,7 @@ import {
   type Now,
   type Value,
 } from "../../../model/specification/index.ts";
+import { LentLists } from "./lent-lists.ts";
 import type { Aspects } from "./projected-reads.ts";
 import {
   stateView,
@@ -49,6 +50,10 @@ export class Recorder {
   readonly #updatedIn: Float64Array;
   readonly #change: EntryUpdate[] = [];
   readonly #changeNumbers: WeakMap<ChangeBy, number> = new WeakMap();
+  /** For each component: the number of its variable. */
+  readonly #variableOf: Int32Array;
+  readonly #lent: LentLists = new LentLists();
+  #lends = true;
   #changesMet = 0;
   #state: Ids = new Int32Array(0);
   #evaluation = 0;
@@ -60,6 +65,7 @@ export class Recorder {
     this.#layout = layout;
     this.#store = store;
     this.#aspects = aspects;
+    this.#variableOf = Int32Array.from(layout.components, ({ variable }) => variable.index);
     this.#readIn = layout.components.map(() => 0);
     this.#writtenIn = new Float64Array(layout.components.length);
     this.now = stateView(layout, {
@@ -100,7 +106,7 @@ export class Recorder {
     try {
       const result = action.effect(this.now as Now<unknown>, this.next, ...parameters);
       if (this.updated.length > 0) this.#settleUpdates();
-      return result;
+      return this.#mustRepeat() ? this.write(state, action, parameters) : result;
     } finally {
       this.#mode = "idle";
     }
@@ -114,7 +120,7 @@ export class Recorder {
   /** The id of a component's value. Throws ModelError if it is not a valid value. */
   idOf(component: number, value: Value): number {
     try {
-      return this.#store.id(this.#variable(component), value);
+      return this.#store.id(this.#variableOf[component]!, value);
     } catch (error) {
       if (error instanceof ModelError)
         throw new ModelError(`${this.#name(component)}: ${error.message}`, { cause: error });
@@ -125,15 +131,24 @@ export class Recorder {
   #run<T>(mode: Mode, state: Ids, run: () => T): T {
     this.#begin(mode, state);
     try {
-      return run();
+      const result = run();
+      return this.#mustRepeat() ? this.#run(mode, state, run) : result;
     } finally {
       this.#mode = "idle";
     }
   }
 
+  /** True if the function has changed a lent list. It is then repeated on frozen lists, and fails at the line that does it. */
+  #mustRepeat(): boolean {
+    if (this.#lent.areIntact) return false;
+    this.#lends = false;
+    return true;
+  }
+
   #begin(mode: Mode, state: Ids): void {
     this.#state = state;
     this.#evaluation++;
+    this.#lent.reset();
     empty(this.reads);
     empty(this.ids);
     empty(this.written);
@@ -152,7 +167,9 @@ export class Recorder {
       this.reads.push(component);
       this.ids.push(id);
     }
-    return this.#store.value(this.#variable(component), id);
+    if (!this.#lends) return this.#store.value(this.#variableOf[component]!, id);
+    const value = this.#store.kept(this.#variableOf[component]!, id);
+    return Array.isArray(value) ? this.#lent.lend(value) : value;
   }
 
   /** For properties, `reads` contains only components. */
@@ -249,10 +266,6 @@ export class Recorder {
       }
     }
     this.updated.length = kept;
-  }
-
-  #variable(component: number): number {
-    return this.#layout.components[component]!.variable.index;
   }
 
   #name(component: number): string {

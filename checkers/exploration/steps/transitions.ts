@@ -39,6 +39,17 @@ interface ParameterSource {
   readonly lists: ParametersOf<unknown, readonly Value[]>;
 }
 
+/** What a function of the model has read, in order: components or aspects, and their ids. */
+interface Reads {
+  readonly reads: readonly number[];
+  readonly ids: readonly number[];
+}
+
+/** The result of a function of parameter lists. */
+interface Listed extends Reads {
+  readonly lists: readonly (readonly Value[])[];
+}
+
 /**
  * The leaf of an instance that is not enabled. Other leaves are `-2 - n`. For an instance n is an odd number that
  * stands for an effect; for a function of parameter lists it is even and stands for a list.
@@ -82,6 +93,8 @@ export class Transitions implements Waiting {
   /** The functions that compute parameter lists, and their roots in `#own`. */
   readonly #parameters: readonly ParameterSource[];
   readonly #parameterRoots: number[];
+  /** The last result of each such function. Several actions often share one: `\E m \in msgs : A(m) \/ B(m)`. */
+  readonly #lastListed: Map<ParameterSource["lists"], Listed> = new Map();
   /** The lists of instances that these functions returned. */
   readonly #lists: (readonly number[])[] = [];
   /** The ids of the current state. */
@@ -298,6 +311,7 @@ export class Transitions implements Waiting {
       this.#roots[instance] = this.#insert(
         this.#roots[instance]!,
         instance,
+        this.#recorder,
         effect < 0 ? dead : -3 - 2 * effect,
       );
     } catch (error) {
@@ -361,26 +375,42 @@ export class Transitions implements Waiting {
     const { name, lists } = this.#parameters[source]!;
     const instances = this.#instancesFrom(source);
     const leaf = instances.length === 0 ? dead : -2 - 2 * (this.#lists.push(instances) - 1);
-    const root = attempt(name, lists, () => this.#insert(this.#parameterRoots[source]!, -1 - source, leaf));
+    const root = attempt(name, lists, () =>
+      this.#insert(this.#parameterRoots[source]!, -1 - source, this.#lastListed.get(lists)!, leaf),
+    );
     this.#parameterRoots[source] = root;
     return root;
   }
 
   #instancesFrom(source: number): number[] {
     const { name, actionIndex, lists } = this.#parameters[source]!;
-    const recorder = this.#recorder;
     return attempt(name, lists, () => {
-      const found = recorder.readThrough(this.#ids, () => listsOf(lists(recorder.now as Now<unknown>)));
-      this.#novelty[actionIndex]!.noteCall(-1 - source, recorder.ids, false);
+      const { ids, lists: found } = this.#listed(lists);
+      this.#novelty[actionIndex]!.noteCall(-1 - source, ids, false);
       this.#novelty[actionIndex]!.noteLists(found.length);
       return found.map((list) => this.#instance(actionIndex, list));
     });
   }
 
-  /** Adds what the last evaluation read to the trie of its owner. */
-  #insert(root: number, owner: number, leaf: number): number {
+  /** The result of a function of parameter lists in the current state. */
+  #listed(lists: ParameterSource["lists"]): Listed {
+    const [aspects, recorder] = [this.#aspects, this.#recorder];
+    const last = this.#lastListed.get(lists);
+    if (
+      last?.reads.every(
+        (read, i) => aspects.idOf(read, this.#ids[aspects.componentOf(read)]!) === last.ids[i],
+      )
+    )
+      return last;
+    const found = recorder.readThrough(this.#ids, () => listsOf(lists(recorder.now as Now<unknown>)));
+    const listed = { reads: recorder.reads.slice(), ids: recorder.ids.slice(), lists: found };
+    this.#lastListed.set(lists, listed);
+    return listed;
+  }
+
+  /** Adds what an evaluation has read to the trie of its owner. */
+  #insert(root: number, owner: number, { reads, ids }: Reads, leaf: number): number {
     const before = this.#own.nodeCount;
-    const { reads, ids } = this.#recorder;
     const inserted = this.#own.insert(root, reads, ids, leaf);
     for (let node = before; node < this.#own.nodeCount; node++) this.#owner[node] = owner;
     return inserted;

@@ -1,5 +1,5 @@
 import { assert } from "../../../model/errors.ts";
-import { int32Max } from "../states/growable-memory.ts";
+import { int32Max, withRoom } from "../states/growable-memory.ts";
 import type { Ids } from "../states/packing.ts";
 
 /** Thrown if a function read something different, or had a different result, after reading the same values. */
@@ -20,6 +20,8 @@ export class Trie {
   #below: Int32Array;
   /** The nodes of the path that is being inserted. */
   readonly #path: number[] = [];
+  /** The starts of tables that nodes have outgrown, by `Math.clz32` of their size. */
+  readonly #free: number[][] = Array.from({ length: 32 }, () => []);
   #nodesUsed = 1;
   #slotsUsed = 0;
   /** The number of words in a set of components. */
@@ -39,7 +41,7 @@ export class Trie {
   }
 
   get bytes(): number {
-    return this.#nodes.byteLength + this.#slots.byteLength + this.#below.byteLength;
+    return 4 * ((4 + this.setWords) * this.#nodesUsed + this.#slotsUsed);
   }
 
   component(node: number): number {
@@ -112,8 +114,8 @@ export class Trie {
 
   #newNode(component: number): number {
     const node = this.#nodesUsed++;
-    if (4 * this.#nodesUsed > this.#nodes.length) this.#nodes = doubled(this.#nodes);
-    if (this.setWords * this.#nodesUsed > this.#below.length) this.#below = doubled(this.#below);
+    this.#nodes = withRoom(this.#nodes, 4 * this.#nodesUsed);
+    this.#below = withRoom(this.#below, this.setWords * this.#nodesUsed);
     const at = 4 * node;
     this.#nodes[at] = component;
     this.#nodes[at + 1] = this.#allocate(2);
@@ -163,14 +165,18 @@ export class Trie {
     for (let slot = start; slot < start + 2 * size; slot += 2) {
       const key = this.#slots[slot]!;
       if (key !== 0) this.#put(node, key - 1, this.#slots[slot + 1]!);
+      this.#slots[slot] = 0;
     }
+    this.#free[Math.clz32(size)]!.push(start);
   }
 
   #allocate(pairs: number): number {
+    const free = this.#free[Math.clz32(pairs)]!.pop();
+    if (free !== undefined) return free;
     const start = this.#slotsUsed;
     this.#slotsUsed += 2 * pairs;
     assert(this.#slotsUsed < int32Max, "tries whose places are Int32s");
-    while (this.#slotsUsed > this.#slots.length) this.#slots = doubled(this.#slots);
+    this.#slots = withRoom(this.#slots, this.#slotsUsed);
     return start;
   }
 }
@@ -178,10 +184,4 @@ export class Trie {
 /** The distance to the next slot for an id (double hashing). Ids come in long runs, which linear probing would have to cross. */
 function stepOf(id: number): number {
   return (Math.imul(id, 0x9e3779b1) >>> 8) | 1;
-}
-
-function doubled(array: Int32Array): Int32Array {
-  const result = new Int32Array(2 * array.length);
-  result.set(array);
-  return result;
 }

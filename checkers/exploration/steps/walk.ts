@@ -1,6 +1,7 @@
 import { assert } from "../../../model/errors.ts";
 import { headInts, nothing, targetKind } from "./decisions.ts";
 import { rowBits, walkGeneration } from "./step-loops.ts";
+import { withRoom } from "../states/growable-memory.ts";
 import type { Row } from "../states/packing.ts";
 import type { Transitions } from "./transitions.ts";
 
@@ -29,7 +30,7 @@ export class Walk {
 
   /** Fills `effects` and `offsets` for at most `walkRowsMax` rows. Returns the number of enabled effects. */
   run(rows: Row, first: number, stride: number, count: number): number {
-    assert(count <= walkRowsMax, `at most ${walkRowsMax} rows in a walk`);
+    assert(count <= walkRowsMax, "rows whose numbers fit into the items of a walk");
     const state = this.#state;
     state[0] = state[1] = 0;
     if (count === 0) return 0;
@@ -124,17 +125,9 @@ export class Walk {
   #reserve(targets: number): void {
     const { widestFork, mostEffects } = this.#transitions.decisions;
     const waiting = this.#state[0]! + targets * widestFork;
-    if (waiting > this.#next.length) this.#next = longer(this.#next, 2 * waiting);
+    this.#next = withRoom(this.#next, waiting);
     const enabled = this.#state[1]! + targets * mostEffects;
-    if (enabled > this.effects.length) {
-      this.effects = longer(this.effects, 2 * enabled);
-      this.offsets = longer(this.offsets, 2 * enabled);
-    }
+    this.effects = withRoom(this.effects, enabled);
+    this.offsets = withRoom(this.offsets, enabled);
   }
-}
-
-function longer(array: Int32Array, length: number): Int32Array {
-  const result = new Int32Array(length);
-  result.set(array);
-  return result;
 }

@@ -28,7 +28,7 @@ import { logBytes } from "../states/value-store.ts";
  * Changed with every change of the engine that affects workers or checkpoints. A worker or a checkpoint from another
  * version is then recognised.
  */
-export const engineVersion = "9";
+export const engineVersion = "10";
 
 /** What identifies an exploration. A checkpoint of another exploration cannot be resumed. */
 export interface ExplorationIdentity {

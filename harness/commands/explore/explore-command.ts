@@ -160,7 +160,7 @@ function hiddenVariables(model: Model<unknown>, names: readonly string[]): reado
 
 function modeOf({ simulate, depthFirst }: Flags): NonNullable<ExplorationOptions["mode"]> {
   if (simulate === true && depthFirst === true)
-    throw new InputError("--simulate and --depth-first", "choose one of them");
+    throw new InputError("--simulate and --depth-first cannot be combined", "choose one of them");
   return simulate === true ? "simulation" : depthFirst === true ? "depth-first" : "breadth-first";
 }
 
@@ -169,7 +169,7 @@ function generalCommand(): Command {
     .allowUnknownOption()
     .allowExcessArguments()
     .description(
-      "explore every state of a model within its bounds; a model's parameters are options, too: zabcheck explore zab --help",
+      "explore every state of a model within its bounds; to see all options, name a model: zabcheck explore zab --help",
     )
     .addHelpText(
       "after",

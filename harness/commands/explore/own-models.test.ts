@@ -148,7 +148,15 @@ test("values that cannot be part of a state are refused, also in an initial stat
   expect(await refusal(initial("() => 1"))).toContain("an initial state: more: a function cannot be part of");
 });
 
-test("parameter lists that are no lists get a readable error", async () => {
+test("a model that compares lists with === is refused, with any number of workers", async () => {
+  const text = counter()
+    .replace("{ n: 0 }", "{ n: 0, a: [1], b: [1] }")
+    .replace("now.n === 3", "now.n === 3 || now.a === now.b");
+  expect(await refusal(text)).toMatch(/^zabcheck: model\.js:3: Count\(\): compares lists.*equal\(a, b\)/);
+  expect(await explore("./model.js", "--workers", "2")).toMatchObject({ code: 64 });
+});
+
+test("parameter lists that are not lists get a readable error", async () => {
   const given = (lists: string): string => counter().replace("[[]]", lists);
   for (const lists of ["[0, 1]", "() => [0, 1]", '["ab"]', "3", "() => 3"])
     expect(await refusal(given(lists)), lists).toMatch(/Count.*expected parameter lists.*\[\[0\], \[1\]\]/);

@@ -21,7 +21,8 @@ export async function exploreSelected(
 ): Promise<ShownExploration> {
   const { property, show } = flags;
   if (show !== undefined) {
-    if (property !== undefined) throw new InputError("--show and --property", "choose one of them");
+    if (property !== undefined)
+      throw new InputError("--show and --property cannot be combined", "choose one of them");
     check(
       "witness",
       [show],

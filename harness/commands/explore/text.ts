@@ -64,7 +64,7 @@ function witnessLines(
   const far = ending === "complete" ? "" : " in what was explored";
   return [
     ...others.map(({ name, meaning, seen }) =>
-      seen ? `seen      ${name}` : `NOT SEEN  ${name}${meaning === undefined ? "" : `: ${meaning}`}`,
+      seen ? `seen      ${name}` : `NOT SEEN  ${name}${far}${meaning === undefined ? "" : `: ${meaning}`}`,
     ),
     ...measures.map((measure) => `measured  ${measure.name}: ${measure.greatest} at most${far}`),
   ];
@@ -84,14 +84,14 @@ function verdictLinesOf(verdicts: readonly Verdict[]): readonly string[] {
   ];
 }
 
-function actionLines({ actions }: ExplorationResult): string[] {
+function actionLines({ actions, ending }: ExplorationResult): string[] {
   const wide = Math.max(6, ...actions.map(({ name }) => name.length));
   return [
     `${"action".padEnd(wide)} ${"generated".padStart(14)} ${"new".padStart(14)}`,
     ...actions.map(
       ({ name, generated, distinct }) =>
         `${name.padEnd(wide)} ${number(generated).padStart(14)} ${number(distinct).padStart(14)}` +
-        (generated === 0 ? "  never enabled" : ""),
+        (generated > 0 ? "" : ending === "complete" ? "  never enabled" : "  not enabled so far"),
     ),
   ];
 }

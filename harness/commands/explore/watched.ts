@@ -5,19 +5,25 @@ import {
   showValue,
   type ShownExpressions,
 } from "../../../checkers/exploration/index.ts";
-import { InputError, nameOf, type Model, type Value } from "../../../model/index.ts";
+import { equal, InputError, nameOf, type Model, type Value } from "../../../model/index.ts";
 
 /**
  * Expressions of `now`, in which identities have their names: `now.history[s1].length`. Throws InputError for one that is not
  * JavaScript.
  */
 export function watchOf(model: Model<unknown>, expressions: readonly string[]): ShownExpressions {
+  const variables = Object.keys(model.initial[0] as object);
+  const bare = expressions.find((expression) =>
+    variables.includes(/^\s*([\w$]+)/.exec(expression)?.[1] ?? ""),
+  );
+  if (bare !== undefined)
+    throw new InputError(`--watch '${bare}': variables belong to now`, `write now.${bare.trim()}`);
   const identities = model.identities.flatMap(({ members }) => members);
   const names = identities.map(nameOf).filter((name) => /^[a-z_$][\w$]*$/i.test(name));
   const values = identities.filter((identity) => names.includes(nameOf(identity)));
   const functions = expressions.map((expression) => {
     try {
-      return compileFunction(`return (${expression}\n);`, ["now", ...names]) as (
+      return compileFunction(`return (${expression}\n);`, ["now", "equal", ...names]) as (
         ...given: unknown[]
       ) => Value;
     } catch (error) {
@@ -31,7 +37,8 @@ export function watchOf(model: Model<unknown>, expressions: readonly string[]): 
   });
   return (state) =>
     functions.map(
-      (evaluate, index) => `${expressions[index]} = ${result(() => evaluate(decodeValue(state), ...values))}`,
+      (evaluate, index) =>
+        `${expressions[index]} = ${result(() => evaluate(decodeValue(state), equal, ...values))}`,
     );
 }
 

@@ -1,0 +1,63 @@
+import { expect, it } from "vitest";
+import { disabled, equal, opaque, setOf, vocabulary, type Model } from "../../../model/index.ts";
+import { models } from "../../../model/registry.ts";
+import { buildModel, explore } from "../explore.ts";
+import { checkEqualValues } from "./equal-values.ts";
+
+interface State {
+  sent: readonly { readonly n: number }[];
+  last: { readonly n: number };
+}
+
+const { action, invariant } = vocabulary<State>();
+const state: State = { sent: [{ n: 1 }], last: { n: 1 } };
+const modelWith = (part: Partial<Model<State>>): Model<unknown> =>
+  opaque<State>({ name: "sample", parameters: {}, identities: [], initial: [state], actions: [], ...part });
+
+function partsWith(same: (one: State["last"], other: State["last"]) => boolean): Partial<Model<State>>[] {
+  const isLast = ({ sent, last }: State): boolean => same(sent[0]!, last);
+  return [
+    {
+      actions: [
+        action("Take", [[{ n: 1 }]], (now, _, given) => (same(given, now.last) ? undefined : disabled)),
+      ],
+    },
+    { actions: [action("Take", [[]], (now, next) => void (next.last = { n: Number(isLast(now)) }))] },
+    {
+      actions: [
+        action(
+          "Take",
+          (now) => (isLast(now) ? [[]] : []),
+          () => {},
+        ),
+      ],
+    },
+    { invariants: [invariant("IsLast", isLast)] },
+    { constraint: isLast },
+  ];
+}
+
+it("refuses === in every kind of function, and accepts equal", () => {
+  for (const part of partsWith((one, other) => one === other))
+    expect(() => checkEqualValues(modelWith(part), state)).toThrow("with equal(a, b)");
+  for (const part of partsWith((one, other) => one === other || equal(one, other)))
+    expect(() => checkEqualValues(modelWith(part), state)).not.toThrow();
+});
+
+it.each(models)("accepts $name, on which users build their own models", async (definition) => {
+  const options = { depthMax: 12, timeMs: 500, liveness: false, recoverability: false };
+  await expect(explore(buildModel(definition, {}), { ...options, module: "" })).resolves.toBeDefined();
+});
+
+it("reports no counterexample that holds when it is repeated", async () => {
+  const { action, invariant } = vocabulary<{ one: object; other: object; differ: boolean }>();
+  const Compare = action("Compare", [[]], (now, next) => void (next.differ = now.one !== now.other));
+  const list = [setOf(1)];
+  const model = {
+    ...modelWith({}),
+    initial: [{ one: list, other: list, differ: false }],
+    actions: [Compare as never],
+    invariants: [invariant("Same", ({ differ }) => !differ) as never],
+  };
+  await expect(explore(model)).rejects.toThrow("Same was broken, but holds when the same steps are repeated");
+});
