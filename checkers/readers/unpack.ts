@@ -1,5 +1,4 @@
 import { createReadStream, statSync } from "node:fs";
-import { pipeline } from "node:stream";
 import { InputError } from "../../model/errors.ts";
 import { bytesAt } from "./open-file.ts";
 
@@ -32,7 +31,7 @@ export function unpackedBytesOf(path: string): number {
 export async function* unpackChunks(path: string): AsyncGenerator<Uint8Array, void, undefined> {
   const bytesMax = Math.max(harmlessBytes, Math.min(unpackedBytesOf(path), ratioMax * statSync(path).size));
   let bytes = 0;
-  const { createGunzip } = await import("node:zlib");
+  const [{ createGunzip }, { pipeline }] = await Promise.all([import("node:zlib"), import("node:stream")]);
   const unpacked = pipeline(createReadStream(path), createGunzip({ chunkSize: chunkBytes }), () => {});
   try {
     for await (const chunk of unpacked as AsyncIterable<Uint8Array>) {

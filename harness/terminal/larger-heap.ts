@@ -1,6 +1,5 @@
 import { spawn } from "node:child_process";
 import { freemem, totalmem } from "node:os";
-import { getHeapStatistics } from "node:v8";
 import { textBytesOf } from "../../checkers/readers/index.ts";
 import { exitCodes } from "./exit-codes.ts";
 import { codeOfSignal, endingSignals } from "./interruption.ts";
@@ -8,6 +7,8 @@ import { OperationError } from "../../model/errors.ts";
 
 /** The heap in bytes that reading and judging a history needs for each byte of its file. */
 const heapPerByte = 12;
+/** Every heap has this much room. Asking V8 for its limit would add several ms to each small check. */
+const smallestHeapBytes = 2 ** 24;
 /** The largest share of the machine's memory for this process. */
 const shareMax = 0.75;
 /**
@@ -25,6 +26,8 @@ const memoryIsFull: ReadonlySet<string | null> = new Set(["SIGABRT", "SIGKILL"])
  */
 export async function withLargerHeap(files: readonly string[]): Promise<number | undefined> {
   const neededBytes = heapPerByte * Math.max(0, ...files.map(textBytesOf));
+  if (neededBytes <= smallestHeapBytes) return undefined;
+  const { getHeapStatistics } = await import("node:v8");
   const { heap_size_limit: limitBytes } = getHeapStatistics();
   const heapMiB = Math.floor(Math.min(neededBytes, shareMax * totalmem()) / 2 ** 20);
   if (neededBytes <= limitBytes || heapMiB * 2 ** 20 <= limitBytes) return undefined;
