@@ -12,7 +12,7 @@ interface ValidateFlags {
 export function addValidate(program: Command): void {
   program
     .command("validate")
-    .description("check that the messages between a run's servers are a behavior of the Zab model")
+    .description("check that the messages between a run's servers are a behaviour of the model of ZAB")
     .argument("<run>", "latest, or the directory of a run on real servers")
     .addOption(resultsOption())
     .addOption(knownDefectsOption())

@@ -62,7 +62,7 @@ async function connected(wish: ClusterWish, connect: string): Promise<Cluster> {
   for (const [flag, name] of [...flagsOfRealServers, ["defect", "defect"], ["system", "system"]] as const) {
     if (wish[flag] === undefined) continue;
     throw new InputError(
-      `--${name} does not fit an ensemble that runs already`,
+      `--${name} does not fit an ensemble that is already running`,
       "leave it out, or leave --connect out",
     );
   }

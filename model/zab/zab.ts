@@ -24,7 +24,7 @@ import { recoverables, witnesses } from "./witnesses.ts";
 export const zabModel: ModelDefinition = {
   kind: "model",
   name: "zab",
-  summary: "ZAB as in the paper: discovery, synchronization and broadcast above an oracle that elects",
+  summary: "ZAB as in the paper: discovery, synchronization and broadcast with an oracle for leader election",
   source: "apache/zookeeper, zookeeper-specifications/protocol-spec/Zab.tla; Junqueira et al., DSN 2011",
   parameters: {
     servers: { kind: "integer", summary: "servers", default: 3, minimum: 1, maximum: 7 },
@@ -34,7 +34,7 @@ export const zabModel: ModelDefinition = {
     epochs: { kind: "integer", summary: "MaxEpoch", default: 3, minimum: 1, maximum: 10 },
     separateBudgets: {
       kind: "flag",
-      summary: "a restart needs only its own budget, not the timeouts' too",
+      summary: "allow restarts even after the budget of timeouts is used up",
       default: false,
     },
   },

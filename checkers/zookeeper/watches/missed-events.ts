@@ -53,25 +53,25 @@ export class ServerWatches extends WatchTable {
 
   /** Applies all transactions up to a zxid. The events of earlier ones must have been delivered. */
   goTo(zxid: Zxid, seenAt: number): void {
-    if (this.#firedAt < zxid) this.#left(seenAt);
+    if (this.#firedAt < zxid) this.#reportMissed(seenAt);
     for (;;) {
       const watch = this.#due.popUntil(zxid);
       if (watch === undefined) return;
       if (watch.isOver) continue;
       const { due } = watch;
-      this.#left(seenAt);
+      this.#reportMissed(seenAt);
       this.#fire(watch, due);
       for (let other = this.#due.popUntil(due); other !== undefined; other = this.#due.popUntil(due))
         if (!other.isOver) this.#fire(other, due);
       this.#sort();
-      if (due < zxid) this.#left(seenAt);
+      if (due < zxid) this.#reportMissed(seenAt);
     }
   }
 
   /** A reply with that zxid is delivered. All events up to it must have been delivered. */
   passed(zxid: Zxid, seenAt: number): void {
     this.goTo(zxid, seenAt);
-    if (this.#firedAt <= zxid) this.#left(seenAt);
+    if (this.#firedAt <= zxid) this.#reportMissed(seenAt);
   }
 
   /** Sets a watch that the last applied transaction, at `zxid`, still triggers. */
@@ -118,7 +118,7 @@ export class ServerWatches extends WatchTable {
   }
 
   /** An event of the history proves that all events that were due should have been delivered. */
-  #left(seenAt: number): void {
+  #reportMissed(seenAt: number): void {
     if (this.#fired.size === 0) return;
     for (const [change, watch] of this.#fired) this.#findings.left(change, watch, seenAt);
     this.#fired.clear();

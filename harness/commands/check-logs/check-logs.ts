@@ -42,8 +42,9 @@ export function addCheckLogs(program: Command): void {
       `
 Pass the disks of all servers of the ensemble. A single server cannot be compared with others: the result is \`unknown\`.
 
-Patterns go before the built-in ones. Each is a regular expression for a line, or for an exception with its methods in one
-line; its verdict is violated, unknown, known-defect (with an "issue") or holds, which ignores the line:
+Your patterns take precedence over the built-in ones. Each is a regular expression. It matches a line, or an exception
+joined with the methods of its stack.
+Its verdict is violated, unknown, known-defect (with an "issue") or holds, which ignores the line:
   [{ "pattern": "Too many connections", "verdict": "violated", "summary": "A client leaks connections." },
    { "pattern": "fsync-ing the write ahead log", "verdict": "holds" }]
 

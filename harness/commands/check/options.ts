@@ -71,9 +71,9 @@ happened at any later time, or never.
 
 Types for --as, each with the two events of an operation. A file of any format can contain any type.
 ${types.join("")}
-A run's history is judged by the checks of its workload without --as, or as one of
+Without --as, a run's history is judged by the checks of its workload. With --as, you can name a workload:
   ${Object.keys(workloadSummaries).join(", ")}
-Of a run's directory, the disks and logs of its servers are judged, too.
+Given a run's directory, zabcheck also checks the servers' disks and logs.
 
 Exit codes: 1 if any history is violated; else 64 if a file can't be read, which does not keep the others
 from being judged; else 3 for a known defect, 2 if a verdict is unknown, 0 if all hold.

@@ -5,7 +5,7 @@ import { addShowingOptions, type ShowingFlags } from "../museum/options.ts";
 export function addConfirm(program: Command): void {
   const command = program
     .command("confirm")
-    .description("have stock servers perform the model's shortest way to a known defect")
+    .description("reproduce the model's counterexample of a known defect on unmodified servers")
     .argument(
       "[issue]",
       "such as 4925: explores the model of an affected release, and runs what it finds there and on a fixed one",

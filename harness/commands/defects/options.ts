@@ -4,7 +4,7 @@ import type { Command } from "commander";
 export function addDefects(program: Command): void {
   program
     .command("defects")
-    .description("list what a release of ZooKeeper can lose, under which faults, and since when it is fixed")
+    .description("list what a release of ZooKeeper can lose, under which faults, and which release fixes it")
     .argument("[release]", "such as 3.9.3; by default the newest release of each line")
     .option("--json", "print one JSON object")
     .action(async (release: string | undefined, flags: { readonly json?: boolean }) => {

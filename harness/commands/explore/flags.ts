@@ -81,17 +81,17 @@ function addOptions(command: Command, definition: ModelDefinition): Command {
     .option("--no-symmetry", "all states count")
     .option(
       "--view",
-      "leave ghost variables out of the states' identity (of zab: the recorder's last action; recorded histories: one a state)",
+      "ignore ghost variables when comparing states (zab ignores the last action; models that record histories keep one for each state)",
     )
     .option("--deadlock", "a state without successors is a violation")
     .option(
       "--recoverability",
-      "judge 'always possible to reach' also where there are more than a million states",
+      "judge 'always possible to reach' even if there are more than a million states",
     )
     .option("--no-recoverability", "do not judge it")
     .option(
       "--liveness",
-      "judge temporal properties (eventually, leads to) also where there are more than a million states, or 100,000 with symmetry",
+      "judge temporal properties (eventually, leads to) even if there are more than a million states, or 100,000 with symmetry",
     )
     .option("--no-liveness", "do not judge them")
     .option("--property <names>", "judge only these properties: A,B", namesIn)
@@ -107,7 +107,7 @@ function addOptions(command: Command, definition: ModelDefinition): Command {
     .option("--memory <size>", "memory limit: 8g; the answer is 'unknown' when it is reached", parseSizeBytes)
     .option(
       "--spill <folder>",
-      "continue on disk, in this folder, when the memory is full; 8 bytes a state stay in memory",
+      "continue on disk, in this folder, when the memory is full; 8 bytes per state stay in memory",
     )
     .option("--time <duration>", "time limit: 1h", parseDurationMs)
     .option("--checkpoint <folder>", "write checkpoints to this folder, between levels")
@@ -122,7 +122,7 @@ function addOptions(command: Command, definition: ModelDefinition): Command {
     )
     .option("--seed <n>", "repeats the random walks", parseSeed, 0)
     .optionsGroup("What to print and to write:")
-    .option("--changes", "show what each step changes, also where the model has words for its steps")
+    .option("--changes", "show what each step changes, even if the model describes its steps")
     .option("--hide <variables>", "leave variables out of what steps change: a,b", namesIn)
     .option(
       "--watch <expression>",
@@ -134,13 +134,16 @@ function addOptions(command: Command, definition: ModelDefinition): Command {
       "do not explore: write different random walks, as a starting point for tests of an implementation (see --trace, --depth and --seed)",
       integerBetween(1, 1000),
     )
-    .option("--trace <file>", "write a counterexample there: ours, and Apalache's ITF beside it (.itf.json)")
-    .option("--history <file>", "write the history of a counterexample there, for zabcheck check")
+    .option(
+      "--trace <file>",
+      "write a counterexample to this file, and in Apalache's format next to it (.itf.json)",
+    )
+    .option("--history <file>", "write the history of a counterexample to this file, for zabcheck check")
     .option(
       "--schedule <file>",
-      "of the model zookeeper: write a counterexample there as steps that stock servers take, for zabcheck run",
+      "model zookeeper only: write a counterexample as a schedule for zabcheck run on unmodified servers",
     )
-    .option("--dot <file>", "write the graph of states there, for Graphviz")
+    .option("--dot <file>", "write the graph of states to this file, for Graphviz")
     .addOption(resultsOption("where explorations are kept"))
     .option("--no-keep", "do not keep it")
     .option("--json", "print one JSON object");

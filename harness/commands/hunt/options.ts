@@ -29,9 +29,9 @@ export function addHunt(program: Command): void {
     .addHelpText(
       "after",
       `
-It explores the model in growing bounds, and has unmodified servers perform what it finds.
-In between, it tries drawn orders of messages on them. Each find gets a
-report that can be filed. The hunt remembers what it has tried, and continues there when it is called again.`,
+It explores the model with rising bounds, and reproduces what it finds on unmodified servers.
+Between explorations, it tries random message orders on them. It writes a bug report for each
+finding. The hunt remembers what it has tried, and continues there when it is called again.`,
     )
     .action(async (flags: HuntFlags) => {
       const { huntCommand } = await import("./hunt-command.ts");

@@ -25,7 +25,7 @@ export function addShowingOptions(command: Command): Command {
   return command
     .option(
       "--runs <number>",
-      "runs on each release (default: up to 3, until one says something)",
+      "runs on each release (default: up to 3, stopping at the first conclusive one)",
       integerBetween(1, 100),
     )
     .option("--release <version>", "run it on this release, or with this setting, only")

@@ -68,7 +68,7 @@ export function addRun(program: Command): void {
     .option("--subject-image <name>", "run the copies in containers of this image, not as processes")
     .option(
       "--connect <servers>",
-      "use an ensemble that runs already, such as zk1:2181,zk2:2181 (docs/connect.md)",
+      "use an ensemble that is already running, such as zk1:2181,zk2:2181 (docs/connect.md)",
     )
     .option("--credentials <file>", "connect: a password and TLS keys, as JSON (docs/connect.md)")
     .option("--fault-command <command>", "connect: a command of yours that breaks something, and repairs it")
@@ -89,7 +89,7 @@ export function addRun(program: Command): void {
     .addOption(
       new Option(
         "--upgrade-to <version>",
-        "docker: the release that the fault upgrade leads to (default: from 3.8.6 to 3.9.5)",
+        "docker: the release that the 'upgrade' fault installs (default: from 3.8.6 to 3.9.5)",
       ),
     )
     .addHelpText(
