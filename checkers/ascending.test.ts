@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { firstAtLeast, firstThat } from "./ascending.ts";
 
-test("positions are those that going through all of them finds", () => {
+test("finds the same positions as a linear scan", () => {
   const numbers = fc.array(fc.integer({ min: 0, max: 20 })).map((list) => list.toSorted((a, b) => a - b));
   fc.assert(
     fc.property(numbers, fc.oneof(fc.integer({ min: -1, max: 21 }), fc.constant(Infinity)), (list, value) => {

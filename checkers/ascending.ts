@@ -1,4 +1,4 @@
-/** The position of the first of the ascending numbers that is not below the value; their count where none is. */
+/** The index of the first of the ascending numbers that is not below the value; their count if there is none. */
 export function firstAtLeast(ascending: ArrayLike<number>, value: number): number {
   let [from, to] = [0, ascending.length];
   while (from < to) {
@@ -9,7 +9,7 @@ export function firstAtLeast(ascending: ArrayLike<number>, value: number): numbe
   return from;
 }
 
-/** The first of so many positions that passes, where all behind it do, too; their count where none does. */
+/** The first position that passes the test; the count if none does. All later positions must pass, too. */
 export function firstThat(count: number, passes: (at: number) => boolean): number {
   let [from, to] = [0, count];
   while (from < to) {

@@ -8,12 +8,12 @@ export interface KnownIssue {
   readonly summary: string;
   /** The first release of each line that has the fix; empty while the issue is open. */
   readonly fixedIn: readonly string[];
-  /** What of the evidence suggests it, in one sentence; absent where the defect itself was seen. */
+  /** The evidence that suggests it, in one sentence; absent if the defect itself was seen. */
   readonly because?: string;
 }
 
 type Entry = Pick<Defect, "summary" | "since" | "fixedIn"> & {
-  /** True for what ZooKeeper's documentation describes, so that no release will change it. */
+  /** True for documented behaviour, which no release will change. */
   readonly isByDesign?: true;
 };
 
@@ -63,8 +63,8 @@ export function describeFix({ issue, fixedIn }: KnownIssue): string {
 }
 
 /**
- * Describes the known issues of one text, in which several verdicts may name the same. Each is described in full where it
- * comes first; after that, only its name is given, and the reason if it is another one.
+ * Describes the known issues in one text, where several verdicts may name the same issue. The first mention describes it in
+ * full. Later mentions give only its name, and the reason if that differs.
  */
 export function describeEachOnce(): (issue: KnownIssue) => string {
   const reasons = new Map<string, Set<string | undefined>>();
@@ -81,7 +81,7 @@ export function describeEachOnce(): (issue: KnownIssue) => string {
   };
 }
 
-/** True where a release, such as "3.9.3", has the defect. Throws RangeError for one that the table lacks. */
+/** True if a release, such as "3.9.3", has the defect. Throws RangeError for a defect that the table lacks. */
 export function hasIssue(release: string, { issue }: KnownIssue): boolean {
   return hasDefect(release, entryOf(numberOf(issue)));
 }

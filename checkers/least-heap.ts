@@ -1,4 +1,4 @@
-/** Items, least first by a number that stays as it is while they are in the heap. */
+/** A min-heap. An item's key must not change while the item is in the heap. */
 export class LeastHeap<Item> {
   readonly #items: Item[] = [];
   readonly #by: (item: Item) => number;
@@ -11,7 +11,7 @@ export class LeastHeap<Item> {
     return this.#items.length;
   }
 
-  /** The least one; undefined where there is none. */
+  /** The least item; undefined if the heap is empty. */
   get least(): Item | undefined {
     return this.#items[0];
   }
@@ -29,7 +29,7 @@ export class LeastHeap<Item> {
     items[at] = item;
   }
 
-  /** Takes the least one away, if it is not above `limit`. */
+  /** Removes the least item, unless its key is above `limit`. */
   popUntil(limit: number): Item | undefined {
     const items = this.#items;
     if (items.length === 0 || this.#by(items[0] as Item) > limit) return undefined;

@@ -22,27 +22,27 @@ function namedFor(...names: readonly string[]): readonly (string | undefined)[] 
   return withLikelyIssues(names.map(violated), findings).map(({ issues }) => issues?.[0]?.issue);
 }
 
-test("what clients suffer from a transaction that a disk lacks has the same defect as its cause", () => {
+test("blames the same defect for a transaction missing on disk and for its effects on clients", () => {
   const suffered = ["ephemerals", "ephemerals-go", "no-herd", "progress"];
   const cause = "ZOOKEEPER-4925";
   expect(namedFor("nothing-missing", ...suffered)).toEqual([cause, cause, cause, cause, cause]);
-  // Alone they need not have anything to do with a loss.
+  // By themselves, they need not be related to a loss.
   expect(namedFor(...suffered)).toEqual([undefined, undefined, undefined, undefined]);
   expect(namedFor("nothing-missing", "recovery")).toEqual([cause, undefined]);
 });
 
-test("where no disk has failed, no defect explains a loss that needs an error of a disk", () => {
+test("does not blame a defect that needs a disk error if no disk has failed", () => {
   const verdict = { ...violated("nothing-missing"), issues: [knownIssue(4882)] };
   const named = (others: Partial<Findings>): readonly (string | undefined)[] =>
     withLikelyIssues([verdict], { ...findings, ...others }).map(({ issues }) => issues?.[0]?.issue);
   expect(named({})).toEqual(["ZOOKEEPER-4925"]);
   expect(named({ releases: ["3.9.5"] })).toEqual([undefined]);
   expect(named({ releases: ["3.9.5"], disksFailed: true })).toEqual(["ZOOKEEPER-4882"]);
-  // Without logs nobody knows.
+  // Without logs, this is unknown.
   expect(named({ releases: ["3.9.5"], servers: new Map() })).toEqual(["ZOOKEEPER-4882"]);
 });
 
-test("a defect that the messages show by themselves needs no server's log, only a release that has it", () => {
+test("a defect that the messages show directly needs no server's log, only a release that has it", () => {
   const judged = (number: number, release: string): Verdict => {
     const verdict = { ...violated("follows-zab"), issues: [knownIssue(number)] };
     return withLikelyIssues([verdict], { ...findings, releases: [release], servers: new Map() })[0]!;

@@ -2,15 +2,15 @@ import { hasIssue, issueNamed, knownIssue, type KnownIssue } from "./known-issue
 import type { ServerEvent } from "./server-logs/server-events.ts";
 import type { Verdict } from "./verdict.ts";
 
-/** What is known of an ensemble that has lost data, or whose servers differ. */
+/** What is known about an ensemble that has lost data, or whose servers differ. */
 export interface Findings {
-  /** Releases that its servers ran, such as "3.9.3"; empty where that is not known. */
+  /** Releases that its servers ran, such as "3.9.3"; empty if unknown. */
   readonly releases: readonly string[];
-  /** Defects that were seen by themselves, such as "ZOOKEEPER-4394". */
+  /** Defects that were seen directly, such as "ZOOKEEPER-4394". */
   readonly seen: readonly string[];
-  /** What happened to each server, by its log. */
+  /** What happened to each server, according to its log. */
   readonly servers: ReadonlyMap<string, readonly ServerEvent[]>;
-  /** True where a disk was full or failed. */
+  /** True if a disk was full or failed. */
   readonly disksFailed: boolean;
 }
 
@@ -20,11 +20,11 @@ export type Loss = "data" | "ephemerals";
 interface Cause {
   readonly number: number;
   readonly loss: Loss;
-  /** What speaks for it, as a clause; undefined where nothing does. */
+  /** The evidence for the defect, as a clause; undefined if there is none. */
   reason(findings: Findings): string | undefined;
 }
 
-/** The most particular reason first. Those that no log shows come after the ones that were seen. */
+/** The most specific reason comes first. Defects that no log shows come after those that were seen. */
 const possible: readonly Cause[] = [
   {
     number: 4925,
@@ -48,8 +48,8 @@ const possible: readonly Cause[] = [
     reason: ({ servers }) => clause(servers, endedAfterDiff, "died after it had been synchronized by DIFF"),
   })),
   {
-    // Until the fix a follower has synchronized transactions in its log alone until it serves. It asks for them, and logs
-    // them, a second time when it loses its leader before.
+    // Before the fix, a follower keeps synchronized transactions only in its log until it serves. If it loses its leader
+    // before then, it requests and logs them a second time.
     number: 4394,
     loss: "data",
     reason: ({ servers }) =>
@@ -62,14 +62,14 @@ const possible: readonly Cause[] = [
   },
 ];
 
-/** Of the defects that can be seen in a log, those that lose data or let servers differ. */
+/** The defects that show in a log and that lose data or make servers differ. */
 const losesData: ReadonlySet<string> = new Set(
   [1549, 4394, 4712, 4882].map((number) => knownIssue(number).issue),
 );
 
 /**
- * Defects that explain a loss, the likeliest first: those that were seen, then those that one of the releases has and
- * whose condition was met. Empty where nothing speaks for a known defect.
+ * Defects that explain a loss, the likeliest first: those that were seen, then those that one of the releases has and whose
+ * condition was met. Empty if nothing points to a known defect.
  */
 export function likelyIssues(loss: Loss, findings: Findings): readonly KnownIssue[] {
   const { releases, seen } = findings;
@@ -89,18 +89,18 @@ export function likelyIssues(loss: Loss, findings: Findings): readonly KnownIssu
   ];
 }
 
-/** Defects that the messages between the servers show by themselves. */
+/** Defects that the messages between the servers show directly. */
 const shownByMessages: ReadonlySet<string> = new Set(["ZOOKEEPER-4685", "ZOOKEEPER-2307"]);
 
 /** Violations that no lost write explains. */
 const unrelated: ReadonlySet<string> = new Set(["recovery", "server-logs"]);
-/** Violations that a lost write explains only where the servers' disks show that one is lost. */
+/** Violations that a lost write explains only if the servers' disks show that one is lost. */
 const consequences: ReadonlySet<string> = new Set(["progress", "no-herd"]);
 const ofEphemerals: ReadonlySet<string> = new Set(["ephemerals", "ephemerals-go", "own-ephemerals-stay"]);
 
 /**
- * Names the defects that may explain a violation, where nothing has named any yet. Of those that were named by what is on
- * the disks the ones stay that a release has, and of these the ones for which the servers' logs speak, too, where there are any.
+ * Names the defects that may explain a violation, unless it already names some. Defects that the disks suggested are kept
+ * only if a release has them. If the servers' logs also point to some of these, only those are kept.
  */
 export function withLikelyIssues(verdicts: readonly Verdict[], findings: Findings): readonly Verdict[] {
   const { releases } = findings;
@@ -119,7 +119,7 @@ export function withLikelyIssues(verdicts: readonly Verdict[], findings: Finding
     const isOfEphemerals = ofEphemerals.has(verdict.name) && !isLossShown;
     const likely = likelyIssues(isOfEphemerals ? "ephemerals" : "data", findings);
     const both = likely.filter(({ issue }) => possible.some((each) => each.issue === issue));
-    // Whatever a server does wrong, some defect of its release could make it do: only evidence of that defect counts.
+    // Some defect of the release could explain any misbehaviour, so only evidence of a specific defect counts.
     if (verdict.name === "follows-zab") {
       const certain = possible.filter(({ issue }) => shownByMessages.has(issue));
       const issues = [...certain, ...both];
@@ -130,12 +130,12 @@ export function withLikelyIssues(verdicts: readonly Verdict[], findings: Finding
   });
 }
 
-/** True of a defect that only errors of a disk cause, where the servers' logs tell of none. */
+/** True if only disk errors cause the defect and the servers' logs show none. */
 function isWithoutCause({ issue }: KnownIssue, { disksFailed, servers, seen }: Findings): boolean {
   return issue === knownIssue(4882).issue && !disksFailed && servers.size > 0 && !seen.includes(issue);
 }
 
-/** A server that leaves the protocol because of a known defect has not broken a promise to its clients yet. */
+/** A server that deviates from the protocol because of a known defect has not broken a promise to its clients yet. */
 function asKnownDefect({ violation: _violation, ...rest }: Verdict): Verdict {
   return { ...rest, verdict: "known-defect" };
 }
@@ -169,7 +169,7 @@ function lookedAgain(events: readonly ServerEvent[]): boolean {
   return follows(events, "looks for a leader", "looks for a leader", "starts");
 }
 
-/** True where `then` comes after `first`, with no `without` between. */
+/** True if `then` comes after `first`, with no `without` in between. */
 function follows(
   events: readonly ServerEvent[],
   first: ServerEvent["kind"],

@@ -2,7 +2,7 @@ import type { Verdict } from "./verdict.ts";
 
 /**
  * What each property promises, in one sentence for people who see its name for the first time. Checks of servers' files and
- * logs say it themselves.
+ * logs provide their own.
  */
 const meanings: { readonly [property: string]: string } = {
   // ZooKeeper's promises (zookeeper/)
@@ -68,7 +68,7 @@ const meanings: { readonly [property: string]: string } = {
     "An older leader may not know yet that it was replaced. This is counted and breaks no promise.",
 };
 
-/** The verdict with what its property promises; as it is if it says so itself, or if nobody has written it down. */
+/** Adds the property's meaning to a verdict. Leaves the verdict unchanged if it already has one, or if none is listed. */
 export function withMeaning(verdict: Verdict): Verdict {
   const meaning = verdict.meaning ?? meanings[verdict.name.replace(/-by-(?:names|versions)$/, "")];
   return meaning === undefined ? verdict : { ...verdict, meaning };

@@ -1,9 +1,9 @@
 import { getEnvironmentData, setEnvironmentData, threadId } from "node:worker_threads";
 
 /*
- * Which function of a model each thread runs. A thread that is caught in an endless loop cannot say so, and hears no
- * signal. So each thread writes down what it calls, and another one watches. This file is outside of `exploration`, so that
- * the watching thread need not load the engine.
+ * Tracks which function of a model each thread runs. A thread that is caught in an endless loop cannot report that or
+ * receive signals. So each thread records what it calls, and another one watches. This file is outside of `exploration`, so
+ * that the watching thread need not load the engine.
  */
 
 const key = "zabcheck.running-calls";
@@ -25,7 +25,7 @@ export interface RunningCall {
 export interface ThreadWatch {
   /** The call that has been running for the longest time. Ask now and then. */
   readonly running: (nowMs: number) => RunningCall | undefined;
-  /** Ends what the threads do without listening to events (see `isEnding`). */
+  /** Stops work that the threads do without listening to events (see `isEnding`). */
   readonly end: () => void;
 }
 

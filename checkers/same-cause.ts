@@ -5,7 +5,7 @@ const root = "acknowledged-writes";
 
 /**
  * Marks the violations that a lost write explains: those whose evidence is the lost write itself. A check that found more
- * than it shows is marked only by itself, as it alone knows whether all of it has this cause.
+ * than it shows must mark its own verdict, because only it knows whether all of it has this cause.
  */
 export function withSameCauses(verdicts: readonly Verdict[]): readonly Verdict[] {
   const lost = new Set(verdicts.flatMap((verdict) => (verdict.name === root ? eventsOf(verdict) : [])));

@@ -7,20 +7,20 @@ import type { KnownIssue } from "./known-issues.ts";
  */
 export type Outcome = "holds" | "violated" | "known-defect" | "unknown";
 
-/** What a checker or an exploration says of one property, with its reasons. */
+/** What a checker or an exploration says about one property, with its reasons. */
 export interface Verdict {
   /** The property: "linearizable", "session-order", "PrefixConsistency". */
   readonly name: string;
   readonly verdict: Outcome;
-  /** What the property promises, in one sentence, whatever came of it: "Every acknowledged write survives." */
+  /** What the property promises, in one sentence, regardless of the outcome: "Every acknowledged write survives." */
   readonly meaning?: string;
   /** One sentence for people: what held and within which bounds, what broke, or what was left undone. */
   readonly detail: string;
-  /** True when nothing in the input exercised the property: it holds for want of cases. */
+  /** True when nothing in the input exercised the property: it holds vacuously. */
   readonly vacuous?: boolean;
-  /** The smallest evidence that convinces. Present when and only when `verdict` is "violated". */
+  /** The smallest convincing evidence. Present if and only if `verdict` is "violated". */
   readonly violation?: Violation;
-  /** The name of another violated property of which this one is a consequence: all that broke it has the same cause. */
+  /** The name of another violated property, if that violation is the cause of everything that broke this one. */
   readonly sameCauseAs?: string;
   /** Defects in ZooKeeper's issue tracker that explain what was found, the likeliest first. */
   readonly issues?: readonly KnownIssue[];
@@ -35,7 +35,7 @@ export interface Verdict {
 export interface Violation {
   /** What cannot be explained, and why, in one or two sentences. */
   readonly summary: string;
-  /** The events involved, by their index in the history, in order. Empty where the subject is not a history. */
+  /** The events involved, by their index in the history, in order. Empty if the subject is not a history. */
   readonly events: readonly Event[];
   /** The earliest event that cannot be explained. */
   readonly earliest?: Event;
@@ -55,7 +55,7 @@ export interface ServerMessage {
 /** From the worst to the best. */
 export const byWeight: readonly Outcome[] = ["violated", "known-defect", "unknown", "holds"];
 
-/** The worst of several outcomes; "holds" of none. */
+/** The worst of several outcomes; "holds" if there are none. */
 export function worst(outcomes: Iterable<Outcome>): Outcome {
   const present = new Set(outcomes);
   return byWeight.find((outcome) => present.has(outcome)) ?? "holds";

@@ -27,7 +27,7 @@ it("explains a run on healthy servers to its end", () => {
   expect(verdict.counts?.["steps"]).toBeGreaterThan(500);
 });
 
-it("says which transaction a synchronization leaves out", () => {
+it("reports which transaction a synchronization leaves out", () => {
   const end = indexOf(
     ({ type, link }, at) =>
       type === "NEWLEADER" &&
@@ -46,7 +46,7 @@ it("says which transaction a synchronization leaves out", () => {
   expect(shown.map(({ time }) => time)).toEqual(shown.map(({ time }) => time).toSorted((a, b) => a - b));
 });
 
-it("does not believe a server that names another history than its own", () => {
+it("rejects a server that reports a history other than its own", () => {
   const at = indexOf(({ type, zxid }) => type === "ACKEPOCH" && zxid !== "0");
   const event = recorded[at]!;
   const zxid = (BigInt(`0x${event.zxid}`) - 1n).toString(16);
@@ -70,11 +70,11 @@ it("rejects nearly every record that lacks one message", () => {
   expect(rejected.length / messages.length).toBeGreaterThan(0.9);
 });
 
-it("has nothing to say of a run whose servers sent nothing", () => {
+it("has nothing to report for a run whose servers sent nothing", () => {
   expect(checkConformance([], { voters: 3 })).toMatchObject({ verdict: "holds", vacuous: true });
 });
 
-it("judges up to where a message was dropped on purpose", () => {
+it("judges up to the first message that was dropped on purpose", () => {
   const at = indexOf(({ type }, at) => type === "PROPOSAL" && at > recorded.length / 2);
   const verdict = checkConformance(recorded.with(at, { ...recorded[at]!, action: "drop" }), { voters: 3 });
   expect(verdict.verdict).toBe("holds");
@@ -88,7 +88,7 @@ it("cannot judge what it cannot decode", () => {
   expect(checkConformance(events, { voters: 3 }).verdict).toBe("unknown");
 });
 
-it("judges up to where the ensemble is another one", () => {
+it("judges up to the point where the ensemble changes", () => {
   const at = indexOf(({ type }) => type === "ACKEPOCH");
   const wrong = recorded.with(at, { ...recorded[at]!, zxid: "700000007" });
   const end = { timeMs: recorded[at]!.timeMs, reason: "server 4 joined" };
@@ -147,14 +147,14 @@ it("lets a learner lose what was still open when it was synchronized, and nothin
   const acknowledgement = "1>2 2.2 ACK 100000000";
   expect(deviationWith("100000002", acknowledgement)).toBeUndefined();
   expect(deviationWith("100000001", acknowledgement)).toBeUndefined();
-  // Who has acknowledged nothing may have logged any part of it.
+  // A learner that has acknowledged nothing may have logged any part of it.
   for (const end of ["100000002", "100000001", "0"]) expect(deviationWith(end)).toBeUndefined();
   expect(deviationWith("0", acknowledgement)).toBe(
     "says that its history ends with 0:0; by its own answers it ends with 1:2",
   );
 });
 
-it("lets a leader continue whose learner was gone and is back before it noticed", () => {
+it("lets a leader continue if its learner leaves and returns before it notices", () => {
   const deviationWith = (...acknowledged: readonly string[]): string | undefined => {
     const record = recordOf([
       ...oneIsOpen,
@@ -170,7 +170,7 @@ it("lets a leader continue whose learner was gone and is back before it noticed"
       "3>2 2.2 ACK 100000000",
       ...acknowledged,
       "2>3 2.2 COMMIT 100000002",
-      // Only later its term ends, with a longer history.
+      // Its term ends only later, with a longer history.
       "2>3 2.2 close",
       "2>1 1.1 FOLLOWERINFO 100000000 server=2",
       "1>2 1.1 LEADERINFO 200000000",
@@ -202,7 +202,7 @@ it("lets a learner accept an epoch and lose its leader before it says so", () =>
   );
 });
 
-it("lets a leader synchronize a learner that is ahead of it once a quorum is with it", () => {
+it("lets a leader synchronize a learner that is ahead of it once it has a quorum", () => {
   const deviationWith = (...other: readonly string[]): string | undefined => {
     const record = recordOf([
       ...oneIsOpen,
@@ -267,7 +267,7 @@ it("lets a leader send a proposal to a slow learner before it sends UPTODATE to 
   );
 });
 
-it("believes a vote that is seen before the end of the connection that its server has given up", () => {
+it("accepts a vote that appears before the end of the connection that its server has abandoned", () => {
   /** Both learners of server 3 join, and log 1:1; 1:2 is proposed to them, and they do not log it. */
   const joining = (learner: number, leader: number, link: string, epoch: number, zxid: string): string[] => {
     const next = `${epoch + 1}00000000`;
@@ -301,7 +301,7 @@ it("believes a vote that is seen before the end of the connection that its serve
   expect(checkConformance(events, { voters: 3 })).toMatchObject({ verdict: "holds" });
 });
 
-it("knows that a leader has the epoch that it proposed, also where nobody heard of it", () => {
+it("knows that a leader has the epoch that it proposed, even if nobody heard of it", () => {
   const events = [
     "1.0 open 2>1 2888 1.1",
     "2.0 pass 2>1 2888 1.1 1 FOLLOWERINFO 0 server=2",
@@ -314,7 +314,7 @@ it("knows that a leader has the epoch that it proposed, also where nobody heard 
   expect(walk(events, 3).deviation).toBeUndefined();
 });
 
-it("lets a learner lead in an epoch that it was to hear of, and did not", () => {
+it("lets a learner lead in an epoch whose announcement it never received", () => {
   const leads = (epoch: string): string | undefined => {
     const events = [
       "1.0 pass 2>3 2888 3.1 1 FOLLOWERINFO 0 server=2",
@@ -331,7 +331,7 @@ it("lets a learner lead in an epoch that it was to hear of, and did not", () => 
   expect(leads("300000000")).toBe("proposes epoch 3; the epochs that it heard of lead to 2");
 });
 
-it("lets a leader accept an epoch and lose its learner before it can tell it", () => {
+it("lets a leader accept an epoch and lose its learner before it can announce it", () => {
   const unanswered = ["2>1 1.1 FOLLOWERINFO 0 server=2", "2>1 1.1 close"];
   const leads = (epoch: string): readonly string[] => [
     "3>1 1.2 FOLLOWERINFO 0 server=3",
@@ -358,7 +358,7 @@ it("lets a leader accept an epoch and lose its learner before it can tell it", (
   );
 });
 
-it("knows a history by its epoch alone, where a server has led in it or got its leader's snapshot", () => {
+it("identifies a history by its epoch alone if a server has led in it or got its leader's snapshot", () => {
   const joins = (learner: number, leader: number, link: string, ...messages: readonly string[]): string[] =>
     messages.map((message) => {
       const isAnswer = /^(LEADERINFO|SNAP|DIFF|TRUNC|PROPOSAL|COMMIT|NEWLEADER)/.test(message);
@@ -389,7 +389,7 @@ it("knows a history by its epoch alone, where a server has led in it or got its 
   expect(deviationOf(1, ["DIFF 100000002", "PROPOSAL 100000001", "PROPOSAL 100000002"])).toBe(wrong);
 });
 
-it("does not believe the old vote that a server tells an observer", () => {
+it("ignores the old vote that a server sends to an observer", () => {
   const events = recordOf([
     "1>4 1.4 NOTIFICATION 0 state=LOOKING leader=1 round=2 epoch=1",
     "1>2 1.2 NOTIFICATION 100000007 state=LOOKING leader=1 round=2 epoch=1",
@@ -409,7 +409,7 @@ it("accepts a transaction that a leader of 3.4 sends twice in one synchronizatio
   expect(walk(again, 3).deviation).toBeUndefined();
 });
 
-it("knows the defect of a server that forgets the epoch that it has accepted", () => {
+it("recognises the defect of a server that forgets the epoch that it has accepted", () => {
   const record = recordOf([
     ...oneIsOpen,
     "3>2 2.1 close",
@@ -419,13 +419,13 @@ it("knows the defect of a server that forgets the epoch that it has accepted", (
   expect(walk(record, 3).deviation).toMatchObject({ server: 3, issues: [2307] });
 });
 
-it("knows the defect of a follower that acknowledges a proposal before its leader", () => {
+it("recognises the defect of a follower that acknowledges a proposal before its leader", () => {
   const joining = joinFive(1, 2, 3).slice(0, -1);
   const record = recordOf([...joining, "5>3 5.3 PROPOSAL 100000001", "3>5 5.3 ACK 100000001"]);
   expect(walk(record, 5).deviation).toMatchObject({ server: 3, issues: [4685] });
 });
 
-it("rejects a leader that announces another epoch than it proposed, or has not synchronized the learner", () => {
+it("rejects a leader that announces an epoch that it did not propose, or has not synchronized the learner", () => {
   const deviationWith = (change: (line: string) => readonly string[]): string | undefined =>
     walk(recordOf(joinFive(1, 2).flatMap(change)), 5).deviation?.text;
   const changed = (from: string, to: string) => (line: string) => [line.replace(from, to)];

@@ -7,17 +7,17 @@ import { showZxid, zxidOf } from "./zxids.ts";
 
 const name = "follows-zab";
 const meaning = "Every message between the servers is one that the model of Zab allows there.";
-/** Messages that a violation shows: up to the unexplained one, and after it. */
+/** The number of messages that a violation shows up to the unexplained one, and after it. */
 const shownBefore = 16;
 const shownAfter = 4;
 
-/** What is known of an ensemble besides its messages. */
+/** What is known about an ensemble besides its messages. */
 export interface ConformanceOptions {
   /** The number of voting servers; they are numbered from 1. */
   readonly voters: number;
-  /** The time 0 of the run on the clock of the messages, in ms; the first message's time by default. */
+  /** The start of the run on the messages' clock, in ms; the time of the first message by default. */
   readonly zeroMs?: number;
-  /** The end of what the model can explain, such as a change of the ensemble's members. */
+  /** The point after which the model no longer applies, such as a change of the ensemble's members. */
   readonly end?: RecordEnd;
 }
 

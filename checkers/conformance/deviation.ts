@@ -1,6 +1,6 @@
 import type { MessageEvent } from "../../model/index.ts";
 
-/** The first event that the model of Zab does not explain. */
+/** The first event that the Zab model does not explain. */
 export interface Deviation {
   /** Position among the events. */
   readonly at: number;
@@ -25,7 +25,7 @@ export class Impossible extends Error {
 
 type Misdeed = "changeHistories" | "leaveOut" | "hurry" | "forgetEpoch" | "keepTooMuch";
 
-/** Known defects by what they make a server do. Its release and its log tell which of them it can be. */
+/** Known defects, by their symptom. The server's release and log show which of them is possible. */
 export const defectsThat: Readonly<Record<Misdeed, readonly number[]>> = {
   changeHistories: [2355, 2845, 3642, 3911, 4394, 4643, 4646, 4712, 4882],
   leaveOut: [4925, 4394, 4882, 3911, 4643, 4646],

@@ -5,7 +5,7 @@ import { later, same } from "./zxids.ts";
 export class Forgotten {
   readonly #zxids: ZabZxid[] = [];
 
-  /** Adds those that are later than what is there. */
+  /** Adds the zxids that are later than the last stored one. */
   add(zxids: readonly ZabZxid[]): void {
     const last = this.#zxids.at(-1) ?? [0, 0];
     for (const zxid of zxids) if (later(zxid, last)) this.#zxids.push(zxid);
@@ -16,13 +16,13 @@ export class Forgotten {
     return found !== undefined && same(found, zxid);
   }
 
-  /** Those that are later. */
+  /** The stored zxids that are later than this one. */
   after(zxid: ZabZxid): readonly ZabZxid[] {
     const at = this.#from(zxid);
     return this.#zxids.slice(this.has(zxid) ? at + 1 : at);
   }
 
-  /** The position of the first that is not earlier. */
+  /** The position of the first stored zxid that is not earlier than this one. */
   #from(zxid: ZabZxid): number {
     let [low, high] = [0, this.#zxids.length];
     while (low < high) {

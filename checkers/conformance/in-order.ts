@@ -2,8 +2,8 @@ import type { ZabZxid } from "../../model/zab/index.ts";
 import { same, showZxid } from "./zxids.ts";
 
 /**
- * The order of one learner's stream. A follower ends when it is told to commit another transaction than the first that
- * waits (`FollowerZooKeeperServer.commit`), and it acknowledges in the order in which it logs.
+ * The order of one learner's stream. A follower exits if it is told to commit any transaction but the first pending one
+ * (`FollowerZooKeeperServer.commit`), and it acknowledges in the order in which it logs.
  */
 export class InOrder {
   /** Proposed to the learner and not committed there. */
@@ -17,7 +17,7 @@ export class InOrder {
     this.#unacknowledged.push(zxid);
   }
 
-  /** What is wrong with a COMMIT of this transaction; undefined where nothing is. */
+  /** What is wrong with a COMMIT of this transaction; undefined if nothing is. */
   committed(zxid: ZabZxid): string | undefined {
     const first = this.#uncommitted.shift();
     if (first !== undefined && same(first, zxid)) return undefined;
@@ -25,15 +25,15 @@ export class InOrder {
     return `commits ${showZxid(zxid)}, where ${waiting}`;
   }
 
-  /** Whether the learner has not acknowledged this transaction by itself. */
+  /** True if the learner has not acknowledged this transaction individually. */
   isOpen(zxid: ZabZxid): boolean {
     return this.#unacknowledged.some((each) => same(each, zxid));
   }
 
-  /** What is wrong with an ACK of this transaction; undefined where nothing is. */
+  /** What is wrong with an ACK of this transaction; undefined if nothing is. */
   acknowledged(zxid: ZabZxid): string | undefined {
     const at = this.#unacknowledged.findIndex((each) => same(each, zxid));
-    // Which of the transactions of its synchronization a learner acknowledges depends on the release.
+    // The release determines which transactions of its synchronization a learner acknowledges.
     const isNext = at === 0 || (at > 0 && !this.#hasAcknowledged);
     if (!isNext) {
       const next = this.#unacknowledged[0];

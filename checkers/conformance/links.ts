@@ -4,15 +4,15 @@ import { InOrder } from "./in-order.ts";
 import { later, zxidOf } from "./zxids.ts";
 
 /**
- * One learner's connection to one leader, with what the record says of it later. A server does not tell everything at
- * the moment when it happens: which proposals a follower still logged before it died shows in its next history.
+ * One learner's connection to one leader, with what the record later reveals about it. A server does not report everything
+ * when it happens. For example, only a follower's next history shows which proposals it logged before it died.
  */
 export interface LearnerConnection {
   readonly leader: number;
   readonly learner: number;
   /** The position of FOLLOWERINFO among the events. */
   readonly begin: number;
-  /** From LEADERINFO; undefined where the leader never answered, so that nothing came of the connection. */
+  /** From LEADERINFO; undefined if the leader never answered, so that the connection had no effect. */
   epoch?: number;
   /** What the leader sent between ACKEPOCH and NEWLEADER. */
   readonly sync: Sync;
@@ -25,20 +25,20 @@ export interface LearnerConnection {
 
 export interface Sync {
   mode?: "DIFF" | "TRUNC" | "SNAP";
-  /** Of the packet that begins it. */
+  /** The zxid of the packet that starts the synchronization. */
   zxid: ZabZxid;
   readonly proposals: ZabZxid[];
   /** The last of these transactions that the leader commits before NEWLEADER. */
   committed: ZabZxid;
 }
 
-/** The connections between leaders and learners that the record tells of, observers left out. */
+/** The recorded connections between leaders and learners, without observers. */
 export function linksOf(events: readonly MessageEvent[]): ReadonlyMap<string, LearnerConnection> {
   const links = new Map<string, LearnerConnection>();
   const done = new Set<string>();
   for (const [begin, event] of events.entries()) {
     const { action, type, from, to, link: name, port, zxid = "0" } = event;
-    // The leader has the new epoch when it sends it, also where a fault holds the message until the connection ends.
+    // The leader has the new epoch when it sends it, even if a fault holds the message until the connection ends.
     const isSent = action === "pass" || (action === "hold" && type === "LEADERINFO");
     if (port !== 2888 || !isSent || type === undefined) continue;
     if (type === "FOLLOWERINFO") {

@@ -17,7 +17,7 @@ import { later, same } from "./zxids.ts";
 const epochsMax = 400;
 type State = Readonly<Zab>;
 
-/** The servers of the Zab model, one step after the other. They are numbered from 1, as in the record. */
+/** The servers of the Zab model, advanced step by step. They are numbered from 1, as in the record. */
 export class ModelServers {
   readonly #actions: ReadonlyMap<string, Action<Zab>>;
   readonly #ids: readonly Server[];
@@ -41,7 +41,7 @@ export class ModelServers {
     this.state = model.initial[0] as State;
   }
 
-  /** What follows a transaction in a server's history; undefined where the history lacks the transaction. */
+  /** The transactions after the given one in a server's history; undefined if the history lacks it. */
   historyFrom(s: number, zxid: ZabZxid): readonly ZabZxid[] | undefined {
     const kept = this.state.history[this.id(s)].map((transaction) => transaction.zxid);
     const all = [
@@ -54,8 +54,8 @@ export class ModelServers {
   }
 
   /**
-   * Forgets what is committed: every server that takes part again gets it from a leader that has it, so that the model's
-   * steps need no more than each history's end. The zxids are kept, to judge what later leaders send.
+   * Forgets committed transactions. Every server that rejoins gets them from a leader, so the model's steps need only the
+   * end of each history. The zxids are kept to check what later leaders send.
    */
   forget(i: number): void {
     const { zxid } = this.state.lastCommitted[this.id(i)];
@@ -112,7 +112,7 @@ export class ModelServers {
     }
   }
 
-  /** Whether a message of this type is under way. */
+  /** True if a message of this type is in flight. */
   find(from: number, to: number, type: string): boolean {
     return this.state.msgs[this.id(from)][this.id(to)].some(({ mtype }) => mtype === type);
   }
@@ -128,17 +128,17 @@ export class ModelServers {
     const action = this.#actions.get(name)!;
     // The last parameter of LeaderProcessACK is not a server.
     const values = parameters.map((each, at): Value => (at === 2 ? each : this.id(each)));
-    // As `take` does, without freezing every value: a record has hundreds of thousands of steps.
+    // Like `take`, but does not freeze every value, because a record has hundreds of thousands of steps.
     const next = draft(this.state as Zab);
     if (action.effect(this.state as Now<Zab>, next, ...values) === disabled) return false;
     this.steps++;
-    // Ghosts that only properties read would grow with the record.
+    // Ghost variables, which only properties read, would grow with the record.
     this.state = { ...next, proposalMsgsLog: setOf(), nTransaction: 0, maxEpoch: 0 };
     return true;
   }
 
   ask(leader: Server | null): void {
-    // The oracle may name anybody at any time. UpdateLeader wants it to change its mind.
+    // The oracle may name any server at any time. UpdateLeader requires its choice to change.
     this.state = { ...this.state, leaderOracle: leader };
   }
 
@@ -162,7 +162,7 @@ export class ModelServers {
     return this.state.history[this.id(s)].at(-1)?.zxid ?? [0, 0];
   }
 
-  /** The transaction that a zxid means: before the first one of an epoch, a history is named by the epoch alone. */
+  /** The transaction that a zxid refers to. Before an epoch's first transaction, the epoch alone names a history. */
   lastBefore(s: number, zxid: ZabZxid): ZabZxid {
     if (zxid[1] !== 0) return zxid;
     return this.state.history[this.id(s)].findLast((each) => each.zxid[0] < zxid[0])?.zxid ?? [0, 0];

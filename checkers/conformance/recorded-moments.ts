@@ -3,7 +3,7 @@ import type { ZabZxid } from "../../model/zab/index.ts";
 import type { LearnerConnection } from "./links.ts";
 import { same, zxidOf } from "./zxids.ts";
 
-/** What the whole record says of a moment. Moments are positions among the events. */
+/** What the whole record says about a moment. A moment is a position among the events. */
 export class RecordedMoments {
   readonly #events: readonly MessageEvent[];
   readonly #links: ReadonlyMap<string, LearnerConnection>;
@@ -24,7 +24,9 @@ export class RecordedMoments {
     );
   }
 
-  /** Whether a learner has accepted this epoch: it names it to its next leader, or a later one to learners of its own. */
+  /**
+   * True if a learner has accepted this epoch: it reports it to its next leader, or reports a later one to its own learners.
+   */
   hasAccepted(j: number, epoch: number, since: number): boolean {
     const next = this.#events.find(
       ({ type, from, action }, at) =>

@@ -4,7 +4,7 @@ import type { LearnerConnection } from "./links.ts";
 import type { ModelServers } from "./model-servers.ts";
 import { later, same, showZxid } from "./zxids.ts";
 
-/** Throws Impossible where the learner, whose history ended with `last`, does not get its leader's history. */
+/** Throws Impossible if the learner, whose history ended with `last`, does not get its leader's history. */
 export function refuseWrongSync(servers: ModelServers, link: LearnerConnection, last: ZabZxid): void {
   const { leader: i, learner: j, sync } = link;
   const { mode, zxid, proposals } = sync;

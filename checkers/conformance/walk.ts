@@ -12,20 +12,20 @@ import { later, same, showZxid, zxidOf } from "./zxids.ts";
 export interface WalkResult {
   readonly steps: number;
   readonly deviation: Deviation | undefined;
-  /** Steps outside of the protocol's abstraction that are tolerated, by name, with how often they were taken. */
+  /** Tolerated steps outside the protocol's abstraction, by name, with their counts. */
   readonly tolerated: ReadonlyMap<string, number>;
 }
 
-/** Committed transactions that the model's histories keep. */
+/** The number of committed transactions that the model's histories keep. */
 const rememberedMax = 64;
 
 /**
- * Walks the model of Zab beside the recorded messages of real servers. Each message that a server sends must be one that
- * the model's server sends after steps that are enabled there, and each history must end where the model's does.
+ * Runs the Zab model alongside the recorded messages of real servers. For each message that a real server sends, enabled
+ * steps must make the model's server send it, too. Each history must end where the model's does.
  *
- * A server's steps are taken as late as possible: when it sends what only that step makes it send. What a server does
- * unseen (proposals that it still logged before its connection closed) is read from the history that it names next.
- * Failures are those of one end of a connection (model/zab/one-sided.ts). `events` are sorted by time.
+ * A server's steps are taken as late as possible: when it sends a message that requires the step. Unobserved actions, such
+ * as logging proposals just before a connection closed, are inferred from the history that the server reports next. Each end
+ * of a connection fails separately (model/zab/one-sided.ts). `events` are sorted by time.
  */
 export function walk(events: readonly MessageEvent[], voters: number): WalkResult {
   return new Walker(events, voters).run();
@@ -83,7 +83,7 @@ class Walker {
     if (link === undefined) return;
     if (link.epoch === undefined) return this.#ignore(event, link);
     if (event.action === "close" || event.action === "cut") return this.#close(event.link, link);
-    // A fault holds them, but their sender has sent them: it has a new epoch, or it leads a quorum.
+    // A fault delays these messages, but they were sent. So the sender has a new epoch, or leads a quorum.
     if (event.action === "hold" && event.type === "LEADERINFO") return this.#newEpoch(link);
     if (event.action === "hold" && event.type === "UPTODATE") return this.#upToDate(link);
     if (event.action !== "pass") return;
@@ -121,13 +121,13 @@ class Walker {
 
   // Discovery
 
-  /** Nothing else comes of a connection in which the leader never answers. */
+  /** A connection on which the leader never answers has no other effect. */
   #ignore({ type, action, zxid = "0" }: MessageEvent, { leader }: LearnerConnection): void {
     if (type !== "FOLLOWERINFO" || action !== "pass") return;
     this.#unheard.unanswered(leader, this.#servers.epochOf(leader), zxidOf(zxid)[0]);
   }
 
-  /** The server says now that it has accepted this epoch. It may have done so as a leader that nobody heard. */
+  /** The server now reports that it has accepted this epoch. It may have done so as a leader that nobody heard. */
   #names(s: number, accepted: number): void {
     const isExplained = this.#unheard.explains(s, accepted);
     if (!isExplained || accepted <= this.#servers.epochOf(s)) return;
@@ -137,7 +137,7 @@ class Walker {
 
   #connect(name: string, link: LearnerConnection, accepted: number): void {
     const { leader: i, learner: j } = link;
-    // A learner that connects again has given up its connection before, whether or not the leader has noticed.
+    // A learner that reconnects has abandoned its previous connection, whether or not the leader has noticed.
     for (const [before, old] of this.#open) if (old.learner === j) this.#close(before, old);
     this.#leave(j);
     this.#names(j, accepted);
@@ -162,11 +162,11 @@ class Walker {
     }
   }
 
-  /** Whether a server leads in this epoch already, or is still to find one. */
+  /** True if a server already leads in this epoch, or has yet to choose an epoch. */
   #leadsIn(i: number, epoch: number): boolean {
     const id = this.#servers.id(i);
     if (this.#servers.state.role[id] !== "LEADING") return false;
-    // Its first learner may have left and returned before a quorum was there.
+    // Its first learner may have left and returned before a quorum formed.
     if (this.#servers.state.acceptedEpoch[id] === epoch) return true;
     return this.#servers.state.zabState[id] === "DISCOVERY" && this.#learnersOf(i).length > 0;
   }
@@ -222,7 +222,7 @@ class Walker {
     if (!link.acknowledged) {
       link.acknowledged = true;
       this.#servers.must(j, "FollowerProcessNEWLEADER", j, i);
-      // Positions count from where the leader's history is remembered, now; COMMITLD tells what is committed.
+      // Positions are relative to the remembered part of the leader's history. COMMITLD says what is committed.
       this.#servers.commits(j, { index: 0, zxid: [0, 0] });
       return;
     }
@@ -263,7 +263,7 @@ class Walker {
     return this.#servers.lastBefore(link.leader, endOf(link));
   }
 
-  /** Whether the learner's ACKEPOCH is under way, and answered later in the record. */
+  /** True if the learner's ACKEPOCH is in flight and is answered later in the record. */
   #waitsFor({ leader, learner, sync }: LearnerConnection): boolean {
     return sync.mode !== undefined && this.#servers.find(learner, leader, "ACKEPOCH");
   }
@@ -321,13 +321,13 @@ class Walker {
   #close(name: string, link: LearnerConnection): void {
     if (!this.#open.delete(name)) return;
     const { leader: i, learner: j } = link;
-    // It may have accepted the epoch and not have said so any more.
+    // It may have accepted the epoch without getting to report it.
     if (this.#record.hasAccepted(j, link.epoch!, this.#at))
       this.#servers.takes("FollowerProcessNEWEPOCH", j, i);
     this.#settle(j);
     while (this.#servers.takes("LeaderProcessACK", i, j, 1));
-    // A leader notices late that it has no quorum any more. Until then it serves those learners that it still has, and then
-    // logs requests that it sends to nobody.
+    // A leader takes time to notice that it has lost its quorum. Until then it serves its remaining learners, and then logs
+    // requests that it sends to nobody.
     const left = this.#learnersOf(i).length;
     if (left + 1 < this.#quorum && !this.#record.continues(i, this.#servers.epochOf(i), this.#at)) {
       this.#serveUntold(i);
@@ -337,21 +337,21 @@ class Walker {
     this.#servers.takes("FollowerTimeout", j);
   }
 
-  /** The server goes back to looking for a leader, if it does not look for one. */
+  /** The server starts looking for a leader again, unless it is already looking. */
   #leave(s: number): void {
     if (this.#servers.state.role[this.#servers.id(s)] === "LOOKING") return;
     this.#settle(s);
     this.#servers.must(s, "Restart", s);
   }
 
-  /** A leader may have served before it could tell its learners. */
+  /** A leader may have started serving before it could notify its learners. */
   #serveUntold(i: number): void {
     for (const learner of this.#servers.numbers) this.#servers.takes("LeaderProcessACKLD", i, learner);
   }
 
-  /** Before a server leaves: what it still logged, by the history that it names next. */
+  /** Before a server leaves, infers what it last logged from the history that it reports next. */
   #settle(s: number): void {
-    // Its vote can be seen before the end of the connection that it has given up.
+    // Its vote may appear before the end of the connection that it has abandoned.
     const named = this.#said.next(s, (this.#lastSent.get(s) ?? -1) + 1);
     if (named === undefined) return;
     const id = this.#servers.id(s);
@@ -377,9 +377,9 @@ class Walker {
   }
 
   /**
-   * The model's follower takes the leader's whole history with NEWLEADER. A real one has logged what is committed of it when
-   * it acknowledges NEWLEADER, and the proposals that were still open when it acknowledges each of them. The rest can be gone
-   * with the connection.
+   * The model's follower takes the leader's whole history with NEWLEADER. A real follower has logged only the committed part
+   * when it acknowledges NEWLEADER, and each open proposal when it acknowledges that proposal. The rest can be lost with the
+   * connection.
    */
   #loseOpen(s: number, said: ZabZxid): void {
     const { sync, order, acknowledged } = this.#latest.get(s)!;
@@ -391,7 +391,7 @@ class Walker {
   }
 
   /**
-   * A leader proposes before it logs. What it proposed and did not log is gone when it ends. It sends no COMMIT before a
+   * A leader proposes before it logs. Proposals that it has not logged are lost when it stops. It sends no COMMIT before a
    * quorum has logged the transaction; the model's leader may have committed earlier, because it logs as it proposes.
    */
   #loseTail(s: number, said: ZabZxid): void {
@@ -420,7 +420,7 @@ class Walker {
     const isAhead = (learner: number): number =>
       Number(later(this.#servers.last(learner), this.#servers.last(i)));
     const learners = [j, ...this.#learnersOf(i).map((link) => link.learner)];
-    // Those that are ahead come last: their history is cut once a quorum is there.
+    // Learners that are ahead come last: their history is truncated once a quorum has formed.
     for (const learner of learners.toSorted((one, other) => isAhead(one) - isAhead(other))) {
       // A leader does not start with such a learner in its quorum (`Leader.waitForEpochAck`).
       if (
@@ -430,7 +430,7 @@ class Walker {
       )
         break;
       if (sent()) return;
-      // Earlier acknowledgements stand before it in the channel.
+      // Earlier acknowledgements precede it in the channel.
       while (this.#servers.find(learner, i, waiting) && !sent()) {
         if (
           !this.#servers.takes(action, i, learner) &&

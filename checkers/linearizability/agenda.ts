@@ -1,7 +1,7 @@
 import { Configurations } from "./configurations.ts";
 import { UsedSets } from "./used-sets.ts";
 
-/** Configurations that wait for their turn; a strategy is an order among them. */
+/** Configurations that wait to be expanded. A strategy determines their order. */
 export interface Agenda {
   push(configurations: readonly number[], store: Configurations, used: UsedSets): void;
   pop(): number;
@@ -17,7 +17,9 @@ export class Stack implements Agenda {
   }
 }
 
-/** By level; within one, those first that used the fewest unanswered operations, so that they dominate the others. */
+/**
+ * By level. Within a level, those that used the fewest unanswered operations come first, so that they dominate the others.
+ */
 export class Levels implements Agenda {
   readonly #levels: Map<number, number[][]> = new Map();
   #level: number = 0;

@@ -1,14 +1,13 @@
 import type { UsedSets } from "./used-sets.ts";
 
-/** Of configurations with the same level and state, how many a new one is compared with. */
+/** The number of configurations with the same level and state that a new one is compared with. */
 const comparedMax = 200;
 
 /**
- * The configurations that a search has met: rows of [2 * level (+ 1 when committed), state, discharged...,
- * consumed...], each with the multiset
- * of unanswered operations that it used. The bits are those of the open operations: *discharged* ones need not be
- * linearized any more, *consumed* ones can't be. At the same level and state, one configuration dominates another if
- * it has discharged no less and consumed and used no more: whatever the other can do, it can do, too.
+ * The configurations that a search has visited: rows of [2 * level (+ 1 when committed), state, discharged..., consumed...],
+ * each with the multiset of unanswered operations that it used. The bits are those of the open operations: *discharged* ones
+ * need not be linearized any more, *consumed* ones can't be. At the same level and state, one configuration dominates
+ * another if it has discharged no less, and has consumed and used no more. It can then do everything that the other can.
  *
  * Parents are kept, to rebuild the linearization.
  */
@@ -27,7 +26,7 @@ export class Configurations {
   #heads: Int32Array;
   #headsMask: number;
   #headsUsed: number = 0;
-  /** Hash table of all configurations, so that none is taken up twice. */
+  /** Hash table of all configurations, so that none is visited twice. */
   #all: Int32Array;
   #allMask: number;
   size: number = 0;
@@ -73,7 +72,7 @@ export class Configurations {
     for (let i = 0; i < this.width; i++) to[i] = this.#rows[from + i] as number;
   }
 
-  /** Bytes held, about. */
+  /** The approximate memory use, in bytes. */
   get bytes(): number {
     return (
       4 * (this.#rows.length + 4 * this.#parents.length + this.#heads.length + this.#all.length) +
@@ -81,7 +80,7 @@ export class Configurations {
     );
   }
 
-  /** The number of a new configuration, or -1 when one that is as good is known. */
+  /** The number of a new configuration, or -1 if an equally good one is known. */
   add(row: Int32Array, used: number, parent: number, move: number): number {
     const place = this.#findExact(row, used);
     if (this.#all[place] !== -1) return -1;
@@ -102,7 +101,7 @@ export class Configurations {
     return id;
   }
 
-  /** Compares with the latest ones of the same level and state, and takes those out that the new one dominates. */
+  /** Compares with the latest configurations of the same level and state, and removes those that the new one dominates. */
   #isRedundant(slot: number, row: Int32Array, used: number): boolean {
     let before = -1;
     let other = this.#heads[slot] as number;

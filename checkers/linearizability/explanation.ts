@@ -10,23 +10,23 @@ export interface Explanation {
   readonly summary: string;
   /** The operation with the earliest completion up to which the history can't be explained. */
   readonly earliest: TimedOperation;
-  /** False when the time to look for an earlier one ran out. */
+  /** False if the search for an earlier one timed out. */
   readonly isEarliest: boolean;
   /** Operations concurrent with it. */
   readonly concurrent: readonly TimedOperation[];
-  /** The longest linearizations of what comes before, each ending in another state. */
+  /** The longest linearizations of what comes before, each ending in a different state. */
   readonly longest: readonly Linearization[];
   /**
-   * Operations that fail by themselves, in the order of their calls. They fail from every state of `from`, even if all
-   * others that change the object and were open then or called later may have happened at any time, or never; without
-   * any one of them that is no longer so.
+   * Operations that fail by themselves, in call order. They fail from every state of `from`, even if every other operation
+   * that changes the object, and was open then or called later, may have happened at any time or never. Removing any one of
+   * them removes the failure.
    */
   readonly minimal: readonly TimedOperation[];
-  /** States, in words: the initial one, and those that everything completed before `minimal` begins can lead to. */
+  /** States, in words: the initial one, and those reachable by the operations that completed before `minimal` begins. */
   readonly from: readonly string[];
-  /** False when the time for making it smaller ran out. */
+  /** False if minimising timed out. */
   readonly isMinimal: boolean;
-  /** What the independent verifier says of `minimal`: that no order exists, or that there were too many to try. */
+  /** The independent verifier's result for `minimal`: no order exists, or there were too many to try. */
   readonly confirmed: "impossible" | "undecided";
 }
 
@@ -78,7 +78,7 @@ export function explain<State>(check: ObjectCheck<State>, finding: ObjectFinding
   };
 }
 
-/** Has the independent verifier try every order, from each state. */
+/** Runs the independent verifier on every order, from each state. */
 function confirmFrom<State>(
   states: readonly unknown[],
   minimal: readonly TimedOperation[],
@@ -99,8 +99,8 @@ function confirmFrom<State>(
 }
 
 /**
- * The first completion, in order, up to which the operations can't be explained. What the decision says of it is a
- * hint: it may have looked ahead, or allowed too much at first.
+ * The first completion, in order, up to which the operations can't be explained. The decision gives only a hint, because it
+ * may have looked ahead, or allowed too much at first.
  */
 function earliestOf(
   operations: readonly TimedOperation[],
@@ -125,7 +125,7 @@ function earliestOf(
   let [low, high] = [0, byReturn.length - 1];
   if (fails(hint)) {
     high = hint;
-    // Mostly the hint is right, or nearly.
+    // The hint is usually right or close.
     for (let step = 1; high > 0; step *= 8) {
       const probe = Math.max(-1, high - step);
       if (fails(probe)) high = probe;

@@ -18,7 +18,7 @@ const types: { readonly [name: string]: SequentialSpecification<never> } = {
   mutex: mutex() as unknown as SequentialSpecification<never>,
 };
 
-/** Histories of several objects, one beside the other, as one of Jepsen's independent keys. */
+/** Merges the histories of several objects into one history with Jepsen's independent keys. */
 function together(histories: readonly (readonly Event[])[]): Event[] {
   return histories
     .flatMap((events, key) =>
@@ -80,7 +80,7 @@ describe("independent keys", () => {
   test.each([
     ["values that are pairs", events(["write", [1, 2], [1, 2]], ["read", null, [1, 2]])],
     ["cas only", events(["write", 2, 2], ["cas", [2, 3], [2, 3]])],
-  ])("%s are no keys", (_, history) => {
+  ])("%s are not keys", (_, history) => {
     const verdict = linearizable(history, casRegister(), keyed);
     expect([verdict.verdict, verdict.objects.map(({ key }) => key)]).toEqual(["holds", [undefined]]);
   });

@@ -14,10 +14,9 @@ const withoutArgument: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Splits a history of Jepsen's independent keys (jepsen.independent): each value is a tuple `[key value]`, also of
- * functions that take no argument: `read [key nil]` -> `[key value]`. The operations of each key, with its values only,
- * keys as JSON, in the order in which they are met. Undefined where the history is not of this form; then nothing is
- * known of keys.
+ * Splits a history of Jepsen's independent keys (jepsen.independent). Each value is a tuple `[key value]`, even for
+ * functions that take no argument: `read [key nil]` -> `[key value]`. Returns the operations of each key with plain values.
+ * Keys are JSON, in order of first appearance. Returns undefined if the history does not have this form.
  */
 export function splitByIndependentKey(
   operations: readonly TimedOperation[],

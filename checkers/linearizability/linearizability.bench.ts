@@ -8,15 +8,15 @@ import { linearizable } from "./linearizable.ts";
 import { drawFrom, simulatedHistory, type SimulatedType } from "./testing/random-histories.ts";
 
 /*
- * Prints how long verdicts take: min, median and spread of several rounds in one warm process, and the median of the
- * processor's time, which other processes disturb less; in ms, reading aside.
+ * Prints how long verdicts take: min, median and spread of several rounds in one warm process, and the median processor
+ * time, which other processes disturb less. Times are in ms and exclude reading.
  *
- * ZABCHECK_HISTORIES names the folder of recorded histories. PORCUPINE may name a program that judges the same files
- * beside: `PORCUPINE register|kv FILE...` prints for each file one line "FILE VERDICT MILLISECONDS".
+ * ZABCHECK_HISTORIES names the folder of recorded histories. PORCUPINE may name a program that checks the same files for
+ * comparison: `PORCUPINE register|kv FILE...` prints for each file one line "FILE VERDICT MILLISECONDS".
  */
 
 const rounds = 7;
-/** Before those that count: verdicts of a process that is warm. */
+/** Warm-up rounds, which are not measured. */
 const warmingRounds = 25;
 const folder = process.env["ZABCHECK_HISTORIES"];
 const porcupine = process.env["PORCUPINE"];
@@ -122,7 +122,7 @@ function cases(): Case[] {
 
 interface Measured {
   readonly verdicts: readonly string[];
-  /** Of each round, ascending, in ms. */
+  /** The time of each round in ms, ascending. */
   readonly times: readonly number[];
   readonly processorTimes: readonly number[];
 }

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { compareSpecialised, compareWithSlowTwin } from "./testing/twin-comparison.ts";
 
-/** 300,000 random histories against the slow twin; in parts, so that each says how far it got. */
+/** 300,000 random histories against the slow twin; in parts, so that the test shows its progress. */
 test.each(Array.from({ length: 10 }, (_, part) => part))(
   "the search agrees with the slow twin on 20,000 histories, part %i",
   { timeout: 600_000 },

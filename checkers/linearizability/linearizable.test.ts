@@ -86,7 +86,7 @@ describe("the definition", () => {
   });
 });
 
-test("a model of one's own takes few lines", () => {
+test("a custom model takes few lines", () => {
   const tickets: SequentialSpecification<number> = {
     name: "tickets",
     initial: 0,
@@ -184,7 +184,7 @@ describe("bad input", () => {
   });
 });
 
-test("time that does not suffice is unknown, and says how far it got", () => {
+test("a timeout gives unknown, and says how far the check got", () => {
   const events: Event[] = Array.from({ length: 40 }, (_, i) => ({
     index: i,
     time: 0,

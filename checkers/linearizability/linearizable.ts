@@ -13,9 +13,9 @@ export interface LinearizabilityOptions {
   readonly memoryBytes?: number;
   /** Judge every object, even after a violation. */
   readonly allKeys?: boolean;
-  /** "search" leaves the specialised algorithms aside. */
+  /** "search" skips the specialised algorithms. */
   readonly algorithm?: "auto" | "search";
-  /** Take values that are tuples `[key value]` throughout for Jepsen's independent keys, each an object of its own. */
+  /** If all values are tuples `[key value]`, treat them as Jepsen's independent keys, each a separate object. */
   readonly independentKeys?: boolean;
   /** How events are named in messages about bad input. */
   readonly locate?: Locate;
@@ -35,7 +35,7 @@ export interface ObjectVerdict {
   readonly detail: string;
   /** Invocations in the order of a linearization that the verifier has accepted; for `holds`. */
   readonly linearization?: readonly Event[];
-  /** For `violated`; worked out when it is first asked for. */
+  /** For `violated`; computed on first access. */
   readonly explanation?: Explanation;
 }
 
@@ -45,7 +45,7 @@ export interface LinearizabilityVerdict extends Verdict {
 
 /**
  * Judges whether a history is linearizable (Herlihy & Wing, TOPLAS 12(3), 1990) with respect to a sequential
- * specification, of which a model of one's own needs few lines:
+ * specification, which takes only a few lines to write:
  *
  * ```ts
  * import { linearizable } from "zabcheck/checkers";
@@ -65,8 +65,8 @@ export interface LinearizabilityVerdict extends Verdict {
  * ```
  *
  * `info` completions and missing ones may have happened at any later time or never, `fail` never happened; intervals
- * are closed, at equal times invocations come first. Throws InputError for a history that is none (see operationsOf)
- * and for calls that the specification refuses. `violation` and `explanation` are worked out when first read.
+ * are closed, at equal times invocations come first. Throws InputError for an invalid history (see operationsOf)
+ * and for calls that the specification refuses. `violation` and `explanation` are computed when first read.
  */
 export function linearizable<State>(
   events: readonly Event[],
@@ -77,7 +77,7 @@ export function linearizable<State>(
   return linearizableOperations(operations, specification, options);
 }
 
-/** The same for operations that are paired already, in the order of their calls. */
+/** Like `linearizable`, for operations that are already paired, in call order. */
 export function linearizableOperations<State>(
   operations: readonly TimedOperation[],
   specification: SequentialSpecification<State>,
@@ -128,7 +128,7 @@ export function verdictOn<State>(
   return verdictOf(specification, verdicts, operations, untestedBy(objects, specification));
 }
 
-/** What a verdict says instead of `holds` where no answer could have been wrong. */
+/** The result to report instead of `holds` if no answer could have been wrong. */
 function untestedBy<State>(
   objects: readonly Obj<State>[],
   specification: SequentialSpecification<State>,
@@ -182,7 +182,7 @@ function refuseUnknownCalls<State>(
   }
 }
 
-/** The first turn of an object, in ms; each further round gives twice as much, so that a hard object keeps none waiting. */
+/** An object's first time slice, in ms. It doubles in each round, so that a hard object does not block the others. */
 const firstTurnMs = 100;
 
 export function decideAll<State>(

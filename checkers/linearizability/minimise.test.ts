@@ -23,7 +23,7 @@ function onlyKept(
   });
 }
 
-test("what a violation is reduced to fails, and without any one operation it does not", () => {
+test("a reduced violation still fails, and passes without any one of its operations", () => {
   let [violated, several, concurrent] = [0, 0, 0];
   const types = Object.keys(specifications);
   const algorithms = fc.constantFrom("auto", "search");

@@ -4,20 +4,20 @@ import type { Oracle } from "./oracle.ts";
 export interface Minimised {
   /** Indexes of the operations that are needed for the failure, ascending. */
   readonly kept: readonly number[];
-  /** False when the time ran out before none could be spared. */
+  /** False if time ran out before the set was minimal. */
   readonly isMinimal: boolean;
-  /** States from each of which they fail: the initial one, and all in which the object can be before they begin. */
+  /** They fail from each of these states: the initial one, and all that the object can be in before they begin. */
   readonly from: readonly unknown[];
-  /** What had returned by then is left out: it has led to one of `from`. -1 where nothing is. */
+  /** Operations that had returned by then are left out, because they led to one of `from`. -1 if none is left out. */
   readonly cut: number;
 }
 
 /**
- * Reduces operations that fail to some that still do (QuickXplain: Junker, AAAI 2004). What is not kept is not
- * forgotten but made harmless: a read goes, anything else may have happened at any time after its call, with any
- * answer, or never. So whatever still fails makes the whole fail, and fails by itself, too.
+ * Reduces failing operations to a subset that still fails (QuickXplain: Junker, AAAI 2004). The other operations are made
+ * harmless: a read is dropped, and anything else may have happened at any time after its call, with any answer, or never. So
+ * a subset that still fails makes the whole history fail, and also fails by itself.
  *
- * `earliest` is kept always; `involved` are operations among which the failure is likely to lie, may be empty.
+ * `earliest` is always kept. `involved` are the operations most likely to contain the failure; it may be empty.
  */
 export function minimise<State>(
   operations: readonly TimedOperation[],
@@ -44,7 +44,7 @@ export function minimise<State>(
   return { kept: withEarliest(kept, earliest), isMinimal: !oracle.isOutOfTime, from, cut: -1 };
 }
 
-/** Also true of an operation answered after the completion in question: its answer is known all the same. */
+/** Also true of an operation answered after the completion in question, because its answer is still known. */
 function isAnswered(operations: readonly TimedOperation[], at: number): boolean {
   return operations[at]?.result !== undefined;
 }
@@ -56,8 +56,8 @@ function withEarliest(kept: readonly number[], earliest: number): number[] {
 const statesMax = 16;
 
 /**
- * Minimises among the last operations only: what had completed before some moment is replaced by the states in which
- * the object can be then. Undefined when these are not known, or too many.
+ * Minimises among the last operations only. Operations that completed before some moment are replaced by the object's
+ * possible states at that moment. Undefined if these states are unknown or too many.
  */
 function minimiseRecent<State>(
   operations: readonly TimedOperation[],
@@ -93,7 +93,7 @@ function minimiseRecent<State>(
   }
 }
 
-/** The last few operations that suffice, in doubling steps: what breaks a history usually lies near. */
+/** Finds the last few operations that suffice, in doubling steps. The cause of a violation is usually close to it. */
 function failingWindow(
   answered: readonly number[],
   involved: readonly number[],

@@ -7,11 +7,11 @@ import type { Budget, SearchResult } from "./strategy.ts";
 import { decideSpecialised, type Algorithm } from "./specialised/index.ts";
 import { refuteOrder } from "./verify.ts";
 
-/** What was found out about one object (one key, or the whole history where it can't be split). */
+/** The result for one object: one key, or the whole history if it can't be split. */
 export interface ObjectFinding {
   readonly verdict: Outcome;
   readonly algorithm: Algorithm;
-  /** Configurations that the search met; 0 for the other algorithms. */
+  /** Configurations that the search visited; 0 for the other algorithms. */
   readonly configurations: number;
   /** For `holds`: a linearization, as indexes of the object's operations; verified. */
   readonly order?: readonly number[];
@@ -19,7 +19,7 @@ export interface ObjectFinding {
   readonly unexplained?: number;
   /** For `violated`: the longest linearizations up to there, as indexes of the object's operations. */
   readonly longest?: readonly (readonly number[])[];
-  /** For `violated`: operations among which the contradiction lies, if the algorithm knows them. */
+  /** For `violated`: operations that contain the contradiction, if the algorithm knows them. */
   readonly involved?: readonly number[];
   /** For `unknown`: what ran out, and how many of the answered operations were passed. */
   readonly ranOut?: "time" | "memory";
@@ -33,17 +33,17 @@ const searchAlgorithm: Algorithm = {
 
 interface Prepared {
   readonly search: Search;
-  /** By operation of the search: its index among the object's. */
+  /** For each operation of the search: its index among the object's operations. */
   readonly indexes: Int32Array;
 }
 
-/** The decision on one object, which can be interrupted and taken up again. */
+/** The decision on one object, which can be interrupted and resumed. */
 export class ObjectCheck<State> {
   readonly operations: readonly TimedOperation[];
   readonly specification: SequentialSpecification<State>;
   #prepared: Prepared | undefined;
   #useSpecialised: boolean;
-  /** Where nobody knows how the object began: a check for each way that is not refuted. */
+  /** If the initial state is unknown: one check for each possibility that is not yet refuted. */
   #beginnings: readonly ObjectCheck<unknown>[] | undefined;
 
   constructor(
@@ -59,7 +59,7 @@ export class ObjectCheck<State> {
       .map((one) => new ObjectCheck(operations, one, useSpecialised));
   }
 
-  /** Decides within the budget, else `unknown`; called again, it continues where it stopped. */
+  /** Decides within the budget, or returns `unknown`. The next call continues where this one stopped. */
   run(budget: Budget): ObjectFinding {
     if (this.#beginnings !== undefined) return this.#runEach(this.#beginnings, budget);
     if (this.#useSpecialised) {
@@ -71,7 +71,7 @@ export class ObjectCheck<State> {
     return this.#findingOf(this.#prepared.search.run(budget));
   }
 
-  /** Gives each of the checks half of the time that is left, the last one all; one linearization is enough. */
+  /** Gives each check half of the remaining time, and the last one all of it. One linearization is enough. */
   #runEach(checks: readonly ObjectCheck<unknown>[], { deadline, bytesMax }: Budget): ObjectFinding {
     const left: ObjectCheck<unknown>[] = [];
     let last: ObjectFinding | undefined;
@@ -86,7 +86,7 @@ export class ObjectCheck<State> {
     return last as ObjectFinding;
   }
 
-  /** What a specialised algorithm says; undefined where none applies or the verifier rejects its linearization. */
+  /** The result of a specialised algorithm; undefined if none applies or the verifier rejects its linearization. */
   #specialised(): ObjectFinding | undefined {
     const decided = decideSpecialised(this.specification, this.operations);
     if (decided === undefined) return undefined;

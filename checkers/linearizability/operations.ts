@@ -27,8 +27,8 @@ const byIndex: Locate = (event) => `event ${String(event.index)}`;
 /**
  * Pairs invocations with completions. `ok` gives an answered operation, `info` or nothing an unanswered one, `fail` none.
  *
- * Throws InputError for a completion without an invocation, a second open operation of one process, a completion of
- * another function than the invocation's, and times that are not finite numbers or run back.
+ * Throws InputError for a completion without an invocation, a second open operation of one process, a completion whose
+ * function differs from the invocation's, and times that are not finite numbers or that decrease.
  */
 export function operationsOf(events: readonly Event[], locate: Locate = byIndex): TimedOperation[] {
   const ordered = inOrder(events, locate);
@@ -48,7 +48,7 @@ export function operationsOf(events: readonly Event[], locate: Locate = byIndex)
       continue;
     }
     if (pending === undefined || pending === none) {
-      // A process with a name may report something that nobody invoked.
+      // A named process may report something that nobody invoked.
       if (event.type === "info" && typeof event.process === "string") continue;
       throw withoutInvocation(event, locate);
     }
@@ -69,10 +69,10 @@ export function operationsOf(events: readonly Event[], locate: Locate = byIndex)
   return happened;
 }
 
-/** In place of an operation: the process has none open. */
+/** Marks a process that has no open operation. */
 const none = -1;
 
-/** An operation until its completion is met. */
+/** An operation whose completion has not been read yet. */
 type Building = { -readonly [field in keyof TimedOperation]: TimedOperation[field] };
 
 function opened(event: Event, at: number): Building {
@@ -108,7 +108,7 @@ function inOrder(events: readonly Event[], locate: Locate): readonly Event[] {
   return events;
 }
 
-/** Ranks with invocations before completions at equal times; undefined when the given order is already so. */
+/** Ranks with invocations before completions at equal times; undefined when the given order already is that order. */
 function rank(events: readonly Event[]): Int32Array | undefined {
   let inverted = false;
   for (let at = 1; at < events.length && !inverted; at++) {

@@ -9,8 +9,8 @@ const oneQuestionMs = 400;
 const bytesMax = 2 ** 28;
 
 /**
- * The operations that began before `end`; those that had not returned by then keep their answer but may as well not
- * have happened. Indexes stay the same.
+ * The operations that began before `end`. Those that had not returned by then keep their answer, but need not have happened.
+ * Indexes do not change.
  */
 export function upTo(operations: readonly TimedOperation[], end: number): TimedOperation[] {
   const before: TimedOperation[] = [];
@@ -21,7 +21,7 @@ export function upTo(operations: readonly TimedOperation[], end: number): TimedO
   return before;
 }
 
-/** Answers questions about parts of one history while an explanation is worked out, within a time. */
+/** Answers questions about parts of one history while an explanation is computed, within a time limit. */
 export class Oracle<State> {
   readonly specification: SequentialSpecification<State>;
   readonly #deadline: number;
@@ -35,7 +35,7 @@ export class Oracle<State> {
     return performance.now() >= this.#deadline;
   }
 
-  /** Whether the operations have no linearization; undefined when the time does not suffice. */
+  /** True if the operations have no linearization; undefined if time runs out. */
   fails(operations: readonly TimedOperation[]): boolean | undefined {
     return this.failsFrom(operations, this.specification);
   }
@@ -61,8 +61,8 @@ export class Oracle<State> {
   }
 
   /**
-   * By number of completions passed, the states in which the object can be then, for operations that fail at their
-   * last completion; undefined when the time does not suffice.
+   * The object's possible states after each number of completions, for operations that fail at their last completion.
+   * Undefined if time runs out.
    */
   statesByLevel(operations: readonly TimedOperation[]): ReadonlyMap<number, ReadonlySet<State>> | undefined {
     const plain: SequentialSpecification<State> = Object.create(this.specification, {
@@ -73,7 +73,9 @@ export class Oracle<State> {
     return search.statesByLevel() as ReadonlyMap<number, ReadonlySet<State>>;
   }
 
-  /** Linearizations of what leads up to a completion that can't be explained, as indexes; none when the time ran out. */
+  /**
+   * Linearizations of the operations before a completion that can't be explained, as indexes; none when the time ran out.
+   */
   longest(operations: readonly TimedOperation[], earliest: number): readonly (readonly number[])[] {
     const { search, indexes } = this.#search(operations, this.specification, true);
     const { result } = search;
@@ -113,7 +115,7 @@ export function startingAt<State>(
   state: State,
 ): SequentialSpecification<State> {
   if (state === specification.initial) return specification;
-  // What a specification knows of its own initial state no longer fits.
+  // The specification's assumptions about its own initial state no longer apply.
   return Object.create(specification, {
     initial: { value: state },
     restrictedTo: { value: undefined },

@@ -29,7 +29,7 @@ function hardKey(key: number, from: number): Event[] {
 
 const numbered = (events: readonly Event[]): Event[] => events.map((event, index) => ({ ...event, index }));
 
-test("worker threads come to the verdicts of one thread", async () => {
+test("worker threads reach the same verdicts as one thread", async () => {
   const draw = drawFrom(5);
   for (let i = 0; i < 20; i++) {
     const events = randomHistory(

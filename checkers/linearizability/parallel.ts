@@ -15,7 +15,7 @@ import {
 import type { ObjectFinding } from "./object-check.ts";
 import { operationsOf, type TimedOperation } from "./operations.ts";
 
-/** What a worker is asked to decide. The specification is named, as functions can't be sent. */
+/** What a worker is asked to decide. The specification is passed by name, because functions can't be sent. */
 export interface WorkerTask {
   readonly specification: string;
   readonly initial: Json | undefined;
@@ -26,8 +26,8 @@ export interface WorkerTask {
 }
 
 /**
- * The same as `linearizable`, for a specification of the model's table (`specificationNamed(name, initial)`): objects
- * that are not decided at once are given to worker threads. The first violation ends the run unless `allKeys`.
+ * Like `linearizable`, for a specification of the model's table (`specificationNamed(name, initial)`): objects that are not
+ * decided at once are given to worker threads. The first violation ends the run unless `allKeys` is set.
  */
 export async function linearizableInParallel<State>(
   events: readonly Event[],
@@ -95,7 +95,7 @@ async function decideInWorkers(
   }
 }
 
-/** Undefined when the worker was ended. A worker that fails, for want of memory say, leaves its object unknown. */
+/** Undefined if the worker was terminated. If a worker fails, for example out of memory, its object stays unknown. */
 function answerOf(worker: Worker, task: WorkerTask): Promise<ObjectFinding | undefined> {
   return new Promise((resolve) => {
     worker.removeAllListeners();

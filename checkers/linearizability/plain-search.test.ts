@@ -6,11 +6,11 @@ import { drawFrom, simulatedHistory, type SimulatedType } from "./testing/random
 import { repeatingTypes } from "./testing/repeating-types.ts";
 
 const names = Object.keys(repeatingTypes(1));
-/** Pairs of operations and state that Porcupine goes through in a blink. */
+/** The number of pairs (operations, state) that Porcupine searches almost instantly. */
 const quick = 20_000;
 
 test.each(names)(
-  "a %s whose values repeat is decided wherever the plain search is quick, and alike",
+  "a %s whose values repeat is decided wherever the plain search is quick, with the same verdict",
   (name) => {
     const found = { holds: 0, violated: 0 };
     for (let seed = 1; seed <= 60; seed++) {
@@ -35,7 +35,7 @@ test.each(names)(
 );
 
 test.each(["queue", "growing set", "append-list"])(
-  "a %s of 60 operations that all overlap is decided, where the plain search is lost",
+  "a %s of 60 operations that all overlap is decided, although the plain search gives up",
   (name) => {
     let lost = 0;
     for (let seed = 1; seed <= 10; seed++) {

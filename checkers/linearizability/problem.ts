@@ -19,7 +19,7 @@ export interface Problem<State> {
   readonly classOf: Int32Array;
   readonly slotOf: Int32Array;
   readonly isReadOnly: Uint8Array;
-  /** By class of calls: 1 when possible in every state, 2 when, moreover, nothing of the state before is left. */
+  /** By class of calls: 1 if possible in every state, 2 if it also overwrites the previous state completely. */
   readonly effectOf: Uint8Array;
   /** Answered operations open at level L, earliest completion first: `open[openFrom[L]..openFrom[L+1]]`. */
   readonly open: Int32Array;
@@ -27,7 +27,7 @@ export interface Problem<State> {
   /** Read-only operations first open at level L. */
   readonly newReads: Int32Array;
   readonly newReadsFrom: Int32Array;
-  /** Words of 32 bits that the slots need. */
+  /** The number of 32-bit words that the slots need. */
   readonly words: number;
   /** Unanswered operations by class, in the order in which the classes first appear. */
   readonly unanswered: readonly UnansweredClass[];
@@ -42,13 +42,13 @@ export interface UnansweredClass {
   readonly isInexhaustible: boolean;
 }
 
-/** A problem, and for each of its operations the index it has among all. */
+/** A problem, and the original index of each of its operations. */
 export interface NumberedProblem {
   readonly problem: Problem<unknown>;
   readonly indexes: Int32Array;
 }
 
-/** Lays out operations, which must be in the order of their calls. Unanswered reads have no influence and are left out. */
+/** Lays out operations, which must be in call order. Unanswered reads have no effect and are left out. */
 export function problemOf<State>(
   all: readonly TimedOperation[],
   specification: SequentialSpecification<State>,

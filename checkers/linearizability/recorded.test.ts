@@ -11,7 +11,7 @@ const inFolder = (...parts: readonly string[]): string => join(folder ?? "", ...
 const filesIn = (...parts: readonly string[]): readonly string[] =>
   folder !== undefined && existsSync(inFolder(...parts)) ? readdirSync(inFolder(...parts)) : [];
 
-/** Knossos takes a read that answered nil for one whose answer is not known. */
+/** Knossos treats a read that returned nil as one with an unknown answer. */
 function knownReads(events: readonly Event[]): readonly Event[] {
   return events.map((event) =>
     event.type === "ok" && event.f === "read" && event.value === null ? { ...event, type: "fail" } : event,

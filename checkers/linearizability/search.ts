@@ -2,21 +2,20 @@ import type { Problem } from "./problem.ts";
 import { type Budget, type SearchResult, SearchStrategy } from "./strategy.ts";
 import { Stack, Levels } from "./agenda.ts";
 
-/** Configurations that the first turn of a strategy may expand; each later turn is twice as long. */
+/** The number of configurations that a strategy may expand in its first turn. Each later turn doubles it. */
 const firstTurn = 2_000;
 
 /**
- * Searches for a linearization (Wing & Gong, JPDC 1993) among configurations that know only the state and the open
- * operations, with Lowe's memory of those already met (Concurrency & Computation 29, 2017) and his just-in-time
- * rule: an operation is linearized no earlier than is needed for the next completion.
+ * Searches for a linearization (Wing & Gong, JPDC 1993) among configurations that hold only the state and the open
+ * operations. Uses Lowe's cache of visited configurations (Concurrency & Computation 29, 2017) and his just-in-time rule: an
+ * operation is linearized only when the next completion needs it.
  *
- * When a first turn decides nothing, classes of equal unanswered operations are taken to be inexhaustible (those that
- * can't go on making new states): a history that can't be explained
- * so can't be explained at all, and a linearization that uses none more often than it was called is one. Else the
- * classes used too often are counted and the search begins again, as refinement of an abstraction by its
- * counterexamples (Clarke et al., CAV 2000).
+ * If the first turn decides nothing, the search treats classes of equal unanswered operations as inexhaustible, unless they
+ * can keep producing new states. If that does not explain the history, nothing does. A linearization is valid if it uses no
+ * class more often than it was called. Otherwise the search restarts and counts the overused classes, as in
+ * counterexample-guided abstraction refinement (Clarke et al., CAV 2000).
  *
- * Two strategies take turns, each alone explodes somewhere: depth first finds linearizations, breadth first by
+ * Two strategies take turns, because each one explodes on some inputs. Depth first finds linearizations; breadth first by
  * completions refutes them. Both drop dominated configurations and linearize reads as soon as they fit.
  */
 export class Search {
@@ -38,7 +37,7 @@ export class Search {
     this.#depthFirst = new SearchStrategy(problem, new Stack(), this.#counted);
   }
 
-  /** Searches on until decided or out of budget. */
+  /** Continues the search until it decides or the budget runs out. */
   run(budget: Budget): SearchResult {
     for (;;) {
       const decision = this.#decide(budget);
@@ -60,7 +59,7 @@ export class Search {
     }
   }
 
-  /** By level, the states of the configurations met, by whichever strategy got deepest. */
+  /** By level: the states of the configurations visited by the strategy that got deepest. */
   statesByLevel(): ReadonlyMap<number, ReadonlySet<unknown>> {
     const strategies = [this.#depthFirst, ...(this.#breadthFirst === undefined ? [] : [this.#breadthFirst])];
     return (strategies.find(({ isExhausted }) => isExhausted) as SearchStrategy<unknown>).statesByLevel();

@@ -6,7 +6,7 @@ const notYetKnown = -2;
 /** Codes up to here mean several states, which `several(code)` lists. */
 const firstSeveral = -3;
 
-/** Above this many cells the dense table gives way to a hash table. */
+/** Above this many cells a hash table replaces the dense table. */
 const denseCellsMax = 1 << 22;
 
 /**
@@ -86,7 +86,7 @@ export class StateTable<State> {
   }
 }
 
-/** An open-addressing table from pairs of integers to integers; what is absent reads as `notYetKnown`. */
+/** An open-addressing table from pairs of integers to integers; a missing entry reads as `notYetKnown`. */
 class PairTable {
   #cells: Int32Array = new Int32Array(3 << 12).fill(-1);
   #mask: number = (1 << 12) - 1;

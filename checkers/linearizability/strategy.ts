@@ -20,7 +20,7 @@ export type SearchResult =
     }
   | {
       readonly outcome: "violated";
-      /** The completion that ends this level cannot be explained; perhaps one before it can't either. */
+      /** The completion that ends this level cannot be explained. An earlier one may be unexplainable, too. */
       readonly level: number;
       /** The longest linearizations found up to there, one for each state. */
       readonly longest: readonly (readonly number[])[];
@@ -43,10 +43,10 @@ function isCommitted(row: Int32Array): boolean {
   return ((row[0] as number) & 1) === 1;
 }
 
-/** While a path is gone through again: what has been linearized so far. */
+/** While a path is retraced: the operations linearized so far. */
 interface PathReplay {
   readonly order: number[];
-  /** The operations that the path linearizes by themselves. */
+  /** The operations that the path linearizes explicitly. */
   readonly later: ReadonlySet<number>;
   /** The operation that is linearized next. */
   readonly operation: number;
@@ -60,7 +60,7 @@ export class SearchStrategy<State> {
   readonly #store: Configurations;
   readonly #scratch: Int32Array;
   readonly #row: Int32Array;
-  /** By class of calls: the last expansion in which an operation of the class was tried that has yet to happen. */
+  /** By class of calls: the last expansion that tried an operation of the class that has yet to happen. */
   readonly #triedDue: Int32Array;
   /** The same for operations that need not happen any more, and by state for overwriting operations that led to it. */
   readonly #triedSpare: Int32Array;
@@ -136,8 +136,8 @@ export class SearchStrategy<State> {
   }
 
   /**
-   * Of equal operations the one that completes first goes first: any linearization can be rearranged so, unless that
-   * would leave one undone that has yet to happen in favour of one that need not.
+   * Among equal operations, the one that completes first goes first. Any linearization can be rearranged that way, unless
+   * that would skip an operation that must still happen in favour of one that need not.
    */
   #isLikeAnEarlierOne(operation: number): boolean {
     const call = this.#problem.classOf[operation] as number;
@@ -160,7 +160,7 @@ export class SearchStrategy<State> {
       return;
     }
     if (effectOf[call] === 2) {
-      // All that overwrite alike: whichever completes first, and it makes the others of them spare.
+      // Among operations that overwrite with the same state, try the one that completes first. It makes the others optional.
       if (this.#overwrittenTo[code] === this.#expansions) return;
       this.#overwrittenTo[code] = this.#expansions;
       const level = (this.#row[0] as number) >> 1;
@@ -176,7 +176,7 @@ export class SearchStrategy<State> {
   }
 
   #reach(configuration: number, operation: number, state: number, used: number): void {
-    // What need not happen and changes nothing is better kept, unless it covers up what has yet to happen.
+    // Save an optional operation that changes nothing, unless it overwrites one that has yet to happen.
     const isSpare = operation < 0 || this.#isDischarged(this.#row, operation);
     if (isSpare && state === this.#row[1] && !this.#coversUp(operation)) return;
     this.#scratch.set(this.#row);
@@ -201,7 +201,7 @@ export class SearchStrategy<State> {
     this.#advance(replay);
   }
 
-  /** Whether the operation would overwrite what has yet to happen. */
+  /** True if the operation would overwrite one that has yet to happen. */
   #coversUp(operation: number): boolean {
     const { open, openFrom, effectOf } = this.#problem;
     if (effectOf[this.#callOf(operation)] !== 2) return false;
@@ -214,7 +214,7 @@ export class SearchStrategy<State> {
     return false;
   }
 
-  /** Makes the scratch row what follows when `operation` leads to `state`. */
+  /** Fills the scratch row with the configuration that follows when `operation` leads to `state`. */
   #apply(operation: number, state: number, replay: PathReplay | undefined): void {
     const { open, openFrom, isReadOnly, effectOf, slotOf, words } = this.#problem;
     const row = this.#scratch;
@@ -239,7 +239,9 @@ export class SearchStrategy<State> {
     this.#advance(replay);
   }
 
-  /** What is possible in every state can have happened just before it was overwritten: it need not happen any more. */
+  /**
+   * An operation that is possible in every state can have happened just before it was overwritten, so it becomes optional.
+   */
   #forget(operation: number, replay: PathReplay | undefined): void {
     const { effectOf, classOf } = this.#problem;
     if (effectOf[classOf[operation] as number] === 0 || this.#isDischarged(this.#scratch, operation)) return;
@@ -248,8 +250,8 @@ export class SearchStrategy<State> {
   }
 
   /**
-   * Whether the operation that completes next need not happen any more but still could. Then its completion may be
-   * passed at once; or else the configuration is committed to linearizing it before.
+   * True if the next operation to complete is already discharged but could still be linearized. Then the search either
+   * passes its completion at once, or commits the configuration to linearizing it first.
    */
   #isReturningSpare(row: Int32Array): boolean {
     const { returning, isReadOnly } = this.#problem;
@@ -347,7 +349,7 @@ export class SearchStrategy<State> {
     return [...overused];
   }
 
-  /** The configurations that lead to one, from the first that linearizes something. */
+  /** The configurations that lead to one, starting with the first that linearizes something. */
   #path(configuration: number): number[] {
     const path: number[] = [];
     for (let at = configuration; this.#store.parent(at) !== -1; at = this.#store.parent(at)) path.push(at);

@@ -30,13 +30,13 @@ test("a register of unknown value may answer the first read with anything, and t
   expect(judge(["write", 4, null], ["read", null, 1])).toBe("violated");
 });
 
-test("an excerpt is judged as the whole history from the value that it begins with", () => {
+test("an excerpt is judged like a whole history that starts from its initial value", () => {
   const type = simulatedTypes["plain register"];
   if (type === undefined) throw new Error("no such type");
   const shape = { processes: 3, operations: 20, unanswered: 0, failed: 0 };
   for (let seed = 1; seed <= 50; seed++) {
     const events = simulatedHistory(type, shape, 0, drawFrom(seed));
-    // Where nothing is under way, the rest is a history of its own.
+    // If no operation is in progress, the rest is a history by itself.
     const open = new Set<number | string>();
     const cuts = events.flatMap(({ process, type }, at) => {
       if (type === "invoke") open.add(process);
@@ -47,7 +47,7 @@ test("an excerpt is judged as the whole history from the value that it begins wi
   }
 });
 
-test("a register of unknown value is linearizable if and only if it is so from some value", () => {
+test("a register of unknown value is linearizable if and only if it is from some initial value", () => {
   const found = { holds: 0, violated: 0 };
   for (let seed = 1; seed <= 1500; seed++) {
     const draw = drawFrom(seed);

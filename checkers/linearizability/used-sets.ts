@@ -1,6 +1,6 @@
 /**
- * Multisets of unanswered operations that a configuration has made use of, interned to integers; 0 is the empty one.
- * A configuration that used a subset can do whatever one that used more can: the latter is dominated.
+ * Multisets of unanswered operations that a configuration has used, interned to integers; 0 is the empty one. A
+ * configuration that used a subset can do whatever one that used more can, so it dominates that one.
  */
 export class UsedSets {
   readonly #members: Int32Array[] = [new Int32Array(0)];
@@ -41,7 +41,7 @@ export class UsedSets {
     return larger;
   }
 
-  /** Whether every member of `a` is in `b`, as often. */
+  /** True if `b` contains every member of `a` at least as often. */
   isSubset(a: number, b: number): boolean {
     if (a === b || a === 0) return true;
     if (((this.#signatures[a] as number) & ~(this.#signatures[b] as number)) !== 0) return false;

@@ -5,8 +5,8 @@ import { impossible } from "./state-table.ts";
 const overwrites = 2;
 
 /**
- * Which states are worth overwriting another with: those in which an operation that is open, or unanswered, could follow
- * other than by overwriting it. If none can, then the state may as well be brought about later, when it is needed.
+ * Finds the states that are worth reaching by an overwrite: those in which an open or unanswered operation that is not
+ * itself an overwrite could follow. Any other state can be produced later, when it is needed.
  */
 export class Usefulness<State> {
   readonly #problem: Problem<State>;
@@ -14,14 +14,14 @@ export class Usefulness<State> {
   /** By level, then by state. */
   readonly #useful: Map<number, Map<number, boolean>> = new Map();
   readonly #overwriting: (readonly number[])[] = [];
-  /** Unanswered classes that overwrite, of which it is not known with what: no state that allowed them has been met. */
+  /** Unanswered overwriting classes whose resulting state is unknown, because no state seen so far allows them. */
   #unknown: number[];
   /** The others, in the order in which they became known, and the states to which they lead. */
   readonly #known: number[] = [];
   readonly #states: number[] = [];
-  /** Those of the known after which an unanswered operation could follow, with the level from which on it could. */
+  /** The known classes that an unanswered operation could follow, with the first level at which it could. */
   readonly #followed: { readonly i: number; readonly level: number }[] = [];
-  /** By class of calls: the known ones that make it possible, of the first `seen`. */
+  /** By class of calls: those of the first `seen` known classes that enable it. */
   readonly #enabling: { seen: number; readonly list: number[] }[] = [];
 
   constructor(problem: Problem<State>) {
@@ -30,7 +30,7 @@ export class Usefulness<State> {
     this.#unknown = [...unanswered.keys()].filter((i) => effectOf[this.#class(i).call] === overwrites);
   }
 
-  /** Unanswered classes, other than those that overwrite, that lead from a state to another. */
+  /** Unanswered classes, other than those that overwrite, that lead from one state to another. */
   changing(state: number): readonly number[] {
     let changing = this.#changingFrom[state];
     if (changing === undefined) {
@@ -46,7 +46,7 @@ export class Usefulness<State> {
     return changing;
   }
 
-  /** Whether an operation that is open at the level, or unanswered, could follow in the state other than by overwriting it. */
+  /** True if an operation that is unanswered, or open at the level, could follow in the state without overwriting it. */
   isUseful(state: number, level: number): boolean {
     let states = this.#useful.get(level);
     if (states === undefined) this.#useful.set(level, (states = new Map()));
@@ -64,14 +64,15 @@ export class Usefulness<State> {
   }
 
   /**
-   * The unanswered classes that overwrite with a useful state at a level, or may, in ascending order; `state` is one
-   * that was reached there. What is open at the level is asked what it needs: of hundreds of classes few are.
+   * The unanswered classes that overwrite, or may overwrite, with a useful state at a level, in ascending order. `state` is
+   * a state reached at that level. Starts from what the open operations need, because few of the hundreds of classes are
+   * useful.
    */
   overwriting(level: number, state: number): readonly number[] {
     const known = this.#overwriting[level];
     if (known !== undefined) return known;
     this.#meet(state, level);
-    // Where the specification forbids them in the states met so far it may still allow them in another.
+    // The specification forbids them in the states seen so far, but may allow them in another.
     const found = new Set<number>();
     for (const i of this.#unknown) {
       if (this.#from(i) > level) break;
@@ -92,7 +93,7 @@ export class Usefulness<State> {
     return result;
   }
 
-  /** Learns of classes what they overwrite with, from a state in which they are allowed. */
+  /** Learns the resulting state of each overwriting class from a state that allows it. */
   #meet(state: number, level: number): void {
     const { transitions } = this.#problem;
     const unknown: number[] = [];
@@ -125,7 +126,7 @@ export class Usefulness<State> {
     return enabling.list;
   }
 
-  /** The level from which on one of a class may have happened. */
+  /** The first level at which an operation of a class may have happened. */
   #from(i: number): number {
     return this.#class(i).levels[0] as number;
   }

@@ -1,12 +1,12 @@
 import type { Call, SequentialSpecification } from "../../model/index.ts";
 
 /**
- * The independent verifier: small enough to be read in one go, and free of the search's code. It works on the
- * plain definition (Herlihy & Wing, TOPLAS 12(3), 1990): operations are calls with closed intervals, of which the
- * answered ones all happened, and the unanswered ones (`return` Infinity) may have.
+ * The independent verifier: small enough to be read in one go, and free of the search's code. It works on the plain
+ * definition (Herlihy & Wing, TOPLAS 12(3), 1990): operations are calls with closed intervals. All answered ones happened,
+ * and the unanswered ones (`return` Infinity) may have.
  */
 export interface VerifiedOperation extends Call {
-  /** Ranks in the history: the call's below its return's. */
+  /** Ranks in the history. The call's rank is below the return's. */
   readonly call: number;
   readonly return: number;
 }

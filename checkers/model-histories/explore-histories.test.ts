@@ -53,7 +53,7 @@ describe("the histories of the replicated service", () => {
   );
 
   it(
-    "are linearizable in their reads, too, and never stale, where reads ask a quorum",
+    "are linearizable in their reads, too, and never stale, if reads ask a quorum",
     { timeout: slowMs },
     async () => {
       const exploration = await exploreHistories(modelOf({ operations: 2 }, "quorum-reads"), symmetric);
@@ -88,7 +88,7 @@ describe("what is covered", () => {
   it.each([
     { operations: 2, moves: 0, depositions: 0, servers: 1 },
     { operations: 1, moves: 1, depositions: 1, servers: 2 },
-  ])("is every history of every run within %j, as going every way shows", async (bounds) => {
+  ])("is every history of every run within %j, as enumerating all paths shows", async (bounds) => {
     const model = modelOf(bounds);
     const seen = new Set<string>();
     await explore(observed(model, (events) => seen.add(JSON.stringify(events))));
@@ -99,7 +99,7 @@ describe("what is covered", () => {
     expect(seen.size).toBeGreaterThan(20);
   });
 
-  it("is one history a state where the history is no part of it: what is not found there is unknown", async () => {
+  it("is one history per state if states exclude the history, so finding nothing gives unknown", async () => {
     const model = modelOf({ servers: 2, operations: 3, moves: 0 });
     const exploration = await exploreHistories(model, { ...symmetric, view: true });
     expect(exploration.coverage).toBe("one a state");
@@ -107,7 +107,7 @@ describe("what is covered", () => {
     expect(exploration.result.distinct).toBeLessThan(5_000);
   });
 
-  it("is what random walks meet: what is not found there is unknown", async () => {
+  it("is what random walks visit, so finding nothing gives unknown", async () => {
     const options: ExplorationOptions = { mode: "simulation", walksMax: 300, seed: 1 };
     const exploration = await exploreHistories(modelOf({ operations: 4 }), options);
     expect(exploration.coverage).toBe("walks");
@@ -115,7 +115,7 @@ describe("what is covered", () => {
     expect(found(exploration)["ReadsLinearizable violation"]).toBeGreaterThanOrEqual(7);
   });
 
-  it("is nothing for sure where the exploration ended early", async () => {
+  it("is uncertain if the exploration ended early", async () => {
     const exploration = await exploreHistories(modelOf({ operations: 2 }), { ...symmetric, depthMax: 5 });
     expect(exploration.coverage).toBe("some");
     expect(new Set(Object.values(said(exploration)))).toEqual(new Set(["unknown"]));
@@ -136,13 +136,13 @@ describe("a model that records histories", () => {
     expect(again).toMatchObject({ outcome: "broken", differs: false });
   });
 
-  it("is refused with several workers, and where it records nothing", async () => {
+  it("is refused with several workers, or if it records nothing", async () => {
     await expect(exploreHistories(modelOf({}), { workers: 2 })).rejects.toThrow("2 workers and histories");
     const { history: _history, ...without } = modelOf({});
     await expect(exploreHistories(without)).rejects.toThrow("records no history");
   });
 
-  it("says unknown of its promises where its checker can't be had", async () => {
+  it("reports its promises as unknown if its checker is unavailable", async () => {
     const model = modelOf({ operations: 1 });
     const promises = [{ name: "NoSuch", as: "zookeeper", verdict: "no-such-verdict" }];
     const exploration = await exploreHistories({
@@ -158,7 +158,7 @@ describe("a model that records histories", () => {
   });
 });
 
-/** The states on every way through a model, one way after the other: ways that meet are not taken for one. */
+/** The states on every path through a model, path by path. Paths that meet are not merged. */
 function* everyWay(model: Model<unknown>): Generator {
   const open: unknown[] = [...model.initial];
   for (let state = open.pop(); state !== undefined; state = open.pop()) {

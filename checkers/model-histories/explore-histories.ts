@@ -13,13 +13,13 @@ import { observed, observer, recordedIn, sought, Tally, type PromiseTally } from
 
 /** How much of a model's histories was judged. */
 export type HistoryCoverage =
-  /** Every history that any run leaves within the bounds. */
+  /** Every history that any run produces within the bounds. */
   | "every"
-  /** One for each state: that of the way on which it was found first. */
+  /** One for each state: the history of the first path that reached it. */
   | "one a state"
-  /** Those of the walks that were taken. */
+  /** The histories of the walks that were taken. */
   | "walks"
-  /** What was met before the exploration ended early. */
+  /** The histories seen before the exploration ended early. */
   | "some";
 
 /** A history that breaks a promise, or shows a known anomaly, and the steps that lead to it. */
@@ -29,7 +29,7 @@ export interface HistoryExample {
   readonly counterexample: Counterexample;
   /** The part of the history that the promise is about, as `zabcheck check --as` takes it. */
   readonly events: readonly Event[];
-  /** What the checker says of it; undefined for an anomaly. */
+  /** The checker's verdict on it; undefined for an anomaly. */
   readonly violation: Violation | undefined;
 }
 
@@ -42,18 +42,18 @@ export interface HistoryExploration {
 }
 
 /**
- * Explores a model that records its clients' operations, and has the history checkers judge what it records.
+ * Explores a model that records its clients' operations, and runs the history checkers on what it records.
  *
- * WHAT IS COVERED. A state together with the history of a way to it is met once for each such history, as long as the
- * history is part of the states' identity (no `view`): a breadth-first exploration that is complete has then seen every
- * history of every run within the model's bounds, and every beginning of one. Judging them all, beginnings included,
- * judges the ends: each promise is prefix-closed, for what breaks it is there for good. Then `holds` speaks of every
- * history. With `view` one history is kept for each state, in walks those that were walked: what is found there is
- * found, and what is not is `unknown`.
+ * WHAT IS COVERED. Without `view`, the history is part of a state's identity, so a state is visited once for each history
+ * that leads to it. A complete breadth-first exploration then sees every history of every run within the model's bounds, and
+ * every prefix of one. Judging all of them also judges the complete runs, because each promise is prefix-closed: once
+ * broken, it stays broken. Then `holds` covers every history. With `view`, only one history is kept for each state, and
+ * walks see only the histories that they walk. Violations found there are real; otherwise the verdict is `unknown`.
  *
- * Each violated promise, and each known anomaly that was met, is then looked for on its own, which gives a shortest way
- * to one (breadth-first). The engine runs as it is: a promise is an invariant of the variable that holds the history.
- * Throws InputError for a model that records none, and for several workers, which cannot be told what to judge.
+ * A separate search then looks for each violated promise and each known anomaly that was seen. If it is breadth-first, it
+ * finds a shortest path. The engine needs no changes, because a promise is an invariant of the variable that holds the
+ * history. Throws InputError for a model that records no history, and for several workers, which cannot be told what to
+ * judge.
  */
 export async function exploreHistories(
   model: Model<unknown>,
@@ -94,7 +94,7 @@ function coverageOf({ mode, view, ending }: ExplorationResult): HistoryCoverage 
   return ending === "complete" ? "every" : "some";
 }
 
-/** A way to a history that breaks the promise or shows its anomaly: the shortest, where the search is breadth-first. */
+/** A path to a history that breaks the promise or shows its anomaly. A breadth-first search finds the shortest. */
 async function exampleOf(
   model: Model<unknown>,
   tally: Tally,
@@ -103,7 +103,7 @@ async function exampleOf(
 ): Promise<readonly HistoryExample[]> {
   const broken = sought(model, tally, kind === "violation" ? "violated" : "anomaly");
   const { counterexample } = await explore(broken, options);
-  // None where the time was up before it was found again.
+  // None if time ran out before it was found again.
   if (counterexample === null) return [];
   const last = counterexample.steps.at(-1)?.state ?? counterexample.initial;
   const { promise } = tally;
@@ -165,7 +165,7 @@ function number(value: number): string {
   return value.toLocaleString("en");
 }
 
-/** What was judged, where that is not all. */
+/** Describes what was judged, if that is not everything. */
 function describeCoverage(coverage: HistoryCoverage): string {
   switch (coverage) {
     case "every":

@@ -3,12 +3,12 @@ import { linearizable } from "../linearizability/index.ts";
 import { namedChecks, type NamedCheck } from "../recipes/index.ts";
 import type { Verdict } from "../verdict.ts";
 
-/** What a checker says of a history about a promise. */
+/** A checker's verdict on a history, for one promise. */
 export type Judge = (events: readonly Event[]) => Verdict;
 
 /**
- * The judge of a promise: the checker that `zabcheck check --as` would take.
- * Throws InputError for a checker that there is none of, and for an initial value that does not fit.
+ * The judge of a promise: the checker that `zabcheck check --as` would use. Throws InputError for an unknown checker, and
+ * for an initial value that does not fit.
  */
 export function judgeOf(promise: HistoryPromise): Judge {
   const check = checkOf(promise);

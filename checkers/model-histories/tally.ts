@@ -13,22 +13,22 @@ import {
 } from "../../model/index.ts";
 import { judgeOf, type Judge } from "./judges.ts";
 
-/** What was found of one promise in the histories that an exploration met. */
+/** The results for one promise over the histories that an exploration saw. */
 export interface PromiseTally {
   readonly promise: HistoryPromise;
-  /** Different histories that were judged, and those of them that exercised the promise. */
+  /** The number of distinct histories judged, and how many of them exercised the promise. */
   readonly judged: number;
   readonly exercised: number;
   readonly violated: number;
   readonly unknown: number;
-  /** Those in which the known anomaly was seen. */
+  /** The number in which the known anomaly was seen. */
   readonly anomalous: number;
 }
 
-/** What a judge says of a history, in one word. */
+/** A judge's verdict on a history, in one word. */
 export type Saying = Outcome | "vacuous" | "anomaly";
 
-/** Judges histories as they come, each once, and counts. */
+/** Judges each history once as it arrives, and counts the results. */
 export class Tally {
   readonly promise: HistoryPromise;
   readonly #judge: Judge;
@@ -73,18 +73,18 @@ export class Tally {
 }
 
 /**
- * A history ends with a completion where it is worth judging: what was only invoked may not have happened, so that it
- * explains no less than before.
+ * Only a history that ends with a completion is worth judging. An operation that was only invoked need not have happened, so
+ * it cannot cause a new violation.
  */
 function isWorthJudging(history: RecordedHistory): boolean {
   const last = history.at(-1);
   return last !== undefined && !last.some(({ type }) => type === "invoke");
 }
 
-/** Of the invariant that shows histories. */
+/** The name of the invariant that shows histories. */
 export const observer = "histories are seen";
 
-/** A model that shows each history to `see`, once, and goes on whatever is seen. */
+/** A model that passes each history to `see` once, and continues regardless of the result. */
 export function observed(model: Model<unknown>, see: (events: readonly Event[]) => void): Model<unknown> {
   const seen = new Set<string>();
   const look = historyInvariant(model, observer, (recorded) => {
@@ -96,7 +96,7 @@ export function observed(model: Model<unknown>, see: (events: readonly Event[]) 
   return { ...model, invariants: [...(model.invariants ?? []), look] };
 }
 
-/** A model with its promises among its invariants: whoever knows nothing of histories can judge them, too. */
+/** A model with its promises among its invariants, so that code that knows nothing of histories can check them. */
 export function withPromises(model: Model<unknown>): Model<unknown> {
   const promises = (model.history?.promises ?? []).map((promise) => {
     const tally = new Tally(promise);
@@ -108,7 +108,7 @@ export function withPromises(model: Model<unknown>): Model<unknown> {
   return { ...model, invariants: [...(model.invariants ?? []), ...promises] };
 }
 
-/** A model that is broken where a history is such that a promise's judge says this; nothing else of it is judged. */
+/** A model whose only invariant fails when a promise's judge gives this result for a history. */
 export function sought(model: Model<unknown>, tally: Tally, saying: Saying): Model<unknown> {
   const { name } = tally.promise;
   const look = historyInvariant(model, name, (recorded) => tally.say(eventsOf(recorded)) !== saying);

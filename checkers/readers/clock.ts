@@ -3,7 +3,7 @@ import { integerOf } from "../../model/long-integers.ts";
 /** A time as a file has it: a number, decimal digits beyond 2^53, or nothing. */
 export type WrittenTime = number | string | undefined;
 
-/** Clocks since 1970 by what a time of this century looks like, with the nanoseconds of their unit. */
+/** Clocks that count from 1970, recognised by the magnitude of a time in this century, with their unit in nanoseconds. */
 const sinceEpoch = [
   { from: 1e12, unitNs: 1e6 },
   { from: 1e15, unitNs: 1e3 },
@@ -15,8 +15,8 @@ const untilFactor = 4;
 const gapMinNs = 10_000;
 
 /**
- * Times in nanoseconds. A clock that counts from 1970 (in milliseconds, microseconds or nanoseconds) counts
- * from the first event instead: its nanoseconds are beyond 2^53, where a number cannot tell neighbours apart.
+ * Times in nanoseconds. A clock that counts from 1970 (in milliseconds, microseconds or nanoseconds) is shifted to start at
+ * the first event. Otherwise its nanoseconds would be beyond 2^53, where a number cannot tell neighbours apart.
  */
 export function inNanoseconds(times: readonly WrittenTime[]): (number | undefined)[] {
   const first = times.find((time) => time !== undefined);
@@ -32,12 +32,13 @@ export function inNanoseconds(times: readonly WrittenTime[]): (number | undefine
 /** The unit of a clock that counts from 1970; undefined for any other. `gap` is the mean time between two events. */
 function unitOf(first: number, gap: number): number | undefined {
   const clock = sinceEpoch.find(({ from }) => first >= from && first < untilFactor * from);
-  // A clock that counts nanoseconds from a run's start shows the same numbers as one of milliseconds after 17 minutes.
+  // After 17 minutes, a clock that counts nanoseconds from a run's start shows the same numbers as one that counts
+  // milliseconds from 1970.
   const isRunTime = clock?.unitNs === 1e6 && gap >= gapMinNs;
   return isRunTime ? undefined : clock?.unitNs;
 }
 
-/** Exact where the times themselves are not. */
+/** This is exact even if the times themselves are not. */
 function elapsedSince(first: number | string): (time: number | string) => number {
   const origin = Number.isSafeInteger(first) ? undefined : integerOf(first);
   return (time) => {

@@ -2,7 +2,7 @@ import { InputError } from "../../model/errors.ts";
 import type { Format } from "./history-reader.ts";
 import { isJepsenLog } from "./jepsen-log-lines.ts";
 
-/** Files that are not text, by the bytes they have at an offset. */
+/** Files that are not text, recognised by their bytes at an offset. */
 const binaries: readonly {
   readonly bytes: readonly number[];
   readonly at?: number;
@@ -29,7 +29,7 @@ const binaries: readonly {
   },
 ];
 
-/** What a file is, by its beginning. Throws InputError for an empty or binary one and for one of no known format. */
+/** Detects a file's format from its beginning. Throws InputError for an empty or binary file, or an unknown format. */
 export function detectFormat(beginning: Uint8Array, file: string): Format {
   const binary = binaries.find(({ bytes, at = 0 }) => bytes.every((byte, i) => beginning[at + i] === byte));
   if (binary !== undefined)

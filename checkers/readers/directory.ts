@@ -4,12 +4,12 @@ import { unreadable } from "./open-file.ts";
 
 /** Files with a whole history, the best first: some lack times, and a log may lack answers. */
 const historyNames = ["history.jsonl", "history.edn", "history.json", "history.txt", "jepsen.log"];
-/** Where a store keeps its last run, and one that is still going on. */
+/** Where a store keeps its last run, and one that is still in progress. */
 const lastRuns = [".", "latest", "current"];
 
 /**
- * The histories in a directory, the best first: of a run of zabcheck, of a test in Jepsen's store, or of the latest of
- * several. All files hold the same history.
+ * The history files in a directory, the best first. The directory holds a zabcheck run, a test in Jepsen's store, or several
+ * of these, in which case the latest is used. All files hold the same history.
  */
 export function historiesIn(directory: string): readonly string[] {
   for (const run of lastRuns) {

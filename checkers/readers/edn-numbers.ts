@@ -5,15 +5,15 @@ const integer =
   /^([-+]?)(?:(0|[1-9][0-9]*)|0[xX]([0-9A-Fa-f]+)|0([0-7]+)|([1-9][0-9]?)[rR]([0-9A-Za-z]+))N?$/;
 const ratio = /^([-+]?[0-9]+)\/([0-9]+)$/;
 const float = /^(?![-+]?0[0-9]+M?$)([-+]?[0-9]+(?:\.[0-9]*)?(?:[eE][-+]?[0-9]+)?)(M?)$/;
-/** The longest integer that is read: work on more digits would take long. */
+/** The longest integer that is read. More digits would take too long. */
 const digitsMax = 10_000;
 /** A double holds every decimal of this many digits. */
 const exactDigits = 15;
 
 /**
- * A number as Clojure reads it: 42, -7N, 0x2A, 052, 2r101010, 4/2, 1.5, 1e3M. What a JavaScript number cannot hold
- * becomes text: integers beyond 2^53 in decimal digits, other ratios as "1/3", long decimals as they are written.
- * Undefined for what is not a number.
+ * A number as Clojure reads it: 42, -7N, 0x2A, 052, 2r101010, 4/2, 1.5, 1e3M. A value that a JavaScript number cannot hold
+ * becomes text: integers beyond 2^53 in decimal digits, other ratios as "1/3", long decimals as they are written. Undefined
+ * if the text is not a number.
  */
 export function readNumber(token: string): number | string | undefined {
   const whole = integer.exec(token);

@@ -23,7 +23,7 @@ describe("EDN", () => {
     },
   );
 
-  test("whatever the text, there is a value or an EdnError", () => {
+  test("any text gives a value or an EdnError", () => {
     fc.assert(
       fc.property(
         fc.string({ unit: fc.constantFrom(...'[](){}#\\":;,_ n1a\n'.split("")), maxLength: 40 }),

@@ -2,7 +2,7 @@ import type { Json } from "../../model/index.ts";
 import { readNumber } from "./edn-numbers.ts";
 import { Texts } from "./texts.ts";
 
-/** Text that is not valid EDN: the message says what was expected, `at` where, as an offset in the text. */
+/** Text that is not valid EDN: the message says what was expected, and `at` is the offset in the text. */
 export class EdnError extends Error {
   readonly at: number;
   constructor(message: string, at: number) {
@@ -15,10 +15,10 @@ export class EdnError extends Error {
 const depthMax = 200;
 
 /**
- * Reads one EDN form (github.com/edn-format/edn), as Clojure's reader does, as JSON. Keywords become ":name" as values
- * and "name" as keys of maps; lists, vectors and sets become arrays (sets sorted by their text); numbers that JavaScript
- * cannot hold become text (see `readNumber`). Tags and metadata are left out. What Clojure prints and cannot read again
- * (`#object[...]`, `#"regex"`, `#'var`) is read, too. Throws EdnError for anything else and for text after the form.
+ * Reads one EDN form (github.com/edn-format/edn), as Clojure's reader does, as JSON. Keywords become ":name" as values and
+ * "name" as keys of maps; lists, vectors and sets become arrays (sets sorted by their text); numbers that JavaScript cannot
+ * hold become text (see `readNumber`). Tags and metadata are left out. Forms that Clojure prints but cannot read back
+ * (`#object[...]`, `#"regex"`, `#'var`) are accepted, too. Throws EdnError for anything else and for text after the form.
  */
 export function parseEdn(text: string, texts: Texts = new Texts()): Json {
   const { value, end } = parseFirstEdn(text, texts);
@@ -39,8 +39,8 @@ export function parseFirstEdn(
 }
 
 /**
- * What a text holds that may be the beginning of a form: "nothing" but comments and discarded forms (`#_{...}`), a
- * "part" of a form whose other part must follow (`^{...}`), or a "whole" form, valid or not.
+ * Classifies a text that may be the beginning of a form: "nothing" but comments and discarded forms (`#_{...}`), a "part" of
+ * a form whose other part must follow (`^{...}`), or a "whole" form, valid or not.
  */
 export function extentOf(text: string): "nothing" | "part" | "whole" {
   const parser = new Parser(text, new Texts());
@@ -294,7 +294,7 @@ class Parser {
     return code < 128 ? isDelimiter[code] === 1 : delimiter.test(this.#text[at] as string);
   }
 
-  /** An integer of few digits, the most frequent form of all; undefined where something else stands. */
+  /** Reads a short integer, the most frequent form; undefined if something else comes next. */
   #smallInteger(): number | undefined {
     const text = this.#text;
     let at = this.at;
@@ -308,7 +308,7 @@ class Parser {
       value = 10 * value + digit;
     }
     if (at === from || at - from > exactDigits) return undefined;
-    // After a leading zero come octal digits.
+    // A leading zero introduces octal digits.
     if (text.charCodeAt(from) === digit0 && at - from > 1) return undefined;
     if (at < text.length && !this.#isDelimiterAt(at)) return undefined;
     this.at = at;

@@ -10,7 +10,7 @@ type Unnumbered = { -readonly [field in keyof Event]: Event[field] };
 
 interface Placed {
   readonly event: Unnumbered;
-  /** As the file has it. */
+  /** As written in the file. */
   readonly time: number | string;
   readonly file: string;
   readonly line: number;
@@ -50,7 +50,7 @@ export class EtcdReportReader implements HistoryReader {
     const times = inNanoseconds(this.#placed.map(({ time }) => time));
     this.#placed.forEach(({ event }, at) => (event.time = times[at] as number));
     const placed = this.#placed.sort(inOrder);
-    // Clocks that count from 1970 count from the first client's first call now.
+    // Clocks that count from 1970 are shifted to start at the first client's first call.
     const earliest = Math.min(0, (placed[0] as Placed).event.time);
     placed.forEach(({ event }, index) => {
       event.index = index;
@@ -131,8 +131,8 @@ function textOrNone(value: unknown): string {
 }
 
 /**
- * Whether requests are missing: an answer shows a later revision than those up to then can have led to, as etcd begins at
- * 1. Of a whole report only the first answer counts, after which such a revision is a defect.
+ * True if requests are missing. etcd starts at revision 1, so an answer cannot show a higher revision than the requests so
+ * far can produce. In a whole report, only the first answer counts; after that, such a revision is a defect.
  */
 function lacksRequests(events: readonly Event[], isWhole: boolean): boolean {
   let begun = 0;
@@ -151,7 +151,7 @@ function inOrder({ event: a }: Placed, { event: b }: Placed): number {
 
 const nothing: Json = Object.freeze({});
 
-/** Leaves out fields that are zero or empty: the model of etcd reads an absent field as such. */
+/** Leaves out fields that are zero or empty: the model of etcd treats an absent field as zero or empty. */
 function withoutZeros(value: Json): Json {
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return (value as readonly Json[]).map(withoutZeros);

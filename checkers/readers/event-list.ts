@@ -5,7 +5,7 @@ import { inNanoseconds, type WrittenTime } from "./clock.ts";
 import type { Format, ParsedHistory } from "./history-reader.ts";
 import { inKeyOrder } from "./key-order.ts";
 
-/** An event as a foreign format has it. */
+/** An event as a foreign format represents it. */
 export interface ForeignEvent extends Evidence {
   readonly process: number | string;
   readonly type: EventType;
@@ -15,7 +15,7 @@ export interface ForeignEvent extends Evidence {
 
 type Building = { -readonly [field in keyof Event]: Event[field] };
 
-/** Where an event stands. */
+/** The location of an event. */
 interface Place {
   readonly line: number;
   /** Its number in the file, if it has one. */
@@ -23,17 +23,17 @@ interface Place {
   readonly time: WrittenTime;
 }
 
-/** A process that tells of faults, and whose events belong to no client's operation. */
+/** A process that reports faults, and whose events belong to no client's operation. */
 const bystander = "nemesis";
-/** Jepsen keeps the events of one key in a file of their own: it begins where the key is first used. */
+/** Jepsen keeps the events of each key in a separate file, which begins at the key's first use. */
 const fileOfOneKey = /[/\\]independent[/\\][^/\\]+[/\\]history\.[^/\\]+$/;
 
 /**
- * Collects the events of a foreign history. Their order is that of the lines, as in Jepsen: where the clock runs back,
- * an event counts as a little later than the one before, with a warning.
+ * Collects the events of a foreign history. Their order is that of the lines, as in Jepsen. If the clock goes backwards, an
+ * event counts as slightly later than the previous one, with a warning.
  *
- * An excerpt begins in the middle, so it has completions whose invocations are missing. Each of these operations had
- * begun earlier, so an invocation is put before the first event.
+ * An excerpt begins in the middle, so it has completions whose invocations are missing. Each of these operations had begun
+ * earlier, so an invocation is put before the first event.
  */
 export class EventList {
   readonly #file: string;
@@ -106,7 +106,7 @@ export class EventList {
       const isTie = times[at] !== undefined && this.#places[at]?.time === this.#places[at - 1]?.time;
       if (isTie && event.type === "invoke" && this.#events[at - 1]?.type !== "invoke") ties++;
       latest = Math.max(latest, time);
-      // A coarse clock gives several events one time; their lines still tell their order.
+      // A coarse clock gives several events one time; their lines still give their order.
       event.time = last = time <= last ? last + 1 : time;
     });
     if (ties > 0) {
@@ -123,15 +123,15 @@ export class EventList {
   }
 
   /**
-   * Puts the invocations that are missing before all events, and returns how many. An `info` that completes nothing is
-   * left out, as it may report anything.
+   * Inserts the missing invocations before all events, and returns their number. An `info` that completes nothing is
+   * skipped, because it may report anything.
    */
   #completeOperations(mayBeginLate: boolean, warnings: string[]): number {
     const [open, seen] = [new Set<number | string>(), new Set<number | string>()];
     const [begunBefore, stray] = [new Set<number>(), new Set<number>()];
     const arguments_ = new Map<string, Json>();
     this.#events.forEach(({ process, type, f, value }, at) => {
-      // Processes with a name may report something that nobody invoked.
+      // Named processes may report something that nobody invoked.
       const isReport = type === "info" && typeof process === "string";
       if (type !== "invoke" && !open.has(process) && !isReport) {
         if (mayBeginLate && !seen.has(process)) begunBefore.add(at);
@@ -170,8 +170,8 @@ export class EventList {
 }
 
 /**
- * The missing invocation of a completion, after the example of another one's argument: what is asked for, such as a
- * read's value, is not an argument.
+ * Builds the missing invocation of a completion, modelled on another invocation's argument. A result, such as the value of a
+ * read, is not an argument.
  */
 function invocationOf({ process, f, value }: Building, example: Json | undefined, time: number): Building {
   const isKeyed =

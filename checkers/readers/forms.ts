@@ -10,8 +10,8 @@ export interface TopForm {
 const prefixed = /^(?:#_|#?\^)/;
 
 /**
- * Cuts text, line by line, into the maps of a history, which follow each other or stand in one vector or list. The text
- * is EDN or JSON: the class knows just enough of both to find where a map ends.
+ * Splits text, line by line, into the maps of a history, which follow each other or are in one vector or list. The text is
+ * EDN or JSON: the class knows just enough of both to find where a map ends.
  */
 export class TopForms {
   #parts: string[] = [];
@@ -23,7 +23,7 @@ export class TopForms {
   #around: string | undefined;
   #formSeen: boolean = false;
 
-  /** Characters of the form that has begun. */
+  /** The characters of the current form. */
   get pending(): number {
     return this.#length;
   }
@@ -42,7 +42,7 @@ export class TopForms {
       : undefined;
   }
 
-  /** Takes a line and gives out the forms that end on it; returns what is wrong between them, if anything. */
+  /** Takes a line and emits the forms that end on it. Returns any error found between them. */
   line(text: string, number: number, take: (form: TopForm) => void): string | undefined {
     let from = this.#length > 0 ? 0 : -1;
     for (let at = 0; at < text.length; at++) {
@@ -81,7 +81,7 @@ export class TopForms {
     return undefined;
   }
 
-  /** Gives out the form that has ended; false where only its first part has. */
+  /** Emits the form that has ended. Returns false if only its first part has ended. */
   #give(take: (form: TopForm) => void): boolean {
     const text = this.#parts.join("");
     const extent = prefixed.test(text) ? extentOf(text) : "whole";

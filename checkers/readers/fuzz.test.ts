@@ -7,9 +7,9 @@ import type { Format, ParsedHistory } from "./index.ts";
 import { readPieces } from "./testing/pieces.ts";
 
 /*
- * Files as they are found after a crash or a bad copy: cut off, with bytes changed, left out, or put in. A reader gives
- * a history or an InputError that names file and line; what it gives of a file that was cut off is the beginning of
- * what the whole file says.
+ * Files as they are found after a crash or a bad copy: cut off, with bytes changed, left out, or put in. A reader returns a
+ * history or throws an InputError that names file and line. For a truncated file, it returns a prefix of the whole file's
+ * history.
  */
 const shape = { processes: 3, operations: 12, unanswered: 10, failed: 0 };
 
@@ -117,7 +117,7 @@ describe.each(Object.keys(writers) as Format[])("%s", (format) => {
     expect(Math.min(histories, errors)).toBeGreaterThan(0);
   });
 
-  test("a file that was cut off says the beginning of what it said, or is refused", () => {
+  test("a truncated file gives a prefix of its history, or is refused", () => {
     fc.assert(
       fc.property(fc.integer({ min: 1 }), fc.nat(), fc.integer({ min: 1, max: 500 }), (seed, at, size) => {
         const bytes = bytesOf(seed);
@@ -129,10 +129,10 @@ describe.each(Object.keys(writers) as Format[])("%s", (format) => {
         const whole = readPieces(format, bytes, 1000).events.map(text);
         const events = history.events.map(text);
         if (format === "etcd-report") {
-          // Lines are in the order of the calls, events in that of time.
+          // Lines are in call order, events in time order.
           for (const event of events) expect(whole).toContain(event);
         } else if (history.warnings.some((warning) => warning.includes("no line feed")))
-          // Nothing in a log tells whether its last line is whole: that is said.
+          // A log does not show whether its last line is complete, so the reader warns.
           expect(events.slice(0, -1)).toEqual(whole.slice(0, events.length - 1));
         else expect(events).toEqual(whole.slice(0, events.length));
         const lines = cut.filter((byte) => byte === 10).length;

@@ -5,30 +5,29 @@ export const formats = ["zabcheck", "jepsen-edn", "jepsen-json", "jepsen-log", "
 export type Format = (typeof formats)[number];
 
 /**
- * Reads one history from chunks of bytes, which may end anywhere. It keeps the events but never more of the text than
- * one unfinished form. Both methods throw InputError, naming file, line and rule, for what is not a history.
+ * Reads one history from chunks of bytes, which may end anywhere. It keeps the events but never more of the text than one
+ * unfinished form. Both methods throw InputError, naming file, line and rule, if the input is not a history.
  */
 export interface HistoryReader {
   write(chunk: Uint8Array): void;
   end(): ParsedHistory;
 }
 
-/** A history as read, with what was odd about it but is accepted where it comes from. */
+/** A parsed history, with warnings about oddities that its format allows. */
 export interface ParsedHistory {
   readonly format: Format;
-  /** Their indexes are the file's own where it has such, else they count from 0. */
+  /** The indexes are the file's own if it has any; otherwise they count from 0. */
   readonly events: readonly Event[];
   readonly warnings: readonly string[];
-  /** True where the file begins in the middle of a recording, so that nobody knows the object's state at first. */
+  /** True if the file begins in the middle of a recording, so that the object's initial state is unknown. */
   readonly isExcerpt: boolean;
   /**
-   * How many of the first events are invocations that are not in the file, made of the answers. Absent where it has them
-   * all.
+   * The number of leading invocations that are not in the file and were built from their answers. Absent if none is missing.
    */
   readonly begunBefore?: number;
   /** "file:line" of an event of this history. */
   locate(event: Pick<Event, "index">): string;
-  /** The line of an event, by its index. Absent where the file numbers its events itself, or has several on a line. */
+  /** The line of an event, by its index. Absent if the file numbers its events itself, or has several on a line. */
   lineOf?(index: number): number;
 }
 

@@ -1,6 +1,6 @@
 /**
- * An operation as Jepsen prints it: process, type, function, value, and perhaps an error. In `history.txt` nothing
- * stands before it; in a log, a logger of Jepsen: `jepsen.util` until March 2026, `jepsen.print` since then.
+ * An operation as Jepsen prints it: process, type, function, value, and perhaps an error. In `history.txt` it has no prefix.
+ * In a log, the prefix names a Jepsen logger: `jepsen.util` until March 2026, `jepsen.print` since then.
  */
 export const operation: RegExp =
   /(?:^[\s>]*|\bjepsen\.[\w.$-]+(?:\s+-|:)?\s+(?=[\d:]))(:?[\w.-]+)\s+:(invoke|ok|fail|info)\s+:?([^\s,{}]+)(?:\s+(.*))?$/;
@@ -9,7 +9,7 @@ export const bracketed: RegExp = /^\s*\[\s*(:?[\w.-]+\s+:(?:invoke|ok|fail|info)
 /** A log with one JSON object on each line, which Jepsen writes on demand. */
 export const structured: RegExp = /^\{\s*"(?:@timestamp|message)"/;
 
-/** Whether one of these lines shows an operation, or is of a log in which one may follow. */
+/** Whether one of these lines shows an operation, or belongs to a log in which one may follow. */
 export function isJepsenLog(beginning: string): boolean {
   const isLogLine = /^(?:INFO|WARN|ERROR)\s|\t(?:INFO|WARN|ERROR)\t\[|\bjepsen\.[\w.]+(?:\s+-|:)?\s/;
   return beginning

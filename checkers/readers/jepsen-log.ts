@@ -10,9 +10,9 @@ import { Lines } from "./lines.ts";
 import { Texts } from "./texts.ts";
 
 /**
- * Reads what Jepsen prints for people: `history.txt`, and the log, in which other lines stand between. There is no
- * clock: the order of the lines is that of the events. A last line without a line feed counts as whole, with a warning,
- * as nothing in the format shows whether it is.
+ * Reads what Jepsen prints for people: `history.txt`, and the log, which also contains other lines. There is no clock: the
+ * order of the lines is that of the events. A last line without a line feed counts as whole, with a warning, because nothing
+ * in the format shows whether it is.
  */
 export class JepsenLogReader implements HistoryReader {
   readonly #file: string;

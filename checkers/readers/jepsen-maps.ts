@@ -18,9 +18,9 @@ const notation = {
 } as const;
 
 /**
- * Reads histories with one map for each event, in EDN (Jepsen's `history.edn`, Knossos's) or JSON. The maps stand one
- * below the other or in one list, tagged (`#jepsen.history.Op{...}`) or not. Porcupine's key-value logs are such files,
- * too; their `:key` and `:value` become {key, value}.
+ * Reads histories with one map for each event, in EDN (Jepsen's `history.edn`, Knossos's) or JSON. The maps follow each
+ * other or are in one list, tagged (`#jepsen.history.Op{...}`) or not. Porcupine's key-value logs are such files, too; their
+ * `:key` and `:value` become {key, value}.
  */
 export class JepsenMapsReader implements HistoryReader {
   readonly #file: string;
@@ -136,7 +136,7 @@ export class JepsenMapsReader implements HistoryReader {
     return this.#texts.own(value.startsWith(":") ? value.slice(1) : value);
   }
 
-  /** A field's name as the file has it. */
+  /** A field's name as written in the file. */
   #nameIn(field: string): string {
     return this.#format === "jepsen-edn" ? `:${field}` : field;
   }
@@ -162,14 +162,14 @@ function withoutNamespace(map: Fields): Fields {
   );
 }
 
-/** The events of a map that holds a whole history; undefined where it holds none. */
+/** The events of a map that holds a whole history; undefined if it holds none. */
 function historyIn(map: Fields): readonly Fields[] | undefined {
   const list = [map["history"], map["events"], map["operations"], map["ops"]].find(Array.isArray);
   const isHistory = list?.every((each) => typeof each === "object" && each !== null && !Array.isArray(each));
   return isHistory === true ? (list as readonly Fields[]) : undefined;
 }
 
-/** What this project's own events tell besides, where a history without its header has them. */
+/** The extra fields of this project's own events, if a history without its header has them. */
 function evidenceOf({ error, zxid, xid, server, session, stat }: Fields): Evidence {
   return {
     ...(Number.isSafeInteger(zxid) ? { zxid: zxid as number } : {}),

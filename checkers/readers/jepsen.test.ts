@@ -5,7 +5,7 @@ import { detectFormat } from "./detect.ts";
 import type { ParsedHistory } from "./index.ts";
 import { readPieces } from "./testing/pieces.ts";
 
-/** Reads a text by what it looks like, in small pieces. */
+/** Detects a text's format and reads it in small pieces. */
 function read(text: string, file: string = "file"): ParsedHistory {
   const bytes = new TextEncoder().encode(text);
   return readPieces(detectFormat(bytes, file), bytes, 11, file);
@@ -57,7 +57,7 @@ describe("what Jepsen prints for people", () => {
     expect(events.map(({ index }) => lines?.(index))).toEqual([1, 2, 3, 4]);
   });
 
-  test("other lines stand between, and errors may have several", () => {
+  test("other lines may come in between, and errors may span several lines", () => {
     const { events, warnings } = read(
       [
         "2026-04-01 10:00:00,000{GMT}\tINFO\t[main] jepsen.cli: Test options:",
@@ -102,7 +102,7 @@ describe("Jepsen's operations in JSON", () => {
     expect(read(text).events.map(short)).toEqual(operations);
   });
 
-  test("a history of this project that lost its header keeps what its events prove", () => {
+  test("a history of this project that lost its header keeps the evidence in its events", () => {
     const event = { index: 0, time: 5, process: 1, type: "invoke", f: "create", value: {}, session: "0x1" };
     const { events } = read(
       `${JSON.stringify(event)}\n{"index":1,"time":7,"process":1,"type":"ok","f":"create","value":{},"zxid":3}\n`,
@@ -144,7 +144,7 @@ describe("an event's index", () => {
     ]);
   });
 
-  test("counts from 0 where the file has none, or none in order; then lines name the events", () => {
+  test("counts from 0 if the file's indexes are missing or out of order; lines then name the events", () => {
     const lines = [0, 1, 2, 3].map((index) => [index, index + 1]);
     expect(named(read(edn()))).toEqual(lines);
     expect(named(read(edn(0, 1, 1, 2)))).toEqual(lines);
@@ -228,7 +228,7 @@ describe("clocks", () => {
     expect(times(at(...given))).toEqual(expected);
   });
 
-  test("that are coarse leave the order of the lines", () => {
+  test("that are coarse keep the order of the lines", () => {
     const history = at(0, 1, 1, 2);
     expect(times(history)).toEqual([0, 1, 2, 3]);
     expect(history.warnings).toEqual([
@@ -236,7 +236,7 @@ describe("clocks", () => {
     ]);
   });
 
-  test("that run back are a warning, and the order of the lines counts", () => {
+  test("that go backwards cause a warning, and the order of the lines counts", () => {
     const history = at(10, 30, 20, 40);
     expect(history.warnings).toEqual([expect.stringMatching(/^file:3: the clock runs back here;/)]);
     expect(times(history)).toEqual([10, 30, 31, 40]);
@@ -253,7 +253,7 @@ describe("clocks", () => {
 });
 
 describe("an excerpt", () => {
-  test("is known by its first index", () => {
+  test("is recognised by its first index", () => {
     const one = (index: number): string =>
       `{:process 0, :type :invoke, :f :read, :value nil, :index ${index}}`;
     expect(read(one(0)).isExcerpt).toBe(false);
@@ -289,7 +289,7 @@ describe("an excerpt", () => {
     expect(history.events.map((event) => history.locate(event))).toEqual(["file:2", "file:2", "file:3"]);
   });
 
-  test("does not excuse a whole history for a missing invocation", () => {
+  test("does not excuse a missing invocation in a whole history", () => {
     const text = "{:process 0, :type :ok, :f :write, :value 1, :index 0}";
     expect(() => read(text)).toThrow("file:1: ok write of process 0 completes nothing");
   });

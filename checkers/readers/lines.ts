@@ -5,7 +5,7 @@ import { textBytesMax } from "./history-reader.ts";
 const lineFeed = 10;
 
 /**
- * Cuts chunks of bytes into lines of text. Throws InputError for bytes that are not text in UTF-8, for NUL bytes and for
+ * Splits chunks of bytes into lines of text. Throws InputError for bytes that are not valid UTF-8, for NUL bytes and for
  * endless lines.
  */
 export class Lines {
@@ -19,7 +19,7 @@ export class Lines {
     this.#file = file;
   }
 
-  /** Number of the last line given out, from 1. */
+  /** The number of the last line emitted, from 1. */
   get line(): number {
     return this.#line;
   }
@@ -29,7 +29,7 @@ export class Lines {
     this.#split(this.#decode(chunk, true), take);
   }
 
-  /** Gives out a last line that has no line feed. */
+  /** Emits a last line that has no line feed. */
   end(take: (line: string) => void): void {
     this.#split(this.#decode(new Uint8Array(0), false), take);
     if (this.#restLength > 0) this.#give(this.#takeRest(""), take);

@@ -1,7 +1,7 @@
 import { closeSync, openSync, readSync } from "node:fs";
 import { InputError } from "../../model/errors.ts";
 
-/** A descriptor to read a file. Throws InputError for what can't be opened. */
+/** Opens a file for reading and returns its descriptor. Throws InputError if it can't be opened. */
 export function openFile(path: string): number {
   try {
     return openSync(path, "r");
@@ -10,7 +10,7 @@ export function openFile(path: string): number {
   }
 }
 
-/** Up to `length` bytes of a file from a position on. Throws InputError for what can't be opened. */
+/** Reads up to `length` bytes of a file, starting at a position. Throws InputError if it can't be opened. */
 export function bytesAt(path: string, position: number, length: number): Buffer {
   const descriptor = openFile(path);
   try {
@@ -21,7 +21,7 @@ export function bytesAt(path: string, position: number, length: number): Buffer 
   }
 }
 
-/** What to say of a file that the system refuses to open. */
+/** The error for a file that the system refuses to open. */
 export function unreadable(path: string, error: unknown): InputError {
   const code = error instanceof Error && "code" in error ? String(error.code) : String(error);
   const what = code === "ENOENT" ? "there is no such file" : `it can't be read (${code})`;

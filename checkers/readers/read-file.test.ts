@@ -91,7 +91,7 @@ describe("a directory", () => {
   });
 });
 
-describe("what is not a history is refused with a readable line", () => {
+describe("input that is not a history is refused with a readable message", () => {
   test.each([
     ["UTF-16", Buffer.from("\uFEFF{:process 0}", "utf16le"), "text in UTF-16"],
     ["a zip archive", "PK\u0003\u0004", "a zip archive"],
@@ -113,7 +113,7 @@ describe("what is not a history is refused with a readable line", () => {
   test.each([
     ["a byte order mark", (text: string) => `\uFEFF${text}`],
     ["carriage returns", (text: string) => text.replaceAll("\n", "\r\n")],
-  ])("but %s is no fault", async (_, change) => {
+  ])("but %s is accepted", async (_, change) => {
     for (const [format, text] of Object.entries(texts))
       expect(await readHistory(put("history", change(text)))).toMatchObject({
         format,

@@ -16,7 +16,7 @@ export interface FileHistory extends ParsedHistory {
   readonly file: string;
 }
 
-/** Loads what reads a format. The function that it gives makes a reader; `file` is how messages name the source. */
+/** Loads the code for a format and returns a function that creates a reader. `file` names the source in messages. */
 export async function readerOf(format: Format): Promise<(file: string) => HistoryReader> {
   switch (format) {
     case "zabcheck": {
@@ -43,12 +43,12 @@ export async function readEdnValue(text: string): Promise<Json> {
   return (await import("./edn.ts")).parseEdn(text);
 }
 
-/** The header and the first event, of index 0. */
+/** The header and the first event, with index 0. */
 const wholeBeginning = /^\uFEFF?\{\s*"format"[^\n]*\n\{\s*"index"\s*:\s*0\b/;
 
 /**
  * Whether this is a file of this project's own JSON lines that begins with the first event: such a history can be judged
- * while its events stay in the file. Those that are compressed, or excerpts, have to be read whole.
+ * while its events stay in the file. Compressed files and excerpts have to be read whole.
  */
 export function isWholeHistory(path: string, format: Format | "auto"): boolean {
   if (format !== "auto" && format !== "zabcheck") return false;
@@ -56,7 +56,7 @@ export function isWholeHistory(path: string, format: Format | "auto"): boolean {
   return wholeBeginning.test(bytesAt(path, 0, detectionBytes).toString());
 }
 
-/** The size of a history's text in bytes, by what `readHistory` would read; 0 for what can't be read. */
+/** The size in bytes of the text that `readHistory` would read; 0 if it can't be read. */
 export function textBytesOf(path: string): number {
   try {
     const [file] = statSync(path).isDirectory() ? historiesIn(path) : [path];
@@ -67,8 +67,8 @@ export function textBytesOf(path: string): number {
 }
 
 /**
- * Reads a history, piece by piece, from a file that may be compressed by gzip, or from a directory: a run of zabcheck,
- * a test in Jepsen's store, or etcd's report. Throws InputError for what can't be read or is not a history.
+ * Reads a history, piece by piece, from a file that may be compressed by gzip, or from a directory: a run of zabcheck, a
+ * test in Jepsen's store, or etcd's report. Throws InputError if the input can't be read or is not a history.
  */
 export async function readHistory(path: string, format: Format | "auto" = "auto"): Promise<FileHistory> {
   if (!isDirectory(path)) return readFile(path, format);
@@ -78,7 +78,7 @@ export async function readHistory(path: string, format: Format | "auto" = "auto"
   return readFirst(path, files, format);
 }
 
-/** The first that can be read of several files with the same history. */
+/** Reads the first readable one of several files with the same history. */
 async function readFirst(
   directory: string,
   files: readonly string[],
@@ -144,7 +144,8 @@ function isDirectory(path: string): boolean {
 }
 
 /**
- * Gives a file's bytes, piece by piece; each piece overwrites the one before. Throws InputError for what can't be read.
+ * Delivers a file's bytes, piece by piece; each piece overwrites the one before. Throws InputError if the file can't be
+ * read.
  */
 export function* chunksOf(path: string): Generator<Uint8Array, void, undefined> {
   const descriptor = openFile(path);

@@ -36,7 +36,7 @@ describe("Jepsen's EDN", () => {
     }
   });
 
-  test("a clock that runs back is a warning, and the order of the lines counts", () => {
+  test("a clock that goes backwards causes a warning, and the order of the lines counts", () => {
     const { events, warnings } = read("jepsen-edn", one.replace(":time 9", ":time 2"));
     expect(warnings[0]).toContain("file:2: the clock runs back");
     expect(events[1]?.time).toBeGreaterThan(5);
@@ -63,7 +63,7 @@ describe("Jepsen's EDN", () => {
 });
 
 describe("Jepsen's log", () => {
-  test("lines that tell operations count, others don't", () => {
+  test("lines that show operations count, others don't", () => {
     const { events } = read(
       "jepsen-log",
       "INFO  jepsen.core - Starting\nINFO  jepsen.util - 4\t:invoke\t:cas\t[2 4]\n2024-01-01 00:00:00 INFO [worker 4] jepsen.util: 4\t:info\t:cas\t:timed-out\n",
@@ -125,7 +125,7 @@ describe("etcd's report", () => {
     expect(linearizable(history.events, etcd()).verdict).toBe("holds");
   });
 
-  test("begins in the middle if the revisions tell of requests that are missing", () => {
+  test("begins in the middle if the revisions show that requests are missing", () => {
     const isExcerpt = (...lines: readonly string[]): boolean =>
       read("etcd-report", lines.join("\n")).isExcerpt;
     expect(isExcerpt(put(0, "a", 10, 20, 2), get(0, "a", 2, 30, 40, 2))).toBe(false);
@@ -134,7 +134,7 @@ describe("etcd's report", () => {
     expect(isExcerpt(put(0, "a", 10, 20, 2), put(0, "a", 30, 40, 9))).toBe(true);
   });
 
-  test("a read of a value that is gone is violated", () => {
+  test("a read of a value that is gone is a violation", () => {
     const { events } = read(
       "etcd-report",
       [put(0, "a", 10, 20, 2), put(0, "b", 30, 40, 3), get(0, "a", 2, 50, 60, 3)].join("\n"),
@@ -162,14 +162,14 @@ describe("detection", () => {
     expect(detectFormat(bytes(text), "file")).toBe(format);
   });
 
-  test.each(["", "hello", "\u0000\u0001", "{}", "<xml>"])("what is none is an error: %j", (text) => {
+  test.each(["", "hello", "\u0000\u0001", "{}", "<xml>"])("an unknown format is an error: %j", (text) => {
     expect(() => detectFormat(bytes(text), "file")).toThrow(InputError);
     expect(() => detectFormat(bytes(text), "file")).toThrow("file:1:");
   });
 });
 
 test.each(["jepsen-edn", "jepsen-log", "etcd-report", "zabcheck"] as const)(
-  "an endless line is an error, not a full memory (%s)",
+  "an endless line is an error and does not exhaust memory (%s)",
   (format) => {
     const reader = readerFor(format);
     const chunk = new Uint8Array(1 << 20).fill(97);
@@ -179,6 +179,6 @@ test.each(["jepsen-edn", "jepsen-log", "etcd-report", "zabcheck"] as const)(
   },
 );
 
-test("a file that is not there is an error that says so", async () => {
+test("a file that does not exist is an error that says so", async () => {
   await expect(readHistory("/nowhere/history.edn")).rejects.toThrow("there is no such file");
 });

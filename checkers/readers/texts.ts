@@ -1,4 +1,4 @@
-/** Texts that are remembered at a time. */
+/** The number of texts that are cached at a time. */
 const knownMax = 1 << 16;
 /** A substring of this length or more refers to the text that it was cut from, and V8 keeps that in memory, too. */
 const cutByReference = 13;

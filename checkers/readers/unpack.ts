@@ -3,20 +3,20 @@ import { InputError } from "../../model/errors.ts";
 import { bytesAt } from "./open-file.ts";
 
 const chunkBytes = 1 << 20;
-/** Text of a recording shrinks to a tenth or a fiftieth, seldom to less. */
+/** A recording usually compresses to between a tenth and a fiftieth of its size, rarely less. */
 const ratioMax = 250;
-/** Up to this size a file may unpack to anything. */
+/** Up to this size, any compression ratio is accepted. */
 const harmlessBytes = 2 ** 27;
 const hint = "if it is a history all the same, unpack it first: gunzip --keep";
 
-/** Whether this is a file that gzip compressed. */
+/** True if the file is compressed with gzip. */
 export function isPacked(path: string): boolean {
   if (!statSync(path).isFile()) return false;
   const [first, second] = bytesAt(path, 0, 2);
   return first === 0x1f && second === 0x8b;
 }
 
-/** The size of a file in bytes: unpacked, as gzip noted it at the file's end, if it is compressed. */
+/** The size of a file in bytes. For a compressed file, this is the unpacked size from the gzip trailer. */
 export function unpackedBytesOf(path: string): number {
   const bytes = statSync(path).size;
   if (!isPacked(path)) return bytes;
@@ -25,8 +25,8 @@ export function unpackedBytesOf(path: string): number {
 }
 
 /**
- * Gives the unpacked bytes of a file that gzip compressed, piece by piece. Throws InputError for a damaged file, and for
- * one that unpacks to far more than a history would, before it fills the memory.
+ * Delivers the unpacked bytes of a gzip file, piece by piece. Throws InputError for a damaged file, and for one that unpacks
+ * to far more than a history would, before it fills the memory.
  */
 export async function* unpackChunks(path: string): AsyncGenerator<Uint8Array, void, undefined> {
   const bytesMax = Math.max(harmlessBytes, Math.min(unpackedBytesOf(path), ratioMax * statSync(path).size));

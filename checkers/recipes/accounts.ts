@@ -3,16 +3,16 @@ import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../zookeeper/promises/promise-check.ts";
 
 export interface AccountOptions {
-  /** The accounts' paths begin so. */
+  /** The prefix of the accounts' paths. */
   readonly prefix: string;
-  /** What each of them held at first. */
+  /** The initial balance of each account. */
   readonly initial: number;
 }
 
 /**
  * Accounts whose sum never changes: `transfer {from, to, amount}`, `audit {accounts}` -> {balances}, `forge`, which has to
- * be refused; and the final reads of the accounts. Every audit shows all the money; in the end each account holds what
- * the acknowledged transfers make of it, give or take those without an answer. O(n).
+ * be refused; and the final reads of the accounts. Every audit shows all the money. Each final balance must match the
+ * acknowledged transfers, give or take the unanswered ones. O(n).
  */
 export function checkAccounts(events: readonly Event[], { prefix, initial }: AccountOptions): Verdict[] {
   const audits = new PromiseCheck("audits");
@@ -69,7 +69,7 @@ function checkAudit(completion: Event, invocation: Event, initial: number, audit
     audits.broken(`a balance of ${balances.join(", ")} is negative`, completion, [invocation]);
 }
 
-/** What was not answered may have happened. */
+/** An unanswered transfer may have happened. */
 function transfer({ invocation, completion }: Operation, begin: (path: string) => Bounds): void {
   const amount = Number(field(invocation, "amount"));
   const [from, to] = [begin(String(field(invocation, "from"))), begin(String(field(invocation, "to")))];

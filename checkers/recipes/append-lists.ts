@@ -3,7 +3,7 @@ import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../zookeeper/promises/promise-check.ts";
 import { groupBy } from "./group.ts";
 
-/** A list as somebody saw it. */
+/** A list as a client saw it. */
 interface Sight {
   readonly list: string;
   readonly elements: readonly string[];
@@ -13,11 +13,11 @@ interface Sight {
 }
 
 /**
- * Lists that only grow, each element appended once: `append {list, element}`, `read {list}` -> {list, elements}, and the
- * final reads of the znodes that the lists are, their elements with blanks between. Reads may be stale, so that of each
- * list all that is seen are prefixes of one order (as in Elle's list-append, Kingsbury & Alvaro, VLDB 2020, §4), in
- * which an append that began after another had ended comes later; elements were appended by somebody who was not
- * refused; and the final reads have every acknowledged one. O(n log n).
+ * Append-only lists in which each element is appended once: `append {list, element}`, `read {list}` -> {list, elements}, and
+ * the final reads of the lists' znodes, whose elements are separated by spaces. Reads may be stale, so all reads of a list
+ * must be prefixes of one order (as in Elle's list-append, Kingsbury & Alvaro, VLDB 2020, §4). In that order, an append that
+ * began after another ended comes later. Every element comes from an append that was not refused, and the final reads
+ * contain every acknowledged element. O(n log n).
  */
 export function checkAppendLists(events: readonly Event[]): Verdict[] {
   const order = new PromiseCheck("list-order");
@@ -50,7 +50,7 @@ export function checkAppendLists(events: readonly Event[]): Verdict[] {
   ];
 }
 
-/** Each element once, and each one asked for by somebody who was not refused. */
+/** Each element appears once, and comes from an append that was not refused. */
 function checkElements(
   { list, elements, invocation, completion }: Sight,
   appends: ReadonlyMap<string, Operation>,
@@ -98,7 +98,7 @@ function checkPrefixes(byLength: readonly Sight[], order: PromiseCheck): void {
   }
 }
 
-/** No element comes after one that was begun only when the first had been appended. */
+/** No element comes after one whose append began after its own had ended. */
 function checkRealTime(
   list: string,
   { elements }: Sight,

@@ -6,21 +6,22 @@ import { groupBy } from "./group.ts";
 import { lossesOf } from "./losses.ts";
 import { signsOfLife } from "./signs-of-life.ts";
 
-/** Events of a violation that are shown of those who came too late. */
+/** The number of late participants' events that a violation shows. */
 const lateShown = 20;
 
 /**
- * Double barriers: `enter` and `leave` with `value` = the barrier's name or {barrier, size}; nobody has entered before
- * `size` have begun to enter (all processes that the history shows, where no size is given), and nobody has left before
- * all who entered have begun to leave: max(call) <= min(return), for each of the two. O(n log n).
+ * Double barriers: `enter` and `leave` with `value` = the barrier's name or {barrier, size}. Nobody enters before `size`
+ * participants have begun to enter (by default, all processes in the history). Nobody leaves before all who entered have
+ * begun to leave. In both cases, max(call) <= min(return). O(n log n).
  *
- * Who is answered `false` has begun, and did not get through.
+ * An operation that returns `false` has begun, but did not get through.
  *
- * A barrier may be used again. Then the operations are dealt out to rounds: whenever one returns that is in no round yet,
- * it makes one with those who have begun and return first, as all others could take the places of these later on.
- * Nobody waits for those to leave whose `enter` was not answered, or whose process `lost` its session (an event as in
- * `checkLocks`): their znodes may be gone. Nor for those whose session (evidence of the `leave` that they invoked) showed
- * no life any more: who has lost its session has lost its place, and cannot know.
+ * A barrier may be reused. The operations are then assigned to rounds. When an operation without a round returns, it forms a
+ * round with the begun operations that return first, because any others could take their places later.
+ *
+ * Nobody waits for a participant to leave if its `enter` was not answered, or if its process `lost` its session (an event as
+ * in `checkLocks`), because its znode may be gone. The same applies if its session (evidence of its `leave`) showed no
+ * further sign of life: a client that loses its session loses its place, and cannot know that.
  */
 export function checkBarriers(events: readonly Event[]): Verdict[] {
   const promise = new PromiseCheck("double-barrier");
@@ -32,7 +33,7 @@ export function checkBarriers(events: readonly Event[]): Verdict[] {
   const lost = lossesOf(events);
   const isTold = operations.some(({ f, invocation }) => f === "leave" && invocation.session !== undefined);
   const alive = isTold ? signsOfLife(events) : new Map<string, number>();
-  /** Whether it began to leave when its session may have been over already, seen from an event before. */
+  /** True if its session may already have ended when it began to leave, as of an earlier event. */
   const mayBeGone = ({ f, invocation: { session } }: Operation, index: number): boolean =>
     f === "leave" && session !== undefined && (alive.get(session) ?? -1) <= index;
   const barriers = groupBy(operations, ({ invocation }) => nameOf(invocation.value));
@@ -50,7 +51,7 @@ export function checkBarriers(events: readonly Event[]): Verdict[] {
   return [promise.verdict("nobody is through a barrier before all are there", "barriers")];
 }
 
-/** Operations in the order of their calls; `gone` are participants who need not have begun, as those who `mayBeGone`. */
+/** Operations are in call order. `gone` participants need not have begun, like those that `mayBeGone`. */
 function deal(
   key: string,
   operations: readonly Operation[],
@@ -64,7 +65,7 @@ function deal(
   promise.checked();
   returned.sort((a, b) => indexOf(a) - indexOf(b));
   const waiting = new LeastHeap(indexOf);
-  /** Of those the others did not wait for: they are in no round of their own. */
+  /** Operations that the others did not wait for. They do not form a round of their own. */
   const excused = new Set<Operation>();
   let [begun, left] = [0, gone];
   for (const operation of returned) {
@@ -75,7 +76,7 @@ function deal(
       waiting.push(other);
     }
     if (excused.has(operation)) continue;
-    // It is in a round already if others return before it, or it was taken for one of these.
+    // It is already in a round if others return before it, or if it was counted as one of them.
     const first = waiting.popUntil(through);
     if (first === undefined) continue;
     let there = 1;
@@ -101,7 +102,7 @@ function deal(
 
 const comesBack = "its client may have been there before, in an operation that was not answered";
 
-/** As in Jepsen, a client whose operation was not answered continues as a process of another number. */
+/** As in Jepsen, a client whose operation was not answered continues under another process number. */
 function isFollowedBy({ process, completion, invocation }: Operation, next: Operation): boolean {
   const isUnanswered = completion === undefined || completion.type === "info";
   return isUnanswered && typeof process === "number" && invocation.index < next.invocation.index;
@@ -120,11 +121,14 @@ function nameOf(value: Json): string {
 
 interface Size {
   readonly size: number;
-  /** Why it may be another one. */
+  /** Why the real size may differ. */
   readonly doubt: string | undefined;
 }
 
-/** The least size that a call names; else the number of processes, which is certain only if the barrier was used once. */
+/**
+ * The least size that a call specifies; otherwise the number of processes, which is certain only if the barrier was used
+ * once.
+ */
 function sizeOf(operations: readonly Operation[]): Size {
   let named = Infinity;
   const processes = new Set<number | string>();

@@ -3,8 +3,8 @@ import { operationsOf, splitByIndependentKey } from "../linearizability/index.ts
 import { byWeight, type Verdict } from "../verdict.ts";
 
 /**
- * Judges each of Jepsen's independent keys by itself, where all values have one. Of each property the worst verdict
- * counts, and names its key.
+ * Judges each of Jepsen's independent keys separately, if all values have one. For each property, the worst verdict counts
+ * and names its key.
  */
 export function judgeByKey(
   events: readonly Event[],
@@ -23,12 +23,12 @@ export function judgeByKey(
   return [...worst.values()];
 }
 
-/** What was not exercised says least. */
+/** A vacuous verdict says the least. */
 function weightOf({ verdict, vacuous }: Verdict): number {
   return byWeight.indexOf(verdict) + (vacuous === true ? 1 : 0);
 }
 
-/** The events of each key, with values as if there were no other key; undefined where the values have none. */
+/** The events of each key, with values as if there were no other key; undefined if the values have no keys. */
 function historiesByKey(events: readonly Event[]): ReadonlyMap<string, readonly Event[]> | undefined {
   const isKeyed = events.some(({ type, value }) => type === "invoke" && Array.isArray(value));
   const byKey = isKeyed ? splitByIndependentKey(operationsOf(events)) : undefined;

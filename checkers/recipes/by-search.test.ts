@@ -3,7 +3,7 @@ import type { Event } from "../../model/index.ts";
 import { checkWritesBySearch } from "./by-search.ts";
 import { simulatedHistory, type SimulatedDefect } from "../zookeeper/testing/simulated-history.ts";
 
-/** The same history without anything that zxids tell. */
+/** The same history without any information from zxids. */
 function withoutZxids(events: readonly Event[]): Event[] {
   return events.map((event) => {
     const { zxid, ...others } = event;

@@ -142,7 +142,7 @@ const setCalls: { readonly [f: string]: string } = { create: "add", delete: "rem
 
 interface DerivedCall {
   readonly call: Event;
-  /** The event that it was made from. */
+  /** The original event. */
   readonly origin: Event;
 }
 

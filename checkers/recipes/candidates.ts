@@ -6,13 +6,13 @@ export interface Candidacy {
   readonly path: string;
   readonly sequence: number;
   readonly createdAt: Zxid;
-  /** Whether that is its very zxid; else only its place among what was answered is known. */
+  /** True if that is its exact zxid. Otherwise only its order among the answered operations is known. */
   readonly exact: boolean;
   /** Infinity while it lives. */
   readonly deletedAt: Zxid;
 }
 
-/** When a candidate was the lowest: from one zxid until before another. */
+/** The interval in which a candidate was the lowest: from one zxid up to, but not including, another. */
 export interface Reign {
   readonly candidacy: Candidacy;
   readonly from: Zxid;
@@ -44,8 +44,8 @@ export function candidaciesBelow(
 }
 
 /**
- * Who was the lowest from which zxid on. O(n log n): numbers grow with zxids (`numbersThatFall` tells where they do
- * not), so that the next to reign is the first born that still lives when the one before is gone.
+ * The lowest candidate for each range of zxids. O(n log n). Numbers grow with zxids (`numbersThatFall` reports exceptions),
+ * so the next to reign is the oldest candidate that still exists when its predecessor is gone.
  */
 export function reignsOf(candidacies: readonly Candidacy[]): Reign[] {
   const reigns: Reign[] = [];
@@ -60,8 +60,8 @@ export function reignsOf(candidacies: readonly Candidacy[]): Reign[] {
 }
 
 /**
- * Candidates whose number is not above all numbers before it, each with the one that had the greatest; of those only
- * whose zxid is known. Numbers begin again where the parent was deleted (`endings`, its zxids in order).
+ * Candidates whose number is not above all earlier numbers, each with the candidate that had the greatest. Considers only
+ * candidates with a known zxid. Numbers restart when the parent is deleted; `endings` has those zxids in order.
  */
 export function numbersThatFall(
   candidacies: readonly Candidacy[],

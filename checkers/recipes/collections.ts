@@ -14,9 +14,9 @@ import { PromiseCheck } from "../zookeeper/promises/promise-check.ts";
 const queueFunctions: ReadonlySet<string> = new Set(["enqueue", "dequeue", "drain"]);
 
 /**
- * A queue: `enqueue v`, `dequeue` -> v or null, `drain` -> all that it dequeued until the queue was empty. Nothing comes
- * out more often than it had been put in, nothing acknowledged is lost once the queue was found empty with nobody else
- * under way; and the order is a queue's, by the linearizability checker. O(n log n) where the elements are distinct.
+ * A queue: `enqueue v`, `dequeue` -> v or null, `drain` -> everything that it dequeued until the queue was empty. No element
+ * comes out more often than it went in. No acknowledged element is missing once the queue is found empty with no other
+ * operation in progress. The linearizability checker verifies FIFO order. O(n log n) if the elements are distinct.
  */
 export function checkQueue(events: readonly Event[]): Verdict[] {
   const promise = new PromiseCheck("queue-elements");
@@ -33,10 +33,10 @@ export function checkQueue(events: readonly Event[]): Verdict[] {
   ];
 }
 
-/** What was done with elements of one value. */
+/** The operations on elements with one value. */
 interface Element {
   readonly name: string;
-  /** In the order of their calls. */
+  /** In call order. */
   readonly put: TimedOperation[];
   /** In the order of their answers. */
   readonly taken: TimedOperation[];
@@ -59,7 +59,7 @@ function elementsOf(operations: readonly TimedOperation[]): ReadonlyMap<string, 
   return elements;
 }
 
-/** The k-th of equal elements comes out after the k-th was put in at the earliest. */
+/** The k-th of several equal elements cannot come out before the k-th was put in. */
 function checkElement({ name, put, taken }: Element, promise: PromiseCheck): void {
   promise.checked(taken.length);
   for (const [at, operation] of taken.entries()) {
@@ -104,9 +104,9 @@ export interface UniqueIdsOptions {
 }
 
 /**
- * A source of unique ids: `generate` -> id, or null for none. No id is given twice; with `increasing`, an id asked for after another was
- * given is the greater one (ids are numbers, or text with a number at its end). Throws InputError for ids that are none
- * of these where their order is asked for. O(n log n).
+ * A source of unique ids: `generate` -> id, or null for none. No id is issued twice. With `increasing`, an id requested
+ * after another was issued is greater (ids are numbers, or text with a number at its end). Throws InputError for any other
+ * id if the order is checked. O(n log n).
  */
 export function checkUniqueIds(events: readonly Event[], options: UniqueIdsOptions = {}): Verdict[] {
   const unique = new PromiseCheck("unique-ids");

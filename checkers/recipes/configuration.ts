@@ -4,15 +4,15 @@ import { PromiseCheck } from "../zookeeper/promises/promise-check.ts";
 
 interface Seen {
   readonly version: number;
-  /** The number of what was written; -1 where there was nothing. */
+  /** The number that was written; -1 if there was none. */
   readonly number: number;
   readonly event: Event;
 }
 
 /**
- * A configuration with one writer, who numbers what it writes: `write n`; `read` and `catch-up` -> {version, number},
- * -1 for both where there is none. What is read was written before; later versions are later writes; and who has caught
- * up, which is when nobody writes any more, has whatever was acknowledged. O(n log n).
+ * A configuration with one writer, which numbers its writes: `write n`; `read` and `catch-up` -> {version, number}, both -1
+ * if there is no configuration. Every value read was written before, and later versions come from later writes. A `catch-up`
+ * happens after all writes and must see every acknowledged one. O(n log n).
  */
 export function checkConfiguration(events: readonly Event[]): Verdict[] {
   const order = new PromiseCheck("configuration-order");

@@ -15,7 +15,7 @@ test("finds a read of a value that was replaced, and says how old it is", () => 
   expect(detail).toContain('"1" was read 2.0 s after "2" had replaced it');
 });
 
-test("an exchange that found another value, or that nobody knows of, replaces nothing", () => {
+test("an exchange that found another value, or whose outcome is unknown, replaces nothing", () => {
   const history = new HistoryBuilder();
   history.invoke("a", "write", "1").ok("a").invoke("a", "cas", ["0", "2"]).ok("a", false);
   history.invoke("a", "write", "3").info("a");

@@ -4,8 +4,8 @@ import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../zookeeper/promises/promise-check.ts";
 
 /**
- * A register: `write v` and `cas [old, v]`, each value once, and `read` -> v. A read is stale if another value had replaced its
- * own before it began. Linearizability forbids this; here one sees how old the answers are. O(n log n).
+ * A register: `write v` and `cas [old, v]`, each value once, and `read` -> v. A read is stale if another value had replaced
+ * its own before it began. Linearizability forbids this; this check shows how old the answers are. O(n log n).
  */
 export function checkCurrentReads(events: readonly Event[]): Verdict {
   const promise = new PromiseCheck("current-reads");
@@ -27,7 +27,7 @@ export function checkCurrentReads(events: readonly Event[]): Verdict {
   return withOldestAnswer(verdict, longestNs);
 }
 
-/** Adds to a violation how stale the worst answer was. */
+/** Adds the worst answer's staleness to a violation. */
 export function withOldestAnswer(verdict: Verdict, staleNs: number): Verdict {
   if (verdict.verdict === "holds") return verdict;
   return {
@@ -45,13 +45,13 @@ function replacements(
   const writes = operations.filter(
     ({ f, completion }) => f === "write" || (f === "cas" && completion?.value !== false),
   );
-  /** When each value was there at the latest. The register is empty at first. */
+  /** The latest time by which each value was in the register. The register starts empty. */
   const there = new Map<string, number>([["null", -1]]);
   for (const operation of [...writes, ...reads]) {
     const { index } = completionOf(operation);
     there.set(valueOf(operation), Math.min(index, there.get(valueOf(operation)) ?? Infinity));
   }
-  // Later writes, the one that was answered first.
+  // Later writes, in the order of their answers.
   const later = writes.toSorted((a, b) => b.invocation.index - a.invocation.index);
   const values = [...there].toSorted(([, a], [, b]) => b - a);
   const found = new Map<string, Operation>();

@@ -3,17 +3,18 @@ import { hindranceOf, isSettling } from "../../model/recipes/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../zookeeper/promises/promise-check.ts";
 
-/** What is known of a member at a time: since which event it belongs to the group, or does not. */
+/** What is known about a member at one time: since which event it has been in the group, or out of it. */
 interface Standing {
   readonly belongs: boolean;
   readonly event: Event;
 }
 
 /**
- * Who belongs to a group in the end: once clients have settled, a consumer's `catch-up` -> list shows all who had joined
- * before and stayed, and none who had left, or was `gone` (an info event: it crashed, or was told that its session had
- * expired), before that and did not come back. Consumers catch up when the sessions of the dead have expired, or time is
- * up; then something that hindered the servers may be why they have not. O(n).
+ * Checks the final members of a group. Once clients have settled, a consumer's `catch-up` -> list must show every member
+ * that had joined and stayed. It must not show a member that had left or was `gone`, and did not come back. `gone` is an
+ * info event: the member crashed or learned that its session had expired. Consumers catch up when the sessions of dead
+ * members have expired, or when time is up. In that case, something that hindered the servers may have delayed the expiry.
+ * O(n).
  */
 export function checkFinalMembers(events: readonly Event[]): Verdict {
   const promise = new PromiseCheck("final-members");
@@ -39,7 +40,7 @@ export function checkFinalMembers(events: readonly Event[]): Verdict {
     const { f, value } = event;
     if (f === "gone") note(value, { belongs: false, event });
     else if (ended.has(event)) note(value, { belongs: f === "join", event });
-    // As long as it is under way nobody knows.
+    // The member's state is unknown while the operation is in progress.
     else if (begun.has(event) && begin !== undefined && event.index < begin.index)
       before.delete(String(value));
     else if (begun.has(event)) moved.add(String(value));

@@ -52,7 +52,7 @@ test("agrees with the search for a linearization, for appends and a final read",
   expect(violated).toBeGreaterThan(100);
 });
 
-test("reads may be stale, and never of another order", () => {
+test("reads may be stale, but never show a different order", () => {
   const read = (elements: readonly string[]): Event[] => {
     const builder = new HistoryBuilder();
     for (const element of ["a", "b"])
@@ -67,7 +67,7 @@ test("reads may be stale, and never of another order", () => {
     expect(outcomes(read(wrong))).toEqual(["violated", "holds"]);
 });
 
-test("what is left of a queue was put in and did not come out", () => {
+test("a queue ends with the elements that went in and did not come out", () => {
   const left = (children: readonly string[], end: "ok" | "info" | "fail"): string => {
     const builder = new HistoryBuilder();
     for (const element of ["a", "b"]) builder.invoke("client-0", "enqueue", element).ok("client-0");

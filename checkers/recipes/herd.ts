@@ -3,8 +3,8 @@ import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../zookeeper/promises/promise-check.ts";
 
 /**
- * No herd: the departure of a znode that waits in a queue wakes one client at most. `counts` says which paths are such;
- * of them those with a number, which no other znode will have. O(n).
+ * No herd effect: deleting a znode that waits in a queue wakes at most one client. `counts` selects those paths. Only
+ * numbered paths count, because no other znode will reuse them. O(n).
  */
 export function checkHerd(events: readonly Event[], counts: (path: string) => boolean): Verdict {
   const promise = new PromiseCheck("no-herd");

@@ -4,7 +4,7 @@ import type { ProgramEvent } from "../../model/recipes/index.ts";
 import { checkHolders } from "./holders.ts";
 import { outcome } from "./testing/histories.ts";
 
-/** What a program tells at a time in seconds. */
+/** What a program reports at a time in seconds. */
 type Told = readonly [second: number, program: 0 | 1, f: ProgramEvent | "ask", token?: number];
 
 function history(...told: readonly Told[]): HistoryBuilder {
@@ -27,7 +27,7 @@ function judge(name: string, ...told: readonly Told[]): string {
 }
 
 describe("one holder", () => {
-  test("one after the other is right, and a program that does not notice its loss is found", () => {
+  test("holders may take turns, and a program that does not notice its loss is found", () => {
     expect(judge("one-holder", [1, 0, "believes"], [2, 0, "believes-no-more"], [2, 1, "believes"])).toBe(
       "holds",
     );
@@ -40,7 +40,7 @@ describe("one holder", () => {
     expect(verdict?.detail).toContain("'python mine.py' does not notice that it has lost its session");
   });
 
-  test("a program cannot know while it is frozen, and gets some time when it awakes", () => {
+  test("a program cannot know while it is frozen, and gets some time after it wakes", () => {
     const frozen: Told[] = [
       [1, 0, "believes"],
       [2, 0, "frozen"],
@@ -53,7 +53,7 @@ describe("one holder", () => {
     expect(judge("one-holder", ...frozen, [66, 0, "believes-no-more"])).toBe("violated");
   });
 
-  test("two that hold it before a session can expire are found, however short it was", () => {
+  test("two holders are found if no session can have expired, however short the overlap", () => {
     const [verdict] = checkHolders(
       history([1, 0, "believes"], [1.1, 1, "believes"], [1.2, 0, "believes-no-more"]).events,
     );
@@ -75,7 +75,7 @@ describe("one holder", () => {
     expect(judge("one-holder", ...late, [5.1, 1, "believes"], [5.2, 0, "believes-no-more"])).toBe("holds");
   });
 
-  test("a program that was killed has nothing any more", () => {
+  test("a program that was killed no longer holds anything", () => {
     expect(
       judge("one-holder", [1, 0, "believes"], [2, 0, "killed"], [3, 1, "believes"], [90, 1, "killed"]),
     ).toBe("holds");
@@ -87,7 +87,7 @@ describe("one holder", () => {
 });
 
 describe("fencing tokens", () => {
-  test("who asks later gets a greater one", () => {
+  test("a client that asks later gets a greater one", () => {
     const first: Told[] = [
       [1, 0, "ask"],
       [2, 0, "believes", 5],

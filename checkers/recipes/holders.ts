@@ -3,11 +3,11 @@ import type { Event, Json } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../zookeeper/promises/promise-check.ts";
 
-/** A time in which a program said that it leads, or that it holds the lock. */
+/** An interval in which a program claimed to lead or to hold the lock. */
 interface Belief {
   readonly program: number | string;
   readonly begin: Event;
-  /** Undefined if it went on to the end of the history. */
+  /** Undefined if it lasted until the end of the history. */
   end: Event | undefined;
 }
 
@@ -24,12 +24,12 @@ interface Span {
  * Judges programs that should lead, or hold a lock, one at a time. Two can overlap without a defect, as a client cannot know
  * that its session has expired. So overlaps have four grades:
  *
- * - the older holder was frozen all the time: no client can prevent it;
+ * - the older holder was frozen the whole time: no client can prevent it;
  * - it was awake for less than two session timeouts: only a fencing token protects what is guarded;
- * - it was awake for longer, or without end: the program does not notice what it has lost. This is a violation;
- * - its session cannot have expired yet: the two do not exclude each other at all. This is a violation, however short it was.
+ * - it was awake for longer, or indefinitely: the program does not notice its loss. This is a violation;
+ * - its session cannot have expired yet: the two do not exclude each other at all. This is a violation, however short.
  *
- * Where programs offer fencing tokens, later holders must have greater ones. O(n log n) if few beliefs overlap.
+ * If programs offer fencing tokens, later holders must have greater ones. O(n log n) if few beliefs overlap.
  */
 export function checkHolders(events: readonly Event[]): Verdict[] {
   const { command = "the program", sessionMs = 0, system } = programOf(events) ?? {};
@@ -86,8 +86,9 @@ export function checkHolders(events: readonly Event[]): Verdict[] {
 }
 
 /**
- * Whether the session of the older holder cannot have expired when the next one came. It had contact when it got what it has.
- * It heard so within two thirds of its timeout, after which clients give up a connection, unless it was frozen or cut off.
+ * True if the older holder's session cannot have expired when the next holder began. The older holder was in contact when it
+ * got the role. Unless it was frozen or cut off, it learned that within two thirds of its timeout, after which clients
+ * abandon a connection.
  */
 function isTooSoon(olderNs: number, nextNs: number, sessionNs: number, hindered: readonly Span[]): boolean {
   if (nextNs - olderNs >= sessionNs / 4) return false;
@@ -95,14 +96,14 @@ function isTooSoon(olderNs: number, nextNs: number, sessionNs: number, hindered:
 }
 
 /**
- * A token belongs to one time of possession, and who asks after a token was seen gets a greater one. The order in which tokens
- * are seen proves nothing: a program may be frozen before it shows its own.
+ * A token belongs to one period of possession. A client that asks after a token was seen gets a greater one. The order in
+ * which tokens are seen proves nothing, because a program may be frozen before it shows its own.
  */
 function checkTokens(events: readonly Event[]): Verdict {
   const promise = new PromiseCheck("tokens-rise");
   const seen = new Map<number, Event>();
   let greatest = -Infinity;
-  /** The greatest one when each client asked last. */
+  /** The greatest token at the time of each client's last request. */
   const known = new Map<Event["process"] | undefined, number>();
   for (const event of events) {
     const { process, type, f } = event;
@@ -149,7 +150,7 @@ function beliefsOf(events: readonly Event[]): readonly Belief[] {
   return beliefs;
 }
 
-/** By program: the times between two of its events. The end of the program ends them, too. */
+/** By program: the intervals between two of its events. The end of the program ends them, too. */
 function spansOf(
   events: readonly Event[],
   begins: ProgramEvent,
@@ -172,7 +173,7 @@ function spansOf(
   return spans;
 }
 
-/** How much of a span a client was awake, in ns. */
+/** How long a client was awake during a span, in ns. */
 function awakeFor({ from, to }: Span, frozen: readonly Span[]): number {
   const asleep = frozen.reduce(
     (sum, span) => sum + Math.max(0, Math.min(to, span.to) - Math.max(from, span.from)),

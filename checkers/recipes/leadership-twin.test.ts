@@ -7,8 +7,8 @@ import { election, outcome } from "./testing/histories.ts";
 import { checkLeadership } from "./leadership.ts";
 
 /*
- * The slow twin of checkLeadership: each definition tried out, zxid by zxid and pair by pair, on elections whose
- * clients draw what they do and believe.
+ * The slow twin of checkLeadership. It checks each definition zxid by zxid and pair by pair, on elections whose clients act
+ * and believe at random.
  */
 interface Life {
   readonly path: string;

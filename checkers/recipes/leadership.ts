@@ -17,27 +17,27 @@ import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts
 import { candidaciesBelow, type Candidacy, numbersThatFall, type Reign, reignsOf } from "./candidates.ts";
 
 export interface LeadershipOptions {
-  /** The parent of the candidates; by default of the workload leader-election. */
+  /** The parent of the candidates; by default that of the workload leader-election. */
   readonly candidates?: string;
   /** The guarded znode. */
   readonly guard?: string;
 }
 
-/** A time in which a client believed that it led. */
+/** An interval in which a client believed that it led. */
 export interface Belief {
   readonly candidate: string;
   readonly session: string;
   readonly token: Zxid;
   readonly begin: Event;
-  /** Undefined where the history ends before the belief does. */
+  /** Undefined if the history ends before the belief does. */
   readonly end: Event | undefined;
 }
 
 /**
  * Judges an election by candidates (model/recipes/leader-election/history-form.ts): at each zxid one candidate is the
- * lowest; a client believes that it leads only after it was; the guarded znode's tokens strictly increase and belong to
- * candidates. Beliefs that overlap in time are zombies, counted and reported: a leader that is cut off or paused cannot
- * know that it was succeeded, which is why the guarded resource asks for a token. O(n log n).
+ * lowest; a client believes that it leads only after it was the lowest; the guarded znode's tokens strictly increase and
+ * belong to candidates. Beliefs that overlap in time are zombies, counted and reported: a leader that is cut off or paused
+ * cannot know that it has a successor, which is why the guarded resource asks for a token. O(n log n).
  */
 export function checkLeadership(events: readonly Event[], options: LeadershipOptions = {}): Verdict[] {
   const history = readEvents(events);
@@ -78,7 +78,7 @@ export function checkLeadership(events: readonly Event[], options: LeadershipOpt
   ];
 }
 
-/** The candidacies, with those that were answered although the replay finds them impossible. */
+/** The candidacies, including those that were answered although the replay finds them impossible. */
 function allBorn(
   candidacies: readonly Candidacy[],
   history: ZookeeperHistory,
@@ -94,7 +94,7 @@ function allBorn(
   return [...all.values()];
 }
 
-/** The events that show a greater zxid than all before them. */
+/** The events that show a greater zxid than all earlier events. */
 function firstsOfZxids(events: readonly Event[]): Event[] {
   let newest: Zxid = -1;
   return events.filter(({ zxid = -1 }) => {
@@ -149,7 +149,7 @@ function checkBeliefs(
   return promise;
 }
 
-/** The newest reply of each session as it was before an event; events must be asked for in order. */
+/** The newest reply of each session as it was before an event; events must be queried in order. */
 class NewestSeen {
   readonly #replies: readonly Step[];
   readonly #newest = new Map<string, Step>();
@@ -171,7 +171,7 @@ class NewestSeen {
   }
 }
 
-/** The guarded znode accepts tokens in strictly increasing order, each of a candidate that had come to reign. */
+/** The guarded znode accepts tokens in strictly increasing order, each from a candidate that had begun its reign. */
 function checkTokens(history: ZookeeperHistory, guard: string, reigns: readonly Reign[]): Verdict {
   const promise = new PromiseCheck("fencing-tokens");
   const reignByToken = new Map(reigns.map((reign) => [reign.candidacy.createdAt, reign]));
@@ -217,16 +217,16 @@ function checkTokens(history: ZookeeperHistory, guard: string, reigns: readonly 
   return promise.verdict("the guarded znode accepts tokens only in increasing order", "lists of tokens");
 }
 
-/** Pairs of beliefs that are reported one by one. */
+/** The number of pairs of beliefs that are reported individually. */
 const zombiesTold = 100;
 
-/** A belief that went on when a younger one had begun. */
+/** A belief that continued after a newer one began. */
 interface Zombie {
   readonly zombie: Belief;
   readonly by: Belief;
 }
 
-/** Beliefs that overlap: the older one is a zombie from the moment at which the younger one begins. */
+/** Overlapping beliefs: the older one is a zombie from the moment that the newer one begins. */
 function zombies(beliefs: readonly Belief[]): Verdict {
   const name = "zombie-leaders";
   if (beliefs.length === 0)
@@ -248,13 +248,13 @@ function zombies(beliefs: readonly Belief[]): Verdict {
   return { name, verdict: "holds", detail: `${beliefs.length} leaderships: ${told}`, counts, evidence };
 }
 
-/** How long both believed; where neither stepped down before the history ended nobody knows, and it counts 0. */
+/** How long both believed. If neither stepped down before the history ended, this is unknown and counts as 0. */
 function overlapMs(zombie: Belief, { begin, end }: Belief): number {
   const until = zombie.end ?? end ?? begin;
   return Math.max(0, until.time - begin.time) / 1e6;
 }
 
-/** How many pairs of beliefs overlap, for how long at most, and the first of them. Beliefs in order of their begin. */
+/** The number of overlapping pairs of beliefs, the longest overlap, and the first pairs. Beliefs are sorted by start. */
 function overlaps(beliefs: readonly Belief[]): {
   readonly count: number;
   readonly longestMs: number;
@@ -275,7 +275,7 @@ function overlaps(beliefs: readonly Belief[]): {
       if (first.length === zombiesTold) break;
       first.push({ zombie, by });
     }
-    // Of those that are open, the one that ends last overlaps longest, but for those without an end.
+    // Among the open beliefs, the one that ends last overlaps longest, except for those that never end.
     for (const zombie of [endless, lasting])
       if (zombie !== undefined && open.has(zombie)) longestMs = Math.max(longestMs, overlapMs(zombie, by));
     open.add(by);

@@ -6,7 +6,7 @@ import { outcome } from "./testing/histories.ts";
 
 type Line = readonly [process: number, f: string, argument: Json, answer?: Json];
 
-/** Calls one after the other; the answer is the argument where none is given. */
+/** Calls one after the other; the answer is the argument if none is given. */
 function history(...lines: readonly Line[]): readonly Event[] {
   const builder = new HistoryBuilder();
   for (const [process, f, argument, answer = argument] of lines)
@@ -56,7 +56,7 @@ describe("mutual exclusion", () => {
     expect(next(held().ok(0).invoke(1, "acquire").ok(1))).toBe("holds");
   });
 
-  test("values name the owners where each process has one of its own, and else the locks", () => {
+  test("values name the owners if each process has its own, and otherwise the locks", () => {
     expect(exclusion([0, "acquire", "node-1"], [1, "acquire", "node-2"])).toBe("violated");
     expect(
       exclusion([0, "acquire", "a"], [1, "acquire", "b"], [0, "release", "a"], [0, "acquire", "c"]),
@@ -91,7 +91,7 @@ describe("what people write", () => {
     expect(bothOf([0, "acquire", named("a")], [1, "acquire", named("a")])).toEqual(["violated", "violated"]);
   });
 
-  test.each(["owner", "client", "client-id", "holderId"])("%s names who holds it", (field) => {
+  test.each(["owner", "client", "client-id", "holderId"])("%s names the holder", (field) => {
     const named = (name: string): Json => ({ [field]: name });
     expect(bothOf([0, "acquire", named("a")], [1, "acquire", named("b")])).toEqual(["violated", "violated"]);
   });
@@ -103,7 +103,7 @@ describe("what people write", () => {
     [true, null],
     ["OK", null],
     [1, 0],
-  ])("%j is a lock, %j is none", (granted, refused) => {
+  ])("%j grants a lock, %j does not", (granted, refused) => {
     const lines = (answer: Json): readonly Line[] => [
       [0, "acquire", null, granted],
       [1, "acquire", null, answer],

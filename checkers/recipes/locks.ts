@@ -22,24 +22,24 @@ export interface LockCheckOptions {
   readonly isExcerpt?: boolean;
 }
 
-/** A time in which a client certainly held a lock: from the answer to its acquire to its release. */
+/** An interval in which a client certainly held a lock: from the answer to its acquire to its release. */
 export interface Hold {
   /** Its name, as JSON. */
   readonly lock: string;
   readonly shared: boolean;
   readonly process: number | string;
-  /** Who holds it: holds of one owner do not exclude each other. */
+  /** The owner. Holds of the same owner do not exclude each other. */
   readonly owner: string;
   readonly from: Event;
-  /** The index of its end; Infinity where it never released. */
+  /** The index of its end; Infinity if it was never released. */
   readonly until: number;
-  /** What ended it, where that is an event of its own. */
+  /** The event that ended it, if there is a separate one. */
   readonly end: Event | undefined;
-  /** The first release that gave back a later acquire of the same owner, and left this one. */
+  /** The first release that undid a later acquire of the same owner and left this one in place. */
   readonly released: Event | undefined;
 }
 
-/** What the calls of a history say of locks. */
+/** What the calls of a history say about locks. */
 interface LockOperation extends LockCall {
   readonly process: number | string;
   readonly owner: string;
@@ -48,18 +48,16 @@ interface LockOperation extends LockCall {
 }
 
 /**
- * Mutual exclusion by a sweep over the times of certain possession. Operations: `acquire` and `release`, also with
- * `-read` and `-write`; their value names the lock, or the owner (see `valuesNameIn`). Who is answered `false` has no
- * lock. An owner may acquire a lock again, and then has it until it has released it as often.
+ * Checks mutual exclusion by a sweep over the intervals of certain possession. Operations: `acquire` and `release`, also
+ * with `-read` and `-write`. Their value names the lock or the owner (see `valuesNameIn`). An acquire that returns `false`
+ * gets no lock. An owner may acquire a lock again, and then holds it until it has released it equally often.
  *
- * A lock that was `lost` (see `lossesOf`; or a release that nobody answered) is held until then only. A release that
- * failed, or was answered `false`, gave nothing back. A lock that was taken with a session (evidence of the acquire) is
- * held as long as that session shows life at most: later it may have expired, and its client cannot know. Such holds
- * are counted.
+ * A hold ends when the lock is `lost` (see `lossesOf`) or at an unanswered release. A release that failed or returned
+ * `false` releases nothing. If a lock was taken with a session (evidence of the acquire), the hold ends no later than that
+ * session's last sign of life. After that, the session may have expired without its client knowing. Such holds are counted.
  *
- * Sound and complete for locks that anybody may acquire at any time: holders can take turns if and only if their
- * certain times do not overlap, as then each may be thought to acquire at the answer and to release at the request.
- * O(n log n).
+ * Sound and complete for locks that anybody may acquire at any time. Holders can take turns if and only if their certain
+ * intervals do not overlap, because each can be taken to acquire at the answer and release at the request. O(n log n).
  */
 export function checkLocks(
   events: readonly Event[],
@@ -152,7 +150,7 @@ function holdsOf(operations: readonly LockOperation[], events: readonly Event[])
   return losses.size === 0 ? holds : holds.map((hold) => upToLoss(hold, losses));
 }
 
-/** Fencing tokens, where answers have them: who gets a lock later gets a greater one. */
+/** Fencing tokens, if answers have them: a later holder gets a greater token. */
 function checkFences(operations: readonly LockOperation[]): readonly Verdict[] {
   const granted = operations.filter(
     ({ action, fence, isRefused, completion }) =>
@@ -192,7 +190,7 @@ function indexOf({ completion }: LockOperation): number {
   return completion?.index ?? Infinity;
 }
 
-/** The hold, ended by the first loss of its process or session that falls into it. */
+/** The hold, ended by the first loss of its process or session that falls within it. */
 function upToLoss(hold: Hold, losses: ReadonlyMap<number | string, Losses>): Hold {
   let ended = hold;
   for (const owner of [hold.process, hold.from.session ?? hold.process]) {
@@ -202,7 +200,7 @@ function upToLoss(hold: Hold, losses: ReadonlyMap<number | string, Losses>): Hol
   return ended;
 }
 
-/** The holds that are certain, each as long as its session shows life. */
+/** The certain holds, each ending at its session's last sign of life. */
 function whileAlive(holds: readonly Hold[], events: readonly Event[]): readonly Hold[] {
   if (holds.every(({ from }) => from.session === undefined)) return holds;
   const alive = signsOfLife(events);
@@ -215,7 +213,7 @@ function whileAlive(holds: readonly Hold[], events: readonly Event[]): readonly 
   });
 }
 
-/** Whether the owner acquired it several times and never released it as often: it may have given back all. */
+/** True if the owner acquired it more often than it released it. One release may have undone all acquires. */
 function isDoubted({ released, until }: Hold): boolean {
   return released !== undefined && until === Infinity;
 }
@@ -229,7 +227,7 @@ function uncontested(hold: Hold): Hold {
 class Holders {
   readonly #longest: Hold[][] = [[], []];
 
-  /** Of writers and of readers the two that hold longest are enough, where these are two owners. */
+  /** It is enough to keep the two longest writers and the two longest readers, each pair from different owners. */
   add(hold: Hold): void {
     const holds = this.#longest[hold.shared ? 1 : 0] as Hold[];
     const own = holds.findIndex(({ owner }) => owner === hold.owner);
@@ -238,14 +236,14 @@ class Holders {
     holds.sort((a, b) => b.until - a.until).splice(2);
   }
 
-  /** One of another owner who had it when the hold began. */
+  /** A hold of another owner that had the lock when this hold began. */
   excluding({ shared, owner, from }: Hold): Hold | undefined {
     const holds = shared ? (this.#longest[0] as Hold[]) : this.#longest.flat();
     return holds.find((other) => other.owner !== owner && other.until > from.index);
   }
 }
 
-/** `doubted` are those of the holds that may have lasted longer. `doubt` is what makes every finding uncertain. */
+/** `doubted` are the holds that may have lasted longer. `doubt` is a reason that makes every finding uncertain. */
 function sweep(
   holds: readonly Hold[],
   doubted: readonly Hold[],

@@ -1,7 +1,7 @@
 import type { Event, Json } from "../../model/index.ts";
 import { firstAtLeast } from "../ascending.ts";
 
-/** When a process has lost what it held, in the order of the history. */
+/** The events at which a process lost what it held, in history order. */
 export interface Losses {
   readonly events: Event[];
   readonly indexes: number[];
@@ -11,9 +11,9 @@ export interface Losses {
 const teller = "losses";
 
 /**
- * Losses by process and by session: `info` events with f `lost`, of the process itself where it has a name, else of the
- * process "losses" with value {process}; or of whatever process, with the session as evidence. A session that has
- * expired takes with it all that its process held.
+ * Losses by process and by session. A loss is an `info` event with f `lost`. It comes from the process itself if that has a
+ * name, otherwise from the process "losses" with value {process}. It may also come from any process, with the session as
+ * evidence. When a session expires, its process loses everything that it held.
  */
 export function lossesOf(events: readonly Event[]): ReadonlyMap<number | string, Losses> {
   const losses = new Map<number | string, Losses>();

@@ -3,11 +3,11 @@ import { firstAtLeast } from "../ascending.ts";
 
 /** The states that a list of members may show. */
 export interface Shown {
-  /** None from before this event. */
+  /** No state from before this event. */
   readonly since: number;
-  /** None from after this event. */
+  /** No state from after this event. */
   readonly until: number;
-  /** The state at this zxid; 0 where it is not known. */
+  /** The state at this zxid; 0 if unknown. */
   readonly zxid: Zxid;
 }
 
@@ -22,24 +22,24 @@ interface InOrder {
   /** In order of their zxids, which `joined` repeats. */
   readonly joins: readonly Operation[];
   readonly joined: readonly number[];
-  /** By join: when it and those before had certainly happened. */
+  /** By join: the time by which it and all earlier joins had certainly happened. */
   readonly doneBy: readonly number[];
 }
 
-/** All that was done to one member: joins and leaves that did not fail, added in the order of their calls. */
+/** The operations on one member: joins and leaves that did not fail, added in call order. */
 export class Member {
   readonly #begun: number[] = [];
-  /** By join: when it had certainly happened, Infinity where nothing shows it. */
+  /** By join: the time by which it had certainly happened; Infinity if nothing shows it. */
   readonly #done: number[] = [];
-  /** By join: the first one up to it without a zxid that is known. */
+  /** By join: the first join up to it whose zxid is unknown. */
   #withoutZxid = Infinity;
   readonly #joins: Operation[] = [];
   readonly #joinsByZxid: Operation[] = [];
   readonly #leaves: Operation[] = [];
   #sorted: InOrder | undefined;
-  /** The first answer to a join, Infinity where there is none. */
+  /** The first answer to a join; Infinity if there is none. */
   joinedAt: number = Infinity;
-  /** The first call of a leave, Infinity where there is none. */
+  /** The first call of a leave; Infinity if there is none. */
   leavesAt: number = Infinity;
 
   add(operation: Operation): void {
@@ -59,7 +59,10 @@ export class Member {
     else this.#withoutZxid = Math.min(this.#withoutZxid, invocation.index);
   }
 
-  /** A list that was answered then shows the member; all joins are added. Where there was one join only, it was this. */
+  /**
+   * Notes that a list answered at this index shows the member. If only one join had begun, that join has happened. Call it
+   * after all joins are added.
+   */
   shownAt(index: number): void {
     if (this.begun(index) === 1) this.#done[0] = Math.min(this.#done[0] as number, index);
   }
@@ -84,13 +87,13 @@ export class Member {
     return false;
   }
 
-  /** When all joins that had begun before an event had certainly happened. */
+  /** The time by which all joins that had begun before an event had certainly happened. */
   #doneBy(before: number): number {
     const begun = this.begun(before);
     return begun === 0 ? -1 : (this.#inOrder.doneBy[begun - 1] as number);
   }
 
-  /** Why none of the states shows the member, given the session's own last leave of it; undefined where one may. */
+  /** Why none of the states shows the member, given the session's own last leave of it; undefined if one may. */
   absentFrom(shown: Shown, ownLeave: Operation | undefined): Absence | undefined {
     const done = this.#doneBy(shown.until);
     for (const leave of [ownLeave, this.#inOrder.leaves.latestBefore(shown.since)]) {
@@ -100,7 +103,7 @@ export class Member {
     return shown.zxid > 0 && this.#withoutZxid > shown.until ? this.#absentAt(shown.zxid) : undefined;
   }
 
-  /** The same by zxids, where those of all joins are known. */
+  /** The same by zxids, if the zxids of all joins are known. */
   #absentAt(zxid: Zxid): Absence | undefined {
     const { leaves, joins, joined } = this.#inOrder;
     const join = joins[firstAtLeast(joined, zxid + 1) - 1];
@@ -122,7 +125,7 @@ export class Member {
 /** Answered leaves of a member, by their answers and by their zxids. */
 class Leaves {
   readonly #answered: number[];
-  /** By answer: of the leaves up to it, the one that was called last. */
+  /** By answer: the last-called leave among those up to it. */
   readonly #latest: Operation[] = [];
   readonly #byZxid: readonly Operation[];
   readonly #zxids: number[];
@@ -138,7 +141,7 @@ class Leaves {
     this.#zxids = this.#byZxid.map(zxidOf);
   }
 
-  /** Of those that were answered before an event, the one that was called last. */
+  /** The last-called leave among those answered before an event. */
   latestBefore(index: number): Operation | undefined {
     return this.#latest[firstAtLeast(this.#answered, index) - 1];
   }
@@ -149,9 +152,9 @@ class Leaves {
 }
 
 /**
- * Counts those whom lists do not show although they had joined before the list was asked for, and nobody had begun to
- * take them away when it was answered. Lists are asked about in the order of their answers. A tree of partial sums
- * (Fenwick, Software: Practice and Experience 24(3), 1994): O(log n) for a list, and for each member in it.
+ * Counts members that a list omits although they joined before it was requested and no removal had begun when it was
+ * answered. Lists must be queried in the order of their answers. Uses a tree of partial sums (Fenwick, Software: Practice
+ * and Experience 24(3), 1994): O(log n) for a list, and for each member in it.
  */
 export class MissingMembers {
   readonly #joined: number[];

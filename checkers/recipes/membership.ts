@@ -4,17 +4,17 @@ import { PromiseCheck } from "../zookeeper/promises/promise-check.ts";
 import { completionOf, Member, MissingMembers } from "./member.ts";
 
 /**
- * Group membership: `join m`, `leave m`, `members` -> list. Lists may be stale, and who joined may have gone with its
- * session at any time, so that members who are missing are only counted, and reported. A list is violated where it holds
+ * Group membership: `join m`, `leave m`, `members` -> list. Lists may be stale, and a member may disappear with its session
+ * at any time, so missing members are only counted and reported. A list is a violation if it contains
  *
- * - somebody who had not begun to join;
- * - somebody who had left in every state that the list may show: these are not older than what else the list shows,
- *   than the writes of its session, and than its session's lists before; with zxids, than the list's own;
- * - somebody whom its session has seen going, and who had not begun to join again.
+ * - a member that had not begun to join;
+ * - a member that had left in every state that the list may show. These states are no older than the list's other members,
+ *   its session's writes and its session's earlier lists, nor than the list's own zxid if there is one;
+ * - a member that its session has seen leave, and that had not begun to join again.
  *
- * Sound, and complete but for what only the lists of several sessions together rule out (with zxids nothing is).
- * The completions' evidence names the session; without it, the process counts as one.
- * O(n log n + l), l the lengths of all lists together.
+ * Sound. Also complete, except for violations that only the lists of several sessions together reveal; with zxids there are
+ * none. The completions' evidence names the session; without it, each process counts as a session. O(n log n + l), where l
+ * is the total length of all lists.
  */
 export function checkMembership(events: readonly Event[]): Verdict[] {
   const check = new MembershipCheck(pairOperations(events));
@@ -25,16 +25,16 @@ export function checkMembership(events: readonly Event[]): Verdict[] {
 
 /** What a session has seen. */
 interface Session {
-  /** The greatest index of an invocation whose write it is known to have seen: no older state is shown to it. */
+  /** The greatest index of an invocation whose write it is known to have seen: it is never shown an older state. */
   since: number;
   /** Lists so far. */
   lists: number;
-  /** Of each member: how often it came into sight, and the number of the last list that showed it. */
+  /** For each member: how often it appeared, and the number of the last list that showed it. */
   readonly seen: Map<string, { times: number; last: number }>;
   /** Its own last answered join and leave of each member. */
   readonly joins: Map<string, Operation>;
   readonly leaves: Map<string, Operation>;
-  /** When it was answered last. */
+  /** When it last got an answer. */
   answered: number;
   /** What `since` was when it saw its last list, and when that was answered. */
   listedSince: number;
@@ -89,7 +89,7 @@ class MembershipCheck {
 
   #list(operation: Operation, session: Session, listed: ReadonlySet<string>): void {
     const until = completionOf(operation).index;
-    // Where requests of a session overlap, it is not known which of them was answered first.
+    // If requests of a session overlap, the order of their answers is unknown.
     const isInTurn = session.answered < operation.invocation.index;
     let since = isInTurn ? session.since : -1;
     for (const name of listed) {
@@ -154,7 +154,7 @@ function listOf({ value, index }: Event): ReadonlySet<string> {
   );
 }
 
-/** Notes that another list shows the member, and says whether it can't have come back since lists did not show it. */
+/** Notes that another list shows the member. Returns true if earlier lists omitted it and it cannot have rejoined since. */
 function isBack(
   { seen, lists, listedSince, listedAt, joins }: Session,
   name: string,

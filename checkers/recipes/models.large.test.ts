@@ -35,7 +35,7 @@ describe("within its default bounds", () => {
   );
 });
 
-describe("what is right but for its herd", () => {
+describe("a recipe that is correct except for its herd effect", () => {
   const herds = subjects.filter(
     ({ definition, variant }) => definition.variants?.[variant ?? ""]?.property === "NoHerd",
   );
@@ -69,7 +69,7 @@ describe("symmetry", () => {
   );
 
   it.each(subjects)(
-    "says of $name what all states say",
+    "gives $name the same verdicts as the full state space",
     { timeout: slowMs },
     async ({ definition, variant }) => {
       const bounds = { clients: 3, "sessions-expire": 1, "connection-losses": 1 };
@@ -85,7 +85,7 @@ describe("symmetry", () => {
 
 describe("the service's reductions", () => {
   it.each(subjects)(
-    "say of $name what the plain service says",
+    "agree with the plain service on $name",
     { timeout: slowMs },
     async ({ definition, variant }) => {
       for (const [expiries, losses] of [

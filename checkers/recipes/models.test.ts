@@ -57,7 +57,7 @@ const mistakes: readonly (readonly [ModelDefinition, string, number])[] = [
   [uniqueIdsModel, "read-then-write", 7],
 ];
 
-/** What is right, within bounds that take a second or two; the defaults: models.large.test.ts. */
+/** Correct recipes, within bounds that take a second or two. See models.large.test.ts for the default bounds. */
 const right: readonly (readonly [ModelDefinition, string | undefined, Parameters])[] = [
   [leaderElectionModel, undefined, { clients: 2, "sessions-expire": 2, "connection-losses": 1 }],
   [lockModel, undefined, {}],
@@ -72,7 +72,7 @@ const right: readonly (readonly [ModelDefinition, string | undefined, Parameters
   [uniqueIdsModel, "counter-version", {}],
 ];
 
-/** What is right and wakes many, and how many of three clients. */
+/** Correct recipes with a herd effect, and how many of three clients they wake. */
 const herds: readonly (readonly [ModelDefinition, string, number])[] = [
   [leaderElectionModel, "watch-leader", 2],
   [leaderElectionModel, "watch-parent", 3],
@@ -148,7 +148,7 @@ describe("a client that waits", () => {
 
 describe("the service's reductions", () => {
   it.each(recipeModels.map((definition) => ({ name: definition.name, definition })))(
-    "say of $name what the plain service says",
+    "agree with the plain service on $name",
     { timeout: slowMs },
     async ({ definition }) => {
       for (const [expiries, losses] of [

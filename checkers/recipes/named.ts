@@ -10,7 +10,7 @@ import { checkMembership } from "./membership.ts";
 
 type Check = (events: readonly Event[], options?: LockCheckOptions) => readonly Verdict[];
 
-/** A way to judge a history that is more than one sequential specification, by the name that `--as` takes. */
+/** A check that is more than one sequential specification, with the name that `--as` takes. */
 export interface NamedCheck {
   readonly name: string;
   /** Whether it looks at operations of this name. */
@@ -35,7 +35,7 @@ export const namedChecks: readonly NamedCheck[] = [
   recipe("increasing-ids", ["generate"], (events) => checkUniqueIds(events, { increasing: true })),
 ];
 
-/** A check of some operations. What clients ask ZooKeeper for beside them is not judged, and counted. */
+/** A check of some operations. Other requests to ZooKeeper are counted but not judged. */
 function recipe(
   name: string,
   functions: readonly string[],

@@ -4,9 +4,9 @@ import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../zookeeper/promises/promise-check.ts";
 
 /**
- * Ephemeral znodes as their clients see them, without a look at zxids: a session that asks for one that it made finds it,
- * on whatever server, unless somebody asked for its deletion; and in the end, when every session is over, the final
- * lists of the children of `parent` hold none; unless something hindered the servers, which may expire sessions late. O(n).
+ * Checks ephemeral znodes as their clients see them, without zxids. A session finds its own ephemeral znode on any server,
+ * unless a client requested its deletion. When all sessions have ended, the final lists of the children of `parent` contain
+ * none, unless something hindered the servers and so may have delayed the expiry. O(n).
  */
 export function checkOwnEphemerals(events: readonly Event[], parent: string): Verdict[] {
   const stay = new PromiseCheck("own-ephemerals-stay");

@@ -4,10 +4,10 @@ import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../zookeeper/promises/promise-check.ts";
 
 /**
- * Nobody waits forever, as far as a run can show: what clients had begun, and what they began once all faults were
- * undone, has ended by the time at which they stopped waiting (model/recipes/client-operations.ts: SETTLING). An
- * operation without an answer ended, too: its client gave it up. One that was begun in the second half of that time may
- * have been cut off, and nobody knows where the machine was too busy. O(n).
+ * Checks that nobody waits forever, as far as a run can show. Operations begun before or after all faults were undone must
+ * end before the clients stop waiting (model/recipes/client-operations.ts: SETTLING). An unanswered operation counts as
+ * ended, because its client gave up. The result is unknown for an operation begun in the second half of that time, which may
+ * have been cut off, or if the machine was too busy. O(n).
  */
 export function checkProgress(events: readonly Event[]): Verdict {
   const promise = new PromiseCheck("progress");
@@ -30,7 +30,7 @@ export function checkProgress(events: readonly Event[]): Verdict {
   return promise.verdict(what, "operations");
 }
 
-/** What a client waits for, in the words of the contract with programs; empty for our own clients. */
+/** What a client waits for, in the terms of the contract with programs; empty for our own clients. */
 function whatProgramOwes(events: readonly Event[], client: string, operation: string): string {
   const program = programOf(events);
   if (program === undefined) return "";

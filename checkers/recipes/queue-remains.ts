@@ -4,9 +4,9 @@ import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../zookeeper/promises/promise-check.ts";
 
 /**
- * What is left of a queue in the end (the final reads of the children of `path`, each named by its element and a number)
- * is what was put in and did not come out: nothing acknowledged is lost, nothing that came out is back, and nothing is
- * there that nobody put in. An element whose `dequeue` ended `info`, naming it, may be there or not. O(n).
+ * Checks that a queue ends with exactly the elements that went in and did not come out. Uses the final reads of the children
+ * of `path`, each named by its element and a number. No acknowledged element is lost, no dequeued element is back, and no
+ * element appears that was never enqueued. An element named by a `dequeue` that ended `info` may or may not remain. O(n).
  */
 export function checkQueueRemains(events: readonly Event[], path: string): Verdict {
   const promise = new PromiseCheck("queue-remains");
@@ -42,11 +42,11 @@ export function checkQueueRemains(events: readonly Event[], path: string): Verdi
 }
 
 /**
- * The events of a queue, with what became of operations that were not answered, as far as the final lists show. One took
- * effect at a time that is not known if its element is seen, or is gone, and could not otherwise: it ends at the
- * history's end. One that took no effect is left out. A search for an order need not guess any more.
+ * The events of a queue, with unanswered operations resolved as far as the final lists allow. An operation took effect if
+ * nothing else explains why its element is present or gone. Its time is unknown, so it ends at the end of the history. An
+ * operation that had no effect is left out. The search for an order then need not guess.
  *
- * Each event comes with the one that it was made of.
+ * Each event is paired with its original.
  */
 export function resolvedQueue(
   events: readonly Event[],
@@ -73,7 +73,7 @@ export function resolvedQueue(
     late.push({ event: { ...own, type: "ok", value, time }, origin });
   };
   const time = events.at(-1)?.time ?? 0;
-  /** Of several who may have taken an element one has. */
+  /** If several operations may have taken an element, only one did. */
   const takenBy = new Set<string>();
   const put = new Set(
     operations.flatMap(({ f, invocation, completion }) =>
@@ -102,7 +102,7 @@ export function resolvedQueue(
   return [...own.map((event) => ({ event: renamed.get(event) ?? event, origin: event })), ...late];
 }
 
-/** The final reads of the children of a path that were answered. */
+/** The answered final reads of a path's children. */
 function finalLists(
   events: readonly Event[],
   path: string,

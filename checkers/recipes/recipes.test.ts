@@ -41,7 +41,7 @@ describe("leadership", () => {
     expect(outcome(verdicts, "leader-was-lowest")).toBe("violated");
   });
 
-  test("a leader that had not seen its predecessor go is found", () => {
+  test("a leader that had not seen its predecessor leave is found", () => {
     const r = election();
     const one = r.create(1, `${candidatesPath}/a-candidate-`, "ephemeral-sequential");
     const two = r.create(2, `${candidatesPath}/b-candidate-`, "ephemeral-sequential");
@@ -57,7 +57,7 @@ describe("leadership", () => {
     expect(outcome(checkLeadership(r.builder.events), "fencing-tokens")).toBe("violated");
   });
 
-  test("a token list that falls, and one of nobody, are found", () => {
+  test("a token list that decreases, and a token of no candidate, are found", () => {
     for (const data of ["9 8", "999", "x"]) {
       const r = election();
       r.act(1, { op: "setData", path: guardPath, data, version: -1 });
@@ -142,7 +142,7 @@ describe("locks", () => {
     );
   });
 
-  test("a lock that was lost is held until then only", () => {
+  test("a lock is held only until it is lost", () => {
     const two = (lost: boolean): Verdict[] => {
       const builder = new HistoryBuilder().invoke("a", "acquire").ok("a");
       if (lost) builder.add({ process: "a", type: "info", f: "lost", value: null });
@@ -170,7 +170,7 @@ describe("queues, ids, barriers, membership", () => {
     expect(outcome(checkQueue(queueOf(2, 1)), "queue-order")).toBe("violated");
   });
 
-  test("a queue that was drained has given out every element", () => {
+  test("a queue that was drained has returned every element", () => {
     const drained = (...lists: Json[]): Verdict[] => {
       const builder = new HistoryBuilder();
       for (const value of [1, 2]) builder.invoke(0, "enqueue", value).ok(0);
@@ -185,7 +185,7 @@ describe("queues, ids, barriers, membership", () => {
     expect(outcomes(drained([2, 1]))).toEqual(["holds", "violated"]);
   });
 
-  test("two who drain a queue at once may share its elements", () => {
+  test("two clients that drain a queue at once may share its elements", () => {
     const shared = (one: Json, other: Json): string => {
       const builder = new HistoryBuilder();
       for (const value of [1, 2, 3]) builder.invoke(0, "enqueue", value).ok(0);
@@ -196,7 +196,7 @@ describe("queues, ids, barriers, membership", () => {
     expect(shared([3, 1], [2])).toBe("violated");
   });
 
-  test("ids are unique, and increase where that is asked for", () => {
+  test("ids are unique, and increase if that is required", () => {
     const ids = (...values: Json[]): Event[] => {
       const builder = new HistoryBuilder();
       for (const value of values) builder.invoke(0, "generate").ok(0, value);
@@ -210,7 +210,7 @@ describe("queues, ids, barriers, membership", () => {
     );
   });
 
-  test("nobody is through a barrier before all are there", () => {
+  test("nobody passes a barrier before all have arrived", () => {
     const barrier = (early: boolean): Event[] => {
       const value = { barrier: "b", size: 2 };
       const builder = new HistoryBuilder().invoke(0, "enter", value);
@@ -239,14 +239,14 @@ describe("queues, ids, barriers, membership", () => {
     };
     const list = (builder: HistoryBuilder, process: number, ...names: Json[]): HistoryBuilder =>
       builder.invoke(process, "members").ok(process, names);
-    // To the session itself.
+    // Known to the session itself.
     expect(members((b) => list(b.invoke(0, "leave", "a").ok(0), 0, "a"))).toBe("violated");
-    // To one that sees who joined after that.
+    // Known to a session that sees a member that joined later.
     const later = (b: HistoryBuilder): HistoryBuilder =>
       b.invoke(0, "leave", "a").ok(0).invoke(0, "join", "b").ok(0);
     expect(members((b) => list(later(b), 1, "a", "b"))).toBe("violated");
     expect(members((b) => list(later(b), 1, "a"))).toBe("holds");
-    // To one that saw it going.
+    // Known to a session that saw it leave.
     expect(members((b) => list(list(list(b, 1, "a"), 1), 1, "a"))).toBe("violated");
     expect(members((b) => list(list(b, 1, "a"), 1))).toBe("holds");
   });
@@ -273,7 +273,7 @@ describe("queues, ids, barriers, membership", () => {
     expect(enter(both.info(0))).toBe("unknown");
   });
 
-  test("Jepsen's independent keys are judged each by itself", () => {
+  test("Jepsen's independent keys are judged separately", () => {
     const { events } = new HistoryBuilder()
       .invoke(0, "enqueue", ["x", 1])
       .ok(0)
@@ -288,14 +288,14 @@ describe("queues, ids, barriers, membership", () => {
     expect(check?.(events)[0]?.detail).toMatch(/^key "x" of 2: 2 came out of the queue/);
   });
 
-  test("a recipe is judged beside the calls of ZooKeeper that it consists of", () => {
+  test("a recipe is judged alongside the ZooKeeper calls that it consists of", () => {
     const builder = new HistoryBuilder().invoke(0, "acquire").ok(0);
     builder.add({ process: 1, type: "invoke", f: "create", value: null, session: "0x1" });
     const [verdict] = namedChecks.find(({ name }) => name === "lock")?.check(builder.events) ?? [];
     expect(verdict).toMatchObject({ verdict: "holds", counts: { "calls of ZooKeeper not judged": 1 } });
   });
 
-  test.each(recipes)("$name says nothing of a history without answers", ({ name, check }) => {
+  test.each(recipes)("$name says nothing about a history without answers", ({ name, check }) => {
     const calls: { readonly [name: string]: string } = {
       lock: "acquire",
       "recipe-queue": "enqueue",
@@ -307,7 +307,7 @@ describe("queues, ids, barriers, membership", () => {
       expect([verdict, detail]).toEqual(["unknown", "no operation was answered, so nothing was tested"]);
   });
 
-  test("what was refused is not in a queue, and no id is none that repeats", () => {
+  test("a refused element is not in a queue, and null does not count as a repeated id", () => {
     const builder = new HistoryBuilder()
       .invoke(0, "enqueue", 1)
       .ok(0, false)

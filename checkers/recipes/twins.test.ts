@@ -18,14 +18,14 @@ import { checkLocks } from "./locks.ts";
 import { checkMembership } from "./membership.ts";
 
 /*
- * The recipes' checkers beside slow twins: the definitions, tried out on small histories. Each comparison counts both
- * outcomes, so that none of them agrees for want of cases.
+ * Compares the recipes' checkers with slow twins, which apply the definitions by brute force to small histories. Each
+ * comparison counts both outcomes, so that none passes vacuously.
  */
 class Tally {
   holds = 0;
   violated = 0;
 
-  /** Notes an outcome of both and expects them to be one. */
+  /** Records the outcomes of both and expects them to be equal. */
   compare(fast: string, slow: boolean): void {
     expect(fast === "violated" ? "violated" : "holds").toBe(slow ? "holds" : "violated");
     if (slow) this.holds++;
@@ -69,8 +69,8 @@ describe("locks", () => {
     .map(([process, f, value, ends]): ScriptedCall => ({ process, f, value, ends, answer: undefined }));
 
   /**
-   * The history as one of owned locks: releases that failed, or of what the caller does not hold, are none, and one that
-   * was not answered may as well have been answered (what it gave back counts as lost).
+   * The history as one of owned locks. Releases that failed, or of locks that the caller does not hold, are dropped. An
+   * unanswered release is treated as answered, because its lock counts as lost.
    */
   function asOwned(events: readonly Event[]): Event[] {
     const held: string[] = [];
@@ -98,7 +98,7 @@ describe("locks", () => {
       }));
   }
 
-  test("who certainly holds takes turns if and only if there is an order of all turns", () => {
+  test("certain holds do not overlap if and only if there is an order of all turns", () => {
     const tally = new Tally();
     fc.assert(
       fc.property(histories(moves, 9), (events) => {
@@ -119,7 +119,7 @@ describe("barriers", () => {
       return { process, f, value: { barrier: "b", size: 2 }, ends, answer: undefined };
     });
 
-  /** Whether the operations can be dealt out to rounds: each through which somebody came has two, all there in time. */
+  /** True if the operations can be assigned to rounds. Each round that somebody passed needs two, both on time. */
   function hasRounds(operations: readonly Operation[]): boolean {
     const deal = (at: number, rounds: readonly (readonly Operation[])[]): boolean => {
       const operation = operations[at];
@@ -140,13 +140,13 @@ describe("barriers", () => {
     return round.length === 2 && round.every(({ invocation }) => invocation.index < through);
   }
 
-  test.each(["enter", "leave"] as const)("%s: the sweep agrees with dealing out all rounds", (f) => {
+  test.each(["enter", "leave"] as const)("%s: the sweep agrees with trying all possible rounds", (f) => {
     const tally = new Tally();
     fc.assert(
       fc.property(histories(moves(f), 9), (events) => {
         const operations = pairOperations(events).filter(({ completion }) => completion?.type !== "fail");
         const fast = outcome(checkBarriers(events), "double-barrier");
-        // Whose operation was not answered may be who comes back as another process.
+        // A client whose operation was not answered may come back as another process.
         const isDoubted =
           fast === "unknown" && operations.some(({ completion }) => completion?.type !== "ok");
         tally.compare(isDoubted ? "violated" : fast, hasRounds(operations));
@@ -180,7 +180,7 @@ describe("queues", () => {
     },
   };
 
-  /** The same, but empty where it was found empty last, and all dequeues answered. */
+  /** The same, but the bag must be empty when it was last found empty, and all dequeues are answered. */
   function losesSome(events: readonly Event[]): boolean {
     const operations = pairOperations(events).filter(({ completion }) => completion?.type !== "fail");
     const dequeues = operations.filter(({ f }) => f === "dequeue");
@@ -196,7 +196,7 @@ describe("queues", () => {
     });
   }
 
-  test("elements come out as out of a bag, and none is lost", () => {
+  test("elements come out as from a bag, and none is lost", () => {
     const tally = new Tally();
     fc.assert(
       fc.property(histories(moves, 8), (events) => {
@@ -272,9 +272,10 @@ describe("membership", () => {
     });
 
   /**
-   * Whether the lists can be explained: by an order of the joins and leaves that fits real time, with any subset of the
-   * unanswered ones, and for each list the state after some of them: none that were begun later, at least what its
-   * session had written or seen before. Members may go by themselves at any time, but not come back.
+   * True if some order of the joins and leaves explains the lists. The order must fit real time, and may include any subset
+   * of the unanswered operations. Each list shows the state after a prefix of it. That prefix has no operation that began
+   * later, and has everything that the session had written or seen. Members may disappear at any time, but cannot come back
+   * by themselves.
    */
   function isExplainable(events: readonly Event[]): boolean {
     const operations = pairOperations(events).filter(({ completion }) => completion?.type !== "fail");
@@ -325,7 +326,7 @@ describe("membership", () => {
         f === "join" ? standing.set(invocation.value, at) : standing.delete(invocation.value),
       );
       if (!listed.every((name) => standing.has(name) && !gone.has(standing.get(name) as number))) continue;
-      // Whoever is not listed and stood before is over, up to this join.
+      // A member that joined earlier and is not listed is gone, up to this join.
       const over = new Set(gone);
       seen.forEach(({ f, invocation }, at) => {
         if (f === "join" && !listed.includes(invocation.value)) over.add(at);
@@ -335,7 +336,7 @@ describe("membership", () => {
     return false;
   }
 
-  test("no list is blamed that some order of joins and leaves explains, and hardly another is let pass", () => {
+  test("blames no list that some order of joins and leaves explains, and accepts hardly any other", () => {
     let [explained, found, missed] = [0, 0, 0];
     fc.assert(
       fc.property(histories(moves, 8), (events) => {
@@ -352,7 +353,7 @@ describe("membership", () => {
     expect(missed).toBeLessThan(found / 100);
   });
 
-  test("with zxids, lists are compared with the state at their own", () => {
+  test("with zxids, lists are compared with the state at their own zxid", () => {
     interface Write {
       readonly f: "join" | "leave";
       readonly name: string;

@@ -28,14 +28,14 @@ describe("what sessions prove", () => {
     return checkLocks(builder.events);
   }
 
-  test("who holds a lock after the last sign of life of its session is a zombie", () => {
+  test("a client that holds a lock after its session's last sign of life is a zombie", () => {
     expect(outcome(taken(true), "mutual-exclusion")).toBe("violated");
     const verdicts = taken(false);
     expect(outcome(verdicts, "mutual-exclusion")).toBe("holds");
     expect(verdicts[0]?.counts?.["held beyond the last sign of life"]).toBe(2);
   });
 
-  test("who is late to leave a barrier counts if its session was still alive", () => {
+  test("a client that is late to leave a barrier counts if its session was still alive", () => {
     const left = (lives: boolean): Verdict[] => {
       const r = new ElectionRecorder();
       r.create(0, "/a");
@@ -48,7 +48,7 @@ describe("what sessions prove", () => {
     expect(outcome(left(false), "double-barrier")).toBe("holds");
   });
 
-  test("a guarded token that falls is found, and a change under a lock for reading", () => {
+  test("a guarded token that decreases is found, and so is a change under a read lock", () => {
     const guard = "/l-guard";
     const history = (tokens: readonly number[], writes: boolean): readonly Event[] => {
       const r = new ElectionRecorder();
@@ -85,7 +85,7 @@ describe("what sessions prove", () => {
     expect(outcome([checkProgress([])], "progress")).toBe("vacuous");
   });
 
-  test("who was begun late, or meets a busy machine, may only be slow", () => {
+  test("an operation that began late, or ran on a busy machine, may only be slow", () => {
     const left = (invokedMs: number, hindrance?: string): Verdict[] => {
       const builder = new HistoryBuilder().add(settlingDraft("settling"));
       builder.at(invokedMs * 1e6).invoke("client-0", "dequeue");
@@ -114,7 +114,7 @@ describe("what sessions prove", () => {
 describe("the end of groups and configurations", () => {
   const settling = settlingDraft("settling");
 
-  test("a final list shows who is there, and nobody who was gone before", () => {
+  test("a final list shows the current members, and none that had gone", () => {
     const listed = (list: Json, before: "stays" | "leaves" | "gone", hindrance?: string): Verdict[] => {
       const builder = new HistoryBuilder().invoke("client-0", "join", "a").ok("client-0");
       if (before === "leaves") builder.invoke("client-0", "leave", "a").ok("client-0");
@@ -132,7 +132,7 @@ describe("the end of groups and configurations", () => {
     expect(outcome(listed(["a"], "gone", "the Docker host is too busy"), "final-members")).toBe("unknown");
   });
 
-  test("a configuration that was not written, that runs back, or that is not the last, is found", () => {
+  test("a configuration that was not written, that goes backwards, or that is not the last, is found", () => {
     const seen = (version: number, number: number, last = 1): string[] => {
       const builder = new HistoryBuilder();
       for (const written of [0, 1]) builder.invoke("client-0", "write", written).ok("client-0");

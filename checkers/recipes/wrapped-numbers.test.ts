@@ -7,7 +7,7 @@ import { checkLeadership } from "./leadership.ts";
 
 /*
  * After 2147483647 the number of a sequential node is -2147483648 (model/sequential/znodes/counters.ts): the order of
- * candidates, elements and ids goes on there.
+ * candidates, elements and ids continues across the wrap.
  */
 
 test("candidates and elements stay in their order", () => {
@@ -20,7 +20,7 @@ test("candidates and elements stay in their order", () => {
   ]);
 });
 
-test("the next candidate is no lower one", () => {
+test("the next candidate does not count as a lower one", () => {
   const history = new SmallHistory();
   const requested = `${candidatesPath}/n-`;
   ["2147483647", "-2147483648"].forEach((number, i) => {

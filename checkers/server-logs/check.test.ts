@@ -24,7 +24,7 @@ async function outcomesOn(log: string, options: Partial<ServerLogOptions> = {}):
 const started = (release: string): string =>
   `2026-12-18 03:51:20,000 [myid:3] - INFO  [main:o.a.z.Environment@98] - Server environment:zookeeper.version=${release}-6ad6d364c7c0bcf0de452d54ebefa3058098ab56, built on 2024-02-12 22:16 UTC\n`;
 
-/** Of server-3 of a run of 3.8.4 under faults. */
+/** From server-3 in a run of 3.8.4 under faults. */
 const nullPointers = `2026-12-18 03:51:28,389 [myid:] - INFO  [QuorumPeer[myid=3](plain=0.0.0.0:2181)(secure=disabled):o.a.z.s.q.Learner@565] - Getting a diff from the leader 0x50000026f
 2026-12-18 03:51:29,023 [myid:] - WARN  [QuorumPeer[myid=3](plain=0.0.0.0:2181)(secure=disabled):o.a.z.s.q.Follower@128] - Exception when following the leader
 java.lang.NullPointerException: Cannot read field "hdr" because "pif" is null
@@ -44,7 +44,7 @@ const consequences = `2026-12-18 03:51:34,219 [myid:3] - ERROR [main:o.a.z.s.p.F
 , actual digest is 17942630927, 
 `;
 
-/** Of server-1 of a run of 3.9.5 whose disk was full. */
+/** From server-1 in a run of 3.9.5 whose disk was full. */
 const sessionInShutdown = `2026-12-23 13:47:12,166 [CommitProcessor:1] WARN org.apache.zookeeper.server.ZooKeeperServer - Failed to register with JMX
 java.lang.NullPointerException: Cannot read field "jmxServerBean" because "this.zkServer" is null
 	at org.apache.zookeeper.server.ServerCnxnFactory.registerConnection(ServerCnxnFactory.java:220)
@@ -53,7 +53,7 @@ java.lang.NullPointerException: Cannot read field "jmxServerBean" because "this.
 `;
 
 describe("defects that a server's log shows", () => {
-  test("exceptions of ZOOKEEPER-4394 and 4712 have verdicts of their own, and their consequences are no third", async () => {
+  test("exceptions of ZOOKEEPER-4394 and 4712 have verdicts of their own, and their consequences do not", async () => {
     expect(await outcomesOn(started("3.8.4") + nullPointers + consequences)).toEqual([
       "ZOOKEEPER-4394 known-defect",
       "ZOOKEEPER-4712 known-defect",
@@ -82,7 +82,7 @@ describe("defects that a server's log shows", () => {
     expect(only?.detail).toContain("known from ZOOKEEPER-4394, which 3.9.5 does not have");
   });
 
-  test("consequences alone are a known defect where the release has one that fits, and unknown elsewhere", async () => {
+  test("consequences alone are a known defect if the release has one that fits, and unknown otherwise", async () => {
     const synchronizedAndLeads = `2026-12-18 03:51:21,000 [x] INFO Learner - Getting a diff from the leader 0x5
 2026-12-18 03:51:22,000 [x] INFO Leader - Have quorum of supporters, sids: [[1, 3]]; starting up and setting last processed zxid: 0x200000000
 `;
@@ -120,7 +120,7 @@ describe("defects that a server's log shows", () => {
       "ZOOKEEPER-4685",
       "NEWLEADER ACK from sid: 2 is from a different epoch - current 0x700000000 received 0x600000031",
     ],
-  ])("%s is known by: %s", async (issue, text) => {
+  ])("%s is recognised by: %s", async (issue, text) => {
     const isException = text.startsWith("java.");
     const line = `2026-12-18 03:51:29,023 [main] ERROR org.apache.zookeeper.server.X - ${isException ? `Unexpected exception, exiting abnormally\n${text}` : text}`;
     const exit =
@@ -128,7 +128,7 @@ describe("defects that a server's log shows", () => {
     expect(await outcomesOn(`${line}\n${exit}\n`)).toEqual([`${issue} known-defect`, "server-logs holds"]);
   });
 
-  test("a defect that was seen elsewhere, too, is told once", async () => {
+  test("a defect that was also seen elsewhere is reported once", async () => {
     const path = join(folder, "repaired.log");
     const line = "Committed proposal cached out of order: 0x3 is not the next proposal of 0x1";
     writeFileSync(path, `2026-12-18 03:51:29,023 [main] ERROR ZKDatabase - ${line}\n`);
@@ -142,7 +142,7 @@ describe("defects that a server's log shows", () => {
     });
   });
 
-  test("a server that goes on with a snapshot of what it was to truncate shows ZOOKEEPER-1549", async () => {
+  test("a server that continues from a snapshot of what it had to truncate shows ZOOKEEPER-1549", async () => {
     const log = (snapshot: string, between = ""): string =>
       `2026-11-28 17:08:10,622 [x] INFO Learner - Truncating log to get in sync with the leader 0x1000018d0
 ${between}2026-11-28 17:08:10,700 [x] INFO FileSnap - Reading snapshot /data/version-2/snapshot.${snapshot}\n`;
@@ -155,7 +155,7 @@ ${between}2026-11-28 17:08:10,700 [x] INFO FileSnap - Reading snapshot /data/ver
   });
 });
 
-test("a follower that refuses a client for what its DIFF brought shows ZOOKEEPER-3023, where its release has it", async () => {
+test("a follower that refuses a client for what its DIFF brought shows ZOOKEEPER-3023, if its release has it", async () => {
   const log = (release: string, own: string): string =>
     [
       `Server environment:zookeeper.version=${release}-0, built on 2024-01-01`,
@@ -212,7 +212,7 @@ describe("other errors", () => {
     expect(only).toMatchObject({ name: "server-logs", verdict: "holds", counts: { shutdown: 1 } });
   });
 
-  test("a transaction that comes again after a snapshot with it has another digest, and later ones must not", async () => {
+  test("a transaction that repeats after a snapshot with it may have another digest, but later ones may not", async () => {
     const log = (zxid: number): string =>
       `2026-12-23 14:29:12,770 [x] INFO Learner - Getting a snapshot from leader 0x20000003b
 2026-12-23 14:29:12,793 [x] WARN DataTree - Message:Digests are not matching. Value is Zxid. Value:${zxid}
@@ -242,7 +242,7 @@ describe("other errors", () => {
     expect(await outcomesOn(log, since(began + 1000))).toEqual(["server-logs unknown"]);
   });
 
-  test("an exception that another thread's line has torn from its own is judged all the same", async () => {
+  test("an exception is judged even if another thread's line separates it from its own", async () => {
     const log = `2026-12-18 03:51:29,023 [a] ERROR X - Severe unrecoverable error, from thread : a
 2026-12-18 03:51:29,023 [b] INFO Y - Peer state changed: looking
 java.lang.IllegalStateException: torn
@@ -252,13 +252,13 @@ java.lang.IllegalStateException: torn
     expect(only?.detail).toContain("java.lang.IllegalStateException: torn");
   });
 
-  test("no log is no verdict on errors", async () => {
+  test("without a log there is no verdict on errors", async () => {
     expect(judgeServerLogs([]).verdicts).toEqual([
       expect.objectContaining({ name: "server-logs", verdict: "holds", vacuous: true }),
     ]);
   });
 
-  test("different errors are bounded, and none is dropped in silence", async () => {
+  test("distinct errors are bounded, and none is dropped silently", async () => {
     const letters = "abcdefghijklmnopqrstuvwxyz";
     const log = Array.from({ length: 150 }, (_, i) =>
       exception(`java.lang.IllegalStateException: ${letters[i % 26]}${letters[Math.floor(i / 26)]}`),
@@ -268,7 +268,7 @@ java.lang.IllegalStateException: torn
   });
 });
 
-describe("patterns of a user", () => {
+describe("a user's patterns", () => {
   const log = "2026-12-18 03:51:29,023 [x] WARN FileTxnLog - fsync-ing the write ahead log took 2000ms\n";
 
   test("have the outcome that they ask for, and say so", async () => {
@@ -283,7 +283,7 @@ describe("patterns of a user", () => {
     });
   });
 
-  test("go before the project's own", async () => {
+  test("take precedence over the built-in ones", async () => {
     const patterns = [{ pattern: /SendAckRequestProcessor/, verdict: "holds" }] as const;
     expect(await outcomesOn(nullPointers, { patterns })).toEqual([
       "ZOOKEEPER-4394 known-defect",

@@ -9,21 +9,21 @@ import type { ServerEventKind } from "./server-events.ts";
 export interface ServerLogContext {
   /** Defects that were seen elsewhere: on disks, or when a server was repaired. */
   readonly seen?: readonly SeenDefect[];
-  /** True where it is known from elsewhere that a disk was full or failed. */
+  /** True if it is known from elsewhere that a disk was full or failed. */
   readonly disksFailed?: boolean;
-  /** Writes a moment for people: "at 12.3 s". By default date and time. */
+  /** Formats a time for people: "at 12.3 s". By default date and time. */
   readonly when?: (timeMs: number) => string;
 }
 
-/** What servers' logs came to. */
+/** The results of checking the servers' logs. */
 export interface JudgedServerLogs {
-  /** One for each known defect that was seen, named by its issue, and one on all other errors. */
+  /** One for each known defect that was seen, named by its issue, and one for all other errors. */
   readonly verdicts: readonly Verdict[];
   /** For `likelyIssues`: what may explain that another property is violated. */
   readonly findings: Findings;
 }
 
-/** Errors that a sentence quotes; the evidence has them all. */
+/** The number of errors that a sentence quotes. The evidence has all of them. */
 const quotedMax = 3;
 
 interface Found extends Complaint {
@@ -35,7 +35,7 @@ export function judgeServerLogs(
   logs: readonly ReadServerLog[],
   { seen: given = [], disksFailed = false, when = dateAndTime }: ServerLogContext = {},
 ): JudgedServerLogs {
-  // What was seen elsewhere says more than the log's line on the same.
+  // A finding from elsewhere says more than the log line about the same defect.
   const isTold = ({ server, issue }: Found): boolean =>
     given.some((each) => each.server === server && each.issue === issue);
   const found = logs.flatMap(foundIn).filter((each) => !isTold(each));
@@ -47,7 +47,7 @@ export function judgeServerLogs(
     servers: new Map(logs.map(({ server, events }) => [server, events])),
     disksFailed: disksFailed || logs.some(({ ordinary }) => ordinary.has("disk")),
   };
-  // Several defects have the same consequences. Which of them it was follows from what else is known.
+  // Several defects have the same consequences. Other evidence determines which one it was.
   const [likely] = likelyIssues("data", findings);
   const named = found.map((each) =>
     each.verdict === undefined && likely !== undefined ? { ...each, issue: likely.issue } : each,
@@ -72,7 +72,7 @@ export function judgeServerLogs(
   };
 }
 
-/** A defect that the server's release does not have was not seen, whatever looks like it. */
+/** Ignore a defect that the server's release does not have, even if the symptoms match. */
 function foundIn({ server, complaints, releases }: ReadServerLog): readonly Found[] {
   return complaints.map((complaint) => {
     const issue = issueNamed(complaint.issue ?? "");
@@ -84,7 +84,7 @@ function foundIn({ server, complaints, releases }: ReadServerLog): readonly Foun
   });
 }
 
-/** Defects that two entries show together, neither of them an error. */
+/** Defects that two entries show together, although neither is an error. */
 const eventsOfDefects: readonly (KnownIssue & { readonly kind: ServerEventKind })[] = [
   {
     ...knownIssue(1549),

@@ -4,13 +4,13 @@ import { everyday, ordinaryCause, type Cause } from "./ordinary.ts";
 import type { LogPattern } from "./patterns.ts";
 import { signatures } from "./signatures.ts";
 
-/** Something in a server's log that is no ordinary error. Equal ones are counted together. */
+/** Something in a server's log that is not an ordinary error. Equal ones are counted together. */
 export interface Complaint {
   /** `undefined` for a consequence that several known defects have: the verdict depends on the release and on what else is known. */
   readonly verdict: Exclude<Outcome, "holds"> | undefined;
-  /** "ZOOKEEPER-4394"; undefined where no defect is known by it alone. */
+  /** "ZOOKEEPER-4394"; undefined if the complaint alone does not identify a defect. */
   readonly issue: string | undefined;
-  /** What the server did, in one sentence; of an error that nobody has described, its text. */
+  /** What the server did, in one sentence. For an error without a description, the error's text. */
   readonly summary: string;
   /** The first of them as the server wrote it, on one line. */
   readonly text: string;
@@ -19,13 +19,13 @@ export interface Complaint {
   readonly timeMs: number | undefined;
 }
 
-/** Whether a fault explains an error with this cause at that time, in ms as the log tells it. */
+/** Whether a fault explains an error with this cause at that time, in ms on the log's clock. */
 export type Explains = (cause: Cause, timeMs: number | undefined) => boolean;
 
-/** Different complaints that are kept of a server. */
+/** The number of distinct complaints that are kept for a server. */
 const complaintsMax = 100;
 const textCharactersMax = 300;
-/** A process says why it ends right before it says that it ends; an exception may stand between. */
+/** A process logs why it exits just before it logs that it exits. An exception may come in between. */
 const reasonLinesMax = 60;
 
 type Kind = Pick<Complaint, "verdict" | "issue" | "summary">;
@@ -39,7 +39,7 @@ const unlisted: Kind = {
 const announcement =
   /^(Unexpected|Exception|Error|Failed|Unable|Interrupted|Couldn't|Could not|Severe unrecoverable error)\b/;
 
-/** Of Java itself, past the logger. */
+/** Printed by Java itself, bypassing the logger. */
 const endOfProcess =
   /^# A fatal error has been detected by the Java Runtime Environment|^Terminating due to java\.lang\./;
 
@@ -67,7 +67,7 @@ export class Complaints {
     return [...this.#found.values()];
   }
 
-  /** Errors that are no complaints, by their cause. */
+  /** Errors that are not complaints, by their cause. */
   get ordinary(): ReadonlyMap<Cause, number> {
     return this.#ordinary;
   }
@@ -84,7 +84,7 @@ export class Complaints {
     }
   }
 
-  /** A leader that serves sends transactions again that its snapshot has. Their digests are of the tree before. */
+  /** A serving leader resends transactions that its snapshot already contains. Their digests describe the earlier tree. */
   #isRepeated(message: string): boolean {
     const [, value, zxid = value] = otherDigest.exec(message) ?? [];
     return zxid !== undefined && Number(zxid) <= this.#snapshotEnd;
@@ -134,7 +134,7 @@ export class Complaints {
   }
 
   #add(what: Kind, text: string, { line, timeMs }: LogEntry): void {
-    // The same error names other zxids, addresses and threads each time.
+    // The same error names different zxids, addresses and threads each time.
     const own = `${what.issue ?? ""} ${what.summary.replaceAll(/(0x)?[0-9a-f]*\d[0-9a-f]*/g, "N")}`;
     const isListed = this.#found.has(own) || this.#found.size < complaintsMax;
     const [key, kind] = isListed ? [own, what] : ["", unlisted];

@@ -1,23 +1,23 @@
-/** An exception as Java prints it, cut to what tells where it comes from. */
+/** An exception as Java prints it, reduced to the parts that show its origin. */
 export interface LoggedException {
   /** Its first line: "java.io.IOException: No space left on device". */
   readonly what: string;
-  /** The innermost frames of ZooKeeper, without lines of code: "Learner.syncWithLeader". */
+  /** The innermost frames of ZooKeeper, without line numbers: "Learner.syncWithLeader". */
   readonly frames: readonly string[];
   /** First lines of its causes, the outermost first. */
   readonly causes: readonly string[];
 }
 
-/** What a server logged at one moment: a line of its own, and what stands below it until the next. */
+/** One log entry: its first line, and the lines below it up to the next entry. */
 export interface LogEntry {
   /** Number of its first line, from 1. */
   readonly line: number;
-  /** ms since 1970; undefined before the first time that the log tells. */
+  /** ms since 1970; undefined before the log's first timestamp. */
   readonly timeMs: number | undefined;
   readonly level: LogLevel | undefined;
-  /** The line as it stands in the file. */
+  /** The line as it appears in the file. */
   readonly text: string;
-  /** Without time, thread and class; of what a server writes past its logger, the line as it is. */
+  /** The line without time, thread and class. Output that bypasses the logger is unchanged. */
   readonly message: string;
   /**
    * Exceptions below the line. A logger that prints a line and its exception separately lets lines of other threads come
@@ -34,24 +34,27 @@ const exceptionsMax = 8;
 const framesMax = 4;
 const causesMax = 4;
 
-/** Lines that the message of an exception may go on for before its frames. */
+/** The number of lines that an exception's message may span before its frames. */
 const messageLinesMax = 3;
 
 /** `docker compose logs` writes the container's name before each line. */
 const containerPrefix = /^[\w.-]+ *\| /;
 /** Containers' clocks show UTC. */
 const timeAtStart = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)[,.](\d{3})/;
-/** Of log4j and logback as ZooKeeper sets them up: `[myid:1] - WARN  [thread:class@line] - message`. */
+/** The layout of log4j and logback as ZooKeeper sets them up: `[myid:1] - WARN  [thread:class@line] - message`. */
 const withPlace = /^\s*\[myid:[^\]]*\] - ([A-Z]+) +\[.*?:[\w.$]+@(?:\d+|\?)\] - (.*)$/;
-/** Of slf4j's simple logger: `[thread] WARN class - message`. Any other layout that has a level and a dash is read alike. */
+/**
+ * The layout of slf4j's simple logger: `[thread] WARN class - message`. Any other layout that has a level and a dash is read
+ * the same way.
+ */
 const withLevel = new RegExp(String.raw`^.*?\b(${levels.join("|")})\b.*? - (.*)$`);
 
 const exceptionLine =
   /^(?:Exception in thread "[^"]*" )?((?:[a-z][\w$]*\.)+[\w$]*(?:Exception|Error|Throwable)\b(?:: .*)?)$/;
-/** With the module before the class, as Java prints it from 9 on. */
+/** With the module before the class, as Java prints it since Java 9. */
 const frameLine = /^\s+at (?:\S+\/)?([\w$.]+)\.([\w$]+)\.([\w$<>]+)\(/;
 
-/** Puts the lines of a server's log together to entries. Gives out each when the next begins, and the last at the end. */
+/** Groups the lines of a server's log into entries. Emits each entry when the next begins, and the last at the end. */
 export class LogEntries {
   readonly #take: (entry: LogEntry) => void;
   #line = 0;
@@ -62,7 +65,7 @@ export class LogEntries {
     this.#take = take;
   }
 
-  /** Of the last line that told one. */
+  /** The time of the last line that had one. */
   get timeMs(): number | undefined {
     return this.#timeMs;
   }
@@ -106,7 +109,7 @@ function headOf(rest: string): Head {
   return { level: levels.find((each) => each === level), message: message ?? rest.trim() };
 }
 
-/** An entry while its lines come in. */
+/** An entry whose lines are still being read. */
 class Draft {
   readonly entry: LogEntry;
   readonly #exceptions: Exception[] = [];

@@ -1,6 +1,6 @@
 /**
- * Why an error in a server's log need be no defect of the server. Connections break whenever a server starts, stops or is
- * slow, and a server that stops interrupts its threads; the other causes come from outside.
+ * Causes of logged errors that are not defects of the server. Connections break whenever a server starts, stops or is slow,
+ * and a server that stops interrupts its threads; the other causes come from outside.
  */
 export const causes = [
   "connections",
@@ -66,7 +66,7 @@ const table: readonly Ordinary[] = [
       /^java\.io\.IOException: (ZooKeeperServer not running|Connection |Failed connect to |Broken pipe|Unreasonable length|Len error)/,
   },
   {
-    // A leader and a learner find out that they do not fit together, and look for a leader again.
+    // A leader and a learner find that they are incompatible, and look for a leader again.
     cause: "elections",
     pattern:
       /^java\.io\.IOException: (Follower is ahead of the leader|Leaders epoch, |Error: Epoch of leader is lower)/,

@@ -6,13 +6,13 @@ import type { Cause } from "./ordinary.ts";
 import type { LogPattern } from "./patterns.ts";
 import { EmbeddedEvents, ZookeeperEvents, type ServerEvent } from "./server-events.ts";
 
-/** What the log of one server tells. */
+/** What the log of one server shows. */
 export interface ReadServerLog {
   readonly server: string;
-  /** Releases that it ran, such as "3.9.5", as far as the log tells. */
+  /** Releases that it ran, such as "3.9.5", as far as the log shows. */
   readonly releases: readonly string[];
   readonly events: readonly ServerEvent[];
-  /** Signs of defects, and errors that nothing explains. Empty of embedded servers, which log no errors. */
+  /** Signs of defects, and errors that nothing explains. Empty for embedded servers, which log no errors. */
   readonly complaints: readonly Complaint[];
   /** How many errors had an ordinary cause. */
   readonly ordinary: ReadonlyMap<Cause, number>;
@@ -28,7 +28,7 @@ export interface ServerLogOptions {
   readonly patterns?: readonly LogPattern[];
 }
 
-/** Reads a server's log, line by line. Undefined where there is no such file, or no line in it begins with a time. */
+/** Reads a server's log, line by line. Undefined if there is no such file, or no line in it begins with a time. */
 export async function readServerLog(
   path: string,
   options: ServerLogOptions,

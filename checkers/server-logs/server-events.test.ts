@@ -14,7 +14,7 @@ async function kindsIn(log: string, kind: "embedded" | "zookeeper" = "zookeeper"
   return (await readServerLog(path, { server: "server-1", kind }))?.events.map((event) => event.kind);
 }
 
-/** Lines of real servers, of each release those that matter with some of what stands between them. */
+/** Lines from real servers: the relevant ones of each release, with some of the lines in between. */
 const logs = {
   "3.4.14": `2026-11-28 14:53:41,836 [myid:2] - INFO  [main:QuorumPeerMain@130] - Starting quorum peer
 2026-11-28 14:53:42,069 [myid:2] - INFO  [QuorumPeer[myid=2]/0.0.0.0:2181:QuorumPeer@910] - LOOKING
@@ -53,7 +53,7 @@ const deposed = ["starts", "looks for a leader", "leads", "is deposed", "looks f
 const synchronizedBy = { "3.4.14": "SNAP", "3.6.4": "DIFF", "3.8.6": "TRUNC", "3.9.5": "SNAP" } as const;
 
 for (const release of ["3.4.14", "3.6.4", "3.8.6", "3.9.5"] as const) {
-  test(`the log of a ${release} tells of elections, of the leader's end and of a synchronization`, async () => {
+  test(`the log of a ${release} shows elections, the leader's end and a synchronization`, async () => {
     expect(await kindsIn(logs[release])).toEqual([...deposed, synchronizedBy[release]]);
   });
 }
@@ -65,7 +65,7 @@ test("times are UTC, and a line without one happened when the line before it did
   expect(log?.events[3]).toEqual({ kind: "is deposed", timeMs: Date.UTC(2026, 10, 28, 14, 53, 55, 137) });
 });
 
-test("who waited for a quorum in vain, or was stopped in order, was not deposed", async () => {
+test("a server that never got a quorum, or was shut down cleanly, was not deposed", async () => {
   const line = (text: string): string => `2026-11-28 14:57:34,662 [x] INFO Leader - ${text}`;
   const waiting =
     "Shutdown called. For the reason Waiting for a quorum of followers, only synced with sids: [ [1] ]";
@@ -115,7 +115,7 @@ test("the embedded ensemble's notes say the same; a leader that is killed is not
   ]);
 });
 
-test("what is no log, or is not there, is not known to be empty", async () => {
+test("a file that is missing or is not a log does not count as an empty log", async () => {
   expect(await kindsIn("hello\nworld\n")).toBeUndefined();
   expect(await readServerLog(join(folder, "missing.log"), { server: "server-1" })).toBeUndefined();
 });

@@ -11,20 +11,20 @@ export type ServerEventKind =
   | "DIFF"
   | "TRUNC"
   | "SNAP"
-  /** It was to give transactions up, and went on with a snapshot that holds them (ZOOKEEPER-1549). */
+  /** It was told to drop transactions, but continued with a snapshot that contains them (ZOOKEEPER-1549). */
   | "keeps what it should give up"
-  /** It refused a client for a transaction that its synchronization had brought it (ZOOKEEPER-3023). */
+  /** It refused a client because of a transaction that it had received during synchronization (ZOOKEEPER-3023). */
   | "serves before it has caught up";
 
 export interface ServerEvent {
   readonly kind: ServerEventKind;
-  /** ms: since 1970 in a log of ZooKeeper, of virtual time in one of the embedded ensemble; undefined before the first time that it tells. */
+  /** In ms: since 1970 for ZooKeeper, virtual time for the embedded ensemble. Undefined before the log's first timestamp. */
   readonly timeMs: number | undefined;
-  /** Of a term: its epoch. Of a synchronization: where the two histories ended, as far as the log tells. */
+  /** For a term: its epoch. For a synchronization: where the two histories ended, as far as the log shows. */
   readonly details?: string;
 }
 
-/** What an entry says, by its message: layouts differ from release to release, and from image to image. */
+/** Recognises an entry by its message, because layouts differ between releases and between images. */
 interface Sign {
   readonly kind: ServerEventKind;
   /** Its groups are the event's details. */
@@ -32,8 +32,9 @@ interface Sign {
 }
 
 /**
- * ZooKeeper 3.4 to 3.9, by QuorumPeerMain, QuorumPeer, Leader and Learner; the learner's side of a synchronization,
- * as the leader's says several kinds in one attempt. 3.4 gives the reason of a leader's end in the exception that it logs.
+ * Messages of QuorumPeerMain, QuorumPeer, Leader and Learner in ZooKeeper 3.4 to 3.9. Synchronizations are read from the
+ * learner's side, because the leader logs several kinds in one attempt. 3.4 logs the reason for a leader's end in an
+ * exception.
  */
 const zookeeperSigns: readonly Sign[] = [
   { kind: "starts", pattern: /^Starting (?:quorum peer|server)\b/ },
@@ -54,7 +55,7 @@ const zookeeperSigns: readonly Sign[] = [
   { kind: "SNAP", pattern: /^Getting a snapshot from leader\b(?: 0x([0-9a-f]+))?/ },
 ];
 
-/** What clusters/embedded notes. */
+/** The notes that clusters/embedded writes. */
 const embeddedSigns: readonly Sign[] = [
   { kind: "starts", pattern: /^starts\b/ },
   { kind: "looks for a leader", pattern: /^looks for a leader\b/ },
@@ -86,10 +87,10 @@ class ServerEvents {
 /** Reads events from the log of a ZooKeeper server. */
 export class ZookeeperEvents {
   readonly #events = new ServerEvents();
-  /** The zxid to which the leader has it truncate, until it has read the snapshot that it goes on with. */
+  /** The zxid to which the leader told it to truncate. Kept until it has read the snapshot that it continues from. */
   #truncatedTo: number | undefined;
 
-  /** Where its leader's history ended, by the DIFF that the server was last synchronized with. */
+  /** Where its leader's history ended, according to the server's last DIFF. */
   #synchronizedTo: number | undefined;
 
   /** Where its history ended when it last began an election, in hex. */
@@ -125,12 +126,12 @@ export class ZookeeperEvents {
 
   /**
    * TRUNC cuts the log, not snapshots: a snapshot that an aspiring leader took of uncommitted transactions is read again.
-   * The first entry after the order that names a snapshot tells which.
+   * The first entry after the TRUNC that names a snapshot shows which one is read.
    */
   #compareSnapshot(message: string, timeMs: number | undefined): void {
     const [, order] = /^Truncating log to get in sync with the leader 0x([0-9a-f]+)/.exec(message) ?? [];
     if (order !== undefined) this.#truncatedTo = Number.parseInt(order, 16);
-    // Without an older snapshot it reads none. This one is of what is left.
+    // Without an older snapshot it reads none. This new snapshot holds what is left.
     if (message.startsWith("Snapshotting: ")) this.#truncatedTo = undefined;
     const [, snapshot] = /^Reading snapshot \S*\bsnapshot\.([0-9a-f]+)/.exec(message) ?? [];
     if (snapshot === undefined || this.#truncatedTo === undefined) return;
@@ -144,7 +145,7 @@ export class ZookeeperEvents {
     const [, end] = /^Getting a diff from the leader 0x([0-9a-f]+)/.exec(message) ?? [];
     if (end !== undefined) this.#synchronizedTo = Number.parseInt(end, 16);
     if (message === "LOOKING") this.#synchronizedTo = undefined;
-    // Since 3.9 the session's id stands in brackets.
+    // Since 3.9 the session's id is in brackets.
     const [, own] = /^Refusing session\S* request .* our last zxid is 0x([0-9a-f]+)/.exec(message) ?? [];
     if (own === undefined || this.#synchronizedTo === undefined) return;
     if (Number.parseInt(own, 16) < this.#synchronizedTo)
@@ -167,11 +168,11 @@ export class EmbeddedEvents {
     if (note === undefined) return;
     this.understood = true;
     const timeMs = Number(seconds) * 1000;
-    // One note may tell of two: "observes server-1, synchronized by SNAP".
+    // One note may report two events: "observes server-1, synchronized by SNAP".
     for (const { kind, pattern } of embeddedSigns) {
       const found = pattern.exec(note);
       if (found === null) continue;
-      // It looks again only when its term has ended, other than by a kill.
+      // It looks for a leader again only if its term has ended for a reason other than a kill.
       if (kind === "looks for a leader" && this.#events.leads) this.#events.add("is deposed", timeMs);
       this.#events.add(kind, timeMs, found[1] === undefined ? undefined : `epoch ${found[1]}`);
     }

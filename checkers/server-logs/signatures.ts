@@ -1,17 +1,17 @@
 import { startupDefects } from "../../model/index.ts";
 
 /**
- * What a server logs when a defect that ZooKeeper's tracker describes strikes. Taken from the sources of 3.4.14 to 3.9.5
- * and from logs of servers in which the defects were reproduced. A pattern is tested on messages, and on exceptions as
- * `textOfException` writes them.
+ * What a server logs when it hits a defect from ZooKeeper's tracker. Taken from the sources of 3.4.14 to 3.9.5 and from logs
+ * of servers in which the defects were reproduced. A pattern is tested on messages, and on exceptions as `textOfException`
+ * writes them.
  */
 export interface Signature {
   readonly pattern: RegExp;
   /** What the server did, in one sentence. */
   readonly summary: string;
-  /** Number in the issue tracker. Absent where several defects have this consequence: `likelyIssues` tells them apart. */
+  /** Number in the issue tracker. Absent if several defects have this consequence: `likelyIssues` tells them apart. */
   readonly issue?: number;
-  /** True where it is also an ordinary consequence of a disk that was full or failed. */
+  /** True if it is also an ordinary consequence of a disk that was full or failed. */
   readonly followsDiskErrors?: boolean;
 }
 
@@ -27,7 +27,7 @@ export const signatures: readonly Signature[] = [
       "A commit that arrived during the synchronization ended the follower with a NullPointerException.",
   },
   {
-    // Also ZOOKEEPER-4409: the log thread acknowledges to a leader that the server follows no longer.
+    // Also ZOOKEEPER-4409: the log thread acknowledges to a leader that the server no longer follows.
     issue: 4712,
     pattern: new RegExp(
       String.raw`${nullPointer(String.raw`(this\.)?learner\.sock`)} at SendAckRequestProcessor\.`,

@@ -61,12 +61,12 @@ function sameTransaction({ zxid, holders, entries }: ZxidHolders, ensemble: Logg
 }
 
 /**
- * Nothing is missing that a majority logged, or that a leader sent before what the server has; nothing is kept that a
- * later epoch went past (Junqueira et al., DSN 2011, §IV: primary integrity, total order).
+ * A server lacks no transaction that a majority logged, or that a leader sent before one that the server has. It keeps no
+ * transaction that a later epoch skipped (Junqueira et al., DSN 2011, §IV: primary integrity, total order).
  *
  * A server that logged `zxid` and then a transaction of a later epoch keeps it for good. A server that logged later
- * transactions without it has lost it for good. A server whose log ends earlier is only behind: its next leader sends it
- * the transaction, or truncates its log.
+ * transactions without it has lost it for good. A server whose log ends earlier is only behind: its next leader sends it the
+ * transaction, or truncates its log.
  */
 function missingOrKept(
   { zxid, holders, entries }: ZxidHolders,
@@ -161,7 +161,7 @@ function skippedByAll({ servers, logged }: LoggedEnsemble): DiskFinding[] {
     for (const { from, next } of counterGaps(server)) {
       for (let zxid = from; zxid < next; zxid += 1) {
         const nextLogged = logged[firstAtLeast(logged, zxid)] ?? next;
-        // What others logged is reported as missing here.
+        // Transactions that other servers logged are already reported as missing on this one.
         if (nextLogged === zxid || absence(server, zxid) !== "lost") continue;
         const to = Math.min(next, nextLogged) - 1;
         const text = `${server.name} lacks ${hexRange(zxid, to)}, which nobody logged, though it has ${hexZxid(next)} of the same epoch`;
@@ -174,7 +174,7 @@ function skippedByAll({ servers, logged }: LoggedEnsemble): DiskFinding[] {
   return findings;
 }
 
-/** The newest transaction that each two servers share. */
+/** The newest transaction that each pair of servers shares. */
 type SharedUpTo = ReadonlyMap<ServerLog, ReadonlyMap<ServerLog, Zxid>>;
 
 function sharedUpTo({ servers }: LoggedEnsemble): SharedUpTo {
@@ -183,7 +183,7 @@ function sharedUpTo({ servers }: LoggedEnsemble): SharedUpTo {
   return new Map(servers.map((one) => [one, new Map(servers.map((other) => [other, newest(one, other)]))]));
 }
 
-/** Two servers' logs are equal from their newest snapshots on, up to the newest transaction that both have. */
+/** Two servers' logs are equal from their newest snapshots up to the newest transaction that both have. */
 function prefixesAgree(
   { zxid, holders }: ZxidHolders,
   lost: readonly ServerLog[],

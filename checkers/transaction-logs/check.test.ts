@@ -18,7 +18,7 @@ describe("checkTransactionLogs", () => {
     );
   });
 
-  test("says what its slow twin says, on disks that no ensemble would leave", () => {
+  test("agrees with its slow twin on disks that no ensemble would leave", () => {
     const zxids = fc.tuple(fc.integer({ min: 1, max: 3 }), fc.integer({ min: 0, max: 4 }));
     const server = fc.record({
       records: fc.array(fc.record({ zxid: zxids, data: fc.constantFrom("x", "x", "x", "y") }), {
@@ -55,7 +55,7 @@ describe("checkTransactionLogs", () => {
     );
   });
 
-  test("leaves one server alone undecided, and says why", () => {
+  test("leaves a single server undecided, and says why", () => {
     const alone = checkTransactionLogs([disk("server-1", [at(11), at(12)])]);
     expect(worst(alone.map(({ verdict }) => verdict))).toBe("unknown");
     expect(alone.find(({ name }) => name === "same-transaction")?.vacuous).toBe(true);
@@ -69,13 +69,13 @@ describe("checkTransactionLogs", () => {
     expect(empty[0]).toMatchObject({ name: "logs-readable", verdict: "unknown" });
   });
 
-  test("finds in one server alone what needs no other", () => {
+  test("finds violations in a single server that need no comparison", () => {
     expect(violatedChecks([disk("server-1", [at(12), at(11)])])).toEqual(["zxid-order"]);
     expect(violatedChecks([disk("server-1", [at(11), at(13)])])).toEqual(["nothing-missing"]);
     expect(violatedChecks([disk("server-1", [at(21)], { currentEpoch: 1 })])).toEqual(["epochs"]);
   });
 
-  test("judges a server without an ensemble by what it answered its clients", () => {
+  test("judges a standalone server by its answers to clients", () => {
     const standalone = [disk("server-1", [at(1), at(2)])];
     expect(outcomeOf(standalone)).toBe("unknown");
     expect(worst(checkTransactionLogs(standalone, { history: [] }).map(({ verdict }) => verdict))).toBe(

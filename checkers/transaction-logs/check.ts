@@ -12,20 +12,21 @@ export interface TransactionLogOptions {
   /** The clients' history of the same run, in znode form; adds the checks that join it with the logs. */
   readonly history?: Iterable<Event>;
   /**
-   * The names of the servers that have a vote. By default those that the newest configuration on the disks names, and
-   * without one every server that ever took part.
+   * The names of the voting servers. By default, those in the newest configuration on the disks, or else every server that
+   * ever took part.
    */
   readonly voters?: readonly string[];
-  /** The names of servers whose files were damaged on purpose: that they cannot read these is worth a warning only. */
+  /** The names of servers whose files were damaged on purpose. Their unreadable files cause only a warning. */
   readonly damaged?: readonly string[];
 }
 
 /**
- * Judges what the servers of one ensemble left on their disks: that their logs agree, that each gap in a log has a
- * snapshot in it, and that logs and snapshots build the same znodes everywhere.
+ * Checks the disks of one ensemble. The logs must agree, each gap in a log must contain a snapshot, and logs and snapshots
+ * must build the same znodes everywhere.
  *
- * Zab's properties as visible on disk (Junqueira, Reed, Serafini, DSN 2011, §III: agreement, total order, local and
- * global primary order, primary integrity). One server alone can only be found guilty. Time is O(records x servers).
+ * Zab's properties as visible on disk (Junqueira, Reed, Serafini, DSN 2011, §III: agreement, total order, local and global
+ * primary order, primary integrity). A single server can show a violation, but cannot show that they hold. Time is
+ * O(records x servers).
  */
 export function checkTransactionLogs(
   disks: readonly ServerDisk[],
@@ -46,7 +47,7 @@ export function checkTransactionLogs(
   return withCauses([...diskVerdicts(ensemble, all, trees, options), ...ofHistory]);
 }
 
-/** Where one of the first is violated the second are, too. */
+/** If one of the causes is violated, so are the consequences. */
 const causes: readonly LogCheck[] = ["nothing-missing", "nothing-kept", "zxid-order"];
 const consequences: readonly string[] = ["prefixes-agree", "digests", "acknowledged-on-disk"];
 
@@ -61,7 +62,7 @@ function withCauses(verdicts: readonly Verdict[]): Verdict[] {
   );
 }
 
-/** How many transactions a property is violated by, each counted on each server. */
+/** The number of transactions that violate a property, counted once for each server. */
 function countOf(findings: readonly DiskFinding[], check: LogCheck): number {
   return findings
     .filter((finding) => finding.check === check && finding.severity === "violation")
@@ -101,7 +102,7 @@ function diskVerdicts(
     `no server lacks one of ${transactions} transactions that a quorum (${quorum} of ${voters.size}) logged`,
     { transactions, missing: countOf(findings, "nothing-missing") },
   );
-  // A server without an ensemble (epoch 0) has nobody to agree with, but clients that it answered.
+  // A standalone server (epoch 0) has no peers to agree with, but it has answered clients.
   const isStandalone =
     servers.length === 1 && (options.voters?.length === 1 || (logged.at(-1) ?? Infinity) < 2 ** 32);
   const untested = alone && missing.verdict === "holds" && !(isStandalone && options.history !== undefined);

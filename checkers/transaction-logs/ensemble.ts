@@ -5,13 +5,13 @@ import { replacedTo, type ServerLog } from "./server-log.ts";
 /** The servers of one ensemble, and what they have in common. */
 export interface LoggedEnsemble {
   readonly servers: readonly ServerLog[];
-  /** Those of the servers that have a vote. The logs of others never make a quorum. */
+  /** The voting servers. The logs of other servers never count towards a quorum. */
   readonly voters: ReadonlySet<ServerLog>;
-  /** How many voters make a quorum; of all in the configuration, where one is known. */
+  /** The size of a quorum. It is based on all voters in the configuration, if one is known. */
   readonly quorum: number;
   /** Every zxid that a server logged, ascending. */
   readonly logged: readonly Zxid[];
-  /** How many of these several servers logged. */
+  /** How many of these were logged by more than one server. */
   readonly shared: number;
   /** For each server, the newest record that another server's snapshot may have replaced (see replacedTo). */
   readonly replaced: ReadonlyMap<ServerLog, Zxid>;
@@ -75,8 +75,8 @@ function votersOf(
 }
 
 /**
- * True if the server ever led or followed a leader. A spare server that never joined has no epochs and no transactions.
- * It does not count, and that is sound even if it has a vote: every quorum so far consisted of the others.
+ * True if the server ever led or followed a leader. A spare server that never joined has no epochs and no transactions. It
+ * does not count, and that is sound even if it has a vote: every quorum so far consisted of other servers.
  */
 function hasTakenPart(disk: ServerDisk): boolean {
   return (
@@ -87,7 +87,7 @@ function hasTakenPart(disk: ServerDisk): boolean {
   );
 }
 
-/** The numbers of the servers that vote, by the newest configuration on the disks; undefined where there is none. */
+/** The numbers of the voting servers in the newest configuration on the disks; undefined if there is none. */
 function configuredVoters(disks: readonly ServerDisk[]): ReadonlySet<number> | undefined {
   const texts = disks.flatMap((disk) => [...(disk.configurations ?? []), ...configurationInTree(disk)]);
   const found = texts.map(parseConfiguration).filter(({ voters }) => voters.size > 0);
@@ -111,7 +111,7 @@ interface Configuration {
   readonly voters: ReadonlySet<number>;
   /** Equal for configurations with the same voters. */
   readonly key: string;
-  /** The zxid of the transaction that brought it; 0 for the one that the servers began with. */
+  /** The zxid of the transaction that introduced it; 0 for the initial configuration. */
   readonly version: Zxid;
 }
 

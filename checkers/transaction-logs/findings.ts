@@ -45,9 +45,9 @@ export interface DiskFinding {
   /** One of the transactions that it is about, as a clause. */
   readonly example?: string;
   readonly zxid?: Zxid;
-  /** Where the finding is about several transactions: the last of them. */
+  /** If the finding covers several transactions: the last one. */
   readonly to?: Zxid;
-  /** How many they are. */
+  /** The number of transactions. */
   readonly count?: number;
   readonly file?: string;
   readonly offset?: number;
@@ -55,7 +55,7 @@ export interface DiskFinding {
   readonly issues?: readonly number[];
 }
 
-/** A record with the file that it stands in. */
+/** A record with the file that contains it. */
 export interface LoggedRecord {
   readonly zxid: Zxid;
   readonly record: LoggedTransaction;
@@ -123,7 +123,7 @@ export function at(
 const listedMax = 100;
 const shownMax = 4;
 
-/** The verdict of one check from what was found; `held` says what was compared where nothing is wrong. */
+/** Builds one check's verdict from its findings. `held` describes what was compared, for use if nothing is wrong. */
 export function verdictOf(
   name: LogCheck,
   findings: readonly DiskFinding[],

@@ -27,7 +27,7 @@ const writes: ReadonlySet<string> = new Set([
   "closeSession",
 ]);
 
-/** A write of the history with the transaction that it became, where one was found. */
+/** A write of the history with its transaction, if one was found. */
 interface JoinedWrite {
   readonly operation: Operation;
   readonly zxid: Zxid | undefined;
@@ -40,9 +40,9 @@ interface Broken {
 }
 
 /**
- * Joins a client history with the logs: an acknowledged write stands on a quorum, as the transaction that it was
- * answered for; a write that failed has no effect in any log; one without an answer happened where (session, cxid) is
- * found, and nowhere else. Throws InputError where the history breaks a rule of histories.
+ * Joins a client history with the logs. An acknowledged write must be logged on a quorum, as the transaction in its answer.
+ * A failed write has no effect in any log. An unanswered write happened if and only if its (session, cxid) is found. Throws
+ * InputError if the history breaks a rule of histories.
  */
 export function judgeHistory(
   history: Iterable<Event>,
@@ -56,7 +56,7 @@ export function judgeHistory(
   return [acknowledged(joined, ensemble, trees), failed(joined), unanswered(joined, servers)];
 }
 
-/** (session, cxid) to the records that carry them. Several where a client numbered two requests alike. */
+/** Maps (session, cxid) to its records. There are several if a client gave two requests the same number. */
 function requestIndex(servers: readonly ServerLog[]): ReadonlyMap<string, LoggedRecord[]> {
   const index = new Map<string, LoggedRecord[]>();
   for (const server of servers) {
@@ -97,7 +97,7 @@ function join(
   };
 }
 
-/** Sessions are hex numbers; leading zeros and capitals do not tell them apart. */
+/** Sessions are hex numbers; leading zeros and capitals are ignored. */
 function normalSession(session: string | undefined): string | undefined {
   return session === undefined || !/^0x[0-9a-f]{1,16}$/i.test(session)
     ? session
@@ -115,7 +115,7 @@ const bodyTypes: { readonly [f: string]: readonly string[] } = {
   closeSession: ["closeSession"],
 };
 
-/** The record can be what became of the operation: its kind, its path and its data are those asked for, or it is an error. */
+/** True if the record can be the operation's result: its kind, path and data match the request, or it is an error. */
 function fits(operation: Operation, record: LoggedTransaction): boolean {
   const { body } = record.transaction;
   if (body.type === "error") return true;
@@ -197,7 +197,7 @@ function namesOf(servers: readonly ServerLog[]): string {
   return servers.map(({ name }) => name).join(" and ");
 }
 
-/** The logged transaction is the acknowledged operation: its request, where the history knows it, its kind and its path. */
+/** True if the logged transaction matches the acknowledged operation in kind, path and (if known) request. */
 function isAnswerOf(operation: Operation, entry: LoggedRecord): boolean {
   const { completion } = operation;
   const { header, body } = entry.record.transaction;
@@ -234,7 +234,7 @@ function failed(joined: readonly JoinedWrite[]): Verdict {
 /** How many resolutions the verdict lists. */
 const resolvedMax = 1_000;
 
-/** Never violated: it tells what became of the writes that nobody answered. */
+/** Never violated. It reports what happened to the unanswered writes. */
 function unanswered(joined: readonly JoinedWrite[], servers: readonly ServerLog[]): Verdict {
   const open = joined.filter(
     ({ operation }) => operation.completion === undefined || operation.completion.type === "info",
@@ -275,7 +275,7 @@ function unanswered(joined: readonly JoinedWrite[], servers: readonly ServerLog[
   };
 }
 
-/** The log begins behind the ensemble's first transaction: what came before is in snapshots, without its request. */
+/** The log begins after the ensemble's first transaction. Earlier ones are only in snapshots, without their requests. */
 function startsLate(server: ServerLog): boolean {
   const first = server.zxids[0];
   return first === undefined || first % 0x1_0000_0000 !== 1;

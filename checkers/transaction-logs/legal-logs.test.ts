@@ -68,7 +68,7 @@ describe("a gap in a log", () => {
   const holed = [at(11), at(14), at(21)];
   const ensemble = (third: ServerDisk): ServerDisk[] => [disk("a", whole), disk("b", whole), third];
 
-  test("is legal only where a snapshot lies in it, at or behind what is missing", () => {
+  test("is legal only if it contains a snapshot at or after the missing transactions", () => {
     const missing = (...snapshots: number[]): string[] =>
       violatedChecks(ensemble(disk("c", holed, { snapshots: snapshots.map((each) => zxidOf(1, each)) })));
     expect(missing(3)).toEqual([]);
@@ -84,7 +84,7 @@ describe("a gap in a log", () => {
     );
   });
 
-  test("proves nothing where older snapshots may have been deleted", () => {
+  test("proves nothing if older snapshots may have been deleted", () => {
     const snapshots = [zxidOf(1, 4), zxidOf(1, 5), zxidOf(2, 0)];
     expect(violatedChecks(ensemble(disk("c", holed, { snapshots })))).toEqual([]);
     expect(violatedChecks(ensemble(disk("c", holed, { snapshots: [0, ...snapshots] })))).toEqual([
@@ -92,14 +92,14 @@ describe("a gap in a log", () => {
     ]);
   });
 
-  test("leaves old records doubtful where the snapshot that replaced them may have been deleted", () => {
+  test("leaves old records doubtful if the snapshot that replaced them may have been deleted", () => {
     const snapshots = [zxidOf(3, 3), zxidOf(4, 2), zxidOf(5, 1)];
     const log = [at(31), at(32), at(33), at(41), at(42), at(51)];
     const third = disk("c", [at(21), ...log.slice(2)], { snapshots });
     expect(violatedChecks([disk("a", [at(11), ...log]), disk("b", [at(11), ...log]), third])).toEqual([]);
   });
 
-  test("is undecided where a file could not be read, or the snapshots were not given", () => {
+  test("is undecided if a file could not be read, or the snapshots were not given", () => {
     const [first, second] = [disk("c", [at(11)]), disk("c", [at(14), at(21)])].map(({ logs }) => logs[0]!);
     const end = { kind: "unread", offset: 0, reason: "EACCES" } as const;
     const unread = { ...first!, firstZxid: zxidOf(1, 2), records: [], end };
@@ -113,7 +113,7 @@ describe("a gap in a log", () => {
   });
 });
 
-describe("who has a vote", () => {
+describe("the set of voters", () => {
   const text = (...servers: string[]): string =>
     servers.map((role, index) => `server.${index + 1}=host:2888:3888:${role};2181`).join("\n");
   const detail = (disks: readonly ServerDisk[], voters?: readonly string[]): string =>
@@ -128,7 +128,7 @@ describe("who has a vote", () => {
       ...(configuration === undefined ? {} : { configurations: [configuration] }),
     }));
 
-  test("is who the configuration names, wherever it is", () => {
+  test("comes from the configuration, wherever that is stored", () => {
     expect(detail(numbered(5))).toMatch(/a quorum \(3 of 5\)/);
     const configuration = text("participant", "participant", "participant", "observer", "observer");
     expect(detail(numbered(5, configuration))).toMatch(/a quorum \(2 of 3\)/);
@@ -147,7 +147,7 @@ describe("who has a vote", () => {
     expect(detail([...changed.slice(0, 4), { ...log, id: 5 }])).toMatch(/a quorum \(2 of 3\)/);
   });
 
-  test("is not a spare server that never joined, which has neither epochs nor transactions", () => {
+  test("excludes a spare server that never joined, which has neither epochs nor transactions", () => {
     const spare = disk("server-4", []);
     expect(detail([...numbered(3), spare])).toMatch(/a quorum \(2 of 3\)/);
     const own = {
@@ -160,7 +160,7 @@ describe("who has a vote", () => {
     );
   });
 
-  test("is who the caller says", () => {
+  test("can be given by the caller", () => {
     expect(detail(numbered(5), ["server-1", "server-2", "server-3"])).toMatch(/a quorum \(2 of 3\)/);
   });
 
@@ -172,7 +172,7 @@ describe("who has a vote", () => {
       { ...two!, logs: disk("server-2", [at(11)]).logs },
       { ...three!, logs: disk("server-3", [at(11), at(21)]).logs },
     ];
-    // Nobody knows whether 0x100000002 was committed: two more servers may have had it.
+    // It is unknown whether 0x100000002 was committed: two more servers may have had it.
     expect(violatedChecks(disks)).toEqual([]);
   });
 });

@@ -14,7 +14,7 @@ export interface Lapse {
   readonly severity: DiskFinding["severity"];
   readonly server: string;
   readonly zxid: Zxid;
-  /** A record of the transaction, on whichever server. */
+  /** A record of the transaction, from any server. */
   readonly example?: LoggedRecord;
   /** Describes the problem for a range of zxids in hex. Lapses with equal texts are merged. */
   readonly text: (range: string) => string;
@@ -37,7 +37,7 @@ export class TransactionRanges {
   readonly #newest = new Map<string, Range>();
   #at = 0;
 
-  /** Goes on to the next transaction that any server logged. */
+  /** Advances to the next transaction that any server logged. */
   next(): void {
     this.#at += 1;
   }

@@ -10,23 +10,23 @@ export interface ServerLog {
   readonly entries: readonly LoggedRecord[];
   /** The first entry of each zxid. */
   readonly byZxid: ReadonlyMap<Zxid, LoggedRecord>;
-  /** Zxids whose first entry is behind that of a higher one. */
+  /** Zxids whose first entry comes after that of a higher one. */
   readonly late: ReadonlySet<Zxid>;
   /** The values of `byZxid` by ascending zxid, and their zxids. */
   readonly inOrder: readonly LoggedRecord[];
   readonly zxids: readonly Zxid[];
   /** The snapshots that a server would load, and those that nobody could read, in the order of their zxids. */
   readonly snapshots: readonly SnapshotFile[];
-  /** The newest readable record; 0 where there is none. */
+  /** The newest readable record; 0 if there is none. */
   readonly last: Zxid;
   /** The newest record of each epoch. */
   readonly lastOfEpoch: ReadonlyMap<number, Zxid>;
   /**
-   * A gap that ends at or before this zxid proves nothing, as a snapshot that covered it may have been deleted. 0 where
+   * A gap that ends at or before this zxid proves nothing, because a snapshot that covered it may have been deleted. 0 if
    * everything that the server ever wrote may still be there.
    */
   readonly purgedTo: Zxid;
-  /** False where the folder of the snapshots was not given: a gap may then have been covered by one. */
+  /** False if the snapshot folder was not given. A snapshot may then cover any gap. */
   readonly hasDataFolder: boolean;
 }
 
@@ -51,7 +51,7 @@ export function serverLog(disk: ServerDisk): ServerLog {
   const inOrder = [...byZxid.values()].sort((a, b) => a.zxid - b.zxid);
   const zxids = inOrder.map(({ zxid }) => zxid);
   const snapshots = disk.snapshots.filter((snapshot) => snapshot.invalid === undefined);
-  // Snapshots and epochs lie in one folder.
+  // Snapshots and epochs are in one folder.
   const hasDataFolder =
     disk.snapshots.length > 0 || disk.currentEpoch !== undefined || disk.acceptedEpoch !== undefined;
   const purgedTo = purgedUpTo(disk, snapshots);
@@ -84,28 +84,28 @@ function purgedUpTo(disk: ServerDisk, snapshots: readonly SnapshotFile[]): Zxid 
   return snapshots.length < keptSnapshotsMin ? 0 : oldest.zxid;
 }
 
-/** The newest snapshot; undefined where there is none. */
+/** The newest snapshot; undefined if there is none. */
 function newestSnapshot(server: ServerLog): SnapshotFile | undefined {
   return server.snapshots.at(-1);
 }
 
-/** Everything up to here is in the log or in a snapshot: the server has been there. */
+/** The server has reached this zxid: everything up to it is in the log or in a snapshot. */
 export function reached(server: ServerLog): Zxid {
   return Math.max(server.last, newestSnapshot(server)?.zxid ?? 0);
 }
 
 /** Why a transaction is not in a server's log. */
 export type AbsenceFromLog =
-  /** The server has not come so far, or a snapshot may hold it. */
+  /** The server has not reached it, or a snapshot may hold it. */
   | "legal"
-  /** The server went past it without it: it logged later ones, and no snapshot from before these can hold it. */
+  /** The server skipped it: it logged later transactions, and no snapshot from before those can hold it. */
   | "lost"
   /** It may be in a file that was not given, or could not be read. */
   | "unknown";
 
 /**
- * A gap in a log is legal where a snapshot lies in it, at or behind the missing transactions: the server was then sent
- * another's tree. A later snapshot proves nothing, as it is of the tree that the server had without them.
+ * A gap in a log is legal if it contains a snapshot at or after the missing transactions. The server then received another
+ * server's tree. A later snapshot proves nothing, because it holds the server's own tree without them.
  */
 export function absence(server: ServerLog, zxid: Zxid): AbsenceFromLog {
   if (zxid >= server.last || server.byZxid.has(zxid)) return "legal";
@@ -118,7 +118,7 @@ export function absence(server: ServerLog, zxid: Zxid): AbsenceFromLog {
   return server.hasDataFolder || isShort ? "lost" : "unknown";
 }
 
-/** A leader sends a follower that is at most this many transactions behind no snapshot (ZKDatabase.commitLogCount). */
+/** A leader sends no snapshot to a follower that is at most this many transactions behind (ZKDatabase.commitLogCount). */
 const sentByDiffMax = 500;
 
 /** True if `zxid` may be in a log file that could not be read. */
@@ -130,8 +130,8 @@ function mayBeUnread(server: ServerLog, zxid: Zxid): boolean {
 }
 
 /**
- * The newest record that a snapshot may have taken back. A snapshot of a later zxid than everything that was logged before
- * it is another server's tree (SNAP), from which the server went on: what it had logged need not be in there.
+ * The newest record that a snapshot may have replaced. A snapshot with a later zxid than everything logged before it is
+ * another server's tree (SNAP). The server continued from that tree, which need not contain what it had logged.
  */
 export function replacedTo(server: ServerLog): Zxid {
   const [oldest] = server.snapshots;

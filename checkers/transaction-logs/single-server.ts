@@ -15,7 +15,7 @@ import { absence, reached, type ServerLog } from "./server-log.ts";
 
 // Checks that need the disk of one server only.
 
-/** Torn tails are legal. Damage, and records behind the end of a log, are lost to the server that wrote them. */
+/** Torn tails are legal. Damage, and records past the end of a log, are lost to the server that wrote them. */
 export function readability(server: ServerLog): DiskFinding[] {
   const { name, disk } = server;
   const check = "logs-readable";
@@ -55,7 +55,7 @@ function endOf(server: ServerLog, file: LogFile, next: LogFile | undefined): Dis
     return [{ ...found, severity: "warning", text }];
   }
   const text = `${place} is damaged at byte ${end.offset}: ${end.reason}`;
-  // A server reads the logs from the one that holds what follows its newest snapshot.
+  // A server starts reading at the log file that holds the transactions after its newest snapshot.
   const needed = (next?.firstZxid ?? Infinity) > (server.snapshots.at(-1)?.zxid ?? 0) + 1;
   if (!needed) return [{ ...found, severity: "warning", text: `${text}; a snapshot covers it` }];
   return [{ ...found, severity: "violation", text: `${text}; the server refuses to start from it` }];
@@ -101,9 +101,9 @@ export function epochs(server: ServerLog): DiskFinding[] {
 }
 
 /**
- * Zxids rise within a log. A record that follows itself, as after a second attempt to join, is harmless. A server that
- * goes back, and logs several again, loses nothing if it gets to the end. If it stops in the middle it
- * restarts with older data. `replaced` is where another's tree took the place of its log.
+ * Zxids increase within a log. An immediately repeated record, as after a second attempt to join, is harmless. A server that
+ * goes back and logs several records again loses nothing if it reaches the end. If it stops in the middle, it restarts with
+ * older data. `replaced` is the point at which another server's tree replaced its log.
  */
 export function order(server: ServerLog, replaced: Zxid): DiskFinding[] {
   const findings: DiskFinding[] = [];
@@ -139,7 +139,7 @@ export function order(server: ServerLog, replaced: Zxid): DiskFinding[] {
   return [...findings, ...loggedAgain(server, again)];
 }
 
-/** Records with the content of earlier ones, which follow each other in the log. */
+/** Consecutive records that repeat the content of earlier ones. */
 function loggedAgain(server: ServerLog, again: readonly LoggedRecord[]): DiskFinding[] {
   const [first] = again;
   if (first === undefined) return [];
@@ -159,8 +159,8 @@ function loggedAgain(server: ServerLog, again: readonly LoggedRecord[]): DiskFin
 }
 
 /**
- * The transactions of a leader that a log skips, as the counters show: a leader numbers its proposals 1, 2, 3, ... and
- * each is logged. Gives the first zxid that neither the log nor a snapshot has, with the record behind the gap.
+ * The transactions of a leader that a log skips, as the counters show: a leader numbers its proposals 1, 2, 3, ... and each
+ * is logged. Returns the first zxid that neither the log nor a snapshot has, with the record after the gap.
  */
 export function counterGaps(server: ServerLog): { readonly from: Zxid; readonly next: Zxid }[] {
   const gaps: { from: Zxid; next: Zxid }[] = [];

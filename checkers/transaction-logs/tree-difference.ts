@@ -4,7 +4,7 @@ import { hexZxid } from "./findings.ts";
 /** Where two trees differ. */
 export interface TreeDifference {
   readonly path: string;
-  /** "missing" where only one of the trees has the node. */
+  /** "missing" if only one of the trees has the node. */
   readonly field: "missing" | "data" | keyof Stat;
   /** "/a has the data "x" (written by 0x100000003) on server-1, and "y" on server-2". */
   readonly text: string;
@@ -15,7 +15,7 @@ interface NamedTree {
   readonly tree: ZnodeTree;
 }
 
-/** A difference that clients see at once, where there is one; else the first. */
+/** A difference that clients see immediately, if there is one; otherwise the first. */
 export function plainestDifference(one: NamedTree, other: NamedTree): TreeDifference | undefined {
   const differences = [...treeDifferences(one, other)];
   return differences.find(({ field }) => field === "missing" || field === "data") ?? differences[0];

@@ -79,7 +79,7 @@ describe("a server's trees", () => {
     );
   });
 
-  test("are compared by snapshots alone where there is nothing else", () => {
+  test("are compared by snapshots alone if there is nothing else", () => {
     const one = disk("server-1", [], { snapshots: [snapshot(zxidOf(1, 2), begin)] });
     const other = [begin[0] as LoggedTransaction, set(12, "other")];
     const two = disk("server-2", [], { snapshots: [snapshot(zxidOf(1, 2), other)] });
@@ -91,7 +91,7 @@ describe("a log that goes back", () => {
   const again = (count: number): ServerDisk =>
     disk("server-3", [...history, ...history.slice(1, 1 + count)], { snapshots: [empty] });
 
-  test("is a known defect where it comes to its end again", () => {
+  test("is a known defect if it reaches its end again", () => {
     const verdict = verdictOf("zxid-order", beside(again(3)));
     expect(verdict).toMatchObject({ verdict: "known-defect" });
     expect(verdict?.detail).toMatch(
@@ -100,7 +100,7 @@ describe("a log that goes back", () => {
     expect(verdictOf("digests", beside(again(3)))?.verdict).toBe("holds");
   });
 
-  test("has lost data where it stopped in the middle", () => {
+  test("has lost data if it stopped in the middle", () => {
     const verdicts = checkTransactionLogs(beside(again(1)));
     expect(worst(verdicts.map(({ verdict }) => verdict))).toBe("violated");
     expect(verdictOf("digests", beside(again(1)))?.detail).toMatch(

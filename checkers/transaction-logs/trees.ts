@@ -23,15 +23,15 @@ import { plainestDifference, treeDifferences } from "./tree-difference.ts";
 /** The znodes that result from a server's log and snapshots. */
 export interface RebuiltTree {
   readonly server: ServerLog;
-  /** The tree behind the newest transaction; undefined where the beginning is missing. */
+  /** The tree after the newest transaction; undefined if the beginning is missing. */
   readonly tree: ZnodeTree | undefined;
-  /** Digests of the tree at some zxids, as asked for. */
+  /** Digests of the tree at the requested zxids. */
   readonly digests: ReadonlyMap<Zxid, number>;
   /** How many digests that the leader logged were compared. */
   readonly compared: number;
   /** The first record whose digest is not that of the tree. */
   readonly mismatch: LoggedRecord | undefined;
-  /** A snapshot that has another tree than the log builds, and goes on having it. */
+  /** A snapshot whose tree differs from the one that the log builds, and never converges with it. */
   readonly differing: { readonly snapshot: SnapshotFile; readonly tree: ZnodeTree } | undefined;
 }
 
@@ -39,12 +39,12 @@ export interface RebuiltTree {
 const nodesMax = 2 ** 20;
 
 /**
- * Applies a server's log to the tree that it began with. Where the log has a gap with a snapshot in it the snapshot's tree
- * takes over, as it did on the server.
+ * Applies a server's log to its initial tree. If a gap in the log contains a snapshot, the snapshot's tree takes over, as it
+ * did on the server.
  *
  * Snapshots are fuzzy: they are written while transactions are applied, and may hold some effects of later ones. Applying
- * these again puts that right. So a tree from a snapshot is believed once a digest agrees, and one that differs from the
- * log's is followed until both agree again.
+ * those again corrects that. So a snapshot's tree is trusted once a digest agrees. A tree that differs from the log's is
+ * tracked until both agree again.
  */
 class Rebuilder {
   #tree: ZnodeTree | undefined;
@@ -67,7 +67,7 @@ class Rebuilder {
     }
   }
 
-  /** The digest of the tree behind `zxid`; undefined where the tree may hold effects of later transactions. */
+  /** The digest of the tree after `zxid`; undefined if the tree may hold effects of later transactions. */
   digest(zxid: Zxid): number | undefined {
     return zxid < this.#fuzzyTo ? undefined : this.#tree?.digest;
   }
@@ -124,7 +124,7 @@ class Rebuilder {
   }
 }
 
-/** Rebuilds a server's tree, and notes its digest behind each transaction in `marks`. */
+/** Rebuilds a server's tree, and notes its digest after each transaction in `marks`. */
 export function rebuild(server: ServerLog, marks: ReadonlySet<Zxid>): RebuiltTree {
   const snapshots = server.snapshots.filter(({ unread }) => unread === undefined);
   const rebuilder = new Rebuilder(server);
@@ -169,8 +169,8 @@ export function compareTrees({ servers }: LoggedEnsemble): {
 }
 
 /**
- * A digest that a server's log does not explain proves that the log lacks or adds something, where another server's log
- * does explain it. Where none does, it is worth a warning: releases have defects in their digests, too.
+ * If a server's log does not explain a digest but another server's log does, the first log has missing or extra records. If
+ * no log explains it, that is only a warning, because some releases compute digests incorrectly.
  */
 function unexplainedDigest({ server, mismatch }: RebuiltTree, trees: readonly RebuiltTree[]): DiskFinding[] {
   if (mismatch === undefined) return [];
@@ -197,7 +197,7 @@ function unexplainedDigest({ server, mismatch }: RebuiltTree, trees: readonly Re
       ];
 }
 
-/** A server begins with its newest snapshot: what is wrong there is served from the next start on. */
+/** A server starts from its newest snapshot, so it serves any error in that snapshot after the next restart. */
 function differingSnapshot({ server, tree, differing }: RebuiltTree): DiskFinding[] {
   if (differing === undefined || tree === undefined) return [];
   const { path, zxid } = differing.snapshot;
@@ -213,7 +213,7 @@ function differingSnapshot({ server, tree, differing }: RebuiltTree): DiskFindin
   ];
 }
 
-/** The trees of the servers that have come to `zxid`, or past it, are equal there. */
+/** All servers that have reached `zxid` have equal trees at that zxid. */
 function differingTrees(trees: readonly RebuiltTree[], zxid: Zxid): DiskFinding[] {
   const there = trees.filter(({ digests }) => digests.has(zxid));
   const alike = (one: RebuiltTree): number =>
@@ -272,8 +272,8 @@ function differingNotes(servers: readonly ServerLog[]): DiskFinding[] {
 type Holders = readonly ServerLog[];
 
 /**
- * Snapshots of the same zxid hold the same znodes, on whichever server. That one lacks a node proves nothing: a node that
- * is deleted while the snapshot is written may be left out, though the deletion comes later.
+ * Snapshots of the same zxid hold the same znodes, on every server. A missing node proves nothing: a node that is deleted
+ * while the snapshot is written may be left out, though the deletion comes later.
  */
 function differingSnapshots(servers: readonly ServerLog[]): DiskFinding[] {
   const first = new Map<Zxid, { readonly server: ServerLog; readonly snapshot: SnapshotFile }>();

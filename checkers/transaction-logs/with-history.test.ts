@@ -119,7 +119,7 @@ describe("joined with a history", () => {
     });
   });
 
-  test("what a defect-free ensemble acknowledged holds", () => {
+  test("holds for the writes that a defect-free ensemble acknowledged", () => {
     fc.assert(
       fc.property(ensembles, (ensemble) => {
         const logged = new Map(

@@ -8,8 +8,8 @@ interface Effect {
 }
 
 /**
- * Which effects of an acknowledged write a tree lacks that has come past it: "/a was last written by 0x100000002". `body`
- * is the logged transaction, where a log still has it. Effects on ACLs leave no zxid, and are not looked for.
+ * Finds effects of an acknowledged write that are missing from a tree that is past it: "/a was last written by 0x100000002".
+ * `body` is the logged transaction, if a log still has it. Effects on ACLs leave no zxid and are not checked.
  */
 export function whereGone(
   operation: Operation,
@@ -52,14 +52,14 @@ function effectsAskedFor({ f, invocation }: Operation): Effect[] {
 function goneFrom(tree: ZnodeTree, { kind, path }: Effect, zxid: Zxid): string | undefined {
   const node = tree.node(path);
   if (node !== undefined) {
-    // Whoever created the node again did so later.
+    // If the node was created again, that happened later.
     if (node.czxid > zxid) return undefined;
     if (kind === "delete") return `${path}, created by ${hexZxid(node.czxid)}, is still there`;
     const written = kind === "create" ? node.czxid : node.mzxid;
     if (written >= zxid) return undefined;
     return `${path} was last written by ${hexZxid(node.mzxid)}`;
   }
-  // The deletion that took the node away left its zxid on the parent, or on the one whose child that was.
+  // The deletion of the node left its zxid on the parent, or on the nearest ancestor that still exists.
   let parent = path;
   do parent = parent.slice(0, parent.lastIndexOf("/"));
   while (parent !== "" && tree.node(parent) === undefined);

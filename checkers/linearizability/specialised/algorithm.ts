@@ -1,7 +1,7 @@
 import type { Json, SequentialSpecification } from "../../../model/index.ts";
 import type { TimedOperation } from "../operations.ts";
 
-/** How an object was judged: what a verdict says of it. */
+/** How an object was judged, as a verdict reports it. */
 export interface Algorithm {
   readonly name: string;
   /** Where the algorithm comes from. */
@@ -17,13 +17,13 @@ export type SpecialisedDecision =
       readonly verdict: "violated";
       /** Operations that contradict each other by themselves. */
       readonly involved?: readonly number[];
-      /** The operation whose completion can't be explained; perhaps one before it can't either. */
+      /** The operation whose completion can't be explained. An earlier one may be unexplainable, too. */
       readonly unexplained?: number;
     };
 
 /**
- * An algorithm for one data type. It answers undefined where its conditions do not hold (two equal values, an
- * unanswered operation that it can't account for): then the search has to decide.
+ * An algorithm for one data type. It returns undefined if its conditions do not hold (two equal values, or an unanswered
+ * operation that it can't account for). The search then has to decide.
  */
 export interface SpecialisedAlgorithm extends Algorithm {
   decide(operations: readonly TimedOperation[], initial: Json): SpecialisedDecision | undefined;

@@ -7,9 +7,9 @@ import { DequeueOrder } from "./queue-by-dequeues.ts";
 const stepsMax = 200_000;
 
 /**
- * Lists that only grow, read whole. Each list read is the beginning of every longer one, which orders the reads and the
- * elements between them. So the list is judged as a queue from which each read takes what is new in it, until it is
- * empty. What is left to find is which of equal elements came first.
+ * Append-only lists that are read whole. Each list read is a prefix of every longer one, which orders the reads and the
+ * elements between them. So the list is judged as a queue that each read drains of its new elements. It only remains to find
+ * the order of equal elements.
  */
 export const growingList: SpecialisedAlgorithm = {
   name: "growing list",

@@ -3,9 +3,9 @@ import type { TimedOperation } from "../operations.ts";
 import type { SpecialisedDecision, SpecialisedAlgorithm } from "./algorithm.ts";
 
 /**
- * Sets from which nothing is removed, read whole or element by element. What whole reads show can only grow: that puts
- * them in order, and each element between two of them. Everything takes effect as early as what comes before allows,
- * which leaves the most room for the rest; so the first operation that comes too late refutes the history. O(n log n)
+ * Sets from which nothing is removed, read whole or element by element. The results of whole reads can only grow. That
+ * orders the reads, and places each element between two of them. Each operation takes effect as early as its predecessors
+ * allow, which leaves the most room for the rest. So the first operation that comes too late refutes the history. O(n log n)
  * in the size of all answers.
  */
 export const growingSet: SpecialisedAlgorithm = {
@@ -17,15 +17,15 @@ export const growingSet: SpecialisedAlgorithm = {
       : new GrowingSet(operations, initial as readonly Json[]).decide(),
 };
 
-/** What is known of one element. */
+/** What is known about one element. */
 interface Element {
-  /** The answered operations on this element alone. */
+  /** The answered operations on only this element. */
   readonly own: number[];
-  /** The addition that put it in; undefined where the set began with it, or nobody can have. */
+  /** The operation that added it; undefined if the set began with it, or if no operation can have added it. */
   added: number | undefined;
-  /** Whether that addition said so. */
+  /** True if that operation reported that it added the element. */
   isCertain: boolean;
-  /** It was put in neither before this rank nor after that one. */
+  /** It was added between these two ranks, inclusive. */
   from: number;
   until: number;
 }
@@ -40,7 +40,7 @@ class GrowingSet {
   readonly #inside: Set<string> = new Set();
   readonly #points: Point[] = [];
   #turn: number = 0;
-  /** The rank that the operations in order have reached, and the one that brought them there. */
+  /** The rank that the ordered operations have reached, and the operation that reached it. */
   #now: number = -1;
   #latest: number | undefined;
 
@@ -70,7 +70,7 @@ class GrowingSet {
     if (isAnswered) element.until = Math.min(element.until, end);
     if (f === "contains" || result === false) return;
     if (result === true && isAnswered) {
-      // It found the element missing, so that nobody else can have put it in.
+      // It found the element missing, so no other operation can have added it.
       if (element.isCertain) element.until = -1;
       element.isCertain = true;
       element.added = at;
@@ -78,7 +78,7 @@ class GrowingSet {
     } else if (!element.isCertain && !this.#initial.has(key)) element.added ??= at;
   }
 
-  /** Puts the whole reads in order, and before each of them what it shows. */
+  /** Orders the whole reads, and puts before each one the additions that it shows. */
   #readAll(): SpecialisedDecision | undefined {
     const shown = new Map<number, readonly string[]>();
     this.#operations.forEach(({ f, result, return: end }, at) => {
@@ -111,7 +111,7 @@ class GrowingSet {
     return this.#add([...this.#elements].filter(isLeft).map(([key]) => key));
   }
 
-  /** Puts elements in at once, in any order, because of a read if there is one. */
+  /** Adds elements at the same moment, in any order. The read that requires them is optional. */
   #add(keys: Iterable<string>, read?: number): SpecialisedDecision | undefined {
     const [start, latest] = [this.#now, this.#latest];
     let [now, last] = [start, latest];

@@ -32,7 +32,7 @@ describe.each(containers)("of a %s", (name, put, take) => {
     }));
   }
 
-  test("what is said of unanswered takings is what the slow twin says, and nearly always something is", () => {
+  test("agrees with the slow twin on unanswered takes, and nearly always decides", () => {
     let [holding, violated, undecided] = [0, 0, 0];
     for (let seed = 1; seed <= 3000; seed++) {
       const draw = drawFrom(seed);
@@ -63,7 +63,7 @@ describe.each(containers)("of a %s", (name, put, take) => {
       f === put ? [value] : [null, ...Array.from({ length: fresh }, (_, i) => valueOf(i + 1))],
   };
 
-  test("600 operations with unanswered takings are decided by the algorithm of the data type", () => {
+  test("600 operations with unanswered takes are decided by the algorithm of the data type", () => {
     const shape = { processes: 5, operations: 600, unanswered: 2, failed: 0 };
     const events = simulatedHistory(distinct, shape, 0, drawFrom(7));
     const unanswered = operationsOf(events).filter((one) => one.f === take && one.return === Infinity);
@@ -73,8 +73,8 @@ describe.each(containers)("of a %s", (name, put, take) => {
     expect(objects[0]?.algorithm).not.toBe("search");
   });
 
-  test("a value that is missing is explained by a taking that was called in time, not by a later one", () => {
-    // 1 is gone before it may be: of the three containers each would have given out 1 where it says that it is empty.
+  test("a missing value is explained by a take that was called in time, not by a later one", () => {
+    // 1 disappears too early: each of the three containers would have returned 1 where it reports being empty.
     const before = history(
       [0, "invoke", put, 1],
       [0, "ok", put, 1],
@@ -96,7 +96,7 @@ describe.each(containers)("of a %s", (name, put, take) => {
     expect(verdict.violation?.events.map(({ index }) => index)).toEqual([0, 1, 2, 3]);
   });
 
-  test("one unanswered taking does not explain two values that are missing", () => {
+  test("one unanswered take does not explain two missing values", () => {
     const events = history(
       [1, "invoke", take, null],
       [0, "invoke", put, 1],
@@ -113,7 +113,7 @@ describe.each(containers)("of a %s", (name, put, take) => {
   });
 });
 
-test("the least number from a rank on is what a walk over all finds", () => {
+test("the least number at or after a rank matches a linear scan", () => {
   const draw = drawFrom(3);
   const tree = new LeastFrom(50);
   const added: { readonly rank: number; readonly number: number }[] = [];

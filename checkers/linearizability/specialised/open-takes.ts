@@ -3,17 +3,17 @@ import type { TimedOperation } from "../operations.ts";
 import type { SpecialisedDecision } from "./algorithm.ts";
 import { contentsOf, type Container, type ValueLifetime } from "./values.ts";
 
-/** When a value that nobody was seen taking must have been taken: before this rank; Infinity if it need not be. */
+/** The rank before which a value must have been taken, if no answered take returned it; Infinity if it may stay. */
 export type Deadlines = (value: ValueLifetime) => number;
 
-/** What is made of a history with unanswered takings, or the first deadline that can't be met. */
+/** The result for a history with unanswered takes, or the first deadline that can't be met. */
 type Assignment = { readonly values: readonly ValueLifetime[] } | { readonly missed: number };
 
 /**
- * Gives unanswered takings to values that must have been taken though nobody was seen taking them.
+ * Assigns unanswered takes to values that must have been taken but that no answered take returned.
  *
- * An unanswered taking may have happened at any time after its call, or never. So the earliest deadlines get the
- * earliest calls: if any assignment meets all deadlines, this one does (Jackson 1955, earliest due date).
+ * An unanswered take may have happened at any time after its call, or never. So the earliest deadlines get the earliest
+ * calls: if any assignment meets all deadlines, this one does (Jackson 1955, earliest due date).
  */
 function assign(
   { values, openTakes }: Container,
@@ -36,7 +36,7 @@ function assign(
   return { values: values.map((value) => assigned.get(value) ?? value) };
 }
 
-/** An order of the values' operations, or operations that rule out any; undefined where this can't be decided. */
+/** An order of the values' operations, or operations that rule out every order; undefined if this can't be decided. */
 export type Arranged =
   | { readonly order: readonly number[] }
   | { readonly involved: readonly number[] }
@@ -53,17 +53,18 @@ export interface ContainerKind {
     empties: readonly number[],
     operations: readonly TimedOperation[],
   ): Arranged;
-  /** Deadlines that hold in every linearization; where `isLoose`, some that are met in many. */
+  /** Deadlines that hold in every linearization. With `isLoose`, deadlines that hold in many. */
   deadlines(container: Container, operations: readonly TimedOperation[], isLoose: boolean): Deadlines;
-  /** What is tried where the necessary deadlines lead to no order; the loose ones where absent. */
+  /** The fallback if the necessary deadlines lead to no order. By default, the loose deadlines are tried. */
   others?(loose: Deadlines, necessary: Deadlines): readonly Deadlines[];
 }
 
 /**
- * Decides on a container, some of whose takings may not have been answered; undefined where it can't decide.
+ * Decides on a container that may have unanswered takes; undefined if it can't decide.
  *
- * A violation remains one without the values that nobody was seen taking, or it shows by a necessary deadline that
- * can't be met: whatever was called before it is then a contradiction. Between the two nothing is decided.
+ * It finds a violation in two cases. Either the history still fails without the values that no answered take returned, or a
+ * necessary deadline can't be met. Then the operations called before that deadline form a contradiction. Other cases stay
+ * undecided.
  */
 export function decideContainer(
   kind: ContainerKind,
@@ -100,7 +101,9 @@ function calledBefore(rank: number, operations: readonly TimedOperation[]): numb
   return [...operations.keys()].filter((at) => (operations[at] as TimedOperation).call < rank);
 }
 
-/** Ranks with a number each: the least number from some rank on (a Fenwick tree; Fenwick, SP&E 24(3), 1994). */
+/**
+ * Stores a number for each rank, and finds the least number at or after a rank (a Fenwick tree; Fenwick, SP&E 24(3), 1994).
+ */
 export class LeastFrom {
   readonly #least: Float64Array;
 
@@ -114,7 +117,7 @@ export class LeastFrom {
       this.#least[at] = Math.min(this.#least[at] as number, number);
   }
 
-  /** The least number of a rank that is not below this one. */
+  /** The least number at or after this rank. */
   least(rank: number): number {
     let least = Infinity;
     for (let at = this.#least.length - 1 - rank; at > 0; at -= at & -at)
@@ -123,7 +126,7 @@ export class LeastFrom {
   }
 }
 
-/** A rank after all that the operations have. */
+/** A rank after those of all operations. */
 export function endOf(operations: readonly TimedOperation[]): number {
   let end = 1;
   for (const { call, return: returned } of operations)
@@ -132,8 +135,8 @@ export function endOf(operations: readonly TimedOperation[]): number {
 }
 
 /**
- * Where a container was found empty no value that was in it before can be left. `isLoose` counts those, too, that came
- * in while that operation was open.
+ * If a container was found empty, no earlier value can still be in it. `isLoose` also counts values that were added while
+ * that operation was open.
  */
 export function emptinessDeadlines(
   empties: readonly number[],

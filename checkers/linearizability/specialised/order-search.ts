@@ -4,15 +4,15 @@ import type { SpecialisedDecision } from "./algorithm.ts";
 /** Something that is put in order step by step. */
 export interface Ordering<Step> {
   readonly isComplete: boolean;
-  /** A text that is the same only where the same can follow. */
+  /** A key that is equal only for states with the same possible continuations. */
   readonly key: string;
   /** What may come next, the most promising first. */
   steps(): readonly Step[];
-  /** Takes a step; false, with nothing changed, where it is impossible after all. */
+  /** Takes a step. Returns false and changes nothing if the step turns out to be impossible. */
   take(step: Step): boolean;
-  /** Takes back the last step. */
+  /** Undoes the last step. */
   undo(): void;
-  /** The steps taken as a linearization, with what nobody has to order. */
+  /** The steps taken, as a linearization that includes the operations whose order does not matter. */
   linearization(): readonly number[];
 }
 
@@ -22,10 +22,10 @@ interface Node<Step> {
   next: number;
 }
 
-/** Steps of the first round; and how often that many as there are operations. */
+/** The steps of the first round: a constant, and a factor for the number of operations. */
 const [firstRound, firstRoundTimes] = [500, 5];
 
-/** The decision on operations by the search for their order; undefined after `stepsMax` steps. */
+/** Decides by searching for an order of the operations; undefined after `stepsMax` steps. */
 export function decideByOrder<Step>(
   ordering: Ordering<Step>,
   operations: number,
@@ -37,11 +37,11 @@ export function decideByOrder<Step>(
 }
 
 /**
- * Completes an order of operations, or finds that none exists; undefined after `stepsMax` steps. Depth first, with a memory of what led
- * nowhere (Lowe, Concurrency & Computation 29, 2017).
+ * Completes an order of operations, or finds that none exists; undefined after `stepsMax` steps. Depth first, with a cache
+ * of dead ends (Lowe, Concurrency & Computation 29, 2017).
  *
- * A wrong step at the beginning can cost very long, so the search begins again and again, each time for longer and with
- * a preference a little different (Gomes, Selman & Kautz, AAAI 1998). The random numbers are the same in each run.
+ * A wrong early step can be very costly, so the search restarts repeatedly, each time with a larger budget and slightly
+ * different preferences (Gomes, Selman & Kautz, AAAI 1998). The random numbers are the same in each run.
  */
 function completeOrder<Step>(
   ordering: Ordering<Step>,
@@ -76,7 +76,7 @@ function completeOrder<Step>(
   return undefined;
 }
 
-/** The same steps, some of them a place or two away. */
+/** The same steps, with some moved by a place or two. */
 function nearly<Step>(steps: readonly Step[], random: Random): readonly Step[] {
   if (steps.length < 2) return steps;
   const places = new Map(steps.map((step, at) => [step, at + 2.5 * random.fraction()]));

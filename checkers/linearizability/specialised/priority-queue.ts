@@ -13,14 +13,14 @@ import {
 import { operationsOn, type Container, type ValueLifetime } from "./values.ts";
 
 /**
- * Priority queues of distinct values. A value can be deleted only when no smaller one is in the queue: at a moment
- * that no smaller value covers from its insertion's return to its deletion's call. If there is such a moment for each
- * value, and for each time that the queue was found empty, then the history can be put in order. O(n log n).
+ * Priority queues of distinct values. A value can be deleted only when no smaller one is in the queue: at a moment that no
+ * smaller value covers from its insertion's return to its deletion's call. If there is such a moment for each value, and for
+ * each time that the queue was found empty, then the history can be put in order. O(n log n).
  *
- * For, by induction from the smallest value: cut what is smaller at that moment, each part keeps its order; the larger
- * value is inserted anywhere before, as it delays no smaller one.
+ * Proof by induction from the smallest value: cut the order of the smaller values at that moment. Each part keeps its order.
+ * The larger value can be inserted anywhere before the cut, because it delays no smaller one.
  *
- * Unanswered deletions took, where the history needs it, values that nobody was seen taking.
+ * Where necessary, unanswered deletions account for values that no answered deletion returned.
  */
 export const distinctPriorityQueue: SpecialisedAlgorithm = {
   name: "distinct-values priority queue",
@@ -37,7 +37,7 @@ const priorityQueue: ContainerKind = {
   deadlines,
 };
 
-/** An order of the values, or operations that leave none. */
+/** An order of the values, or operations that rule out every order. */
 function orderOf(
   unsorted: readonly ValueLifetime[],
   empties: readonly number[],
@@ -49,7 +49,7 @@ function orderOf(
   return involved === undefined ? { order: timeline.arrange(values) } : { involved };
 }
 
-/** Whatever is deleted, what is smaller was in the queue no longer. */
+/** When a value is deleted, all smaller values must have left the queue. */
 function deadlines(
   { values, empties }: Container,
   operations: readonly TimedOperation[],
@@ -65,7 +65,7 @@ function deadlines(
   return (value) => known.get(value) ?? Infinity;
 }
 
-/** What comes at a cut: first whole stays and deletions, then findings of emptiness, then insertions. */
+/** The order at a cut: first insert-delete pairs and deletions, then operations that found it empty, then insertions. */
 type Point = readonly [cut: number, phase: number, operations: readonly number[]];
 
 class Timeline {
@@ -82,7 +82,10 @@ class Timeline {
     this.#cuts = new Cuts(this.#end);
   }
 
-  /** Covers the cuts by values, ascending; the operations of one that has no moment left and of what covers it. */
+  /**
+   * Covers the cuts with values in ascending order. If a value has no moment left, returns its operations and those of the
+   * values that cover it.
+   */
   cover(values: readonly ValueLifetime[]): number[] | undefined {
     for (let at = 0; at < values.length; at++) {
       const value = values[at] as ValueLifetime;
@@ -163,7 +166,7 @@ class Timeline {
     if (this.#chosen[at] !== cut) this.#chosen.splice(at, 0, cut);
   }
 
-  /** The first chosen cut from this one on; Infinity if there is none. */
+  /** The first chosen cut at or after this one; Infinity if there is none. */
   #chosenFrom(cut: number): number {
     return this.#chosen[this.#position(cut)] ?? Infinity;
   }

@@ -8,13 +8,13 @@ import { Remaining } from "./remaining.ts";
 const stepsMax = 100_000;
 
 /**
- * Queues whose values may repeat. The search orders the dequeues, and only then decides which enqueue each of them took
- * its value from, so that the order of enqueues stays open until somebody asks for it. Each operation takes effect as
- * early as those before it allow: that leaves the most room for the others.
+ * Queues whose values may repeat. The search orders the dequeues, and only then decides which enqueue each of them took its
+ * value from, so that the order of enqueues stays open until it matters. Each operation takes effect as early as those
+ * before it allow: that leaves the most room for the others.
  *
- * Of equal operations that are possible at the time reached, the one that returns first goes first; any linearization
- * can be rearranged so. An unanswered dequeue takes a value only where that value blocks others, and then the one
- * whose enqueue returns first: any other can be taken later as well.
+ * Among equal operations that are possible at the time reached, the one that returns first goes first; any linearization can
+ * be rearranged that way. An unanswered dequeue takes a value only if that value blocks others, and then the one whose
+ * enqueue returns first: any other can be taken later as well.
  */
 export const queueByDequeues: SpecialisedAlgorithm = {
   name: "queue by dequeues",
@@ -38,12 +38,12 @@ interface Step extends Choice {
   readonly taken: number;
 }
 
-/** Puts the operations on a queue in order. Answered dequeues of one `sequenceOf` keep theirs. */
+/** Puts the operations on a queue in order. Answered dequeues with the same `sequenceOf` keep their order. */
 export class DequeueOrder implements Ordering<Choice> {
   readonly #operations: readonly TimedOperation[];
   readonly #enqueues: Remaining;
   readonly #dequeues: Remaining;
-  /** Dequeues that nobody answered. */
+  /** Unanswered dequeues. */
   readonly #open: Remaining;
   /** The ranks that the last enqueue and the last dequeue have reached. */
   #put: number = -1;
@@ -83,7 +83,7 @@ export class DequeueOrder implements Ordering<Choice> {
     for (const dequeue of this.#dequeues.possible(this.#taken)) {
       const value = this.#dequeues.valueOf(dequeue);
       if (value === "null") {
-        // Where the queue is empty anyway nothing changes, so that no other step need be tried.
+        // If the queue is already empty, nothing changes, so no other step needs to be tried.
         if (this.#at(dequeue).call <= this.#taken && this.#enqueues.deadline >= this.#taken)
           return [{ dequeue, enqueue: -1 }];
         steps.push({ dequeue, enqueue: -1 });
@@ -107,7 +107,7 @@ export class DequeueOrder implements Ordering<Choice> {
     (this.#isOpen(dequeue) ? this.#open : this.#dequeues).take(dequeue);
     if (enqueue !== -1) this.#enqueues.take(enqueue);
     this.#taken = taken;
-    // What is put in after the queue was found empty is put in later than that.
+    // A value that is enqueued after the queue was found empty takes effect after that moment.
     this.#put = enqueue === -1 ? taken : put;
     if (this.#enqueues.deadline >= this.#put) return true;
     this.undo();
@@ -123,7 +123,7 @@ export class DequeueOrder implements Ordering<Choice> {
     [this.#put, this.#taken] = [put, taken];
   }
 
-  /** The order found, as indexes, and after it what nobody took. */
+  /** The order found, as indexes, followed by the enqueues of values that were never taken. */
   linearization(): number[] {
     const points: (readonly [rank: number, phase: number, operation: number])[] = [];
     let [put, taken, phase] = [-1, -1, 0];

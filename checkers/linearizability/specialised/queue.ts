@@ -14,14 +14,14 @@ import {
 import { operationsOn, type Container, type ValueLifetime } from "./values.ts";
 
 /**
- * Queues of distinct values. A history fails when a value comes out unput or twice, when two values come out in the
- * wrong order, or when the queue was found empty while at each moment some value was certainly in it. O(n log n).
+ * Queues of distinct values. A history fails when a value comes out twice or without being enqueued, when two values come
+ * out in the wrong order, or when the queue was found empty while at each moment some value was certainly in it. O(n log n).
  *
- * Where the queue was found empty, the history is cut; within the pieces, values are put in order by repeatedly taking
- * one that may go before all others. The linearization is verified, so the completeness of these four patterns is not
- * relied on for `holds`; each pattern by itself is a violation.
+ * Where the queue was found empty, the history is cut; within the pieces, values are put in order by repeatedly taking one
+ * that may go before all others. The linearization is verified, so the completeness of these four patterns is not relied on
+ * for `holds`; each pattern by itself is a violation.
  *
- * Unanswered dequeues took, where the history needs it, values that nobody was seen taking.
+ * Where necessary, unanswered dequeues account for values that no answered dequeue returned.
  */
 export const distinctQueue: SpecialisedAlgorithm = {
   name: "distinct-values queue",
@@ -35,7 +35,7 @@ export const distinctQueue: SpecialisedAlgorithm = {
 
 const queue: ContainerKind = { put: "enqueue", take: "dequeue", arrange: orderOf, deadlines };
 
-/** An order of the values, or operations that rule out any; undefined where this algorithm can't decide. */
+/** An order of the values, or operations that rule out every order; undefined if this algorithm can't decide. */
 function orderOf(
   all: readonly ValueLifetime[],
   empties: readonly number[],
@@ -50,7 +50,7 @@ function orderOf(
   return order && { order };
 }
 
-/** What went in certainly before another came out no later. */
+/** A value that was certainly enqueued before another was dequeued no later. */
 function deadlines(
   { values, empties }: Container,
   operations: readonly TimedOperation[],
@@ -62,7 +62,7 @@ function deadlines(
   return (value) => Math.min(later.least(value.b + 1), emptied(value));
 }
 
-/** An unanswered taking of a value behind one that stays can't have happened. */
+/** An unanswered take can't have removed a value that is behind one that stays. */
 function withoutIdleTakes(
   values: readonly ValueLifetime[],
   operations: readonly TimedOperation[],
@@ -77,7 +77,7 @@ function withoutIdleTakes(
   );
 }
 
-/** Two values of which one went in first and came out last, or not at all. */
+/** Two values, one of which went in first but came out last or never. */
 function wrongOrder(values: readonly ValueLifetime[]): readonly number[] | undefined {
   const byCall = [...values].sort((x, y) => x.a - y.a);
   const byReturn = [...values].sort((x, y) => x.b - y.b);
@@ -125,7 +125,7 @@ function arrange(values: readonly ValueLifetime[], cuts: readonly Cut[]): number
   const segments: ValueLifetime[][] = Array.from({ length: cuts.length + 1 }, () => []);
   const atCut: ValueLifetime[][] = cuts.map(() => []);
   for (const value of values) {
-    // The first cut that the value need not be after: it is before it, or, if it need not be, in the very cut.
+    // The first cut that the value need not follow. The value goes before that cut or, if it need not, at the cut itself.
     const at = countBelow(cuts, Math.min(value.b, value.c));
     const cut = cuts[at];
     if (cut !== undefined && cut.at >= value.c && cut.at < value.b)
@@ -155,7 +155,7 @@ function countBelow(cuts: readonly Cut[], rank: number): number {
   return low;
 }
 
-/** Values one after the other, each of which may be put and taken before all that follow. */
+/** Orders the values so that each may be put and taken before all later ones. */
 function firstInFirstOut(values: readonly ValueLifetime[]): number[] | undefined {
   const by = (rank: (value: ValueLifetime) => number): ValueLifetime[] =>
     [...values].sort((x, y) => rank(x) - rank(y));

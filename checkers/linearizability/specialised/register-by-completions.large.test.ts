@@ -29,7 +29,7 @@ test("it explains 200,000 histories of a register with unanswered exchanges", { 
   expect(undecided).toBeLessThan(100);
 });
 
-test("it says what the slow twin says of 100,000 random histories", { timeout: 600_000 }, () => {
+test("it agrees with the slow twin on 100,000 random histories", { timeout: 600_000 }, () => {
   for (let seed = 1; seed <= 100_000; seed++) {
     const draw = drawFrom(seed);
     const shape = {

@@ -19,7 +19,7 @@ const eventsOf = (rows: readonly Row[]): Event[] =>
   rows.map(([process, type, f, value], index) => ({ index, time: index, process, type, f, value }));
 
 describe("on histories of a register with few values", () => {
-  test("it says what the slow twin says", () => {
+  test("it agrees with the slow twin", () => {
     const seen = { holds: 0, violated: 0, undecided: 0 };
     for (let seed = 1; seed <= 9000; seed++) {
       const draw = drawFrom(seed);
@@ -122,7 +122,7 @@ describe("on histories of a register with few values", () => {
     expect(refuteOrder(operations, order, casRegister())).toBeUndefined();
   });
 
-  test("it leaves to the search what has more operations open than a word has bits", () => {
+  test("it defers to the search if more operations are open than a word has bits", () => {
     const events = Array.from({ length: 33 }, (_, process): Event => ({
       index: process,
       time: process,

@@ -6,19 +6,20 @@ import { arrangeRegister } from "./register-order.ts";
 import { RegisterSearch } from "./register-search.ts";
 
 /**
- * Registers of any values: the search, on integers alone. Up to 32 operations open at a time are bits of a word, reads
- * are linearized as soon as they fit, a write covers all that are open, and an operation takes effect no earlier than
- * the next completion needs it. Configurations that used fewer unanswered operations go first.
+ * Registers of any values: the search, using only integers. Up to 32 concurrently open operations are bits of a word. Reads
+ * are linearized as soon as they fit, a write covers all open writes, and an operation takes effect only when the next
+ * completion needs it. Configurations that used fewer unanswered operations go first.
  *
- * Differs from the sources: it gives up when it is stuck for long, where the whole search can do more; and of the
- * operations that may come next it tries only those of use. That loses no linearization. Take, of all continuations
- * of a configuration, one with the fewest operations that take effect before the next completion. Its last is the one
- * that completes, or brings the value that the completing read needs; where it only covers a write that completes,
- * that write can take its place. What precedes an answered exchange brings the value that it needs, which is waited
- * for. Otherwise the first brings a value that a read waits for, itself or by a chain of unanswered exchanges: any
- * write within the chain would make what precedes it superfluous. So following the sources of what is waited for leads
- * to the first, through the present value only where a write that is due makes that way worth while. Where nothing is
- * left to be tried, there is no linearization.
+ * Differs from the sources: it gives up when it is stuck for long, because the general search can do more. It also tries
+ * only the useful operations among those that may come next.
+ *
+ * That loses no linearization. Among all continuations of a configuration, take one in which the fewest operations take
+ * effect before the next completion. Its last operation is the one that completes, or supplies the value that the completing
+ * read needs. If it only covers a completing write, that write can take its place. The operation before an answered exchange
+ * supplies the value that the exchange waits for. Otherwise the first operation supplies a value that a read waits for,
+ * directly or through a chain of unanswered exchanges; any write within the chain would make the earlier operations
+ * superfluous. So following the sources of the awaited values leads to the first operation. That path passes through the
+ * current value only if a due write makes it worthwhile. If nothing is left to try, there is no linearization.
  */
 export const registerByCompletions: SpecialisedAlgorithm = {
   name: "register by completions",

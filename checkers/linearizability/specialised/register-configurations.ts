@@ -1,4 +1,4 @@
-/** The configurations of a register's search, one column for each thing that they know, by their number. */
+/** The configurations of a register's search, with one column for each field, indexed by configuration number. */
 export class RegisterConfigurations {
   level: Int32Array = new Int32Array(capacityMin);
   value: Int32Array = new Int32Array(capacityMin);
@@ -12,13 +12,13 @@ export class RegisterConfigurations {
   move: Int32Array = new Int32Array(capacityMin);
   /** 1 when the write that completes has to be used before it does. */
   isBound: Uint8Array = new Uint8Array(capacityMin);
-  /** The configuration of the same level that was met before it; -1 for the first. */
+  /** The previously visited configuration of the same level; -1 for the first. */
   earlier: Int32Array = new Int32Array(capacityMin);
-  /** While it waits: the one that waits behind it. */
+  /** While it waits: the next configuration in the queue. */
   behind: Int32Array = new Int32Array(capacityMin);
   size: number = 0;
 
-  /** The number of a new configuration, all of whose columns are to be set. */
+  /** The number of a new configuration. The caller must set all its columns. */
   add(): number {
     if (this.size === this.level.length) this.#grow();
     return this.size++;
@@ -42,10 +42,10 @@ export class RegisterConfigurations {
 
 const capacityMin = 256;
 
-/** Levels that a configuration may fall behind by before another goes on that used one more unanswered operation. */
+/** How many levels a configuration may fall behind before one that used one more unanswered operation takes its turn. */
 const levelsPerUse = 4;
 
-/** Configurations that wait: the deepest first, but for the unanswered operations that they used; else the latest. */
+/** Waiting configurations: the deepest first, with a penalty for unanswered operations used. Ties go to the latest. */
 export class RegisterAgenda {
   readonly #configurations: RegisterConfigurations;
   readonly #levels: number;

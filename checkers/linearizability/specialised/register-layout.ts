@@ -2,9 +2,9 @@ import type { Json } from "../../../model/index.ts";
 import type { TimedOperation } from "../operations.ts";
 import { ValueIds } from "./value-ids.ts";
 
-/** What an operation asks of a register and does to it. */
+/** What an operation requires of a register, and how it changes it. */
 export const kinds = {
-  /** Unanswered and without effect: it has no influence. */
+  /** Unanswered and changes nothing, so it can be ignored. */
   idle: 0,
   read: 1,
   write: 2,
@@ -24,7 +24,7 @@ export interface RegisterOperations {
   readonly initial: number;
 }
 
-/** Besides, what is open when; a level ends with the completion of `returning[level]`. */
+/** Also records which operations are open when. A level ends with the completion of `returning[level]`. */
 export interface RegisterLayout extends RegisterOperations {
   readonly levels: number;
   readonly returning: Int32Array;
@@ -40,8 +40,8 @@ export interface RegisterLayout extends RegisterOperations {
 }
 
 /**
- * Lays out a register's operations; undefined where a cas was answered that it found another value, or where more are
- * open at a time than a word has bits.
+ * Lays out a register's operations. Undefined if a cas reported that it found another value, or if more operations are open
+ * at once than a word has bits.
  */
 export function layOutRegister(
   operations: readonly TimedOperation[],

@@ -7,8 +7,8 @@ export interface Move {
 }
 
 /**
- * The linearization that moves stand for: each read at its first chance, each answered write that is no move just
- * before the next move that overwrites it.
+ * The linearization that the moves represent. Each read goes at its first opportunity. Each answered write that is not a
+ * move goes just before the next move that overwrites it.
  */
 export function arrangeRegister(operations: RegisterOperations, moves: readonly Move[]): number[] {
   const { count, kind, isAnswered, needed, left } = operations;

@@ -5,14 +5,14 @@ import { noUses, Uses } from "./register-uses.ts";
 
 /** The move of a configuration that lets a completion pass without using the write. */
 const passed = -1;
-/** Of configurations at the same level, how many a new one is compared with. */
+/** The number of configurations at the same level that a new one is compared with. */
 const comparedMax = 32;
 /**
- * Configurations after which it gives up when none of them got further than those before: in a short history that is
- * violated it should not take longer than the search that has to refute it.
+ * The search gives up after this many configurations without progress. On a short violated history, it should not take
+ * longer than the general search that has to refute it.
  */
 const patienceMax = (levels: number): number => Math.min(5_000, 50 + (levels >> 2));
-/** Configurations in all, after which it gives up, too. */
+/** The search also gives up after this many configurations in total. */
 const configurationsMax = (levels: number): number => 10_000 + 32 * levels;
 
 export type RegisterResult =
@@ -23,7 +23,7 @@ export type RegisterResult =
     }
   | {
       readonly outcome: "violated";
-      /** The completion that can't be explained; perhaps one before it can't either. */
+      /** The completion that can't be explained. An earlier one may be unexplainable, too. */
       readonly unexplained: number;
     };
 
@@ -36,11 +36,11 @@ export class RegisterSearch {
   readonly #layout: RegisterLayout;
   readonly #uses: Uses;
   readonly #met: RegisterConfigurations = new RegisterConfigurations();
-  /** By level: the configuration met last. */
+  /** By level: the last configuration visited. */
   readonly #latest: Int32Array;
   readonly #waiting: RegisterAgenda;
   #children: number[] = [];
-  /** By value: the last expansion in which something open waited for it, and in which it was brought about. */
+  /** By value: the last expansion in which an open operation waited for it, and the last in which it was produced. */
   readonly #wanted: Int32Array;
   readonly #tried: Int32Array;
   #expansions: number = 0;
@@ -79,7 +79,7 @@ export class RegisterSearch {
     }
   }
 
-  /** What becomes due when a level begins, and the value is this one. */
+  /** The operations that become due when a level begins with this value. */
   #opened(level: number, value: number): number {
     const { called, bitOf, needed, kind } = this.#layout;
     let due = 0;
@@ -89,7 +89,7 @@ export class RegisterSearch {
     return due;
   }
 
-  /** Adds a configuration, once it has passed the completions that ask nothing of it. */
+  /** Adds a configuration, once it has passed the completions that require nothing of it. */
   #reach(
     from: number,
     value: number,
@@ -127,7 +127,7 @@ export class RegisterSearch {
     this.#children.push(id);
   }
 
-  /** Whether a configuration was met at the level that can do whatever this one can. */
+  /** True if a visited configuration at this level can do everything that this one can. */
   #isKnown(
     level: number,
     value: number,
@@ -137,7 +137,7 @@ export class RegisterSearch {
     isBound: boolean,
   ): boolean {
     const met = this.#met;
-    // An exchange that is still to come may be of use, other than a read or a write that nobody waits for any more.
+    // A pending exchange may still be useful, unlike a read or a write that nothing waits for any more.
     const fixed = ~due | (this.#layout.exchanges[level] as number);
     let id = this.#latest[level] as number;
     for (let compared = 0; id !== -1 && compared < comparedMax; compared++) {
@@ -172,7 +172,7 @@ export class RegisterSearch {
       if (kind[operation] === kinds.exchange) {
         if ((due & bit) !== 0 && needed[operation] === value) this.#moveTo(configuration, operation, !isDue);
       } else if (kind[operation] === kinds.write && (spent & bit) === 0) {
-        // Of writes of one value the one that completes first. The one that completes now is given its last chance.
+        // Among writes of one value, try the one that completes first. The write that completes now gets its last chance.
         const next = left[operation] as number;
         const isNeeded = this.#wanted[next] === stamp && this.#tried[next] !== stamp;
         if (!isNeeded && operation !== completing) continue;
@@ -181,7 +181,7 @@ export class RegisterSearch {
       }
     }
     this.#useUnanswered(configuration, stamp, !isDue);
-    // Before an exchange the value that is there is worth writing once more, where that covers a write that is due.
+    // Before an exchange, writing the current value again is useful if that covers a due write.
     if (this.#isWriteDue && this.#wanted[value] === stamp) this.#bringAbout(configuration, value, !isDue);
   }
 
@@ -207,7 +207,7 @@ export class RegisterSearch {
     this.#wantedList.push(value);
   }
 
-  /** Brings wanted values about by unanswered operations; where these are exchanges, what they ask for is wanted, too. */
+  /** Produces wanted values with unanswered operations. For an exchange, the value that it needs becomes wanted, too. */
   #useUnanswered(configuration: number, stamp: number, isBound: boolean): void {
     const { called } = this.#layout;
     const level = this.#met.level[configuration] as number;
@@ -215,18 +215,18 @@ export class RegisterSearch {
     const used = this.#met.used[configuration] as number;
     for (let i = 0; i < this.#wantedList.length; i++) {
       const wanted = this.#wantedList[i] as number;
-      // What is there need not be brought about, unless a write that is due comes between.
+      // The current value need not be produced, unless a due write comes in between.
       if (wanted !== value || this.#isWriteDue)
         for (const source of this.#uses.sources(wanted)) this.#want(source, stamp);
       if (wanted === value) continue;
       if (this.#tried[wanted] !== stamp) this.#bringAbout(configuration, wanted, isBound);
-      // A write can be put off until this value is wanted again; an exchange needs the value that is there now.
+      // A write can be put off until this value is wanted again; an exchange needs the current value.
       const exchange = this.#uses.findExchange(used, called[level] as number, value, wanted);
       if (exchange !== -1) this.#moveTo(configuration, exchange, isBound);
     }
   }
 
-  /** By the open write that completes first, as it can wait the least, else by an unanswered one. */
+  /** Uses the open write that completes first, because it can wait the least; otherwise an unanswered write. */
   #bringAbout(configuration: number, value: number, isBound: boolean): void {
     const level = this.#met.level[configuration] as number;
     const open = this.#openWrite(configuration, value);
@@ -251,7 +251,7 @@ export class RegisterSearch {
   }
 
   #pass(configuration: number, completing: number): void {
-    // As if it were spent: its completion asks nothing any more.
+    // Treat it as spent: its completion no longer requires anything.
     const spent = (this.#met.spent[configuration] as number) | (this.#layout.bitOf[completing] as number);
     this.#reach(
       this.#met.level[configuration] as number,

@@ -6,16 +6,16 @@ export const noUses = -1;
 const nowhere: readonly number[] = [];
 
 /**
- * Which unanswered operations a configuration has used: of those that do the same the one called first. Uses are
- * chains that share their beginnings, each the number of its last link.
+ * The unanswered operations that a configuration has used. Among equivalent operations, the first one called is used first.
+ * Uses are chains with shared prefixes, each identified by the number of its last link.
  */
 export class Uses {
   readonly #operations: RegisterOperations;
-  /** By what they do: the unanswered operations in the order of their calls. */
+  /** The unanswered operations, grouped by effect, in call order. */
   readonly #alike: Map<number, number[]> = new Map();
-  /** By value: those from which an unanswered exchange leads to it. */
+  /** By value: the values from which an unanswered exchange leads to it. */
   readonly #sources: Map<number, number[]> = new Map();
-  /** By link: the one before, what was used, how many alike with it. */
+  /** By link: the previous link, what was used, and how many equivalent uses there are including this one. */
   readonly #before: number[] = [];
   readonly #keys: number[] = [];
   readonly #counts: number[] = [];
@@ -53,12 +53,12 @@ export class Uses {
     return this.#unused(uses, called, this.#key(-1, value));
   }
 
-  /** The same of exchanges that lead from one value to another. */
+  /** The same for exchanges from one value to another. */
   findExchange(uses: number, called: number, from: number, to: number): number {
     return this.#sources.size === 0 ? -1 : this.#unused(uses, called, this.#key(from, to));
   }
 
-  /** The uses with one more. */
+  /** The given uses plus one more. */
   use(uses: number, operation: number): number {
     const key = this.#keyOf(operation);
     this.#counts.push(1 + this.#count(uses, key));
@@ -67,12 +67,12 @@ export class Uses {
     return this.#before.push(uses) - 1;
   }
 
-  /** How many there are. */
+  /** The number of uses. */
   size(uses: number): number {
     return uses === noUses ? 0 : (this.#sizes[uses] as number);
   }
 
-  /** Whether the uses `few` are known to be among `many`: they are its beginning. */
+  /** True if the uses `few` are a prefix of `many`, and so are known to be among them. */
   isPart(few: number, many: number): boolean {
     let at = many;
     while (at > few) at = this.#before[at] as number;

@@ -11,7 +11,7 @@ interface Stage {
   next: number | undefined;
 }
 
-/** Stages that follow each other by cas, from a write on: nothing else can come between them. */
+/** Stages that follow each other by cas, starting with a write. Nothing else can come between them. */
 interface Cluster {
   readonly order: readonly number[];
   readonly firstReturn: number;
@@ -21,11 +21,11 @@ interface Cluster {
 }
 
 /**
- * Registers in which each value is written once: the operations on a value are one cluster, clusters follow each other
- * whole, and two of them contradict each other when each has an operation before one of the other's. O(n log n).
+ * Registers in which each value is written once. The operations on a value form a cluster, and clusters do not interleave.
+ * Two clusters contradict each other when each has an operation before one of the other's. O(n log n).
  *
- * Differs from the source: a cas that succeeded joins the cluster of the value that it found to its own; an unanswered
- * operation happened when, and only when, its value was seen, as nobody else can have written it.
+ * Differs from the source: a cas that succeeded joins the cluster of the value that it found to its own. An unanswered
+ * operation happened if and only if its value was seen, because no other operation can have written it.
  */
 export const distinctRegister: SpecialisedAlgorithm = {
   name: "distinct-values register",
@@ -110,7 +110,7 @@ function stagesOf(operations: readonly TimedOperation[], initial: Json): Stages 
   return { byValue, roots };
 }
 
-/** By value, who writes it; undefined where the algorithm does not apply. */
+/** The writer of each value; undefined if the algorithm does not apply. */
 function writersOf(operations: readonly TimedOperation[], initial: Json): Map<string, number> | undefined {
   const writers = new Map<string, number>();
   for (let at = 0; at < operations.length; at++) {
@@ -125,7 +125,7 @@ function writersOf(operations: readonly TimedOperation[], initial: Json): Map<st
   return writers;
 }
 
-/** The values that operations which happened have found. */
+/** The values observed by operations that happened. */
 function seenValues(
   operations: readonly TimedOperation[],
   writers: ReadonlyMap<string, number>,

@@ -1,6 +1,6 @@
 import type { TimedOperation } from "../operations.ts";
 
-/** Operations of one value, in the order of their calls; those before `first` are done. */
+/** Operations of one value, in call order; those before `first` are done. */
 interface Group {
   readonly items: number[];
   first: number;
@@ -9,28 +9,28 @@ interface Group {
 export interface RemainingOptions {
   readonly wants: (operation: TimedOperation) => boolean;
   readonly valueOf: (operation: TimedOperation) => string;
-  /** Operations of one sequence come in the order in which they are given. */
+  /** Operations of one sequence keep their given order. */
   readonly sequenceOf?: (operation: TimedOperation) => number | undefined;
 }
 
-/** The operations of one kind that a search has yet to put in order. What is taken can be given back. */
+/** The operations of one kind that a search has yet to put in order. Taking one can be undone. */
 export class Remaining {
   readonly #operations: readonly TimedOperation[];
   readonly #isDone: Uint8Array;
-  /** All that are in no sequence. */
+  /** All operations that are not in a sequence. */
   readonly #free: Group = { items: [], first: 0 };
   readonly #groups: Map<string, Group> = new Map();
   readonly #values: string[] = [];
-  /** The next of each sequence; and by operation who follows it there, or -1. */
+  /** The next operation of each sequence, and each operation's successor in its sequence, or -1. */
   readonly #heads: Set<number> = new Set();
   readonly #following: Int32Array;
   /** By operation: its place among the free ones, in its group, and by return. */
   readonly #place: Int32Array;
   readonly #placeInGroup: Int32Array;
   readonly #placeByReturn: Int32Array;
-  /** All of them, also those that were taken, in the order of their returns. */
+  /** All operations, including those already taken, in return order. */
   readonly byReturn: readonly number[];
-  /** Of those by return, the first that is left, and the places after it that are done, ascending. */
+  /** In return order: the first remaining operation, and the later positions that are done, ascending. */
   #next: number = 0;
   #doneAfter: number[] = [];
 
@@ -77,7 +77,7 @@ export class Remaining {
     return this.next === undefined ? Infinity : this.#returnOf(this.next);
   }
 
-  /** A text that is the same for the same operations only. */
+  /** A key that is equal only for the same operations. */
   get key(): string {
     return `${String(this.#next)}:${this.#doneAfter.join()}`;
   }
@@ -86,7 +86,7 @@ export class Remaining {
     return this.#values[item] as string;
   }
 
-  /** Those that may be next, by value or of one value; of equal ones only those that no other can stand in for. */
+  /** The operations that may be next, by value or for one value. Omits those that an equal operation can replace. */
   possible(time: number, value?: string): readonly number[] {
     const found: number[] = [];
     if (value === undefined) {
@@ -110,7 +110,7 @@ export class Remaining {
     return found;
   }
 
-  /** All that are left of one value and called before a rank, in the order of their calls. */
+  /** All remaining operations of one value that were called before a rank, in call order. */
   left(value: string, before: number): readonly number[] {
     const { items, first } = this.#groups.get(value) ?? { items: [], first: 0 };
     const found: number[] = [];
@@ -138,7 +138,7 @@ export class Remaining {
     this.#doneAfter.splice(0, passed);
   }
 
-  /** Gives back what was taken last. */
+  /** Puts back the operation that was taken last. */
   giveBack(item: number): void {
     this.#isDone[item] = 0;
     if (this.#place[item] === -1) {
@@ -158,7 +158,7 @@ export class Remaining {
     }
   }
 
-  /** Where the item is in a sequence, the one after it is the next. */
+  /** If the item is in a sequence, its successor becomes the next one. */
   #proceed(item: number): void {
     if (!this.#heads.delete(item)) return;
     const following = this.#following[item] as number;

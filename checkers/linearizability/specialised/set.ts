@@ -2,14 +2,14 @@ import type { Json } from "../../../model/index.ts";
 import type { TimedOperation } from "../operations.ts";
 import type { SpecialisedDecision, SpecialisedAlgorithm } from "./algorithm.ts";
 
-/** Elements times whole reads, above which the elements are not looked at one by one. */
+/** If elements times whole reads exceeds this, the elements are not checked one by one. */
 const lookupsMax = 10_000_000;
 
 /**
- * Sets whose elements are added and removed at most once, judged element by element: the addition is put as late and
- * the removal as early as the lookups that found it allow, which is best for the lookups that did not. A whole read is
- * a lookup of each element; where there are any, this can refute a history only. O(n) for an element, or O(n log n) with
- * the order.
+ * Sets whose elements are added and removed at most once, judged element by element. The addition is put as late and the
+ * removal as early as the lookups that found it allow, which is best for the lookups that did not. A whole read is a lookup
+ * of each element. If there are whole reads, this algorithm can only refute a history. O(n) for an element, or O(n log n)
+ * with the order.
  */
 export const distinctSet: SpecialisedAlgorithm = {
   name: "set, added once",
@@ -128,7 +128,7 @@ function arranged(
   return { verdict: "holds", order: byPoint(points) };
 }
 
-/** Undefined where the element may have been added or removed twice, or an answer leaves open whether it was. */
+/** Undefined if the element may have been added or removed twice, or an answer leaves open whether it was. */
 function partsOf(operations: readonly TimedOperation[]): Parts | undefined {
   let add: number | undefined;
   let remove: number | undefined;
@@ -147,7 +147,7 @@ function partsOf(operations: readonly TimedOperation[]): Parts | undefined {
     }
   }
   if (add !== undefined && !isAnswered(operations, add)) {
-    // An unanswered addition that nobody noticed may as well not have happened.
+    // An unanswered addition that was never observed need not have happened.
     if (found.length === 0 && (remove === undefined || !isAnswered(operations, remove)))
       return { add: undefined, remove: undefined, found, missed };
   }

@@ -4,17 +4,17 @@ import type { SpecialisedAlgorithm } from "./algorithm.ts";
 import { decideByOrder, type Ordering } from "./order-search.ts";
 import { Remaining } from "./remaining.ts";
 
-/** Steps after which the general search takes over; in long histories each step takes longer, and there are fewer. */
+/** The general search takes over after this many steps. Long histories get fewer, because each step takes longer. */
 const [stepsMax, stepsTimesOperations] = [50_000, 1e7];
 
 /**
- * Stacks whose values may repeat. The search orders the pops, each as early as those before it allow, and only then
- * decides which push of its value each of them took back. A push takes effect as late as possible: at its return, or
- * together with the pop. What had been pushed by then and lies above is still on the stack, so it was pushed before, and
- * from then on counts as pushed at that moment; where it was called later the pop is impossible. A remaining push is
- * thereby known by one rank, its `height`.
+ * Stacks whose values may repeat. The search orders the pops, each as early as those before it allow, and only then decides
+ * which push of its value each one removed. A push takes effect as late as possible: at its return, or together with the
+ * pop. Any value that had been pushed by then and would be above it is still on the stack. So that value was pushed earlier,
+ * and from then on counts as pushed at that moment. If its push was called later, the pop is impossible. One rank, the
+ * `height`, therefore describes each remaining push.
  *
- * Unanswered pops take what is in the way of the next answered one, and nothing before that.
+ * Unanswered pops remove only the values that block the next answered pop.
  */
 export const stackByPops: SpecialisedAlgorithm = {
   name: "stack by pops",
@@ -35,18 +35,18 @@ export const stackByPops: SpecialisedAlgorithm = {
 
 interface Choice {
   readonly pop: number;
-  /** -1 where the stack was empty. */
+  /** -1 if the stack was empty. */
   readonly push: number;
 }
 
 /** A choice that was made, with all that has to be undone. */
 interface Step extends Choice {
-  /** The rank at which the pop takes effect, and those before it had. */
+  /** The rank at which the pop takes effect, and the rank that earlier pops had reached. */
   readonly now: number;
   readonly before: number;
   /** Pushes that unanswered pops took out of the way, the highest first. */
   readonly removed: readonly number[];
-  /** Pushes that had to lie below, with the height that they had. */
+  /** Pushes that had to move below it, with their previous heights. */
   readonly lowered: readonly (readonly [push: number, height: number])[];
   readonly top: number;
 }
@@ -55,11 +55,11 @@ class PopOrder implements Ordering<Choice> {
   readonly #operations: readonly TimedOperation[];
   readonly #pops: Remaining;
   readonly #pushes: Remaining;
-  /** Unanswered pops in the order of their calls, of which the first `#used` have taken something. */
+  /** Unanswered pops in call order. The first `#used` of them have taken a value. */
   readonly #open: readonly number[];
   #used: number = 0;
   readonly #height: Float64Array;
-  /** The pushes that are left, linked in the order of their returns; `#bottom` lies below and above all. */
+  /** The remaining pushes, linked in return order. `#bottom` is the sentinel at both ends. */
   readonly #bottom: number;
   readonly #down: Int32Array;
   readonly #up: Int32Array;
@@ -104,7 +104,7 @@ class PopOrder implements Ordering<Choice> {
     return `${this.#now} ${this.#used} ${this.#pops.key} ${this.#pushes.key} ${low.join()}`;
   }
 
-  /** Pops what was chosen, if that is possible. */
+  /** Pops the chosen value, if possible. */
   take({ pop, push }: Choice): boolean {
     const top = this.#top;
     let now = Math.max(this.#now, this.#at(pop).call, push === -1 ? -1 : this.#at(push).call);
@@ -196,7 +196,7 @@ class PopOrder implements Ordering<Choice> {
     });
     const free = steps.find((step) => this.#isFree(step));
     if (free !== undefined) return [free];
-    // The earliest first, and of these what leaves the most pushes where they are.
+    // The earliest first. Ties go to the step that moves the fewest pushes.
     const nowAfter = ({ pop, push }: Choice): number =>
       Math.max(this.#now, this.#at(pop).call, push === -1 ? -1 : this.#at(push).call);
     const heightOf = (step: Choice): number => {
@@ -206,7 +206,7 @@ class PopOrder implements Ordering<Choice> {
     return steps.sort((a, b) => nowAfter(a) - nowAfter(b) || heightOf(b) - heightOf(a));
   }
 
-  /** Whether the step can come at once and changes nothing for the others: then no other need be tried. */
+  /** True if the step can happen immediately and does not affect the others. Then no other step needs to be tried. */
   #isFree({ pop, push }: Choice): boolean {
     if (this.#at(pop).call > this.#now) return false;
     if (push === -1) return this.#above(-1, this.#now).length === 0;
@@ -215,7 +215,7 @@ class PopOrder implements Ordering<Choice> {
     return this.#pushes.left(this.#pops.valueOf(pop), Infinity).length === 1;
   }
 
-  /** The pushes that a pop may have taken back; of equal ones only those that no other can stand in for. */
+  /** The pushes whose value a pop may have removed. Omits those that an equal push can replace. */
   #takenBy(pop: number, value: string): readonly number[] {
     const now = Math.max(this.#now, this.#at(pop).call);
     const isLasting = (push: number): boolean => this.#at(push).return < now;
@@ -231,7 +231,7 @@ class PopOrder implements Ordering<Choice> {
     return found;
   }
 
-  /** The path as a linearization, with what nobody popped. */
+  /** The path as a linearization, including the pushes that were never popped. */
   linearization(): number[] {
     const points: (readonly [rank: number, turn: number, operation: number])[] = [];
     const popped = new Set<number>();
@@ -243,7 +243,7 @@ class PopOrder implements Ordering<Choice> {
       if (push === -1) return;
       popped.add(push);
       const isMomentary = this.#at(push).return >= now;
-      // Of those pushed in one moment, the first to be popped comes last.
+      // Among values pushed at the same moment, the first to be popped comes last.
       points.push(isMomentary ? [now, turn - 0.5, push] : [this.#height[push] as number, -turn, push]);
     };
     for (const { pop, push, now, removed } of this.#path) {

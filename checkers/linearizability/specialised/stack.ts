@@ -14,14 +14,14 @@ import { operationsOn, type Container, type ValueLifetime } from "./values.ts";
 
 /**
  * Stacks of distinct values. A value whose push and pop overlap is pushed and popped in one moment. The others were
- * certainly on the stack from the push's return to the pop's call; where no value was, the history falls apart into
- * pieces. In a piece some value must lie at the bottom throughout: one that may be pushed before all others and popped
- * after them. It is taken away, and the rest falls apart again. O(n log n).
+ * certainly on the stack from the push's return to the pop's call; where no value was, the history splits into pieces. In a
+ * piece some value must be at the bottom throughout: one that may be pushed before all others and popped after them. That
+ * value is removed, and the rest splits again. O(n log n).
  *
- * Removing a value from a linearization leaves one, and putting such a bottom around one makes one, so that it does
+ * Removing a value from a linearization leaves a linearization, and so does wrapping one in such a bottom value. So it does
  * not matter which bottom is taken.
  *
- * Unanswered pops took, where the history needs it, values that nobody was seen taking.
+ * Where necessary, unanswered pops account for values that no answered pop returned.
  */
 export const distinctStack: SpecialisedAlgorithm = {
   name: "distinct-values stack",
@@ -34,7 +34,7 @@ const stack: ContainerKind = {
   take: "pop",
   arrange: orderOf,
   deadlines,
-  // What is popped in the moment in which it is pushed is in nobody's way.
+  // A value that is pushed and popped at the same moment blocks nothing.
   others: (loose, necessary) =>
     [loose, necessary].flatMap((deadlineOf): Deadlines[] => [
       (value) => (deadlineOf(value) === Infinity ? Infinity : value.b),
@@ -42,7 +42,7 @@ const stack: ContainerKind = {
     ]),
 };
 
-/** An order of the values, or operations that leave none. */
+/** An order of the values, or operations that rule out every order. */
 function orderOf(
   values: readonly ValueLifetime[],
   empties: readonly number[],
@@ -55,7 +55,7 @@ function orderOf(
   return { order: merge(nested.order, momentary, operations) };
 }
 
-/** What lay above another is popped before it is. */
+/** A value above another is popped first. */
 function deadlines(
   { values, empties }: Container,
   operations: readonly TimedOperation[],
@@ -144,7 +144,7 @@ function pieces(
   return tasks.reverse();
 }
 
-/** Finds values that may lie at the bottom of a piece. As pieces shrink, a value that may be pushed first still may. */
+/** Finds values that may be at the bottom of a piece. As pieces shrink, a value that may be pushed first still may. */
 class Bottoms {
   readonly #byReturn: (ValueLifetime | undefined)[];
   readonly #notFirst: LeastTree;
@@ -169,7 +169,7 @@ class Bottoms {
     return this.#byReturn[value.b] === value;
   }
 
-  /** Takes out a value of the piece that can be pushed before, and popped after, all others in it. */
+  /** Removes a value of the piece that can be pushed before, and popped after, all others in it. */
   take(from: number, to: number): ValueLifetime | undefined {
     this.#collect(this.#notFirst, from, to, from, this.#isFirst, this.#isLast);
     this.#collect(this.#notLast, from, to, -to - 1, this.#isLast, this.#isFirst);

@@ -1,6 +1,6 @@
 import type { Json } from "../../../model/index.ts";
 
-/** Numbers values from 0 in the order in which they are met, equal ones alike; values are compared as JSON. */
+/** Numbers values from 0 in order of first appearance. Values that are equal as JSON share a number. */
 export class ValueIds {
   readonly #plain: Map<Json, number> = new Map();
   readonly #structured: Map<string, number> = new Map();
@@ -9,7 +9,7 @@ export class ValueIds {
     return this.#plain.size + this.#structured.size;
   }
 
-  /** The number of a value, a new one if it has none. */
+  /** The number of a value. Assigns a new one if it has none. */
   idOf(value: Json): number {
     const known = this.find(value);
     if (known !== undefined) return known;
@@ -19,7 +19,7 @@ export class ValueIds {
     return id;
   }
 
-  /** The number of a value that was met before. */
+  /** The number of a value that was seen before. */
   find(value: Json): number | undefined {
     return isPlain(value) ? this.#plain.get(value) : this.#structured.get(JSON.stringify(value));
   }

@@ -5,12 +5,12 @@ import type { TimedOperation } from "../operations.ts";
 export interface ValueLifetime {
   readonly value: Json;
   readonly put: number;
-  /** Undefined when nobody took it. */
+  /** Undefined if it was never taken. */
   readonly take: number | undefined;
   readonly a: number;
-  /** Not after the take's return, as it was put in before. */
+  /** Not after the take's return, because the put came first. */
   readonly b: number;
-  /** Not before the put's call. Infinity when nobody took it. */
+  /** Not before the put's call. Infinity if it was never taken. */
   readonly c: number;
   readonly d: number;
 }
@@ -19,17 +19,17 @@ export interface Container {
   readonly values: readonly ValueLifetime[];
   /** Operations that found it empty. */
   readonly empties: readonly number[];
-  /** Takings that were not answered, in the order of their calls: each may have taken any value that is left. */
+  /** Unanswered takes, in call order. Each may have taken any remaining value. */
   readonly openTakes: readonly number[];
 }
 
-/** Operations that contradict each other, or undefined where two values are equal. */
+/** Operations that contradict each other, or undefined if two values are equal. */
 export type Contents = Container | { readonly involved: readonly number[] } | undefined;
 
 /**
- * Sorts the operations of a container of distinct values by value. An unanswered put happened when, and only when, its
- * value was taken. An unanswered take that knows its answer (in a part of a longer history) took it when its value was
- * put in, at any later time; that is as if nobody did.
+ * Groups the operations on a container of distinct values by value. An unanswered put happened if and only if its value was
+ * taken. In a part of a longer history, an unanswered take may know its answer. If that value was put in, the take removed
+ * it at an arbitrary later time, which is the same as never.
  */
 export function contentsOf(
   operations: readonly TimedOperation[],
@@ -57,7 +57,7 @@ export function contentsOf(
     const other = by.get(key);
     if (other !== undefined) {
       if (f === putName) return undefined;
-      // Taken twice: an unanswered taking need not have happened.
+      // Taken twice: an unanswered take need not have happened.
       if (end === Infinity || operations[other]?.return === Infinity) return undefined;
       const put = puts.get(key);
       // A second put may come later in the history: then the values are not distinct.

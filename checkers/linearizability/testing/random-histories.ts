@@ -14,7 +14,7 @@ import {
 /** A source of random integers: from 0 up to, not including, the bound. */
 export type Draw = (bound: number) => number;
 
-/** The numbers of a seed. */
+/** The random numbers for a seed. */
 export function drawFrom(seed: number): Draw {
   const random = new Random(seed);
   return (bound) => random.below(bound);
@@ -29,7 +29,7 @@ export interface RandomType {
 export interface RandomShape {
   readonly processes: number;
   readonly operations: number;
-  /** Of 100 operations, how many get no answer, and how many fail. */
+  /** The percentages of operations that get no answer and that fail. */
   readonly unanswered: number;
   readonly failed: number;
 }
@@ -122,7 +122,7 @@ export const randomTypes: { readonly [name: string]: RandomType } = {
   },
 };
 
-/** A data type for histories that come from an object which works: draws calls, a fresh value given. */
+/** A data type for histories of a correct object. Draws calls, given a fresh value. */
 export interface SimulatedType {
   readonly specification: SequentialSpecification<Json>;
   invoke(draw: Draw, fresh: number): { readonly f: string; readonly value: Json };
@@ -137,8 +137,8 @@ interface Running {
 }
 
 /**
- * A history of an object that works, with random moments at which operations take effect; `broken` answers of it are
- * then exchanged for others.
+ * A history of a correct object, in which operations take effect at random moments. Then `broken` of its answers are
+ * replaced by others.
  */
 export function simulatedHistory(
   type: SimulatedType,
@@ -201,7 +201,7 @@ const simulated = <State>(specification: SequentialSpecification<State>): Sequen
 
 const upTo = (fresh: number): Json[] => Array.from({ length: fresh }, (_, i) => i + 1);
 
-/** Values that never repeat: what the specialised algorithms ask for. */
+/** Values that never repeat, as the specialised algorithms require. */
 export const simulatedTypes: { readonly [name: string]: SimulatedType } = {
   register: {
     specification: simulated(casRegister()),

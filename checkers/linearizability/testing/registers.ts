@@ -1,7 +1,7 @@
 import { casRegister, type Event, type Json } from "../../../model/index.ts";
 import type { RandomType, SimulatedType } from "./random-histories.ts";
 
-/** A register of few values that works; an exchange that finds another value fails. */
+/** A correct register with few values. An exchange that finds another value fails. */
 export function working(values: number, hasExchanges: boolean): SimulatedType {
   return {
     specification: casRegister(),
@@ -26,7 +26,7 @@ export const mismatchesFail = (events: readonly Event[]): Event[] =>
     event.type === "ok" && event.f === "cas" && event.value === false ? { ...event, type: "fail" } : event,
   );
 
-/** Values of which few are needed to find a way back, and many exchanges of which nobody knows. */
+/** Few values, so that chains can lead back, and many exchanges with unknown outcomes. */
 export const chains = (values: number): RandomType => ({
   invoke: (draw) => {
     const kind = draw(20);

@@ -12,7 +12,7 @@ import {
 } from "../../../model/index.ts";
 import type { Draw, SimulatedType } from "./random-histories.ts";
 
-/** A call that `draw` chooses with equal chances. */
+/** A call that `draw` chooses with equal probability. */
 const oneOf =
   (...calls: ((draw: Draw) => readonly [f: string, value: Json])[]): SimulatedType["invoke"] =>
   (draw) => {
@@ -39,7 +39,7 @@ function container<State>(
   };
 }
 
-/** Data types whose values repeat, of as few values as asked for. */
+/** Data types whose values repeat, with the requested number of distinct values. */
 export const repeatingTypes = (values: number): { readonly [name: string]: SimulatedType } => ({
   queue: container(fifoQueue(), "enqueue", "dequeue", values),
   stack: container(stack(), "push", "pop", values),

@@ -2,7 +2,7 @@ import type { SequentialSpecification } from "../../../model/index.ts";
 import type { TimedOperation } from "../operations.ts";
 
 /**
- * The definition of linearizability, tried out: every subset of the unanswered operations, every permutation that
+ * The definition of linearizability, by brute force: tries every subset of the unanswered operations, every permutation that
  * respects real time, one state after the other. For tests with a handful of operations.
  */
 export function isLinearizableSlowly<State>(

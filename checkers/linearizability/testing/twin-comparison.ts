@@ -60,7 +60,7 @@ export interface TwinComparison {
   }[];
 }
 
-/** What the definition says; a history without answers is no test. */
+/** The verdict according to the definition. A history without answers tests nothing. */
 function expectedOf(
   operations: readonly TimedOperation[],
   specification: SequentialSpecification<Json>,

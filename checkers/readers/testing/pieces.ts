@@ -5,7 +5,7 @@ const readers = new Map(
   await Promise.all(formats.map(async (format) => [format, await readerOf(format)] as const)),
 );
 
-/** A reader for a format, at once. `file` is how messages name the source. */
+/** Creates a reader for a format synchronously. `file` names the source in messages. */
 export function readerFor(format: Format, file: string = "file"): HistoryReader {
   return readers.get(format)!(file);
 }

@@ -14,7 +14,7 @@ import {
 } from "../../../model/index.ts";
 import type { Verdict } from "../../verdict.ts";
 
-/** What the verdict of a name says: its outcome, or that nothing exercised it. */
+/** The outcome of the named verdict, or that it is vacuous. */
 export function outcome(verdicts: readonly Verdict[], name: string): string {
   const found = verdicts.find((verdict) => verdict.name === name);
   if (found === undefined) throw new Error(`no verdict ${name}`);
@@ -32,8 +32,8 @@ export interface ScriptedCall {
 }
 
 /**
- * Histories of random calls that overlap at random: each move of a process first completes what it has open, as that
- * was drawn, and then calls. A process that was not answered continues under another number.
+ * Histories of random, randomly overlapping calls. In each move, a process first completes its open call with the outcome
+ * drawn for it, and then makes a new call. An unanswered process continues under another number.
  */
 export function histories(
   move: fc.Arbitrary<ScriptedCall>,
@@ -77,7 +77,7 @@ export class ElectionRecorder {
   readonly #leader = new RequestPreparation(this.#server.tree, { checkSessions: false });
   #zxid = 0;
 
-  /** The czxid of what was created, 0 else. */
+  /** The czxid of the created znode; otherwise 0. */
   act(process: number, request: ZnodeRequest): number {
     const session = `0x${process + 1}`;
     this.builder.add(znodeInvocation(process, request));

@@ -6,8 +6,8 @@ const walks = 6;
 const stepsMax = 40;
 
 /**
- * Exchanges identities in states on random ways through a model, and compares what follows; returns how many states.
- * Throws SymmetryError where the model tells them apart.
+ * Swaps identities in states on random paths through a model, and compares the successors. Returns the number of states.
+ * Throws SymmetryError if the model distinguishes the identities.
  */
 export function exchangeIdentities(model: Model<unknown>): number {
   const permutations = symmetries(model);

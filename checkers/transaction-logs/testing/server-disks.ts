@@ -8,7 +8,7 @@ import {
   type Zxid,
 } from "../../../model/index.ts";
 
-// Ensembles that leave disks behind without a defect, move by move, for tests: Zab as it shows on disk.
+// Simulates correct ensembles move by move and produces their disks for tests: Zab as it appears on disk.
 
 /** A source of choices: an integer from 0 to below `bound`. */
 export type Choose = (bound: number) => number;
@@ -67,7 +67,7 @@ export function disk(
   };
 }
 
-/** A snapshot of what `history` built; without a history one whose tree nobody looks at. */
+/** A snapshot of the tree that `history` builds. Without a history, the tree is a placeholder. */
 export function snapshot(zxid: Zxid, history?: readonly LoggedTransaction[]): SnapshotFile {
   const file = { path: `snapshot.${zxid.toString(16)}`, zxid, invalid: undefined, sessions: 0, nodes: 4 };
   if (history === undefined) return { ...file, newestZxid: zxid };
@@ -83,7 +83,7 @@ interface Server {
   snapshots: SnapshotFile[];
   currentEpoch: number;
   acceptedEpoch: number;
-  /** A record of which only a part was written when the server was killed. */
+  /** A record that was only partly written when the server was killed. */
   torn: boolean;
 }
 
@@ -160,13 +160,13 @@ export class DefectFreeEnsemble {
     const crossesEpoch = Math.floor(own / 2 ** 32) !== Math.floor(firstOf(missing) / 2 ** 32);
     server.currentEpoch = this.#epoch;
     if (own < last && (this.#choose(3) === 0 || (isDivergent && crossesEpoch))) {
-      // SNAP: what the log held stays, and what the snapshot covers is not logged.
+      // SNAP: the log keeps its records, and the transactions that the snapshot covers are not logged.
       server.history = [...leader.history];
       takeSnapshot(server, reached);
       return;
     }
     if (isDivergent) {
-      // TRUNC: what follows is applied, and in the snapshot that is taken then, but not logged.
+      // TRUNC: the following transactions are applied and included in a new snapshot, but not logged.
       const kept = lastOf(server.history.slice(0, shared));
       server.log = server.log.filter(({ transaction }) => transaction.header.zxid <= kept);
       server.snapshots = server.snapshots.filter(({ zxid }) => zxid <= kept);
@@ -176,7 +176,7 @@ export class DefectFreeEnsemble {
     }
     server.log = [...server.log, ...missing];
     server.history = [...leader.history];
-    // It broke off and joined again: the last proposal comes a second time.
+    // It disconnected and rejoined, so the last proposal arrives twice.
     const again = missing.at(-1);
     if (again !== undefined && this.#choose(10) === 0) server.log.push(again);
   }
@@ -247,7 +247,7 @@ function takeSnapshot(server: Server, zxid: Zxid): void {
   server.snapshots.push(snapshot(zxid, server.history));
 }
 
-/** PurgeTxnLog: the newest three snapshots stay, and the logs from the file on that the oldest of these lies in. */
+/** PurgeTxnLog: keeps the newest three snapshots, the log file that covers the oldest of them, and all later logs. */
 function purge(server: Server): void {
   const kept = server.snapshots.toSorted((a, b) => a.zxid - b.zxid).slice(-3);
   const oldest = kept[0]?.zxid ?? 0;

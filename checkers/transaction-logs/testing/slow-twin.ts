@@ -2,8 +2,8 @@ import type { LoggedTransaction, ServerDisk, Zxid } from "../../../model/index.t
 import type { LogCheck } from "../findings.ts";
 
 /**
- * The same judgements by their definitions, quantifier by quantifier, without an index or an order of work: what the
- * checker is compared with. Every server has a vote. Gives "check server zxid" of each violation.
+ * The reference for the checker: the same judgements, computed directly from their definitions without indexes. Every server
+ * has a vote. Returns "check server zxid" for each violation.
  */
 export function slowTwin(disks: readonly ServerDisk[]): string[] {
   const found = new Set<string>();
@@ -50,7 +50,7 @@ export function slowTwin(disks: readonly ServerDisk[]): string[] {
   }
   for (const server of disks) {
     for (const next of zxidsOf(server)) {
-      // A leader numbers its proposals one by one: what is absent right before this one was proposed, too.
+      // A leader numbers its proposals consecutively, so a missing zxid right before this one was also proposed.
       for (let zxid = next - 1; counterOf(next) > 0 && counterOf(zxid) > 0; zxid -= 1) {
         if (zxidsOf(server).includes(zxid)) break;
         if (isLost(server, zxid) && !everyZxid.includes(zxid)) violated("nothing-missing", server, zxid);
@@ -84,7 +84,7 @@ function contentOf(server: ServerDisk, zxid: Zxid): string | undefined {
   return recordsOf(server).find((each) => zxidOf(each) === zxid)?.content;
 }
 
-/** The server has been there, by its log or by a snapshot. */
+/** The server has reached this zxid, in its log or in a snapshot. */
 function reaches(server: ServerDisk, zxid: Zxid): boolean {
   return [...zxidsOf(server), ...server.snapshots.map((snapshot) => snapshot.zxid)].some(
     (each) => each >= zxid,
@@ -120,6 +120,6 @@ function isLost(server: ServerDisk, zxid: Zxid): boolean {
   if (snapshots.some((snapshot) => zxid <= snapshot && snapshot < next)) return false;
   const beginsWithLog = !snapshots.some((snapshot) => snapshot < (server.logs[0]?.firstZxid ?? 0));
   if (beginsWithLog && next <= (server.logs[0]?.firstZxid ?? 0)) return false;
-  // Three snapshots, and none of the beginning: older ones may have been deleted.
+  // Three snapshots, none of them the initial one: older ones may have been deleted.
   return snapshots.length < 3 || next > Math.min(...snapshots);
 }

@@ -93,7 +93,7 @@ export class EventRecord implements EventHead {
     this.stat = this.children = this.results = this.life = undefined;
   }
 
-  /** Takes the fields that all events have. */
+  /** Copies the fields that all events have. */
   takeHead(event: Event): void {
     this.index = event.index;
     this.time = event.time;
@@ -106,7 +106,7 @@ export class EventRecord implements EventHead {
     this.error = event.error ?? "";
   }
 
-  /** Takes the request of an invocation. Its form must have been checked. */
+  /** Copies the request of an invocation. Its form must have been checked. */
   takeRequest(event: Event, kind: OperationKind): void {
     const { op } = kind;
     const value = event.value as JsonObject;
@@ -134,7 +134,7 @@ export class EventRecord implements EventHead {
     this.life = parseSessionEvent(event);
   }
 
-  /** Takes the answer of a completion. Its form must have been checked. */
+  /** Copies the answer of a completion. Its form must have been checked. */
   takeAnswer(value: Json, op: Op): void {
     const fields = fieldsOf(value);
     this.path = op === "create" && this.type === "ok" ? (fields["path"] as string) : "";

@@ -66,7 +66,7 @@ export function isUnjudgedRead(f: string): boolean {
   return unjudgedReads.has(f);
 }
 
-/** The refusal of another operation: it may have written, and what it wrote would look as if nobody had asked for it. */
+/** The error for any other operation. It may have written something, and that write would appear to have no request. */
 export function unknownOperation({ f, place }: { readonly f: string; readonly place: string }): InputError {
   const names = [...plain, ...reads, ...others].join(", ");
   return new InputError(

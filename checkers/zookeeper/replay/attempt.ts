@@ -77,7 +77,7 @@ export interface ReplayOptions {
   readonly fromTheBeginning?: boolean;
 }
 
-/** How far one attempt came, and what it found. */
+/** How far one attempt got, and what it found. */
 export interface AttemptResult {
   readonly contradictions: readonly Contradiction[];
   readonly fromNowhere: readonly FromNowhere[];
@@ -130,15 +130,15 @@ const stepsPerNode = 4;
 const stepsBetweenMin = 512;
 
 /**
- * Replays the answered operations of a history in the order of their zxids, and compares every answer. The tree
- * follows the sequential specification of znodes. Unseen transactions, such as unanswered writes, are inserted where
- * an answer shows their effect. If there are several ways to do that, each attempt makes its own choices.
+ * Replays the answered operations of a history in the order of their zxids, and compares every answer. The tree follows the
+ * sequential specification of znodes. Unseen transactions, such as unanswered writes, are inserted where an answer shows
+ * their effect. If there are several ways to do that, each attempt makes its own choices.
  *
- * An answer that nothing explains is a contradiction. If other choices remain, the attempt stops there. Otherwise it
- * takes over what the answer shows, and continues.
+ * An answer that nothing explains is a contradiction. If other choices remain, the attempt stops there. Otherwise it adopts
+ * what the answer shows, and continues.
  *
- * Attempts are made depth first. Each repeats the choices of an earlier attempt up to some point, and starts at the
- * last checkpoint before it.
+ * Attempts are made depth first. Each repeats the choices of an earlier attempt up to some point, and starts at the last
+ * checkpoint before it.
  */
 export class Replay {
   readonly #input: ReplayInput;

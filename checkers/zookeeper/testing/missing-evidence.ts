@@ -3,7 +3,7 @@ import { type Event, sessionsProcess, watchesProcess } from "../../../model/inde
 /** Information that a recording may lack: fields of operations, or the events of connections. */
 export type EvidenceKind = "session" | "server" | "zxid" | "connections";
 
-/** The history as a recorder would have written it that leaves out this evidence: always, or as `leaves` decides. */
+/** The history as written by a recorder that omits this evidence, either always or when `leaves` says so. */
 export function withoutEvidence(
   events: readonly Event[],
   missing: readonly EvidenceKind[],

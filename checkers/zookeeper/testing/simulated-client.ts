@@ -33,7 +33,7 @@ export interface SimulatedClient {
     | undefined;
 }
 
-/** Notes what a client learns by an answer: versions, and the watches that it has set. */
+/** Notes what a client learns from an answer: versions, and the watches that it has set. */
 export function noteAnswer(client: SimulatedClient, request: ZnodeRequest, answer: ZnodeAnswer): void {
   const stat = answer.error === null ? answer.result.stat : undefined;
   if (stat !== undefined && "path" in request) client.versions.set(request.path, stat.version);

@@ -151,9 +151,8 @@ export function firstAfter(changes: readonly ZnodeChange[], zxid: Zxid): number 
 }
 
 /**
- * Selects the changes that the check of watches needs: those of every watched path, and of all nodes below a
- * recursive watch. Of the nodes above, it needs the creations, because the nodes below them cannot be older than the
- * history.
+ * Selects the changes that the check of watches needs: those of every watched path, and of all nodes below a recursive
+ * watch. It also needs the creations of their ancestors, because the nodes below them cannot be older than the history.
  */
 export function watchedChanges(history: Pick<ZookeeperHistory, "watching">): WantsChange {
   const paths = new Set<string>();

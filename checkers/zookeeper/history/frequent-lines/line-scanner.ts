@@ -170,7 +170,7 @@ export class LineScanner {
     return this.lose();
   }
 
-  /** Reads an integer. Of a number that might not be exact, it reads only the beginning, and the next check fails. */
+  /** Reads an integer. If the number might not be exact, it reads only the first digits, and the next check fails. */
   integer(): number {
     const bytes = this.#bytes;
     const isNegative = bytes[this.at] === minus;
