@@ -1,4 +1,4 @@
-/** A failure of operation (no Docker, a full disk): one readable line and a hint, never a stack. Exit code 70. */
+/** An operational failure (no Docker, a full disk): one readable line and a hint, never a stack. Exit code 70. */
 export class OperationError extends Error {
   readonly code: string;
   readonly hint: string;
@@ -11,7 +11,10 @@ export class OperationError extends Error {
   }
 }
 
-/** Input that cannot be used: a bad option, a file that is no history. The message names file, line and what was expected. Exit code 64. */
+/**
+ * Unusable input: a bad option, or a file that is not a history. The message names the file, the line and what was
+ * expected. Exit code 64.
+ */
 export class InputError extends Error {
   readonly hint: string;
   /** Lines to show below the message, such as the state in which a model failed. */
@@ -25,7 +28,7 @@ export class InputError extends Error {
   }
 }
 
-/** Stops the program if a condition is false that only a bug, or a limit that nobody expects to reach, can make false. */
+/** Stops the program if the condition is false. Only a bug, or a limit that nobody expects to reach, can cause that. */
 export function assert(condition: boolean, expected: string): asserts condition {
   if (!condition) throw new Error(`assertion failed: expected ${expected}`);
 }

@@ -2,8 +2,8 @@ import type { Event, EventType, Evidence, Json } from "./history.ts";
 import { HistoryRules } from "./history-operations.ts";
 
 /**
- * Builds a history event by event. It numbers the events and gives each its time, by default one nanosecond after the
- * one before. Throws InputError for an event that breaks a rule of histories.
+ * Builds a history event by event. It numbers and timestamps the events, by default one nanosecond apart. Throws
+ * InputError for an event that breaks a rule of histories.
  *
  * @example
  * new HistoryBuilder().invoke(0, "write", 1).invoke(1, "read").ok(1, 1).info(0).events

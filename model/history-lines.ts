@@ -4,7 +4,7 @@ import { encodeHeader, historyFormat, historyLineBytesMax, historyVersion } from
 import { HistoryRules } from "./history-operations.ts";
 import { integerOf, parseExactJson } from "./long-integers.ts";
 
-/** A last line that was cut off before its line feed. The history is read without it; users should be told. */
+/** A last line that was cut off before its line feed. The history is read without it; warn the user. */
 export interface TornLine {
   /** Counted from 1. */
   readonly line: number;
@@ -44,7 +44,7 @@ export class HistoryLines {
   #restParts: Uint8Array[] = [];
   #restBytes = 0;
   #line = 0;
-  /** The byte of the file at which the next bytes to cut begin. */
+  /** The file offset of the next bytes to split. */
   #cutAt = 0;
   #lineAt = 0;
   /** The first time of a clock whose times are beyond 2^53, such as nanoseconds since 1970. */
@@ -62,12 +62,12 @@ export class HistoryLines {
     return this.#line;
   }
 
-  /** The byte of the file at which that line begins; known only with a sink that recognises lines. */
+  /** The file offset of that line; known only with a sink that recognises lines. */
   get lineAt(): number {
     return this.#lineAt;
   }
 
-  /** "file:line" of it. */
+  /** The "file:line" of that line. */
   get location(): string {
     return `${this.#file}:${this.#line}`;
   }
@@ -186,7 +186,7 @@ export class HistoryLines {
     this.#sink.take(event as Event);
   }
 
-  /** Counts times beyond 2^53 from the first of them. */
+  /** Makes times beyond 2^53 relative to the first such time. */
   #withTimeOfRun(event: unknown): unknown {
     const time = isRecord(event) ? event["time"] : undefined;
     if (Number.isSafeInteger(time) || (typeof time !== "number" && typeof time !== "string")) return event;

@@ -1,7 +1,7 @@
 import { InputError } from "./errors.ts";
 import type { Event, Operation } from "./history.ts";
 
-/** How an event is named in messages: readers of files say file and line. */
+/** How messages name an event. File readers give the file and line. */
 export type LocateEvent = (event: Event) => string;
 
 export function byIndex(event: EventHead): string {
@@ -92,7 +92,7 @@ export class HistoryRules<Item = Event, Head extends EventHead = Event> {
 }
 
 /**
- * The operations of a history in the order of their invocations, each with its completion. Events of no operation
+ * The operations of a history in the order of their invocations, each with its completion. Other events
  * (watch events, sessions that begin and end) are left out. Throws InputError for a history that breaks a rule.
  */
 export function pairOperations(events: Iterable<Event>, locate: LocateEvent = byIndex): Operation[] {

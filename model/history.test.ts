@@ -84,7 +84,7 @@ describe("history", () => {
     );
   });
 
-  test("a text cut off at any byte gives a prefix and says what was torn", () => {
+  test("a text cut off at any byte gives a prefix and reports the torn line", () => {
     const bytes = encoder.encode(encode(sample));
     for (let length = 1; length < bytes.length; length++) {
       const { events, torn } = decode(bytes.subarray(0, length));
@@ -97,7 +97,7 @@ describe("history", () => {
     }
   });
 
-  test("names file, line and what was expected of a bad line", () => {
+  test("names the file, the line and what was expected for a bad line", () => {
     const bad = (line: string): string => messageOf(() => decode(`${encode(sample.slice(0, 2))}${line}\n`));
     const event = { index: 2, time: 9, process: 1, type: "ok", f: "read", value: 1 };
     const with_ = (change: object): string => bad(JSON.stringify({ ...event, ...change }));

@@ -2,7 +2,7 @@
  * Histories: the language that models, clusters and checkers share.
  *
  * The vocabulary is Jepsen's: a process invokes an operation, and the operation completes as `ok`, as `fail`
- * (it certainly did not happen) or as `info` (nobody knows whether it happened, now or later).
+ * (it certainly did not happen) or as `info` (it may have happened, or may happen later).
  */
 
 /** A value that JSON can carry. */
@@ -29,7 +29,7 @@ export interface Stat {
   readonly numChildren: number;
 }
 
-/** Whether a value of unknown origin is a whole Stat. */
+/** Whether a value of unknown origin is a complete Stat. */
 export function isStat(value: unknown): value is Stat {
   if (typeof value !== "object" || value === null) return false;
   const stat = value as { readonly [field in keyof Stat]: unknown };
@@ -64,7 +64,7 @@ export interface Evidence {
 }
 
 /**
- * Processes whose events are no operations of clients: faults (Jepsen's "nemesis"), watches, sessions that begin and end,
+ * Processes whose events are not client operations: faults (Jepsen's "nemesis"), watches, sessions that begin and end,
  * and the course of a run.
  */
 export const bystanders: ReadonlySet<number | string> = new Set([

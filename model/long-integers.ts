@@ -1,6 +1,6 @@
 /**
- * Integers that a JavaScript number cannot hold, most of those beyond 2^53: a history keeps them as their decimal text, so
- * that each is equal to itself only. An integer stays a number where that is written with the same digits.
+ * Integers that a JavaScript number cannot hold, which is most of those beyond 2^53. A history keeps them as decimal
+ * text, so each equals only itself. An integer stays a number if that number prints with the same digits.
  */
 
 const longInteger = /^-?[1-9]\d{15,}$/;
@@ -10,19 +10,22 @@ export function isLongInteger(value: unknown): value is string {
   return typeof value === "string" && longInteger.test(value) && String(Number(value)) !== value;
 }
 
-/** The integer as a number where that keeps its digits, else as its decimal text. */
+/** The integer as a number if that keeps its digits, otherwise as its decimal text. */
 export function exactInteger(value: bigint): number | string {
   const text = String(value);
   return isLongInteger(text) ? text : Number(text);
 }
 
-/** The value as an integer of any size; undefined where it is not one. */
+/** The value as an integer of any size; undefined if it is not one. */
 export function integerOf(value: number | string): bigint | undefined {
   const text = String(value);
   return /^-?\d+$/.test(text) ? BigInt(text) : undefined;
 }
 
-/** Less than, equal to or greater than 0, as the first number is to the second. Long integers are numbers. */
+/**
+ * Negative, zero or positive if the first number is less than, equal to or greater than the second. Long integers count
+ * as numbers.
+ */
 export function compareNumbers(a: number | string, b: number | string): number {
   const difference = Number(a) - Number(b);
   if (difference !== 0 || (typeof a === "number" && typeof b === "number")) return difference;
@@ -30,7 +33,7 @@ export function compareNumbers(a: number | string, b: number | string): number {
   return left < right ? -1 : left > right ? 1 : 0;
 }
 
-/** The sum of two numbers; exact where both are integers. */
+/** The sum of two numbers; exact if both are integers. */
 export function sumOf(a: number | string, b: number | string): number | string {
   if (Number.isSafeInteger(a) && Number.isSafeInteger(b)) {
     const sum = (a as number) + (b as number);
@@ -45,7 +48,7 @@ const mayChange = /\d{16}|[eE]\+?\d{3}/;
 const number = /-?\d+(?:\.\d+)?(?:[eE][-+]?\d+)?/y;
 const [quote, backslash, minus, digit0, digit9] = [34, 92, 45, 48, 57];
 
-/** As `JSON.parse`, but long integers keep their value, as text. Throws SyntaxError for what is not JSON. */
+/** Like `JSON.parse`, but long integers keep their value, as text. Throws SyntaxError for invalid JSON. */
 export function parseExactJson(text: string): unknown {
   return JSON.parse(mayChange.test(text) ? withLongNumbersQuoted(text) : text) as unknown;
 }
@@ -69,7 +72,7 @@ function withLongNumbersQuoted(text: string): string {
   return parts.join("") + text.slice(kept);
 }
 
-/** Where the text that begins here has its closing quote. */
+/** The position of the closing quote of the string that begins here. */
 function endOfString(text: string, from: number): number {
   let at = from + 1;
   while (at < text.length && text.charCodeAt(at) !== quote) at += text.charCodeAt(at) === backslash ? 2 : 1;

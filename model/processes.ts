@@ -1,6 +1,6 @@
 /**
- * The first number of a process that reads through each server in the end; no worker and none of its successors has it. The
- * numbers above are the run's own, too.
+ * The first process number for the final reads through each server. No worker or successor of a worker has it. Higher
+ * numbers also belong to the run itself.
  */
 export function firstFinalProcess(clients: number): number {
   return (clients + 1) * 1_000_000;

@@ -24,7 +24,7 @@ import { fastLeaderElection } from "./fast-leader-election/index.ts";
 import { zabModel } from "./zab/index.ts";
 import { zookeeperModel } from "./zookeeper/index.ts";
 
-/** The models of recipes, whose decisions real clients run, too. */
+/** The recipe models. Real clients run the same decisions. */
 export const recipeModels: readonly ModelDefinition[] = [
   leaderElectionModel,
   lockModel,

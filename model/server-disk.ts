@@ -3,8 +3,8 @@ import type { Transaction } from "./sequential/znodes/transactions.ts";
 import type { ZnodeTree } from "./sequential/znodes/tree.ts";
 
 /**
- * What a server of an ensemble left on its disk, decoded: the language between the reader of ZooKeeper's files and
- * the checker that compares servers.
+ * The decoded contents of a server's disk: the format shared by the reader of ZooKeeper's files and the checker that
+ * compares servers.
  */
 export interface ServerDisk {
   /** "server-1", or whatever its directory is called. */
@@ -13,14 +13,14 @@ export interface ServerDisk {
   readonly id?: number;
   /** Texts that may name the ensemble's members (`server.1=...`): the server's zoo.cfg and its dynamic part. */
   readonly configurations?: readonly string[];
-  /** In the order of their names' zxids, as the server itself reads them. */
+  /** Sorted by the zxids in their names, which is how the server reads them. */
   readonly logs: readonly LogFile[];
   /** In the order of their zxids. */
   readonly snapshots: readonly SnapshotFile[];
   /** Absent where there is no such file. */
   readonly currentEpoch?: EpochFile;
   readonly acceptedEpoch?: EpochFile;
-  /** Files that have a name of ZooKeeper's and other content. They are left out, and worth a warning. */
+  /** Files with a ZooKeeper file name but other content. They are skipped and deserve a warning. */
   readonly strange?: readonly StrangeFile[];
 }
 
@@ -44,11 +44,11 @@ export interface LoggedTransaction {
   readonly transaction: Transaction;
   /** Where the record begins in its file, in bytes. */
   readonly offset: number;
-  /** Equal for records with the same header and transaction only; the digest behind them is not part of it. */
+  /** Equal only for records with the same header and transaction. Excludes the digest that follows them. */
   readonly content: string;
-  /** The leader's digest of the tree behind this transaction (3.6 and later). */
+  /** The leader's digest of the tree after this transaction (3.6 and later). */
   readonly digest?: TreeDigest;
-  /** True where data is no UTF-8 text: the transaction then shows it as "base64,...". */
+  /** True if the data is not UTF-8 text; the transaction then shows it as "base64,...". */
   readonly binary?: true;
 }
 
@@ -58,11 +58,11 @@ export interface TreeDigest {
   readonly value: string;
 }
 
-/** How a log ends for the server that reads it: what stands behind the end is lost to it. */
+/** How a log ends for the server that reads it. The server never sees anything after the end. */
 export type LogEnd =
   /** At the end of the file, or at its preallocated zeros. */
   | { readonly kind: "clean"; readonly offset: number; readonly behind?: RecordsBehind }
-  /** In a record that was not written to its end. */
+  /** In a record that was only partly written. */
   | {
       readonly kind: "torn";
       readonly offset: number;
@@ -76,7 +76,7 @@ export type LogEnd =
       readonly reason: string;
       readonly behind?: RecordsBehind;
     }
-  /** The file could not be opened or read to its end, so that nobody knows what else is in it. */
+  /** The file could not be opened or read to its end, so the rest of its content is unknown. */
   | {
       readonly kind: "unread";
       readonly offset: number;
@@ -84,24 +84,24 @@ export type LogEnd =
       readonly behind?: undefined;
     };
 
-/** Whole records that stand behind the end of a log. */
+/** Complete records found after the end of a log. */
 export interface RecordsBehind {
   readonly records: readonly LoggedTransaction[];
-  /** True where the search for them was given up before the file's end. */
+  /** True if the search for them stopped before the end of the file. */
   readonly more: boolean;
 }
 
 export interface SnapshotFile {
   readonly path: string;
-  /** The zxid in its name: every transaction up to it is contained, later ones may be (snapshots are fuzzy). */
+  /** The zxid in its name. It contains every transaction up to that zxid, and maybe later ones (snapshots are fuzzy). */
   readonly zxid: Zxid;
   /** Why a server would not load it; undefined for a valid one. */
   readonly invalid: string | undefined;
-  /** Why nobody knows whether it is valid: it could not be opened or read. */
+  /** Why its validity is unknown: it could not be opened or read. */
   readonly unread?: string;
   readonly sessions: number;
   readonly nodes: number;
-  /** The newest transaction whose trace a node carries (czxid, mzxid, pzxid). */
+  /** The newest transaction that left a trace on a node (czxid, mzxid, pzxid). */
   readonly newestZxid: Zxid;
   /** The digest of the nodes in the file (see nodeDigest), for every release; absent where the file is not valid. */
   readonly treeDigest?: number;
@@ -109,7 +109,7 @@ export interface SnapshotFile {
   readonly configuration?: string;
   /** The digest of the tree in the server's memory when it finished the file (3.6 and later). */
   readonly digest?: TreeDigest & { readonly zxid: Zxid };
-  /** Reads the tree from the file, again at each call; absent where the file is not valid. */
+  /** Reads the tree from the file on every call; absent if the file is not valid. */
   readonly readTree?: () => ZnodeTree;
 }
 

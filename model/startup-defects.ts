@@ -11,9 +11,9 @@ export interface StartupDefect {
 /** Taken from the sources of 3.4.14 to 3.9.5, and from logs of servers in which the defects were reproduced. */
 export const startupDefects: readonly StartupDefect[] = [
   {
-    // The check is of 3.9.4 (ZOOKEEPER-4925), so the hole may be older than the release that finds it. A failing disk
-    // leaves one. Before 3.9.3, so did the end of a term with requests that waited for the disk (ZOOKEEPER-4712), or with
-    // no leader to acknowledge to (ZOOKEEPER-4409).
+    // The check was added in 3.9.4 (ZOOKEEPER-4925), so the hole may be older than the release that finds it. A failing
+    // disk leaves one. Before 3.9.3, so did a term that ended with requests waiting for the disk (ZOOKEEPER-4712), or
+    // with no leader to acknowledge to (ZOOKEEPER-4409).
     issue: 4882,
     pattern: /Committed proposal cached out of order/,
     summary: "There is a hole in its transaction log, and it refuses to start.",
@@ -42,12 +42,12 @@ export const startupDefects: readonly StartupDefect[] = [
 /** A known defect that a server showed, in its log or otherwise. */
 export interface SeenDefect {
   readonly server: string;
-  /** "ZOOKEEPER-4882", or a name in a tracker of one's own. */
+  /** "ZOOKEEPER-4882", or a name in your own tracker. */
   readonly issue: string;
   /** What the server did, in one or two sentences. */
   readonly summary: string;
   /** How often; once by default. */
   readonly count?: number;
-  /** When it did so first, as its log tells it. */
+  /** When it first happened, according to the server's log. */
   readonly timeMs?: number | undefined;
 }

@@ -36,16 +36,16 @@ export type DefectId =
   | "unwritten-epoch";
 
 /**
- * The defects of ZooKeeper that this model knows: each is a switch between what the code did and what it does since it
- * was fixed. Read in the sources of the releases, and measured on stock servers where that was possible.
+ * The ZooKeeper defects that this model knows. Each is a switch between the code before and after the fix. They were
+ * taken from the sources of the releases, and measured on stock servers where possible.
  */
 export interface Defect {
   readonly id: DefectId;
   /** What goes wrong, in one sentence. */
   readonly summary: string;
-  /** What users lose by it, in a few words. */
+  /** The impact on users, in a few words. */
   readonly loses: string;
-  /** What has to happen for it, in a few words. */
+  /** What triggers it, in a few words. */
   readonly needs: string;
   /** Releases on whose unmodified servers it was seen; absent where only the model shows it. */
   readonly seenOn?: readonly string[];
@@ -55,7 +55,7 @@ export interface Defect {
   readonly since?: readonly string[];
   /** The first release of each line that has the fix; empty while the issue is open. */
   readonly fixedIn: readonly string[];
-  /** What the fix would be that `--with` adds, while the issue is open. */
+  /** The proposed fix that `--with` adds while the issue is open. */
   readonly proposal?: string;
 }
 
@@ -423,17 +423,17 @@ export function nameOfDefect(id: DefectId): string {
   return typeof id === "number" ? `ZOOKEEPER-${id}` : id;
 }
 
-/** True where a release, such as "3.9.3", has the fix of a defect. */
+/** True if a release, such as "3.9.3", has the fix of a defect. */
 export function isFixedIn(release: string, { fixedIn }: Pick<Defect, "fixedIn">): boolean {
   return includesChange(release, fixedIn);
 }
 
-/** True where a release has a defect. */
+/** True if a release has a defect. */
 export function hasDefect(release: string, { since, fixedIn }: Pick<Defect, "since" | "fixedIn">): boolean {
   return (since === undefined || includesChange(release, since)) && !includesChange(release, fixedIn);
 }
 
-/** True where a release includes a change that came with the first releases given, one for each line that got it. */
+/** True if a release includes a change, given the first release with that change in each line. */
 export function includesChange(release: string, firsts: readonly string[]): boolean {
   const [line, patch] = partsOf(release);
   const parts = firsts.map(partsOf);

@@ -15,9 +15,9 @@ import {
 } from "../specification/index.ts";
 
 /**
- * A lock with a lease and a fencing token: the storage refuses whoever comes with a token lower than one it has seen,
- * so that a client that held the lock too long does no harm. Kleppmann, "How to do distributed locking", 2016; the
- * specification is DistributedLockWithFencing of Stool233/tla-plus-learn, state for state.
+ * A lock with a lease and a fencing token. The storage refuses any token lower than one it has seen, so a client that
+ * held the lock too long does no harm. Kleppmann, "How to do distributed locking", 2016; the specification is
+ * DistributedLockWithFencing of Stool233/tla-plus-learn, state for state.
  */
 type ClientState =
   | "init"
@@ -66,7 +66,7 @@ function build(count: number, variant: string | undefined): Model<FencingLock> {
     next.clientState[c] = "PrepareWritingData";
   });
 
-  /** The storage accepts the write of a token that is higher than the last, and refuses any other. */
+  /** The storage accepts a write only if its token is higher than the last one. */
   const ClientWritingData = action("ClientWritingData", each(Client), (now, next, c) => {
     if (now.clientState[c] !== "PrepareWritingData") return disabled;
     if (now.storageState !== "notwrite" && variant !== "concurrent-storage") return disabled;
@@ -87,7 +87,7 @@ function build(count: number, variant: string | undefined): Model<FencingLock> {
     next.storageState = "notwrite";
   });
 
-  /** Whoever holds the lock by now. */
+  /** Releases the lock, even if another client holds it by now. */
   const ClientReleaseLock = action("ClientReleaseLock", each(Client), (now, next, c) => {
     if (now.clientState[c] !== "ReleasingLock") return disabled;
     next.clientState[c] = "ReleasedLock";

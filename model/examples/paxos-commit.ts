@@ -22,7 +22,7 @@ import { consistent, decided } from "./two-phase-commit.ts";
  * Paxos Commit: the decision of each resource manager is an instance of Paxos, so that no single process can block
  * the others. Gray and Lamport, "Consensus on Transaction Commit", TODS 2006; the specification is PaxosCommit of
  * tlaplus/Examples (transaction_commit), state for state.
- * Differs: the set `msgs` is kept by instance, and the leaders' decisions apart, which says the same.
+ * Differs: the set `msgs` is stored by instance, with the leaders' decisions separate. This is equivalent.
  */
 type Vote = "prepared" | "aborted";
 type Message =
@@ -39,7 +39,7 @@ type Message =
 
 interface PaxosCommit {
   rmState: PerServer<"working" | "prepared" | "committed" | "aborted">;
-  /** Of each instance at each acceptor. */
+  /** One for each instance at each acceptor. */
   aState: PerServer<PerServer<{ readonly mbal: number; readonly bal: number; readonly val: Vote | "none" }>>;
   /** By instance. */
   msgs: PerServer<FiniteSet<Message>>;
@@ -89,7 +89,7 @@ function build(
     next.msgs[rm] = now.msgs[rm].with({ type: "phase1a", bal });
   });
 
-  /** The leader proposes what the majority MS voted for last; "aborted" where it has not voted. */
+  /** The leader proposes what the majority MS voted for last; "aborted" if it has not voted. */
   const Phase2a = action(
     "Phase2a",
     laterBallots.flatMap(([bal, rm]) => Majority.map((MS) => [bal, rm, MS] as const)),
@@ -136,7 +136,7 @@ function build(
     { actor: () => undefined },
   );
 
-  /** The acceptor joins a ballot, and tells how it voted last. */
+  /** The acceptor joins a ballotand reports its last vote. */
   const Phase1b = action(
     "Phase1b",
     each(Acceptor).flatMap(([acc]) => laterBallots.map(([bal, ins]) => [acc, ins, bal] as const)),

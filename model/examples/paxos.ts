@@ -20,8 +20,7 @@ import {
 /**
  * Paxos: acceptors choose one value forever, over numbered ballots, in two phases.
  * Lamport, "The Part-Time Parliament", TOCS 1998; the specification is Paxos of tlaplus/Examples, state for state.
- * Messages stay forever, so that losing one is never receiving it.
- * Differs: the set `msgs` is kept by its senders, which says the same.
+ * Messages stay forever, so a lost message is one that is never received.
  */
 type Request =
   | { readonly type: "1a"; readonly bal: number }
@@ -78,7 +77,7 @@ function build(
     },
   );
 
-  /** The acceptor joins a ballot, and tells how it voted last. */
+  /** The acceptor joins a ballotand reports its last vote. */
   const Phase1b = action(
     "Phase1b",
     each(Acceptor).flatMap(([a]) => Ballot.map((b) => [a, b] as const)),
@@ -95,8 +94,8 @@ function build(
   );
 
   /**
-   * Proposes v in the ballot b, when a quorum Q has joined it and nobody of Q has voted, or when v is what the member
-   * `voter` of Q voted for in the highest ballot. TLC yields a successor for each such Q and voter.
+   * Proposes v in ballot b if a quorum Q has joined it, and either no member of Q has voted or v is what the member
+   * `voter` voted for in the highest ballot. TLC yields a successor for each such Q and voter.
    */
   const choices = Ballot.flatMap((b) =>
     Value.members.flatMap((v) =>

@@ -35,14 +35,14 @@ import {
 } from "./raft-messages.ts";
 
 /**
- * Raft: a replicated log by elected leaders, one for a term.
+ * Raft: a log replicated by elected leaders, one per term.
  * Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", USENIX ATC 2014; the specification is
  * Raft of Vanlightly/raft-tlaplus (standard-raft), state for state, without its view.
  */
 interface Raft {
-  /** By destination. A message that was delivered stays, with the count 0, and takes part in the state. */
+  /** By destination. A delivered message stays in the state, with the count 0. */
   messages: PerServer<Bag>;
-  /** Whether a client knows its value committed; null before it was submitted. */
+  /** Whether a client knows that its value is committed; null before it was submitted. */
   acked: PerClient<boolean | null>;
   electionCtr: number;
   restartCtr: number;
@@ -54,7 +54,7 @@ interface Raft {
   votesGranted: PerServer<FiniteSet<Server>>;
   nextIndex: PerPair<number>;
   matchIndex: PerPair<number>;
-  /** At most one request under way to each follower. */
+  /** At most one request in flight to each follower. */
   pendingResponse: PerPair<boolean>;
 }
 
@@ -160,7 +160,7 @@ function build(bounds: Bounds, variant: string | undefined): Model<Raft> {
     next.acked[value] = false;
   });
 
-  /** The leader commits what a quorum has, if the last of it is of its own term. */
+  /** The leader commits the entries that a quorum has, if the last one is from its own term. */
   const AdvanceCommitIndex = action("AdvanceCommitIndex", each(Server), (now, next, i) => {
     if (now.state[i] !== "Leader") return disabled;
     const log = now.log[i];
@@ -240,7 +240,7 @@ function build(bounds: Bounds, variant: string | undefined): Model<Raft> {
     { actor: (m) => m.mdest },
   );
 
-  /** `LogOk`: the follower has the entry before. */
+  /** `LogOk`: the follower has the previous entry. */
   const logOk = (
     log: readonly RaftLogEntry[],
     m: Extract<RaftMessage, { mtype: "AppendEntriesRequest" }>,
@@ -262,7 +262,7 @@ function build(bounds: Bounds, variant: string | undefined): Model<Raft> {
     { actor: (m) => m.mdest },
   );
 
-  /** The follower replaces whatever it has after the entry before. */
+  /** The follower replaces everything after the previous entry. */
   const AcceptAppendEntriesRequest = action(
     "AcceptAppendEntriesRequest",
     receivable("AppendEntriesRequest", false),
@@ -338,7 +338,7 @@ function build(bounds: Bounds, variant: string | undefined): Model<Raft> {
       HandleAppendEntriesResponse,
     ],
     invariants: [
-      /** What two servers have committed is the same. */
+      /** Any two servers agree on the entries that they have committed. */
       invariant(
         {
           name: "NoLogDivergence",

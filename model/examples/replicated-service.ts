@@ -30,13 +30,13 @@ import {
 } from "../specification/index.ts";
 
 /**
- * A replicated service as small as ZooKeeper can be told: one znode; writes are committed in one order, Zab's; every
- * server delivers them in that order at its own pace; reads are answered by the server that is asked, from what it has
- * delivered. Clients' operations are recorded, and their histories judged.
+ * The smallest replicated service that still behaves like ZooKeeper. It has one znode. Writes are committed in one order,
+ * Zab's, and every server delivers them in that order at its own pace. A server answers reads from what it has delivered.
+ * Clients' operations are recorded, and their histories are judged.
  *
- * That a quorum commits in one order is taken for granted here: the model zab is about that. An ensemble has one leader
- * that a quorum follows; one that was deposed does not know it for a while, and commits nothing, but still answers reads
- * and syncs (ZOOKEEPER-1675: sync asks no quorum).
+ * This model assumes that a quorum commits in one order; the model zab checks that. An ensemble has one leader that a
+ * quorum follows. A deposed leader does not notice for a while. It commits nothing, but still answers reads and syncs
+ * (ZOOKEEPER-1675: sync does not ask a quorum).
  *
  * Sources: Hunt et al., USENIX ATC 2010, §2.3; Lev-Ari, Bortnikov, Keidar, Shraer, IPL 123, 2017.
  */
@@ -45,7 +45,7 @@ interface ReplicatedService {
   log: readonly string[];
   /** How many writes each server has delivered. */
   delivered: PerServer<number>;
-  /** Whom each server takes for the leader. */
+  /** Which server each server believes is the leader. */
   leader: PerServer<Server>;
   /** Where each client is connected, and how many writes it has seen. */
   at: PerClient<Server>;
@@ -58,7 +58,10 @@ interface ReplicatedService {
   history: RecordedHistory;
 }
 
-/** An operation under way. `position`: of a write, its place in the order once it is committed; of a read, how many writes it must show. */
+/**
+ * An operation in progress. `position` is a write's place in the order once it is committed, or the number of writes that
+ * a read must show.
+ */
 type Call = { readonly op: Operation; readonly data: string; readonly position: number | null };
 type Operation = "setData" | "getData" | "sync+getData";
 
@@ -68,11 +71,11 @@ const { action, witness } = vocabulary<ReplicatedService>();
 
 /** What a variant changes. */
 interface Conduct {
-  /** Reads ask the leader, and the leader a quorum, up to where they have to show the writes. */
+  /** A read asks the leader, and the leader asks a quorum, how many writes the read must show. */
   readonly readsAskQuorum?: boolean;
   /** A new leader may lack the last write, though it was committed. */
   readonly losesWrite?: boolean;
-  /** A server takes a client that has seen more than it has delivered. */
+  /** A server accepts a client that has seen more than it has delivered. */
   readonly takesAnybody?: boolean;
   /** A server may go back to an older snapshot. */
   readonly goesBack?: boolean;
@@ -95,7 +98,7 @@ function dataAfter(log: readonly string[], writes: number): string {
   return log[writes - 1] ?? "";
 }
 
-/** What an answer tells of a znode after so many writes. */
+/** What an answer reports about the znode after this many writes. */
 function resultOf(log: readonly string[], writes: number): { readonly [name: string]: Value } {
   const data = dataAfter(log, writes);
   return { path, data, stat: plainStat(1, writes + 1, writes, data.length) as unknown as Value };
@@ -128,7 +131,7 @@ function clientActions(setting: Setting): Action<ReplicatedService>[] {
       next.log = [...now.log, call.data];
       next.call[client] = { ...call, position: next.log.length };
     }),
-    // The leader tells up to where a read has to show the writes; a deposed one tells what it knows.
+    // The leader says how many writes a read must show. A deposed leader answers from what it knows.
     action("Sync", each(clients), (now, next, client) => {
       const call = now.call[client];
       const asks = call?.op === "sync+getData" || (readsAskQuorum === true && call?.op === "getData");
@@ -161,7 +164,7 @@ function clientActions(setting: Setting): Action<ReplicatedService>[] {
         next.at[client] = server;
         const call = now.call[client];
         if (call === null) return;
-        // Nobody knows whether it took effect; what was not committed by now never will.
+        // The outcome is unknown. A write that is not committed by now never will be.
         next.call[client] = null;
         const request = call.op === "setData" ? { path, data: call.data, version: -1 } : { path };
         update(next, "history", complete, client, "info", request, {
@@ -183,7 +186,7 @@ function serverActions(setting: Setting): Action<ReplicatedService>[] {
         return disabled;
       next.delivered[server] = now.delivered[server] + 1;
     }),
-    // A quorum follows another leader, which has delivered all that was committed; the old one does not know.
+    // A quorum follows a new leader, which has delivered everything committed. The old leader does not notice.
     action(
       "Depose",
       product(servers, servers),
@@ -253,7 +256,7 @@ const conducts: { readonly [variant: string]: Conduct } = {
   "old-snapshot": { goesBack: true },
 };
 
-/** The znode is there before anything else. */
+/** The znode exists from the start. */
 function creation(server: Server): RecordedHistory {
   const request = { path, data: "", mode: "persistent" };
   const begun = invoke([], 0, "create", request);
@@ -296,7 +299,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
     name: "replicated-service",
     parameters,
     ...(variant === undefined ? {} : { variant }),
-    // The first server leads at first; the others are alike.
+    // The first server is the initial leader; the others are interchangeable.
     identities: [{ kind: "identities", members: all.members.slice(1), symmetric: true }, clients],
     initial: initialStates(setting),
     actions: [...clientActions(setting), ...serverActions(setting)],
@@ -352,7 +355,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
   return opaque(model);
 }
 
-/** A step in the words of its clients. */
+/** Describes a step from the clients' point of view. */
 function words(
   before: Now<ReplicatedService>,
   after: Now<ReplicatedService>,

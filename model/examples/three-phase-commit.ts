@@ -14,10 +14,10 @@ import {
 } from "../specification/index.ts";
 
 /**
- * Three-phase commit: a third phase, so that nobody blocks; and a partition splits it.
- * Skeen, "Nonblocking Commit Protocols", SIGMOD 1981; the specification is 3pc of FedericoPonzi/tla-plus-specs, state
- * for state: the labels of its PlusCal are actions, the branches of a label have names of ours behind the point.
- * Managers read each other's states instead of messages; who is cut off shows the state "NetworkPartitions" meanwhile.
+ * Three-phase commit: the third phase keeps processes from blocking, but a partition can split the decision.
+ * Skeen, "Nonblocking Commit Protocols", SIGMOD 1981; the specification is 3pc of FedericoPonzi/tla-plus-specs, state for
+ * state. Its PlusCal labels are actions, and we name the branches of a label after a dot. Managers read each other's
+ * states instead of messages. A manager that is cut off shows the state "NetworkPartitions".
  */
 type TransactionManagerState =
   | "Initial"
@@ -151,7 +151,7 @@ function build(managers: number, partitions: boolean): Model<ThreePhase> {
         return disabled;
       next.rmPc[rm] = "RM_PRE";
     }),
-    /** Also without news of the manager: whoever has heard PreCommit commits. */
+    /** A resource manager that has received PreCommit commits, even without news from the transaction manager. */
     action("RM.Commit", each(RM), (now, next, rm) => {
       if (!atRM(now, rm) || now.rmStates[rm] !== "PreCommitted") return disabled;
       if (now.tmState !== "DoCommit" && now.tmState !== "NetworkPartitions") return disabled;
@@ -198,7 +198,7 @@ function build(managers: number, partitions: boolean): Model<ThreePhase> {
     }),
   ];
 
-  /** So that a finished run is no deadlock. */
+  /** Keeps a finished run from counting as a deadlock. */
   const Terminating = action("Terminating", [[]], (now) => {
     if (now.tmPc !== "Done" || all.some((rm) => now.rmPc[rm] !== "Done")) return disabled;
   });

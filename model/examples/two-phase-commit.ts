@@ -19,7 +19,7 @@ import {
 /**
  * Two-phase commit: a transaction manager (TM) asks resource managers (RMs), and all commit or all abort.
  * Gray, "Notes on Data Base Operating Systems", 1978; the specification is TwoPhase of tlaplus/Examples
- * (transaction_commit), state for state. Messages stay forever, so that losing one is never receiving it.
+ * (transaction_commit), state for state. Messages stay forever, so a lost message is one that is never received.
  */
 type Message = { readonly type: "Prepared"; readonly rm: Server } | { readonly type: "Commit" | "Abort" };
 
@@ -81,7 +81,7 @@ function build(managers: number, variant: string | undefined): Model<TwoPhase> {
     next.rmState[rm] = "aborted";
   });
 
-  /** Not in the specification: the manager is gone for good, and whoever is prepared waits for it. */
+  /** Not in the specification: the manager is gone for good, and prepared resource managers wait for it. */
   const TMCrash = action(
     "TMCrash",
     [[]],
@@ -144,7 +144,7 @@ export function decided(state: string): boolean {
   return state === "committed" || state === "aborted";
 }
 
-/** Safe, but a crash of the manager blocks whoever is prepared: variant manager-crashes. */
+/** Safe, but a crash of the manager blocks prepared resource managers: variant manager-crashes. */
 export const twoPhaseCommit: ModelDefinition = {
   kind: "model",
   name: "two-phase-commit",

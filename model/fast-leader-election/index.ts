@@ -19,7 +19,7 @@ import { workerReceiver } from "./worker-receiver.ts";
 
 function build(parameters: Parameters, variant: string | undefined): Model<Fle> {
   const bound = parameters as { readonly [name: string]: number };
-  // The order of the servers decides between equal votes, so they are not symmetric.
+  // The order of the servers breaks ties between equal votes, so they are not symmetric.
   const all = servers(bound["servers"]!, { symmetric: false });
   const counting = countingOf(all, variant);
   const { members } = all;

@@ -39,7 +39,7 @@ function broadcast(
   }
 }
 
-/** Server i begins a new round, and votes for itself, with the last transaction and the epoch that it has. */
+/** Server i begins a new round and votes for itself, with its last transaction and its epoch. */
 export function beginRound(
   servers: IdentitySet<Server>,
   now: State,
@@ -92,14 +92,14 @@ export function lookForLeader(servers: IdentitySet<Server>, counting: Counting):
     { fault: true },
   );
 
-  /** `recvqueue.poll` waits in vain. */
+  /** `recvqueue.poll` times out. */
   const NotmsgTimeout = fle.action("NotmsgTimeout", each(servers), (now, next, i) => {
     if (now.state[i] !== "LOOKING" || now.recvQueue[i].length > 0) return disabled;
     if (servers.members.some((j) => now.electionMsgs[j][i].length > 0)) return disabled;
     next.recvQueue[i] = [{ mtype: "NONE" }];
   });
 
-  /** A notification of a server that looks for a leader, too. */
+  /** A notification from a server that is also looking for a leader. */
   const handleLooking = (now: State, next: Fle, i: Server, n: FleNotification): void => {
     const round = now.logicalClock[i];
     if (n.mround < round) return;
@@ -127,7 +127,7 @@ export function lookForLeader(servers: IdentitySet<Server>, counting: Counting):
     if (isQuorum(voteSet(i, votes, vote, n.mround))) next.waitNotmsg[i] = true;
   };
 
-  /** `checkLeader`: a leader that others name counts if it says itself that it leads. */
+  /** `checkLeader`: a leader named by others counts only if it also says that it leads. */
   const checkLeader = (
     now: State,
     i: Server,
@@ -139,7 +139,7 @@ export function lookForLeader(servers: IdentitySet<Server>, counting: Counting):
     return leader !== null && votes[leader].vote.proposedLeader !== null && votes[leader].state === "LEADING";
   };
 
-  /** `receivedFollowingNotification` and `receivedLeadingNotification`: a notification of a server that has a leader. */
+  /** `receivedFollowingNotification` and `receivedLeadingNotification`: a notification from a server that has a leader. */
   const handleOthers = (now: State, next: Fle, i: Server, n: FleNotification): void => {
     const leader = n.mvote.proposedLeader;
     const round = now.logicalClock[i];
@@ -173,7 +173,7 @@ export function lookForLeader(servers: IdentitySet<Server>, counting: Counting):
     else handleOthers(now, next, i, n);
   });
 
-  /** A quorum agrees: whoever hears of no better vote within `finalizeWait` ends the election. */
+  /** A quorum agrees: a server ends the election if it hears of no better vote within `finalizeWait`. */
   const WaitNewNotmsg = fle.action("WaitNewNotmsg", each(servers), (now, next, i) => {
     if (now.state[i] !== "LOOKING" || !now.waitNotmsg[i]) return disabled;
     const vote: FleVote = now.currentVote[i];

@@ -3,7 +3,7 @@ import { javaSource } from "../zookeeper-sources.ts";
 
 const lookForLeader = javaSource("quorum/FastLeaderElection.lookForLeader", 913);
 
-/** Where each action stands in ZooKeeper. */
+/** Where ZooKeeper implements each action. */
 export const electionSources: { readonly [action: string]: readonly Source[] } = {
   ZabTimeout: [lookForLeader],
   NotmsgTimeout: [lookForLeader],

@@ -58,7 +58,7 @@ export interface Fle {
   currentVote: PerServer<FleVote>;
   /** The round of the election. */
   logicalClock: PerServer<number>;
-  /** FleVotes of this election, by who sent them. */
+  /** FleVotes of this election, by sender. */
   receiveVotes: PerPair<Received>;
   /** FleVotes of servers that have a leader. */
   outOfElection: PerPair<Received>;
@@ -66,7 +66,7 @@ export interface Fle {
   /** True while a server that sees a quorum waits for a better vote (`finalizeWait`). */
   waitNotmsg: PerServer<boolean>;
   leadingVoteSet: PerServer<FiniteSet<Server>>;
-  /** `electionMsgs[i][j]`: under way from i to j. */
+  /** `electionMsgs[i][j]`: in flight from i to j. */
   electionMsgs: PerPair<readonly FleNotification[]>;
 }
 

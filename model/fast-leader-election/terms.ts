@@ -10,7 +10,7 @@ import {
 import { fle, type Fle, type State } from "./state.ts";
 import { isLater } from "./votes.ts";
 
-/** What servers do between elections, in as few steps as the next election can tell apart. */
+/** What servers do between elections, in only as much detail as matters to the next election. */
 export function terms(servers: IdentitySet<Server>): readonly Action<Fle>[] {
   const follows = (now: State, i: Server, j: Server): boolean =>
     now.state[i] === "FOLLOWING" && now.currentVote[i].proposedLeader === j && now.state[j] === "LEADING";

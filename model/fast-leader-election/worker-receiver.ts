@@ -12,7 +12,7 @@ export function workerReceiver(servers: IdentitySet<Server>): Action<Fle> {
       next.recvQueue[i] = [...waiting, notmsg];
     }
     next.electionMsgs[j][i] = rest;
-    // A server that looks for a leader answers those that are behind, and any other answers those that look for one.
+    // A looking server answers servers that are behind. Any other server answers looking servers.
     const answers = notmsg.mstate === "LOOKING" && (!isLooking || notmsg.mround < now.logicalClock[i]);
     if (!answers) return;
     const toSend: FleNotification = {

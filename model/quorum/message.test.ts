@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { InputError } from "../errors.ts";
 import { parseMessageLine, readMessages } from "./message.ts";
 
-it("reads a message with what is known of its transaction", () => {
+it("reads a message with the details of its transaction", () => {
   const line = "675315.780 pass 3>1 2888 3.2 6 PROPOSAL 100000001 session=0200000a4dad0000 cxid=0 op=-10";
   expect(parseMessageLine(line)).toEqual({
     timeMs: 675315.78,
@@ -18,7 +18,7 @@ it("reads a message with what is known of its transaction", () => {
   });
 });
 
-it("reads the life of a connection", () => {
+it("reads connection events", () => {
   expect(parseMessageLine("674929.957 close 2>3 3888 3.1")).toMatchObject({ action: "close", link: "3.1" });
 });
 

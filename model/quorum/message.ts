@@ -35,19 +35,20 @@ export type MessageAction = (typeof messageActions)[number];
 /**
  * Something that happened between two servers.
  *
- * A held message is told twice: when it is held, and when it passes. Those behind it are told only then.
+ * A held message is reported twice: when it is held and when it passes. Messages behind it are reported only when they
+ * pass.
  */
 export interface MessageEvent {
   /** Milliseconds on the host's monotonic clock, which all servers of one host share. */
   readonly timeMs: number;
   readonly action: MessageAction;
-  /** Servers by number; 0 for an address that is no server's. */
+  /** Servers by number; 0 for an address that belongs to no server. */
   readonly from: number;
   readonly to: number;
   readonly port: 2888 | 3888;
   /** Names the connection. */
   readonly link: string;
-  /** The message's place in its direction of the connection, from 1; absent from events of connections. */
+  /** The message's place in its direction of the connection, from 1; absent from connection events. */
   readonly position?: number;
   readonly type?: MessageType;
   /** Hexadecimal, without 0x. */
@@ -84,7 +85,7 @@ export function parseMessageLine(line: string): MessageEvent {
   };
 }
 
-/** Reads a record of messages. A last line that was cut off by the end of its writer is left out. */
+/** Reads recorded messages. Skips a last line that was cut off when its writer ended. */
 export function readMessages(text: string): readonly MessageEvent[] {
   const end = text.lastIndexOf("\n") + 1;
   return text

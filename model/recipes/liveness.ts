@@ -1,8 +1,8 @@
 import { vocabulary, type Action, type Client, type Fairness } from "../specification/index.ts";
 
 /**
- * What no client and no server puts off forever: servers answer and notify, clients connect again, and whoever holds
- * something gives it back. `returns`: the commands by which it does. Nobody has to begin anything.
+ * Steps that no client or server puts off forever: servers answer and notify, clients reconnect, and a client gives back
+ * what it holds. `returns` lists the commands that give something back. No client has to begin anything.
  */
 export function fairness<State>(
   actions: readonly Action<State>[],

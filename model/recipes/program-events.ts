@@ -1,13 +1,13 @@
 import type { Event, Json } from "../history.ts";
 
 /*
- * What a program under test tells of itself, and what befalls it: events of the process "program-N". What it was asked to do
- * stands under "client-N" (client-operations.ts).
+ * What a program under test reports, and what happens to it: events of the process "program-N". The requests that it
+ * received are under "client-N" (client-operations.ts).
  *
  *   program           it has started; value: {command, sessionMs, system}
  *   believes          it says that it leads, or holds the lock; value: {token}, null if it offers no fencing token
  *   believes-no-more  it says that it has lost that, or it was asked to give it back
- *   frozen, awake     its process was stopped, and goes on
+ *   frozen, awake     its process was stopped, and was resumed
  *   cut, mended       it lost its network, and has it again
  *   killed            its process has ended, and it believes nothing
  *   unanswered        the run is over, and it has not answered a request; value: that line
@@ -39,7 +39,7 @@ export function programOf(events: readonly Event[]): ProgramStart | undefined {
   return { command, sessionMs, ...(typeof system === "string" ? { system } : {}) };
 }
 
-/** The process of what befalls the program of a worker. */
+/** The process for the events of a worker's program. */
 export function programProcess(worker: number): string {
   return `program-${worker}`;
 }
@@ -52,8 +52,8 @@ export function clientOfProgram(process: Event["process"]): string | undefined {
 }
 
 /**
- * The same history with a process of its own for each copy of a client's program: "client-0", "client-0'", ... One that was
- * killed has `lost` what it had.
+ * The same history with a separate process for each instance of a client's program: "client-0", "client-0'", ... A killed
+ * instance has `lost` what it held.
  */
 export function byCopy(events: readonly Event[]): readonly Event[] {
   const current = new Map<Event["process"], string>();

@@ -50,7 +50,7 @@ export function serviceParameters(defaults: {
   };
 }
 
-/** Recipes are symmetric in their clients, and who waits must not wait forever. */
+/** Recipes are symmetric in their clients, and no client may wait forever. */
 export const exploration = { symmetry: true, recoverability: true, liveness: false } as const;
 
 export function integer(
@@ -80,22 +80,22 @@ export const allowHerd: { readonly [name: string]: ParameterDeclaration } = {
   },
 };
 
-/** What a recipe stands on: the service, or its plain twin. */
+/** What a recipe runs on: the service, or its plain twin. */
 export function serviceOf({ plain }: Parameters): ServiceKind {
   return plain === true ? plainService : { initial: initialService, actions: serviceActions };
 }
 
-/** A recipe's variants: how each is declared, and what of the model it changes. The first is the recipe itself. */
+/** A recipe's variants: how each is declared, and what it changes in the model. The first is the recipe itself. */
 export type Variants<Change> = { readonly [name: string]: VariantDeclaration & { readonly change: Change } };
 
-/** The change that a variant makes; that of "recipe" where none is named. Throws RangeError for an unknown one. */
+/** The change that a variant makes; the default variant is "recipe". Throws RangeError for an unknown variant. */
 export function changeOf<Change>(variants: Variants<Change>, variant: string | undefined): Change {
   const found = variants[variant ?? "recipe"];
   if (found === undefined) throw new RangeError(`there is no variant ${variant}`);
   return found.change;
 }
 
-/** The variants as a definition publishes them: without the recipe, and what they change. */
+/** The variants as a definition publishes them: without the recipe itself and without their changes. */
 export function declared(variants: Variants<unknown>): { readonly [name: string]: VariantDeclaration } {
   const published = Object.entries(variants).filter(([name]) => name !== "recipe");
   return Object.fromEntries(published.map(([name, { change: _change, ...variant }]) => [name, variant]));
@@ -115,8 +115,8 @@ export function judged<State>(
 }
 
 /**
- * Actions of the service along with which variables of the model change that are no client's own: the list of what was
- * processed, the resource that a leader guards.
+ * Extends the service's actions to update model variables that belong to no client, such as the list of processed
+ * elements or the resource that a leader guards.
  */
 export function followed<S extends Value, State extends ServiceState<S>>(
   actions: readonly Action<ServiceState<S>>[],
@@ -135,7 +135,7 @@ export function followed<S extends Value, State extends ServiceState<S>>(
   }));
 }
 
-/** Whether failures are spent, so that what has not happened by now has no excuse. */
+/** Whether the failure budget is used up, so that no further failure can prevent progress. */
 export function isSpent(now: Now<ServiceState>, bounds: ServiceBounds): boolean {
   return now.expiries === bounds.expiries && now.losses === bounds.losses;
 }
@@ -146,8 +146,8 @@ export function isUnaware(now: Now<ServiceState>, client: Client): boolean {
 }
 
 /**
- * Nothing is under way for the client: whatever it does not know now, it will never be told. What its server has yet to
- * apply does not count, where it fires none of the client's watches.
+ * Whether nothing is pending for the client, so that it will learn nothing more. Transactions that its server has yet to
+ * apply count only if they fire one of the client's watches.
  */
 export function isQuiet(now: Now<ServiceState>, client: Client): boolean {
   return (
@@ -167,7 +167,7 @@ function fires(
   return trigger(now.watches[client] as FiniteSet<Watch>, transaction).events;
 }
 
-/** Every two of the clients, once. */
+/** Every pair of clients, once. */
 export function couples(all: IdentitySet<Client>): readonly (readonly [Client, Client])[] {
   return all.members.flatMap((a, i) => all.members.slice(i + 1).map((b) => [a, b] as const));
 }

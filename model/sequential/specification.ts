@@ -37,19 +37,19 @@ export interface SequentialSpecification<State> {
   readonly name: string;
   readonly initial: State;
   /**
-   * Says that this is one of the data types that have algorithms of their own, with the calls of
-   * `model/sequential/data-types`. Its value or its elements at first are `begins`, or `initial` where that is absent.
+   * Marks this as one of the data types that have dedicated algorithms, with the calls of `model/sequential/data-types`.
+   * Its initial value or elements are `begins`, or `initial` if that is absent.
    */
   readonly dataType?: DataType;
   readonly begins?: Json;
   /**
-   * Gives the calls of a whole history, in their order, the form that `step` takes; for calls whose meaning depends on
-   * their caller or on the other calls. A call may become several in its place, which then overlap.
+   * Converts the calls of a whole history, in order, to the form that `step` takes. Use it for calls whose meaning
+   * depends on their caller or on other calls. A call may be replaced by several, which then overlap.
    */
   interpret?<Recorded extends RecordedCall>(calls: readonly Recorded[]): readonly Recorded[];
   /**
-   * Where nobody knows how the object began: one specification for each beginning that makes a difference to these calls. They
-   * have an order if they have one from any of these.
+   * For an unknown initial state: one specification for each initial state that matters to these calls. The calls have a
+   * valid order if they have one under any of these.
    */
   beginnings?(calls: readonly TimedCall[]): readonly SequentialSpecification<unknown>[];
   /** The states that may follow. Several where the specification is nondeterministic, empty where impossible. */
@@ -61,18 +61,18 @@ export interface SequentialSpecification<State> {
   /** True for calls that can never change any state, whatever the state is (not: "did not change it here"). */
   readOnly?(call: Call): boolean;
   /**
-   * "total" for calls that are possible in every state, "overwrites" for those of them after which the state does not
-   * depend on the one before: whatever total call came just before is then forgotten.
+   * "total" for calls that are possible in every state. "overwrites" for total calls whose resulting state does not
+   * depend on the previous one, so that any total call just before them is forgotten.
    */
   effect?(call: Call): "total" | "overwrites" | undefined;
   /**
-   * A smaller specification that decides the same for a history of exactly these calls (repeated ones given as often),
-   * undefined where there is none. It may merge states that these calls can't tell apart, and leave out a step that
-   * would make the history impossible, or a step of an unanswered call that helps no other call. It serves only to
-   * search faster: what is found is verified against the whole specification.
+   * A smaller specification that gives the same verdict for a history of exactly these calls (including repeats);
+   * undefined if there is none. It may merge states that these calls can't tell apart. It may omit a step that would make
+   * the history impossible, or a step of an unanswered call that helps no other call. It only speeds up the search:
+   * results are verified against the full specification.
    */
   restrictedTo?(calls: readonly Call[]): SequentialSpecification<unknown> | undefined;
-  /** Why no state at all can know such a call (its name, the form of its argument or result); undefined when one can. */
+  /** Why the call is invalid in every state (its name, or the form of its argument or result); undefined if it is valid. */
   refuse?(call: Call): string | undefined;
   /** For people: the state and the call in a few words. */
   describeState?(state: State): string;

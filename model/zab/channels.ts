@@ -32,19 +32,19 @@ export function discard(next: Draft, from: Server, to: Server): void {
   update(next.msgs[from], to, tailOf);
 }
 
-/** `Reply(i, j, m)`: i takes the head of what j sent, and sends m. */
+/** `Reply(i, j, m)`: i takes the first message from j, and sends m. */
 export function reply(next: Draft, i: Server, j: Server, message: Message): void {
   discard(next, j, i);
   send(next, i, j, message);
 }
 
-/** `Clean(i, j)`: the connection is gone, and with it what was under way. */
+/** `Clean(i, j)`: the connection is gone, and with it the messages in flight. */
 export function clean(next: Draft, i: Server, j: Server): void {
   next.msgs[i][j] = [];
   next.msgs[j][i] = [];
 }
 
-/** The leader's messages to every connected server of a book of acknowledgements that is its learner. */
+/** The leader's messages to every server in a book of acknowledgements that is connected and is its learner. */
 export function broadcast(
   now: Read,
   next: Draft,

@@ -22,7 +22,7 @@ export interface Constants {
   readonly maxTimeoutFailures: number;
   readonly maxRestarts: number;
   readonly maxEpoch: number;
-  /** A restart needs the restarts' budget only, as in the text from which the published table was made. */
+  /** A restart uses only the restart budget, as in the version that produced the published table. */
   readonly separateBudgets: boolean;
   /** Whether this defect is seeded. */
   readonly seeded: (variant: ZabVariant) => boolean;

@@ -52,7 +52,7 @@ export function discovery(constants: Constants): Action<Zab>[] {
     { actor: (_, j) => j },
   );
 
-  /** With CEPOCH from a quorum, the leader chooses its epoch e' and broadcasts NEWEPOCH; latecomers are told. */
+  /** With CEPOCH from a quorum, the leader chooses its epoch e' and broadcasts NEWEPOCH; latecomers get it too. */
   const LeaderProcessCEPOCH = zab.action("LeaderProcessCEPOCH", eachPair, (now, next, i, j) => {
     if (now.role[i] !== "LEADING") return disabled;
     const msg = pending(now, j, i, "CEPOCH");
@@ -101,7 +101,7 @@ export function discovery(constants: Constants): Action<Zab>[] {
     next.pc = ["FollowerProcessNEWEPOCH", i, j];
   });
 
-  /** With ACKEPOCH from a quorum, the leader takes the most recent history for its own and broadcasts NEWLEADER. */
+  /** With ACKEPOCH from a quorum, the leader adopts the most recent history and broadcasts NEWLEADER. */
   const LeaderProcessACKEPOCH = zab.action("LeaderProcessACKEPOCH", eachPair, (now, next, i, j) => {
     if (now.role[i] !== "LEADING") return disabled;
     const msg = pending(now, j, i, "ACKEPOCH");

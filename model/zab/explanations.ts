@@ -69,7 +69,7 @@ function among(some: FiniteSet<Server>, { role }: Read): string {
 const { discovery, synchronization, broadcast } = zabPaper;
 const tla = (line: number): Source => tlaSource("protocol-spec/Zab.tla", line);
 
-/** Where each action stands in the paper, in the published specification, and in ZooKeeper. */
+/** Where each action appears in the paper, in the published specification, and in ZooKeeper. */
 export const sources: { readonly [action: string]: readonly Source[] } = {
   UpdateLeader: [tla(395), javaSource("quorum/FastLeaderElection.lookForLeader", 913)],
   FollowLeader: [tla(404), javaSource("quorum/FastLeaderElection.lookForLeader", 913)],

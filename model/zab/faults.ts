@@ -11,10 +11,7 @@ import { zab, type Zab } from "./state.ts";
 import { zxidZero } from "./zxid.ts";
 import type { Constants } from "./constants.ts";
 
-/**
- * What happens to servers. There is a Restart and no crash: a server that does nothing after its restart is a
- * crashed one.
- */
+/** What happens to servers. There is a Restart but no crash: a crashed server is one that does nothing after its restart. */
 export function faults(constants: Constants): Action<Zab>[] {
   const { eachServer, eachPair, servers, maxTimeoutFailures, maxRestarts, separateBudgets, seeded } =
     constants;

@@ -24,7 +24,7 @@ export function temporalProperties(constants: Constants): TemporalProperty<Zab>[
   const leadsQuorum = (now: Read, i: Server): boolean =>
     now.role[i] === "LEADING" && isQuorum(now.learners[i]);
 
-  /** A quorum has taken over the leader's history. */
+  /** A quorum has adopted the leader's history. */
   const isEstablished = (now: Read, i: Server): boolean =>
     leadsQuorum(now, i) && isQuorum(now.learners[i].filter((each) => now.zabState[each] === "BROADCAST"));
 

@@ -16,12 +16,12 @@ type Entry = { readonly [name: string]: Value } & { readonly sid: Server; readon
 /**
  * What happens to servers, one end of a connection at a time, in the language of the model.
  *
- * Differs from Zab.tla, where Timeout(i, j) ends a connection at both ends in one step, takes the other learners with
- * it when the leader has no quorum left, and Restart does so to the partners of who restarts. Real ends notice for
- * themselves, so that a deposed leader continues for a while: it logs requests that nobody will acknowledge, and
- * answers reads. Each of these steps is a part of a Timeout or of a Restart; protocol steps are those of Zab.tla.
+ * Differs from Zab.tla. There, Timeout(i, j) closes both ends of a connection in one step, and drops the other learners
+ * if the leader has no quorum left. Restart does the same to the partners of the restarting server. In reality each end
+ * notices on its own, so a deposed leader continues for a while: it logs requests that nobody will acknowledge, and
+ * answers reads. Each of these steps is part of a Timeout or a Restart; protocol steps are those of Zab.tla.
  *
- * What is under way is lost when the first end closes. What a leader broadcasts to a learner that has closed stays in
+ * Messages in flight are lost when the first end closes. What a leader broadcasts to a learner that has closed stays in
  * the channel, unread, until the leader closes its end (FilterNonexistentMessage has no place here).
  */
 export const FollowerTimeout: Action<Zab> = action("FollowerTimeout", [], (now, next, j: Server) => {
@@ -29,7 +29,7 @@ export const FollowerTimeout: Action<Zab> = action("FollowerTimeout", [], (now, 
   followerCloses(now as Zab, next, j);
 });
 
-/** The leader gives up one learner, whether or not a quorum is left. */
+/** The leader drops one learner, whether or not a quorum is left. */
 export const LeaderTimeout: Action<Zab> = action("LeaderTimeout", [], (now, next, i: Server, j: Server) => {
   if (now.role[i] !== "LEADING" || i === j || !(now as Zab).learners[i].has(j)) return disabled;
   const books = now as Zab;
@@ -40,7 +40,7 @@ export const LeaderTimeout: Action<Zab> = action("LeaderTimeout", [], (now, next
   clean(next, i, j);
 });
 
-/** The leader gives up its office. */
+/** The leader steps down. */
 export const LeaderShutdown: Action<Zab> = action("LeaderShutdown", [], (now, next, i: Server) => {
   if (now.role[i] !== "LEADING") return disabled;
   leaderCloses(now as Zab, next, i);
@@ -75,7 +75,7 @@ function clean(next: Zab, i: Server, j: Server): void {
   next.msgs[j][i] = [];
 }
 
-/** The learner's entry of a book, no longer connected. */
+/** The learner's entry in a book, no longer connected. */
 function disconnected<E extends Entry>(book: FiniteSet<E>, sid: Server): FiniteSet<E> {
   return book.map((entry) => (entry.sid === sid ? { ...entry, connected: false } : entry));
 }

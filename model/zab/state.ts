@@ -41,7 +41,7 @@ export function include(log: FiniteSet<Proposal>, proposals: readonly Proposal[]
   return log.with(...proposals);
 }
 
-/** Things that a handler believes impossible; one that happens is remembered here. */
+/** Conditions that a handler assumes are impossible. Any that occurs is recorded here. */
 export interface ViolatedInvariants {
   readonly stateInconsistent: boolean;
   readonly proposalInconsistent: boolean;

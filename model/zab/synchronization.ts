@@ -5,7 +5,7 @@ import { followerShutdown, removeLearner } from "./switching.ts";
 import { lastZxidOfHistory, updateAcksid, zxidToIndex, type History } from "./zxid.ts";
 import type { Constants } from "./constants.ts";
 
-/** Phase 2: the followers take over the leader's initial history, and a quorum of them establishes the leader. */
+/** Phase 2: the followers adopt the leader's initial history, and a quorum of them establishes the leader. */
 export function synchronization(constants: Constants): Action<Zab>[] {
   const { eachPair, isQuorum, seeded } = constants;
 

@@ -50,11 +50,11 @@ export const zabVariants: { readonly [name in ZabVariant]: VariantDeclaration } 
     holds: false,
     property: "Integrity",
   },
-  // Within one timeout no stale epoch is ever offered, and the states are the very same (witness StaleEpochOffered).
-  // Two timeouts offer one: a server that led a higher epoch, of which nobody else heard, joins a leader late. A
-  // follower then goes back in epochs, but none of the ten invariants needs the guard at any bounds: while a leader
-  // leads, a quorum is connected to it, so that leaders with a quorum follow one another; whoever has established the
-  // higher epoch did so with acknowledgements of a quorum, one of which tells the next leader in its CEPOCH.
+  // With one timeout, no stale epoch is ever offered, and the states are identical (witness StaleEpochOffered). With two,
+  // one is offered: a server that led a higher epoch, which nobody else heard of, joins a leader late. A follower then
+  // goes back to an earlier epoch. Still, none of the ten invariants needs the guard at any bounds. A leader is connected
+  // to a quorum while it leads, so leaders with a quorum follow one another. A leader that established the higher epoch
+  // had acknowledgements from a quorum, and one of its members reports that epoch to the next leader in its CEPOCH.
   "stale-epoch": {
     summary:
       "FollowerProcessNEWEPOCH accepts any epoch: needed against going back only, from two timeouts on",

@@ -4,7 +4,7 @@ import { zab, type Read, type Zab } from "./state.ts";
 import { txnEqual, type History } from "./zxid.ts";
 import type { Constants } from "./constants.ts";
 
-/** What must be seen, lest the invariants hold because nothing happens. */
+/** States that must be reached, so that the invariants do not hold merely because nothing happens. */
 export function witnesses({ servers, eachPair, seeded }: Constants): Witness<Zab>[] {
   const all = servers.members;
 
@@ -64,7 +64,7 @@ export function witnesses({ servers, eachPair, seeded }: Constants): Witness<Zab
       }),
   );
 
-  /** The guard that the variant stale-epoch takes away would be needed. */
+  /** The guard that the variant stale-epoch removes would be needed. */
   const StaleEpochOffered = zab.witness(
     {
       name: "StaleEpochOffered",
@@ -103,7 +103,7 @@ export function recoverables(constants: Constants): Recoverable<Zab>[] {
 
   /**
    * A server can be elected and a quorum can follow it. Without this nothing is promised: the oracle may make every
-   * server lead alone, and the specification has no timeout of a leader without followers.
+   * server lead alone, and the specification has no timeout for a leader without followers.
    */
   const electable = (now: Read): boolean => {
     const free = all.filter(

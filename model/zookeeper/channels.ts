@@ -21,7 +21,7 @@ export function send(next: Draft, from: Server, to: Server, packets: Packets): v
   if (packets.length > 0) update(next.msgs[from], to, append, packets);
 }
 
-/** The connection ends, and what was under way is lost. */
+/** The connection ends, and the messages in flight are lost. */
 export function disconnect(next: Draft, one: Server, other: Server): void {
   next.msgs[one][other] = [];
   next.msgs[other][one] = [];

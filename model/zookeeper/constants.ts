@@ -22,7 +22,7 @@ export interface Bounds {
   readonly committedLog: number;
   /** Whether a disk error can leave a part of a record. */
   readonly tornRecords: boolean;
-  /** Whether a server can crash between two of the files that it writes at once. */
+  /** Whether a server can crash between two files that it writes in one step. */
   readonly crashesBetweenWrites: boolean;
   /** Whether a leader can propose and commit between `startForwarding` and NEWLEADER. */
   readonly lateNewLeader: boolean;
@@ -36,7 +36,7 @@ export interface Bounds {
   readonly logSync: number;
   /** Whether a crash can lose what was written and not synced to the disk. */
   readonly powerCuts: boolean;
-  /** Whether a leader can go on to serve after its followers left it. */
+  /** Whether a leader can keep serving after its followers have left. */
   readonly deposedLeaders: boolean;
   /** Whether a server can crash after it accepted an epoch, and before that epoch has a leader. */
   readonly crashesInDiscovery: boolean;
@@ -44,7 +44,7 @@ export interface Bounds {
   readonly slowStart: boolean;
   /** The highest round of an election by votes; 0 if a leader is elected in one step. */
   readonly rounds: number;
-  /** Servers that follow the leader and do not vote. They come on top of the three that do. */
+  /** Servers that follow the leader and do not vote. They are in addition to the three voters. */
   readonly observers: number;
   /** Whether clients read at servers that have no leader: `readonlymode.enabled`. */
   readonly readOnlyMode: boolean;
@@ -57,11 +57,11 @@ export interface Constants {
   readonly servers: IdentitySet<Server>;
   readonly eachServer: readonly (readonly [Server])[];
   readonly eachPair: readonly (readonly [Server, Server])[];
-  /** Whether this many servers that vote are a quorum. */
+  /** Whether this many voters form a quorum. */
   readonly isQuorum: (count: number) => boolean;
   readonly bounds: Bounds;
   readonly code: Code;
-  /** The same with the code to which servers are upgraded, one after the other; absent if they are not. */
+  /** The same constants for the code that servers are upgraded to, one at a time; absent if there is no upgrade. */
   readonly upgraded?: Constants;
 }
 
@@ -69,7 +69,7 @@ const votersCount = 3;
 
 export function constantsOf(bounds: Bounds, code: Code, next?: Code): Constants {
   const all = servers(votersCount + bounds.observers, {
-    // Of equal votes, that for the server with the higher id wins.
+    // Among equal votes, the one for the server with the higher id wins.
     symmetric: bounds.rounds === 0,
   });
   return {

@@ -11,7 +11,7 @@ export interface DefectRow {
   /** States of the shortest counterexample. */
   readonly states: number;
   readonly bounds?: Parameters;
-  /** Defects that stay, too: without them this one cannot happen, or something else shows it earlier. */
+  /** Other defects that stay unfixed. Without them this one cannot happen, or something else shows it earlier. */
   readonly beside?: readonly DefectId[];
   /** What takes more than a few seconds: exploring the repaired release, or both releases. */
   readonly large?: "repaired" | "both";
@@ -201,7 +201,7 @@ export const defectRows: readonly DefectRow[] = [
   },
 ];
 
-/** The fixes that a release lacks, but those of these defects: for the parameter `with`. */
+/** The fixes that a release lacks, except those for these defects: for the parameter `with`. */
 export function repairs(release: string, but: readonly DefectId[]): string {
   const missing = defects.filter((defect) => !isFixedIn(release, defect) && !but.includes(defect.id));
   return missing.map(({ id }) => id).join(",");

@@ -71,7 +71,7 @@ export function broadcast(constants: Constants): Action<ZooKeeper>[] {
     );
   });
 
-  /** The same thread, after its server was shut down: what it had begun is applied behind newer transactions. */
+  /** The same thread, after its server was shut down: it applies its unfinished work after newer transactions. */
   const OrphanedCommitProcessor = zookeeper.action("OrphanedCommitProcessor", eachServer, (now, next, i) => {
     const zxid = now.orphanedCommit[i];
     if (zxid === null) return disabled;

@@ -21,7 +21,7 @@ export function leading(constants: Constants): Action<ZooKeeper>[] {
 
   /**
    * The same with a write that comes in the middle of `Leader.startZkServer`: after `ZooKeeperServer.startup`, and before
-   * `setlastProcessedZxid`, which then takes the zxid of that write for the start of the epoch.
+   * `setlastProcessedZxid`, which then mistakes the zxid of that write for the start of the epoch.
    */
   const ProposeInStartZkServer = zookeeper.action("ProposeInStartZkServer", eachServer, (now, next, i) => {
     if (!bounds.slowStart || ownConstants(constants, now.isUpgraded, i).code.fixed("start-zxid"))
@@ -71,7 +71,7 @@ export function leading(constants: Constants): Action<ZooKeeper>[] {
     const packet = nextPacket(now, j, i);
     if (packet === null) return disabled;
     if (leader.phase === "SYNCHRONIZATION" && !isStartOfEpoch(packet.zxid)) {
-      // waitForNewLeaderAck refuses it, so the follower is never counted, and the leader waits for a quorum in vain.
+      // waitForNewLeaderAck refuses it, so the follower is never counted, and the leader never gets its quorum.
       leave(constants, now, next, i, { exception: new JavaException(refusedAck) });
       return;
     }

@@ -3,7 +3,7 @@ import type { Packet } from "./packets.ts";
 import type { Database, Disk } from "./state.ts";
 import { epochOf, isStartOfEpoch, type Transactions, type Zxid } from "./zxid.ts";
 
-/** What brings a learner up to a committed transaction, the last one queued. */
+/** The packets that bring a learner up to a committed transaction, the last one queued. */
 interface Sync {
   readonly packets: readonly Packet[];
   readonly currentZxid: Zxid;
@@ -11,8 +11,9 @@ interface Sync {
 
 /**
  * `LearnerHandler.syncFollower`: the packets that bring a learner from its last zxid to the leader's committed
- * transactions. It reads its log files only within `bounds.logSync`. Differs: real servers do so if the files behind the one
- * with the learner's last transaction are small beside the last snapshot, and always if there are none behind it.
+ * transactions. It reads its log files only within `bounds.logSync`. Differs: real servers read them if the files after
+ * the one with the learner's last transaction are small compared with the last snapshot, and always if there are no such
+ * files.
  */
 export function syncFollower(
   { code, bounds }: Constants,

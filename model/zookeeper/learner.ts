@@ -26,7 +26,7 @@ interface Learner {
   readonly peer: Following;
 }
 
-/** What follows from one packet. */
+/** The result of one packet. */
 interface Result extends Omit<Learner, "isObserver"> {
   /** The disk after each write but the last, which is `disk`. */
   readonly between?: readonly Disk[];
@@ -34,7 +34,7 @@ interface Result extends Omit<Learner, "isObserver"> {
   readonly acks?: Transactions;
 }
 
-/** Synchronization: a follower takes over the leader's history, packet by packet. */
+/** Synchronization: a follower adopts the leader's history, packet by packet. */
 export function synchronization(constants: Constants): Action<ZooKeeper>[] {
   const { eachPair, bounds } = constants;
   // Half a snapshot, all of it, each transaction, and the epoch, which is the last or the first.
@@ -117,8 +117,8 @@ export function synchronization(constants: Constants): Action<ZooKeeper>[] {
   );
 
   /**
-   * Follower i cannot write its log at NEWLEADER, and looks for a leader in the same process. It has applied the transactions
-   * already, and they stay in the log's buffer.
+   * Follower i cannot write its log at NEWLEADER, and looks for a leader in the same process. It has already applied the
+   * transactions, and they stay in the log's buffer.
    */
   const DiskErrorInNewLeader = zookeeper.action(
     "DiskErrorInNewLeader",
@@ -235,7 +235,8 @@ function newLeader(constants: Constants, { isObserver, disk, database, peer }: L
     write(takeSnapshot(constants, disk, database, isSynced));
   }
   if (!code.fixed(4643)) setCurrentEpoch();
-  // Before the fix of ZOOKEEPER-3911 everything waits for UPTODATE. Before that of 4394 it includes what is not committed.
+  // Before the fix of ZOOKEEPER-3911 everything waits for UPTODATE. Before the fix of 4394, this includes what is not
+  // committed.
   const isCommitted = (zxid: Zxid): boolean => peer.packetsCommitted.includes(zxid);
   const waits = !code.fixed(3911) || (isObserver && !code.fixed("observer-sync"));
   const history = waits ? [] : peer.packetsNotLogged.filter((z) => !code.fixed(4394) || isCommitted(z));

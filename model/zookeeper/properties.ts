@@ -116,7 +116,7 @@ export function invariants({ eachServer, eachPair, bounds, code }: Constants): I
     eachPair,
     (now, i, j) => {
       const leader = now.peer[i];
-      // Only what is wrong with epochs can break it, and only disk errors do that.
+      // Only wrong epochs can break it, and only disk errors cause those.
       if (bounds.diskErrors === 0 || leader.state !== "LEADING") return vacuous;
       const { lastProposed } = leader;
       return now.disk[j].log.every((zxid) => zxid <= lastProposed || epochOf(zxid) !== epochOf(lastProposed));
@@ -168,7 +168,7 @@ export function recoverables({ eachPair, eachServer, bounds }: Constants): Recov
   return [QuorumServesAgain];
 }
 
-/** What must be seen, lest the promises hold because nothing happens. */
+/** States that must be reached, so that the promises do not hold merely because nothing happens. */
 export function witnesses({ eachServer }: Constants): Witness<ZooKeeper>[] {
   const TwoEpochsCommit = zookeeper.witness(
     { name: "TwoEpochsCommit", meaning: "A leader commits a write in a second epoch." },

@@ -37,8 +37,8 @@ export function election(constants: Constants): Action<ZooKeeper>[] {
   });
 
   /**
-   * The same, but server i cannot write the epoch that it accepts. The thread that does it ends, and another one takes the
-   * epoch for accepted: `waitingForNewEpoch` is false already.
+   * The same, but server i cannot write the epoch that it accepts. The writing thread ends, and another thread treats the
+   * epoch as accepted, because `waitingForNewEpoch` is already false.
    */
   const DiskErrorInGetEpochToPropose = zookeeper.action(
     "DiskErrorInGetEpochToPropose",
@@ -125,7 +125,7 @@ export function election(constants: Constants): Action<ZooKeeper>[] {
     { fault: true },
   );
 
-  /** `Follower.followLeader`: server j finds a leader that is there already. */
+  /** `Follower.followLeader`: server j finds an existing leader. */
   const FollowLeader = zookeeper.action(
     "FollowLeader",
     eachPair,
@@ -175,7 +175,7 @@ export function election(constants: Constants): Action<ZooKeeper>[] {
     ]);
   };
 
-  /** `LearnerHandler.run`: leader i queues NEWLEADER for follower j, behind what it has proposed and committed since. */
+  /** `LearnerHandler.run`: leader i queues NEWLEADER for follower j, after what it has proposed and committed since. */
   const QueueNewLeader = zookeeper.action("QueueNewLeader", eachPair, (now, next, i, j) => {
     const leading = now.peer[i];
     if (leading.state !== "LEADING" || !leading.withoutNewLeader.has(j)) return disabled;
@@ -233,7 +233,7 @@ export function restart(
   start(own, next, i, disk, null);
 }
 
-/** How a term ends, where it is not by the end of a connection alone. */
+/** How a term ends, if a lost connection is not the only cause. */
 interface TermEnd {
   readonly exception?: JavaException;
   /** The server's state at that moment, if it is not that of `now`. */

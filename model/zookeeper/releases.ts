@@ -15,13 +15,13 @@ export const releases: readonly string[] = [
 export interface Code {
   /** Whether it has the fix of this defect. */
   readonly fixed: (id: DefectId) => boolean;
-  /** True for the line 3.4, parts of which were written again for 3.5. */
+  /** True for the 3.4 line, parts of which were rewritten for 3.5. */
   readonly is34: boolean;
 }
 
 /**
- * A release's code, with some fixes added and others taken away. Throws InputError for a fix that is there already, or
- * that is not there to take away.
+ * A release's code, with some fixes added and others removed. Throws InputError if an added fix is already there, or a
+ * removed fix is not.
  */
 export function codeOf(
   release: string,

@@ -5,7 +5,7 @@ import { takeSnapshot } from "./zk-database.ts";
 
 /**
  * The thread that `SyncRequestProcessor.run` starts to take a snapshot. It reads the DataTree while the server changes it,
- * so the file can hold more than its name says. A process that ends before leaves a file that nobody loads.
+ * so the file can hold more than its name says. If the process ends first, it leaves a file that nobody loads.
  */
 export function snapshots(constants: Constants): Action<ZooKeeper>[] {
   const { eachServer, bounds } = constants;

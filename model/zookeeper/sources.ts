@@ -15,7 +15,7 @@ const commit = javaSource("quorum/CommitProcessor.run", 197);
 const takeSnapshot = javaSource("ZooKeeperServer.takeSnapshot", 570);
 const loadDataBase = javaSource("quorum/QuorumPeer.loadDataBase", 1147);
 
-/** Where each action stands in ZooKeeper, and in the paper if it is a part of Zab. */
+/** Where each action appears in ZooKeeper, and in the paper if it is a part of Zab. */
 export const sources: { readonly [action: string]: readonly Source[] } = {
   ...electionSources,
   LookForLeader: [run],

@@ -20,7 +20,7 @@ export interface Snapshot {
   readonly transactions: Transactions;
 }
 
-/** The files of a server, without which nothing survives the end of its process. */
+/** The files of a server. Nothing else survives the end of its process. */
 export interface Disk {
   /** The snapshot with the highest zxid in its name: the one that a server loads. */
   readonly snapshot: Snapshot;
@@ -46,7 +46,7 @@ export interface Database {
 
 /** `FileTxnLog`: what a process remembers of the log file that it writes. */
 export interface OpenLog {
-  /** The file ends in a torn record. Nobody reads what this process appends behind it. */
+  /** The file ends in a torn record. Nobody reads what this process appends after it. */
   readonly isTorn: boolean;
   /** What is still in the buffer after a write that failed. It is written with the next transaction. */
   readonly buffer: Transactions;
@@ -98,7 +98,7 @@ export interface Leading {
   readonly phase: "SYNCHRONIZATION" | "BROADCAST";
   /** The followers that are connected. */
   readonly forwardingFollowers: FiniteSet<Server>;
-  /** The followers that get proposals and commits already, and not yet NEWLEADER. */
+  /** The followers that already get proposals and commits, but have not got NEWLEADER. */
   readonly withoutNewLeader: FiniteSet<Server>;
   /** The followers that acknowledged NEWLEADER. */
   readonly acknowledged: FiniteSet<Server>;
@@ -129,7 +129,7 @@ export interface ZooKeeper {
   /** True for servers that run the newer release, in a rolling upgrade. */
   isUpgraded: PerServer<boolean>;
   // ghosts that properties read
-  /** Transactions that a client was told to be done. */
+  /** Transactions whose success was reported to a client. */
   acknowledged: Transactions;
   /** Transactions that a client could read at a leader. */
   read: Transactions;

@@ -29,7 +29,7 @@ const withVotes = vocabulary<WithVotes>();
 
 const zxidOf = (zxid: Zxid): readonly [number, number] => [epochOf(zxid), counterOf(zxid)];
 
-/** What servers know of the election at which the initial leader won. */
+/** What servers know of the election that the initial leader won. */
 export function withInitialVotes({ servers }: Constants, state: ZooKeeper): ZooKeeper {
   const [leader] = servers.members as readonly [Server];
   const last = zxidOf(state.database[leader].lastProcessedZxid);
@@ -62,7 +62,7 @@ export function voting({ servers, eachServer }: Constants): readonly Action<ZooK
   return [LookForLeader, ...others] as unknown as readonly Action<ZooKeeper>[];
 }
 
-/** Whether server i believes that it leads, and j, which has no leader, that i does. */
+/** Whether server i believes that it leads, and j, which has no leader, also believes that i leads. */
 export function isElected(now: Read, i: Server, j: Server): boolean {
   const { isElecting, peer, state, currentVote } = now as Now<WithVotes>;
   if (!isElecting[j] || (peer[i].state === "LOOKING" && !isElecting[i])) return false;
@@ -76,7 +76,7 @@ export function endElection(next: Draft, i: Server, j: Server): void {
   isElecting[j] = false;
 }
 
-/** Servers may ask each other for ever. */
+/** Servers may ask each other forever. */
 export function withinRounds({ servers: { members }, bounds }: Constants, now: Read): boolean {
   const votes = now as Now<WithVotes>;
   return members.every(

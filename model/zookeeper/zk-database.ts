@@ -3,7 +3,7 @@ import { JavaException } from "./java-exception.ts";
 import { emptySnapshot, newLog, type Database, type Disk, type OpenLog, type Snapshot } from "./state.ts";
 import { describeZxid, epochOf, type Transactions, type Zxid } from "./zxid.ts";
 
-/** `ZKDatabase.loadDataBase`: the newest snapshot, and what the log has behind it. */
+/** `ZKDatabase.loadDataBase`: the newest snapshot, and the log entries after it. */
 export function loadDataBase(constants: Constants, disk: Disk, openLog: OpenLog = newLog): Database {
   const { transactions, zxid } = disk.snapshot;
   const snapshot = { dataTree: transactions, lastProcessedZxid: zxid, committedLog: [], openLog };
@@ -18,7 +18,7 @@ export function fastForwardDataBase(constants: Constants, disk: Disk, database: 
   return fastForwardFromEdits(constants, disk, database);
 }
 
-/** `FileTxnSnapLog.fastForwardFromEdits`. `FileTxnIterator` skips only what stands before the first new transaction. */
+/** `FileTxnSnapLog.fastForwardFromEdits`. `FileTxnIterator` skips only the entries before the first new transaction. */
 function fastForwardFromEdits(constants: Constants, { log }: Disk, database: Database): Database {
   const first = log.findIndex((zxid) => zxid > database.lastProcessedZxid);
   const edits = first < 0 ? [] : log.slice(first);
@@ -59,12 +59,12 @@ export function append(disk: Disk, { openLog }: Database, zxid: Zxid): Disk {
 }
 
 /**
- * `FileTxnLog.truncate` and `ZKDatabase.truncateLog`. Throws JavaException where the log ends before that zxid, because a
- * snapshot brought what is behind it.
+ * `FileTxnLog.truncate` and `ZKDatabase.truncateLog`. Throws JavaException if the log ends before that zxid, because the
+ * later transactions came in a snapshot.
  */
 export function truncateLog({ code }: Constants, disk: Disk, zxid: Zxid): Disk {
   const { snapshot, log } = disk;
-  // FileTxnIterator stands behind the first transaction that is not older, even if that one is newer.
+  // FileTxnIterator is positioned after the first transaction that is not older, even if that one is newer.
   const first = log.findIndex((each) => each >= zxid);
   if (first < 0)
     throw new JavaException(
@@ -74,7 +74,7 @@ export function truncateLog({ code }: Constants, disk: Disk, zxid: Zxid): Disk {
   const keepsFirst = log[first] === zxid || !code.fixed("truncation");
   const truncated = { ...disk, log: log.slice(0, keepsFirst ? first + 1 : first) };
   if (snapshot.zxid <= zxid || !code.fixed(1549)) return truncated;
-  // An older snapshot, and the log behind it, hold the same transactions up to this one.
+  // An older snapshot, and the log after it, hold the same transactions up to this one.
   const older = { zxid, transactions: snapshot.transactions.filter((each) => each <= zxid) };
   return { ...truncated, snapshot: older };
 }

@@ -25,8 +25,8 @@ import { words } from "./words.ts";
 const ids = defects.map(({ id }) => String(id));
 
 /**
- * ZooKeeper's servers as their Java code has them, by release. Files and functions are named after the classes and methods
- * that they mirror.
+ * ZooKeeper's servers as their Java code implements them, by release. Files and functions are named after the classes and
+ * methods that they mirror.
  *
  * Not part of the model: sessions, watches, observers that follow a follower, reconfiguration, and the end of an epoch's 32
  * bits.

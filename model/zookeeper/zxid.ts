@@ -28,7 +28,7 @@ export function isStartOfEpoch(zxid: Zxid): boolean {
   return counterOf(zxid) === 0;
 }
 
-/** "2:1", as ZooKeeper's people write 0x200000001. */
+/** "2:1", as ZooKeeper's developers write 0x200000001. */
 export function describeZxid(zxid: Zxid): string {
   return `${epochOf(zxid)}:${counterOf(zxid)}`;
 }

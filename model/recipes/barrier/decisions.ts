@@ -5,16 +5,17 @@ import { rest, send, type Decision, type Decisions } from "../decisions.ts";
  * The double barrier (ZooKeeper Recipes and Solutions, Double Barriers): clients begin together, when enough of them
  * have joined, and end together. A barrier is used once.
  *
- * Differs: the published recipe says nothing of sessions that expire. Here whose session expires before it has begun
- * joins again, and begins only if it finds that the others have not begun yet: else they may be done already. Whose
- * session expires while it works is told that the others do not wait for it any more. Who leaves goes on leaving.
+ * Differs: the published recipe does not cover expired sessions. Here, a client whose session expires before it begins
+ * joins again. It begins only if the others have not begun yet, because otherwise they may have finished. A client whose
+ * session expires while it works learns that the others no longer wait for it. A client that is leaving continues to
+ * leave.
  */
 
 /** What a participant knows. `again`: it has joined before, with a session that expired. */
 export type ParticipantState = {
   readonly phase:
     | "outside"
-    /** It looks for the znode that says that all are there, with a watch. */
+    /** It checks for the znode that says everyone has joined, and sets a watch. */
     | "looking for ready"
     | "joining"
     | "counting"
@@ -27,7 +28,7 @@ export type ParticipantState = {
     | "watching others"
     | "waiting for others"
     | "done"
-    /** Its session expired, and the others have begun or go on without it. */
+    /** Its session expired, and the others have begun or continue without it. */
     | "withdrawing"
     | "expelled";
   readonly again: boolean;
@@ -40,14 +41,14 @@ export type ParticipantDecisions = Decisions<ParticipantState, ParticipantComman
 
 const ready = "ready";
 
-/** One of `size` participants in the barrier at `path`; `name` is its own, and not "ready". */
+/** One of `size` participants in the barrier at `path`; `name` is unique, and is not "ready". */
 export function participantDecisions(path: string, name: string, size: number): ParticipantDecisions {
   const own = childPath(path, name);
   const step = (again: boolean): { readonly [step in Phase]?: ParticipantDecision } => {
     const sending = (phase: Phase, request: ParticipantDecision["request"] & object): ParticipantDecision =>
       send({ phase, again }, request);
     return {
-      // Behind a sync where it matters whether the others have begun without it.
+      // Syncs first when it matters whether the others have begun without it.
       "looking for ready": sending("looking for ready", {
         op: "exists",
         path: childPath(path, ready),
@@ -82,7 +83,7 @@ export function participantDecisions(path: string, name: string, size: number): 
       { op: "exists", path: childPath(path, other), watch: true, sync: false },
     );
 
-  /** The lowest stays to the last and waits for the highest; the others remove theirs and wait for the lowest. */
+  /** The lowest leaves last and waits for the highest. The others remove their znodes and wait for the lowest. */
   const leave = (children: readonly string[], again: boolean): ParticipantDecision => {
     const others = children.filter((child) => child !== ready).toSorted();
     const [lowest] = others;
@@ -107,7 +108,7 @@ export function participantDecisions(path: string, name: string, size: number): 
           if (event.type !== "answer") return go(phase, again);
           return again && event.answer.error === null ? go("expelled", again) : go("joining", again);
         case "joining":
-          // There already: its own, of which the answer was lost.
+          // If the znode exists, this client created it and the reply was lost.
           return event.type === "answer" ? go("counting", again) : go(phase, again);
         case "counting": {
           if (event.type !== "answer") return go(phase, again);

@@ -2,12 +2,12 @@ import { rest, send } from "../decisions.ts";
 import type { ParticipantDecisions, ParticipantState } from "./decisions.ts";
 
 /*
- * Mistakes in double barriers, each as the recipe's decisions with one of them changed.
+ * Mistakes in double barriers. Each changes one of the recipe's decisions.
  */
 
 type Mistake = (recipe: ParticipantDecisions) => ParticipantDecisions;
 
-/** Who has finished removes its znode and goes, whoever still works. */
+/** A client that has finished removes its znode and leaves, even if others are still working. */
 export const leavesEarly: Mistake = (recipe) => ({
   ...recipe,
   decide(state, event) {
@@ -19,7 +19,7 @@ export const leavesEarly: Mistake = (recipe) => ({
   },
 });
 
-/** It works as soon as it has joined. */
+/** The client starts working as soon as it has joined. */
 export const entersEarly: Mistake = (recipe) => ({
   ...recipe,
   decide: (state, event) =>
@@ -28,7 +28,7 @@ export const entersEarly: Mistake = (recipe) => ({
       : recipe.decide(state, event),
 });
 
-/** It waits to be told, and has not asked to be. */
+/** The client waits for a notification without setting a watch. */
 export const watchesNothing: Mistake = (recipe) => ({
   ...recipe,
   decide(state, event) {
@@ -39,7 +39,7 @@ export const watchesNothing: Mistake = (recipe) => ({
   },
 });
 
-/** Whose session has expired joins again as if for the first time: the others may be done already. */
+/** After its session expires, the client joins as if for the first time, though the others may have finished. */
 export const joinsTooLate: Mistake = (recipe) => ({
   ...recipe,
   decide(state, event) {
@@ -49,7 +49,7 @@ export const joinsTooLate: Mistake = (recipe) => ({
   },
 });
 
-/** Whose session has expired goes on working, and the others do not wait for it. */
+/** After its session expires, the client keeps working, though the others no longer wait for it. */
 export const worksOn: Mistake = (recipe) => ({
   ...recipe,
   decide: (state, event) =>

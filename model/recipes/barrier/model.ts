@@ -38,7 +38,7 @@ const notYetIn: readonly string[] = ["outside", "looking for ready"];
 const entering: readonly string[] = ["joining", "counting", "announcing", "waiting"];
 const through: readonly string[] = ["done", "expelled"];
 
-/** It has never been among those who joined. */
+/** Whether the client has never joined. */
 function isOutside({ phase, again }: ParticipantState): boolean {
   return notYetIn.includes(phase) && !again;
 }
@@ -49,10 +49,10 @@ function isBeyondEntering({ phase }: ParticipantState): boolean {
   );
 }
 
-/** Nobody may be done while it is so: it is on its way in, or works, and the others have to reckon with it. */
+/** Whether the client is entering or working, so that the others must wait for it before they finish. */
 function isReckonedWith({ phase, again }: ParticipantState): boolean {
   if (phase === "working") return true;
-  // Who joins again is reckoned with once it has seen, having joined, that the others have not begun.
+  // A client that rejoins counts once it has joined and seen that the others have not begun.
   if (again) return phase === "waiting" || phase === "announcing";
   return notYetIn.includes(phase) || entering.includes(phase);
 }
@@ -134,7 +134,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
         each,
         (now, client: Client) => (some(now, isBeyondEntering) ? !isOutside(now.client[client]) : vacuous),
       ),
-      // But for who works on after its session expired, unaware of it: the others cannot know.
+      // Except for a client that keeps working, unaware that its session expired: the others cannot know about it.
       invariant(
         {
           name: "LeaveTogether",

@@ -1,7 +1,7 @@
 import { rest, send, type Decision, type Decisions } from "../decisions.ts";
 
 /*
- * Configuration in a znode: one client writes it, others keep what they last read, and a watch on it.
+ * Configuration in a znode: one client writes it, and the others cache it and watch for changes.
  * Source: ZooKeeper Recipes and Solutions, Out-of-the-box Applications; Hunt et al., USENIX ATC 2010, §2.4.
  */
 
@@ -10,7 +10,7 @@ export type ReaderState =
   | { readonly phase: "unread" | "reading" }
   /** It reads once more whether the znode exists, and watches for its creation. */
   | { readonly phase: "looking" }
-  /** What it last read, and a watch that tells of the next change. */
+  /** It has the value that it last read, and a watch for the next change. */
   | { readonly phase: "settled"; readonly data: string; readonly version: number };
 
 /** `read`: it reads, and keeps what it read up to date. */
@@ -48,7 +48,7 @@ export function readerDecisions(path: string): ReaderDecisions {
   };
 }
 
-/** What the writer knows: what it writes at the moment. */
+/** What the writer knows: the value that it is writing. */
 export type WriterState =
   | { readonly phase: "idle" }
   | { readonly phase: "writing" | "creating"; readonly data: string };
@@ -56,7 +56,10 @@ export type WriterState =
 /** `write`: the command's tag becomes the configuration. */
 export type WriterDecisions = Decisions<WriterState, "write">;
 
-/** The only writer of the configuration at `path`, which it makes if need be: so it may write again what was not answered. */
+/**
+ * The only writer of the configuration at `path`, so it can safely repeat an unanswered write. Creates the znode if
+ * needed.
+ */
 export function writerDecisions(path: string): WriterDecisions {
   const write = (data: string): Decision<WriterState> =>
     send({ phase: "writing", data }, { op: "setData", path, data, version: -1 });
@@ -73,7 +76,7 @@ export function writerDecisions(path: string): WriterDecisions {
           if (event.type !== "answer") return write(state.data);
           return event.answer.error === null ? rest({ phase: "idle" }) : create(state.data);
         case "creating":
-          // There already: its own, of which the answer was lost.
+          // If the znode exists, this client created it and the reply was lost.
           if (event.type !== "answer") return write(state.data);
           return event.answer.error === null ? rest({ phase: "idle" }) : write(state.data);
       }

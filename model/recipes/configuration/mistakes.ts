@@ -1,7 +1,7 @@
 import { rest, send } from "../decisions.ts";
 import type { ReaderDecisions } from "./decisions.ts";
 
-/** It reads without a watch, and sets one afterwards without looking at what that read says. */
+/** The reader reads without a watch, then sets one with a second read and ignores its result. */
 export function watchesLate(recipe: ReaderDecisions, path: string): ReaderDecisions {
   return {
     ...recipe,
@@ -17,7 +17,7 @@ export function watchesLate(recipe: ReaderDecisions, path: string): ReaderDecisi
   };
 }
 
-/** With a new session it goes on with what it has: its watch is gone with the old one. */
+/** In a new session, the reader keeps its old value, though its watch ended with the old session. */
 export function forgetsWatch(recipe: ReaderDecisions): ReaderDecisions {
   return {
     ...recipe,

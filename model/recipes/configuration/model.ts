@@ -63,7 +63,7 @@ const variants: Variants<(recipe: ReaderDecisions) => ReaderDecisions> = {
   },
 };
 
-/** The version that a reader has last read; undefined as long as it has none. */
+/** The version that a reader has last read; undefined until it has read one. */
 function versionAt(now: Now<Configuration>, reader: Client): number | undefined {
   const state = now.client[reader];
   return state.phase === "settled" ? state.version : undefined;
@@ -93,7 +93,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
     initial: [initial(treeOf(parent), players)],
     actions: actions(players, bounds),
     invariants: [
-      // Once nothing is under way that would tell it of a change.
+      // Applies once no notification of a change is pending.
       invariant(
         {
           name: "LastValueSeen",
@@ -122,7 +122,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
   return opaque(model);
 }
 
-/** Readers of a configuration see its last value in the end. */
+/** Readers of a configuration eventually see its last value. */
 export const configurationModel: ModelDefinition = {
   kind: "model",
   name: "configuration",

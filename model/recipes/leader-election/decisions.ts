@@ -6,14 +6,14 @@ import type { RecipeAnswer } from "../service/index.ts";
 /*
  * The leader-election recipe.
  *
- * It is ZooKeeper's own ("ZooKeeper Recipes and Solutions", Leader Election; Hunt et al., USENIX ATC 2010, §2.4): an
- * ephemeral sequential znode a candidate, the lowest leads, each watches its predecessor only, and the children are
- * read again on every notification. Around it, what lost replies and expired sessions ask for: a GUID in the znode's
- * name, so that a create whose reply was lost is found again (Curator's protected create), and the znode's czxid as
- * the fencing token.
+ * This is ZooKeeper's own recipe ("ZooKeeper Recipes and Solutions", Leader Election; Hunt et al., USENIX ATC 2010,
+ * §2.4). Each candidate creates an ephemeral sequential znode, and the lowest leads. Each watches only its predecessor,
+ * and reads the children again on every notification. Two additions handle lost replies and expired sessions. A GUID in
+ * the znode's name lets a client find its znode after a lost reply (Curator's protected create). The znode's czxid is the
+ * fencing token.
  *
- * Differs: on a lost connection a leader stops to believe that it leads and asks again, since it cannot tell a short
- * disconnection from the one that costs it its session. Who waits goes on waiting: its watch is set again.
+ * Differs: when a leader loses its connection, it stops believing that it leads and checks again, since it cannot tell a
+ * short disconnection from one that ends its session. A waiting candidate keeps waiting: its watch is set again.
  */
 
 /** What a candidate knows. Znodes are named by their last path element. */
@@ -30,7 +30,7 @@ export type CandidateState =
   | { readonly phase: "leading"; readonly guid: string; readonly node: string; readonly token: Zxid }
   | { readonly phase: "leaving"; readonly guid: string; readonly node: string };
 
-/** `join`: it stands for election. `resign`: it leads no longer. */
+/** `join`: it stands for election. `resign`: it stops leading. */
 export type CandidateCommand = "join" | "resign";
 
 export type CandidateDecision = Decision<CandidateState>;
@@ -52,7 +52,7 @@ export function candidateDecisions(path: string): CandidateDecisions {
 export interface Election {
   readonly path: string;
   create(guid: string): CandidateDecision;
-  /** Behind a sync where a create may have taken effect that this server has not yet applied. */
+  /** Syncs first if a create may have taken effect that this server has not yet applied. */
   list(guid: string, node: string | null): CandidateDecision;
   watch(guid: string, node: string, predecessor: string): CandidateDecision;
   claim(guid: string, node: string): CandidateDecision;
@@ -82,12 +82,12 @@ export function electionAt(path: string): Election {
   };
 }
 
-/** What is asked for to create; the server appends ten digits. */
+/** The path to request in a create; the server appends ten digits. */
 function candidatePrefix(guid: string): string {
   return `${guid}-candidate-`;
 }
 
-/** The next state and request. An event that means nothing in a state leaves it as it is. */
+/** The next state and request. An event that does not apply leaves the state unchanged. */
 export function decide(
   election: Election,
   state: CandidateState,
@@ -110,7 +110,7 @@ export function decide(
     case "watching":
       if (event.type === "disconnected") return election.list(state.guid, state.node);
       if (event.type !== "answer") break;
-      // A predecessor that is gone leaves no watch, and need not have been the leader.
+      // No watch is set on a predecessor that is gone, and it may not have been the leader.
       return event.answer.error === null
         ? rest({ ...state, phase: "waiting" })
         : election.list(state.guid, state.node);
@@ -140,7 +140,7 @@ export function childrenIn(answer: RecipeAnswer): readonly string[] {
   return answer.error === null ? answer.children : [];
 }
 
-/** What the list of candidates means: no znode of its own, the lead, or a predecessor to watch. */
+/** Decides from the list of candidates: this one has no znode, leads, or has a predecessor to watch. */
 function judge(
   election: Election,
   { guid, node: known }: Extract<CandidateState, { phase: "listing" }>,
@@ -154,8 +154,8 @@ function judge(
 }
 
 /**
- * What a leader with a token may make of the tokens that the guarded resource has accepted: the list to write, on
- * the version that was read; "accepted" where its token is there already; "deposed" where a later leader wrote.
+ * What a leader should do, given its token and the tokens that the guarded resource has accepted. Returns the list to
+ * write, conditional on the version read; "accepted" if its token is already there; or "deposed" if a later leader wrote.
  */
 export function acceptToken(tokens: readonly Zxid[], token: Zxid): readonly Zxid[] | "accepted" | "deposed" {
   const last = tokens.at(-1);

@@ -1,18 +1,18 @@
 import type { Event, Json, Zxid } from "../../history.ts";
 
 /*
- * How leadership stands in a history, beside the operations on znodes by which it is won.
+ * How a history records leadership, next to the znode operations that win it.
  *
- * BELIEF is told by events of the process "leaders", type info, evidence session:
+ * BELIEF is recorded as events of the process "leaders", type info, evidence session:
  *   lead  {process, session, candidate, token}          from here on the client believes that it leads
  *   step  {process, session, candidate, token, reason}  from here on it no longer does
- * `candidate` is the full path of its znode, `token` that znode's czxid (the fencing token). `process` is the one
- * that the client had then; an operation that ends `info` replaces it, so `candidate` names the belief, not `process`.
- * `reason`: "resigned", "disconnected", "deposed" (its guarded write was refused, or a later token stood there),
- * "expired", "crashed" (the client is gone and its session has to expire).
+ * `candidate` is the full path of its znode, and `token` is that znode's czxid (the fencing token). `process` is the
+ * client's process at the time. An operation that ends with `info` replaces the process, so `candidate` identifies the
+ * belief. `reason` is "resigned", "disconnected", "deposed" (its guarded write was refused, or it found a later token),
+ * "expired" or "crashed" (the client is gone and its session has to expire).
  *
  * THE GUARDED RESOURCE is the znode `guard` below the election's root. Its data is the list of accepted tokens, as
- * decimal numbers with a blank between; each leader appends its own by a setData on the version that it has read.
+ * space-separated decimal numbers. Each leader appends its own with a setData on the version that it has read.
  * Only the last `guardTokensMax` are kept. Candidates are children of `candidates` below the root.
  */
 const leadersProcess = "leaders";
@@ -49,7 +49,7 @@ export function leadershipDraft(event: LeadershipEvent): Omit<Event, "index" | "
   return { process: leadersProcess, type: "info", f, value: value as Json, session: event.session };
 }
 
-/** What an event of the process "leaders" says; undefined for others, and for what is not of the form. */
+/** Parses an event of the process "leaders"; undefined for other or malformed events. */
 export function parseLeadership(event: Event): LeadershipEvent | undefined {
   if (event.process !== leadersProcess || (event.f !== "lead" && event.f !== "step")) return undefined;
   const value = event.value as { readonly [name: string]: Json } | null;
@@ -61,7 +61,7 @@ export function parseLeadership(event: Event): LeadershipEvent | undefined {
   return { f: "step", process, session, candidate, token, reason: reason as StepReason };
 }
 
-/** The guarded znode's data as tokens; undefined where it is not of the form. */
+/** The guarded znode's data as tokens; undefined if it is malformed. */
 export function parseTokens(data: string | null): readonly Zxid[] | undefined {
   const words = (data ?? "").split(" ").filter((word) => word !== "");
   const tokens = words.map(Number);

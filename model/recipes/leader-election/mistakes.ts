@@ -8,7 +8,7 @@ import {
 } from "./decisions.ts";
 
 /*
- * Well-known mistakes in the election, each as the recipe's decisions with one of them changed.
+ * Well-known mistakes in the election. Each changes one of the recipe's decisions.
  */
 
 type Decide = (
@@ -22,7 +22,7 @@ export function mistaken(recipe: CandidateDecisions, path: string, decide: Decid
   return { ...recipe, decide: (state, event) => decide(election, state, event) };
 }
 
-/** After a lost reply it creates again, under another name: the first znode, if there is one, is nobody's. */
+/** After a lost reply, it creates another znode under a new name. The first znode, if it exists, is orphaned. */
 export const createsAgain: Decide = (election, state, event) =>
   state.phase === "creating" && event.type === "disconnected"
     ? election.create(`${state.guid}+`)
@@ -37,26 +37,26 @@ export const watchesLeader: Decide = (election, state, event) => {
   return election.watch(guid, node, inSequence(event.answer.children)[0] ?? predecessor);
 };
 
-/** Everybody watches the list of candidates, and nobody another candidate. */
+/** Everybody watches the list of candidates instead of another candidate. */
 export const watchesParent: Decide = (election, state, event) => {
   const { state: next, request } = decide(election, state, event);
   if (next.phase === "watching") return rest({ ...next, phase: "waiting" });
   return request?.op === "getChildren" ? send(next, { ...request, watch: true }) : { state: next, request };
 };
 
-/** It takes the departure of its predecessor for its own turn, and does not read the candidates again. */
+/** It assumes that it leads when its predecessor leaves, and does not read the candidates again. */
 export const leadsWhenNotified: Decide = (election, state, event) =>
   state.phase === "waiting" && event.type === "event"
     ? election.claim(state.guid, state.node)
     : decide(election, state, event);
 
-/** It waits for a predecessor that went before it could be watched. */
+/** It waits for a predecessor that left before the watch was set. */
 export const waitsForNobody: Decide = (election, state, event) =>
   state.phase === "watching" && event.type === "answer"
     ? rest({ ...state, phase: "waiting" })
     : decide(election, state, event);
 
-/** It looks for its GUID also after its session expired, and not behind a sync: it may find the znode that is going. */
+/** It looks for its GUID even after its session expired, and without a sync. It may find a znode that is being deleted. */
 export const keepsGuid: Decide = (election, state, event) => {
   const searches = state.phase === "creating" || (state.phase === "listing" && state.node === null);
   if (!searches || (event.type !== "expired" && event.type !== "disconnected"))
@@ -64,7 +64,7 @@ export const keepsGuid: Decide = (election, state, event) => {
   return lookUnsynced(election, { phase: "listing", guid: state.guid, node: null });
 };
 
-/** It believes to lead until somebody tells it otherwise, across disconnections and new sessions. */
+/** It believes that it leads until it hears otherwise, even across disconnections and new sessions. */
 export const keepsLeadership: Decide = (election, state, event) =>
   state.phase === "leading" && (event.type === "disconnected" || event.type === "expired")
     ? rest(state)

@@ -51,7 +51,7 @@ import { elections, type Guard } from "./variants.ts";
 interface Election extends ServiceState<CandidateState> {
   /** The token of the write that the resource accepted last; 0 before the first. */
   resource: number;
-  /** Who has asked whether its token is still good, and will write whatever happens until then. */
+  /** The clients that have checked their token and will now write, whatever happens in between. */
   cleared: PerClient<boolean>;
 }
 
@@ -68,13 +68,13 @@ function isZombie(now: Now<Election>, client: Client): boolean {
   return believes(now, client) && isUnaware(now, client);
 }
 
-/** It believes to lead, and its candidate's znode is there: nobody else can be the lowest. */
+/** It believes that it leads, and its candidate znode exists, so nobody else can be the lowest. */
 function leads(now: Now<Election>, client: Client): boolean {
   const candidate = now.client[client];
   return candidate.phase === "leading" && has(now, client, childPath(electionPath, candidate.node));
 }
 
-/** Of a client that leads; 0 of another. */
+/** The client's token if it leads, otherwise 0. */
 function tokenOf(now: Now<Election>, client: Client): number {
   const candidate = now.client[client];
   return candidate.phase === "leading" ? candidate.token : 0;
@@ -84,7 +84,7 @@ function accepts(resource: number, token: number): boolean {
   return acceptToken(resource === 0 ? [] : [resource], token) !== "deposed";
 }
 
-/** It believes that it leads, and what it writes to the resource would be taken. */
+/** It believes that it leads, and the resource would accept its write. */
 function mayWrite(now: Now<Election>, client: Client, guard: Guard): boolean {
   return believes(now, client) && (guard === "nobody" || accepts(now.resource, tokenOf(now, client)));
 }
@@ -95,10 +95,10 @@ function wantsToLead(now: Now<Election>, client: Client): boolean {
 }
 
 /**
- * Leaders write to the resource under their token, first of all when they begin to lead: whoever stalls before that
- * stalls as one who claims. What a leader writes later changes nothing, unless another has led since; these writes are
- * the action GuardedWrite. It arrives in the step in which it is sent: one that is long on its way is that of a client
- * which stalls with it.
+ * Leaders write to the resource with their token, starting when they begin to lead. A client that stalls before that
+ * first write stalls while it is still claiming. Later writes change nothing unless another client has led since; those
+ * writes are the action GuardedWrite. A write arrives in the step in which it is sent, so a delayed write is modelled as
+ * a client that stalls before sending it.
  */
 function writes(players: Players<CandidateState, CandidateCommand>, guard: Guard): Action<Election>[] {
   const late = (now: Now<Election>, client: Client): boolean =>
@@ -183,7 +183,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
         { name: "NoHerd", meaning: "When a candidate leaves, at most one other client is woken." },
         (before, after) => wakesOne(before, after),
       ),
-      // As soon as another leads.
+      // Applies as soon as another client leads.
       stepProperty(
         {
           name: "ZombieWritesRefused",
@@ -249,7 +249,7 @@ function words(before: Now<Election>, after: Now<Election>, taken: Taken): strin
   }
 }
 
-/** The election of a leader by ephemeral sequential znodes, with the mistakes that are made in it. */
+/** Leader election with ephemeral sequential znodes, and its common mistakes. */
 export const leaderElectionModel: ModelDefinition = {
   kind: "model",
   name: "leader-election",

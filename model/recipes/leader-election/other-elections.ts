@@ -10,17 +10,19 @@ import { outOfElection, type CandidateDecision, type CandidateDecisions } from "
 const node = "leader";
 
 /**
- * The election by one plain ephemeral znode: who creates it leads, the others watch it (Junqueira & Reed, "ZooKeeper:
- * Distributed Process Coordination", ch. 3, the election of a master). Right, but every departure wakes everybody.
+ * An election with one plain ephemeral znode: the client that creates it leads, and the others watch it (Junqueira &
+ * Reed, "ZooKeeper: Distributed Process Coordination", ch. 3, master election). Correct, but every departure wakes
+ * everybody.
  *
- * The znode's data is the candidate's GUID, so that a candidate whose create was not answered knows its own; who has
- * created it reads it again for the token. `ephemeral` false is the mistake: nothing takes it from a leader that died.
+ * The znode's data is the candidate's GUID, so a candidate can recognise its znode after an unanswered create. The
+ * creator reads the znode again to get the token. `ephemeral` false is the mistake: nothing removes a dead leader's
+ * znode.
  */
 export function singleNode(recipe: CandidateDecisions, path: string, ephemeral: boolean): CandidateDecisions {
   const at = childPath(path, node);
   const create = (guid: string): CandidateDecision =>
     send({ phase: "creating", guid }, { op: "create", path: at, data: guid, ephemeral, sequential: false });
-  /** Behind a sync, as a create of its own may have taken effect that this server has not yet applied. */
+  /** Syncs first, because its own create may have taken effect without this server having applied it yet. */
   const look = (watch: boolean): RecipeRequest => ({ op: "getData", path: at, watch, sync: true });
   const remove = (guid: string): CandidateDecision =>
     send({ phase: "leaving", guid, node }, { op: "delete", path: at, version: -1 });
@@ -54,7 +56,7 @@ export function singleNode(recipe: CandidateDecisions, path: string, ephemeral: 
           if (event.type === "disconnected") return claim();
           break;
         case "leaving":
-          // By now the znode may be another's: it looks before it deletes again.
+          // The znode may belong to another client by now, so check before deleting again.
           if (event.type === "disconnected") return send(state, look(false));
           if (event.type !== "answer") break;
           return event.request.op === "getData" && event.answer.error === null && event.answer.data === guid
@@ -66,7 +68,7 @@ export function singleNode(recipe: CandidateDecisions, path: string, ephemeral: 
   };
 }
 
-/** Who asks its own process's memory is always told that nobody else leads. No request ever leaves the process. */
+/** Each candidate asks its own process's memory, which always says that nobody else leads. No request leaves the process. */
 export function inMemory(recipe: CandidateDecisions): CandidateDecisions {
   return {
     ...recipe,

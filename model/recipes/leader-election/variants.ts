@@ -18,7 +18,7 @@ export type Guard = "resource" | "client" | "nobody";
 
 interface ElectionChange {
   readonly candidate: (recipe: CandidateDecisions, path: string) => CandidateDecisions;
-  /** The resource, where absent. */
+  /** The resource by default. */
   readonly guard?: Guard;
 }
 

@@ -2,12 +2,12 @@ import { childPath, nodeName } from "../../sequential/index.ts";
 import { inSequence, rest, send, type Decision, type Decisions } from "../decisions.ts";
 
 /*
- * Locks and read/write locks (ZooKeeper Recipes and Solutions, Locks, Shared Locks): ephemeral sequential znodes in
- * a queue; a writer waits for whoever stands before it, a reader for the last writer before it. Both watch one znode
- * only, and read the queue again when it goes.
+ * Locks and read/write locks (ZooKeeper Recipes and Solutions, Locks, Shared Locks): ephemeral sequential znodes in a
+ * queue. A writer waits for its predecessor, and a reader for the last writer ahead of it. Both watch only one znode, and
+ * read the queue again when it is deleted.
  *
- * Differs: the znode's name begins with the tag of the request, so that a create whose reply was lost is found again;
- * on a lost connection a holder stops to believe that it holds the lock and looks again.
+ * Differs: the znode's name begins with the request's tag, so a client can find its znode after a lost reply. When a
+ * holder loses its connection, it stops believing that it holds the lock and checks again.
  */
 export type LockMode = "read" | "write";
 
@@ -17,7 +17,7 @@ export type LockState =
   | { readonly phase: "creating"; readonly tag: string; readonly mode: LockMode }
   /** It reads the queue. `node` is null while it cannot know whether its own was created. */
   | { readonly phase: "listing"; readonly tag: string; readonly mode: LockMode; readonly node: string | null }
-  /** It sets watches on those that it waits for, one after the other: on the first of `ahead` now. */
+  /** It sets watches on the znodes that it waits for, one at a time, currently on the first of `ahead`. */
   | {
       readonly phase: "watching";
       readonly tag: string;
@@ -37,10 +37,10 @@ export type LockCommand = "acquire-read" | "acquire-write" | "release";
 export type LockDecision = Decision<LockState>;
 export type LockDecisions = Decisions<LockState, LockCommand>;
 
-/** Whom a client watches, of those in the queue before it. Nobody: the lock is its own. */
+/** Which of the znodes ahead in the queue a client watches. If there are none, it holds the lock. */
 export type Blockers = (ahead: readonly string[], mode: LockMode) => readonly string[];
 
-/** The recipe's: a writer watches the one before it, a reader the last writer before it. */
+/** The recipe's rule: a writer watches the one before it, a reader the last writer before it. */
 export const recipeBlockers: Blockers = (ahead, mode) =>
   (mode === "write" ? ahead : ahead.filter((node) => modeOf(node) === "write")).slice(-1);
 
@@ -59,7 +59,7 @@ export function lockDecisions(
       { phase: "creating", tag, mode },
       { op: "create", path: childPath(path, `${tag}-${mode}-`), data: "", ephemeral: true, sequential: true },
     );
-  /** Behind a sync where a create may have taken effect that this server has not yet applied. */
+  /** Syncs first if a create may have taken effect that this server has not yet applied. */
   const list = (tag: string, mode: LockMode, node: string | null): LockDecision =>
     send(
       { phase: "listing", tag, mode, node },
@@ -108,7 +108,7 @@ export function lockDecisions(
         case "watching": {
           if (event.type === "disconnected") return list(tag, mode, state.node);
           if (event.type !== "answer") break;
-          // Who is gone leaves no watch, and may have let others pass: only the list tells.
+          // No watch is set on a znode that is gone, and others may have moved up. Only the list can show that.
           if (event.answer.error !== null) return list(tag, mode, state.node);
           const ahead = state.ahead.slice(1);
           return ahead.length > 0

@@ -7,7 +7,7 @@ import type { LockDecisions, LockState } from "./decisions.ts";
  * Well-known mistakes in locks.
  */
 
-/** It waits for one that went before it could be watched. */
+/** It waits for a znode that was deleted before the watch was set. */
 export function waitsForNobody(recipe: LockDecisions): LockDecisions {
   return {
     ...recipe,
@@ -28,8 +28,8 @@ export function releasesNever(recipe: LockDecisions): LockDecisions {
 const node = "held";
 
 /**
- * The lock of many code bases: one ephemeral znode of a fixed path, deleted by that path to release it, whoever owns
- * it by then. With `givesUp` a client that waits may give up, and releases, as code does that releases in a `finally`.
+ * The lock found in many code bases: one ephemeral znode at a fixed path. A release deletes that path, no matter who owns
+ * it by then. With `givesUp`, a waiting client may give up and release, like code that releases in a `finally`.
  */
 export function fixedPath(
   path: string,
@@ -57,7 +57,7 @@ export function fixedPath(
       if (state.phase === "releasing") {
         return event.type === "answer" ? rest({ phase: "free" }) : send(state, remove);
       }
-      // The mistake: the znode may be another's by now, after an expired session or when one has only waited.
+      // The mistake: the znode may belong to another client, if this one's session expired or it was only waiting.
       if (event.type === "command" || (event.type === "expired" && state.phase === "holding")) {
         return send({ phase: "releasing", tag, mode, node }, remove);
       }

@@ -73,7 +73,7 @@ function build(
     begins: { commands: ["acquire-read", "acquire-write"], times: Number(parameters["times"]) },
     believes: ({ phase }) => phase === "holding",
   };
-  // A writer's departure may let several readers in; nobody else's wakes more than the next.
+  // A writer's departure may let several readers in. Any other departure wakes only the next client.
   const counts = (path: string): boolean => path !== queuePath && (!isShared || modeOf(path) === "read");
   const woken = herd(all, counts);
   const steps = actions(players, bounds);
@@ -86,7 +86,7 @@ function build(
     actions: steps,
     fairness: fairness(steps, ["release"]),
     invariants: [
-      // A writer excludes everybody; who holds on after its session expired, unaware of it, is a zombie.
+      // A writer excludes everybody. A zombie is a holder that does not know that its session expired.
       invariant(
         {
           name: "Exclusion",

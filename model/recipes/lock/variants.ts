@@ -3,7 +3,7 @@ import type { Variants } from "../recipe.ts";
 import { lockDecisions, modeOf, recipeBlockers, type LockMode, type LockState } from "./decisions.ts";
 import { fixedPath, releasesNever, waitsForNobody } from "./mistakes.ts";
 
-/** The decisions of a variant's client, of the lock at a path. */
+/** The decisions of a variant's client for the lock at a path. */
 export type LockChange = (path: string) => Decisions<LockState>;
 
 const both: readonly LockMode[] = ["read", "write"];

@@ -2,7 +2,7 @@ import { childPath } from "../../sequential/index.ts";
 import { rest, send, type Decision, type Decisions } from "../decisions.ts";
 
 /*
- * Group membership: a member is an ephemeral znode, and whoever needs the list of members keeps it, with a watch.
+ * Group membership: a member is an ephemeral znode, and consumers cache the list of members, with a watch.
  * Source: ZooKeeper Recipes and Solutions, Group Membership; Hunt et al., USENIX ATC 2010, §2.4.
  */
 
@@ -10,7 +10,7 @@ export type MemberState = { readonly phase: "outside" | "joining" | "member" | "
 export type MemberCommand = "join" | "leave";
 export type MemberDecisions = Decisions<MemberState, MemberCommand>;
 
-/** A member of the group at `path`. `name` is its own. `ephemeral` false: for variants. */
+/** A member of the group at `path`. `name` is unique. `ephemeral` false: for variants. */
 export function memberDecisions(path: string, name: string, ephemeral = true): MemberDecisions {
   const own = childPath(path, name);
   const join: Decision<MemberState> = send(
@@ -22,14 +22,14 @@ export function memberDecisions(path: string, name: string, ephemeral = true): M
     start: { phase: "outside" },
     commands: ({ phase }) => (phase === "outside" ? ["join"] : phase === "member" ? ["leave"] : []),
     decide({ phase }, event) {
-      // The znode of the old session is gone with it: who wants to be a member joins again.
+      // The znode ended with the old session, so a client that wants to be a member joins again.
       if (event.type === "expired") return rest({ phase: "outside" });
       switch (phase) {
         case "outside":
           return event.type === "command" && event.command === "join" ? join : rest({ phase });
         case "joining":
           if (event.type === "disconnected") return join;
-          // There already: its own, of which the answer was lost.
+          // If the znode exists, this client created it and the reply was lost.
           return event.type === "answer" ? rest({ phase: "member" }) : rest({ phase });
         case "member":
           return event.type === "command" && event.command === "leave" ? leave : rest({ phase });

@@ -1,7 +1,7 @@
 import { rest, send } from "../decisions.ts";
 import type { MembersDecisions } from "./decisions.ts";
 
-/** The list is read without a watch, and the watch is set by a second read that nobody looks at. */
+/** The consumer reads the list without a watch, then sets one with a second read and ignores its result. */
 export function watchesLate(recipe: MembersDecisions): MembersDecisions {
   return {
     ...recipe,

@@ -46,7 +46,7 @@ const path = "/members";
 
 interface MembershipChange {
   readonly consumer: (recipe: MembersDecisions) => MembersDecisions;
-  /** The mistake: members are persistent znodes, which their sessions do not take along. */
+  /** The mistake: members are persistent znodes, which outlive their sessions. */
   readonly persistent?: boolean;
 }
 
@@ -71,13 +71,13 @@ const variants: Variants<MembershipChange> = {
   },
 };
 
-/** What a consumer believes; undefined as long as it has read nothing. */
+/** What a consumer believes; undefined until it has read the list. */
 function listOf(now: Now<Membership>, consumer: Client): readonly string[] | undefined {
   const state = now.client[consumer];
   return state.phase === "settled" ? state.members : undefined;
 }
 
-/** The same once nothing is under way that would tell it of a change. */
+/** The same, once no notification of a change is pending. */
 function settledList(now: Now<Membership>, consumer: Client): readonly string[] | undefined {
   return isQuiet(now, consumer) ? listOf(now, consumer) : undefined;
 }
@@ -148,7 +148,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
   return opaque(model);
 }
 
-/** A list of members that never keeps a dead one beyond its session, once its consumer has been told. */
+/** A list of members that drops a dead member once its session has ended and the consumer has been notified. */
 export const membershipModel: ModelDefinition = {
   kind: "model",
   name: "membership",

@@ -3,14 +3,14 @@ import { inSequence, rest, send, type Decision, type Decisions } from "../decisi
 import type { RecipeRequest } from "../service/index.ts";
 
 /*
- * A queue (ZooKeeper Recipes and Solutions, Queues): an element is a persistent sequential znode, the lowest is the
- * first. A client puts elements in, takes them out and processes them. When an element is deleted decides what its
- * loss or its repetition may be.
+ * A queue (ZooKeeper Recipes and Solutions, Queues): each element is a persistent sequential znode, and the lowest comes
+ * first. A client adds elements, takes them out and processes them. The moment at which it deletes an element determines
+ * whether the element can be lost or processed twice.
  */
 
 /**
- * When an element is deleted: before it is processed (then a crash loses it), after it was (then a crash processes it
- * twice), or in one multi with what processing it means, here a znode below `done`.
+ * When an element is deleted: before processing (a crash loses it), after processing (a crash processes it twice), or in
+ * one multi with the effect of processing, here a znode below `done`.
  */
 export type Delivery = "at-most-once" | "at-least-once" | "multi";
 
@@ -27,11 +27,11 @@ export type ConsumerDecisions = Decisions<ConsumerState, ConsumerCommand>;
 
 export interface QueuePaths {
   readonly queue: string;
-  /** Of a multi: what was processed. */
+  /** Where a multi records what was processed. */
   readonly done: string;
 }
 
-/** The element that was put in as a znode of this name: without the number that the server appended, and its hyphen. */
+/** The element that a znode name stands for: the name without the hyphen and the number that the server appended. */
 export function elementOf(name: string): string {
   const [requested = name] = requestedNames(name);
   return requested.replace(/-$/, "");
@@ -67,7 +67,7 @@ export function consumerDecisions({ queue, done }: QueuePaths, delivery: Deliver
       return phase === "processing" ? ["processed"] : [];
     },
     decide(state, event) {
-      // Whether a request without an answer took effect nobody can tell: its element may be lost, or taken again.
+      // An unanswered request may or may not have taken effect, so its element may be lost or taken again.
       if (event.type === "expired") return idle;
       if (event.type === "disconnected") return state.phase === "processing" ? rest(state) : idle;
       switch (state.phase) {
@@ -98,7 +98,7 @@ export function consumerDecisions({ queue, done }: QueuePaths, delivery: Deliver
             : idle;
         case "deleting":
           if (event.type !== "answer") break;
-          // Another was faster: the element is that one's.
+          // Another client was faster and got the element.
           if (delivery === "at-least-once" || event.answer.error !== null) return idle;
           return rest({ phase: "processing", element: state.element });
         case "moving":

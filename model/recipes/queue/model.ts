@@ -38,7 +38,7 @@ import { consumerDecisions, type ConsumerDecisions, type ConsumerState, type Del
 import { takesAny } from "./mistakes.ts";
 
 interface Queue extends ServiceState<ConsumerState> {
-  /** What each client has processed, in this order: outside effects, which no crash undoes. */
+  /** What each client has processed, in order. These are external effects, which no crash undoes. */
   processed: PerClient<readonly string[]>;
 }
 const { invariant, witness } = vocabulary<Queue>();
@@ -52,7 +52,7 @@ interface QueueChange {
   readonly mistake?: (recipe: ConsumerDecisions, queue: string) => ConsumerDecisions;
 }
 
-/** Everything that was processed, client by client. With a multi the tree tells. */
+/** Everything that was processed, client by client. With a multi, the tree records it. */
 function processed(now: Now<Queue>, all: IdentitySet<Client>, { delivery }: QueueChange): readonly string[] {
   if (delivery === "multi") return childrenOf(now.tree, paths.done);
   return all.members.flatMap((client) => now.processed[client]);
@@ -69,7 +69,7 @@ function promises(all: IdentitySet<Client>, change: QueueChange): Invariant<Queu
       (now) => {
         const queue = childrenOf(now.tree, paths.queue);
         const created = find(now.tree, paths.queue)?.created ?? 0;
-        // Who is about to process an element has not lost it.
+        // An element that a client is about to process is not lost.
         const held = all.members.flatMap((client) => {
           const consumer = now.client[client];
           return consumer.phase === "processing" ? [consumer.element] : [];
@@ -183,7 +183,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
   return opaque(model);
 }
 
-/** A queue of elements, each processed at most once, at least once, or once. */
+/** A queue of elements, each processed at most once, at least once, or exactly once. */
 export const queueModel: ModelDefinition = {
   kind: "model",
   name: "queue",

@@ -36,7 +36,7 @@ export function recipePresentation(
   };
 }
 
-/** What a client cannot know, and what it waits for. Other steps are clear from their words. */
+/** What a client cannot know, and what it waits for. Other steps need no explanation. */
 export function serviceExplanation(
   before: State,
   after: State,

@@ -27,17 +27,17 @@ type Opaque = string & { readonly opaque: never };
 
 /** The service without its reductions: servers apply by themselves, sessions are numbered, every loss takes its time. */
 interface PlainState extends ServiceState<Opaque> {
-  /** Of the client's present session. */
+  /** The number of the client's current session. */
   number: PerClient<number>;
 }
 
 /**
- * The plain twin of the service: whatever it says of a recipe within some bounds, the service has to say, too. Its
- * states are many more.
+ * The plain twin of the service. Within the same bounds, both must give the same results for a recipe. The twin has many
+ * more states.
  */
 export const plainService: ServiceKind = {
   initial: (tree, players) => {
-    // Every znode has a czxid, and its place by it.
+    // Every znode has a czxid, which determines its position.
     const numbered: Tree = { ...tree, zxid: 0 };
     const state = { ...initialService(numbered, players), number: table(players.all, () => 1) };
     return state as ReturnType<typeof initialService> as never;

@@ -1,14 +1,14 @@
-/** What a recipe's client asks a server, and what it is told: the words of ZooKeeper's client API that recipes need. */
+/** The requests and replies of a recipe's client: the part of ZooKeeper's client API that recipes need. */
 
 export type RecipeCreateRequest = {
   readonly op: "create";
-  /** Ten digits are appended where it is sequential. */
+  /** Ten digits are appended if it is sequential. */
   readonly path: string;
   readonly data: string;
   readonly ephemeral: boolean;
   readonly sequential: boolean;
 };
-/** Version -1 fits any. */
+/** Version -1 matches any version. */
 export type RecipeWriteRequest =
   | RecipeCreateRequest
   | { readonly op: "delete"; readonly path: string; readonly version: number }
@@ -38,22 +38,22 @@ export type RecipeError = "NoNode" | "NodeExists" | "BadVersion" | "NotEmpty";
 export type RecipeAnswer = { readonly error: RecipeError } | RecipeResult;
 
 /**
- * A successful answer. It tells what ZooKeeper's tells for the operation, the rest is empty:
+ * A successful answer. It has the fields that ZooKeeper returns for the operation; the rest are empty:
  * `path` (the one really created) of create; `version` and `czxid` (from the Stat) of exists, getData and setData;
- * `data` of getData; `children` (names without their parent, in no order that is promised) of getChildren.
+ * `data` of getData; `children` (names without their parent, in no guaranteed order) of getChildren.
  */
 export type RecipeResult = {
   readonly error: null;
   readonly path: string;
   readonly data: string;
-  /** -1 where none is told. */
+  /** -1 if the answer has none. */
   readonly version: number;
-  /** 0 where none is told. */
+  /** 0 if the answer has none. */
   readonly czxid: number;
   readonly children: readonly string[];
 };
 
-/** The answer that tells nothing but success. */
+/** The answer that reports only success. */
 export const done: RecipeResult = { error: null, path: "", data: "", version: -1, czxid: 0, children: [] };
 
 export type RecipeWatchEvent = {
@@ -85,7 +85,7 @@ export function requestWords(request: RecipeRequest | RecipeCheckRequest): strin
   }
 }
 
-/** What an answer tells: the path created, the children, the data with its version, the Stat, or the error. */
+/** Describes an answer: the path created, the children, the data with its version, the Stat, or the error. */
 export function answerWords(request: RecipeRequest, answer: RecipeAnswer): string {
   if (answer.error !== null) return answer.error;
   switch (request.op) {

@@ -102,7 +102,7 @@ function znodeWrite(request: RecipeWriteRequest): ZnodeWrite {
   return { op: "create", path, data, mode, acl: openAcl };
 }
 
-/** The recipes' service, brought to the same form. */
+/** The recipes' service, converted to the same form. */
 class Small {
   readonly events: (RecipeWatchEvent & { readonly to: string })[] = [];
   tree = treeOf("/a");
@@ -210,7 +210,7 @@ const call: fc.Arbitrary<Call> = fc.oneof(
   },
 );
 
-/** What both can say of an answer: a znode's path, data, version and children, or the error. */
+/** The parts of an answer that both provide: a znode's path, data, version and children, or the error. */
 function common(answer: RecipeAnswer | ZnodeAnswer, request: RecipeWriteRequest | ReadRequest): unknown {
   if (answer.error !== null) return answer.error;
   const whole = "result" in answer ? answer.result : undefined;
@@ -247,7 +247,7 @@ test("the recipes' service answers and notifies as the whole specification does"
             small.connect(one.session);
             break;
           case "write":
-            // A child of an ephemeral znode is refused there, and nobody's recipe makes one.
+            // A child of an ephemeral znode is refused there, and no recipe creates one.
             if (one.request.op === "create" && isBelowEphemeral(small, one.request.path)) continue;
             expect(common(small.write(one.request, one.session), one.request)).toEqual(
               common(whole.write(one.request, one.session), one.request),
@@ -266,7 +266,7 @@ test("the recipes' service answers and notifies as the whole specification does"
             break;
         }
         for (const each of sessions) {
-          // What is told on a new connection comes in an order that nothing promises.
+          // Events on a new connection arrive in no guaranteed order.
           const order = one.do === "connect" ? sorted : (events: readonly RecipeWatchEvent[]) => events;
           expect(order(sentTo(small.events, each))).toEqual(order(sentTo(whole.events, each)));
         }
@@ -280,7 +280,7 @@ test("the recipes' service answers and notifies as the whole specification does"
       small.endSession("0xb");
       const list: ReadRequest = { op: "getChildren", path: "/a", watch: false, sync: false };
       expect(common(small.read(list, "0xa"), list)).toEqual(common(whole.read(list, "0xa"), list));
-      // All that a session held goes in one transaction, in an order that nothing promises.
+      // A session's znodes are deleted in one transaction, in no guaranteed order.
       expect(sorted(sentTo(small.events, "0xa"))).toEqual(sorted(sentTo(whole.events, "0xa")));
     }),
     { numRuns: 500 },

@@ -29,47 +29,47 @@ import {
 import { miss, setWatches, trigger, unheard, watchOf, type Watch } from "./watches.ts";
 
 /**
- * ZooKeeper as a client program meets it: sessions that expire unnoticed, requests lost before or after they take
+ * ZooKeeper as a client program sees it: sessions that expire unnoticed, requests lost before or after they take
  * effect, servers that lag, watch events in order and late, one-shot watches that are set again after a disconnection.
  *
  * A client has at most one request in flight; a stall between any two of its steps is an interleaving in which others
  * act meanwhile. Time does not exist: whatever may happen after a timeout may happen at any time, within budgets.
  *
- * Differs from ZooKeeper: a client that connects again finds a server that is up to date. A reply reaches its client in
- * the step in which the server gives it: what the client does next is again a request in flight, which may take effect
- * arbitrarily late, so nothing but the moment at which it learns of the reply is lost.
+ * Differs from ZooKeeper: a client that reconnects finds an up-to-date server. A reply reaches its client in the step in
+ * which the server sends it. The client's next action is another request in flight, which may take effect arbitrarily
+ * late, so the model loses only the moment at which the client sees the reply.
  *
  * FEWER STATES, NO LESS BEHAVIOUR. Each of these is compared with the plain service (plain-service.ts):
  *
- * 1. What a server has applied shows in what its client is told, and in nothing else. So a transaction is applied in
- *    the step that shows it: as many as it likes before an answer, up to the next event before a notification.
- * 2. A session is the client's name alone. Its znodes are gone with it, so that the next session may have the same.
+ * 1. What a server has applied is visible only in what it sends its client. So a transaction is applied in
+ *    the step that shows it: any number before an answer, and up to the next event before a notification.
+ * 2. A session is just the client's name. Its znodes end with it, so the next session can reuse the name.
  * 3. A client whose session has expired can do nothing that others notice until it learns of it: its requests are
  *    refused, its watches are gone. Whatever it still does by itself it could have done before the expiry. So it learns
  *    at once, unless it acts on what it believes (`believes`): that is a zombie, and learns in a step of its own.
- * 4. A client without a watch loses nothing with its connection but the answer: it is connected again at once. How long
+ * 4. A client without a watch loses only the answer with its connection, so it reconnects at once. How long
  *    that takes is a stall like any other.
- * 5. Where nobody looks at a czxid, none is kept (`treeOf`).
+ * 5. If nothing reads czxids, none are kept (`treeOf`).
  */
 export interface ServiceState<S = unknown> {
   /** What is committed. */
   tree: Tree;
   /**
-   * What each client has seen of it, and what was committed since, all of which its server may have applied or not. The
-   * server that a disconnected client will find is up to date.
+   * The tree as each client has seen it, and the transactions committed since, which its server may or may not have
+   * applied. A disconnected client will find an up-to-date server.
    */
   replica: PerClient<Tree>;
   backlog: PerClient<readonly TreeChanges[]>;
   watches: PerClient<FiniteSet<Watch>>;
-  /** On their way to the client, or waiting for it to have time; with the connection they are lost. */
+  /** Events in flight to the client, or waiting until it can handle them. They are lost with the connection. */
   events: PerClient<readonly RecipeWatchEvent[]>;
-  /** An expired one's client does not know of it. */
+  /** "expired" means that the client does not know yet. */
   session: PerClient<"alive" | "expired">;
   link: PerClient<"connected" | "lost">;
   request: PerClient<RecipeRequest | null>;
   /** What the recipe's client knows. */
   client: PerClient<S>;
-  /** How often its user has begun something anew. */
+  /** How many times its user has started something new. */
   begun: PerClient<number>;
   expiries: number;
   losses: number;
@@ -89,24 +89,24 @@ export interface ServiceBounds {
 export interface Players<S extends Value, Command extends string = string> {
   readonly all: IdentitySet<Client>;
   decisions(client: Client): Decisions<S, Command>;
-  /** How often each client's user may give one of these commands; others it may give as often as they make sense. */
+  /** How often each client's user may give one of these commands. Other commands are unlimited. */
   readonly begins: { readonly commands: readonly Command[]; readonly times: number };
-  /** Whether a client in this state acts on what it believes without asking the service; always, where absent. */
+  /** Whether a client in this state acts on what it believes without asking the service; always, by default. */
   readonly believes?: (state: S) => boolean;
 }
 
-/** A service as recipes are put above it. */
+/** A service that recipes run on. */
 export interface ServiceKind {
   readonly initial: typeof initialService;
   readonly actions: typeof serviceActions;
 }
 
-/** Clients of a model. Names of them stand in paths and sessions, as mentions, so that the clients may be symmetric. */
+/** The clients of a model. Their names appear in paths and sessions as mentions, so that the clients can be symmetric. */
 export function clientsOf(bounds: ServiceBounds, symmetric: boolean): IdentitySet<Client> {
   return clientSet(bounds.clients, { symmetric });
 }
 
-/** One client that plays a part of its own, and others that are alike. */
+/** One client with a role of its own, and others that are interchangeable. */
 export function firstAndOthers(bounds: ServiceBounds): {
   readonly first: Client;
   readonly others: IdentitySet<Client>;
@@ -177,7 +177,7 @@ class Service {
           this.#tell(next, client, { type: "command", command, tag });
         },
       ),
-      // The server applies so many transactions, and answers.
+      // The server applies this many transactions, and answers.
       action("Answer", this.#answers(), (now, next, client: Client, applied: number) => {
         const request = now.request[client] as RecipeRequest | null;
         if (request === null || !canAnswer(now, client)) return disabled;
@@ -211,7 +211,7 @@ class Service {
         (now, next, client) => {
           const request = now.request[client] as RecipeRequest | null;
           if (now.losses >= losses || request === null || !canAnswer(now, client)) return disabled;
-          // A read has no effect, and a watch whose read was not answered is not the client's.
+          // A read has no effect, and an unanswered read leaves the client no watch.
           if (isRead(request)) return disabled;
           this.#perform(next, client, request);
           this.#disconnect(next, client);
@@ -290,7 +290,7 @@ class Service {
     this.#decide(next, client, { type: "expired" });
   }
 
-  /** What it has not seen it will hear of by its watches; it finds a server that is up to date. */
+  /** The client learns of missed changes through its watches, and reconnects to an up-to-date server. */
   #disconnect(next: State, client: Client): void {
     next.losses++;
     const watches = unheard(next.watches[client], next.events[client]);
@@ -302,7 +302,7 @@ class Service {
     this.#tell(next, client, { type: "disconnected" });
   }
 
-  /** A client's server applies the oldest of what it has yet to apply. */
+  /** A client's server applies its oldest pending transaction. */
   #catchUp(next: State, client: Client, count: number): void {
     if (count === 0) return;
     const backlog = next.backlog[client];
@@ -316,7 +316,7 @@ class Service {
     next.backlog[client] = backlog.slice(count);
   }
 
-  /** Commits, and gives it to every server. The writer's own server has applied it when it answers. */
+  /** Commits a transaction and sends it to every server. The writer's own server applies it before it answers. */
   #commit(next: State, transaction: TreeChanges, writer: Client | undefined): void {
     const { all } = this.#players;
     if (transaction.length > 0) {
@@ -352,14 +352,14 @@ class Service {
   }
 }
 
-/** A server answers who is connected and has a session. */
+/** A server answers only clients that are connected and have a session. */
 function canAnswer(now: Now<State>, client: Client): boolean {
   return now.link[client] === "connected" && now.session[client] === "alive";
 }
 
 /**
- * Whether a client's session lives, and the znode is there: its own, or one that is nobody's. (The plain service puts a
- * session's number behind the client's name.)
+ * Whether a client's session is alive and the znode exists, owned by that client or by nobody. (The plain service appends
+ * a session number to the client's name.)
  */
 export function has(now: Now<ServiceState>, client: Client, path: string): boolean {
   const owner = find(now.tree as Tree, path)?.owner;
@@ -374,7 +374,7 @@ export function departed(before: Now<ServiceState>, after: Now<ServiceState>): r
   return before.tree.nodes.filter(({ path, czxid }) => !stays(path, czxid)).map(({ path }) => path);
 }
 
-/** The clients that have a watch which the departure of a znode fires. */
+/** The clients with a watch that fires when the znode is deleted. */
 export function wokenBy({ watches }: Now<ServiceState>, path: string): readonly Client[] {
   const clients = Object.keys(watches) as unknown as readonly Client[];
   return clients.filter((client) =>

@@ -12,8 +12,8 @@ import {
 /**
  * The smallest tree of znodes that the recipes need, as an immutable value.
  *
- * Differs from model/sequential/znodes: no ACLs, no Stat but version, owner and czxid; a zxid is taken by creations
- * alone (czxids are compared, other zxids never looked at), which merges states that differ by nothing else. A test
+ * Differs from model/sequential/znodes: there are no ACLs, and a Stat has only version, owner and czxid. Only creations
+ * use up a zxid (czxids are compared, other zxids are never read), which merges states that are otherwise equal. A test
  * drives both with the same operations.
  */
 
@@ -28,8 +28,8 @@ export type RecipeZnode = {
 };
 
 /**
- * Znodes in the order of their creation, which is the same whatever clients are named; `zxid` null: without czxids, in
- * the order of their paths, for recipes that look at neither.
+ * Znodes in creation order, which does not depend on the clients' names. If `zxid` is null, they have no czxids and are
+ * sorted by path, for recipes that use neither czxids nor creation order.
  */
 export type Tree = { readonly zxid: number | null; readonly nodes: readonly RecipeZnode[] };
 
@@ -65,7 +65,7 @@ export function unnumberedTreeOf(...paths: readonly string[]): Tree {
   return { ...treeOf(...paths), zxid: null };
 }
 
-/** What a write becomes against this tree: a transaction and its answer, or an error without any effect. */
+/** The result of a write on this tree: a transaction and its answer, or an error that has no effect. */
 export function prepare(
   tree: Tree,
   request: RecipeWriteRequest | RecipeCheckRequest,

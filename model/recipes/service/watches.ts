@@ -10,7 +10,7 @@ import { find, type TreeChange, type TreeChanges, type Tree } from "./tree.ts";
 export type Watch = {
   readonly kind: "data" | "exists" | "children";
   readonly path: string;
-  /** It has seen something while its client was disconnected. */
+  /** Its znode changed while the client was disconnected. */
   readonly missed: boolean;
 };
 
@@ -89,8 +89,8 @@ function triggers(
 }
 
 /**
- * What a client's watches become when it connects again (setWatches, DataTree): those whose znode changed in the
- * meantime raise an event at once, by what it is now; the others are set again. An exists-watch on a znode that was
+ * A client's watches after it reconnects (setWatches, DataTree). A watch whose znode changed in the meantime raises an
+ * event at once, based on the znode's current state. The others are set again. An exists-watch on a znode that was
  * created and deleted in the meantime raises nothing: ZooKeeper compares states, not histories.
  */
 export function setWatches(
@@ -116,8 +116,8 @@ function missedEvent({ kind, path, missed }: Watch, now: Tree): RecipeWatchEvent
 }
 
 /**
- * In the order of the znodes, then of what is gone: where clients are symmetric the order may not hang on their names.
- * Of what is gone the names tell the order all the same, once the clients' are taken out of them: numbers are left.
+ * Sorts watches in the order of their znodes, with missing znodes last. For symmetric clients, the order must not depend
+ * on their names. So missing znodes are sorted by path with the clients' names removed, which leaves the numbers.
  */
 function inOrderOf(tree: Tree, watches: FiniteSet<Watch>): readonly Watch[] {
   const place = ({ path }: Watch): number => {

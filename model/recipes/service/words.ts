@@ -126,7 +126,10 @@ function answered(before: State, client: Client, request: RecipeRequest, applied
   return answerWords(request, answer);
 }
 
-/** The event that a notification delivers: the first that waits, else the one that its server's next transaction raises. */
+/**
+ * The event that a notification delivers: the first pending one, or else the one that its server's next transaction
+ * raises.
+ */
 function eventTold(before: State, after: State, client: Client): RecipeWatchEvent | undefined {
   const [first] = before.events[client] as readonly RecipeWatchEvent[];
   if (first !== undefined) return first;

@@ -3,11 +3,11 @@ import { rest, send, type Decision, type Decisions } from "../decisions.ts";
 import type { RecipeRequest, RecipeResult } from "../service/index.ts";
 
 /*
- * Unique ids: from the names of sequential znodes, or from the versions of a counter. Without an answer the id is
- * nobody's: a gap is no harm, an id that two have is.
+ * Unique ids, from the names of sequential znodes or from the versions of a counter. If the answer is lost, nobody gets
+ * the id. A gap is harmless; a duplicate is not.
  */
 
-/** What a client knows: the id that it was given last, once it was. */
+/** What a client knows: the last id that it was given, if any. */
 export type TakerState =
   | { readonly phase: "idle" | "taking" }
   | { readonly phase: "given"; readonly id: number };

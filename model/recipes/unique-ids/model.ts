@@ -24,7 +24,7 @@ import { sequentialIds, versionIds, type TakerDecisions, type TakerState } from 
 import { readThenWrite } from "./mistakes.ts";
 
 interface Ids extends ServiceState<TakerState> {
-  /** All that each client was given. */
+  /** All the ids that each client was given. */
   given: PerClient<readonly number[]>;
 }
 

@@ -92,7 +92,7 @@ export function priorityQueue(initial: Values = []): SequentialSpecification<Val
   };
 }
 
-/** Null is never an element: it is the answer of an empty collection. */
+/** Null is never an element: it is what an empty collection returns. */
 function taken(state: Values, call: Call, at: number): readonly Values[] {
   if (state.length === 0) return call.result === undefined || call.result === null ? [state] : [];
   if (call.result !== undefined && textOf(call.result) !== textOf(state[at] as Json)) return [];

@@ -5,7 +5,7 @@ import { refusal } from "./refusal.ts";
 
 type Fields = { readonly [name: string]: Json };
 
-/** 64 bits, so that many are long integers. */
+/** These have 64 bits, so many are long integers. */
 type LeaseId = number | string;
 
 interface Entry {
@@ -28,7 +28,7 @@ const requests = ["range", "txn", "leaseGrant", "leaseRevoke", "defragment", "co
  * that type's request and the result the whole response, with the field names of the report. Modelled after the
  * deterministic model of those tests (github.com/etcd-io/etcd, tests/robustness/model).
  *
- * Differs: reads of an older revision, defragmentation and compaction are taken to answer anything.
+ * Differs: reads of an older revision, defragmentation and compaction may return anything.
  */
 export function etcd(): SequentialSpecification<EtcdState> {
   return {
@@ -65,12 +65,12 @@ const contentOf = (value: Json | undefined): string => {
   return numberOf(Hash) === 0 ? `=${textOf(Value)}` : `#${String(Hash)}`;
 };
 
-/** Of a range that was asked for keys only. */
+/** For a range request that asked for keys only. */
 const noContent: string = contentOf({});
 
 interface Answer {
   readonly revision: number;
-  /** As text, to be compared. */
+  /** As text, for comparison. */
   readonly body: string;
 }
 
@@ -141,7 +141,7 @@ function put(state: EtcdState, options: Fields, revision: number): EtcdState {
   return { ...state, keys: { ...state.keys, [key]: entry } };
 }
 
-/** A deletion of nothing makes another object, but no other revision. */
+/** Deleting nothing creates a new object, but not a new revision. */
 function changed(before: EtcdState, after: EtcdState): boolean {
   const [old, now] = [Object.keys(before.keys), Object.keys(after.keys)];
   return old.length !== now.length || now.some((key) => before.keys[key] !== after.keys[key]);

@@ -7,19 +7,19 @@ export interface StringCall {
   readonly text: string | undefined;
 }
 
-/** A state that no value read begins with: no read can distinguish such states, so they are one. */
+/** A state that is not a prefix of any value read. No read can distinguish such states, so they are merged. */
 const unread = "!";
 const live = (text: string): string => `=${text}`;
 
-/** Decompositions stop being looked for after this many steps; they only make the search faster. */
+/** The search for decompositions stops after this many steps; they are only an optimisation. */
 const stepsMax = 5_000_000;
 
 /**
  * One key's strings, as far as the history's reads can distinguish them.
  *
- * A value read shows more than a register's: where it can be composed in one way only, each append in it had exactly
- * one string before it, and once begun the composition must be gone through to its end, for what was overwritten
- * can't come back. Undefined when the calls concern several keys.
+ * A value read reveals more than it does for a register. If it can be composed in only one way, each append in it had
+ * exactly one string before it. Once begun, that composition must run to its end, because an overwritten value cannot
+ * come back. Undefined if the calls concern several keys.
  */
 export function readsOnly(calls: readonly StringCall[]): SequentialSpecification<unknown> | undefined {
   const key = calls[0]?.key;
@@ -52,7 +52,7 @@ export function readsOnly(calls: readonly StringCall[]): SequentialSpecification
   return specification as SequentialSpecification<unknown>;
 }
 
-/** Whether a value that was read begins with the text; `reads` ascending. */
+/** Whether a value that was read begins with the text; `reads` must be sorted. */
 function isBeginning(text: string, reads: readonly string[]): boolean {
   let low = 0;
   let high = reads.length;
@@ -65,7 +65,7 @@ function isBeginning(text: string, reads: readonly string[]): boolean {
 }
 
 interface Compositions {
-  /** By text of an append: the only state in which it can happen. */
+  /** For the text of each append, the only state in which it can happen. */
   readonly before: ReadonlyMap<string, string>;
   /** States that only one append leaves. */
   readonly continues: ReadonlySet<string>;
@@ -110,7 +110,7 @@ function onlyComposition(
     ...new Set([...texts].map((text) => text.length)),
   ];
   const appendLengths = lengthsOf(appends.keys());
-  /** By end of a composition: its ways to get there, as the place before (-1: a put), one for each operation. */
+  /** For each end position, the ways to reach it: the previous position (-1 for a put), once for each operation. */
   const ways = new Map<number, number[]>();
   const places: number[] = [];
   const reach = (from: number, to: number, operations: number): void => {

@@ -4,7 +4,7 @@ import type { Call, RecordedCall } from "../specification.ts";
 /** What a call on a lock means. */
 export interface LockCall {
   readonly action: "acquire" | "release";
-  /** What the lock is for; undefined where the function does not say, which is writing for an acquire. */
+  /** The lock mode; undefined if the function does not say, which for an acquire means writing. */
   readonly mode: "read" | "write" | undefined;
   /** The lock's name as JSON; "null" where there is one lock only. */
   readonly lock: string;
@@ -17,14 +17,14 @@ export interface LockCall {
   readonly permits: number;
 }
 
-/** What the plain values of a history's calls name: the locks, those who call, or each call by itself. */
+/** What the plain values of a history's calls name: the locks, the callers, or the individual calls. */
 export type ValuesName = "lock" | "owner" | "call";
 
 const lockNames = /^(?:try-?)?(acquire|lock|release|unlock)(?:-(read|write))?$/i;
 const refusals =
   /^:?(?:false|fail(?:ed|ure)?|timed?-?out|busy|denied|refused|rejected|unavailable|in-use|already-(?:held|taken|locked)|not-(?:acquired|held|owner))$/i;
 
-/** Names that people give to what a call says, without hyphens and the like, in small letters. */
+/** Common names for the fields of a call, in lower case and without separators. */
 const fieldNames = {
   lock: ["lock", "name", "key", "resource", "path", "mutex", "lockname", "lockid", "lockkey"],
   owner: ["owner", "client", "holder", "ownerid", "clientid", "holderid"],
@@ -53,7 +53,7 @@ export function lockFunction(f: string): Pick<LockCall, "action" | "mode"> | und
 
 /**
  * Reads a call on a lock. Its value may be an object that names the `lock`, the `owner` (or `client`), the `fence` (or
- * `token`) and the `permits`; a plain value names what `valuesNameIn` finds. Undefined for a call that is about no lock.
+ * `token`) and the `permits`; a plain value names what `valuesNameIn` finds. Undefined for a call that is not about a lock.
  */
 export function parseLockCall(call: Call, valuesName: ValuesName): LockCall | undefined {
   const what = lockFunction(call.f);
@@ -87,8 +87,8 @@ export function isRefusal(result: Json | undefined): boolean {
 }
 
 /**
- * The calls with `false` for each answer that only the others show to be a refusal: nil where an acquire was answered
- * true or "OK", and 0 where one was answered 1, as Redis does.
+ * The calls, with `false` for each answer that is a refusal only in the light of other answers: nil if some acquire was
+ * answered true or "OK", and 0 if one was answered 1, as Redis does.
  */
 export function withPlainRefusals<Recorded extends RecordedCall>(
   calls: readonly Recorded[],
@@ -109,12 +109,12 @@ export function withPlainRefusals<Recorded extends RecordedCall>(
 }
 
 /**
- * What the plain values of a history's calls name, which only the calls together tell. They name owners where each
- * process has a value of its own, and never one that another still uses; they name the calls where no release has the
- * value of an acquire; else they name the locks.
+ * What the plain values of a history's calls name; this can be inferred only from all calls together. They name owners if
+ * each process has its own value, and never one that another process still uses. They name the calls if no release has
+ * the value of an acquire. Otherwise they name the locks.
  */
 export function valuesNameIn(calls: readonly RecordedCall[]): ValuesName {
-  /** By process: its value, undefined where it has several. By value: the first and the last place of each process. */
+  /** By process: its value, or undefined if it has several. By value: the first and last position of each process. */
   const valueOf = new Map<number | string, string | undefined>();
   const spans = new Map<string, Map<number | string, { first: number; last: number }>>();
   const named = { acquire: new Set<string>(), release: new Set<string>() };
@@ -140,13 +140,13 @@ export function valuesNameIn(calls: readonly RecordedCall[]): ValuesName {
   return isAlone && ![...valueOf.values()].includes(undefined) ? "owner" : "lock";
 }
 
-/** What to say of a violation that depends on it (see `mayNameLocks`). */
+/** The note to add to a violation that depends on this (see `mayNameLocks`). */
 export const unclearValues: string =
   "the values may name locks, each with a holder of its own: write {lock: ...} or {owner: ...}";
 
 /**
- * Whether the plain values may name locks although `valuesNameIn` takes them for something else: in an excerpt, which
- * shows few of them, and where they are numbers that are not those of their processes.
+ * Whether the plain values may name locks even though `valuesNameIn` decides otherwise. This happens in an excerpt, which
+ * shows few values, and when the values are numbers other than their process numbers.
  */
 export function mayNameLocks(calls: readonly RecordedCall[], isExcerpt: boolean = false): boolean {
   const named = calls.filter(({ f, argument }) => lockFunction(f) !== undefined && isPlain(argument));
@@ -161,7 +161,7 @@ function isPlain(value: Json): boolean {
   return value !== null && typeof value !== "object";
 }
 
-/** An object's fields by their names without hyphens and the like, in small letters. */
+/** An object's fields by name, in lower case and without separators. */
 function fieldsOf(value: Json | undefined): { readonly [name: string]: Json } {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return {};
   const fields = Object.entries(value as { readonly [name: string]: Json });

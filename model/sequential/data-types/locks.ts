@@ -29,7 +29,7 @@ export const lockCalls: Required<
 };
 
 /**
- * A mutex without owners, as Knossos has it: `acquire` needs it free, `release` needs it held. A call that was answered
+ * A mutex without owners, as in Knossos: `acquire` needs it free, `release` needs it held. A call that was answered
  * `false` did nothing.
  */
 export function mutex(initial: boolean = false): SequentialSpecification<boolean> {
@@ -45,7 +45,7 @@ export function mutex(initial: boolean = false): SequentialSpecification<boolean
   };
 }
 
-/** Who holds a lock, as JSON, as often as acquired; and the greatest fencing token that was given. */
+/** The holders of a lock, as JSON, once for each acquire; and the greatest fencing token issued. */
 export interface MutexState {
   readonly holders: readonly string[];
   readonly fence: number | string;
@@ -58,8 +58,8 @@ export interface OwnedMutexOptions {
 }
 
 /**
- * A mutex that knows its owner, who alone can release it; the process where calls name nobody. Where answers have
- * fencing tokens, each new owner's is greater than all before, as in Hazelcast's FencedLock.
+ * A mutex that only its owner can release. If calls name no owner, the owner is the process. If answers have fencing
+ * tokens, each new owner's token is greater than all earlier ones, as in Hazelcast's FencedLock.
  */
 export function ownedMutex({
   isReentrant,
@@ -70,7 +70,7 @@ export function ownedMutex({
   return owned(isReentrant ? "reentrant-mutex" : "owner-aware-mutex", holders, mayAcquire);
 }
 
-/** A semaphore of some permits, of which a holder gives back what it has, and nobody else's. */
+/** A semaphore with a number of permits. A holder can release only its own. */
 export function semaphore(permits: number): SequentialSpecification<MutexState> {
   return {
     ...owned("semaphore", [], ({ holders }, _, wanted) => holders.length + wanted <= permits),
@@ -121,14 +121,14 @@ function released(state: MutexState, { owner, permits }: LockCall): MutexState |
   return holders && { ...state, holders };
 }
 
-/** The holders without one that the owner can be; undefined where there is none. */
+/** The holders, minus one that matches the owner; undefined if none matches. */
 export function without(holders: readonly string[], owner: string = anybody): readonly string[] | undefined {
   const exact = holders.indexOf(owner);
   const at = exact === -1 ? holders.findIndex((each) => isSame(each, owner)) : exact;
   return at === -1 ? undefined : holders.toSpliced(at, 1);
 }
 
-/** An owner of whom nothing is known. */
+/** An unknown owner. */
 export const anybody = "?";
 
 function isSame(one: string, other: string): boolean {
@@ -140,7 +140,7 @@ function lockCall(call: Call): LockCall | undefined {
   return parseLockCall(call, "owner");
 }
 
-/** What follows a state: what the call leads to, if it is possible; refused and unanswered calls may have done nothing. */
+/** The states after a call: its result, if the call is possible. Refused and unanswered calls may also have done nothing. */
 export function stepOfLock<State>(
   state: State,
   call: Call,
@@ -154,7 +154,7 @@ export function stepOfLock<State>(
   return call.result === undefined ? [state] : [];
 }
 
-/** The refusal of a call that is about no lock, or for reading where that makes no difference. */
+/** Refuses a call that is not about a lock, or that asks for reading on a lock without modes. */
 export function refuseLockCall(call: Call, mayShare: boolean): string | undefined {
   const known = mayShare ? lockFunctions : lockFunctions.slice(0, 2);
   const what = lockFunction(call.f);
@@ -163,9 +163,9 @@ export function refuseLockCall(call: Call, mayShare: boolean): string | undefine
 }
 
 /**
- * The calls with the lock and its owner in their argument. An owner is whom the call names, or whom other calls of the
- * process or of the same value name. Where no call names anybody it is the process, unless one of its calls was not
- * answered: then its client may continue as another process.
+ * The calls, with the lock and its owner in their argument. The owner is the one named by the call, or by other calls
+ * with the same process or value. If no call names an owner, it is the process, unless one of its calls was not answered:
+ * then its client may continue as another process.
  */
 function interpretLockCalls<Recorded extends RecordedCall>(
   recorded: readonly Recorded[],

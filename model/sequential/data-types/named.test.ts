@@ -255,7 +255,7 @@ describe("specifications", () => {
     expect(after(specificationNamed(name, initial?.assumed), line)).toBe(0);
   });
 
-  test("how many permits a semaphore has must be said", () => {
+  test("a semaphore requires a number of permits", () => {
     expect(() => specificationNamed("semaphore")).toThrow(/number of its permits/);
     expect(() => specificationNamed("semaphore", 0)).toThrow(/initial value of a semaphore is 0/);
   });

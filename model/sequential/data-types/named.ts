@@ -17,8 +17,8 @@ import { versionedRegister } from "./versioned-register.ts";
 export interface NamedSpecification {
   readonly name: string;
   /**
-   * The value that it begins with by default, and what else may be given. Absent where it always begins empty; without
-   * `assumed` the value has to be given.
+   * The default initial value, and what may be given instead. Absent if it always starts empty. Without `assumed`, the
+   * value is required.
    */
   readonly initial?: { readonly assumed?: Json; readonly form: string };
   /** Throws InputError for an initial value of another form. */

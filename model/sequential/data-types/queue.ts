@@ -2,7 +2,7 @@ import type { Json } from "../../history.ts";
 import type { Call, RecordedCall, SequentialSpecification } from "../specification.ts";
 import { refusal, withoutRefused } from "./refusal.ts";
 
-/** What is in a queue, first out first; and by drain under way, how many dequeues of it have happened. */
+/** The elements of a queue, head first; and for each drain in progress, how many of its dequeues have happened. */
 export interface QueueState {
   readonly values: readonly Json[];
   readonly drains: { readonly [drain: number]: number };

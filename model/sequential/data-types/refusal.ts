@@ -1,7 +1,7 @@
 import type { Json } from "../../history.ts";
 import type { Call, RecordedCall } from "../specification.ts";
 
-/** The refusal of a call whose name is none of these, or whose answer or argument has not the form its name asks for. */
+/** Refuses a call whose name is not one of these, or whose answer or argument has the wrong form for its name. */
 export function refusal(call: Call, names: readonly string[]): string | undefined {
   if (!names.includes(call.f))
     return `there is no operation ${JSON.stringify(call.f)}, only ${names.join(", ")}`;
@@ -12,7 +12,7 @@ export function refusal(call: Call, names: readonly string[]): string | undefine
 const aPair = (value: Json): boolean => Array.isArray(value) && value.length === 2;
 
 const forms: { readonly [f: string]: (call: Call) => string | undefined } = {
-  // Jepsen's independent keys make [key, nil] of a read: such a history is many registers.
+  // With Jepsen's independent keys, a read has the value [key, nil]. Such a history covers many registers.
   read: (call) =>
     Array.isArray(call.argument)
       ? `read takes no argument, not ${JSON.stringify(call.argument)}; is this a history of several keys?`
@@ -32,8 +32,8 @@ export function refuseNoList(call: Call): string | undefined {
 }
 
 /**
- * The calls without those of `put` that were answered `false`: a full container took nothing. Such a call says no more
- * than one that failed.
+ * The calls, minus each `put` that was answered `false` because the container was full. Such a call says no more than a
+ * failed one.
  */
 export function withoutRefused<Recorded extends RecordedCall>(
   calls: readonly Recorded[],

@@ -13,8 +13,8 @@ export function register(initial: Json = null): SequentialSpecification<Json> {
 }
 
 /**
- * A register with compare-and-set: `write v`, `read` -> v, `cas [old, new]`; a cas answered `false` found another
- * value than `old`, any other answer means that it was exchanged.
+ * A register with compare-and-set: `write v`, `read` -> v, `cas [old, new]`. A cas answered `false` found a value other
+ * than `old`. Any other answer means that the value was swapped.
  */
 export function casRegister(initial: Json = null): SequentialSpecification<Json> {
   return {
@@ -51,7 +51,7 @@ function stepOf(state: Json, call: Call): readonly Json[] {
   return matches === (call.result !== false) ? [matches ? (exchanged as Json) : state] : [];
 }
 
-/** Values that no answered read and no cas asks for are one: `unobserved`. */
+/** Values that no answered read and no cas asks for are merged into `unobserved`. */
 function observedOnly(initial: Json, calls: readonly Call[]): SequentialSpecification<unknown> {
   const unobserved = "";
   const observed = new Set<string>();

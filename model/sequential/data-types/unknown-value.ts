@@ -2,14 +2,14 @@ import type { Json } from "../../history.ts";
 import type { Call, SequentialSpecification, TimedCall } from "../specification.ts";
 import { casRegister, register as plainRegister } from "./registers.ts";
 
-/** What a register holds; or, until something shows it, what it does not hold, as JSON. */
+/** The value of a register or, while that is unknown, the values that it does not hold, as JSON. */
 export type PerhapsKnown = { readonly value: Json } | { readonly except: readonly string[] };
 
 type Register = SequentialSpecification<Json>;
 
 /**
- * A register whose first value nobody knows, as the history begins in the middle: the first read, or a `cas` that
- * succeeds, shows it; a `cas` that fails shows what it is not.
+ * A register whose initial value is unknown, because the history starts midway. The first read, or a successful `cas`,
+ * reveals the value. A failed `cas` rules one out.
  */
 export function withUnknownValue(register: Register): SequentialSpecification<PerhapsKnown> {
   const first = ({ f, argument, result }: Call, except: readonly string[]): readonly PerhapsKnown[] => {
@@ -32,10 +32,7 @@ export function withUnknownValue(register: Register): SequentialSpecification<Pe
   };
 }
 
-/**
- * The values that a register can have held at first: what was seen before anything was written, the
- * likeliest first.
- */
+/** The possible initial values of a register: those seen before any write, the likeliest first. */
 function firstValues(calls: readonly TimedCall[]): readonly Json[] {
   const changes = calls.filter(({ f, result }) => f !== "read" && result !== false);
   const written = changes.reduce((least, { return: end }) => Math.min(least, end), Infinity);
@@ -52,7 +49,7 @@ function firstValues(calls: readonly TimedCall[]): readonly Json[] {
 const unseen = "\u0000 a value that nobody has seen";
 
 /**
- * A register that may answer `null` until it is written, whatever it begins with: Jepsen's checker reads that as "not
+ * A register that may answer `null` until it is written, whatever its initial value: Jepsen's checker reads that as "not
  * known".
  */
 export function withNullAtFirst(register: Register): SequentialSpecification<PerhapsKnown> {
@@ -67,7 +64,7 @@ export function withNullAtFirst(register: Register): SequentialSpecification<Per
   return beginningWith(register, first, `${initial} or null`);
 }
 
-/** A register with calls of their own until its value is known. */
+/** A register that handles calls with `first` until its value is known. */
 function beginningWith(
   register: Register,
   first: (call: Call, except: readonly string[]) => readonly PerhapsKnown[],

@@ -8,7 +8,7 @@ export type VersionedState = { readonly data: string | null; readonly version: n
 /**
  * A register with versions: one znode for each path, apart from the tree around it. Calls are those of a ZooKeeper
  * client: `setData {path, data, version}`, `getData {path}`, `exists {path}`, `check {path, version}`,
- * `create {path, data, mode}` (not sequential), `delete {path, version}`; `version` -1 fits any.
+ * `create {path, data, mode}` (not sequential), `delete {path, version}`; `version` -1 matches any version.
  *
  * A result is what the server answered: `{data, stat}` with the fields that the operation has (of the Stat only
  * `version` is looked at), or `{error}` with a definite error: BadVersion, NoNode and NodeExists describe the znode,

@@ -32,7 +32,7 @@ export function isPermitted(acl: readonly Acl[], wanted: number, identities: rea
  * The list as it is stored: duplicates gone, `auth` replaced by the caller's identities; undefined where the server
  * answers InvalidACL (PrepRequestProcessor.fixupACL).
  *
- * Differs: of the schemes only world, auth, digest and ip (IPv4) exist, which are what a server has by default.
+ * Differs: the only schemes are world, auth, digest and ip (IPv4), which a server has by default.
  */
 export function resolveAcl(
   acl: readonly Acl[] | undefined,

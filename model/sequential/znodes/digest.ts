@@ -31,8 +31,8 @@ export function nodeDigest(path: string, node: PersistedZnode): number {
 const binaryPrefix = "base64,";
 
 /**
- * Data as this project shows it: UTF-8 as it is, and other bytes as "base64,...". Text that looks like the latter is shown
- * so, too, so that no two data look alike.
+ * Data as this project shows it: UTF-8 unchanged, and other bytes as "base64,...". Text that looks like the latter is
+ * encoded too, so that different data never looks the same.
  */
 export function dataText(bytes: Buffer): string {
   const text = isUtf8(bytes) ? bytes.toString("utf8") : undefined;
@@ -61,7 +61,7 @@ export function byteLength(text: string | null): number {
   for (let i = 0; i < text.length; i++) {
     const unit = text.charCodeAt(i);
     if (unit < 0x80) continue;
-    // Each half of a surrogate pair counts two of its four bytes; a lone half becomes U+FFFD, three bytes.
+    // Each half of a surrogate pair counts as two of the four bytes; a lone half becomes U+FFFD, three bytes.
     if (unit < 0x800) bytes += 1;
     else if (unit >= 0xd800 && unit < 0xdc00 && isLowSurrogate(text.charCodeAt(i + 1))) {
       bytes += 2;

@@ -3,8 +3,8 @@ import { type Event, isStat, type Json, type JsonObject } from "../../history.ts
 import type { ZnodeRequest } from "./operations.ts";
 
 /*
- * What the fields of a history of znode operations must be (history-form.ts): a history comes from anywhere, and what
- * is not of the form is refused before a checker sees it.
+ * Validates the fields of a history of znode operations (history-form.ts). A history can come from anywhere, so malformed
+ * events are refused before a checker sees them.
  */
 
 export const synced = "sync+";
@@ -82,8 +82,8 @@ function isAclEntry(value: Json): boolean {
 }
 
 /**
- * The operation of an invocation, of `sync+getData` the getData, once its value was found to have the fields that it
- * needs. Undefined where `f` is no operation of ZooKeeper. Throws InputError where a field is missing or of another kind.
+ * The operation of an invocation (getData for `sync+getData`), after checking that its value has the required fields.
+ * Undefined if `f` is not a ZooKeeper operation. Throws InputError if a field is missing or has the wrong type.
  */
 export function checkedOperation(event: Event): ZnodeRequest["op"] | undefined {
   const op = (isSynced(event.f) ? event.f.slice(synced.length) : event.f) as ZnodeRequest["op"];
@@ -110,9 +110,7 @@ function checkRequest(event: Event, op: ZnodeRequest["op"], fields: JsonObject):
   checkOptional(event, fields, "ttlMs", "integer");
 }
 
-/**
- * Checks that what a server answered has the form that its operation's answers have. Throws InputError where it has not.
- */
+/** Checks that a server's answer has the right form for its operation. Throws InputError if it does not. */
 export function checkAnswer(completion: Event, op: ZnodeRequest["op"]): void {
   const isOk = completion.type === "ok";
   if (!isOk && op !== "multi") return;
@@ -145,7 +143,7 @@ function isObject(value: Json | undefined): value is JsonObject {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** An event's value as an object. Throws InputError where it is none. */
+/** An event's value as an object. Throws InputError if it is not one. */
 export function objectOf(event: Event): JsonObject {
   if (!isObject(event.value)) throw unusable(event, "its value to be an object with the request's fields");
   return event.value;

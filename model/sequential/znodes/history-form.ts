@@ -3,7 +3,7 @@ import { integer, objectOf, synced, text } from "./history-fields.ts";
 import type { WatchEvent, WatchEventType, ZnodeAnswer, ZnodeRequest } from "./operations.ts";
 
 /*
- * How operations on znodes stand in a history. Whoever drives an ensemble writes this form, and the checkers of
+ * How a history records operations on znodes. Code that drives an ensemble writes this form, and the checkers of
  * ZooKeeper's promises read it.
  *
  * OPERATIONS are events of numbered processes. One process uses one session at a time, one session belongs to one
@@ -13,18 +13,18 @@ import type { WatchEvent, WatchEventType, ZnodeAnswer, ZnodeRequest } from "./op
  *           followed by that read on the same connection; value = the request's fields without `op`.
  *   ok      value = the request's fields, overlaid by the result's (data, stat, children, acl, results; the `path`
  *           of a create is the path really created, so read the requested one from the invocation);
- *           evidence zxid, server, session, xid. Of a composite it is the read's reply that counts.
- *   fail    The server answered an error: `error` is its code ("BadVersion"), evidence as for ok, of a multi also
+ *           evidence zxid, server, session, xid. For a sync and a read, the read's reply counts.
+ *   fail    The server answered an error: `error` is its code ("BadVersion"), evidence as for ok, for a multi also
  *           `results` in the value. Or the request was never sent: `error` says why in words, and there is no zxid.
  *   info    Sent and not answered: `error` says why in words; evidence session and xid.
  *
  * A read whose `value` has `final: true` belongs to the final reads, when faults are undone and nobody writes.
  *
  * WATCH EVENTS are events of the process "watches", type info, f = the event's type, value = {path, session, process,
- * watchZxid}; watchZxid is -1 where the server does not tell, and then there is no evidence `zxid`. They are recorded
+ * watchZxid}; watchZxid is -1 if the server does not send it, and then there is no evidence `zxid`. They are recorded
  * in the order in which the connection delivered them, before any reply that it delivered later.
  *
- * THE LIFE OF SESSIONS is told by events of the process "sessions", type info, evidence session (and server):
+ * THE LIFE OF SESSIONS is recorded as events of the process "sessions", type info, evidence session (and server):
  *   connect          {session, process, server, resumed, timeoutMs, lastZxidSeen}
  *   disconnect       {session, process, server, reason}: the connection is gone, and its watches with it
  *   session-expired  {session, process}: a server said so
@@ -38,7 +38,7 @@ export type ZnodeFunction = ZnodeRequest["op"] | "sync+getData" | "sync+exists" 
 /** An event without what the recorder adds (index, time). */
 export type EventDraft = Omit<Event, "index" | "time">;
 
-/** What became of a request, as a connection reports it. */
+/** The outcome of a request, as a connection reports it. */
 export type ZnodeOutcome =
   | { readonly outcome: "answered"; readonly answer: ZnodeAnswer; readonly xid: number }
   | { readonly outcome: "unsent"; readonly reason: string }
@@ -60,7 +60,7 @@ export function znodeInvocation(
   return { process, type: "invoke", f: functionOf(request, options), value: requestValue(request, options) };
 }
 
-/** The event that tells what became of a request. */
+/** The event that reports the outcome of a request. */
 export function znodeCompletion(
   process: number,
   request: ZnodeRequest,
@@ -87,7 +87,7 @@ export function znodeCompletion(
   return { process, type: "fail", f, value: { ...value, ...results }, ...evidence, error: answer.error };
 }
 
-/** The event that a watch fired. */
+/** The event for a watch that fired. */
 export function watchEventDraft(
   event: WatchEvent,
   connection: { readonly session: string; readonly server: string; readonly process: number },
@@ -122,14 +122,14 @@ export type SessionEvent =
     }
   | { readonly f: "session-expired"; readonly session: string; readonly process: number };
 
-/** The event of a session's life. */
+/** A session lifecycle event. */
 export function sessionEventDraft(event: SessionEvent): EventDraft {
   const { f, ...value } = event;
   const server = event.f === "session-expired" ? {} : { server: event.server };
   return { process: sessionsProcess, type: "info", f, value, session: event.session, ...server };
 }
 
-/** What a watch event in a history says; undefined for other events. Throws InputError where fields are missing. */
+/** Parses a watch event in a history; undefined for other events. Throws InputError if fields are missing. */
 export function parseWatchEvent(
   event: Event,
 ): { type: WatchEventType; path: string; session: string; process: number; zxid: Zxid } | undefined {
@@ -144,7 +144,7 @@ export function parseWatchEvent(
   };
 }
 
-/** What an event of a session's life says; undefined for other events. Throws InputError where fields are missing. */
+/** Parses a session lifecycle event; undefined for other events. Throws InputError if fields are missing. */
 export function parseSessionEvent(event: Event): SessionEvent | undefined {
   if (event.process !== sessionsProcess) return undefined;
   const fields = objectOf(event);

@@ -42,7 +42,7 @@ export type SetDataRequest = {
 };
 export type CheckRequest = { readonly op: "check"; readonly path: string; readonly version: number };
 
-/** What may stand inside a multi. */
+/** The operations allowed in a multi. */
 export type SubRequest = CreateRequest | DeleteRequest | SetDataRequest | CheckRequest;
 
 export type AddWatchMode = "persistent" | "persistent-recursive";
@@ -78,7 +78,7 @@ export type ZnodeRequest =
     }
   | { readonly op: "closeSession" };
 
-/** Reads of clients that the project's own workloads do not need, and so histories do not contain. */
+/** Client reads that the project's own workloads do not need, so they do not appear in histories. */
 export type QueryRequest =
   | { readonly op: "multiRead"; readonly operations: readonly SubRead[] }
   | { readonly op: "getEphemerals"; readonly prefix: string }
@@ -86,13 +86,13 @@ export type QueryRequest =
   | { readonly op: "checkWatches"; readonly path: string; readonly kind: WatcherKind }
   | { readonly op: "whoAmI" };
 
-/** What may stand inside a multiRead. */
+/** The operations allowed in a multiRead. */
 export interface SubRead {
   readonly op: "getData" | "getChildren";
   readonly path: string;
 }
 
-/** What one read of a multiRead answered. Each fails by itself. */
+/** What one read of a multiRead answered. Each fails independently. */
 export type ReadResult =
   | { readonly op: "getData"; readonly data: string | null; readonly stat: Stat }
   | { readonly op: "getChildren"; readonly children: readonly string[] }
@@ -132,7 +132,10 @@ export type ErrorCode =
   | "QuotaExceeded"
   | "ThrottledOp";
 
-/** What one sub-operation of a multi answered. Of a failed multi, the culprit has its code, others RuntimeInconsistency or "ok". */
+/**
+ * What one sub-operation of a multi answered. In a failed multi, the culprit has its code, and the others have
+ * RuntimeInconsistency or "ok".
+ */
 export type SubResult =
   | { readonly op: "create"; readonly path: string; readonly stat?: Stat }
   | { readonly op: "delete" }
@@ -149,7 +152,7 @@ export interface ZnodeResult {
   readonly children?: readonly string[];
   readonly acl?: readonly Acl[];
   readonly results?: readonly SubResult[];
-  /** Of queries. */
+  /** For queries. */
   readonly reads?: readonly ReadResult[];
   readonly ephemerals?: readonly string[];
   readonly count?: number;
@@ -170,7 +173,7 @@ export type WatchEventType =
   | "ChildWatchRemoved"
   | "PersistentWatchRemoved";
 
-/** A watch event. `zxid` is the triggering transaction's, -1 where the server does not tell (before 3.9). */
+/** A watch event. `zxid` is the triggering transaction's, -1 if the server does not send it (before 3.9). */
 export interface WatchEvent {
   readonly type: WatchEventType;
   readonly path: string;

@@ -40,7 +40,7 @@ export function requestedNames(name: string): readonly string[] {
 
 const noSequences: readonly string[] = [];
 
-/** What may be the number at the end of a name, the likelier first. */
+/** The possible numbers at the end of a name, the likelier first. */
 function sequencesIn(name: string): readonly string[] {
   if (!/\d{9}$/.test(name)) return noSequences;
   const [ten, eleven] = [name.slice(-10), name.slice(-11)];
@@ -61,7 +61,7 @@ export function isValidPath(path: string): boolean {
     .every((part) => part !== "" && part !== "." && part !== "..");
 }
 
-/** Nodes of ZooKeeper's own that cannot be deleted. */
+/** ZooKeeper's own nodes, which cannot be deleted. */
 export function isSpecialPath(path: string): boolean {
   return path === "/" || path === "/zookeeper" || path === "/zookeeper/quota" || path === "/zookeeper/config";
 }

@@ -27,7 +27,7 @@ export interface PrepareOptions {
   readonly extendedTypes?: boolean;
   /** False where sessions are not tracked, as in a replay: every session counts as open. */
   readonly checkSessions?: boolean;
-  /** Each transaction is applied, or thrown away, before the next one is prepared: nothing has to be remembered of it. */
+  /** Each transaction is applied or discarded before the next one is prepared, so nothing about it has to be remembered. */
   readonly appliesAtOnce?: boolean;
 }
 
@@ -57,9 +57,9 @@ const noPaths: readonly string[] = [];
 const ttlMaxMs = 0xff_ffff_ffff;
 
 /**
- * Makes transactions of requests on the leader: ZooKeeper's PrepRequestProcessor. It looks at the tree as it will be
- * once the outstanding transactions are applied, so that proposals may overtake commits. Every prepared transaction
- * must be applied to the tree and told to `applied`, in order; a leader that loses its office is thrown away.
+ * Turns requests into transactions on the leader: ZooKeeper's PrepRequestProcessor. It sees the tree as it will be once
+ * the outstanding transactions are applied, so proposals may overtake commits. Every prepared transaction must be applied
+ * to the tree and passed to `applied`, in order. Discard this object when the leader steps down.
  */
 export class RequestPreparation {
   readonly #tree: ZnodeTree;
@@ -71,7 +71,7 @@ export class RequestPreparation {
   readonly #latest = new Map<string, ChangeRecord>();
   #outstanding: ChangeRecord[] = [];
   #applied = 0;
-  /** Of the multi being prepared: what each path's record was before. */
+  /** Each path's record before the multi that is being prepared. */
   #undo: (readonly [string, ChangeRecord | undefined])[] | undefined;
 
   constructor(tree: ZnodeTree, options: PrepareOptions = {}) {
@@ -107,7 +107,7 @@ export class RequestPreparation {
     if (tracked !== undefined) tracked.owner = owner;
   }
 
-  /** What sync and other requests without a transaction pass on the leader: the error code, or undefined. */
+  /** The leader's check for sync and other requests without a transaction: the error code, or undefined. */
   checkSession(session: string, owner?: string): ErrorCode | undefined {
     if (!this.#checkSessions) return undefined;
     const tracked = this.#sessions.get(session);
@@ -126,7 +126,7 @@ export class RequestPreparation {
       else if (record.owner === header.session) paths.add(record.path);
     }
     for (const path of this.#remembers ? paths : noPaths) {
-      // Differs from a plain delete as ZooKeeper does: the parent's record keeps its count of children.
+      // As in ZooKeeper, and unlike a plain delete, the parent's record keeps its count of children.
       const parent = this.#record(parentPath(path));
       if (parent !== undefined && this.#features.closeSessionListsPaths) {
         this.#change({ ...parent, zxid: header.zxid });
@@ -161,7 +161,7 @@ export class RequestPreparation {
     }
   }
 
-  /** The session's closing transaction is applied, so nothing of it is remembered. */
+  /** The session's closing transaction is applied, so the session is forgotten. */
   forgetSession(session: string): void {
     this.#sessions.delete(session);
   }
@@ -328,7 +328,7 @@ export class RequestPreparation {
     return { type: "deleteContainer", path };
   }
 
-  /** The version after a change, or undefined where the expected one is not the present one. */
+  /** The version after a change, or undefined if the expected version is not the current one. */
   #nextVersion(current: number, expected: number): number | undefined {
     if (expected !== -1 && expected !== current) return undefined;
     const next = (current + 1) | 0;

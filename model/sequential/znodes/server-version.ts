@@ -1,6 +1,6 @@
 import { InputError } from "../../errors.ts";
 
-/** The points in which ZooKeeper's releases answer differently (read in the sources at the release tags). */
+/** How ZooKeeper's releases answer differently (taken from the sources at the release tags). */
 export interface ServerFeatures {
   /** "3.9.5" */
   readonly version: string;
@@ -25,7 +25,7 @@ export interface ServerFeatures {
   readonly versionSkipsMinusOne: boolean;
 }
 
-/** What a release does. Throws InputError where `version` is no release number like "3.9.5". */
+/** What a release does. Throws InputError if `version` is not a release number like "3.9.5". */
 export function serverFeatures(version: string): ServerFeatures {
   const match = /^(\d{1,4})\.(\d{1,4})(?:\.(\d{1,4}))?/.exec(version);
   if (match === null) {

@@ -51,7 +51,7 @@ export function isWrite(request: ZnodeRequest | QueryRequest): request is WriteR
 
 /**
  * One server above the log: its tree and its watches, as FinalRequestProcessor and DataTree use them. A `Watcher` is
- * a connection, and must be told gone by `disconnect`.
+ * a connection, and you must call `disconnect` when it closes.
  */
 export class ZnodeServer<Watcher> implements TreeListener {
   readonly features: ServerFeatures;
@@ -85,7 +85,7 @@ export class ZnodeServer<Watcher> implements TreeListener {
     return this.#tree.apply(header, body);
   }
 
-  /** Replaces the tree by a copy of another's, as SNAP does; watches stay, and nobody is told. */
+  /** Replaces the tree by a copy of another's, as SNAP does; watches stay, and none fire. */
   restore(tree: ZnodeTree): void {
     this.#tree = tree.copy(this);
   }
@@ -231,7 +231,7 @@ export class ZnodeServer<Watcher> implements TreeListener {
     return children || data;
   }
 
-  /** What a client sends after a reconnection (DataTree.setWatches): changes missed are told now, without zxid. */
+  /** What a client sends after a reconnection (DataTree.setWatches): missed changes fire now, without a zxid. */
   #setWatches(request: Extract<ZnodeRequest, { op: "setWatches" }>, watcher: Watcher): void {
     const tell = (type: WatchEvent["type"], path: string): void => {
       this.#deliver(watcher, { type, path, zxid: -1 });

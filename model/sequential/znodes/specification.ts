@@ -5,18 +5,18 @@ import { RequestPreparation } from "./prepare.ts";
 import { isWrite, type LocalRequest, ZnodeServer } from "./server.ts";
 import { ZnodeTree } from "./tree.ts";
 
-/** A tree as an immutable value: whoever steps from it copies it. */
+/** An immutable tree: each step makes a copy. */
 export interface ZnodesState {
   readonly tree: ZnodeTree;
-  /** Transactions applied; stands in for zxids, which this specification does not believe. */
+  /** Transactions applied; stands in for zxids, which this specification does not trust. */
   readonly transactions: number;
 }
 
 /**
- * The whole tree as a sequential specification, for searches that do not believe zxids. Calls are those of
- * history-form.ts; their argument is the request without `op` plus `session`, their result the answer's fields or
- * `{error}`. Compared are errors, data, children (as sets), created paths, and of each Stat what does not depend on
- * zxids and clocks: version, cversion, aversion, ephemeralOwner, dataLength, numChildren.
+ * The whole tree as a sequential specification, for searches that do not trust zxids. Calls are those of history-form.ts.
+ * Their argument is the request without `op`, plus `session`; their result is the answer's fields or `{error}`. It
+ * compares errors, data, children (as sets), created paths, and the Stat fields that do not depend on zxids or clocks:
+ * version, cversion, aversion, ephemeralOwner, dataLength, numChildren.
  *
  * Each step copies the tree: meant for small trees. `closeSession` removes the session's ephemeral nodes; sessions
  * are not tracked otherwise.

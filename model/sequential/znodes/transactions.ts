@@ -3,7 +3,7 @@ import type { Acl, ErrorCode, ZnodeAnswer } from "./operations.ts";
 
 /**
  * Transactions: what the leader's PrepRequestProcessor makes of requests, what is logged, and what every server
- * applies (zookeeper.jute, package org.apache.zookeeper.txn). They say *what becomes*, not what was asked, and
+ * applies (zookeeper.jute, package org.apache.zookeeper.txn). They say *what changes*, not what was asked, and
  * applying one never asks the clock.
  */
 export interface TransactionHeader {
@@ -22,12 +22,12 @@ export interface CreateBody {
   readonly data: string | null;
   readonly acl: readonly Acl[];
   readonly ephemeral: boolean;
-  /** The parent's count of creates after this one; -1 (old logs) counts on. */
+  /** The parent's count of creates after this one; -1 (old logs) means increment it. */
   readonly parentCversion: number;
   readonly ttlMs?: number;
 }
 
-/** What may stand inside a multi. */
+/** The transactions allowed in a multi. */
 export type SubTransactionBody =
   | CreateBody
   | { readonly type: "delete" | "deleteContainer"; readonly path: string }
@@ -59,5 +59,5 @@ export interface Transaction {
   readonly body: TransactionBody;
 }
 
-/** What applying a transaction gives: the reply that its client gets. */
+/** The result of applying a transaction: the reply to its client. */
 export type Applied = ZnodeAnswer;

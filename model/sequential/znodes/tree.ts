@@ -23,7 +23,7 @@ export interface TreeListener {
 
 export interface TreeOptions {
   readonly listener?: TreeListener;
-  /** Keeps ZooKeeper's tree digest up to date, at the price of three CRCs a write. */
+  /** Keeps ZooKeeper's tree digest up to date, at a cost of three CRCs per write. */
   readonly digests?: boolean;
   /** The text of /zookeeper/config. */
   readonly config?: string;
@@ -77,7 +77,7 @@ export class ZnodeTree {
     return this.#nodes.get(path);
   }
 
-  /** Paths with their nodes, in no promised order. */
+  /** Paths with their nodes, in no particular order. */
   *entries(): Generator<readonly [string, Readonly<Znode>]> {
     for (const entry of this.#nodes) if (entry[0] !== "") yield entry;
   }
@@ -113,7 +113,7 @@ export class ZnodeTree {
     return { error: null, zxid, result: resultOf(body, outcome) };
   }
 
-  /** Applies the next transaction, whose answer nobody wants. */
+  /** Applies the next transaction without building an answer. */
   applyUnasked(header: TransactionHeader, body: TransactionBody): void {
     if (body.type !== "multi") this.#applyOne(header, body);
     else if (body.transactions.every((part) => part.type !== "error"))
@@ -122,8 +122,8 @@ export class ZnodeTree {
   }
 
   /**
-   * Makes a node what was seen of it, or takes it away: for replays of histories that begin in the middle, or go on
-   * after a contradiction. Its parent need not exist, and nobody is told. Data is left as it is where `data` is undefined.
+   * Sets a node to its observed state, or removes it. For replays of histories that start midway or continue after a
+   * contradiction. The parent need not exist, and no listener is notified. The data is unchanged if `data` is undefined.
    */
   observe(path: string, stat: Stat | undefined, data: string | null | undefined): void {
     const old = this.#nodes.get(path);
@@ -188,7 +188,7 @@ export class ZnodeTree {
     return tree;
   }
 
-  /** A copy that shares nothing that changes, for a server synchronised by SNAP; the listener is the copy's own. */
+  /** A copy that shares no mutable state, for a server synchronised by SNAP. The copy has its own listener. */
   copy(listener?: TreeListener): ZnodeTree {
     const copy = new ZnodeTree({ digests: this.#digests, ...(listener === undefined ? {} : { listener }) });
     copy.#nodes = new Map();
@@ -391,8 +391,8 @@ export class ZnodeTree {
 }
 
 /**
- * The count of creates that a Stat shows. The Stat has twice the count in 32 bits, which leaves two counts to choose from:
- * the one that is closer to the count known before, or the positive one.
+ * The count of creates that a Stat shows. The Stat holds twice the count in 32 bits, so two counts are possible. Picks
+ * the one closer to the previously known count, or else the positive one.
  */
 function createsShown({ cversion, numChildren }: Stat, known: number | undefined): number {
   const one = (cversion + numChildren) >> 1;
@@ -404,7 +404,7 @@ function createsShown({ cversion, numChildren }: Stat, known: number | undefined
 const nothing: ZnodeResult = {};
 const emptyPaths: ReadonlySet<string> = new Set();
 
-/** Of a failed multi: what stood before the culprit is "ok", what stood after it RuntimeInconsistency. */
+/** In a failed multi, operations before the culprit are "ok", and those after it are RuntimeInconsistency. */
 function failedResults(transactions: readonly SubTransactionBody[]): SubResult[] {
   let failed = false;
   return transactions.map((body): SubResult => {

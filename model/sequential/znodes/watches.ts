@@ -11,8 +11,8 @@ export type Deliver<Watcher> = (watcher: Watcher, event: WatchEvent, acl: readon
 /**
  * Who watches which path: ZooKeeper's WatchManager, of which a server has two, for data and for children.
  *
- * A watcher is a connection: it loses its watches when it goes. A one-shot watch is gone when it fires; watchers of
- * one path are told in the order in which they registered (ZooKeeper: in no particular order).
+ * A watcher is a connection, and loses its watches when it closes. A one-shot watch is removed when it fires. Watchers of
+ * one path are notified in the order in which they registered (ZooKeeper: in no particular order).
  */
 export class WatchManager<Watcher> {
   readonly #modes = new Map<string, Map<Watcher, number>>();
@@ -46,7 +46,7 @@ export class WatchManager<Watcher> {
     return this.#modes.get(path)?.has(watcher) === true;
   }
 
-  /** Without `mode`, or on a server where modes replace each other: all of them. False where there was nothing. */
+  /** Removes all modes if `mode` is absent or the server's modes replace each other. False if there was no watch. */
   remove(path: string, watcher: Watcher, mode?: WatchMode): boolean {
     const watchers = this.#modes.get(path);
     const old = watchers?.get(watcher);
@@ -66,8 +66,8 @@ export class WatchManager<Watcher> {
   }
 
   /**
-   * Tells the watchers of the path, and the recursive watchers above it, except those of `suppress`. Returns all
-   * whom it concerned, told or suppressed.
+   * Notifies the watchers of the path and the recursive watchers above it, except those in `suppress`. Returns all
+   * matching watchers, notified or suppressed.
    */
   trigger(
     path: string,

@@ -31,7 +31,7 @@ export interface Znode {
   readonly ctime: number;
   mtime: number;
   version: number;
-  /** How many children were ever created here. The Stat shows twice that less the present children. */
+  /** How many children were ever created here. The Stat shows twice that minus the current children. */
   creates: number;
   aversion: number;
   readonly ephemeralOwner: string;

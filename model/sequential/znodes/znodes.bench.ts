@@ -2,7 +2,7 @@ import { RequestPreparation, type WriteRequest } from "./prepare.ts";
 import { ZnodeServer } from "./server.ts";
 import type { TransactionHeader } from "./transactions.ts";
 
-/** Prints how many writes a second one core prepares and applies, and how many reads it answers. */
+/** Prints how many writes per second one core prepares and applies, and how many reads it answers. */
 function run(operations: number): { writes: number; reads: number } {
   const server = new ZnodeServer<string>({ deliver: () => {} });
   const leader = new RequestPreparation(server.tree, { checkSessions: false });

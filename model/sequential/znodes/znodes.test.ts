@@ -6,7 +6,7 @@ import { authenticate, expiredNodes, type LocalRequest, ZnodeServer } from "./se
 import { serverFeatures } from "./server-version.ts";
 import { byteLength } from "./digest.ts";
 
-/** One server that applies at once what it prepares; connections are named as their sessions. */
+/** One server that applies at once what it prepares; connections are named after their sessions. */
 class Standalone {
   readonly events: (WatchEvent & { to: string })[] = [];
   readonly identities = new Map<string, ReturnType<typeof digestIdentity>[]>();
@@ -265,7 +265,7 @@ describe("znodes", () => {
     expect(zk.events.map(({ type, zxid }) => [type, zxid])).toEqual([["NodeDataChanged", -1]]);
   });
 
-  test("setWatches tells what was missed and registers the rest", () => {
+  test("setWatches reports missed changes and registers the rest", () => {
     const zk = new Standalone();
     zk.write(create("/a"));
     zk.write(create("/b"));
@@ -311,7 +311,7 @@ describe("znodes", () => {
     expect(result(zk.read({ op: "getACL", path: "/s" }, "0xb")).acl?.[1]?.id).toBe("u:x");
   });
 
-  test("containers go when they have had children, TTL nodes when their time is over", () => {
+  test("containers are deleted once emptied, TTL nodes once expired", () => {
     const zk = new Standalone();
     zk.write(create("/c", "container"));
     zk.write(create("/t", "persistent-ttl", { ttlMs: 500 }));
@@ -324,7 +324,7 @@ describe("znodes", () => {
     expect(zk.read({ op: "exists", path: "/c" }).error).toBe("NoNode");
   });
 
-  test("a copy equals its original and goes its own way", () => {
+  test("a copy equals its original and changes independently", () => {
     const zk = new Standalone();
     zk.write(create("/a"));
     zk.write(create("/a/e", "ephemeral"));
