@@ -5,7 +5,7 @@ import type { ReadHistory } from "./operation-table.ts";
  * history, with a `Place` for each array. The bytes of the arrays follow, each at a multiple of eight.
  */
 
-/** The name of the file, which lies beside the history. */
+/** The name of the file, which is next to the history. */
 export const columnFile = "history.columns";
 
 /** Increase this when the columns change. The page then ignores older files. */

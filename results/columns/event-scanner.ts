@@ -1,7 +1,10 @@
 import type { EventType } from "../../model/history.ts";
 import { Names } from "./names.ts";
 
-/** The process of the events of watches, as in `model/sequential/znodes/history-form.ts`, whose models are not needed here. */
+/**
+ * The process of watch events, as in `model/sequential/znodes/history-form.ts`. Not imported, to avoid loading its
+ * models.
+ */
 export const watchesProcess = "watches";
 
 /** The texts that operations have in common. */
@@ -22,7 +25,7 @@ export function newVocabulary(): SharedTexts {
 }
 
 const encoder = new TextEncoder();
-/** What stands between the parts of a line that are read. */
+/** The separators between the parts of a line that are read. */
 const texts = {
   index: encoder.encode('{"index":'),
   time: encoder.encode(',"time":'),
@@ -43,19 +46,19 @@ const [letterF, letterI, letterO, letterV, letterZ] = [102, 105, 111, 118, 122];
 const digitsMax = 15;
 
 /**
- * Reads what a timeline needs from the lines of clients' operations, without decoding them. The head of a line is read
- * forwards and its end backwards, so that the long value between them is never looked at. It takes only lines as
- * zabcheck writes them, and leaves all others to JSON.parse.
+ * Reads what a timeline needs from the lines of client operations, without decoding them. It reads the head of a line
+ * forwards and its end backwards, and so skips the long value between them. It accepts only lines as zabcheck writes
+ * them, and leaves all others to JSON.parse.
  */
 export class EventScanner {
   index = 0;
   time = 0;
-  /** Also "watches": nothing else of such an event is read. */
+  /** Can also be "watches"; nothing else is read from such an event. */
   process: number | string = 0;
   type: EventType = "info";
   /** Numbers in the vocabulary. */
   f = 0;
-  /** Only of invocations. */
+  /** Only for invocations. */
   key = 0;
   server = 0;
   /** -1 if unknown. */
@@ -122,7 +125,7 @@ export class EventScanner {
     return true;
   }
 
-  /** Reads an integer from 0 on. */
+  /** Reads a non-negative integer. */
   #count(): boolean {
     const bytes = this.#bytes;
     const from = this.#at;
@@ -163,7 +166,7 @@ export class EventScanner {
     return true;
   }
 
-  /** Reads the fields behind the value, from the last to the first: xid, session, server, zxid, error. */
+  /** Reads the fields after the value, from the last to the first: xid, session, server, zxid, error. */
   #tail(lineEnd: number): boolean {
     const bytes = this.#bytes;
     this.zxid = -1;
@@ -182,7 +185,7 @@ export class EventScanner {
       } else {
         while (bytes[start - 1] !== colon && start > this.#at) start--;
       }
-      // The value itself may be a number or a text; then the name in front of it is none of these.
+      // The value itself may be a number or a string; then the name in front of it is none of these.
       const nameEnd = start - 2;
       if (bytes[start - 1] !== colon || bytes[nameEnd] !== quote) return false;
       let name = nameEnd - 1;

@@ -87,7 +87,7 @@ const step = fc.record({
   end: fc.constantFrom("ok", "fail", "info", "none"),
 });
 
-test("recognising lines by their bytes gives the same as decoding them, whatever they hold", () => {
+test("recognising lines by their bytes gives the same as decoding them, for any content", () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 12 }), fc.integer({ min: 1, max: 400 }), (steps, chunk) => {
       const builder = new HistoryBuilder();
@@ -112,7 +112,7 @@ test("recognising lines by their bytes gives the same as decoding them, whatever
   );
 });
 
-test("keeps what stands before a torn or a broken line, and says where that is", () => {
+test("keeps the events before a torn or broken line, and reports its position", () => {
   const { events } = new HistoryBuilder().invoke(0, "getData", { path: "/a" }).ok(0).invoke(1, "getData");
   const text = encodeHeader() + events.map(encodeEvent).join("");
   const torn = read(text.slice(0, -9));

@@ -33,7 +33,7 @@ function newColumns(rows: number) {
 }
 
 const firstRows = 1 << 14;
-/** A first event later than this was recorded by a clock that did not begin with the run. */
+/** A first event later than this means that the clock did not start with the run. */
 const clockOfRunMaxNs = 60e9;
 
 /**
@@ -218,7 +218,7 @@ export class HistoryIntake {
   }
 }
 
-/** What an operation is about: its znode; in histories of other kinds the key, or the first of a pair. */
+/** What an operation is about: its znode or, in other kinds of history, the key or the first item of a pair. */
 function keyOf(value: Json): string {
   if (Array.isArray(value)) return value.length === 2 && typeof value[0] !== "object" ? String(value[0]) : "";
   if (typeof value !== "object" || value === null) return "";

@@ -1,6 +1,6 @@
-/** Different texts with a number each, as one array of bytes that a worker can hand over without a copy. */
+/** Distinct, numbered texts in one array of bytes, which a worker can transfer without a copy. */
 export interface NameData {
-  /** The texts in UTF-8, one behind the other. */
+  /** The texts in UTF-8, concatenated. */
   readonly bytes: Uint8Array<ArrayBuffer>;
   /** Where each text ends. */
   readonly ends: Int32Array<ArrayBuffer>;
@@ -9,7 +9,7 @@ export interface NameData {
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
-/** Numbers texts by their bytes, in the order in which it meets them. A history repeats few texts very often. */
+/** Numbers texts by their bytes, in order of first appearance. A history repeats a few texts very often. */
 export class Names {
   #bytes = new Uint8Array(1 << 12);
   #ends = new Int32Array(1 << 8);
@@ -23,7 +23,7 @@ export class Names {
     return this.find(bytes, 0, bytes.length);
   }
 
-  /** The number of the text that stands there. */
+  /** The number of the text in these bytes. */
   find(bytes: Uint8Array, from: number, to: number): number {
     let hash = to - from;
     for (let at = from; at < to; at++) hash = (Math.imul(hash, 31) + (bytes[at] as number)) | 0;
@@ -117,7 +117,7 @@ export class NameList {
   }
 }
 
-/** The larger list, which begins with what is in the old one. */
+/** Returns the larger list, with the old one's contents at its start. */
 export function grown<List extends Uint8Array | Int32Array | Float64Array>(old: List, larger: List): List {
   larger.set(old);
   return larger;

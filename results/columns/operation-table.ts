@@ -12,7 +12,7 @@ export type Kind = (typeof kinds)[number];
 export interface OperationTable {
   readonly count: number;
   readonly start: Float64Array<ArrayBuffer>;
-  /** Of an operation without an answer: the end of the history. */
+  /** For an unanswered operation, the end of the history. */
   readonly end: Float64Array<ArrayBuffer>;
   /** Numbers in `names.processes`. */
   readonly process: Int32Array<ArrayBuffer>;
@@ -30,7 +30,7 @@ export interface OperationTable {
   readonly index: Float64Array<ArrayBuffer>;
   /** Where its line begins in the file, in bytes. */
   readonly invokedAt: Float64Array<ArrayBuffer>;
-  /** The same of the completion; -1 if there is none. */
+  /** The same for the completion; -1 if there is none. */
   readonly completedAt: Float64Array<ArrayBuffer>;
   readonly names: {
     readonly processes: NameData;
@@ -43,7 +43,7 @@ export interface OperationTable {
 /** A history as the page gets it from its worker. */
 export interface ReadHistory {
   readonly operations: OperationTable;
-  /** The events that are no operations, except those of watches: faults, sessions, the course of the run. */
+  /** The events that are not operations, excluding watch events: faults, sessions and the progress of the run. */
   readonly others: readonly Event[];
   /** The time of the history that counts as 0: the run's start, or the first event if the clock began long before. */
   readonly originNs: number;
@@ -51,7 +51,7 @@ export interface ReadHistory {
   readonly spanNs: number;
   readonly events: number;
   readonly bytes: number;
-  /** A sentence about the last line if it is not whole. */
+  /** A sentence about the last line if it is incomplete. */
   readonly torn?: string;
   /** The reason why the rest of the history could not be read. */
   readonly problem?: string;

@@ -4,11 +4,11 @@ import type { ExplorationProgress } from "../../checkers/exploration/index.ts";
 import type { Manifest } from "../store/manifest.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 
-/** The file that grows while an exploration is going on: JSON lines of `ProgressLine`. */
+/** The file that grows while an exploration is running: JSON lines of `ProgressLine`. */
 export const progressFile = "progress.jsonl";
 
 export interface ProgressLine extends ExplorationProgress {
-  /** Since the exploration's begin. */
+  /** Since the start of the exploration. */
   readonly seconds: number;
 }
 
@@ -22,13 +22,13 @@ export interface BegunExploration {
   readonly seed: number;
 }
 
-/** The lines become rarer as time goes on, but there is one at least every 30 s, as a sign of life. */
+/** Lines become less frequent over time, but one is written at least every 30 s as a heartbeat. */
 const [intervalMsMin, intervalMsMax] = [1000, 30_000];
 const intervalShare = 1 / 200;
 
 /**
- * Writes down how an exploration gets on, for those who follow it. It creates the exploration's directory with the first
- * line, so a short exploration leaves only its result.
+ * Logs an exploration's progress for readers that follow it. It creates the exploration's directory with the first line,
+ * so a short exploration leaves only its result.
  */
 export class ExplorationLog {
   readonly #root: string;
@@ -46,7 +46,7 @@ export class ExplorationLog {
     return this.#run;
   }
 
-  /** A line that cannot be written is left out. If the result cannot be written either, that is an error then. */
+  /** Skip a line that cannot be written. If the result cannot be written either, that raises the error. */
   add(progress: ExplorationProgress, elapsedMs: number): void {
     if (elapsedMs < this.#nextMs) return;
     this.#nextMs = elapsedMs + Math.min(intervalMsMax, Math.max(intervalMsMin, elapsedMs * intervalShare));

@@ -13,7 +13,7 @@ export interface KeptExploration {
   readonly spaceTime: SpaceTime | null;
   /** For each step of the counterexample: its description, if the model has one. */
   readonly words?: readonly (string | null)[];
-  /** What each property says of each state of the counterexample, and why each step was possible. */
+  /** What each property says about each state of the counterexample, and why each step was possible. */
   readonly details?: PathDetails;
   /** Counterexamples of further properties, if the exploration continued after the first one; or one walk of a simulation. */
   readonly others?: readonly DescribedPath[];

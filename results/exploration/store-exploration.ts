@@ -18,7 +18,7 @@ export interface ExplorationHost {
 }
 
 /**
- * Stores an exploration like a run, below `<root>/explore-<model>/`, or in the directory that it has already. Returns the
+ * Stores an exploration like a run, below `<root>/explore-<model>/`, or in its existing directory. Returns the
  * directory. `renderRun` writes its report. Throws OperationError if it cannot be written.
  */
 export function storeExploration(
@@ -61,7 +61,7 @@ export function storeExploration(
   const run = begun ?? RunDirectory.create(root, manifest);
   writeAtomically(join(run.path, files.exploration), `${JSON.stringify(kept)}\n`);
   if (trace !== null) writeAtomically(join(run.path, files.trace), `${JSON.stringify(trace)}\n`);
-  // Those who follow it read the files when the manifest says that it has ended.
+  // Live readers load the files once the manifest says that the exploration has ended.
   run.update(manifest);
   run.link();
   return run.path;

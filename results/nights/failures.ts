@@ -43,7 +43,7 @@ function failuresOfJob(job: PlannedJob, result: JobResult, isCutShort: boolean):
     ...{ job, result },
   }));
   if (result.status === "done") return properties;
-  // A violation counts in any case. What the job left open counts as left open by the night.
+  // A violation always counts. What the job left undecided counts as left undecided by the night.
   if (isCutShort && (result.status === "not run" || result.status === "ended early"))
     return properties.filter(({ verdict }) => verdict !== "unknown");
   const how = result.detail === "" ? result.status : `${result.status}: ${result.detail}`;
@@ -110,8 +110,8 @@ export function goneSince(
 }
 
 /**
- * The night to compare with, from the earlier ones in order. An interrupted night has not looked for most failures:
- * compared with it, old failures would seem new.
+ * The night to compare with, chosen from the earlier nights, which are in order. An interrupted night has not looked for
+ * most failures, so old failures would seem new next to it.
  */
 export function nightBefore(earlier: readonly NightSummary[]): NightSummary | undefined {
   const isBrokenOff = ({ ending }: NightSummary): boolean =>

@@ -2,7 +2,7 @@ import type { Json } from "../../model/index.ts";
 import type { RunEvidence } from "../store/index.ts";
 import type { JobSubject, JobSummary } from "./summary.ts";
 
-/** A job as the plan has it. */
+/** A job as the plan defines it. */
 export interface PlannedJob {
   /** Unique within its night, the same in every session, and valid as a file name. */
   readonly id: string;
@@ -11,7 +11,7 @@ export interface PlannedJob {
   readonly expectedMs: number;
 }
 
-/** The content of `night.json`, as far as readers of results need it. */
+/** The parts of `night.json` that readers of results need. */
 export interface PlannedNight {
   readonly formatVersion: 1;
   readonly zabcheck: string;
@@ -49,7 +49,7 @@ export interface NightState<Owner = Json> {
   readonly starts: ReadonlyMap<string, number>;
   /** How often each job could not start. */
   readonly postponed: ReadonlyMap<string, number>;
-  /** The process that works on the night, or did so last. */
+  /** The process that is working on the night, or last did. */
   readonly owner: Owner | undefined;
   /** The total duration of all sessions. */
   readonly activeMs: number;
@@ -99,7 +99,7 @@ export function stateOfNight<Owner>(lines: readonly JournalLine<Owner>[]): Night
   return { results, underWay, starts, postponed, owner, activeMs, lastAt: lines.at(-1)?.at ?? "", finished };
 }
 
-/** The lines of a journal. Leaves out those that a kill has torn, because what they announce was not done. */
+/** The lines of a journal. Skips lines torn by a kill, because what they announce was not done. */
 export function journalLines(text: string): readonly JournalLine[] {
   return text.split("\n").flatMap((text) => {
     try {

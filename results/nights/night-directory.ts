@@ -22,7 +22,7 @@ export const nightFiles = {
   junit: "junit.xml",
 } as const;
 
-/** The folder of a plan's nights, beside those of workloads and models. */
+/** The folder of a plan's nights, next to those of workloads and models. */
 function nightsFolder(root: string, plan: string): string {
   return join(resolve(root), `nightly-${plan}`);
 }
@@ -51,7 +51,7 @@ export function nightsOf(root: string, plan: string): readonly string[] {
     .map((name) => join(folder, name));
 }
 
-/** What readers of results need of `night.json`. */
+/** What readers of results need from `night.json`. */
 const plannedNightSchema: z.ZodType<PlannedNight> = z.object({
   formatVersion: z.literal(1),
   zabcheck: z.string(),

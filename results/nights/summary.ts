@@ -18,7 +18,7 @@ export interface NightSummary {
   /** ISO 8601. */
   readonly startedAt: string;
   readonly endedAt: string;
-  /** "finished", or the reason why it ended early. Such a night resumes with the next call. */
+  /** "finished", or the reason why it ended early. Such a night resumes when the command runs again. */
   readonly ending: NightEnding;
   readonly verdict: Outcome;
   /** "report" if known defects of servers do not count as failures for the exit code and for CI systems. */
@@ -40,9 +40,9 @@ export type NightEnding = "finished" | "out of time" | "ended early" | "the disk
 /**
  * How a job ended.
  * - `done`: it has verdicts.
- * - `hung`: it did not end within its limit and was ended.
- * - `out of memory`: it used too much memory and was ended.
- * - `crashed`: it ended by itself without verdicts.
+ * - `hung`: it exceeded its time limit and was killed.
+ * - `out of memory`: it used too much memory and was killed.
+ * - `crashed`: it exited without verdicts.
  * - `could not start`: it failed before its first operation, as often as the plan allows.
  * - `refused`: its arguments were not valid.
  * - `not run`: it never started.
@@ -109,7 +109,7 @@ export interface FailureGroup {
   readonly verdict: Exclude<Outcome, "holds">;
   /** The summary of the first of its jobs. */
   readonly summary: string;
-  /** The beginning of the first of the consecutive nights with this failure; for a new failure, of this night. */
+  /** The start of the first night in the current streak of this failure; for a new failure, the start of this night. */
   readonly since: string;
   readonly isNew: boolean;
   readonly jobs: readonly FailedJob[];

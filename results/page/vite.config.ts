@@ -2,8 +2,9 @@ import { fileURLToPath } from "node:url";
 import { defineConfig, type Plugin, type UserConfig } from "vite";
 
 /**
- * What `model/` and `checkers/` use of Node, for the browser. `node/buffer.ts` and `node/zlib.ts` do the same as their
- * namesakes. Every other module of Node only throws when it is called: code that needs it is not for the browser.
+ * Browser stand-ins for the Node modules that `model/` and `checkers/` use. `node/buffer.ts` and `node/zlib.ts` do the
+ * same as their namesakes. Every other Node module just throws when called: code that needs it is not meant for the
+ * browser.
  */
 const standIns: Plugin = {
   name: "stand-ins for Node's modules",
@@ -15,7 +16,7 @@ const standIns: Plugin = {
       ? fileURLToPath(new URL(`./node/${name}.ts`, import.meta.url))
       : { id: `\0${id}`, moduleSideEffects: false };
   },
-  // Sources that ask where they lie get an answer that leads nowhere. Vite would give those in a worker no valid one.
+  // Modules that ask for their own location get a dummy one. In a worker, Vite would give them an invalid one.
   transform: (code) =>
     code.includes("import.meta.url") ? code.replaceAll("import.meta.url", '"file:///zabcheck/"') : null,
   async load(id) {
@@ -55,7 +56,7 @@ export const pageConfig: UserConfig = {
     plugins: () => [standIns],
     rolldownOptions: {
       transform: { define },
-      // The page shows conditions as the text of a model's functions says them. So names stay as they are.
+      // The page shows conditions using the source text of a model's functions, so names must not be changed.
       output: { minify: { compress: false, mangle: false, codegen: { removeWhitespace: true } } },
     },
   },

@@ -12,8 +12,8 @@ export interface FaultInterval {
 }
 
 /**
- * For each fault: the time from right before it was applied until it was undone, or until `endNs`, by default the time of
- * the last event.
+ * For each fault, the interval from just before it was applied until it was undone, or until `endNs` (by default, the
+ * time of the last event).
  */
 export function faultIntervals(
   events: readonly Event[],

@@ -3,7 +3,7 @@ export function faultColour(family: string): string {
   return /^[a-z][a-z-]{0,30}$/.test(family) ? `var(--${family}, var(--fault))` : "var(--fault)";
 }
 
-/** The styles of every page, light and dark. The names of colours say what they mean. */
+/** The styles of every page, light and dark. Colours are named after their meaning. */
 export const styleSheet: string = `
 :root {
   --page: #f7f7f5; --card: #ffffff; --ink: #1d2129; --soft: #5d6573; --faint: #6b7381; --line: #e3e4e0; --well: #f1f1ee;

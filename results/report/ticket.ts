@@ -14,7 +14,7 @@ export function ticketOf(title: string, { verdicts, parameters, seed }: Manifest
   const others = verdicts.filter((verdict) => verdict !== worst && verdict.verdict !== "holds");
   const command = typeof parameters["command"] === "string" ? parameters["command"] : undefined;
   return [
-    // What was judged from several runs has no seed of its own.
+    // An entry judged from several runs has no seed of its own.
     parameters["runs"] === undefined ? `${title}, seed ${seed}` : title,
     "",
     headlineOf(verdicts),

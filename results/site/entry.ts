@@ -8,7 +8,7 @@ import { nightFiles } from "../nights/night-directory.ts";
 import { readManifest, runFiles } from "../store/run-directory.ts";
 import { describeNight, type IsAlive } from "./night-entry.ts";
 
-/** The files that say what an entry is; the first is there from the first moment. */
+/** The files that identify an entry. The first one exists from the start. */
 const headFiles = [[runFiles.manifest], [nightFiles.night, nightFiles.journal, nightFiles.summary]] as const;
 
 /** A text that changes with an entry's description; undefined if the directory holds no entry. */
@@ -22,7 +22,7 @@ export function stampOfEntry(directory: string): string | undefined {
     .join();
 }
 
-/** Describes what a directory holds. It never throws: what cannot be read is described as unreadable. */
+/** Describes what a directory holds. It never throws: anything that cannot be read is described as unreadable. */
 export function describeEntry(directory: string, id: string, isAlive: IsAlive): Entry {
   const [kind, head, describe] = existsSync(join(directory, nightFiles.night))
     ? (["night", nightFiles.night, describeNight] as const)

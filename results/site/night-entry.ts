@@ -17,7 +17,7 @@ import {
 } from "../nights/index.ts";
 import type { Entry } from "../page/common/data.ts";
 
-/** Whether the process that a manifest or a journal names still runs; undefined if nobody here can know. */
+/** Whether the process that a manifest or a journal names is still running; undefined if this machine cannot tell. */
 export type IsAlive = (writer: Json) => boolean | undefined;
 
 /** Describes a night. Throws an error with a readable message if it cannot be read. */
@@ -30,7 +30,7 @@ export function describeNight(directory: string, id: string, isAlive: IsAlive): 
     state.owner !== undefined &&
     (isAlive(state.owner) ?? wroteLately(join(directory, nightFiles.journal)));
   const summary = isGoingOn ? undefined : readSummary(directory);
-  // A night that was resumed and killed then has an old summary.
+  // A night that was resumed and then killed has an old summary.
   if (summary !== undefined && summary.endedAt >= state.lastAt) {
     const { verdict, ending, endedAt } = summary;
     return {
@@ -50,7 +50,7 @@ export function describeNight(directory: string, id: string, isAlive: IsAlive): 
   };
 }
 
-/** Jobs that are left make a night without a failure undecided. */
+/** A night with no failure is undecided while jobs remain. */
 function outcomeSoFar({ jobs }: PlannedNight, { results }: NightState): Entry["outcome"] {
   const outcomes = [...results.values()].map(({ verdict }) => verdict);
   return worst(results.size < jobs.length ? [...outcomes, "unknown"] : outcomes);

@@ -8,7 +8,7 @@ import type { StoreReader } from "./store-reader.ts";
 
 /** Files that no view shows: a report cannot contain itself, and servers' disks are not for browsers. */
 const leftOut = /^report\.html$|^servers\/.+\/version-2\//;
-/** Beyond this size, a file is compressed less, because that would take too long. */
+/** Beyond this size, a file is compressed less, because full compression would take too long. */
 const thoroughBytesMax = 50_000_000;
 
 /**
@@ -44,7 +44,7 @@ export function inlineEntry(
   return inlinedDocument(page, data, { title: listing.entry.title, text });
 }
 
-/** The files that the view of an entry reads. The page links to the others, which lie beside it. */
+/** The files that the view of an entry reads. The page links to the others, which are next to it. */
 function partsOf({ entry, files }: Listing): readonly string[] {
   const paths = files.map(({ path }) => path);
   const ofNight = paths.includes(nightFiles.summary)

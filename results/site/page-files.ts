@@ -46,14 +46,14 @@ export function servedDocument(isLive: boolean): string {
   );
 }
 
-/** The words of a self-contained file outside of its data. */
+/** The text of a self-contained file outside of its data. */
 export interface DocumentTexts {
   readonly title: string;
   /** For readers without scripts, and for those who search files. */
   readonly text: string;
 }
 
-/** One self-contained file: the page and the data of a few entries. It asks for nothing, and its policy forbids it. */
+/** One self-contained file: the page and the data of a few entries. It makes no requests, and its policy forbids them. */
 export function inlinedDocument({ script, style }: PageFiles, data: Inlined, texts: DocumentTexts): string {
   // In JavaScript, "<\/" and "</" are the same; in HTML, only the second one can end the element.
   const text = script.replaceAll("</script", "<\\/script").replaceAll("<!--", "<\\!--");

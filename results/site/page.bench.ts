@@ -1,5 +1,5 @@
 /**
- * Measures how long the page takes to open a history of a million operations, and how many pictures a second it draws
+ * Measures how long the page takes to open a history of a million operations, and how many frames per second it draws
  * while the timeline moves. Run: npm run build && npm run bench page
  */
 import { execFileSync } from "node:child_process";
@@ -58,7 +58,7 @@ async function writeHistory(path: string): Promise<void> {
   await once(out, "finish");
 }
 
-/** Runs in the browser: moves the timeline for some seconds, and counts the pictures. */
+/** Runs in the browser: moves the timeline for some seconds, and counts the frames. */
 const pan = `new Promise((resolve) => {
   const canvas = document.querySelector("#timeline .rows canvas");
   const begun = performance.now();
@@ -83,7 +83,7 @@ async function measure(title: string, url: string): Promise<void> {
     await page.goto(url);
     await page.getByLabel(/^1.000.000 operations in/).waitFor();
     const opened = (performance.now() - begun) / 1000;
-    // Half of the run is seen, which is the most that can be moved.
+    // Half of the run is visible, which is the most that can be moved.
     await page.getByRole("button", { name: "Zoom in" }).click();
     await page.waitForTimeout(1000);
     const rate = Number(await page.evaluate(pan));

@@ -12,12 +12,12 @@ export interface PageServer {
   close(): Promise<void>;
 }
 
-/** How often the store is compared with what it was, for pages that follow it. */
+/** How often to check the store for changes, for pages that follow it. */
 const comparisonMs = 700;
 
 /**
- * Serves the page and the store on the loopback interface. It answers only requests that name it as their host, so that
- * no page from elsewhere can read results through a name that leads here. Port 0 means a free one. Throws the error of
+ * Serves the page and the store on the loopback interface. It answers only requests that name it as their host, so
+ * another site cannot read results through a name that resolves here. Port 0 picks a free port. Throws the error from
  * `listen` if the port is taken.
  */
 export async function servePage(
@@ -143,7 +143,7 @@ function sendFile(path: string, request: IncomingMessage, response: ServerRespon
     response.end();
     return;
   }
-  // The file may grow meanwhile. What was promised is what is sent.
+  // The file may grow meanwhile. Send only the promised length.
   const stream = createReadStream("", { fd: descriptor, start, end: size - 1, highWaterMark: 1 << 20 });
   stream.on("error", () => response.destroy());
   response.on("close", () => stream.destroy());

@@ -40,7 +40,7 @@ test("writes the page and the files of every entry, and can write them again", (
   expect(existsSync(join(site, "store/register/1/link"))).toBe(false);
 });
 
-test("never writes into the results, nor among other files", () => {
+test("never writes into the results or into a folder with other files", () => {
   expect(() => write(join(store, "site"))).toThrow("lies within the results");
   expect(() => write(store)).toThrow("lies within the results");
   expect(() => write(folder)).toThrow("holds other files");

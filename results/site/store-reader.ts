@@ -7,7 +7,7 @@ import type { IsAlive } from "./night-entry.ts";
 /** The greatest number of files in a listing. */
 const filesMax = 20_000;
 
-/** Reads a results folder for the page. Ids and paths come from outside: nothing beyond the folder is ever read. */
+/** Reads a results folder for the page. Ids and paths come from outside: nothing outside the folder is ever read. */
 export class StoreReader {
   readonly root: string;
   /** The version that the page names. */
@@ -67,7 +67,7 @@ export class StoreReader {
     return JSON.stringify(this.listing(id) ?? null);
   }
 
-  /** Follows links, and refuses what is outside then. */
+  /** Follows links, and refuses any target outside the store. */
   #within(path: string): string | undefined {
     if (path === "" || path.includes("\0") || path.split("/").some((part) => /^\.{0,2}$/.test(part)))
       return undefined;
@@ -84,7 +84,7 @@ export class StoreReader {
     const stamp = stampOfEntry(directory);
     if (stamp === undefined) return undefined;
     const known = this.#known.get(id);
-    // Whether something is going on can change without a change of these files.
+    // Whether an entry is running can change even if these files do not.
     const isFinal = known !== undefined && !["going on", "killed"].includes(known.entry.state);
     if (isFinal && known.stamp === stamp) return known.entry;
     const entry = describeEntry(directory, id, this.#isAlive);

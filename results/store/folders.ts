@@ -7,7 +7,7 @@ export function stampOf(iso: string): string {
   return iso.replace(/\.\d+Z$/, "Z").replaceAll(/[-:]/g, "");
 }
 
-/** Creates a folder with this name, or with a number appended if it exists already. */
+/** Creates a folder with this name, or with a number appended if it already exists. */
 export function makeNew(folder: string, name: string): string {
   for (let attempt = 1; attempt <= 1000; attempt++) {
     const path = join(folder, attempt === 1 ? name : `${name}-${attempt}`);
@@ -21,7 +21,7 @@ export function makeNew(folder: string, name: string): string {
   throw new Error(`a thousand runs named ${name}`);
 }
 
-/** Replaces a link by renaming. So two runs that end at the same time leave one valid link. */
+/** Replaces a link by renaming, so two runs that end at the same time leave one valid link. */
 export function pointTo(link: string, target: string): void {
   const draft = `${link}.${process.pid}.tmp`;
   try {

@@ -5,7 +5,7 @@ import { outcomeSchema, verdictSchema } from "../schemas/verdict.ts";
 import { runEvidenceSchema, type RunEvidence } from "./run-evidence.ts";
 
 /**
- * How far a run came. "running" and "checking" remain if the run was killed. "interrupted" means that its user ended
+ * How far a run got. "running" and "checking" remain if the run was killed. "interrupted" means that its user ended
  * it early. "failed" means that the cluster failed.
  */
 export type RunStatus = "running" | "checking" | "complete" | "interrupted" | "failed";
@@ -23,12 +23,12 @@ export interface Manifest {
     readonly kind: string;
     readonly version: string;
     readonly servers: readonly string[];
-    /** The servers with a vote; absent in older runs. */
+    /** The voting servers; absent in older runs. */
     readonly voters?: readonly string[] | undefined;
     /** The seeded defect of an embedded ensemble. */
     readonly defect: string | null;
   };
-  /** Everything besides the seed that determines the run. Together they can repeat it. */
+  /** Everything besides the seed that determines the run. Together they reproduce it. */
   readonly parameters: { readonly [name: string]: Json };
   /** The history's time 0 on the clock of the servers' logs, in ms; absent if unknown. */
   readonly logsZeroMs?: number;
@@ -47,7 +47,7 @@ export interface Manifest {
   /** ISO 8601. */
   readonly startedAt: string;
   readonly endedAt: string | null;
-  /** The process that writes the run, for those who ask whether it still exists. Absent in older runs. */
+  /** The process that writes the run, so that readers can check whether it is still alive. Absent in older runs. */
   readonly writer?: Json;
   readonly status: RunStatus;
   readonly error: string | null;

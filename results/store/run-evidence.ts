@@ -1,12 +1,12 @@
 import { z } from "zod";
 
 /**
- * How learners were synchronized with their leaders: they got what they lacked, dropped what was too much, or got
+ * How learners were synchronized with their leaders: they got what they lacked, dropped what the leader lacked, or got
  * everything.
  */
 export type SynchronizationCounts = { readonly [kind in "DIFF" | "TRUNC" | "SNAP"]: number };
 
-/** A time in which clients wrote and no write was acknowledged, in ms of the run's time. */
+/** A period in which clients wrote and no write was acknowledged, in ms of the run's time. */
 export interface WriteGap {
   readonly ms: number;
   readonly fromMs: number;
@@ -23,7 +23,10 @@ export interface RunEvidence {
   /** The number of leaders that lost their quorum while their process was running. */
   readonly deposedLeaders: number | null;
   readonly synchronizations: SynchronizationCounts | null;
-  /** True if the clients were programs. Their connections and sessions are not seen, so the next three figures say nothing. */
+  /**
+   * True if the clients were programs. Their connections and sessions are invisible, so the next three figures are
+   * meaningless.
+   */
   readonly hasPrograms?: true;
   /** Connections that clients lost without closing them. */
   readonly disconnections: number;

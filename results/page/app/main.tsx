@@ -32,7 +32,7 @@ function Page(): ComponentChild {
             <a href={hrefOf("")}>Go to the list of results.</a>
           </Problem>
         ) : (
-          // Each address begins with a new view, so that nothing of the last one stays.
+          // Each address gets a new view, so that no state remains from the previous one.
           <Guarded key={`${view}/${path}`}>
             <View path={path} parameters={route.parameters} />
           </Guarded>
@@ -42,7 +42,7 @@ function Page(): ComponentChild {
   );
 }
 
-/** Says when the server is gone. The page connects again by itself. */
+/** Says when the server is gone. The page reconnects automatically. */
 function Connection(): ComponentChild {
   const [isLost, setLost] = useState(false);
   useEffect(() => store.followConnection(setLost), []);
@@ -51,7 +51,7 @@ function Connection(): ComponentChild {
   ) : null;
 }
 
-/** Shows an error of a view in its place, and the rest of the page continues to work. */
+/** Shows a view's error in place of the view, so that the rest of the page keeps working. */
 function Guarded({ children }: { readonly children: ComponentChild }): ComponentChild {
   const [error, again] = useErrorBoundary();
   if (error === undefined) return children;

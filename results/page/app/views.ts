@@ -5,7 +5,7 @@ import { Night } from "../night/index.tsx";
 import { Run } from "../run/index.tsx";
 import { Runs } from "../runs/index.tsx";
 
-/** The views by the first segment of the address. The kinds of entries have views of the same name. */
+/** The views by the first segment of the address. Each kind of entry has a view with the same name. */
 export const views: { readonly [name: string]: View } = {
   "": Runs,
   run: Run,

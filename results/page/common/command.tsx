@@ -14,7 +14,7 @@ export function CommandLine({ command }: { readonly command: string }): Componen
   );
 }
 
-/** Copies a text, which is made when it is needed. */
+/** Copies text that is generated on demand. */
 export function CopyButton({
   text,
   children,

@@ -1,15 +1,15 @@
 import type { Outcome, Verdict } from "../../../checkers/verdict.ts";
 
 /**
- * The contract between the page and what holds the results. There are three holders: `zabcheck serve`, a folder of files
- * on any web server (`zabcheck serve --static`), and one self-contained HTML file with the data of one entry inside. Views
- * get their data from here only, so that each works in all three.
+ * The contract between the page and the source of the results. There are three sources: `zabcheck serve`, a folder of
+ * files on any web server (`zabcheck serve --static`), and one self-contained HTML file with the data of one entry
+ * inside. Views get their data only from here, so each view works with all three.
  */
 
 export type EntryKind = "run" | "exploration" | "night";
 
 /**
- * What is known of an entry's end.
+ * Whether and how an entry ended.
  * - `going on`: a process is writing it.
  * - `ended`: it was judged.
  * - `killed`: its process is gone and left it unfinished.
@@ -46,7 +46,7 @@ export interface StoreIndex {
   readonly entries: readonly Entry[];
 }
 
-/** `listing/<id>.json`: an entry and every file that it left. */
+/** `listing/<id>.json`: an entry and every file that it wrote. */
 export interface Listing {
   readonly entry: Entry;
   readonly files: readonly StoredFile[];
@@ -99,7 +99,7 @@ export function nightsBefore({ entries }: StoreIndex, { id, startedAt }: Entry):
     .slice(0, nightsMax);
 }
 
-/** A path with every segment encoded, so that names with "#", "?" or "%" arrive as they are. */
+/** A path with every segment encoded, so that names with "#", "?" or "%" arrive unchanged. */
 export function encodePath(path: string): string {
   return path.split("/").map(encodeURIComponent).join("/");
 }

@@ -7,7 +7,7 @@ import { Show, useLoaded } from "./loading.tsx";
 import { store } from "./store.ts";
 import { Data } from "./text.tsx";
 
-/** A mark for each outcome, so that nobody needs to see colours. */
+/** A mark for each outcome, so that the page does not rely on colour. */
 export const outcomeMarks: { readonly [outcome in Outcome]: string } = {
   holds: "✓",
   violated: "✕",
@@ -33,7 +33,7 @@ const stateWords: { readonly [state in EntryState]: string } = {
   unreadable: "cannot be read",
 };
 
-/** The outcome of an entry, or how far it came if there is none. */
+/** The outcome of an entry, or how far it got if there is none. */
 export function EntryBadge({ entry }: { readonly entry: Entry }): ComponentChild {
   if (entry.outcome !== null && entry.state !== "going on") return <Badge outcome={entry.outcome} />;
   return <span class={`badge plain ${entry.state.replace(" ", "-")}`}>{stateWords[entry.state]}</span>;
@@ -97,7 +97,7 @@ export function EntryLink({
   return <a href={store.hrefOf(entry, parameters)}>{children}</a>;
 }
 
-/** Links to every file that an entry left. */
+/** Links to every file of an entry. */
 export function Files({ listing }: { readonly listing: Listing }): ComponentChild {
   return (
     <section id="files">

@@ -4,8 +4,8 @@ import { HistoryDecoder } from "../../../model/history-lines.ts";
 import { store } from "./store.ts";
 
 /**
- * Reads a history that may still grow, from its beginning. `take` gets each event once, in order, and `failed` the reason
- * if it cannot be read. Returns a function that ends it.
+ * Reads a history that may still be growing, from its beginning. `take` gets each event once, in order. `failed` gets the
+ * reason if the history cannot be read. Returns a function that stops reading.
  */
 export function followHistory(
   id: string,
@@ -42,7 +42,7 @@ export function followHistory(
   };
 }
 
-/** What `add` makes of the events so far, while the history grows. `begin` makes the state without any event. */
+/** Folds the events with `add` as the history grows. `begin` creates the initial state. */
 export function useHistory<T>(
   id: string,
   begin: () => T,

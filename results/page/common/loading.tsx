@@ -10,8 +10,8 @@ export type Loaded<T> =
   | { readonly state: "failed"; readonly error: unknown };
 
 /**
- * Loads something once, and again when one of `inputs` changes. With `follow`, also when this entry (or, for "", the
- * index) changes in the store. The old value stays until the new one is there, and also if an update fails.
+ * Loads something once, and again when one of `inputs` changes. With `follow`, it also reloads when that entry (or the
+ * index, for "") changes in the store. The old value stays until the new one arrives, even if an update fails.
  */
 export function useLoaded<T>(load: () => Promise<T>, inputs: readonly unknown[], follow?: string): Loaded<T> {
   const [loaded, setLoaded] = useState<Loaded<T>>({ state: "loading" });
@@ -37,14 +37,14 @@ export function useLoaded<T>(load: () => Promise<T>, inputs: readonly unknown[],
   return loaded;
 }
 
-/** Shows what was loaded, or that it is being loaded, or why it cannot be. */
+/** Shows the loaded value, a loading message, or the reason why loading failed. */
 export function Show<T>({
   loaded,
   what,
   children,
 }: {
   readonly loaded: Loaded<T>;
-  /** "the history", for the texts meanwhile. */
+  /** "the history", for the loading and error messages. */
   readonly what: string;
   readonly children: (value: T) => ComponentChild;
 }): ComponentChild {

@@ -1,7 +1,7 @@
 import { useEffect, useState } from "preact/hooks";
 import { encodePath, type Entry } from "./data.ts";
 
-/** Where the reader is: `#/<view>/<path>?<parameters>`. A link to it shows the same. */
+/** Where the reader is: `#/<view>/<path>?<parameters>`. A link to it shows the same view. */
 export interface Address {
   /** The first segment; "" for the list of everything. */
   readonly view: string;
@@ -50,8 +50,8 @@ export function useRoute(): Address {
 }
 
 /**
- * Changes parameters of the address, so that a link shares what is seen. Undefined removes one. By default the browser's
- * "back" skips the change; `asNewPage` makes it return to the state before.
+ * Changes parameters of the address, so that a link shares the current view. Undefined removes a parameter. By default
+ * the browser's back button skips the change; with `asNewPage` it returns to the previous state.
  */
 export function setParameters(
   change: { readonly [name: string]: string | number | undefined },
@@ -72,7 +72,7 @@ export function setParameters(
   dispatchEvent(new HashChangeEvent("hashchange"));
 }
 
-/** A segment with a damaged encoding stays as it is. */
+/** A segment with a invalid encoding stays as it is. */
 function decode(segment: string): string {
   try {
     return decodeURIComponent(segment);

@@ -9,9 +9,9 @@ import {
 } from "./data.ts";
 import { hrefOfEntry } from "./route.ts";
 
-/** Access to the results, whatever holds them (see `data.ts`). */
+/** Access to the results, from any source (see `data.ts`). */
 export interface Store {
-  /** How the page came here. Only `served` results can change while the page is open. */
+  /** How the page was loaded. Only `served` results can change while the page is open. */
   readonly kind: "served" | "files" | "inlined";
   /** The entry that a self-contained file is about. */
   readonly own?: Entry | undefined;
@@ -23,9 +23,9 @@ export interface Store {
    * the listing.
    */
   url(id: string, path: string): Promise<string>;
-  /** The address of a file, for links. What a self-contained file does not contain lies beside it. */
+  /** The address of a file, for links. Files that a self-contained file does not contain are next to it. */
   link(id: string, path: string): Promise<string>;
-  /** The address of an entry: its view with these parameters, or its report beside a self-contained file. */
+  /** The address of an entry: its view with these parameters, or its report next to a self-contained file. */
   hrefOf: typeof hrefOfEntry;
   /** The whole file as text. Invalid UTF-8 becomes "\ufffd". Rejects with a readable message if it cannot be read. */
   text(id: string, path: string): Promise<string>;
@@ -33,7 +33,7 @@ export interface Store {
   json<T>(id: string, path: string): Promise<T>;
   /** The bytes from this position to the current end. For files that still grow. */
   tail(id: string, path: string, from: number): Promise<Uint8Array<ArrayBuffer>>;
-  /** Calls back when an entry's files have changed, or the index for "". Returns a function that ends this. */
+  /** Calls back when an entry's files have changed, or the index for "". Returns a function that unsubscribes. */
   follow(id: string, changed: () => void): () => void;
   /** Calls back with true when the server no longer answers, and with false when it does again. */
   followConnection(changed: (isLost: boolean) => void): () => void;
@@ -101,7 +101,7 @@ function remoteStore(isServed: boolean): Store {
     listing: async (id) => (await get(addresses.listing(id), id, fresh)).json() as Promise<Listing>,
     url: async (id, path) => new URL(addresses.file(id, path), document.baseURI).href,
     async tail(id, path, from) {
-      // The last known byte comes along, because a range without any byte is an error.
+      // Request the last known byte too, because an empty range is an error.
       const known = Math.max(0, from - 1);
       const headers = { range: `bytes=${known}-` };
       const answer = await get(addresses.file(id, path), path, { ...fresh, headers });
@@ -117,8 +117,8 @@ const connectionFollowers = new Set<(isLost: boolean) => void>();
 let changes: EventSource | undefined;
 
 /**
- * One connection serves all followers. The browser connects again after the server was restarted; everything may have
- * changed by then.
+ * One connection serves all subscribers. The browser reconnects after a server restart, and everything may have changed
+ * by then.
  */
 function followServer(id: string, changed: () => void): () => void {
   const same = followers.get(id) ?? new Set();
@@ -203,7 +203,7 @@ function inlinedStore({ index, listings, files }: Inlined): Store {
   });
 }
 
-/** The way from a folder to a file: "../b/report.html" from "runs/a" to "runs/b/report.html". */
+/** The relative path from a folder to a file: "../b/report.html" from "runs/a" to "runs/b/report.html". */
 function pathBetween(folder: string, file: string): string {
   const [from, to] = [folder.split("/"), file.split("/")];
   let shared = 0;

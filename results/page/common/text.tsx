@@ -4,8 +4,8 @@ import { useState } from "preact/hooks";
 const charactersMax = 300;
 
 /**
- * Text from a history, a server or a path. Nobody knows what is in it: characters that cannot be seen or that change the
- * direction of writing are shown by their number, and a long text is folded.
+ * Untrusted text from a history, a server or a path. Invisible characters and those that change the writing direction are
+ * shown as code points, and long text is folded.
  */
 export function Data({
   text,
@@ -29,7 +29,7 @@ export function Data({
   );
 }
 
-/** Replaces control characters, marks of direction and other invisible characters by their numbers: "<U+202E>". */
+/** Replaces control characters, direction marks and other invisible characters with their code points: "<U+202E>". */
 export function visible(text: string): string {
   return text.replaceAll(/[\p{Cc}\p{Cf}\p{Co}\p{Cs}\u2028\u2029]/gu, (character) =>
     character === "\n" || character === "\t"

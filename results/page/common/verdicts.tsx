@@ -8,12 +8,12 @@ import { setParameters } from "./route.ts";
 import { Data } from "./text.tsx";
 import { Messages } from "./messages.tsx";
 
-/** So many undecided properties are told in one line, if they have the same reason. */
+/** At least this many undecided properties with the same reason are shown in one line. */
 const alikeMin = 3;
 
 /**
- * The verdicts of a run or an exploration. Violations with the same cause are below it, and properties that nothing has
- * tested are in one line at the end.
+ * The verdicts of a run or an exploration. Violations with the same cause appear below that cause, and untested
+ * properties share one line at the end.
  */
 export function VerdictSection({ verdicts }: { readonly verdicts: readonly Verdict[] }): ComponentChild {
   const told = verdicts.filter(({ vacuous, verdict }) => vacuous !== true || verdict !== "holds");

@@ -1,13 +1,13 @@
 import { showCall } from "../../../checkers/exploration/index.ts";
 import type { ShownPath } from "./path.ts";
 
-/** A row of two paths side by side: the number of the step in each, or null where one has none. */
+/** A row of two paths side by side: the number of the step in each, or null if a path has none. */
 export interface AlignedRow {
   readonly left: number | null;
   readonly right: number | null;
 }
 
-/** Steps of more than this many paths' product are not aligned, only put side by side. */
+/** If the product of the paths' lengths exceeds this, the steps are put side by side without aligning them. */
 const pairsMax = 4_000_000;
 
 /**

@@ -9,7 +9,7 @@ import { Diagram, headHeight, rowHeight } from "./diagram.tsx";
 import { entriesOf, explainedAt, stateAt, wordsAt, type DiagramRow, type ShownPath } from "./path.ts";
 import "./compare.css";
 
-/** Two paths side by side. Steps that agree are level with each other. */
+/** Two paths side by side. Steps that agree share a row. */
 export function Compare({
   left,
   right,

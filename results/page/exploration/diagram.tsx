@@ -23,7 +23,7 @@ export function Diagram({
   readonly shown: ShownPath;
   readonly rows: readonly DiagramRow[];
   readonly step: number;
-  /** The room that there is, in pixels. */
+  /** The available space, in pixels. */
   readonly width: number;
   readonly choose: (step: number) => void;
 }): ComponentChild {
@@ -144,7 +144,10 @@ function cross(x: number, y: number, size: number): string {
   return `M${x - size} ${y - size} L${x + size} ${y + size} M${x + size} ${y - size} L${x - size} ${y + size}`;
 }
 
-/** A line between two lanes with a gap and two slashes. The gap is beside the first lane, so it never lies on a third. */
+/**
+ * A line between two lanes with a gap and two slashes. The gap is beside the first lane, so it never falls on a third
+ * lane.
+ */
 function brokenLink(x1: number, x2: number, y: number): string {
   const side = Math.sign(x2 - x1);
   const [near, far] = [x1 + 14 * side, x1 + 22 * side];

@@ -133,7 +133,7 @@ test("a path is saved as a picture, a text and a test, also from a file on the d
   });
 });
 
-test("two counterexamples stand side by side, and steps that agree are level", async () => {
+test("two counterexamples appear side by side, and matching steps share a row", async () => {
   const other = encodeURIComponent(halfQuorum);
   await served({ hash: `#/exploration/${halfQuorum}?with=${other}&row=3` }, async ({ page, text, go }) => {
     await text("12 steps agree.");

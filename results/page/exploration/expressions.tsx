@@ -14,8 +14,8 @@ import { Data } from "../common/text.tsx";
 import type { ShownPath } from "./path.ts";
 
 /**
- * An expression of the reader's own, evaluated in every state. The address contains it, so it may come from anybody:
- * `evaluate` reaches nothing but the state.
+ * An expression that the reader entered, evaluated in every state. It is part of the address, so it is untrusted:
+ * `evaluate` can access only the state.
  */
 export function Expression({
   shown,
@@ -54,7 +54,7 @@ export function Expression({
       {values.length === 0 ? null : (
         <ol start={0}>
           {values.map((value, at) =>
-            // Only where it changes.
+            // Show the value only when it changes.
             at > 0 && value === values[at - 1] ? null : (
               <li key={at} class={isCurrent(values, at, step) ? "now" : ""}>
                 <button type="button" onClick={() => choose(at)}>
@@ -110,7 +110,7 @@ function identitiesIn(values: readonly EncodedValue[]): Set<string> {
   return names;
 }
 
-/** "now.role[s1]": something that this model has. */
+/** "now.role[s1]": an example that is valid for this model. */
 function exampleFor({ path, spaceTime }: ShownPath): string {
   const [lane] = spaceTime.lanes;
   const entry = path.steps

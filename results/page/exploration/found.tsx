@@ -82,7 +82,7 @@ function Story({
   );
 }
 
-/** What else is possible in a state. A step leads to the same path by hand. */
+/** The other steps that are possible in a state. Each links to the same path in the manual explorer. */
 function Instead({ walk, at }: { readonly walk: ChosenPath; readonly at: number }): ComponentChild {
   const walked = useLoaded(() => askModel("walk", walk, at), [JSON.stringify(walk), at]);
   return (

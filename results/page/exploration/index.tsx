@@ -75,7 +75,7 @@ function pathIn({ result, spaceTime, words = [], details }: KeptExploration): Sh
   return { path, spaceTime, words, ...(details === undefined ? {} : { details }) };
 }
 
-/** The counterexamples: one of them to walk along, or two side by side. */
+/** The counterexamples: one of them to step through, or two side by side. */
 function Paths({
   id,
   exploration,
@@ -139,7 +139,7 @@ function Paths({
   );
 }
 
-/** Chooses what is put beside the counterexample. */
+/** Chooses what to show next to the counterexample. */
 function CompareChoice({
   id,
   own,

@@ -11,7 +11,7 @@ import { Properties } from "./properties.tsx";
 import { Changes, StateTable, unchangedVariables, VariableChoice } from "./state.tsx";
 import "./path-view.css";
 
-/** The step that an address names; the last one by default, because what went wrong is there. */
+/** The step that an address names; the last one by default, because that is where things went wrong. */
 export function stepOf(shown: ShownPath, parameters: URLSearchParams): number {
   const last = shown.path.steps.length;
   const given = Number(parameters.get("step") ?? last);
@@ -19,7 +19,7 @@ export function stepOf(shown: ShownPath, parameters: URLSearchParams): number {
 }
 
 /**
- * A path to walk along: its steps in words, its diagram, and the state after the chosen step. `more` adds something below
+ * A path to step through: its steps in words, its diagram, and the state after the chosen step. `more` adds something below
  * the diagram.
  */
 export function PathView({
@@ -126,7 +126,7 @@ function StepText({ shown, step }: { readonly shown: ShownPath; readonly step: n
   return <Data text={wordsAt(shown, step)} max={1000} />;
 }
 
-/** Why a step was possible, and where to read on. */
+/** Why a step was possible, and where to read more. */
 function Conditions({ detail: { guards, sources } }: { readonly detail: StepDetail }): ComponentChild {
   return (
     <>

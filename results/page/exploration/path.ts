@@ -8,12 +8,12 @@ import {
   type EncodedValue,
 } from "../../../checkers/exploration/index.ts";
 
-/** A path to draw. An exploration that an older zabcheck has stored has no details. */
+/** A path to draw. An exploration stored by an older zabcheck has no details. */
 export type ShownPath = Omit<DescribedPath, "details"> & Partial<Pick<DescribedPath, "details">>;
 
 /**
- * A row of the diagram: the state after a step (0 is the initial state), a remark between steps, or nothing where another
- * path that is beside this one has a step.
+ * A row of the diagram: the state after a step (0 is the initial state), a remark between steps, or a gap where the path
+ * next to this one has a step.
  */
 export type DiagramRow =
   | { readonly step: number }

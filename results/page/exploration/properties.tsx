@@ -11,7 +11,7 @@ const marks = {
   witness: { true: ["●", "seen"], false: ["○", "not seen"] },
 } as const;
 
-/** What each property says of the state after a step. The path's own property and the broken ones come first. */
+/** What each property says about the state after a step. The path's own property and the broken ones come first. */
 export function Properties({
   shown,
   step,

@@ -7,7 +7,7 @@ import { Diagram, headHeight, rowHeight } from "./diagram.tsx";
 import { rowsOf, wordsAt, type ShownPath } from "./path.ts";
 import { testOf } from "./test-skeleton.ts";
 
-/** Buttons that save a path as a picture, a text, a trace or a test. `name` begins the names of the files. */
+/** Buttons that save a path as a picture, a text, a trace or a test. `name` is the prefix of the file names. */
 export function Save({
   shown,
   name,

@@ -37,7 +37,7 @@ export function Changes({
   );
 }
 
-/** The whole state after a step. A column for each actor, and what belongs to nobody below. */
+/** The whole state after a step: a column for each actor, with the variables that belong to no actor below. */
 export function StateTable({
   shown: { path, spaceTime },
   step,

@@ -6,7 +6,7 @@ import type { Offered, ChosenPath } from "./walk.ts";
 /** Further parameters of the address, such as the hidden variables. */
 export type WalkParameters = { readonly [name: string]: string | number | undefined };
 
-/** A path by hand is its address: `#/explore/zab?variant=half-quorum&p.servers=4&steps=UpdateLeader(s1)`. */
+/** The address holds the whole path: `#/explore/zab?variant=half-quorum&p.servers=4&steps=UpdateLeader(s1)`. */
 export function hrefOfWalk(
   { model, variant, parameters, initial, steps }: ChosenPath,
   more: WalkParameters = {},
@@ -21,7 +21,7 @@ export function hrefOfWalk(
   });
 }
 
-/** The path that an address names. What it leaves out has the default of the model. */
+/** The path that an address names. Omitted parameters get the model's defaults. */
 export function walkOf(model: string, address: URLSearchParams): ChosenPath {
   const parameters: { [name: string]: Parameters[string] } = {};
   for (const [name, value] of address) if (name.startsWith("p.")) parameters[name.slice(2)] = value;

@@ -53,7 +53,7 @@ function ByHand({
   const given = parameters.get("step");
   const at = given === null ? walk.steps.length : Number(given);
   const walked = useLoaded(() => askModel("walk", walk, at), [JSON.stringify(walk), at]);
-  // What the reader chose to see stays when the path changes.
+  // The reader's display settings persist when the path changes.
   const more = { hide: parameters.get("hide") ?? undefined, watch: parameters.get("watch") ?? undefined };
   return (
     <section id="path">
@@ -87,7 +87,7 @@ function ByHand({
 
 type More = { readonly [name: string]: string | undefined };
 
-/** Takes back steps, continues at random, and looks for a state that shows something. */
+/** Undoes steps, continues at random, and looks for a state that shows something. */
 function PathTools({
   walk,
   walked: { described, initials },

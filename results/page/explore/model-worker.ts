@@ -1,7 +1,7 @@
 import { InputError } from "../../../model/index.ts";
 import { offered, seek, walk, wander } from "./walk.ts";
 
-/** Runs models beside the page, so that the page answers meanwhile. */
+/** Runs models in a worker, so that the page stays responsive. */
 const calls = { offered, walk, wander, seek };
 
 export type Calls = typeof calls;

@@ -60,7 +60,7 @@ export interface Walked {
   readonly trace: Trace;
 }
 
-/** How many states are searched for one that somebody wants to see. */
+/** How many states to search for the one that the user wants to see. */
 const soughtStatesMax = 150_000;
 
 /** Walks along a path. Throws InputError if there is no such model. */
@@ -79,7 +79,7 @@ export function walk(chosen: ChosenPath, at: number): Walked {
   };
 }
 
-/** A path and a random one from its end. */
+/** A path, extended by a random walk. */
 export function wander(chosen: ChosenPath, seed: number, length: number): readonly string[] {
   const model = modelOf(chosen);
   const { initial, steps } = follow(model, chosen);
@@ -90,8 +90,8 @@ export function wander(chosen: ChosenPath, seed: number, length: number): readon
 }
 
 /**
- * A path and a shortest one from its end to a state that a witness describes, that reaches a goal, or that breaks a
- * property. Undefined if the first states show none.
+ * A path, extended by the shortest way to a state that matches a witness, reaches a goal or breaks a property. Undefined
+ * if none of the states searched does.
  */
 export function seek(chosen: ChosenPath, property: string): readonly string[] | undefined {
   const model = modelOf(chosen);
@@ -135,7 +135,7 @@ function modelOf({ model: name, variant, parameters }: ChosenModel): Model<unkno
   return buildModel(definition, { parameters: typed, ...(variant === undefined ? {} : { variant }) });
 }
 
-/** An address contains only texts. */
+/** An address contains only strings. */
 function typedParameters({ parameters: declared }: ModelDefinition, given: Parameters): Parameters {
   const typed = (name: string, value: Parameters[string]): Parameters[string] => {
     const kind = declared[name]?.kind;
@@ -144,7 +144,7 @@ function typedParameters({ parameters: declared }: ModelDefinition, given: Param
   return Object.fromEntries(Object.entries(given).map(([name, value]) => [name, typed(name, value)]));
 }
 
-/** What somebody can choose among: the models with their parameters and seeded defects. */
+/** The choices: the models with their parameters and seeded defects. */
 export interface Offered {
   readonly name: string;
   readonly summary: string;
@@ -186,7 +186,7 @@ function follow(
   return { initial, steps };
 }
 
-/** Each step that is possible in a state. Two parameter lists with one text lead to one state. */
+/** Each step that is possible in a state. Two parameter lists with the same text lead to the same state. */
 function nextSteps(model: Model<unknown>, state: unknown): readonly PathStep[] {
   const actions = new Map(model.actions.map((action) => [action.name, action]));
   const steps = successors(model, state).map(({ action, parameters, state }) => ({
@@ -211,7 +211,7 @@ function describeNext(model: Model<unknown>, before: unknown, step: PathStep): N
   };
 }
 
-/** The properties that hold before a step and are false after it or of it. */
+/** The properties that hold before a step and are false after it, or that the step itself breaks. */
 function brokenBy(
   model: Model<unknown>,
   before: unknown,

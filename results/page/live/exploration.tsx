@@ -5,7 +5,7 @@ import { Show, useLoaded } from "../common/loading.tsx";
 import { store } from "../common/store.ts";
 import "./live.css";
 
-/** An exploration without a result: how far it came. It is followed while it is going on. */
+/** The progress of an exploration that has no result. It updates while the exploration runs. */
 export function LiveExploration({ id }: { readonly id: string }): ComponentChild {
   const lines = useLoaded(async () => linesOf(await store.text(id, "progress.jsonl")), [id], id);
   return (

@@ -9,7 +9,7 @@ import { manifestFor } from "../testing/store.ts";
 
 const { store, served, test } = pageTests();
 
-test("follows a run from its begin to its verdict, from the list on", async () => {
+test("follows a run from its start to its verdict, beginning at the list", async () => {
   await served({}, async ({ page, text }) => {
     await text("holds no results yet");
     const run = RunDirectory.create(
@@ -77,7 +77,7 @@ test("the page stays open and continues after zabcheck serve was restarted", asy
       expect(await text("zabcheck serve does not answer")).toContain("1 operations in");
     });
     await text("2 operations in 1.0 s");
-    // What is going on is followed again.
+    // The page follows running entries again.
     write(2_000_000_000);
     expect(await text("3 operations in 2.0 s")).not.toContain("does not answer");
     recorder.close();

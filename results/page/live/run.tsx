@@ -6,7 +6,7 @@ import { Data } from "../common/text.tsx";
 import "./live.css";
 import { ProgressCounter, type RunSoFar, type Second } from "./progress.ts";
 
-/** A run that is going on: what it has done so far, as its history grows. */
+/** A run in progress: what it has done so far, as its history grows. */
 export function LiveRun({ id }: { readonly id: string }): ComponentChild {
   const { state, error } = useHistory(
     id,
@@ -37,7 +37,7 @@ export function LiveRun({ id }: { readonly id: string }): ComponentChild {
 const secondsShown = 120;
 const height = 80;
 
-/** A bar for each of the last seconds: answers, and those without success on top. */
+/** A bar for each of the last seconds: answers, with the unsuccessful ones on top. */
 function Rate({ progress: { perSecond } }: { readonly progress: RunSoFar }): ComponentChild {
   const shown = perSecond.slice(-secondsShown);
   const sum = ({ ok, fail, info }: Second): number => ok + fail + info;

@@ -37,7 +37,7 @@ interface DetailsProps {
 }
 
 function Loaded(props: DetailsProps): ComponentChild {
-  // The listing is another one whenever the night has changed.
+  // The listing is a new object whenever the night changes.
   const loaded = useLoaded(() => loadNight(props.listing), [props.listing]);
   return (
     <Show loaded={loaded} what="the night">

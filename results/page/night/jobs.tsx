@@ -6,7 +6,7 @@ import { count } from "../common/format.ts";
 import { Data } from "../common/text.tsx";
 import type { ShownJob } from "./night.ts";
 
-/** A line for each job: what is running first, then the worst. */
+/** A line for each job: running jobs first, then the worst. */
 export function Jobs({
   jobs,
   listing,

@@ -15,7 +15,7 @@ const titles: { readonly [kind in Matrix["kind"]]: string } = {
   exhibit: "The museum's exhibits",
 };
 
-/** The night at one glance: every release with every workload and its faults. */
+/** The night at a glance: every release with every workload and its faults. */
 export function Matrices({
   night: { jobs, earlier },
   listing,
@@ -144,7 +144,7 @@ function History({ history }: { readonly history: Cell["history"] }): ComponentC
   );
 }
 
-/** The jobs of a cell, and what became of it in each night before. */
+/** The jobs of a cell, and its outcome in each earlier night. */
 function CellDetails({ cell, listing }: { readonly cell: Cell; readonly listing: Listing }): ComponentChild {
   const { name, faults, where } = cell.subject;
   return (

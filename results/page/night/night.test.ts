@@ -7,7 +7,7 @@ import { pageTests } from "../testing/index.ts";
 
 const { store, served, inlined, test } = pageTests();
 
-/** A picture for the README shows no attack. */
+/** A picture for the README must not show hostile text. */
 const hostile =
   process.env["ZABCHECK_PICTURES"] === undefined
     ? `</script><script>document.title = "owned"</script>\u202Egnp`
@@ -78,7 +78,7 @@ test("a night shows its matrix, what broke, what is new, and each cell's history
   });
 });
 
-test("a night is followed while it is going on, and after its command was ended", async () => {
+test("a night is followed while it runs, and after its command was stopped", async () => {
   const night = beginNight(store, "2026-02-01T22:00:00.000Z");
   const [first, second] = night.plan.jobs;
   const at = new Date().toISOString();

@@ -72,7 +72,7 @@ function RunFacts({
   );
 }
 
-/** What was judged from several runs has no operations of its own. */
+/** An entry judged from several runs has no operations of its own. */
 function leadOf(manifest: Manifest): string {
   if (manifest.parameters["runs"] !== undefined) return "The verdicts are about the runs below.";
   return manifest.outcome === null ? "" : boundsOf(manifest);

@@ -148,8 +148,8 @@ function filterOf(parameters: URLSearchParams): Filter {
 const settledMs = 350;
 
 /**
- * The time window of a run. It begins at the moment that the address names, or else at the chosen operation, or else at the
- * violation. It follows the address when a link changes that, and the address follows the reader's movements.
+ * The time window of a run. It starts at the moment in the address, or else at the chosen operation, or else at the
+ * violation. It follows the address when a link changes it, and the address follows the reader's movements.
  */
 function useTimeWindow(
   history: History,

@@ -73,7 +73,7 @@ async function parameters(page: Page): Promise<URLSearchParams> {
   return new URLSearchParams(((await page.evaluate("location.hash")) as string).split("?")[1]);
 }
 
-/** Clicks at a share of the canvas with the operations. */
+/** Clicks the operations canvas; x and y are fractions of its size. */
 async function clickOperations(page: Page, x: number, y: number): Promise<void> {
   const canvas = page.locator("#timeline .rows canvas");
   const box = (await canvas.boundingBox())!;
@@ -145,7 +145,7 @@ test("the timeline moves by hand, by keyboard and by its buttons, also on a smal
   });
 });
 
-test("what is seen can be saved for Perfetto and for ShiViz, also from a file on the disk", async () => {
+test("the visible part can be saved for Perfetto and for ShiViz, also from a file on the disk", async () => {
   await inlined(id, { hash: `#/run/${id}?from=1&to=2` }, async ({ page, text }) => {
     await text("1.00 s to 2.00 s");
     const saving = page.waitForEvent("download");

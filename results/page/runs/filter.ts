@@ -3,7 +3,7 @@ import type { Entry } from "../common/data.ts";
 /** What the reader wants to see. "" means everything. */
 export interface Wish {
   readonly kind: string;
-  /** An outcome, or the state of what has none. */
+  /** An outcome, or the state of an entry that has none. */
   readonly verdict: string;
   /** Words that all occur in the title, the sentence or the name. */
   readonly words: string;

@@ -30,7 +30,7 @@ const flags = [
   "--disable-sync",
 ];
 
-/** A page that a test looks at. Playwright waits for what a test clicks or reads, so no test waits for time. */
+/** A page that a test looks at. Playwright waits for what a test clicks or reads, so no test sleeps. */
 export interface Seen {
   readonly page: Page;
   /** Everything visible, once it contains this text. */
@@ -44,9 +44,9 @@ export interface Seen {
   picture(name: string, how?: { readonly height?: number }): Promise<void>;
 }
 
-/** What a test of the served page can do besides. */
+/** Extra abilities for a test of the served page. */
 export interface SeenServed extends Seen {
-  /** Ends the server, does something, and starts a server at the same address. The page stays open. */
+  /** Stops the server, does something, and starts a server at the same address. The page stays open. */
   restart(meanwhile: () => Promise<void>): Promise<void>;
 }
 
@@ -64,15 +64,15 @@ export interface PageTests {
   served(look: Look, test: (seen: SeenServed) => Promise<void>): Promise<void>;
   /** Writes the store as files, and opens the page from an ordinary web server. */
   written(look: Look, test: (seen: Seen) => Promise<void>): Promise<void>;
-  /** Opens a self-contained file with this entry's data from the disk. */
+  /** Opens a self-contained file with this entry's data from disk. */
   inlined(id: string, look: Look, test: (seen: Seen) => Promise<void>): Promise<void>;
   /** A test in the browser. It is skipped if there is none; set CHROMIUM to the path of yours. */
   readonly test: (name: string, body: () => Promise<void>) => void;
 }
 
 /**
- * Prepares the tests of a file: builds the page unless `npm test` has done so, starts a browser, and ends it. Each look fails
- * if the page reports an error, breaks its policy, or asks for anything from elsewhere.
+ * Prepares the tests of a file: builds the page unless `npm test` has done so, and starts and stops a browser. Each look
+ * fails if the page reports an error, breaks its policy, or requests anything from another origin.
  */
 export function pageTests(): PageTests {
   const folder = mkdtempSync(join(tmpdir(), "zabcheck-page-"));
@@ -110,7 +110,7 @@ export function pageTests(): PageTests {
       page.setDefaultTimeout(60_000);
       const complaints: string[] = [];
       page.on("console", (message) => {
-        // A file that does not exist and a server that was ended are for the view to report.
+        // Missing files and a stopped server are for the view to report.
         const isForTheView = /^Failed to load resource: (the server responded|net::ERR_(CONN|INCOMP))/.test(
           message.text(),
         );

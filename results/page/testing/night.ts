@@ -39,7 +39,7 @@ export interface WrittenNight {
   readonly directory: string;
   /** Appends to the journal. */
   note(line: JournalLine): void;
-  /** Ends a job with this verdict, and leaves its run. */
+  /** Ends a job with this verdict, and stores its run. */
   end(job: string, verdict: Outcome, summary?: string): void;
   /** Writes the summary. */
   finish(before?: NightSummary): NightSummary;

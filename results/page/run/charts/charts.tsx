@@ -9,7 +9,7 @@ import { lengthText, type TimeWindow } from "../timeline/time-window.ts";
 import { quantiles, ratesOf, type Bin } from "./rates.ts";
 import "./charts.css";
 
-/** Blue, grey, yellow and black differ for people who confuse red and green. */
+/** People with red-green colour blindness can distinguish blue, grey, yellow and black. */
 const lines = [
   { name: "median", colour: "var(--read)" },
   { name: "95 %", colour: "var(--fail)" },

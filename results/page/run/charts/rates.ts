@@ -2,11 +2,11 @@ import { kinds } from "../../../columns/operation-table.ts";
 import type { OperationTable } from "../../../columns/operation-table.ts";
 import { outcomeOf, outcomes, type OperationEnding } from "../timeline/lanes.ts";
 
-/** What ended within a short time. */
+/** The operations that ended within one short interval. */
 export interface Bin {
   /** ns since the run's start, at the middle. */
   readonly at: number;
-  /** Operations a second by how they ended. */
+  /** Operations per second, by outcome. */
   readonly rates: { readonly [outcome in OperationEnding]: number };
   /** Latencies of answered operations in ns, for each of `quantiles`; NaN if nothing was answered. */
   readonly latencies: readonly number[];
@@ -16,16 +16,16 @@ export const quantiles = [0.5, 0.95, 0.99, 1] as const;
 
 const binsMax = 160;
 const binsMin = 20;
-/** Fewer operations in a bin make a picture of chance. */
+/** With fewer operations in a bin, the chart would show mostly noise. */
 const operationsOfBin = 12;
 /**
- * Latencies are counted in classes whose bounds lie 1/16 of a doubling apart, so a quantile is at most 4.4 % too great.
+ * Latencies are counted in buckets whose bounds are 1/16 of a doubling apart, so a quantile is at most 4.4 % too high.
  * Sorting them instead would take too long while the reader moves the timeline.
  */
 const classesPerDoubling = 16;
 const classes = 50 * classesPerDoubling;
 
-/** Counts the operations that pass, by their end. */
+/** Counts the operations that pass the filter, by their end time. */
 export function ratesOf(
   { count, start, end, kind, completedAt }: OperationTable,
   window: { readonly from: number; readonly to: number },

@@ -8,7 +8,7 @@ export function violationInFocus(verdicts: readonly Verdict[], name: string | nu
   return violated.find((verdict) => verdict.name === name) ?? violated[0];
 }
 
-/** The operations of a violation with the numbers by which the reader finds them, from 1, in the order of its events. */
+/** The operations of a violation in the order of its events, with the numbers shown to the reader, from 1. */
 export function numbersOf(verdict: Verdict | undefined, history: History): ReadonlyMap<number, number> {
   const numbers = new Map<number, number>();
   for (const event of verdict?.violation?.events ?? []) {

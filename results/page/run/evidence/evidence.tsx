@@ -19,7 +19,7 @@ export function Evidence({
   readonly verdict: Verdict;
   readonly history: History;
   readonly numbers: ReadonlyMap<number, number>;
-  /** True if the head of the page says already what was seen. */
+  /** True if the head of the page already says what was seen. */
   readonly isHeadline: boolean;
 }): ComponentChild {
   if (violation === undefined) return null;

@@ -11,13 +11,13 @@ import { kinds } from "../../../columns/operation-table.ts";
 const filledUpTo = 4;
 const involvedMax = 24;
 const rowHeight = 44;
-/** Of the time between two moments, while an operation is going on and while there is none. */
+/** The width of the time between two moments, with and without an operation in progress. */
 const columnWidth = { busy: 208, idle: 16 };
 const nameWidth = 84;
 
 /**
- * Only the evidence and other writes to its znode. Each begin and each end has a place of its own, so that the order is
- * right and the times are not: what overlaps here did overlap.
+ * Shows only the evidence and other writes to its znode. Each start and end has its own position, so the order is right
+ * but the times are not to scale. Operations that overlap here really did overlap.
  */
 export function ZnodePicture({
   history,
@@ -109,7 +109,7 @@ function placesOf(
   );
 }
 
-/** The znode on which most of the evidence is; 0 for none. */
+/** The znode with the most evidence; 0 for none. */
 function commonKey({ operations }: History, numbers: ReadonlyMap<number, number>): number {
   const counts = new Map<number, number>();
   for (const row of numbers.keys()) {
@@ -119,7 +119,7 @@ function commonKey({ operations }: History, numbers: ReadonlyMap<number, number>
   return [...counts].toSorted(([, one], [, other]) => other - one)[0]?.[0] ?? 0;
 }
 
-/** The evidence, and the last other writes to the znode in its time. */
+/** The evidence, and the last other writes to the znode in the same period. */
 function around(history: History, numbers: ReadonlyMap<number, number>, key: number): readonly number[] {
   const { operations, functions } = history;
   const involved = [...numbers.keys()];

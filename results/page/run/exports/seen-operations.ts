@@ -22,10 +22,10 @@ export interface SeenOperation {
   readonly text?: string;
 }
 
-/** More operations go without their texts, because these are read from the file. */
+/** Beyond this many operations, their texts are omitted, because those have to be read from the file. */
 const withTextMax = 5000;
 
-/** What the timeline shows now: the operations that pass the filters and lie in the time window, by their begin. */
+/** What the timeline shows now: the operations that pass the filters and are in the time window, by start time. */
 export async function seenOperations(
   history: History,
   { laneOf }: Lanes,

@@ -68,7 +68,7 @@ export class HistoryInWorker implements HistoryDetails {
 
   async #open(): Promise<Answer> {
     const url = await this.#url();
-    // In a page from the disk, a worker may not read the page's own blobs by their addresses.
+    // In a page opened from disk, a worker may not read the page's own blobs by their addresses.
     return this.#send({
       ask: "open",
       source: url.startsWith("blob:") ? await (await fetch(url)).blob() : url,

@@ -11,7 +11,7 @@ const intake = new HistoryIntake("history.jsonl");
 let file: FileParts | undefined;
 let address = "";
 
-/** How often the page hears how far it is. */
+/** How often to report progress to the page. */
 const progressBytes = 16 << 20;
 
 async function readOn(isGrowing: boolean): Promise<Answer> {
@@ -24,7 +24,7 @@ async function readOn(isGrowing: boolean): Promise<Answer> {
     );
   }
   if (answer.ok && answer.body !== null) {
-    // A server that knows no parts sends everything again.
+    // A server without range requests sends everything again.
     let skip = from > 0 && answer.status === 200 ? from : 0;
     let told = from;
     const reader = answer.body.getReader();
@@ -43,7 +43,7 @@ async function readOn(isGrowing: boolean): Promise<Answer> {
   return { number: 0, history: intake.history };
 }
 
-/** Reads the lines that begin at these bytes; lines that are near each other in one piece. */
+/** Reads the lines that begin at these bytes. Nearby lines are read together. */
 async function eventsAt(positions: readonly number[]): Promise<readonly (Event | string)[]> {
   const found = new Map<number, Event | string>();
   const ascending = [...new Set(positions)].sort((a, b) => a - b);
@@ -61,7 +61,7 @@ async function eventsAt(positions: readonly number[]): Promise<readonly (Event |
   return positions.map((position) => found.get(position) ?? "");
 }
 
-/** Reads the answers once more, because the columns do not hold them. It ends at a line that cannot be read. */
+/** Reads the answers once more, because the columns do not hold them. It stops at a line that cannot be read. */
 async function readTree(): Promise<Pick<ObservedTree, "changes" | "watches">> {
   const observed = new ObservedTree();
   const lines = new HistoryLines(
@@ -113,7 +113,7 @@ addEventListener("message", ({ data }: MessageEvent<Question>) => {
   last = answerAfter(last, data);
 });
 
-/** One after the other: reading changes what the others look at. */
+/** Handle questions one at a time, because reading changes the data that the others use. */
 async function answerAfter(before: Promise<void>, question: Question): Promise<void> {
   await before;
   const { number } = question;

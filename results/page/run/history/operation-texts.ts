@@ -3,7 +3,7 @@ import { brief, result } from "../../../report/event-text.ts";
 import { visible } from "../../common/text.tsx";
 import type { History } from "./history.ts";
 
-/** An operation as its file says it. A line that is not valid JSON is text. */
+/** An operation as recorded in its file. A line that is not valid JSON is text. */
 export interface EventPair {
   readonly invocation: Event | string;
   /** Undefined if there was no answer. */
@@ -32,7 +32,7 @@ export async function readPairs(
 const keptMax = 20_000;
 const readMax = 400;
 
-/** Short texts of operations, which are read from the file when they are wanted. */
+/** Short texts of operations, which are read from the file on demand. */
 export class OperationTexts {
   readonly #history: History;
   readonly #changed: () => void;
@@ -40,13 +40,13 @@ export class OperationTexts {
   readonly #wanted = new Set<number>();
   #isReading = false;
 
-  /** `changed` is called after more texts have come. */
+  /** `changed` is called after more texts have arrived. */
   constructor(history: History, changed: () => void) {
     this.#history = history;
     this.#changed = changed;
   }
 
-  /** "getData /a → 5, version 3"; without request and answer as long as they are not read. */
+  /** "getData /a → 5, version 3"; without request and answer until they have been read. */
   of(operation: number): string {
     const known = this.#texts.get(operation);
     if (known !== undefined) return known;
@@ -61,7 +61,7 @@ export class OperationTexts {
   async #read(): Promise<void> {
     if (this.#isReading) return;
     this.#isReading = true;
-    // All that one picture wants comes first.
+    // Wait until one frame has requested all of its texts.
     await new Promise((resolve) => setTimeout(resolve, 60));
     const wanted = [...this.#wanted];
     this.#wanted.clear();
@@ -71,7 +71,7 @@ export class OperationTexts {
       wanted.forEach((operation, at) => this.#texts.set(operation, visible(textOf(pairs[at]!))));
       this.#changed();
     } catch {
-      // The short texts stay. Who opens an operation sees why it cannot be read.
+      // The short texts stay. Opening an operation shows why it cannot be read.
     }
     this.#isReading = false;
   }

@@ -6,7 +6,7 @@ import type { ReadHistory } from "../../../columns/operation-table.ts";
 /** What the page asks the worker that reads the history. Each question has a number, and so has its answer. */
 export type Question = { readonly number: number } & (
   | { readonly ask: "open"; readonly source: string | Blob }
-  /** Reads what it has not read yet. */
+  /** Reads the part that has not been read yet. */
   | { readonly ask: "more"; readonly isGrowing: boolean }
   /** Reads the lines that begin at these bytes. */
   | { readonly ask: "events"; readonly positions: readonly number[] }

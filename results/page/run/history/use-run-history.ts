@@ -11,7 +11,7 @@ export type OpenedHistory =
   | { readonly state: "open"; readonly history: History }
   | { readonly state: "failed"; readonly error: unknown };
 
-/** Reads a run's history in a worker. While the run is going on, it reads on as the file grows. */
+/** Reads a run's history in a worker. During the run, it keeps reading as the file grows. */
 export function useRunHistory(listing: Listing): OpenedHistory {
   const { id, state } = listing.entry;
   const isGrowing = state === "going on";

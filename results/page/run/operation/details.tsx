@@ -11,7 +11,7 @@ import { readPairs, type EventPair } from "../history/operation-texts.ts";
 import type { History } from "../history/history.ts";
 import { lengthText, timeText, type TimeWindow } from "../timeline/time-window.ts";
 
-/** Everything that the history says of one operation: its request and its answer. */
+/** Everything that the history says about one operation: its request and its answer. */
 export function OperationDetails({
   history,
   operation,

@@ -49,7 +49,7 @@ interface Placed extends ServerEvent {
 
 /**
  * What a server did during a run, from its log and from the faults in the history: its role and epoch, how it was
- * synchronized, and what its log complains of. Undefined if its log has another format.
+ * synchronized, and what its log complains about. Undefined if its log has another format.
  */
 export async function serverBand(
   { server, text, kind, zeroMs }: ServerLogText,
@@ -81,7 +81,7 @@ function momentsOf(events: readonly Placed[]): Band["moments"] {
   });
 }
 
-/** A time in which a fault kept a server from running. */
+/** A period in which a fault kept a server from running. */
 interface Hit {
   readonly state: "down" | "paused";
   readonly from: number;

@@ -14,7 +14,7 @@ export interface RunFiles {
   readonly manifest: Manifest | undefined;
 }
 
-/** The side of the ensemble. Times are ns since the run's start. */
+/** The ensemble's side of the run. Times are ns since the run's start. */
 export interface Servers {
   readonly bands: readonly Band[];
   /** Without pings. */
@@ -25,7 +25,7 @@ export interface Servers {
 
 const nothing: Servers = { bands: [], messages: [], problems: [] };
 
-/** Reads the servers' logs and the messages between them, as far as the run kept them. */
+/** Reads the servers' logs and the messages between them, if the run kept them. */
 export function useServers({ listing, manifest }: RunFiles, history: History): Servers {
   const [servers, setServers] = useState(nothing);
   useEffect(() => {

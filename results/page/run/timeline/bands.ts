@@ -2,7 +2,10 @@ import type { Event } from "../../../../model/history.ts";
 import { faultIntervals } from "../../../report/fault-intervals.ts";
 import { faultColour } from "../../../report/style.ts";
 
-/** A row above the operations: faults, what servers did, who believed that it leads. Times are ns since the run's start. */
+/**
+ * A row above the operations: faults, what servers did, which clients believed that they led. Times are ns since the
+ * run's start.
+ */
 export interface Band {
   readonly label: string;
   readonly spans: readonly Span[];
@@ -24,7 +27,7 @@ export interface Span {
   readonly label: string;
   /** The name of a variable, such as "--kill". */
   readonly colour: string;
-  /** True if the operations below are shaded meanwhile. */
+  /** True if the operations below are shaded for this period. */
   readonly isShading?: true;
 }
 
@@ -37,7 +40,7 @@ export function faultBands(events: readonly Event[], originNs: number, spanNs: n
   return inRows("faults", spans);
 }
 
-/** When clients believed that they lead. */
+/** When clients believed that they led. */
 export function leadershipBands(events: readonly Event[], originNs: number, spanNs: number): readonly Band[] {
   const open = new Map<string, number>();
   const spans: Span[] = [];

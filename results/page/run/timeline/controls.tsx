@@ -18,7 +18,7 @@ const wordOf: { readonly [grouping in Grouping]: string } = {
   server: "server",
 };
 
-/** What is shown in the timeline, and where it looks. */
+/** Controls what the timeline shows, and which period. */
 export function Controls({
   scene,
   grouping,
@@ -214,7 +214,7 @@ function SearchBox({
   );
 }
 
-/** The time that is seen. It renders by itself, because it changes with every movement. */
+/** The visible period. It renders separately, because it changes with every movement. */
 function SeenTime({ window }: { readonly window: TimeWindow }): ComponentChild {
   const [, again] = useReducer((round: number) => round + 1, 0);
   useEffect(() => window.follow(() => again(undefined)), [window]);

@@ -7,7 +7,7 @@ import type { TimeWindow } from "./time-window.ts";
 /** More arrows at once would hide the rows. */
 const arrowsMax = 300;
 
-/** The messages that are seen, or none if there are too many. */
+/** The visible messages, or none if there are too many. */
 export function seenArrows(arrows: readonly Arrow[], { from, to }: TimeWindow): readonly Arrow[] {
   const first = firstThat(arrows.length, (at) => arrows[at]!.at >= from);
   const end = firstThat(arrows.length, (at) => arrows[at]!.at > to);

@@ -4,16 +4,16 @@ import { axisOf, drawText, gutterOf, type Sheet } from "./drawing.ts";
 import type { Lanes } from "./lanes.ts";
 import type { TimeWindow } from "./time-window.ts";
 
-/** Operations to point out, by their rows in the table. */
+/** Operations to highlight, by their rows in the table. */
 export interface Emphasis {
   /** The operations of the violation, with their numbers. */
   readonly marked: ReadonlyMap<number, number>;
   readonly selected: number;
-  /** 1 for each operation that the search has found; undefined if nothing is searched. All others are pale. */
+  /** 1 for each operation that the search has found; undefined if there is no search. All others are pale. */
   readonly found?: Uint8Array | undefined;
 }
 
-/** What a bar looks like, besides its colour: so no one needs to tell colours apart. */
+/** What a bar looks like besides its colour, so that the page does not rely on colour. */
 const shapes: {
   readonly [kind in Kind]: { readonly top: number; readonly isHollow?: true; readonly isHatched?: true };
 } = {
@@ -24,7 +24,7 @@ const shapes: {
   info: { top: 0, isHatched: true },
 };
 const pale = kinds.length;
-/** Of many operations in one pixel, the one with the greatest rank is seen: an unknown outcome before a failure. */
+/** When several operations share a pixel, the highest rank is drawn: an unknown outcome beats a failure. */
 const ranks = [1, 2, 0, 3, 4, -1];
 /** A narrower operation shares its pixels with others. */
 const widthOfBarMin = 3;
@@ -102,7 +102,7 @@ interface Bar {
   readonly hatching: CanvasPattern | string;
 }
 
-/** Text stands on the bar, so the bar's colour is weak where it is wide. */
+/** Wide bars carry text, so their colour is pale. */
 function drawBar(
   context: CanvasRenderingContext2D,
   { kind, x, y, width, height, colours, hatching }: Bar,
@@ -122,7 +122,7 @@ function drawBar(
       context.strokeRect(x + 0.5, y + 0.5, Math.max(1, width - 1), height - 1);
       return;
     }
-    // A foot in the full colour. Its height tells the kind.
+    // A foot in the full colour. Its height shows the kind.
     const foot = Math.max(2, Math.round(high * 0.22));
     context.fillRect(x, y + height - foot, width, foot);
     context.fillRect(x, y, 2, height);
@@ -194,7 +194,7 @@ function drawMarks(
   if (selected !== -1) frame(selected, "--ink");
 }
 
-/** Where an operation stands in the lists of the lanes. */
+/** The position of an operation in the lanes' lists. */
 export function positionOf({ begins, operations, laneOf }: Lanes, operation: number): number {
   const begin = begins[laneOf[operation]!]!;
   return (

@@ -2,7 +2,7 @@ import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import type { RefObject } from "preact";
 import type { TimeWindow } from "./time-window.ts";
 
-/** What a function that draws gets. Sizes are in CSS pixels. */
+/** The arguments of a drawing function. Sizes are in CSS pixels. */
 export interface Sheet {
   readonly context: CanvasRenderingContext2D;
   readonly width: number;
@@ -16,7 +16,7 @@ export function gutterOf(width: number): number {
   return width < 600 ? 64 : 120;
 }
 
-/** Where a moment lies on a canvas of this width, and the other way round. */
+/** Converts between a time and its position on a canvas of this width. */
 export function axisOf(
   { from, to }: TimeWindow,
   width: number,
@@ -30,8 +30,8 @@ export function axisOf(
 }
 
 /**
- * A canvas that is drawn again, at most once for each picture of the screen, when the time window moves, its component
- * renders, or its size or the colours change.
+ * A canvas that is redrawn, at most once per frame, when the time window moves, its component renders, or its size or the
+ * colours change.
  */
 export function useDrawing(
   window: TimeWindow,

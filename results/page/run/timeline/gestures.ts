@@ -15,7 +15,7 @@ export interface Gestures {
   readonly hover?: (place: CanvasPoint | undefined, event: PointerEvent) => void;
   /** The rows follow a drag, by this many pixels. */
   readonly scroll?: (pixels: number) => void;
-  /** The part that is being chosen with Shift, in pixels; undefined when that is over. */
+  /** The range being selected with Shift, in pixels; undefined once the selection ends. */
   readonly choose?: (part: { readonly from: number; readonly to: number } | undefined) => void;
 }
 

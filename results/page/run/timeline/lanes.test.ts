@@ -21,7 +21,7 @@ test("in a run, a process gets the row of its own client, whichever row is free"
   expect([...laneOf].map((lane) => labels[lane])).toEqual(["harness", "client 0", "client 1", "client 1"]);
 });
 
-test("rows by znode hold what happens at once below each other", () => {
+test("rows by znode stack concurrent operations", () => {
   const builder = new HistoryBuilder();
   const get = (process: number, path: string): unknown => builder.invoke(process, "getData", { path });
   get(0, "/b10");
@@ -74,7 +74,7 @@ test("no operation covers another one in its row, and each is found where it is 
       lanes.laneOf.forEach((lane, operation) => {
         const at = positionOf(lanes, operation);
         expect(lanes.operations[at]).toBe(operation);
-        // A row that only holds what overlaps the one above it has no name of its own.
+        // An overflow row, which holds only operations that overlap the row above, has no name.
         const label = lanes.labels.slice(0, lane + 1).findLast((each) => each !== "");
         if (grouping === "key") expect(label).toBe(paths[operation]);
         const [start, end] = [lanes.start[at]!, lanes.end[at]!];

@@ -6,7 +6,7 @@ import { kinds, type Kind } from "../../../columns/operation-table.ts";
 export const groupings = ["process", "key", "server"] as const;
 export type Grouping = (typeof groupings)[number];
 
-/** Which operations are shown. An absent field lets all pass. */
+/** Which operations are shown. An absent field matches everything. */
 export interface Filter {
   readonly process?: string;
   readonly key?: string;
@@ -39,7 +39,7 @@ export interface Lanes {
   readonly laneOf: Int32Array;
 }
 
-/** The greatest number of rows of one key or server. What happens at once beyond that covers each other. */
+/** The maximum number of rows for one key or server. Further concurrent operations overlap. */
 const rowsOfGroupMax = 24;
 
 /** `clients`: how many the run had; undefined for a history that somebody else recorded. */
@@ -133,7 +133,7 @@ interface Groups {
   groupOf(operation: number): number;
 }
 
-/** One group for each znode or server, in the order of their names. What has none comes last. */
+/** One group for each znode or server, in the order of their names. Operations without one come last. */
 function named({ operations, keys, servers }: History, grouping: "key" | "server"): Groups {
   const names = grouping === "key" ? keys : servers;
   const column = operations[grouping];

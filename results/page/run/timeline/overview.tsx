@@ -7,7 +7,7 @@ import type { TimeWindow } from "./time-window.ts";
 
 const bins = 600;
 
-/** The whole run in one line, with the part that is seen above. A click or a drag goes to another part. */
+/** The whole run in one line, marking the part that is visible above. A click or a drag moves to another part. */
 export function Overview({
   history,
   window,

@@ -3,7 +3,7 @@ import type { History } from "../history/history.ts";
 
 export interface Search {
   readonly text: string;
-  /** Rows of the operation table, in order; undefined if nothing is searched, or not yet found. */
+  /** Rows of the operation table, in order; undefined if there is no search, or no result yet. */
   readonly rows: Int32Array | undefined;
   /** 1 for each operation that was found. */
   readonly found: Uint8Array | undefined;

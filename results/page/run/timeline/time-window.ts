@@ -1,12 +1,9 @@
 /** The shortest time that can fill the whole width, in ns. */
 const spanMinNs = 1000;
-/** How long a movement takes that the reader has not made with his hand. */
+/** The duration of an animated movement, one that the reader did not make by hand. */
 const glideMs = 180;
 
-/**
- * The part of a run that is seen, in ns since its start. Everything on the time axis follows it, so that all of it
- * moves together.
- */
+/** The visible part of a run, in ns since its start. Everything on the time axis follows it, so it all moves together. */
 export class TimeWindow {
   #from = 0;
   #to: number;
@@ -36,13 +33,13 @@ export class TimeWindow {
     return this.#from === 0 && this.#to === this.#spanNs;
   }
 
-  /** Calls back after each change. Returns a function that ends this. */
+  /** Calls back after each change. Returns a function that unsubscribes. */
   follow(changed: () => void): () => void {
     this.#followers.add(changed);
     return () => void this.#followers.delete(changed);
   }
 
-  /** The run has become longer. Who sees the whole of it continues to do so. */
+  /** The run has grown. A window that shows the whole run continues to do so. */
   grow(spanNs: number): void {
     if (spanNs <= this.#spanNs) return;
     const wasWhole = this.isWhole;
@@ -56,7 +53,7 @@ export class TimeWindow {
     this.#set(from, to);
   }
 
-  /** Moves there in a few steps, so that the reader sees where the new place lies. */
+  /** Moves there in a few steps, so that the reader sees where the new position is. */
   glideTo(from: number, to: number): void {
     cancelAnimationFrame(this.#glide);
     if (matchMedia("(prefers-reduced-motion: reduce)").matches) {
@@ -92,7 +89,7 @@ export class TimeWindow {
 
 const steps = [1, 2, 5];
 
-/** Round times for an axis, at most this many, and the words for each. */
+/** Round times for an axis, at most this many, and a label for each. */
 export function ticksOf(
   from: number,
   to: number,
@@ -108,7 +105,7 @@ export function ticksOf(
   return ticks;
 }
 
-/** "12.345 s", with the digits that tell times apart that lie this far from each other. */
+/** "12.345 s", with enough digits to distinguish times that are this far apart. */
 export function timeText(ns: number, precisionNs: number): string {
   const digits = Math.max(0, Math.min(9, Math.ceil(9 - Math.log10(precisionNs) - 1e-9)));
   return `${(ns / 1e9).toFixed(digits)} s`;

@@ -33,7 +33,7 @@ export interface Scene {
   readonly marked: ReadonlyMap<number, number>;
   /** -1 for none. */
   readonly selected: number;
-  /** 1 for each operation that the search has found; undefined if nothing is searched. */
+  /** 1 for each operation that the search has found; undefined if there is no search. */
   readonly found: Uint8Array | undefined;
 }
 
@@ -111,7 +111,7 @@ export function Timeline(scene: Scene): ComponentChild {
       setTip(text === "" ? undefined : { x: event.clientX, y: event.clientY, text });
     },
   });
-  // A selected operation may lie in a row that is not seen.
+  // A selected operation may be in a row that is out of view.
   useEffect(() => {
     const lane = lanes.laneOf[selected] ?? -1;
     const box = scroller.current;

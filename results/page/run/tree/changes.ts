@@ -1,6 +1,6 @@
 import type { Stat, Zxid } from "../../../../model/history.ts";
 
-/** What became of a znode with one transaction. */
+/** How one transaction changed a znode. */
 export interface Change {
   readonly zxid: Zxid;
   readonly path: string;
@@ -44,7 +44,7 @@ export interface ZnodeThen {
   readonly written: Change | undefined;
 }
 
-/** The znodes as they stood right after this zxid, by their paths. */
+/** The znodes as they were right after this zxid, by their paths. */
 export function treeAt(changes: readonly Change[], zxid: Zxid): ReadonlyMap<string, ZnodeThen> {
   const tree = new Map<string, ZnodeThen>();
   for (const change of changes) {

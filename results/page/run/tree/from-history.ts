@@ -5,7 +5,7 @@ import { deletion, impliedChanges, type Observation } from "./implied-changes.ts
 type Fields = { readonly [name: string]: Json | undefined };
 type Watch = { path: string; session: string; setAt: Zxid; firedAt: Zxid };
 
-/** Gathers what clients' answers say of the znodes. What nobody wrote or read is missing. */
+/** Gathers what clients' answers say about the znodes. What nobody wrote or read is missing. */
 export class ObservedTree {
   readonly #observations: Observation[] = [];
   readonly #watches: Watch[] = [];

@@ -24,7 +24,7 @@ export interface ReplayedLog extends Pick<TreeHistory, "changes" | "zxids"> {
 }
 
 /**
- * Applies a server's committed transactions to the reference tree, and notes what became of each znode. Throws an error if
+ * Applies a server's committed transactions to the reference tree, and notes how each znode changed. Throws an error if
  * a line is not a transaction.
  */
 export function replayLog(text: string): ReplayedLog {

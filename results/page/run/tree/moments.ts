@@ -10,8 +10,8 @@ export function momentOf({ count, zxid, end }: OperationTable, wanted: Zxid): nu
 }
 
 /**
- * The greatest zxid that each server had shown in its answers by a moment. It had applied at least this; what it had
- * applied beyond that, no client knows.
+ * The highest zxid that each server had shown in its answers by a given moment. The server had applied at least that
+ * much; no client knows how much more.
  */
 export function appliedBy({ operations, servers }: History, moment: number): ReadonlyMap<string, Zxid> {
   const { count, server, zxid, end } = operations;

@@ -15,7 +15,7 @@ import { appliedBy, momentOf } from "./moments.ts";
 import { Differences, Sessions, Znodes } from "./znodes.tsx";
 import "./tree.css";
 
-/** The znodes of a run as they stood at any zxid. It is read when the reader opens it. */
+/** The znodes of a run as they were at any zxid. It is read when the reader opens it. */
 export function Tree(props: {
   readonly history: History;
   readonly files: RunFiles;

@@ -5,7 +5,7 @@ import { count } from "../../common/format.ts";
 import { Data } from "../../common/text.tsx";
 import type { ZnodeDifference, TimedWatch, ZnodeThen } from "./changes.ts";
 
-/** More rows are shown after a filter only. */
+/** The reader must filter to see further rows. */
 const rowsMax = 300;
 
 export function Znodes({
