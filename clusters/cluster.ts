@@ -13,12 +13,12 @@ export type { Fault, FaultKind, ServerName } from "./fault.ts";
 /**
  * The clock of a cluster: real time for Docker, virtual time for the embedded ensemble.
  *
- * Code that uses a cluster is the same for both. It awaits `sleep`, requests, connections and awaitQuorum, and reads
- * the time from `now`. Virtual time stands still while code runs, and advances only while somebody awaits one of
- * these promises. Before anything else happens, the code that was waiting runs, with all its microtasks.
+ * Code that uses a cluster is the same for both. It awaits `sleep`, requests, connections and awaitQuorum, and reads the
+ * time from `now`. Virtual time stands still while code runs, and advances only while code awaits one of these promises.
+ * Before anything else happens, the code that was waiting runs, with all its microtasks.
  *
- * For a run that its seed repeats, such code must not await anything that real time decides (files, sockets, timers)
- * while others wait for the cluster. Virtual time would continue, and how far depends on the machine. Write files
+ * For a run to be reproducible from its seed, such code must not await anything that real time decides (files, sockets,
+ * timers) while others wait for the cluster. Virtual time would continue, and how far depends on the machine. Write files
  * synchronously.
  */
 export interface Clock {
@@ -77,7 +77,7 @@ export interface ClusterClient {
   disconnect(): void;
 }
 
-/** Why a session could not be opened. "expired" is final for that session. Others may be tried again. */
+/** Why a session could not be opened. "expired" is final for that session. The other failures may be retried. */
 export type ConnectFailure = "expired" | "refused" | "timeout" | "closed";
 
 export type ConnectResult =
@@ -96,7 +96,7 @@ export type Support =
  * faults. Methods throw OperationError (model/errors.ts) if an operation fails.
  */
 export interface Cluster {
-  /** "system": another system than ZooKeeper, in containers. It has no znodes and no sessions. */
+  /** "system": a system other than ZooKeeper, in containers. It has no znodes and no sessions. */
   readonly kind: "embedded" | "docker" | "connected" | "system";
   /** For manifests: "embedded", "zookeeper 3.9.5". */
   readonly version: string;
@@ -106,7 +106,7 @@ export interface Cluster {
   /** Servers that run only while a fault lets them join. They are not in `servers`. */
   readonly spares: readonly ServerName[];
   readonly clock: Clock;
-  /** Known defects that were seen so far, other than broken promises. */
+  /** Known defects seen so far, other than broken promises. */
   readonly seenDefects: readonly SeenDefect[];
   /** Tests whether a kind of fault works here. Can be called before and after the start. */
   supports(kind: FaultKind): Promise<Support>;
@@ -117,17 +117,17 @@ export interface Cluster {
    */
   prepare(kinds: readonly FaultKind[]): Promise<void>;
   /**
-   * Before the start: has every message between the servers appended to this file (clusters/interposer). Absent where the
-   * servers are no processes of their own.
+   * Appends every message between the servers to this file (clusters/interposer). Call it before the start. Absent if the
+   * servers are not separate processes.
    */
   recordMessages?(path: string): void;
   /** The same for every record that a server logs, every sync, and every epoch that it writes. */
   recordDisks?(path: string): void;
-  /** Before the start: calls `see` for every message between the servers that arrives, or that a fault holds. */
+  /** Calls `see` for every message between the servers that arrives or that a fault holds. Call it before the start. */
   watchMessages(see: (event: MessageEvent) => void): void;
   /**
-   * Lets the message pass that a fault holds on its way from the first server to the second. Those behind it stay.
-   * Absent where the servers are no processes of their own.
+   * Releases the message that a fault holds between the first server and the second. Later messages stay held. Absent if the
+   * servers are not separate processes.
    */
   letPass?(link: Link): void;
   /** Starts every server and waits until a quorum serves. */
@@ -151,9 +151,9 @@ export interface Cluster {
   heal(): Promise<void>;
   /** Copies logs and data directories into a folder, with one sub-folder for each server. */
   collect(directory: string): Promise<void>;
-  /** Stops and removes everything. Idempotent. Clients must be closed before. */
+  /** Stops and removes everything. Idempotent. Clients must be closed first. */
   stop(): Promise<void>;
-  /** Where clients of any make can connect. Absent if the servers exist only in this process. Call it after the start. */
+  /** Where any ZooKeeper client can connect. Absent if the servers exist only in this process. Call it after the start. */
   endpoints?(): ReadonlyMap<ServerName, Endpoint>;
   /** The znode that clients of `connect` see as their root. Those that use `endpoints` must stay below it. */
   readonly folder?: string;

@@ -6,7 +6,7 @@ export type ServerName = string;
 /** A one-way link: the packets that the first server sends to the second. */
 export type Link = readonly [from: ServerName, to: ServerName];
 
-/** A fault as schedules and histories contain it: plain JSON. Durations are in ms, shares from 0 to 1. */
+/** A fault as stored in schedules and histories: plain JSON. Durations are in ms, shares from 0 to 1. */
 export type Fault =
   /** No packet passes from the first to the second server of each pair. */
   | { readonly kind: "partition"; readonly cuts: readonly Link[] }
@@ -21,8 +21,8 @@ export type Fault =
   /** Packets from the first to the second server are answered with a reset (RST), including attempts to connect. */
   | { readonly kind: "reset"; readonly links: readonly Link[] }
   /**
-   * Messages of these types from the first server to the second stay under way until the fault is undone, and with them
-   * what follows them on their connection.
+   * Messages of these types from the first server to the second are held until the fault is undone, along with everything
+   * after them on their connection.
    */
   | {
       readonly kind: "hold";
@@ -52,7 +52,7 @@ export type Fault =
       readonly servers: readonly ServerName[];
       readonly operation: DiskOperation;
     }
-  /** Every fsync of the transaction log takes longer by this delay, and so does the allocation of a new log. */
+  /** Every fsync of the transaction log is delayed by this much, and so does the allocation of a new log. */
   | { readonly kind: "slow-disk"; readonly servers: readonly ServerName[]; readonly delayMs: number }
   /** The servers are stopped, their newest transaction logs are damaged, and they are started again. */
   | { readonly kind: "damage"; readonly servers: readonly ServerName[]; readonly damage: LogDamage }
@@ -63,25 +63,25 @@ export type Fault =
    * other.
    */
   | { readonly kind: "clock-rate"; readonly servers: readonly ServerName[]; readonly rate: number }
-  /** One server after the other is stopped in an orderly way and started again, in this order. */
+  /** The servers are stopped gracefully and restarted one at a time, in this order. */
   | { readonly kind: "rolling-restart"; readonly servers: readonly ServerName[] }
   /**
-   * One server after the other continues with the other release, in this order. Undoing the fault does not restore
-   * the old one.
+   * The servers switch to the other release one at a time, in this order. Undoing the fault does not restore the old
+   * release.
    */
   | { readonly kind: "upgrade"; readonly servers: readonly ServerName[] }
-  /** Servers leave the ensemble, and spare ones join it. */
+  /** Servers leave the ensemble, and spares join it. */
   | {
       readonly kind: "reconfig";
       readonly leaving: readonly ServerName[];
       readonly joining: readonly ServerName[];
     }
-  /** Whatever the user's own command does to an ensemble that already runs. */
+  /** Whatever the user's own command does to an ensemble that is already running. */
   | { readonly kind: "command" };
 
 export type FaultKind = Fault["kind"];
 
-/** All kinds, in the order of lists. */
+/** All kinds, in listing order. */
 export const faultKinds: readonly FaultKind[] = Object.keys({
   partition: true,
   loss: true,

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Clock } from "./cluster.ts";
 
-/** The time that has really passed since this call. */
+/** The real time elapsed since this call. */
 export function realClock(): Clock {
   const zero = process.hrtime.bigint();
   return {

@@ -101,7 +101,7 @@ class SideBySide {
 
   constructor(cluster: DockerCluster, release: string, root: string) {
     this.#cluster = cluster;
-    // A parent of the list's own, so that it numbers the sequential siblings of the list's root.
+    // The list gets its own parent, which numbers the sequential siblings of the list's root.
     this.#root = `${root}/root`;
     const features = serverFeatures(release);
     this.#server = new ZnodeServer<string>({

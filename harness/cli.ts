@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 import { exitCodes } from "./terminal/exit-codes.ts";
 
-// By default, Node ends with exit code 1 if an error is not caught. Here, that code means a violation.
+// By default, Node exits with code 1 on an uncaught error. Here, that code means a violation.
 process.on("uncaughtException", (error: unknown) => {
   process.stderr.write(
     `zabcheck: internal error, please report it: ${error instanceof Error ? error.stack : String(error)}\n`,
@@ -33,5 +33,5 @@ process.once("beforeExit", () => {
 const { main } = await import("./main.ts");
 process.exitCode = await main(process.argv.slice(2));
 hasEnded = true;
-// Open handles, such as a keep-alive socket of the Docker client, must not delay the end.
+// Open handles, such as a keep-alive socket of the Docker client, must not delay the exit.
 setTimeout(() => process.exit(), 2000).unref();

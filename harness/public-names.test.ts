@@ -83,7 +83,7 @@ async function cutOff(cluster: Cluster, fault: Fault): Promise<string> {
 const fault: Fault = { kind: "kill", servers: ["server-2"] };
 export const onRealServers = async () => cutOff(await createDockerCluster({ release: "3.9.5", servers: 3 }), fault);
 export const manifest: (directory: string) => Manifest = readManifest;
-// @ts-expect-error: this is no outcome; an unresolved type would let it pass
+// @ts-expect-error: this is not an outcome; an unresolved type would let it pass
 export const wrong: Verdict = { name: "x", verdict: "passed", detail: "" };
 
 console.log(counterexample?.steps.length, ...verdicts.map(({ verdict }) => verdict));

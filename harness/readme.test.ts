@@ -23,7 +23,7 @@ test("of the two histories in the README one holds and the other does not", () =
   expect(verdicts).toEqual(["holds", "violated"]);
 });
 
-test("every command that the README names is one", async () => {
+test("every command that the README names exists", async () => {
   const named = [...readme.matchAll(/^ {4}zabcheck ([a-z-]+)/gm)].map(([, name]) => name);
   const known = (await makeProgram()).commands.map((command) => command.name());
   expect(named.length).toBeGreaterThan(5);

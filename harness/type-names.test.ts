@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 
 const repository = join(import.meta.dirname, "..");
-/** The models of servers have the same words, which are those of their sources. Each keeps them to itself. */
+/** The models of servers use the same names, taken from their sources. Each model keeps them private. */
 const ownWords = /^model\/(?:zab|zookeeper)\//;
 const rooms = ["model", "checkers", "clusters", "results", "harness"];
 

@@ -32,7 +32,7 @@ export interface ConnectedOptions {
   readonly sasl?: string;
   /** The user's own command that applies a fault (fault-command.ts). */
   readonly faultCommand?: string;
-  /** How old the folder of a run without a sign of life must be to be removed. One hour by default. */
+  /** How old the folder of a run without a liveness marker must be before it is removed. One hour by default. */
   readonly killedAfterMs?: number;
 }
 
@@ -47,8 +47,8 @@ const sessionMs = 10_000;
 const pollMs = 200;
 
 /**
- * An ensemble that somebody else runs. Everything that a run writes there is in a folder of its own, which `stop` removes.
- * What a killed run has left behind is removed by the next one.
+ * An ensemble that somebody else runs. Each run writes only to its own folder, which `stop` removes. The next run removes
+ * whatever a killed run left behind.
  */
 export class ConnectedCluster implements Cluster {
   readonly kind = "connected";
@@ -61,7 +61,7 @@ export class ConnectedCluster implements Cluster {
   readonly folder: string = `${home}/${randomBytes(6).toString("hex")}`;
   readonly #options: ConnectedOptions;
   readonly #faults: FaultCommand | undefined;
-  /** Its session keeps the sign of life. */
+  /** Its session keeps the run's liveness marker alive. */
   #keeper: Keeper | undefined;
   #version = "zookeeper";
 
@@ -95,10 +95,10 @@ export class ConnectedCluster implements Cluster {
     }
   }
 
-  /** Nobody sees them here. */
+  /** They cannot be observed here. */
   watchMessages(): void {}
 
-  /** Makes the folder, and removes those of runs that were killed. */
+  /** Creates the folder, and removes those of runs that were killed. */
   async start(): Promise<void> {
     const dial = (server: ServerName, resume?: SessionCredentials): Promise<ConnectResult> =>
       this.#dial({ server, sessionTimeoutMs: sessionMs, ...(resume === undefined ? {} : { resume }) });
@@ -141,7 +141,7 @@ export class ConnectedCluster implements Cluster {
     return new Map(await Promise.all(roles));
   }
 
-  /** A server serves if it opens a session. If it does not, nobody knows whose fault it is. */
+  /** A server serves if it opens a session. If it does not, the cause is unknown. */
   async awaitQuorum(timeoutMs: number): Promise<void> {
     const deadline = performance.now() + timeoutMs;
     for (const server of this.servers) {
@@ -173,7 +173,7 @@ export class ConnectedCluster implements Cluster {
   /** The servers' files are out of reach. */
   async collect(): Promise<void> {}
 
-  /** Removes what was written, also if a fault cannot be undone. Then it throws OperationError "fault". */
+  /** Removes what was written, even if a fault cannot be undone. In that case it throws OperationError "fault". */
   async stop(): Promise<void> {
     const keeper = this.#keeper;
     this.#keeper = undefined;
@@ -187,7 +187,7 @@ export class ConnectedCluster implements Cluster {
   async #leave(keeper: Keeper): Promise<void> {
     const client = await keeper.client();
     await remove(client, this.folder);
-    // Refused as long as other runs are there.
+    // Refused while other runs exist.
     await client.request({ op: "delete", path: home, version: -1 });
     await keeper.close();
   }
@@ -206,7 +206,7 @@ export class ConnectedCluster implements Cluster {
     return { connected: false, failure: "closed", reason: "the server did not take the name and password" };
   }
 
-  /** Undefined where the server does not answer four-letter words. */
+  /** Undefined if the server does not answer four-letter words. */
   async #status(server: ServerName): Promise<ReturnType<typeof parseServerStatus> | undefined> {
     if (this.#options.tls !== undefined) return undefined;
     const reply = await askServer("srvr", this.#endpoint(server));
@@ -214,7 +214,7 @@ export class ConnectedCluster implements Cluster {
   }
 }
 
-/** Removes what killed runs have left. A run without a sign of life may only have lost its session for a moment. */
+/** Removes what killed runs have left. A run without a liveness marker may only have lost its session for a moment. */
 async function sweep(client: ClusterClient, own: string, killedAfterMs: number): Promise<void> {
   const now = await createdAt(client, own);
   for (const name of await childrenOf(client, home)) {
@@ -239,7 +239,7 @@ async function childrenOf(client: ClusterClient, path: string): Promise<readonly
     : [];
 }
 
-/** Removes a znode with all below it. */
+/** Removes a znode and everything below it. */
 async function remove(client: ClusterClient, path: string): Promise<void> {
   for (const name of await childrenOf(client, path)) await remove(client, `${path}/${name}`);
   await expectDone(client, { op: "delete", path, version: -1 }, "NoNode");

@@ -93,7 +93,7 @@ test("a run removes what a killed run has left, but nothing of a run that has no
   await watcher.close();
 });
 
-test("a name and password are shown to the servers", async () => {
+test("a name and password are sent to the servers", async () => {
   const served = await ensemble();
   const cluster = await connected(served, { digest: "me:secret" });
   const result = await cluster.connect({ server: "server-1", sessionTimeoutMs: 5000 });
@@ -108,7 +108,7 @@ test("a name and password are shown to the servers", async () => {
   await result.client.close();
 });
 
-test("the sign of life moves to another server when its own dies", async () => {
+test("the liveness marker moves to another server when its own dies", async () => {
   const served = await ensemble();
   const cluster = await connected(served);
   const watcher = await outside(served, "server-2");
@@ -139,7 +139,7 @@ test("a fault by a command is undone when the cluster is healed, and at the late
   expect(said()).toBe("apply\nundo\n".repeat(3));
 });
 
-test("a command that fails is named, and nothing is left in the ensemble even so", async () => {
+test("a failing command is named, and still nothing is left in the ensemble", async () => {
   const served = await ensemble();
   const cluster = new ConnectedCluster({
     endpoints: [...served.endpoints().values()],

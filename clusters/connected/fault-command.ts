@@ -6,8 +6,8 @@ import type { AppliedFault } from "../cluster.ts";
 const timeoutMs = 60_000;
 
 /**
- * A fault by a command of the user's: it is called with the word `apply`, and later with `undo`. It ends with exit code 0 when
- * that is done.
+ * Applies a fault with the user's command, which is called with `apply` and later with `undo`. The command exits with code 0
+ * when it is done.
  */
 export class FaultCommand {
   readonly #command: string;
@@ -30,7 +30,7 @@ export class FaultCommand {
   }
 
   async #call(word: "apply" | "undo"): Promise<void> {
-    // Its standard output would end up between the verdicts.
+    // Its standard output would be mixed with the verdicts.
     const child = spawn("sh", ["-c", `${this.#command} ${word}`], {
       stdio: ["ignore", 2, 2],
       timeout: timeoutMs,

@@ -2,8 +2,8 @@ import type { SubRequest, SubResult, WatchEvent, ZnodeAnswer, ZnodeRequest } fro
 import type { ClusterClient, RequestOutcome } from "../cluster.ts";
 
 /**
- * A client that lives in a folder of the ensemble, as with a path behind the addresses of ZooKeeper's own client. Whatever it
- * asks for is inside.
+ * A client confined to a folder of the ensemble, like ZooKeeper's own client with a chroot suffix. All its requests stay
+ * inside that folder.
  */
 export function inFolder(client: ClusterClient, folder: string): ClusterClient {
   return {

@@ -30,7 +30,7 @@ export class Keeper {
     return this.#client;
   }
 
-  /** From now on, the ephemeral znode that exists at this path is replaced when its session has expired. */
+  /** From now on, recreates the existing ephemeral znode at this path whenever its session expires. */
   stay(sign: string): void {
     this.#sign = sign;
     void this.#stay();

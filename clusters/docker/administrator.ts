@@ -2,7 +2,7 @@ import type { ZnodeAnswer, ZnodeRequest } from "../../model/index.ts";
 import type { Cluster } from "../cluster.ts";
 import type { ServerName } from "../fault.ts";
 
-/** Sends a request from a session of its own to a server besides `except`; undefined if none answers in time. */
+/** Sends a request from a separate session to a server other than `except`; undefined if none answers in time. */
 export async function askAnother(
   cluster: Pick<Cluster, "connect" | "roles">,
   request: ZnodeRequest,

@@ -42,7 +42,7 @@ export async function extractFiles(archive: NodeJS.ReadableStream, folder: strin
   return files;
 }
 
-/** The limit of a file that is kept in memory. */
+/** The size limit for a file that is kept in memory. */
 const fileBytesMax = 256 * 1024 * 1024;
 
 /**

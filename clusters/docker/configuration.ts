@@ -7,11 +7,10 @@ const electionPort = 3888;
 export type Settings = Readonly<Record<string, string | number | boolean>>;
 
 /**
- * Settings for tests. A deposed leader is noticed within `syncLimit` ticks (2 s) and replaced within about 1.4 s.
- * Files are preallocated by only 64 KiB, so that a run's data can be kept. A leader remembers 5000 transactions
- * instead of 500. So a server that was away for seconds gets a DIFF, as it would with fewer writes, and not always a
- * SNAP of a small tree. In every release, names that zoo.cfg does not know become system properties with the prefix
- * "zookeeper.".
+ * Settings for tests. A deposed leader is noticed within `syncLimit` ticks (2 s) and replaced within about 1.4 s. Files are
+ * preallocated by only 64 KiB, so that a run's data can be kept. A leader remembers 5000 transactions instead of 500. So a
+ * server that was away for a few seconds gets a DIFF, as it would with fewer writes, and not always a SNAP of a small tree.
+ * In every release, names that zoo.cfg does not know become system properties with the prefix "zookeeper.".
  */
 const forTests: Settings = {
   tickTime: 200,
@@ -34,8 +33,8 @@ const forTests: Settings = {
 
 /**
  * Servers that wait for a message that a fault holds must not give up on each other: 30 s. A follower tries five times to
- * reach its new leader. On a busy machine the leader may listen only after the usual half a second, and would then lead
- * nobody until `initLimit`.
+ * reach its new leader. On a busy machine the leader may listen only after the usual half a second, and would then have no
+ * followers until `initLimit`.
  */
 export const patience: Settings = {
   initLimit: 150,

@@ -62,10 +62,10 @@ const copyMsMax = 60_000;
  * Disks for the servers, one for each, that can be full or lose power. They are file systems on loop devices. One
  * container keeps them, and is removed last. The Engine mounts them as volumes of the type ext4.
  *
- * The Engine and the keeper both reach a server's device through a symbolic link in the keeper's volume, because the
- * device changes with each power cut. A file system whose power was cut continues to exist while any process has it
- * mounted, and every new mount of its device gives that dead file system again. Any process on the host can have such
- * a mount without knowing it, because a new mount namespace copies all mounts. So the server gets a copy of its disk.
+ * The Engine and the keeper both reach a server's device through a symbolic link in the keeper's volume, because the device
+ * changes with each power cut. A file system whose power was cut continues to exist while any process has it mounted, and
+ * every new mount of its device returns that dead file system again. Any process on the host can have such a mount without
+ * knowing it, because a new mount namespace copies all mounts. So the server gets a copy of its disk.
  */
 export class Disks {
   readonly #engine: Engine;
@@ -134,7 +134,7 @@ export class Disks {
     await this.#on(server, `rm -f ${ballast} ${ballast}-rest`, "empty");
   }
 
-  /** Writes everything to the disk that is still in the cache. */
+  /** Flushes the cache to the disk. */
   async flush(server: ServerName): Promise<void> {
     await this.#on(server, "sync -f /mnt/disk", "flush");
   }
@@ -145,8 +145,8 @@ export class Disks {
   }
 
   /**
-   * Replaces the disk of a dead server whose power was cut by a copy on another device. Returns the name of an empty
-   * file at the top of the new disk, which no earlier disk had. Throws OperationError if the new disk does not work.
+   * Replaces a dead server's disk, after a power cut, with a copy on another device. Returns the name of an empty file at
+   * the top of the new disk, which no earlier disk had. Throws OperationError if the new disk does not work.
    */
   async replace(server: ServerName): Promise<string> {
     const disk = `${this.#folder}/${server}`;
@@ -177,7 +177,7 @@ export class Disks {
     return await need(this.#shell, mounted(device, command), `${what} the disk of ${server}`);
   }
 
-  /** The servers' containers and volumes must have been removed before. */
+  /** The servers' containers and volumes must be removed first. */
   async remove(): Promise<void> {
     this.#shell.close();
     await removeKeeper(this.#engine, this.#name);

@@ -52,9 +52,9 @@ const startTimeoutDefaultMs = 60_000;
 const pollMs = 50;
 
 /**
- * Creates an ensemble of real servers in containers, which has not started yet. First removes what runs with dead
- * processes have left. Throws InputError for invalid options, OperationError "no-docker" or "unknown-image", and the
- * errors of building an image.
+ * Creates an ensemble of real servers in containers, without starting it. First removes the leftovers of runs whose process
+ * has died. Throws InputError for invalid options, OperationError "no-docker" or "unknown-image", and the errors of building
+ * an image.
  */
 export async function createDockerCluster(options: DockerClusterOptions): Promise<DockerCluster> {
   return DockerCluster.create(options);
@@ -264,7 +264,7 @@ export class DockerCluster implements Cluster {
       prepared: this.#prepared,
       messages: this.#interposer !== undefined,
     });
-    // Set before the members are created, so that a failure removes half-made ones, too.
+    // Set before the members are created, so that a failure removes partly created ones, too.
     this.#members = planned.members;
     await planned.create();
   }

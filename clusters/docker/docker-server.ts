@@ -51,9 +51,8 @@ const tracedMsMax = 60_000;
 const tracedPollMs = 20;
 
 /**
- * One server. It has a side container, which owns the network namespace, and the server's container inside of it. So
- * the address, the packet filter and the volumes survive when the server is killed, and the server's image needs no
- * tools.
+ * One server. It has a side container, which owns the network namespace, and the server's container inside it. So the
+ * address, the packet filter and the volumes survive when the server is killed, and the server's image needs no tools.
  */
 export class DockerServer {
   readonly plan: MemberPlan;
@@ -71,7 +70,7 @@ export class DockerServer {
   readonly #tracers: Set<string> = new Set();
   /** The files with which it was created, by path without a leading slash. */
   #files: Readonly<Record<string, string>> = {};
-  /** True if a fault has killed it or if it has not started yet, and false if it ended by itself. */
+  /** True if a fault has killed it or it has not started yet; false if it exited by itself. */
   killed = true;
   /** True if it was ever started. */
   started = false;
@@ -144,7 +143,7 @@ export class DockerServer {
     });
   }
 
-  /** Also ends what traces the server. A system call that a trace delays is never made. */
+  /** Also stops any tracers. A system call that a trace is delaying is never made. */
   async killServer(): Promise<void> {
     // A thread with such a call dies only when its trace ends. Without the pause, it could make the call before the signal comes.
     if (this.#tracers.size > 0) await this.pauseServer();
@@ -166,9 +165,7 @@ export class DockerServer {
     await this.#act("unpause", (server) => server.unpause());
   }
 
-  /**
-   * Gives a dead server another image, with the same data and configuration. It runs that image from its next start.
-   */
+  /** Gives a dead server a different image, with the same data and configuration. It runs that image from its next start. */
   async replaceServer(image: string): Promise<void> {
     const former = this.#existingServer();
     try {
@@ -275,8 +272,8 @@ export class DockerServer {
   }
 
   /**
-   * Runs trace-thread.sh with these words in the server's process-id namespace. Its container has the given name, and ends
-   * with the server. Resolves when the thread is traced, or when there is none yet.
+   * Runs trace-thread.sh with these arguments in the server's process-id namespace. Its container has the given name, and
+   * ends with the server. Resolves when the thread is traced, or when there is none yet.
    */
   async trace(name: string, words: readonly string[]): Promise<void> {
     this.#tracers.add(name);
@@ -360,8 +357,8 @@ export class DockerServer {
   }
 
   /**
-   * True if the members in the server's own files include itself. A server that was removed from its ensemble has
-   * only the others in its files, and therefore ends as soon as it starts.
+   * True if the member list in the server's own files includes the server. A server that was removed from its ensemble lists
+   * only the others, and therefore exits as soon as it starts.
    */
   async namesItself(): Promise<boolean> {
     if (!(membersFile in this.#files)) return true;
@@ -436,7 +433,7 @@ export class DockerServer {
   }
 }
 
-/** Computes for a quarter of a second of processor time, or for three seconds. */
+/** Keeps the processor busy until it has used a quarter of a second of processor time, or three seconds have passed. */
 const measureProcessor = `sub now { open(my $f, "<", "/proc/uptime"); (split / /, <$f>)[0] }
   my ($from, $used) = (now(), 0);
   while ($used < 0.25 && now() - $from < 3) { my $i; $i++ for 1..10000; my @t = times; $used = $t[0] + $t[1] }
@@ -444,7 +441,7 @@ const measureProcessor = `sub now { open(my $f, "<", "/proc/uptime"); (split / /
 
 const processorPeriodUs = 100_000;
 
-/** For the Engine's call `update`. A quota of -1 means no limit. */
+/** For the Engine's `update` call. A quota of -1 means no limit. */
 export function processorLimit(share: number | undefined): { CpuPeriod: number; CpuQuota: number } {
   const quota = share === undefined ? -1 : Math.max(1_000, Math.round(share * processorPeriodUs));
   return { CpuPeriod: processorPeriodUs, CpuQuota: quota };

@@ -65,7 +65,7 @@ export class FaultControl {
       active.striking = entries[fault.kind].strike?.(fault, this.#ensemble) ?? Promise.resolve();
       await active.striking;
     } catch (error) {
-      // A fault that cannot be applied completely is undone. `heal` tries again to undo what cannot be undone now.
+      // A fault that cannot be applied completely is undone. If that fails too, `heal` tries again.
       await this.#end(active).catch(() => undefined);
       throw error;
     }
@@ -87,7 +87,7 @@ export class FaultControl {
     return active;
   }
 
-  /** Undoes every fault, the latest first. When all were tried, it throws the first failure. */
+  /** Undoes every fault, the latest first. After trying them all, it throws the first failure. */
   async heal(): Promise<void> {
     const results = await Promise.allSettled(
       [...this.#unfinished].toReversed().map((active) => this.#end(active)),

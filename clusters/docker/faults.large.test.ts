@@ -93,7 +93,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
     expect(await membersOf(cluster)).toBe("1 2 3");
   });
 
-  test("reconfig: a server that is taken back while it is frozen, and dies before it learns of it, serves again", async () => {
+  test("reconfig: a server that is added back while frozen, and dies before it learns that, serves again", async () => {
     const removed = await cluster.apply({ kind: "reconfig", leaving: ["server-1"], joining: [] });
     const frozen = await cluster.apply({ kind: "pause", servers: ["server-1"] });
     await removed.undo();

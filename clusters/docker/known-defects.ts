@@ -8,10 +8,10 @@ export interface LoggedDefect {
   readonly summary: string;
 }
 
-/** The defect of a hole in the transaction log. A disk error leaves one, also where the server has not noticed it yet. */
+/** The defect of a hole in the transaction log. A disk error leaves one, even if the server has not noticed it yet. */
 export const holeInLog = "ZOOKEEPER-4882";
 
-/** The known defect that explains why a server ended, from the end of its log. Undefined if there is none. */
+/** The known defect that explains why a server exited, based on the end of its log. Undefined if there is none. */
 export function knownDefect(log: string): LoggedDefect | undefined {
   const found = startupDefects.find(({ pattern }) => pattern.test(log));
   return found && { issue: `ZOOKEEPER-${found.issue}`, summary: found.summary };

@@ -5,21 +5,21 @@ import type { ProgressListener } from "./images/tool.ts";
 
 export interface DockerClusterOptions {
   /**
-   * A release, such as "3.9.5". It uses the official image if that was pulled, or one that was made here, or makes
-   * one now. A list is assigned to the servers in turn.
+   * A release, such as "3.9.5". It uses the official image if that was pulled, or one that was built here, or builds one
+   * now. A list is assigned to the servers in turn.
    */
   readonly release?: string | readonly string[];
   /** An image with the official image's contract, instead of a release: one for all servers, or one for each. */
   readonly image?: string | readonly string[];
-  /** Another system than ZooKeeper, instead of a release or an image. */
+  /** A system other than ZooKeeper, instead of a release or an image. */
   readonly system?: System;
   /** The number of voters, 1 to 9. */
   readonly servers: number;
   /** The number of observers, 0 to 9; 0 by default. They are named after the voters. */
   readonly observers?: number;
-  /** The release to which the fault `upgrade` leads. */
+  /** The release that the `upgrade` fault upgrades to. */
   readonly upgradeTo?: string;
-  /** Settings for zoo.cfg, with their names there. */
+  /** Settings for zoo.cfg, under their zoo.cfg names. */
   readonly settings?: Settings;
   readonly jvmFlags?: readonly string[];
   /** The memory limit of each server's container; 768 MiB by default. */

@@ -3,8 +3,8 @@ import { hostname } from "node:os";
 import { z } from "zod";
 
 /**
- * Identifies the process to which something on a machine belongs, so that it is not confused with a later process
- * with the same id.
+ * Identifies the process that owns a resource on a machine, so that it is not confused with a later process with the same
+ * id.
  */
 export interface Owner {
   readonly pid: number;
@@ -17,7 +17,7 @@ export interface Owner {
   readonly namespace: string;
 }
 
-/** Owners as files name them. */
+/** Owners as they are recorded in files. */
 export const ownerSchema: z.ZodType<Owner> = z.object({
   pid: z.int(),
   start: z.string(),
@@ -39,7 +39,9 @@ export function thisOwner(pid: number = process.pid): Owner {
   };
 }
 
-/** Whether that process still runs; "unknown" for processes on another machine, or in another container on this one. */
+/**
+ * Whether that process is still running; "unknown" for processes on another machine, or in another container on this one.
+ */
 export function livenessOf(owner: Owner, here: Owner = thisOwner()): Liveness {
   if (owner.host !== here.host) return "unknown";
   if (owner.boot !== here.boot) return "dead";
@@ -83,7 +85,7 @@ function exists(pid: number): boolean {
   }
 }
 
-/** The fields of /proc/PID/stat after the command's name, which may itself contain blanks and brackets. */
+/** The fields of /proc/PID/stat after the command's name, which may itself contain spaces and parentheses. */
 function statFields(pid: number): readonly string[] | undefined {
   try {
     const text = readFileSync(`/proc/${pid}/stat`, "utf8");

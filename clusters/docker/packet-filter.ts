@@ -56,8 +56,8 @@ const marks = { held: "0x7a", sent: "0x7b" } as const;
 
 /**
  * The whole table in the format of iptables-restore, which applies it at once. Packets are dropped where they arrive,
- * because a drop at the sender would be an error of its system calls. The table of marks is only changed if links can
- * be slow, because a kernel may lack it.
+ * because a drop at the sender would be an error in its system calls. The table of marks is only changed if links can be
+ * slow, because a kernel may lack it.
  */
 export function tableOf(filter: PacketFilter, withMarks: boolean = filter.slowTo.length > 0): string {
   const { dropFrom, resetFrom, loseFrom, slowTo } = filter;
@@ -107,8 +107,8 @@ export const filterPrograms: readonly string[] = [
 ];
 
 /**
- * Finds the program that works in this namespace; undefined if none does, because the program, a permission or the
- * kernel's part is missing.
+ * Finds the program that works in this namespace; undefined if none does, because the program, a permission or kernel
+ * support is missing.
  */
 export async function findPacketFilter(shell: Shell): Promise<string | undefined> {
   const attempt = tableOf({ ...openFilter, dropFrom: ["192.0.2.255"] });

@@ -4,7 +4,7 @@ import { connectEngine, type Engine, engineFailure, streamingEngine } from "./en
 import { labelsOf, thisOwner } from "./owner.ts";
 import { runLabel } from "./undo-killed-runs.ts";
 
-/** A program in a container of its own, which ends with it. */
+/** A program in its own container, which stops when the program exits. */
 export interface ProgramContainer {
   readonly stdin: NodeJS.WritableStream;
   readonly stdout: Readable;
@@ -51,7 +51,7 @@ export async function startProgramContainer(
     const [stdout, stderr] = [new PassThrough(), new PassThrough()];
     engine.modem.demuxStream(stream, stdout, stderr);
     await container.start();
-    // A container that has ended at once may be gone already, and its exit code with it.
+    // A container that exited immediately may already be gone, along with its exit code.
     const ended = container.wait({ condition: "removed" }).then(
       ({ StatusCode }: { readonly StatusCode: number }) => `exit code ${StatusCode}`,
       () => "an unknown exit code",

@@ -49,8 +49,8 @@ export async function statusOf(where: {
 }
 
 /**
- * Waits until a quorum serves, and every server that no fault affects. Returns the servers' statuses. Throws
- * OperationError "no-quorum" after the time limit, and "server-died" if a server ended that no fault has killed.
+ * Waits until a quorum serves, and so does every server that no fault affects. Returns the servers' statuses. Throws
+ * OperationError "no-quorum" after the time limit, and "server-died" if a server exited although no fault killed it.
  */
 export async function awaitQuorum(watched: Watched, timeoutMs: number, starting: boolean): Promise<Statuses> {
   const deadline = performance.now() + timeoutMs;

@@ -59,7 +59,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("older releases"), () 
       ]);
       const client = await connect(cluster, "server-4");
       await write(client, "through an observer");
-      // It does not count for a quorum: two of the three voters are one.
+      // It does not count for a quorum: two of the three voters form one.
       await cluster.apply({ kind: "kill", servers: [await followerOf(cluster), "server-4"] });
       await write(await connect(cluster, await leaderOf(cluster)), "through the leader", "/other");
       await cluster.heal();

@@ -17,11 +17,11 @@ import { OperationError } from "../../model/index.ts";
 import { livenessOf, type Liveness, type Owner, ownerSchema, thisOwner } from "./owner.ts";
 
 /**
- * Folders that are needed no longer than a process runs: a run's journal, or an incomplete image. Each names its
- * owner, so that the next process can remove those of a killed one.
+ * Folders that are needed only while a process runs: a run's journal, or an incomplete image. Each names its owner, so that
+ * the next process can remove those of a killed one.
  */
 
-/** A folder without an owner's name was created just now, or its creator was killed. */
+/** A folder without an owner's name has just been created, or its creator was killed. */
 const namelessMsMax = 60_000;
 
 /** The parent of this user's scratch folders. Nobody else can read or write it. */
@@ -58,7 +58,7 @@ export function removeScratch(folder: string): void {
   rmSync(folder, { recursive: true, force: true, maxRetries: 2 });
 }
 
-/** All scratch folders, and whether their owners still run. */
+/** All scratch folders, and whether their owners are still running. */
 export function listScratch(): readonly { readonly folder: string; readonly liveness: Liveness }[] {
   const root = scratchRoot();
   const here = thisOwner();

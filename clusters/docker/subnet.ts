@@ -47,8 +47,8 @@ const pools = ["10.199.0.0/16", "172.30.0.0/16", "192.168.0.0/16", "198.18.0.0/1
 const networkBits = 26;
 
 /**
- * The subnets that are not in use. They begin at any position in the first pool with a free one, so that runs that
- * start together rarely choose the same.
+ * The subnets that are not in use. The list starts at an arbitrary position in the first pool that has a free subnet, so
+ * that concurrent runs rarely choose the same one.
  */
 export function* freeSubnets(used: readonly Subnet[], start: number): Generator<Subnet> {
   const size = 2 ** (32 - networkBits);
@@ -74,7 +74,7 @@ function routedSubnets(): readonly Subnet[] {
   try {
     table = readFileSync("/proc/net/route", "utf8");
   } catch {
-    // Other systems than Linux: only the interfaces are known.
+    // On systems other than Linux, only the interfaces are known.
   }
   return [...interfaces, ...parseRoutes(table)].filter(
     (subnet) => subnet !== undefined && subnet.bits > 0,
@@ -107,8 +107,8 @@ export interface NetworkOptions {
 }
 
 /**
- * Creates a bridge network on a subnet that overlaps no route and no other network. Throws InputError for an invalid
- * subnet, and OperationError "subnet" if the wanted one, or every one, is in use.
+ * Creates a bridge network on a subnet that overlaps no route and no other network. Throws InputError for an invalid subnet,
+ * and OperationError "subnet" if the requested one, or every one, is in use.
  */
 export async function createNetwork(
   engine: Engine,

@@ -14,7 +14,7 @@ export interface Swept {
   readonly networks: number;
   readonly volumes: number;
   readonly folders: number;
-  /** Runs that were not touched, because their process is running or because they belong to another machine. */
+  /** Runs that were left alone, because their process is running or because they belong to another machine. */
   readonly kept: readonly string[];
 }
 
@@ -24,7 +24,7 @@ export interface SweepOptions {
 }
 
 /**
- * Removes what runs with dead processes have left. It undoes their faults, then removes containers, networks, volumes
+ * Removes the leftovers of runs whose process has died. It undoes their faults, then removes containers, networks, volumes
  * and scratch folders. Throws OperationError if the Engine refuses.
  */
 export async function sweep(engine: Engine, options: SweepOptions = {}): Promise<Swept> {

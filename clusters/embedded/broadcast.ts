@@ -12,7 +12,7 @@ import { acknowledge, counterOf, epochOf, epochSize, type Logged, type ServerId 
 
 /** The leader's learners, as its broadcast uses them. */
 export interface Learners {
-  /** True if new requests must wait, because a learner waits until all open ones are committed. */
+  /** True if new requests must wait, because a learner is waiting for all pending ones to commit. */
   readonly isJoined: boolean;
   /** Sends a message to the connected learners among the recipients. */
   send(recipients: ReadonlyMap<ServerId, { readonly connected: boolean }>, message: ZabMessage): void;
@@ -20,7 +20,9 @@ export interface Learners {
   linkWith(learner: ServerId): LearnerLink | undefined;
 }
 
-/** The limit of transactions that wait for the disk. Requests beyond it are lost, and their clients get no answer. */
+/**
+ * The maximum number of transactions that wait for the disk. Requests beyond it are lost, and their clients get no answer.
+ */
 const waitingMax = 100_000;
 
 /**
@@ -41,7 +43,7 @@ export class Broadcast {
   #lastZxid: number;
   /** Transactions that wait for the disk. */
   #waiting: Logged[] = [];
-  /** Transactions that the disk is writing. */
+  /** Transactions that are being written to disk. */
   #logging: readonly Logged[] = [];
   #busy: object | undefined;
   /** Syncs in order. Each waits until `position` transactions are committed. */
@@ -62,7 +64,7 @@ export class Broadcast {
     this.#nodesCheckedNs = server.localNs();
   }
 
-  /** Requests are checked and numbered in the order of their arrival, before anything else happens. */
+  /** Requests are checked and numbered in arrival order, before anything else happens. */
   submit(request: LeaderRequest): void {
     if (this.#waiting.length >= waitingMax || this.#over) return;
     if (request.kind === "sync") {

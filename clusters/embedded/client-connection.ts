@@ -25,7 +25,7 @@ export type ToClient =
   /** The server has closed its end. Everything that it had sent before has arrived. */
   | { readonly type: "closed"; readonly reason: string };
 
-/** An unanswered request of a connection, in the order of arrival. */
+/** An unanswered request of a connection, in arrival order. */
 export interface PendingRequest {
   readonly connection: ClientConnection;
   readonly xid: number;

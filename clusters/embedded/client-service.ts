@@ -13,7 +13,7 @@ import type { SeededDefect, Timing } from "./options.ts";
 import type { Clients } from "./replica.ts";
 import type { ServerId } from "./zab-state.ts";
 
-/** What the service for clients uses of its server. */
+/** The parts of a server that the client service uses. */
 export interface ServingProcess {
   readonly id: ServerId;
   readonly name: ServerName;
@@ -29,9 +29,9 @@ export interface ServingProcess {
 }
 
 /**
- * Serves the clients of one server, like ZooKeeper's connections, FollowerRequestProcessor and CommitProcessor. It
- * answers reads from the server's own tree, and sends writes, session requests and syncs to the leader. The requests
- * of each connection are answered in the order of their arrival.
+ * Serves the clients of one server, like ZooKeeper's connections, FollowerRequestProcessor and CommitProcessor. It answers
+ * reads from the server's own tree, and sends writes, session requests and syncs to the leader. The requests of each
+ * connection are answered in arrival order.
  */
 export class ClientService implements Clients {
   readonly #server: ServingProcess;

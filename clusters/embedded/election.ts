@@ -2,7 +2,7 @@ import type { Notification, Vote } from "./messages.ts";
 import type { Timing } from "./options.ts";
 import type { ServerId, ZabState } from "./zab-state.ts";
 
-/** What an election uses of its server. */
+/** The parts of a server that an election uses. */
 export interface ElectingServer {
   readonly id: ServerId;
   readonly zab: ZabState;

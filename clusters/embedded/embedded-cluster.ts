@@ -27,9 +27,9 @@ const startTimeoutMs = 60_000;
 const pollMs = 10;
 
 /**
- * An ensemble of simulated ZooKeeper servers in this process, under virtual time. It has Zab as in DSN 2011, the
- * servers' own election, and the znode state machine of model/sequential. It uses one thread and no I/O. The same
- * options and the same calls give the same history, byte for byte. See `VirtualClock` for what callers may await.
+ * An ensemble of simulated ZooKeeper servers in this process, under virtual time. It implements Zab as in DSN 2011, the
+ * servers' own election, and the znode state machine of model/sequential. It uses one thread and no I/O. The same options
+ * and the same calls produce the same history, byte for byte. See `VirtualClock` for what callers may await.
  */
 export class EmbeddedCluster implements Cluster {
   readonly kind = "embedded";
@@ -159,10 +159,7 @@ export class EmbeddedCluster implements Cluster {
     for (const server of this.ensemble.servers) server.crash();
   }
 
-  /**
-   * How often something happened in this run, on all servers together: won elections, DIFF synchronizations, and so
-   * on.
-   */
+  /** How often something happened in this run, across all servers: elections won, DIFF synchronizations, and so on. */
   counts(): Readonly<Record<Counted, number>> {
     const total: Record<Counted, number> = { DIFF: 0, TRUNC: 0, SNAP: 0, election: 0 };
     for (const { counts } of this.ensemble.servers) {

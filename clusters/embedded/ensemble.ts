@@ -46,7 +46,7 @@ export class EmbeddedEnsemble implements ServerContext {
     const leader = this.servers[to] as EmbeddedServer;
     const [toLeader, toLearner] = [this.route(from.id, to), this.route(to, from.id)];
     const connect = (): void => {
-      // A handshake needs both directions, and a caller that still waits for it.
+      // A handshake needs both directions, and a caller that is still waiting for it.
       if (toLeader.isClosed || toLearner.isClosed || !caller.dialling) return;
       const link = new LearnerLink(
         this.clock,

@@ -94,7 +94,7 @@ export class EmbeddedFaults {
     }
   }
 
-  /** Restarts one server after the other. Each begins when the one before serves again or has run out of time. */
+  /** Restarts the servers one at a time. Each restart begins when the previous server serves again or has timed out. */
   async #roll(fault: Extract<Fault, { kind: "rolling-restart" }>): Promise<void> {
     const { clock } = this.#ensemble;
     for (const name of fault.servers) {

@@ -9,14 +9,14 @@ const dialMs = 100;
 type NewLeader = Extract<ZabMessage, { type: "NEWLEADER" }>;
 
 /**
- * The follower's side of discovery, synchronization and broadcast (Zab.tla, DSN 2011 §IV). Each method with the name
- * of an action in the specification does exactly that step.
+ * The follower's side of discovery, synchronization and broadcast (Zab.tla, DSN 2011 §IV). Each method named after an action
+ * in the specification does exactly that step.
  *
- * Messages are processed strictly in order. While one is written to disk, those after it wait. So the action
+ * Messages are processed strictly in order. While one is being written to disk, those after it wait. So the action
  * FollowerProcessPROPOSE is the moment at which the transaction is on disk, and the acknowledgement is sent then.
  */
 export class Follower extends Learner {
-  /** Transactions that the disk is writing. */
+  /** Transactions that are being written to disk. */
   #logging: readonly Logged[] = [];
   #busy: object | undefined;
 

@@ -6,9 +6,8 @@ import type { Replica } from "./replica.ts";
 import { acknowledge, lastZxid, type Captured, type Logged, type ServerId } from "./zab-state.ts";
 
 /**
- * A server that leads or tries to: the leader's side of discovery, synchronization and broadcast (Zab.tla, DSN 2011
- * §IV). The broadcast itself is in Broadcast. Each method with the name of an action in the specification does
- * exactly that step.
+ * A server that leads or tries to: the leader's side of discovery, synchronization and broadcast (Zab.tla, DSN 2011 §IV).
+ * The broadcast itself is in Broadcast. Each method named after an action in the specification does exactly that step.
  */
 export class Leader {
   readonly #server: Replica;
@@ -16,7 +15,7 @@ export class Leader {
   readonly #observers: Map<ServerId, LearnerLink> = new Map();
   #over = false;
   #ticks = 0;
-  /** Exists from the moment at which the leader is established. */
+  /** Exists once the leader is established. */
   #broadcast: Broadcast | undefined;
   /** Learners that get the history when everything that was proposed is committed. */
   readonly #joining: Set<LearnerLink> = new Set();
@@ -43,7 +42,7 @@ export class Leader {
     else this.#removeLearner(link, "its connection was reset");
   }
 
-  /** True if new requests must wait, because a learner waits until all open ones are committed. */
+  /** True if new requests must wait, because a learner is waiting for all pending ones to commit. */
   get isJoined(): boolean {
     return this.#joining.size > 0;
   }
@@ -100,10 +99,7 @@ export class Leader {
     return this.#links.get(learner) ?? this.#observers.get(learner);
   }
 
-  /**
-   * Sends pings twice in each tick. Once in each tick, checks for silent learners, expired sessions and a missing
-   * quorum.
-   */
+  /** Sends pings twice per tick. Once per tick, checks for silent learners, expired sessions and a missing quorum. */
   tick(): void {
     const { timing, service } = this.#server;
     for (const link of [...this.#links.values(), ...this.#observers.values()]) {
@@ -205,9 +201,9 @@ export class Leader {
   /**
    * When the histories of a quorum are known, everyone adopts the most recent one.
    *
-   * A learner that comes later waits until everything that was proposed is committed, and new requests wait in the
-   * meantime. In the specification, such a learner may acknowledge open proposals together with the history. Then
-   * nobody tries to commit them, and the ensemble is stuck once the others have left.
+   * A learner that comes later waits until everything that was proposed is committed, and new requests wait in the meantime.
+   * In the specification, such a learner may acknowledge pending proposals together with the history. Then nobody tries to
+   * commit them, and the ensemble is stuck once the others have left.
    */
   #leaderProcessACKEPOCH(link: LearnerLink, message: Extract<ZabMessage, { type: "ACKEPOCH" }>): void {
     const { zab, id } = this.#server;

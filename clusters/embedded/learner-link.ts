@@ -20,7 +20,7 @@ export interface LinkEnd {
   linkBreaks(link: LearnerLink): void;
 }
 
-/** Is called when a message between two servers arrives, or is held. */
+/** Called when a message between two servers arrives, or is held. */
 export type SeeMessage = (
   from: ServerId,
   to: ServerId,
@@ -29,8 +29,8 @@ export type SeeMessage = (
 ) => void;
 
 /**
- * The connection between one learner and its leader. Each end closes by itself. The first one to close destroys the
- * messages in both directions (a reset). The other end notices it when the reset arrives, or after a time of silence.
+ * The connection between one learner and its leader. Each end closes by itself. The first one to close destroys the messages
+ * in both directions (a reset). The other end notices it when the reset arrives, or after a period of silence.
  *
  * Differs from TCP, where data that has arrived can still be read after the peer has closed: here, it never arrived.
  * An asynchronous network can behave like that, and it keeps the two directions of a connection together, like the
@@ -43,7 +43,7 @@ export class LearnerLink {
   readonly toLearner: Pipe<LinkMessage>;
   leaderOpen = true;
   learnerOpen = true;
-  /** The message that the learner is writing to disk. It has left the pipe, but is not processed yet. */
+  /** The message that the learner is writing to disk. It has left the pipe, but has not been processed yet. */
   processing: ZabMessage | undefined;
   /** Messages that have reached the learner after that one. */
   inbox: LinkMessage[] = [];

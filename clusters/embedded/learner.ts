@@ -3,7 +3,7 @@ import type { LinkMessage } from "./messages.ts";
 import type { Replica } from "./replica.ts";
 import type { ServerId } from "./zab-state.ts";
 
-/** What a learner uses of its server. */
+/** The parts of a server that a learner uses. */
 export interface LearnerProcess extends Replica {
   /** Connects to a leader. If the leader accepts, it calls `connected`. */
   dial(leader: ServerId, caller: Learner): void;
@@ -51,7 +51,7 @@ export abstract class Learner {
     this.process(message);
   }
 
-  /** Called once in each tick. */
+  /** Called once per tick. */
   tick(): void {
     const { timing } = this.server;
     const limit = this.isSynchronized ? timing.syncLimitTicks : timing.initLimitTicks;

@@ -51,7 +51,9 @@ export type ServiceMessage =
 
 export type LinkMessage = ZabMessage | ServiceMessage;
 
-/** The names of the messages on ZooKeeper's wire. A synchronization is one message here, and goes by its last one. */
+/**
+ * The message names in ZooKeeper's wire protocol. A synchronization is a single message here, named after its last real one.
+ */
 const wireTypes: { readonly [type in LinkMessage["type"]]?: MessageType } = {
   CEPOCH: "FOLLOWERINFO",
   NEWEPOCH: "LEADERINFO",
@@ -72,7 +74,7 @@ const wireTypes: { readonly [type in LinkMessage["type"]]?: MessageType } = {
   OBSERVE: "OBSERVERINFO",
 };
 
-/** The types by which a fault can hold a message: a synchronization also by DIFF, TRUNC or SNAP. */
+/** The types by which a fault can hold a message. A synchronization also matches DIFF, TRUNC or SNAP. */
 export function wireTypesOf(message: LinkMessage): readonly MessageType[] {
   const type = wireTypes[message.type];
   const sync = "sync" in message ? [message.sync.kind] : [];
@@ -89,11 +91,11 @@ export interface LeaderRequest {
   readonly origin: PendingRequest | undefined;
   readonly write?: WriteRequest;
   readonly timeoutMs?: number;
-  /** Of a deleteContainer. */
+  /** Set for a deleteContainer. */
   readonly path?: string;
 }
 
-/** A vote in an election, as a notification contains it. */
+/** A vote in an election, as carried by a notification. */
 export interface Notification {
   readonly from: ServerId;
   readonly role: "LOOKING" | "FOLLOWING" | "LEADING";

@@ -10,7 +10,7 @@ export interface Weather {
   /** The share of packets that is lost. */
   readonly loss: number;
   readonly delayMs: readonly [min: number, max: number];
-  /** Messages of these types wait, and with them what follows them on their connection. */
+  /** Messages of these types are held, along with everything after them on their connection. */
   readonly held: readonly MessageType[];
 }
 
@@ -89,7 +89,7 @@ export class Route {
   }
 }
 
-/** Draws durations in ns between bounds in microseconds. A share of them is ten times as long. */
+/** Draws durations in ns from a range given in microseconds. A share of them are ten times as long. */
 export function durations(
   random: Random,
   [minUs, maxUs]: readonly [number, number],
@@ -178,7 +178,7 @@ export class Pipe<M> implements Task {
       this.#options.see?.(message, "hold");
       return;
     }
-    // One message an event, so that code that waits for this one runs before the next one arrives.
+    // One message per event, so that code waiting for this message runs before the next one arrives.
     this.#messages.shift();
     this.#times.shift();
     const next = this.#times[0];

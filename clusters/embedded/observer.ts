@@ -38,7 +38,7 @@ export class Observer extends Learner {
 
   #synchronize({ epoch, sync }: Extract<LinkMessage, { type: "OBSERVED" }>): void {
     const { zab, service } = this.server;
-    // A deposed leader that does not know it yet would give the observer an old history.
+    // A leader that does not yet know that it was deposed would give the observer an old history.
     if (epoch < zab.acceptedEpoch) return this.shutdown(`epoch ${epoch} is over`);
     zab.acceptedEpoch = zab.currentEpoch = epoch;
     this.#hasHistory = true;

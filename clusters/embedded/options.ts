@@ -97,7 +97,7 @@ export interface EnsembleSettings {
   readonly epochMs: number;
 }
 
-/** Adds defaults to the options. Throws InputError if they are not valid. */
+/** Fills in defaults for the options. Throws InputError if they are not valid. */
 export function settingsOf(options: EmbeddedOptions): EnsembleSettings {
   const voters = options.servers ?? 3;
   const observers = options.observers ?? 0;

@@ -24,7 +24,7 @@ import { ZabState, type Logged, type ServerId } from "./zab-state.ts";
 const snapshotEvery = 20_000;
 const notesMax = 10_000;
 
-/** What a server uses of its ensemble. */
+/** The parts of an ensemble that a server uses. */
 export interface ServerContext {
   readonly clock: VirtualClock;
   readonly settings: EnsembleSettings;
@@ -32,7 +32,7 @@ export interface ServerContext {
   dial(from: EmbeddedServer, to: ServerId, caller: Learner): void;
   notify(from: ServerId, to: ServerId, notification: Notification): void;
   passwordOf(session: string): string;
-  /** True if somebody listens to steps. */
+  /** True if a listener for steps is registered. */
   readonly tracing: boolean;
   took(action: TracedAction): void;
 }
@@ -199,14 +199,14 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
     return this.#ensemble.passwordOf(session);
   }
 
-  /** Calls `done` after a delay on the server's own clock, unless the server crashes before. */
+  /** Calls `done` after a delay on the server's own clock, unless the server crashes first. */
   after(ms: number, done: () => void): void {
     const delayNs = Math.round((ms * 1e6) / this.#conditions.clockRate);
     this.#ensemble.clock.schedule(delayNs, this.host, { fire: done });
   }
 
   /**
-   * Calls `done` when everything that was written is on disk. If the disk fails, the server ends. Differs: ZooKeeper
+   * Calls `done` when everything that was written is on disk. If the disk fails, the server exits. Differs: ZooKeeper
    * returns to the election in the same process, and continues its log after the hole (ZOOKEEPER-4882).
    */
   fsync(done: () => void): void {
@@ -276,8 +276,8 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
   }
 
   /**
-   * Damages the log of a server that is not running. `torn`: the last transaction is lost. `flipped`: the server
-   * notices the damage when it starts, and ends. `mendLog` undoes it.
+   * Damages the log of a server that is not running. `torn`: the last transaction is lost. `flipped`: the server notices the
+   * damage when it starts, and exits. `mendLog` undoes it.
    */
   damageLog(damage: LogDamage): void {
     if (this.#up) throw new Error(`${this.name} is up`);
@@ -368,7 +368,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
 
   // ---- the tree
 
-  /** Adopts another history. The transactions that were applied must be a beginning of it. */
+  /** Adopts another history. The transactions that were applied must be a prefix of it. */
   adopt(history: Logged[]): void {
     if (history === this.zab.history) return;
     const last = this.#applied === 0 ? undefined : this.zab.history[this.#applied - 1];
@@ -447,7 +447,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
     this.#applied = this.#snapshot.applied;
   }
 
-  /** Reached only with a seeded defect: the applied transactions are no longer a beginning of the history. */
+  /** Reached only with a seeded defect: the applied transactions are no longer a prefix of the history. */
   #rebuild(): void {
     if (this.defect === undefined) throw new Error(`${this.name}: a committed transaction is gone`);
     this.#snapshot = undefined;

@@ -8,24 +8,24 @@ const eventsPerLook = 512;
 
 /** In real time, events may happen this much early, because timers are not more precise. */
 const aheadNs = 1e6;
-/** In real time, the longest sleep until the clock looks again. */
+/** In real time, the longest sleep until the clock checks again. */
 const sleepMsMax = 100;
-/** A longer silence than this means that the whole process stood still. */
+/** A longer gap than this means that the whole process was stalled. */
 const stallMsMax = 3 * sleepMsMax;
 
 /**
  * Virtual time: a deterministic simulation of discrete events, whose users are ordinary async functions.
  *
  * Time stands still while user code runs. User code waits by awaiting a promise of this clock: `sleep`, or any made by
- * `waiting`. While somebody waits, the clock runs one event after the other. After an event that settled a promise, all
- * microtasks run before the next event. So everything that user code does in response happens at that same virtual time,
- * in a fixed order.
+ * `waiting`. While any code waits, the clock runs events one by one. After an event that settled a promise, all microtasks
+ * run before the next event. So everything that user code does in response happens at that same virtual time, in a fixed
+ * order.
  *
- * A seed repeats a run only if user code follows two rules. It must not await anything that real time decides (files,
+ * A seed reproduces a run only if user code follows two rules. It must not await anything that real time decides (files,
  * sockets, timers) while others wait for the clock. And it must not draw from an unseeded source.
  *
  * A microtask that schedules a process.nextTick drains the queue: Node runs nextTick callbacks only when the queue of
- * microtasks is empty. (Measured on Node 20: 1.0 us for each event; setImmediate takes 2.7 us.)
+ * microtasks is empty. (Measured on Node 20: 1.0 us per event; setImmediate takes 2.7 us.)
  */
 export class VirtualClock implements Clock {
   readonly #events = new EventQueue();
@@ -62,9 +62,9 @@ export class VirtualClock implements Clock {
   }
 
   /**
-   * Ends virtual time: from now on, time passes as in reality, whether somebody waits or not. This is for ensembles with
-   * clients in other programs. If the process stood still for a while, because the machine was busy, so did this clock:
-   * otherwise sessions would expire whose clients are well.
+   * Ends virtual time: from now on, time passes in real time, whether or not any code is waiting. This is for ensembles with
+   * clients in other programs. If the process stalls because the machine is busy, this clock stalls too. Otherwise the
+   * sessions of healthy clients would expire.
    */
   followRealTime(): void {
     const lookedMs = performance.now();
@@ -167,12 +167,12 @@ export class VirtualClock implements Clock {
     this.#sleepUntilNext();
   };
 
-  /** Something from outside reaches the simulation, so its time becomes the present. */
+  /** External input has reached the simulation, so its clock advances to the present. */
   #catchUp(): void {
     this.#now = Math.max(this.#now, Math.min(this.#realNs(), this.#events.nextTime));
   }
 
-  /** The real time as the clock counts it; 0 if it does not follow it. */
+  /** The real time as the clock counts it; 0 if the clock does not follow real time. */
   #realNs(): number {
     const real = this.#real;
     if (real === undefined) return 0;

@@ -21,7 +21,9 @@ const record = { length: 8, zxid: 24, head: 32, frame: 13 } as const;
 export class DiskEventReader {
   /** What was written to each temporary file of an epoch. */
   readonly #epochs = new Map<string, string>();
-  /** By log: the beginning of a record whose zxid has not come yet, and the bytes that are left of the record before. */
+  /**
+   * For each log: the start of a record whose zxid has not arrived yet, and the bytes that remain of the previous record.
+   */
   readonly #logs = new Map<string, { readonly begun: Buffer; readonly left: number }>();
 
   read(line: string): readonly DiskEvent[] {

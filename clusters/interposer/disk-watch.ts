@@ -10,8 +10,8 @@ import { diskCalls, type DiskEvent, DiskEventReader } from "./disk-events.ts";
 const script = `exec strace -f -ttt -y -x -z -s 8192 -e 'trace=${diskCalls}' -e signal=none -o /dev/stdout -p 1`;
 
 /**
- * Records what one server does to its disk, with strace in a container beside it. Each line of the record has the time on
- * the clock of the messages, the server, and the event. Nothing is known between `unwatched` and the next `watched`.
+ * Records what one server does to its disk, with strace in a container beside it. Each recorded line has the time (on the
+ * same clock as the messages), the server, and the event. Nothing is known between `unwatched` and the next `watched`.
  */
 export class DiskWatch {
   readonly #engine: Engine;
@@ -29,7 +29,7 @@ export class DiskWatch {
     this.#container = traceContainerOf(plan, "disk");
   }
 
-  /** Watches the server's present process until that ends. */
+  /** Watches the server's current process until it exits. */
   async begin(): Promise<void> {
     await this.end();
     const [reader, calls, notes] = [new DiskEventReader(), new PassThrough(), new PassThrough()];

@@ -12,27 +12,27 @@ export interface Interposed {
   readonly number: number;
   readonly address: string;
   readonly sideContainer: string;
-  /** Has the kernel lead the peers' connections to the tap. */
+  /** Makes the kernel redirect the peers' connections to the tap. */
   redirect(): Promise<void>;
 }
 
 const answerTimeoutMs = 10_000;
 
 /**
- * Shows every message between the servers of an ensemble, and holds, steps, drops or cuts single ones.
+ * Shows every message between the servers of an ensemble, and holds, steps, drops or cuts individual ones.
  *
- * Servers run unmodified with one configuration for all. Beside each, in its network namespace, iptables leads what
- * arrives on ports 2888 and 3888 to a process that decodes it, records it and passes it on.
+ * Servers run unmodified and share one configuration. In each server's network namespace, iptables redirects traffic for
+ * ports 2888 and 3888 to a process that decodes, records and forwards it.
  */
 export class Interposer {
   readonly #taps = new Map<number, Tap>();
   readonly #listeners: ((event: MessageEvent) => void)[] = [];
-  /** By the number of the table: how many servers have yet to put it in force. */
+  /** For each table number: how many servers have yet to apply that table. */
   readonly #tables = new Map<number, { missing: number; readonly resolve: () => void }>();
   #record: number | undefined;
   #table = 0;
 
-  /** Before the start: appends every message to this file. */
+  /** Appends every message to this file. Call it before the start. */
   record(path: string): void {
     this.#record = openSync(path, "a");
   }
@@ -54,7 +54,7 @@ export class Interposer {
     );
   }
 
-  /** Puts rules in force at all servers in place of those before; resolves when every server follows them. */
+  /** Replaces the rules on all servers. Resolves when every server has applied them. */
   async setRules(rules: readonly MessageRule[]): Promise<void> {
     const id = ++this.#table;
     const text = tableOfRules(id, rules);
@@ -82,13 +82,13 @@ export class Interposer {
     });
   }
 
-  /** Lets the next held message of a follower and its leader through, from one of them to the other. */
+  /** Releases the next held message between a follower and its leader, in the given direction. */
   step(from: number, to: number): void {
     for (const tap of this.#taps.values()) tap.send(`step ${from} ${to} 2888 1\n`);
   }
 
   #lines(lines: string): void {
-    // Synchronously: what a server did next must not be on disk before the message that led to it.
+    // Writes synchronously: a server's next action must not reach the disk before the message that caused it.
     if (this.#record !== undefined) writeSync(this.#record, lines);
     if (this.#listeners.length === 0 && this.#tables.size === 0) return;
     for (const line of lines.split("\n")) {
@@ -111,7 +111,7 @@ export class Interposer {
     for (const listener of this.#listeners) listener(event);
   }
 
-  /** Ends the record. Held messages pass, and the servers go on unwatched. */
+  /** Stops recording. Held messages pass, and the servers continue unobserved. */
   close(): void {
     for (const tap of this.#taps.values()) tap.close();
     this.#taps.clear();

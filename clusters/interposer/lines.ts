@@ -1,8 +1,8 @@
-/** Splits what a stream delivers into whole lines, and keeps the unfinished one until its end arrives. */
+/** Splits a stream into whole lines, and buffers an unfinished line until its end arrives. */
 export class LineBuffer {
   #rest = "";
 
-  /** The whole lines that this text completes, each with its newline; "" where it completes none. */
+  /** The whole lines that this text completes, each with its newline; "" if it completes none. */
   add(text: string): string {
     const end = text.lastIndexOf("\n") + 1;
     if (end === 0) {

@@ -30,8 +30,8 @@ export class Tap {
   }
 
   /**
-   * Starts it in a side container, and resolves when it accepts connections.
-   * Throws OperationError "messages" where it does not start.
+   * Starts it in a side container, and resolves when it accepts connections. Throws OperationError "messages" if it does not
+   * start.
    */
   static async open(
     engine: Engine,
@@ -93,7 +93,7 @@ export class Tap {
     this.#stream.write(text);
   }
 
-  /** The process stays and lets everything pass: its container removes it. */
+  /** The process keeps running and lets everything pass. It is removed with its container. */
   close(): void {
     this.#stream.destroy();
   }

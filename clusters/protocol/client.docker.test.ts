@@ -214,7 +214,7 @@ describe.skipIf(docker.reason !== undefined).each(releases)(
       ).toMatchObject({ error: null });
     });
 
-    test("authenticates, and is refused without", async () => {
+    test("authenticates, and is refused without credentials", async () => {
       await ask({ op: "create", path: "/secret", data: "s", mode: "persistent" });
       expect(await ask({ op: "addAuth", scheme: "digest", auth: "user:password" })).toMatchObject({
         error: null,

@@ -1,7 +1,7 @@
 import { connectToServer } from "./handshake.ts";
 import { exampleStat as stat, FakeServer } from "../testing/fake-server.ts";
 
-// Measures requests in each second over the loopback, with client and server in one process. Run it with `node
+// Measures requests per second over the loopback, with client and server in one process. Run it with `node
 // --experimental-strip-types` or compiled.
 
 async function requestsPerSecond(clients: number, pipelined: number, requests: number): Promise<number> {

@@ -30,7 +30,7 @@ export interface ConnectionOptions extends ConnectOptions {
   readonly dialect?: Dialect;
   /** The longest accepted frame; 4 MiB by default. */
   readonly frameBytesMax?: number;
-  /** The limit of open requests; 10,000 by default. Requests beyond it are `unsent`. */
+  /** The maximum number of outstanding requests; 10,000 by default. Requests beyond it are `unsent`. */
   readonly openRequestsMax?: number;
 }
 
@@ -103,7 +103,7 @@ export class ServerConnection implements ClusterClient {
     socket.on("error", (error) => this.#ended(`the connection broke: ${error.message}`));
     socket.on("close", () => this.#ended("the server closed the connection"));
     this.#arm(this.#lastSent + response.timeoutMs / 3);
-    // Data that came together with the answer to the handshake waits until the caller has the client.
+    // Data that arrived with the handshake reply waits until the caller has the client.
     this.#deferred = true;
     socket.pause();
     setImmediate(() => this.#resume());
@@ -271,7 +271,7 @@ export class ServerConnection implements ClusterClient {
     clearTimeout(this.#timer);
     this.#timerDue = due;
     const delay = Math.max(1, Math.ceil(due - performance.now()));
-    // If this process was delayed, it reads the data that has arrived before it reports a timeout.
+    // If this process was delayed, it reads any pending data before reporting a timeout.
     this.#timer = setTimeout(() => setImmediate(() => this.#wake()), delay);
   }
 
@@ -313,7 +313,7 @@ export class ServerConnection implements ClusterClient {
 
   // ---- the end
 
-  /** The socket has ended. Data that arrived before is still processed, in order. */
+  /** The socket has ended. Data that arrived earlier is still processed, in order. */
   #ended(reason: string): void {
     if (!this.#deferred) this.#end(reason);
     else this.#closeAfterFrames ??= reason;

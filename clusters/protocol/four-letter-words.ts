@@ -93,7 +93,7 @@ const roles: ReadonlyMap<string, ServerRole> = new Map<string, ServerRole>([
   ["standalone", "standalone"],
 ]);
 
-/** Reads the answer to `mntr`, which has one `name<tab>value` on each line. */
+/** Reads the answer to `mntr`, which has one `name<tab>value` per line. */
 export function parseMonitor(text: string): ReadonlyMap<string, string> {
   const values = new Map<string, string>();
   for (const line of text.split("\n")) {

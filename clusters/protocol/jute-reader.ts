@@ -70,7 +70,7 @@ export class JuteReader {
     throw this.#error(field, "a boolean, 0 or 1", String(value), at);
   }
 
-  /** Bytes after their length; null for length -1. Returns a view, not a copy. */
+  /** Length-prefixed bytes; null for length -1. Returns a view, not a copy. */
   buffer(field: string): Buffer | null {
     const length = this.#length(field);
     if (length === -1) return null;
@@ -79,7 +79,7 @@ export class JuteReader {
     return this.bytes.subarray(start, start + length);
   }
 
-  /** The length of what follows, which is not longer than the bytes that are left; -1 for null. */
+  /** The length of what follows, which never exceeds the remaining bytes; -1 for null. */
   #length(field: string): number {
     const at = this.offset;
     const length = this.i32(field);

@@ -112,7 +112,7 @@ export class JuteWriter {
     this.#length += value.length;
   }
 
-  /** Writes one frame: the output of `body`, after its length. Writes nothing if `body` throws. */
+  /** Writes one frame: the output of `body`, preceded by its length. Writes nothing if `body` throws. */
   frame(body: (writer: JuteWriter) => void): void {
     const start = this.#length;
     this.i32(0);

@@ -7,7 +7,7 @@ import { writeStat, writeStrings } from "./records.ts";
 
 // Reads that our own client does not send, as a server reads and answers them.
 
-/** Reads a query after its header; undefined if the type is that of another request. Throws ProtocolError. */
+/** Reads a query after its header; undefined if the type belongs to another request. Throws ProtocolError. */
 export function readQuery(reader: JuteReader, type: number): QueryRequest | undefined {
   switch (type) {
     case opCode.multiRead:
@@ -46,7 +46,7 @@ function readSubReads(reader: JuteReader): SubRead[] {
   }
 }
 
-/** Writes the answer to a query. Returns false if the answer is that of another request. */
+/** Writes the answer to a query. Returns false if the answer belongs to another request. */
 export function writeQueryResult(writer: JuteWriter, result: ZnodeResult): boolean {
   const { reads, ephemerals, count, identities } = result;
   if (reads !== undefined) writeReads(writer, reads);

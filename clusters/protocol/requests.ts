@@ -173,7 +173,7 @@ export interface ReceivedRequest {
   readonly type: number;
   /** Undefined for a ping. */
   readonly request: ZnodeRequest | QueryRequest | undefined;
-  /** Of the parts of a multi, which decide on the form of its results. */
+  /** The types of a multi's parts, which determine the form of its results. */
   readonly partTypes: readonly number[];
 }
 

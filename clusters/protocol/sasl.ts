@@ -6,7 +6,7 @@ import { readReplyHeader } from "./records.ts";
 
 const saslOpCode = 102;
 
-/** What goes into the digests of one exchange. */
+/** The inputs to the digests of one exchange. */
 export interface DigestParts {
   readonly username: string;
   readonly password: string;
@@ -16,7 +16,7 @@ export interface DigestParts {
   readonly "digest-uri": string;
 }
 
-/** What client and server show each other: RFC 2831, sections 2.1.2.1 and 2.1.3. */
+/** The proof that client and server exchange: RFC 2831, sections 2.1.2.1 and 2.1.3. */
 export function digestsOf(parts: DigestParts): { readonly response: string; readonly rspauth: string } {
   const { username, password, realm, nonce, cnonce, "digest-uri": uri } = parts;
   const secret = createHash("md5");
@@ -57,7 +57,7 @@ export function* saslExchange(login: string): SaslExchange {
 function requestOf(token: string): Buffer {
   const writer = new JuteWriter();
   writer.frame(() => {
-    // The xid. No other request is open.
+    // The xid. No other request is outstanding.
     writer.i32(0);
     writer.i32(saslOpCode);
     writer.string(token);

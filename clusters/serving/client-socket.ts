@@ -21,15 +21,15 @@ import { type ReceivedRequest, readRequest } from "../protocol/requests.ts";
 /** ZooKeeper's default for jute.maxbuffer. A server hangs up on a longer request. */
 const requestBytesMax = 0xfffff;
 
-/** A socket is not read while this many of its requests are open (ZooKeeper's globalOutstandingLimit). */
+/** A socket is not read while this many of its requests are outstanding (ZooKeeper's globalOutstandingLimit). */
 const openMax = 1000;
 
-/** A client that leaves this much unread is cut off. */
+/** A client that leaves this much data unread is disconnected. */
 const unreadBytesMax = 64 * 1024 * 1024;
 
 /**
- * A client in another program, connected with a simulated server. Its bytes are hostile until they are decoded: those
- * that break the protocol end the connection, and nothing else.
+ * A client in another program, connected to a simulated server. Its input is untrusted until decoded. A protocol violation
+ * ends the connection and affects nothing else.
  */
 export class ClientSocket {
   readonly #socket: Socket;
@@ -38,13 +38,13 @@ export class ClientSocket {
   readonly #writer = new JuteWriter(1024);
   readonly #toServer: Pipe<ToServer>;
   readonly #connection: ClientConnection;
-  /** Requests without an answer, by a number of our own, because clients may use an xid twice. */
+  /** Unanswered requests, keyed by our own number because clients may reuse an xid. */
   readonly #open = new Map<number, ReceivedRequest>();
-  /** Requests that came before the session was there. */
+  /** Requests that arrived before the session was established. */
   #early: Buffer[] = [];
   #state: "new" | "connecting" | "connected" | "ended" = "new";
   #count = 0;
-  /** Packets, as four-letter words tell them. */
+  /** Packet counts, as four-letter words report them. */
   received = 0;
   sent = 0;
 
@@ -98,7 +98,7 @@ export class ClientSocket {
     }
   }
 
-  /** The connection is over, on the client's side or on ours. */
+  /** The connection has ended, on the client's side or on ours. */
   end(): void {
     if (this.#state === "ended") return;
     this.#state = "ended";
@@ -142,7 +142,7 @@ export class ClientSocket {
         for (const frame of this.#early.splice(0)) this.#takeEarly(frame);
         break;
       case "refused":
-        // A client whose session is gone must hear so. Others try another server.
+        // A client whose session is gone must be notified. Other clients try another server.
         if (message.failure === "expired")
           this.#greet({ session: "0x0", password: "00".repeat(16), timeoutMs: 0 });
         break;

@@ -2,7 +2,7 @@ import { latestFeatures } from "../../model/index.ts";
 import type { EmbeddedServer } from "../embedded/server.ts";
 import type { ClientSocket } from "./client-socket.ts";
 
-/** What the words tell of one server. */
+/** What the four-letter words report about one server. */
 export interface WordContext {
   readonly server: EmbeddedServer;
   readonly port: number;

@@ -13,7 +13,7 @@ export interface ServingOptions {
   readonly servers?: number;
   readonly observers?: number;
   readonly defect?: SeededDefect;
-  /** The first server's port; the others have the next ones. 0 takes free ones. */
+  /** The first server's port; the other servers use the following ports. 0 picks free ports. */
   readonly port: number;
 }
 
@@ -29,8 +29,8 @@ export interface ServedClient {
 }
 
 /**
- * Nothing but the faults is slow. Servers give up on each other after 800 ms. Sessions may be as short as 400 ms, so that
- * tests need not wait.
+ * Only faults cause delays. Servers give up on each other after 800 ms. Sessions may be as short as 400 ms, so that tests
+ * need not wait.
  */
 const timing: Partial<Timing> = {
   containerCheckMs: 1000,
@@ -139,7 +139,7 @@ class Reception {
 
   accept(socket: Socket): void {
     socket.on("error", () => socket.destroy());
-    // The process is not there, so its system refuses the connection.
+    // The process is not running, so its system refuses the connection.
     if (!this.#server.listens) {
       socket.resetAndDestroy();
       return;

@@ -65,7 +65,7 @@ describe("sessions", () => {
     expect(await tryConnect(1, { resume })).toMatchObject({ connected: false, failure: "expired" });
   });
 
-  test("survive if the whole process stands still for longer than their timeout", async () => {
+  test("survive if the whole process stalls for longer than their timeout", async () => {
     const client = await open(1);
     const until = performance.now() + 2 * client.credentials.timeoutMs;
     while (performance.now() < until);
@@ -92,7 +92,7 @@ test("keeps data that is not text, and text that looks like it", async () => {
   await client.close();
 });
 
-test("tells watchers on other servers, and hangs up on the clients of a killed one", async () => {
+test("notifies watchers on other servers, and hangs up on the clients of a killed one", async () => {
   const events: WatchEvent[] = [];
   let reason = "";
   const watcher = await open(2, {

@@ -1,7 +1,7 @@
 /** A slow server answers within this time. */
 const timeoutMs = 1_000;
 
-/** Asks a server for JSON; undefined if it does not answer, or refuses. */
+/** Asks a server for JSON; undefined if it does not answer or refuses. */
 export async function askJson<Answer>(url: string, request: RequestInit = {}): Promise<Answer | undefined> {
   try {
     const response = await fetch(url, { ...request, signal: AbortSignal.timeout(timeoutMs) });

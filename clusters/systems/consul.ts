@@ -9,10 +9,10 @@ interface Self {
   readonly Stats: { readonly consul: { readonly leader: string; readonly leader_addr: string } };
 }
 
-/** The programs that install packages of conda-forge. */
+/** The programs that install conda-forge packages. */
 const installers = ["micromamba", "mamba", "conda"];
 
-/** Puts the program into `folder`. Debian has no package of it. */
+/** Puts the program into `folder`. Debian does not package it. */
 async function gather(folder: string, progress: (line: string) => void): Promise<void> {
   const installer = installers.find(hasTool);
   if (installer === undefined) {

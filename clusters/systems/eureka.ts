@@ -40,7 +40,7 @@ const properties = [
   "eureka.client.fetch-registry=false",
 ];
 
-/** Peers without a leader. Each one takes registrations, and sends them to the others later. */
+/** Peers without a leader. Each one accepts registrations and sends them to the others later. */
 export const eureka: System = {
   name: "eureka",
   version: "2.0.4",
@@ -49,7 +49,7 @@ export const eureka: System = {
     gather,
     commands: [
       "cd /eureka",
-      // Called in this way, the compiler does not expand `lib/*`.
+      // When called this way, the compiler does not expand `lib/*`.
       `java -m jdk.compiler/com.sun.tools.javac.Main -cp "$(printf %s: lib/*)" -d . Main.java`,
     ],
   },

@@ -10,12 +10,12 @@ import type { System } from "./system.ts";
 
 export { faultsOfSystems, type System } from "./system.ts";
 
-/** The systems that run besides ZooKeeper. */
+/** The supported systems other than ZooKeeper. */
 export const systems: readonly System[] = [etcd, redis, consul, eureka];
 
 /**
- * The command line that starts a client of a system, as docs/programs.md describes programs. Throws OperationError if it cannot run
- * here.
+ * The command line that starts a client of a system, following the contract in docs/programs.md. Throws OperationError if it
+ * cannot run here.
  */
 export function clientCommand({ name, clientPackages = [] }: System): string {
   const { resolve } = createRequire(import.meta.url);
@@ -27,7 +27,7 @@ export function clientCommand({ name, clientPackages = [] }: System): string {
       throw new OperationError("package", `--system ${name} needs the package ${each}`, hint, error);
     }
   }
-  // Tests run the source, and programs the build.
+  // Tests run the source; programs run the build.
   const places = ["./clients/program.js", "../../dist/clusters/systems/clients/program.js"];
   const file = places.map((place) => fileURLToPath(new URL(place, import.meta.url))).find(existsSync);
   if (file !== undefined) return `'${process.execPath}' '${file}'`;

@@ -3,7 +3,7 @@ import type { System, SystemPeer } from "./system.ts";
 
 const sentinelPort = 26379;
 
-/** A name of 40 hexadecimal digits, as Sentinels have it. */
+/** A name of 40 hexadecimal digits, like those that Sentinels use. */
 const idOf = (peer: SystemPeer): string => Buffer.from(peer.address.padEnd(20)).toString("hex");
 
 function sentinelOf(position: number, peers: readonly SystemPeer[]): readonly string[] {
@@ -39,7 +39,7 @@ export const redis: System = {
       `port ${redis.port}`,
       "protected-mode no",
       "dir /data",
-      // A master that is killed and started again has what it had confirmed.
+      // A master that is killed and restarted keeps the writes that it confirmed.
       "appendonly yes",
       "repl-diskless-sync-delay 0",
       "repl-timeout 5",

@@ -1,7 +1,7 @@
 import type { Endpoint, ServerRole } from "../cluster.ts";
 import type { FaultKind, ServerName } from "../fault.ts";
 
-/** The faults that need to know nothing of what they strike. */
+/** The faults that work without knowing which system they hit. */
 export const faultsOfSystems: ReadonlySet<FaultKind> = new Set([
   ...(["partition", "loss", "delay", "reset", "kill", "pause", "starve"] as const),
 ]);
@@ -19,7 +19,7 @@ export interface ServerProcess {
   readonly files?: Readonly<Record<string, string>>;
 }
 
-/** What has to be in an image besides the tools that faults need. */
+/** What an image must contain besides the tools that faults need. */
 export interface Installation {
   /** Debian packages, with their versions: "etcd-server=3.4.23*". */
   readonly packages?: readonly string[];
@@ -30,8 +30,8 @@ export interface Installation {
 }
 
 /**
- * A system that keeps state on several servers, as ZooKeeper does, and that people choose between. To add one: a file
- * beside this, its client in `clients`, and its entry in index.ts.
+ * A system that keeps state on several servers and is an alternative to ZooKeeper. To add one, create a file in this folder,
+ * put its client in `clients`, and list it in index.ts.
  */
 export interface System {
   readonly name: string;
@@ -43,11 +43,11 @@ export interface System {
   readonly installation: Installation;
   /** How long its servers may take to start, if that is longer than for ZooKeeper. */
   readonly startTimeoutMs?: number;
-  /** Optional packages of npm that our client needs. */
+  /** Optional npm packages that our client needs. */
   readonly clientPackages?: readonly string[];
   /** The workloads that make sense for it. */
   readonly workloads: readonly string[];
-  /** What a run can choose with `--option`, by name: the values, the default first. */
+  /** The settings that a run can choose with `--option`. Each name maps to its values, with the default first. */
   readonly settings: Readonly<Record<string, readonly [string, ...string[]]>>;
   /** The server at a position. */
   server(position: number, peers: readonly SystemPeer[]): ServerProcess;

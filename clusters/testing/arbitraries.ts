@@ -134,7 +134,7 @@ function multiAnswers(operations: readonly SubRequest[]): fc.Arbitrary<ZnodeAnsw
   return fc.oneof(succeeded, failed);
 }
 
-/** Possible answers of a server of the newest dialect to a request. */
+/** The answers that a server of the newest dialect may give to a request. */
 export function answersTo(request: ZnodeRequest): fc.Arbitrary<ZnodeAnswer> {
   if (request.op === "multi") return multiAnswers(request.operations);
   const result = (() => {

@@ -76,7 +76,7 @@ export function declareCrashes(test: Declare): void {
     });
   }
 
-  test("a killed server refuses connections clearly, breaks those it had, and says no role", async (context) => {
+  test("a killed server refuses connections clearly, breaks existing ones, and reports no role", async (context) => {
     const server = context.other(await context.leader());
     let reason: string | undefined;
     const client = await context.connect(server, { onClose: (why) => (reason = why) });
@@ -147,7 +147,7 @@ function sampleOf(kind: FaultKind, cluster: Cluster, server: ServerName): Fault 
 }
 
 export function declareFault(test: Declare, kind: FaultKind): void {
-  test(`${kind}: the others serve on, and all is well when it is undone`, async (context) => {
+  test(`${kind}: the others keep serving, and the ensemble recovers when it is undone`, async (context) => {
     const { cluster } = context;
     const path = context.path();
     const follower = context.follower(await context.leader());
@@ -178,7 +178,7 @@ export function declareLifeCycle(test: Declare): void {
     await cluster.awaitQuorum(context.options.recoveryMs);
   });
 
-  test("says when no quorum came back in time", async (context) => {
+  test("reports that no quorum came back in time", async (context) => {
     const { voters } = context.cluster;
     await context.apply({ kind: "kill", servers: voters.slice(0, Math.floor(voters.length / 2) + 1) });
     // A leader takes a while to notice that it has no followers.
@@ -192,7 +192,7 @@ export function declareLifeCycle(test: Declare): void {
     );
   });
 
-  test("says why it does not do a kind of fault, and does not", async (context) => {
+  test("refuses an unsupported kind of fault and says why", async (context) => {
     const { cluster } = context;
     let supported = 0;
     for (const kind of faultKinds) {
@@ -222,7 +222,7 @@ export function declareLifeCycle(test: Declare): void {
     }
   });
 
-  test("stops, more than once", async (context) => {
+  test("can be stopped more than once", async (context) => {
     await context.end();
     await context.cluster.stop();
   });

@@ -61,7 +61,7 @@ function declareService(test: Declare): void {
     }
   });
 
-  test("gives each reply a zxid that never runs back within a session", async (context) => {
+  test("gives each reply a zxid that never decreases within a session", async (context) => {
     const client = await context.connect();
     const path = context.path();
     await ok(client, create(path, ""));
@@ -85,7 +85,7 @@ function declareService(test: Declare): void {
     }
   });
 
-  test("applies a multi whole or not at all", async (context) => {
+  test("applies a multi completely or not at all", async (context) => {
     const client = await context.connect();
     const path = context.path();
     const parts = [create(path, ""), create(`${path}/a`, ""), { op: "check", path, version: 7 }] as const;
@@ -111,7 +111,7 @@ function declareSessions(test: Declare): void {
     expect((await answer(reader, { op: "exists", path })).error).toBe("NoNode");
   });
 
-  test("expires a session that nobody keeps alive, and its ephemeral nodes go with it", async (context) => {
+  test("expires a session that nobody keeps alive, and deletes its ephemeral nodes", async (context) => {
     const { clock } = context.cluster;
     const owner = await context.connect();
     const path = context.path();
@@ -131,7 +131,7 @@ function declareSessions(test: Declare): void {
     expect(resumed).toMatchObject({ connected: false, failure: "expired" });
   });
 
-  test("keeps a session alive that is connected and idle", async (context) => {
+  test("keeps an idle, connected session alive", async (context) => {
     const client = await context.connect();
     const path = context.path();
     await ok(client, create(path, "", "ephemeral"));
@@ -196,7 +196,7 @@ function declareWatches(test: Declare): void {
     expect(events[0]).toMatchObject({ type: "NodeDataChanged", path });
   });
 
-  test("tells of children, creation and deletion", async (context) => {
+  test("sends watch events for children, creation and deletion", async (context) => {
     const events: WatchEvent[] = [];
     const watcher = await context.connect(context.any(), { onEvent: (event) => events.push(event) });
     const path = context.path();

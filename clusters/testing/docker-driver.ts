@@ -47,8 +47,8 @@ export async function ask(client: ClusterClient, request: ZnodeRequest): Promise
 }
 
 /**
- * Writes through a new session, and creates the znode if necessary. Repeats the write until it is answered. Returns
- * the duration of the answered one in ms.
+ * Writes through a new session, and creates the znode if necessary. Repeats the write until it is answered. Returns the
+ * duration of the answered write in ms.
  */
 export async function write(cluster: DockerCluster, path: string, data: string): Promise<number> {
   for (let attempt = 0; attempt < 100; attempt++) {
@@ -136,7 +136,7 @@ export function tracesOf(run: string, containers: readonly string[]): readonly s
   return traces;
 }
 
-/** Processes may end in the meantime, and information that the kernel does not give is ignored. */
+/** Processes may exit in the meantime. Information that the kernel does not provide is ignored. */
 function textOf(path: string): string {
   try {
     return readFileSync(path, "utf8");

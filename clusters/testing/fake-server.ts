@@ -90,7 +90,7 @@ export class FakeConnection {
   /** Undefined until the connect request has been answered. */
   session: string | undefined;
   readonly received: ReceivedRequest[] = [];
-  /** The limit of requests that are kept, so that a benchmark does not fill the memory. */
+  /** The maximum number of requests to keep, so that a benchmark does not fill the memory. */
   readonly receivedMax = 10_000;
   pings = 0;
   connectRequest: ConnectRequest | undefined;

@@ -2,7 +2,7 @@ import type { Cluster } from "../cluster.ts";
 import { connectToServer } from "../protocol/index.ts";
 import type { ServedCluster } from "../serving/index.ts";
 
-/** A served ensemble as a cluster whose clients use the wire protocol, as those of real servers do. */
+/** A served ensemble as a cluster whose clients use the wire protocol, like the clients of real servers. */
 export function overTheWire(cluster: ServedCluster): Cluster {
   const { kind, version, servers, voters, spares, clock, seenDefects } = cluster;
   return {

@@ -21,7 +21,7 @@ export type ClientStep =
   | { readonly do: "renew"; readonly client: number };
 
 const names = ["/a", "/b", "/a/x", "/a/y", "/b/x", "/a/x/z"] as const;
-/** Containers have no children here, because the server would delete them by itself at any time. */
+/** Containers have no children here, because the server could delete them at any time. */
 const path: fc.Arbitrary<string> = fc.constantFrom("", ...names, ...names);
 const data: fc.Arbitrary<string | null> = fc.constantFrom(null, "", "x", "längerer Text €");
 const version: fc.Arbitrary<number> = fc.constantFrom(-1, -1, 0, 1, 2);

@@ -6,8 +6,8 @@ export interface Commands {
 }
 
 /**
- * The commands, in the order of `zabcheck --help`. Only the command that was called is loaded, and its work only when
- * it runs, so that `zabcheck check` starts at once.
+ * The commands, in the order of `zabcheck --help`. Only the command that was called is loaded, and its implementation only
+ * when it runs, so that `zabcheck check` starts at once.
  */
 export const commands: Commands = {
   explore: async () => (await import("./explore/options.ts")).addExplore,

@@ -8,7 +8,7 @@ interface ValidateFlags {
   readonly json?: boolean;
 }
 
-/** `zabcheck validate`: the recorded messages of a run beside the model of Zab. */
+/** `zabcheck validate`: checks a run's recorded messages against the model of Zab. */
 export function addValidate(program: Command): void {
   program
     .command("validate")

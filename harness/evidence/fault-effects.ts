@@ -175,7 +175,7 @@ export function outcomesOf(events: readonly Event[]): ReadonlyMap<number, FaultR
     const why = error === undefined ? {} : { reason: error };
     if (action === "applied") outcomes.set(id, { outcome: "applied" });
     else if (action === "skipped") outcomes.set(id, { outcome: "skipped", ...why });
-    // A fault that could not be undone was applied before.
+    // A fault that could not be undone must have been applied.
     else if (action === "failed" && !outcomes.has(id)) outcomes.set(id, { outcome: "failed", ...why });
   }
   return outcomes;

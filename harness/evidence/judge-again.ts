@@ -6,15 +6,15 @@ import { judgeDisks } from "./judge-disks.ts";
 import { judgeMessages } from "./judge-messages.ts";
 import { judgeServers } from "./judge-servers.ts";
 
-/** What is judged again, by names that a verdict of the run may have had. */
+/** The verdicts that are judged again, under the names that the run may have used. */
 const judgedAgain: ReadonlySet<string> = new Set([...Object.keys(logChecks), "disks", "server-logs"]);
 
 const kinds = ["embedded", "connected", "system"] as const;
 
 /**
- * Judges again what the servers of a stored run left: their disks, logs and messages. `ofHistory` are the verdicts on its
- * history. All other verdicts are those that the run had at its end, as they need what only the run could see: whether
- * its servers recovered, and known defects that showed while it was active.
+ * Rejudges what the servers of a stored run left: their disks, logs and messages. `ofHistory` are the verdicts on its
+ * history. All other verdicts are kept from the end of the run, because they need what only the run could see: whether its
+ * servers recovered, and known defects that appeared while it was active.
  */
 export async function judgeAgain(
   directory: string,

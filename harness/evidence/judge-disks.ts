@@ -13,7 +13,7 @@ export interface DiskRemains {
   readonly folder: string;
   readonly events: readonly Event[];
   readonly voters: readonly ServerName[];
-  /** Gets the decoded disks, so that nobody has to read them again. */
+  /** Receives the decoded disks, so that they need not be read again. */
   readonly onRead?: (disks: readonly ServerDisk[]) => void;
 }
 

@@ -26,7 +26,7 @@ test("a run without a record has no verdict, and one with a record that was edit
   expect(judgeMessages({ ...remains, path: edited })).toMatchObject([{ verdict: "unknown" }]);
 });
 
-test("messages are judged up to where a fault changed the members of the ensemble", () => {
+test("messages are judged until a fault changed the members of the ensemble", () => {
   const fault = { kind: "reconfig", leaving: ["server-3"], joining: ["server-4"] };
   const event: Event = {
     index: 0,
@@ -43,7 +43,7 @@ test("messages are judged up to where a fault changed the members of the ensembl
   expect(part?.counts?.["messages"]).toBeLessThan(whole?.counts?.["messages"] ?? 0);
 });
 
-test("messages are judged up to where a server that a disk fault had damaged was repaired", () => {
+test("messages are judged until a server that a disk fault had damaged was repaired", () => {
   const event = (index: number, action: string): Event => ({
     index,
     // The record begins at 4425 s and ends long before 9999 s.

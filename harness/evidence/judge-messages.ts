@@ -32,9 +32,7 @@ export function judgeMessages({ path, events, voters, zeroMs }: MessageRemains):
   }
 }
 
-/**
- * Judges the messages of a stored run. Throws InputError where none were recorded, or its history cannot be read.
- */
+/** Judges the messages of a stored run. Throws InputError if none were recorded, or its history cannot be read. */
 export async function judgeMessagesOf(directory: string): Promise<Verdict> {
   const { cluster, messagesZeroMs, logsZeroMs = 0 } = readManifest(directory);
   const path = join(directory, runFiles.messages);

@@ -60,7 +60,7 @@ export function isAnswer({ type, zxid }: Event): boolean {
 /** By operation, for workers only. The setup and the final reads test nothing. */
 function countOperations({ events, clients }: RunToTest): ReadonlyMap<string, Answers> {
   const counts = new Map<string, Answers>();
-  // Programs show no requests, only what they do with them.
+  // Programs do not reveal their requests, only what they do with them.
   const programs =
     programOf(events) === undefined ? [] : Array.from({ length: clients }, (_, i) => clientProcess(i));
   const isWorker = (process: Event["process"]): boolean =>

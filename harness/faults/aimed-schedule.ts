@@ -6,12 +6,12 @@ import { drawSchedule, type Schedule, type ScheduleBounds } from "./schedule.ts"
 
 type Pace = Pick<ScheduleBounds, "holdMs" | "gapMs">;
 
-/** Between aimed faults, the ensemble gets the time to synchronize everybody. */
+/** Between aimed faults, the ensemble gets time to synchronize all servers. */
 const usual: Pace = { holdMs: [0, 500], gapMs: [1000, 4000] };
 
 /**
- * Streams of deaths that do not wait for the aimed faults, nor for each other. With three servers, defects need several
- * that overlap: one that lasts, and short ones meanwhile.
+ * Streams of kills that wait neither for the aimed faults nor for each other. With three servers, defects need several
+ * overlapping kills: a long one, and short ones during it.
  */
 const besides: readonly (Pace & { readonly families: readonly Family[] })[] = [
   { families: [kill], holdMs: [100, 800], gapMs: [2000, 10_000] },
@@ -21,7 +21,7 @@ const besides: readonly (Pace & { readonly families: readonly Family[] })[] = [
 /** The share of runs that have each of these streams. In the others, nothing disturbs the aimed faults. */
 const share = 0.3;
 
-/** The schedule of `--faults aimed` for a seed: one to three streams of faults, each drawn for itself. */
+/** The schedule of `--faults aimed` for a seed: one to three streams of faults, each drawn independently. */
 export function drawAimedSchedule(
   seed: number,
   chosen: readonly Family[],
@@ -36,12 +36,12 @@ export function drawAimedSchedule(
     .toSorted((one, other) => one.startMs - other.startMs);
 }
 
-/** Workloads that are as strong with many keys: a lost write of theirs stays visible, as it is not soon written over. */
+/** Workloads that are just as effective with many keys: a lost write stays visible because it is not overwritten soon. */
 const manyKeys: ReadonlySet<string> = new Set(["register", "append-list", "compare-and-set"]);
 
-/** What else is drawn for a run with aimed faults, unless the user says otherwise. */
+/** The other settings that are drawn for a run with aimed faults, unless the user sets them. */
 export interface AimedPace {
-  /** Operations a second: so few that a server which was away for a moment is synchronized by DIFF. */
+  /** Operations per second. The rate is low enough that a server that was briefly away is synchronized by DIFF. */
   readonly rate: number;
   readonly option: Readonly<Record<string, string>>;
 }

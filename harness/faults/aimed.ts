@@ -2,8 +2,8 @@ import fc, { type Arbitrary } from "fast-check";
 import { numberOf, type AimedFamily, type FaultPlan } from "./fault-family.ts";
 
 /**
- * Families that aim at a moment of the protocol. Each is a few deaths in the order in which defects of ZooKeeper were seen to
- * lose data, with random times between. Their waits end by themselves, as other faults may overlap.
+ * Families that aim at a specific moment in the protocol. Each is a few kills at random intervals, in an order in which
+ * ZooKeeper defects have been seen to lose data. Their waits time out, because other faults may overlap.
  */
 export const aimedFamilies: readonly AimedFamily[] = [
   {
@@ -135,14 +135,14 @@ export const aimedFamilies: readonly AimedFamily[] = [
   },
 ];
 
-/** With fewer than three servers there is nobody to go on with. */
+/** With fewer than three servers there are not enough left to continue. */
 function ofThree(
   parts: Readonly<Record<string, Arbitrary<string | number>>>,
 ): (voters: number) => Arbitrary<FaultPlan> | undefined {
   return (voters) => (voters < 3 ? undefined : fc.record({ ...parts, swapped: fc.boolean() }));
 }
 
-/** Two followers, in one order or the other. */
+/** Two followers, in either order. */
 function followers({ swapped }: FaultPlan): readonly [string, string] {
   return swapped === true ? ["B", "A"] : ["A", "B"];
 }

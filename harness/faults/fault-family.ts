@@ -19,7 +19,7 @@ export interface EnsembleView {
  */
 export type FaultPlan = { readonly [name: string]: Json };
 
-/** One kind of fault in `--faults`. To add one: a file beside this, and its entry in index.ts. */
+/** One kind of fault in `--faults`. To add one, create a file in this folder and list it in index.ts. */
 export interface Family {
   /** The name in `--faults`. */
   readonly name: string;
@@ -27,7 +27,7 @@ export interface Family {
   readonly summary: string;
   /** The fault that a cluster must support. */
   readonly needs: FaultKind;
-  /** It comes only once in a schedule, because undoing it does not restore the earlier state. */
+  /** It appears only once in a schedule, because undoing it does not restore the earlier state. */
   readonly once?: true;
   /** The plans of this family for an ensemble of this size; undefined if it makes no sense for that size. */
   plans(voters: number, observers: number): Arbitrary<FaultPlan> | undefined;
@@ -39,7 +39,7 @@ export interface FaultFamily extends Family {
   resolve(plan: FaultPlan, view: EnsembleView): Fault | undefined;
 }
 
-/** Each of its plans is a script. It begins when the one before is over, and ends when its steps are taken. */
+/** Each of its plans is a script. A script begins when the previous one is over, and ends after its last step. */
 export interface AimedFamily extends Family {
   /** The time that its steps take on real servers, in addition to a fault's usual time. */
   readonly lastsMs: number;
@@ -52,7 +52,7 @@ export function majorityOf(servers: number): number {
   return Math.floor(servers / 2) + 1;
 }
 
-/** The servers from position `first`, in a circle. */
+/** The servers starting at position `first`, wrapping around. */
 export function rotated(servers: readonly ServerName[], first: number): readonly ServerName[] {
   return servers.map((_, i) => servers[(i + first) % servers.length]!);
 }
@@ -86,7 +86,7 @@ export function leaderLast({ servers, leader }: EnsembleView): readonly ServerNa
   return leader === undefined ? undefined : [...servers.filter((server) => server !== leader), leader];
 }
 
-/** A number of a plan, limited to its bounds, because plans may come from files. */
+/** A number from a plan, clamped to its bounds because plans may come from files. */
 export function numberOf(
   plan: FaultPlan,
   name: string,

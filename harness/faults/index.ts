@@ -19,7 +19,7 @@ import { slowDisk } from "./slow-disk.ts";
 import { starve } from "./starve.ts";
 import { upgrade } from "./upgrade.ts";
 
-/** The kinds of faults in `--faults all`. To add one: a file beside this, and its entry here. */
+/** The kinds of faults in `--faults all`. To add one, create a file in this folder and list it here. */
 export const families: readonly FaultFamily[] = [
   partition,
   loss,
@@ -40,8 +40,8 @@ export const families: readonly FaultFamily[] = [
   reconfig,
 ];
 
-/** With the one that only an ensemble of the user's own has. */
+/** Also includes the family that only a user's own ensemble has. */
 export const plainFamilies: readonly FaultFamily[] = [...families, command];
 
-/** With those that aim at a moment of the protocol. */
+/** Also includes the families that aim at a moment in the protocol. */
 export const allFamilies: readonly (FaultFamily | AimedFamily)[] = [...plainFamilies, ...aimedFamilies];

@@ -77,7 +77,7 @@ function cutsOf(plan: FaultPlan, view: EnsembleView): readonly Link[] {
   }
 }
 
-/** Each server hears the majority of which it is the middle, and nobody else. */
+/** Each server hears the majority centred on it, and nobody else. */
 function ring(circle: readonly ServerName[]): readonly Link[] {
   const majority = majorityOf(circle.length);
   const before = Math.floor(majority / 2);
@@ -91,7 +91,7 @@ function ring(circle: readonly ServerName[]): readonly Link[] {
 }
 
 /**
- * The first of the circle hears everybody. The two halves of the others do not hear each other. Observers belong to
+ * The first server in the circle hears everybody. The two halves of the others do not hear each other. Observers belong to
  * the second half.
  */
 function bridge(circle: readonly ServerName[], servers: readonly ServerName[]): readonly Link[] {

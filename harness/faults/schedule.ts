@@ -11,8 +11,8 @@ import { kindOfStep, parseStep } from "./steps.ts";
 /**
  * One fault of a schedule: plain JSON. Times in ms since the workload's start.
  *
- * A step of a script (see steps.ts) is one, too: its family is `step`, and its plan has the step's text. Steps are taken one
- * after the other, whatever their times.
+ * A step of a script (see steps.ts) is also such an entry: its family is `step`, and its plan has the step's text. Steps are
+ * taken one after the other, whatever their times.
  */
 export interface ScheduledFault {
   readonly startMs: number;
@@ -27,7 +27,7 @@ export type Schedule = readonly ScheduledFault[];
 /** The family of the steps of a script. */
 const stepFamily = "step";
 
-/** The step's text; undefined for a fault with times of its own. */
+/** The step's text; undefined for a fault with its own times. */
 export function stepOf({ family, plan }: ScheduledFault): string | undefined {
   const text = plan["step"];
   return family === stepFamily && typeof text === "string" ? text : undefined;
@@ -43,14 +43,14 @@ export function isFault(entry: ScheduledFault): boolean {
   return step === undefined || kindOfStep(parseStep(step)) !== undefined;
 }
 
-/** True if it can only be carried out by somebody who sees the messages between the servers. */
+/** True if it can be carried out only when the messages between the servers are visible. */
 export function needsMessages(schedule: Schedule): boolean {
   return schedule.some((entry) => isStep(entry) || aimedFamily(entry.family) !== undefined);
 }
 
 /**
- * How many clients a schedule needs whose steps ask for writes and reads: one for each write, and one that reads. 0 where no
- * step asks for any.
+ * The number of clients needed for steps that request writes and reads: one for each write, and one for all reads. 0 if no
+ * step requests any.
  */
 export function errandClientsIn(schedule: Schedule): number {
   const errands = schedule.flatMap((entry) => {
@@ -70,7 +70,7 @@ export function kindsOfSteps(schedule: Schedule): readonly FaultKind[] {
   return [...new Set(kinds.filter((kind) => kind !== undefined))];
 }
 
-/** A schedule as people write and read it: steps are texts. */
+/** A schedule as people write and read it: steps are strings. */
 export function writtenSchedule(schedule: Schedule): readonly unknown[] {
   return schedule.map((entry) => stepOf(entry) ?? entry);
 }
@@ -97,7 +97,7 @@ export function aimedFamily(name: string): AimedFamily | undefined {
   return aimedFamilies.find((family) => family.name === name);
 }
 
-/** The limit of faults in a schedule. */
+/** The maximum number of faults in a schedule. */
 export const faultsMax = 10_000;
 
 /**

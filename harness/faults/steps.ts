@@ -4,10 +4,10 @@ import { between } from "./links.ts";
 import { parseDurationMs } from "../terminal/command-line.ts";
 
 /**
- * One step of a script, which does one thing after the other and can wait for what the servers do.
+ * One step of a script, which runs its steps in sequence and can wait for the servers to act.
  *
- * Servers are `server-2`, `leader` (who leads at that moment), or letters that are given when the script begins: `L` is the
- * leader, and `A`, `B`, ... are the others in their order.
+ * Servers are `server-2`, `leader` (the leader at that moment), or letters that are assigned when the script begins: `L` is
+ * the leader, and `A`, `B`, ... are the others in their order.
  */
 export type ScheduleStep =
   | { readonly do: "fault"; readonly kind: StepFault; readonly server: string; readonly delayMs: number }
@@ -36,7 +36,7 @@ export interface MessageSelection {
 }
 
 interface Patience {
-  /** After this time the script goes on without what it waits for. By default it ends there. */
+  /** After this time, the script stops waiting and continues. By default, it ends there. */
   readonly orMs?: number;
 }
 
@@ -122,7 +122,7 @@ const forms: readonly (readonly [form: RegExp, step: (parts: readonly string[]) 
   [/^end$/, () => ({ do: "end" })],
 ];
 
-/** For help and hints: one line a form. */
+/** For help and hints: one line per form. */
 const stepHelp: readonly string[] = [
   `${stepFaults.join(" | ")} SERVER [by 5s]`,
   "start SERVER | resume SERVER | undo FAULT SERVER | heal",
@@ -208,7 +208,7 @@ export function kindOfStep(step: ScheduleStep): FaultKind | undefined {
   return step.do === "hold" ? "hold" : undefined;
 }
 
-/** The fault that a step means, its servers being known. */
+/** The fault that a step means, once its servers are known. */
 export function faultOfStep(
   { kind, delayMs }: Extract<ScheduleStep, { do: "fault" }>,
   target: ServerName,

@@ -1,7 +1,7 @@
 import fc, { type Arbitrary } from "fast-check";
 import { leaderLast, type FaultFamily, type FaultPlan } from "./fault-family.ts";
 
-/** Every server continues with another release, one after the other, followers first. */
+/** Every server switches to another release, one at a time, followers first. */
 export const upgrade: FaultFamily = {
   name: "upgrade",
   summary: "moves every server to another release (--upgrade-to), one after the other",

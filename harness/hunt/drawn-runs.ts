@@ -20,7 +20,7 @@ export interface PerformedSteps {
   readonly directory: string;
 }
 
-/** Performs steps on three stock servers while clients write. Throws OperationError where there are none. */
+/** Performs steps on three stock servers while clients write. Throws OperationError if no such servers are available. */
 export async function perform(
   release: string,
   steps: readonly string[],
@@ -30,7 +30,7 @@ export async function perform(
 ): Promise<PerformedSteps> {
   const request = await prepareRun(
     "register",
-    // Slowly and on many keys, so that servers are synchronized by DIFF, and no loss is written over.
+    // A low rate and many keys, so that servers are synchronized by DIFF and no loss is overwritten.
     flagsForSteps({ release, seed, results, rate: 100, option: { keys: "100" } }),
     progress,
     { schedule: readSchedule(steps, origin), parameters: { hunt: origin } },
@@ -45,7 +45,7 @@ export async function perform(
   return { outcome: manifest.outcome ?? "unknown", finds, directory };
 }
 
-/** Draws an order of messages, and has stock servers take it. */
+/** Draws an order of messages, and makes stock servers follow it. */
 export async function performDrawn(
   release: string,
   strategy: Strategy,

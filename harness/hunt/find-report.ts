@@ -6,7 +6,7 @@ export interface FindEvidence {
   readonly release: string;
   /** What the broken property promises. */
   readonly meaning: string;
-  /** How it happens in the model, one sentence a step; empty if only real servers showed it. */
+  /** How it happens in the model, one sentence per step; empty if only real servers showed it. */
   readonly steps: readonly string[];
   /** The steps for real servers (docs/schedules.md); empty if they cannot do it. */
   readonly schedule: readonly string[];
@@ -16,7 +16,7 @@ export interface FindEvidence {
   readonly command: string;
 }
 
-/** A report on one find, as Markdown, that can be filed with ZooKeeper's issue tracker as it is. */
+/** A Markdown report on one find, ready to file in ZooKeeper's issue tracker. */
 export function reportOf(find: Find, evidence: FindEvidence): string {
   const { release, meaning, steps, schedule, shown, command } = evidence;
   const { issues } = find;

@@ -24,7 +24,7 @@ describe("a hunt", () => {
   };
   const never = new AbortController().signal;
 
-  test("writes a report on what the model shows, and says that no server performed it", async () => {
+  test("writes a report on what the model shows, and says that no server reproduced it", async () => {
     await hunt(HuntJournal.open(folder, "3.9.5"), request, noProgress, never);
     const { finds, explored } = HuntJournal.open(folder, "3.9.5").content;
     expect(finds.map(({ name }) => name)).toContain("read-only");
@@ -34,7 +34,7 @@ describe("a hunt", () => {
     expect(report).toMatch(/^1\. .*s\d/m);
   }, 600_000);
 
-  test("has servers perform what the model finds, and counts the runs that show it", async () => {
+  test("makes servers reproduce what the model finds, and counts the runs that show it", async () => {
     const own = join(folder, "confirmed");
     const ending = new AbortController();
     const verdict = { name: "final-agreement", verdict: "violated", detail: "server-3 differs" } as const;
@@ -65,7 +65,7 @@ describe("a hunt", () => {
   });
 });
 
-test.each(["delays", "priorities"] as const)("orders drawn by %s are schedules that repeat", (strategy) => {
+test.each(["delays", "priorities"] as const)("orders drawn by %s are reproducible schedules", (strategy) => {
   for (let seed = 1; seed <= 200; seed++) {
     const steps = drawOrder(strategy, seed);
     expect(readSchedule(steps, `seed ${seed}`).map(stepOf)).toEqual(steps);
@@ -73,6 +73,6 @@ test.each(["delays", "priorities"] as const)("orders drawn by %s are schedules t
   }
 });
 
-test("every exploration of a hunt has a name of its own", () => {
+test("every exploration of a hunt has a unique name", () => {
   expect(new Set(rungs.map(({ name }) => name)).size).toBe(rungs.length);
 });

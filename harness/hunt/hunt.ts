@@ -20,7 +20,7 @@ export interface HuntRequest {
   readonly results: string;
   /** What to explore; by default every kind of fault within growing bounds. */
   readonly rungs?: readonly Rung[];
-  /** What performs the finds of the model; by default, servers in Docker. */
+  /** What reproduces the model's finds; by default, servers in Docker. */
   readonly perform?: typeof perform;
 }
 
@@ -28,7 +28,7 @@ export interface HuntRequest {
 const shareMax = 0.25;
 const confirmationRuns = 3;
 
-/** Has stock servers take steps. Undefined if there are none, or no time is left. */
+/** Runs steps on stock servers. Undefined if there are no servers or no time is left. */
 type Servers = (
   steps: readonly string[],
   seed: number,
@@ -36,8 +36,8 @@ type Servers = (
 ) => Promise<PerformedSteps | undefined>;
 
 /**
- * Explores the model and has real servers take drawn orders of messages, in turns that get the same time. Whatever is
- * found goes to the journal, and to a report of its own.
+ * Alternates between exploring the model and running random message orders on real servers, with equal time for each. Every
+ * find goes into the journal and gets its own report.
  */
 export async function hunt(
   journal: HuntJournal,
@@ -87,7 +87,7 @@ export async function hunt(
   }
 }
 
-/** Writes down what the model shows. Then stock servers take the same steps, if they can. */
+/** Records what the model shows. Then stock servers take the same steps, if they can. */
 async function keep(
   journal: HuntJournal,
   { name, issues, parameters, counterexample, steps, meaning }: ModelFind,

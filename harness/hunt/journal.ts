@@ -9,13 +9,13 @@ import type { Strategy } from "./message-orders.ts";
 /** One exploration of the model, and how it ended. */
 export interface ExploredRung {
   readonly name: string;
-  /** "complete", or what it ran out of. */
+  /** "complete", or the limit that it reached. */
   readonly ending: string;
   readonly states: number;
   readonly seconds: number;
 }
 
-/** What became of a find on real servers. */
+/** The outcome of a find on real servers. */
 export interface OnServers {
   readonly shown: number;
   readonly runs: number;
@@ -87,7 +87,7 @@ const schema: z.ZodType<Content> = z.object({
   ),
 });
 
-/** What a hunt has tried and found. Each entry is on the disk before the next thing is tried, so a killed hunt continues. */
+/** What a hunt has tried and found. Each entry is on disk before the next attempt, so a killed hunt can resume. */
 export class HuntJournal {
   readonly folder: string;
   #content: Content;

@@ -4,13 +4,14 @@ import { Random } from "../../model/index.ts";
 export type Strategy = "delays" | "priorities";
 
 /**
- * Draws the steps of a schedule (docs/schedules.md): servers die and return while clients write, and single messages between
- * them are late. The seed decides everything.
+ * Draws the steps of a schedule (docs/schedules.md): servers die and return while clients write, and individual messages
+ * between them are late. The seed decides everything.
  *
  * - `delays`: a few messages are held, each until some steps later. Emmi, Qadeer and Rakamaric, Delay-bounded scheduling,
  *   POPL 2011.
- * - `priorities`: at any time one connection has the lowest priority, and nothing passes on it. A few changes of it are
- *   drawn beforehand. Burckhardt et al., A randomized scheduler with probabilistic guarantees of finding bugs, ASPLOS 2010.
+ * - `priorities`: at any time one connection has the lowest priority, and nothing passes on it. The few points at which this
+ *   changes are drawn in advance. Burckhardt et al., A randomized scheduler with probabilistic guarantees of finding bugs,
+ *   ASPLOS 2010.
  *
  * Differs: both order events of threads. Here they order messages, and only relative to the deaths and returns of servers.
  */
@@ -36,7 +37,7 @@ export function drawOrder(strategy: Strategy, seed: number): readonly string[] {
 }
 
 const changesMax = 3;
-/** How many steps later a held message passes at the latest. */
+/** The maximum number of steps for which a message is held. */
 const delayMax = 4;
 const servers = ["A", "B", "L"] as const;
 const messageTypes = ["DIFF,TRUNC,SNAP", "PROPOSAL", "COMMIT", "NEWLEADER", "UPTODATE", "ACK"] as const;

@@ -16,7 +16,7 @@ export interface ModelFind {
   readonly issues: readonly string[] | null;
   readonly parameters: Parameters;
   readonly counterexample: Counterexample;
-  /** The steps in words, the first one first. */
+  /** The steps in words, in order. */
   readonly steps: readonly string[];
   /** What the broken property promises. */
   readonly meaning: string;

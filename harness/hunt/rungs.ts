@@ -15,7 +15,7 @@ interface Budget {
   epochs: number;
 }
 
-/** Each level adds the first of these that was added least. */
+/** Each level increases the first of these that has been increased least often. */
 const growth: readonly (keyof Budget)[] = ["departures", "crashes", "transactions", "epochs"];
 const first: Budget = { transactions: 2, crashes: 1, departures: 1, epochs: 3 };
 const levelsMax = 24;

@@ -6,7 +6,7 @@ import { hintOfNames } from "../terminal/names.ts";
 /** The command line's options for the ensemble. */
 export interface ClusterWish {
   readonly cluster: string;
-  /** Another system than ZooKeeper: "etcd". */
+  /** A system other than ZooKeeper: "etcd". */
   readonly system?: string;
   /** The number of voters. */
   readonly servers: number;
@@ -14,16 +14,16 @@ export interface ClusterWish {
   readonly observers?: number;
   readonly defect?: string;
   readonly image?: string;
-  /** Several, with commas, are assigned to the servers in turn. */
+  /** A comma-separated list is assigned to the servers in turn. */
   readonly release?: string;
-  /** The release to which the fault `upgrade` leads. */
+  /** The release that the `upgrade` fault upgrades to. */
   readonly upgradeTo?: string;
   readonly publish?: number;
   /** A program that connects to the servers from outside. */
   readonly subject?: string;
-  /** The servers of an ensemble that runs already: "zk1:2181,zk2:2181". */
+  /** The servers of an ensemble that is already running: "zk1:2181,zk2:2181". */
   readonly connect?: string;
-  /** The user has agreed that it is on other machines. */
+  /** The user has agreed to use an ensemble on other machines. */
   readonly yes?: boolean;
   /** A file with the user's password and keys for it. */
   readonly credentials?: string;
@@ -37,8 +37,8 @@ const defaultRelease = "3.9.5";
 const formerRelease = "3.8.6";
 
 /**
- * Makes an ensemble that has not started yet. Throws InputError for options that do not fit together, and
- * OperationError if there is no Docker Engine or no image.
+ * Creates an ensemble without starting it. Throws InputError for options that do not fit together, and OperationError if
+ * there is no Docker Engine or no image.
  */
 export async function makeCluster(
   wish: ClusterWish,
@@ -129,9 +129,9 @@ const flagsOfRealServers = [
 ] as const;
 
 /**
- * Chooses the releases before and after the fault `upgrade`, unless the options do: to the default release, from the
- * one before. With `onlyIfReady`, the user has not requested upgrades by name. Then the run begins with its usual
- * release, and no image is made.
+ * Chooses the releases before and after the fault `upgrade`, unless the options set them. The default is to upgrade from the
+ * previous release to the default one. With `onlyIfReady`, the user has not requested upgrades by name. Then the run begins
+ * with its usual release, and no image is built.
  */
 export async function withUpgrade<Wish extends ClusterWish>(wish: Wish, onlyIfReady: boolean): Promise<Wish> {
   const { cluster, image, release, upgradeTo, system } = wish;

@@ -83,7 +83,7 @@ test("a program gets a path in the run's own folder", { timeout: 180_000 }, asyn
   expect(text).toMatch(/\/zabcheck-runs\/\w+\/zabcheck\/programs/);
 });
 
-test("an ensemble on other machines is not touched without a yes", { timeout: 180_000 }, async () => {
+test("an ensemble on other machines is not touched without confirmation", { timeout: 180_000 }, async () => {
   const { code, text } = await run("--connect", "192.0.2.1:2181");
   expect(text).toMatch(/^zabcheck: --connect: 192.0.2.1:2181 is on another machine \(.*--yes\)\n$/);
   expect(code).toBe(64);

@@ -9,7 +9,7 @@ import { fields, firstIssue, readJsonFile } from "../json-file.ts";
 const serversMax = 9;
 const expected = `expected HOST:PORT,HOST:PORT,..., for ${serversMax} servers at most`;
 
-/** "zk1:2181,[::1]:2181": one server after the other. Throws InputError. */
+/** "zk1:2181,[::1]:2181": a list of servers. Throws InputError. */
 export function parseServers(text: string): readonly Endpoint[] {
   const addresses = text.split(",");
   if (addresses.length > serversMax) throw new InputError(`--connect: ${addresses.length} servers`, expected);
@@ -39,7 +39,7 @@ const credentials = fields({
 const expectedFile =
   'expected {"digest": "user:password", "sasl": "user:password", "tls": {"ca": "ca.pem", "cert": "me.pem", "key": "me.key"}}';
 
-/** How clients prove who they are. The file keeps passwords out of commands and results. Throws InputError. */
+/** How clients authenticate. The file keeps passwords out of commands and results. Throws InputError. */
 export function readCredentials(path: string): Pick<ConnectedOptions, "digest" | "sasl" | "tls"> {
   const parsed = credentials.safeParse(readJsonFile(path, expectedFile));
   if (!parsed.success) throw new InputError(`${path}: ${firstIssue(parsed.error)}`, expectedFile);

@@ -1,6 +1,8 @@
 import type { ServerName } from "../../clusters/index.ts";
 
-/** What a step of a schedule asks a client to do: one write of a znode that nobody else writes, or a read of all. */
+/**
+ * What a step of a schedule asks a client to do: one write of a znode that nobody else writes, or a read of all such znodes.
+ */
 export interface Errand {
   readonly do: "write" | "read";
   readonly server: ServerName;
@@ -37,7 +39,7 @@ export class Errands {
     this.#given.push({ errand, client: errand.do === "read" ? reader : 1 + writes });
   }
 
-  /** The newest errand of a client; undefined as long as no step has asked for one. */
+  /** A client's newest errand; undefined until a step requests one. */
   of(client: number): Errand | undefined {
     return this.#given.findLast((each) => each.client === client)?.errand;
   }

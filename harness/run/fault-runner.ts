@@ -19,19 +19,22 @@ import type { Scene } from "./world.ts";
  * - "finding" with server, issue and summary, for a known defect that a server has shown
  *
  * Faults may overlap, so an action and its outcome belong together by `id`, which is the fault's position in the schedule.
- * The single faults of an aimed one have higher numbers.
+ * The parts of an aimed fault have higher numbers.
  */
 
 /** The longest sleep without a check whether the run has ended. */
 const sliceMs = 200;
 
-/** How long a fault waits that the cluster refuses: longer than others are in force, and servers on a busy machine take to serve again. */
+/**
+ * How long to wait while the cluster refuses a fault. This is longer than other faults last, plus the time that servers need
+ * to serve again on a busy machine.
+ */
 const refusedMsMax = 20_000;
 
 /** On a busy machine, servers take this many times as long to start and to join. */
 const busyFactor = 3;
 
-/** The most times that a leader is waited for when a plan is aimed at it: for as long. */
+/** How many times to wait for a leader when a plan targets it. The total is the same as for a refused fault. */
 const leaderAttempts = refusedMsMax / sliceMs;
 
 /** One of the faults that an aimed fault consists of. */
@@ -61,7 +64,7 @@ export class FaultRunner {
 
   readonly #seen: SeenMessages | undefined;
   readonly #errands: Errands | undefined;
-  /** Ends with the last of the aimed faults that have had their turn. */
+  /** Resolves when the last of the queued aimed faults has ended. */
   #aiming: Promise<void> = Promise.resolve();
   /** The next number for a part of an aimed fault. */
   #nextPart = faultsMax;
@@ -141,7 +144,7 @@ export class FaultRunner {
     if (!(await this.#sleepUntil(startNs + entry.startMs * 1e6))) return;
     const aimed = aimedFamily(entry.family);
     if (aimed !== undefined) {
-      // Each needs the servers as the one before has left them.
+      // Each aimed fault needs the servers in the state in which the previous one left them.
       this.#aiming = this.#aiming.then(() => this.#aim(aimed, entry, id));
       return this.#aiming;
     }
@@ -283,7 +286,7 @@ export class FaultRunner {
     return undefined;
   }
 
-  /** Returns false if the run ends before. */
+  /** Returns false if the run ends first. */
   async #sleepUntil(atNs: number): Promise<boolean> {
     while (!this.#world.stopping) {
       const leftMs = (atNs - this.#world.cluster.clock.now()) / 1e6;

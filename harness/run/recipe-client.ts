@@ -28,7 +28,7 @@ export interface RecipeClientOptions<State extends Value, Command extends string
   readonly decisions: Decisions<State, Command>;
   /** Called for each decision when it is taken. */
   readonly onDecision?: (state: State, before: State, event: RecipeEvent<Command>) => void;
-  /** The worker's number; after an earlier session, the process with which that one ended. */
+  /** The worker's number; after an earlier session, the process number with which that session ended. */
   readonly process?: number;
 }
 
@@ -100,7 +100,7 @@ export class RecipeClient<State extends Value, Command extends string> {
     this.#learn({ type: "command", command, tag });
   }
 
-  /** Runs until a state is reached. Returns false if the run ends before, or if `forMs` are over. */
+  /** Runs until a state is reached. Returns false if the run ends first or `forMs` has elapsed. */
   async run(
     isReached: (state: State) => boolean,
     forMs: number = Number.POSITIVE_INFINITY,
@@ -124,7 +124,7 @@ export class RecipeClient<State extends Value, Command extends string> {
     return true;
   }
 
-  /** Waits for an event, or until the time is over. */
+  /** Waits for an event, or until the time is up. */
   #newsOr(time: Promise<void>): Promise<void> {
     const news = new Promise<void>((resolve) => (this.#wake = resolve));
     return Promise.race([time, news]);

@@ -11,7 +11,7 @@ export interface RunRequest {
   /** The name of the defect in an embedded ensemble, for the manifest. */
   readonly defect: string | null;
   readonly schedule: Schedule;
-  /** Families of faults that the run has to try. If it should have faults and this is empty, it has to try any one. */
+  /** Families of faults that the run has to try. If it should have faults and this is empty, it has to try at least one. */
   readonly requiredFaults?: readonly string[];
   readonly wantsFaults?: boolean;
   readonly seed: number;

@@ -106,7 +106,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("runs against real ser
       await sleep(3000);
       child.process.kill("SIGINT");
       const { code, stdout, stderr } = await child.ended;
-      // Its first fault was still to come.
+      // Its first fault had not started yet.
       expect(code, stderr).toBe(2);
       expect((JSON.parse(stdout) as { operations: number }).operations).toBeGreaterThan(0);
       expect(readManifest(directory).status).toBe("interrupted");

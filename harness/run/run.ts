@@ -130,8 +130,8 @@ async function record(
         startNs = cluster.clock.now();
       }
       const faulting = faults.run();
-      // In virtual time, every workload writes often enough. An ensemble of the user's own gets no more than it was asked to take,
-      // and a schedule may ask for silence.
+      // In virtual time, every workload writes often enough. A user's own ensemble gets only the requested load, and a
+      // schedule may ask for silence.
       const isSteady = cluster.kind === "docker" && world.options.errands === undefined;
       const besides = isSteady ? [writeSteadily(world)] : [];
       await Promise.race([

@@ -68,7 +68,7 @@ test("the workload ends with the step 'end', long before its time", async () => 
   expect((await stepsOf(result)).at(-1)!.time).toBeLessThan(20e9);
 });
 
-test("an aimed fault is one of the schedule, and its deaths have events of their own", async () => {
+test("an aimed fault is one entry of the schedule, and its kills have their own events", async () => {
   const plan = { aloneMs: 300, deathMs: 200, restMs: 500, swapped: true };
   const result = await runSteps([{ startMs: 1000, holdMs: 15_000, family: "left-behind", plan }]);
   expect(result.manifest.outcome).toBe("holds");
@@ -79,12 +79,12 @@ test("an aimed fault is one of the schedule, and its deaths have events of their
   expect(new Set(kills.map(({ value }) => JSON.stringify(Object(value).fault.servers))).size).toBe(3);
 });
 
-test("a wait with a time goes on without what it waits for", async () => {
+test("a wait with a time limit continues when the limit is reached", async () => {
   const steps = ["kill A", "wait for ACK from A to L or 1s", "wait until A serves or 1s", "start A", "end"];
   expect((await runSteps(steps)).manifest.outcome).toBe("holds");
 });
 
-test("a step that does not come about makes the run unknown, and the steps after it are not taken", async () => {
+test("a step that does not happen makes the run unknown, and the steps after it are not taken", async () => {
   const result = await runSteps(["kill A", "wait for ACK from A to L", "start A"], 3000);
   const { verdicts, outcome } = readManifest(result.directory);
   expect(outcome).toBe("unknown");

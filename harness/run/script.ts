@@ -16,23 +16,23 @@ import type { Scene } from "./world.ts";
 
 /** How long a step waits for the servers. Starved ones can take half a minute to start. */
 const awaitedMs = 60_000;
-/** How often a script looks: at messages that it has seen, and at roles that it has to ask for. */
+/** How often a script polls the messages that it has seen, and the roles that it has to ask for. */
 const pollMs = { messages: 1, roles: 20 };
 
-/** Interposers tell in batches what nobody waits for, so that a write may be under way that was not told yet. */
+/** Interposers batch the messages that nobody is waiting for, so a write may be in flight that has not been reported yet. */
 const quietMs = 100;
 
-/** What a script uses of its run. */
+/** The parts of a run that a script uses. */
 export interface ScriptContext {
   readonly world: Pick<Scene, "cluster" | "stopping" | "stop" | "sleep">;
   readonly seen: SeenMessages;
-  /** What steps ask clients to do; absent where there are no clients for that. */
+  /** What steps ask clients to do; absent if there are no clients for that. */
   readonly errands?: Errands;
   /** Applies a fault for the step with this id, and records it. Returns false if it could not be applied. */
   apply(id: number, fault: Fault): Promise<boolean>;
   /** Undoes the fault of the step with this id. */
   undo(id: number): Promise<void>;
-  /** True when no more steps should be taken, although the run goes on. */
+  /** True when no more steps should be taken, although the run continues. */
   isOver?(): boolean;
   /** Notes that a step without a fault was taken. */
   taken(id: number): void;
@@ -44,7 +44,7 @@ interface InForce {
   readonly fault: Fault;
 }
 
-/** Takes the steps of a schedule, one after the other. Later steps can undo what those of an earlier `run` have done. */
+/** Takes the steps of a schedule, one after the other. Later steps can undo the steps of an earlier `run`. */
 export class Script {
   readonly #context: ScriptContext;
   readonly #names = new Map<string, ServerName>();
@@ -115,7 +115,7 @@ export class Script {
         return this.#undo(
           ({ fault }) =>
             (step.kinds as readonly string[]).includes(fault.kind) &&
-            // A server that was cut off is the first of each link.
+            // A server that was cut off is the first server of each link.
             ("servers" in fault ? fault.servers.includes(target) : linksOf(fault)[0]?.[0] === target),
         );
       }
@@ -192,7 +192,7 @@ export class Script {
       const { action, from, to } = event;
       const link = [`server-${from}`, `server-${to}`] as const;
       if (!isSelected(step, event) || !links.has(link.join(" "))) return false;
-      // What passed just before the hold took effect is not what the script waits for.
+      // The script is not waiting for messages that passed just before the hold took effect.
       return action !== "pass" || !this.#isHeld(link, event);
     };
     const what = `${step.types.join(" or ")} from ${step.from} to ${step.to}`;
@@ -267,7 +267,7 @@ export class Script {
   }
 
   async #awaited<T>(what: string, look: () => Promise<T | undefined>, everyMs?: number): Promise<T>;
-  /** Resolves with undefined where it did not come within `orMs`. */
+  /** Resolves to undefined if it does not happen within `orMs`. */
   async #awaited<T>(
     what: string,
     look: () => Promise<T | undefined>,

@@ -27,7 +27,7 @@ export class SeenMessages {
   readonly #progress = new Map<string, Progress>();
   #writes = 0;
 
-  /** Before the start of the cluster. */
+  /** Call it before the cluster starts. */
   constructor(cluster: Cluster) {
     cluster.watchMessages((event) => this.#see(event));
   }
@@ -49,7 +49,7 @@ export class SeenMessages {
     );
   }
 
-  /** How many messages of writes there were. */
+  /** The number of messages that belong to writes. */
   get writes(): number {
     return this.#writes;
   }

@@ -42,12 +42,12 @@ export interface SessionOptions {
 
 const connectTimeoutMs = 1000;
 
-/** The limit of connection attempts before one operation. There is a pause after each failed one. */
+/** The maximum number of connection attempts before one operation. There is a pause after each failed one. */
 const attemptsMax = 10_000;
 const retryMs: readonly [min: number, max: number] = [20, 120];
 
 /**
- * Errors that leave open whether the operation took effect: the server gave up waiting, for example because a leader
+ * Errors that leave it unknown whether the operation took effect: the server gave up waiting, for example because a leader
  * was removed.
  */
 const uncertainErrors: ReadonlySet<string> = new Set([
@@ -118,10 +118,7 @@ export class Session {
     return (await this.#connected()) !== undefined;
   }
 
-  /**
-   * Performs one operation, and connects before it if necessary. With `synced`, a sync comes first, as part of the
-   * operation.
-   */
+  /** Performs one operation, connecting first if necessary. With `synced`, a sync comes first, as part of the operation. */
   async perform(request: ZnodeRequest, options: InvocationOptions = {}): Promise<Performed> {
     const connection = await this.#connected();
     if (connection === undefined) return { type: "none" };

@@ -14,13 +14,13 @@ export interface WorldOptions {
   readonly rate: number;
   readonly sessionTimeoutMs: number;
   readonly requestTimeoutMs: number;
-  /** True if the clients are programs. Then their operations count, as nobody sees their requests. */
+  /** True if the clients are programs. Then their operations count, because their requests are not visible. */
   readonly hasPrograms?: boolean;
-  /** Present where clients do only what the schedule asks for. */
+  /** Present if clients do only what the schedule asks for. */
   readonly errands?: Errands;
 }
 
-/** What the faults of a schedule use of their run. */
+/** The parts of a run that the faults of a schedule use. */
 export type Scene = Pick<World, "cluster" | "stopping" | "stop" | "sleep" | "now" | "record">;
 
 /** Shared by everything in a run: the ensemble, its clock, the history, the seed, and whether the run continues. */
@@ -62,7 +62,7 @@ export class World {
     return this.#stoppedNs;
   }
 
-  /** Lets clients finish after faults were undone, until `settled` is called or `forMs` are over. */
+  /** Lets clients finish after faults were undone, until `settled` is called or `forMs` has elapsed. */
   settle(forMs: number): void {
     this.#settlingUntilNs = this.cluster.clock.now() + forMs * 1e6;
     this.record(settlingDraft("settling"));

@@ -7,11 +7,11 @@ export interface Body {
   readonly stdin: NodeJS.WritableStream;
   readonly stdout: Readable;
   readonly stderr: Readable;
-  /** Resolves when everything that it wrote was read, to the reason: "exit code 1". */
+  /** Resolves to the reason ("exit code 1") once all its output has been read. */
   readonly ended: Promise<string>;
   freeze(): void;
   thaw(): void;
-  /** With all that it has started. */
+  /** Includes every process that it has started. */
   kill(): void;
 }
 
@@ -38,7 +38,7 @@ export async function startBody({ command, environment, image }: BodyOptions): P
 }
 
 function processBody(command: string, environment: Readonly<Record<string, string>>): Body {
-  // A group of its own, so that what the shell starts can be frozen and ended with it.
+  // Its own process group, so that everything the shell starts can be frozen and killed with it.
   const child = spawn("sh", ["-c", command], {
     detached: true,
     stdio: ["pipe", "pipe", "pipe"],
@@ -69,7 +69,9 @@ function processBody(command: string, environment: Readonly<Record<string, strin
   };
 }
 
-/** A process that kills a group of processes when this one dies, however that happens: then its standard input ends. */
+/**
+ * A watchdog that kills a process group when this process dies for any reason, which closes the watchdog's standard input.
+ */
 export function guardOf(group: number): ChildProcess {
   const script = `read _; kill -9 -${group}`;
   return spawn("sh", ["-c", script], { detached: true, stdio: ["pipe", "ignore", "ignore"] });

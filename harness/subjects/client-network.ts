@@ -1,11 +1,11 @@
 import { createServer, connect, type Server, type Socket } from "node:net";
 import type { Endpoint, ServerName } from "../../clusters/index.ts";
 
-/** A client's connection and the one that continues it to the server. */
+/** A client's connection, and the connection that forwards it to the server. */
 type Pair = readonly [client: Socket, server: Socket];
 
 /**
- * The network of one client. It connects to a port of the loopback for each server, and its bytes are forwarded to that
+ * The network of one client. The client connects to one loopback port per server, and its bytes are forwarded to that
  * server. This cuts off one client, without privileges, and leaves the others connected.
  */
 export class ClientNetwork {
@@ -34,7 +34,7 @@ export class ClientNetwork {
     for (const pair of this.#pairs) for (const socket of pair) socket.pause();
   }
 
-  /** Lets bytes pass again, also those that waited, and tells each end if the other one has closed. */
+  /** Lets bytes pass again, including those that were held, and notifies each end if the other one has closed. */
   mend(): void {
     this.#isCut = false;
     for (const pair of this.#pairs) {

@@ -15,25 +15,25 @@ export interface SubjectOptions {
   readonly command: string;
   /** By default, it runs as a process of this machine. */
   readonly image?: string;
-  /** The system whose client it is, if zabcheck brings the program, and what was chosen for it. */
+  /** The system that it is a client of, if zabcheck supplies the program, and the settings chosen for it. */
   readonly system?: { readonly name: string; readonly settings: Readonly<Record<string, string>> };
   /** The znode below which the program keeps everything. */
   readonly path: string;
   readonly endpoints: ReadonlyMap<ServerName, Endpoint>;
   readonly mishaps: readonly Mishap[];
-  /** How long a client keeps what only one may have, or stays a candidate; 0 for a random time. */
+  /** How long a client holds an exclusive resource, or stays a candidate; 0 for a random time. */
   readonly keepMs: number;
 }
 
-/** How long a program may take to connect for the first time. A JVM on a busy machine needs some of it. */
+/** How long a program may take to connect for the first time. A JVM on a busy machine needs a while. */
 const startMs = 60_000;
-/** How often to look whether the run is over. */
+/** How often to check whether the run is over. */
 const sliceMs = 20;
-/** How long a client may have old news when nothing changes any more, in session timeouts, and how often to ask. */
+/** How long a client may have stale data after changes have stopped, in session timeouts, and how often to ask. */
 const catchUpTimeouts = 5;
 const catchUpPauseMs = 100;
 
-/** What a program has answered to an operation that was done. */
+/** A program's answer to a completed operation. */
 export interface Done {
   readonly value: Json;
 }
@@ -73,7 +73,7 @@ export class SubjectClient {
     return new SubjectClient(worker, options, await ClientNetwork.open(options.endpoints));
   }
 
-  /** The operation that waits for its answer. `start` is none that anybody has asked for. */
+  /** The operation that waits for its answer. `start` does not count, because nobody requested it. */
   get operation(): string | undefined {
     return this.#operations.open === "start" ? undefined : this.#operations.open;
   }
@@ -90,7 +90,7 @@ export class SubjectClient {
     return this.#hasAcquired;
   }
 
-  /** Greater each time. */
+  /** Increases each time. */
   count(): number {
     return this.#counted++;
   }
@@ -106,8 +106,8 @@ export class SubjectClient {
   }
 
   /**
-   * Performs an operation. Returns the program's answer, or undefined if it was not done, if nobody knows, or if the run ends
-   * before. Then `finish` waits for it later, and until then no other one begins.
+   * Performs an operation and returns the program's answer. Returns undefined if the operation failed, its outcome is
+   * unknown, or the run ends first. In the last case `finish` waits for it later, and no other operation begins until then.
    */
   perform(op: string, value: Json = null, shape?: AnswerShape): Promise<Done | undefined> {
     return this.#perform(op, value, shape, (program) =>
@@ -156,7 +156,7 @@ export class SubjectClient {
   }
 
   /**
-   * Asks again and again until the answer is right, for as long as it may take to hear that a session has expired. The history
+   * Asks repeatedly until the answer is right, for as long as it may take to hear that a session has expired. The history
    * shows one operation `catch-up` with the last answer.
    */
   async catchUp(op: string, shape: AnswerShape, isRight: (value: Json) => boolean): Promise<void> {
@@ -189,19 +189,19 @@ export class SubjectClient {
       await world.sleep(Math.min(leftMs, 100));
   }
 
-  /** From now on, nobody counts on what the program believes. Comes before the request to give it back. */
+  /** From now on, nothing relies on what the program believes it holds. Call it before the release request. */
   giveUp(): void {
     this.#believe(false);
   }
 
-  /** Ends the program, as a supervisor does with one that waits in vain. The next operation starts another copy. */
+  /** Ends the program, as a supervisor does with one that is stuck waiting. The next operation starts another copy. */
   async restart(): Promise<void> {
     const program = this.#program;
     this.#gone();
     await program?.kill();
   }
 
-  /** Strikes this client at random moments, until the run ends. */
+  /** Injects mishaps into this client at random moments, until the run ends. */
   async suffer(): Promise<void> {
     const { random, world } = this.#worker;
     const { mishaps } = this.#options;
@@ -342,7 +342,7 @@ export class SubjectClient {
     return this.finish();
   }
 
-  /** A candidate has joined at once. It leads when it says so. */
+  /** A candidate joins immediately. It leads once it says so. */
   async #lead(program: SubjectProgram, patienceMs: number): Promise<SubjectAnswer | undefined> {
     const joined = this.#isCandidate ? { id: 0, ok: true } : await program.request("join");
     if (joined?.ok !== true) return joined;
@@ -382,12 +382,14 @@ export class SubjectClient {
     return result;
   }
 
-  /** Nobody sees which session did something, and a new one may have older news. So each operation has one of its own. */
+  /**
+   * The session behind an operation is not visible, and a new session may have older data. So each operation gets its own.
+   */
   #nextSession(): string {
     return `${this.#operations.process}.${this.#done++}`;
   }
 
-  /** The value in an answer, as checks know it. */
+  /** The value in an answer, in the form that the checks expect. */
   #shaped(op: string, { value }: SubjectAnswer, shape: AnswerShape | undefined): Json | undefined {
     if (shape === undefined) return undefined;
     if (shape.accepts(value)) return shape.read === undefined ? value : shape.read(value);

@@ -5,7 +5,7 @@ import type { SubjectClient } from "./client.ts";
 import type { AnswerShape } from "./lines.ts";
 import type { SubjectTask } from "./task.ts";
 
-/** The longest rest between two turns, and the longest stay in a group or behind a barrier, in ms. */
+/** The longest pause between two turns, and the longest stay in a group or behind a barrier, in ms. */
 const restMs = 100;
 const stayMs = 500;
 const sliceMs = 50;
@@ -34,7 +34,7 @@ function isRight(listed: Json, group: ReadonlyMap<SubjectClient, Member>): boole
   return members.toSorted().join() === (listed as readonly string[]).toSorted().join();
 }
 
-/** Members come and go, and ask who is there. One that cannot leave for sure is ended. */
+/** Members come and go, and ask for the member list. A member that cannot be sure that it has left is terminated. */
 export const membership: SubjectTask = {
   async turn(client, { random, world }) {
     const group = groupOf(world);
@@ -69,14 +69,14 @@ export const membership: SubjectTask = {
   },
 };
 
-/** The value that was written, as `checkConfiguration` knows it. Programs need not show the znode's version. */
+/** The value that was written, in the form that `checkConfiguration` expects. Programs need not show the znode's version. */
 const written: AnswerShape = {
   expected: 'the number that was written last, such as {"value": 7}, or null if there is none',
   accepts: (value) => value === null || typeof value === "number",
   read: (value) => ({ version: Number(value ?? -1), number: Number(value ?? -1) }),
 };
 
-/** The first client writes ever greater numbers, and all others follow. */
+/** The first client writes increasing numbers, and all others follow. */
 export const configuration: SubjectTask = {
   async turn(client, { number, random, world }) {
     await world.sleep(random.between(0, restMs));
@@ -101,9 +101,9 @@ export const configuration: SubjectTask = {
 interface Rounds {
   /** The round that each client is in. */
   readonly current: Map<SubjectClient, number>;
-  /** Those that somebody has left before time: nobody can count on getting through. */
+  /** The rounds that a client left early. Nobody can count on getting through them. */
   readonly spoilt: Set<number>;
-  /** The last one that all go through, once the run ends. */
+  /** The last round that all clients go through once the run ends. */
   last: number | undefined;
 }
 
@@ -111,10 +111,10 @@ function roundsOf(world: World): Rounds {
   return shared(world, "rounds", () => ({ current: new Map(), spoilt: new Set(), last: undefined }));
 }
 
-/** How long those who wait behind a spoilt barrier get until they are ended, in session timeouts. */
+/** How long clients may wait at a spoilt barrier before they are terminated, in session timeouts. */
 const patienceTimeouts = 2;
 
-/** Goes through the barrier of its current round, and on to the next one. */
+/** Goes through the barrier of its current round, and moves to the next round. */
 async function meet(client: SubjectClient, world: World, workMs: number): Promise<void> {
   const { current, spoilt } = roundsOf(world);
   const round = current.get(client) ?? 0;

@@ -14,7 +14,7 @@ export interface SubjectAnswer {
   readonly ok: boolean | null;
   readonly value?: Json;
   readonly error?: string;
-  /** A fencing token: greater for each later holder. */
+  /** A fencing token: it increases with each new holder. */
   readonly token?: number;
 }
 
@@ -30,7 +30,7 @@ export interface AnswerShape {
   /** For messages: "expected a list of names". */
   readonly expected: string;
   accepts(value: Json | undefined): boolean;
-  /** The value as the history shows it, if that is another one. */
+  /** The value as the history shows it, if that differs. */
   read?(value: Json | undefined): Json;
 }
 

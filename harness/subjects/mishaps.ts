@@ -1,6 +1,6 @@
 import type { Random } from "../../model/random.ts";
 
-/** What can befall clients while the servers are well. `freeze-clients` strikes all of them at the same time. */
+/** What can happen to clients while the servers are healthy. `freeze-clients` affects all clients at once. */
 export const mishaps = ["freeze-client", "kill-client", "cut-client", "freeze-clients"] as const;
 
 export type Mishap = (typeof mishaps)[number];

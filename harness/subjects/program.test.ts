@@ -35,7 +35,7 @@ async function start(script: string, image?: string): Promise<Started> {
 
 const echo = `while read line; do echo '{"event": "leader", "value": true}'; echo '{"id": 1, "ok": true, "value": 7}'; done`;
 
-test("it answers, tells of events, and ends when its standard input does", async () => {
+test("it answers, reports events, and exits when its standard input closes", async () => {
   const { program, events, transcript } = await start(echo);
   expect(await program.request("start")).toEqual({ id: 1, ok: true, value: 7 });
   expect(events).toEqual([{ event: "leader", value: true }]);

@@ -12,7 +12,7 @@ import {
 
 /** The longest line that a program may write, in characters. */
 const lineMax = 1_000_000;
-/** A program that writes more lines a second than this floods us. */
+/** A program that writes more lines per second than this is flooding the harness. */
 const linesPerSecondMax = 10_000;
 /** How long a program may take to end after its standard input was closed. */
 const farewellMs = 3_000;
@@ -22,7 +22,7 @@ const shownMax = 120;
 const transcriptMebibytesMax = 64;
 
 export interface SubjectProgramOptions extends BodyOptions {
-  /** A file that gets all that the program writes, with what it was sent. */
+  /** A file that records everything the program writes and everything it was sent. */
   readonly transcript: string;
   readonly onEvent: (event: SubjectEvent) => void;
   /** Called once if the program ends without being asked to, or breaks the contract. */
@@ -44,7 +44,7 @@ export class SubjectProgram {
   /** The end of its standard error. */
   #complaints = "";
   #second = { begunMs: 0, lines: 0 };
-  /** True when its end is no surprise. */
+  /** True if its exit is expected. */
   #isOver = false;
 
   private constructor(options: SubjectProgramOptions, body: Body) {
@@ -120,7 +120,7 @@ export class SubjectProgram {
     const timer = setTimeout(() => this.#body.kill(), farewellMs);
     await this.#ended;
     clearTimeout(timer);
-    // What the program has started may go on without it.
+    // Processes that the program started may keep running without it.
     this.#body.kill();
   }
 

@@ -1,7 +1,7 @@
 import type { AnswerShape } from "./lines.ts";
 import type { SubjectTask } from "./task.ts";
 
-/** The longest rest between two operations, in ms. */
+/** The longest pause between two operations, in ms. */
 const restMs = 20;
 
 const value: AnswerShape = {

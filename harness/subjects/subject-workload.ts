@@ -13,7 +13,7 @@ import type { Mishap } from "./mishaps.ts";
 import { tasks } from "./tasks.ts";
 
 interface ProgramOptions {
-  /** How long a client keeps what only one may have, in ms; 0 for a random time. */
+  /** How long a client holds an exclusive resource, in ms; 0 for a random time. */
   readonly keepMs: number;
 }
 
@@ -45,8 +45,8 @@ export interface SubjectWish {
 }
 
 /**
- * A workload whose clients are copies of somebody else's program (docs/programs.md). Throws InputError if no program can
- * take part in it.
+ * A workload whose clients are copies of a third-party program (docs/programs.md). Throws InputError if no program can take
+ * part in it.
  */
 export function subjectWorkload(wish: SubjectWish): PreparedWorkload {
   const { name, image, mishaps, endpoints, system } = wish;

@@ -5,6 +5,6 @@ import type { SubjectClient } from "./client.ts";
 export interface SubjectTask {
   /** Does something once. Returns early if the run ends. */
   turn(client: SubjectClient, worker: Worker): Promise<void>;
-  /** Once all faults are undone: finishes what it has begun, and shows that it can still do it. */
+  /** Called after all faults are undone. Finishes what the client has begun, and shows that it can still do its work. */
   settle(client: SubjectClient, worker: Worker): Promise<void>;
 }

@@ -5,16 +5,16 @@ import type { SubjectTask } from "./task.ts";
 import { configuration, doubleBarrier, membership } from "./groups.ts";
 import { compareAndSet, register } from "./registers.ts";
 
-/** The longest rest between two turns, and how long a client usually keeps what only one may have, in ms. */
+/** The longest pause between two turns, and how long a client usually holds an exclusive resource, in ms. */
 const restMs = 100;
 const holdMs = 200;
-/** Some keep it for longer than a session lasts without its connection, so that somebody else may get it meanwhile. */
+/** Some clients hold it longer than a disconnected session lasts, so that another client may get it in the meantime. */
 const longHolds = 0.4;
 const longHoldTimeouts = 6;
-/** How many candidates do not wait until it is their turn. Some give up only when others wait behind them. */
+/** The share of candidates that do not wait for their turn. Some give up only when others are waiting behind them. */
 const impatience = 0.7;
 
-/** Takes what only one may have, keeps it for a while, and gives it back. */
+/** Acquires an exclusive resource, holds it for a while, and releases it. */
 function oneAtATime(take: "acquire" | "lead", give: "release" | "leave"): SubjectTask {
   const giveBack = async (client: SubjectClient): Promise<void> => {
     client.giveUp();
@@ -29,21 +29,21 @@ function oneAtATime(take: "acquire" | "lead", give: "release" | "leave"): Subjec
       const isImpatient = take === "lead" && client.keepMs === 0 && random.chance(impatience);
       const taken = isImpatient ? client.leadWithin(someMs()) : client.perform(take);
       if ((await taken) === undefined) return;
-      // One that has lost it may get it back.
+      // A client that has lost it may get it back.
       await client.pause(forMs);
       if (!world.stopping) await giveBack(client);
     },
     async settle(client) {
       await client.finish();
-      // Also one that has lost its connection and says so: its session may still own the lock.
+      // This includes a client that reports a lost connection, because its session may still own the lock.
       if (client.hasAcquired) await giveBack(client);
-      // A candidate that has lost the lead still takes part, and gets it again one day.
+      // A candidate that has lost the lead still takes part, and eventually leads again.
       if ((await client.perform(take)) !== undefined) await giveBack(client);
     },
   };
 }
 
-/** Elements that a client that settles takes out at most, so that a broken queue ends. */
+/** The most elements that a client removes in its final phase, so that the run ends even if the queue is broken. */
 const remainsMax = 10_000;
 
 const element: AnswerShape = {

@@ -12,8 +12,8 @@ const smallestHeapBytes = 2 ** 24;
 /** The largest share of the machine's memory for this process. */
 const shareMax = 0.75;
 /**
- * The size of the young generation's halves, in MiB. Nearly everything that is read stays, and larger halves move it
- * less often.
+ * The size of the young generation's halves, in MiB. Nearly everything that is read survives, and larger halves move it less
+ * often.
  */
 const semiSpaceMiB = 32;
 /** How V8 ends a process whose heap is full, and how Linux does if no memory is left. */

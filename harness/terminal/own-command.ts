@@ -1,6 +1,6 @@
 import { fileURLToPath } from "node:url";
 
-/** The words that start this program again, for child processes. */
+/** The command line that starts this program again, for child processes. */
 export function ownCommand(): readonly string[] {
   const cli = new URL("../cli.js", import.meta.url);
   return [process.execPath, fileURLToPath(cli)];

@@ -22,7 +22,7 @@ export function plainVerdict(verdict: Verdict): Verdict {
   };
 }
 
-/** The limit of events that a violation keeps. The history has all of them. */
+/** The maximum number of events that a violation keeps. The history has all of them. */
 const eventsMax = 60;
 
 /** Keeps only the events nearest to the earliest unexplained one if there are too many. */

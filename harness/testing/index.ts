@@ -142,7 +142,7 @@ function newestMs(path: string): number {
     .reduce((newest, name) => Math.max(newest, newestMs(join(path, name))), 0);
 }
 
-/** The words that start the installed command, with the optional packages. */
+/** The command line that starts the installed command, with the optional packages. */
 export async function installedCommand(): Promise<readonly string[]> {
   return [(await installed()).withOptional];
 }

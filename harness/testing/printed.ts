@@ -8,7 +8,7 @@ export function forgetPrinted(): void {
   stdout = stderr = "";
 }
 
-/** Catches what the tests of a file print, each by itself, and takes back the exit codes that commands set. */
+/** Captures each test's output separately, and resets the exit codes that commands set. */
 export function catchPrinted(): void {
   beforeEach(() => {
     forgetPrinted();

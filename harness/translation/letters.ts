@@ -1,12 +1,12 @@
 import type { Server } from "../../model/index.ts";
 import { serversIn, type Moment } from "./moments.ts";
 
-/** The letters of a schedule's servers, by those of the model. */
+/** Maps the model's servers to the letters of a schedule. */
 export type Letters = ReadonlyMap<Server, string>;
 
 /**
- * Names the servers so that each election has the winner that the model chose. Of two equal servers the one with the higher
- * number wins: B has a higher one than A, and L almost always the highest. Undefined where no names fit.
+ * Names the servers so that each election has the winner that the model chose. Between two equal servers, the higher number
+ * wins: B's is higher than A's, and L's is almost always the highest. Undefined if no names fit.
  */
 export function lettersFor(moments: readonly Moment[]): Letters | undefined {
   const initial = moments[0]!.before;

@@ -22,11 +22,11 @@ export interface Moment {
 
 type Step = Pick<Moment, "action" | "parameters">;
 
-/** What a step is replaced by, so that stock servers can do it; undefined if they can as it is. */
+/** The replacement for a step that stock servers cannot take; undefined if they can take it as it is. */
 type Change = (moments: readonly Moment[], at: number) => readonly Step[] | undefined;
 
 const changes: readonly Change[] = [
-  /** A leader that waits for a quorum goes on waiting for half a minute when it is alone. So it is killed instead. */
+  /** A leader that is alone keeps waiting for a quorum for half a minute. So it is killed instead. */
   function killAbandonedLeader(moments, at) {
     const { action, servers, before, after } = moments[at]!;
     const abandoned = serversIn(before).find(
@@ -57,7 +57,7 @@ function crashOf(server: Server): Step {
   return { action: "Crash", parameters: [server] };
 }
 
-/** Whether a server is killed while it has still to log what its leader has sent to it. */
+/** Whether a server is killed before it has logged what its leader sent. */
 export function endsUnlogged({ action, servers, before }: Moment, server: Server): boolean {
   if (servers[0] !== server) return false;
   const peer = before.peer[server];
@@ -78,7 +78,7 @@ export function momentsOf(
   parameters: Parameters,
   { initial, steps, property }: Counterexample,
 ): readonly Moment[] {
-  // Crashes in place of something else are not counted.
+  // Crashes that replace another step are not counted.
   const { maximum } = zookeeperModel.parameters["crashes"] as { readonly maximum: number };
   const model = zookeeperModel.build({ ...parameters, crashes: maximum });
   const first = decodeValue(initial) as unknown as ZooKeeperState;

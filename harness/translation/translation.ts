@@ -15,13 +15,15 @@ import {
 /** The steps of a schedule, or why stock servers cannot be made to do the same. */
 export type Translation = { readonly steps: readonly string[] } | { readonly obstacle: string };
 
-/** The messages that the model has. The others pass by themselves. */
+/** The messages that the model has. The others pass freely. */
 const controlled = "DIFF,TRUNC,SNAP,PROPOSAL,COMMIT,NEWLEADER,UPTODATE,ACK";
 const firstOfSynchronization = "DIFF,TRUNC,SNAP";
 
-/** For what a server does without a message that would tell. */
+/** The wait for something that a server does without sending a message. */
 const silently = "wait 500ms";
-/** Time enough to kill a server before it has written. One that waits for its disk, as it should, continues after twice that. */
+/**
+ * Long enough to kill a server before it writes. A server that correctly waits for its disk continues after twice this time.
+ */
 const late = "by 10s";
 
 /** Translates a counterexample of the model `zookeeper`, explored with these parameters, into steps that stock servers take. */
@@ -51,14 +53,14 @@ const restart: readonly string[] = [
 ];
 
 /**
- * A leader remembers at least 500 transactions. After a restart these are the ones behind its newest snapshot. It makes that
- * when it is elected, so that after a second restart it remembers none.
+ * A leader remembers at least 500 transactions. After a restart, these are the ones after its newest snapshot. It takes that
+ * snapshot when it is elected, so after a second restart it remembers none.
  */
 const forgetting: readonly string[] = [...restart, ...restart];
 
 const logThread = "SyncThread";
 
-/** What happens to servers that would go on by themselves. */
+/** What happens to servers that would otherwise continue on their own. */
 const meetings: ReadonlySet<string> = new Set(["Elect", "FollowLeader"]);
 const outside: ReadonlySet<string> = new Set([
   ...meetings,
@@ -70,10 +72,10 @@ const outside: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Goes through a counterexample, and writes down what has to be done to real servers for each of its steps.
+ * Goes through a counterexample, and records what has to be done to real servers for each of its steps.
  *
- * Every message that the model has is held, and passes when the model's server processes it. A server that looks for a
- * leader is dead or cut off until the model has it meet another one.
+ * Every message that the model has is held, and passes when the model's server processes it. A server that is looking for a
+ * leader stays dead or cut off until it meets another server in the model.
  */
 class Translator {
   readonly #moments: readonly Moment[];
@@ -82,7 +84,7 @@ class Translator {
   readonly #dead = new Set<Server>();
   readonly #cutOff = new Set<Server>();
   readonly #slow = new Set<Server>();
-  /** Servers that did something since the last message of theirs. */
+  /** Servers that did something since their last message. */
   readonly #silent = new Set<Server>();
   /** The number of the client that writes a transaction. */
   readonly #writers = new Map<number, number>();
@@ -136,7 +138,7 @@ class Translator {
         this.#say(`release thread ${logThread} of ${this.#name(one)}`, silently);
         return;
       case "CrashInNewLeader":
-        // The epoch is on the disk by then.
+        // The epoch is on disk by then.
         this.#keepFromLogging(moment, at);
         this.#say(
           `pass NEWLEADER from ${this.#name(other)} to ${this.#name(one)}`,
@@ -171,7 +173,8 @@ class Translator {
       this.#say(`wait for UPTODATE from ${from} to ${to}`, `hold thread CommitProcessor of ${to}`);
     const way = ` from ${from} to ${to}`;
     const isPassed = (step: string): boolean => step.startsWith("pass ") && step.endsWith(way);
-    // There is one on each connection, and it lets pass what comes before it: a release with the fix may send something else.
+    // Each connection has one, and passing it releases everything before it. A release with the fix may send different
+    // messages.
     if (type === "NEWLEADER") while (isPassed(this.#steps.at(-1)!)) this.#steps.pop();
     this.#say(`pass ${type}${way}`);
     this.#silent.add(follower);
@@ -179,7 +182,7 @@ class Translator {
     if (type === "UPTODATE") this.#say(`pass ACK from ${to} to ${from}`);
   }
 
-  /** Where a follower does not get to log what this step gives it, something has to keep its log thread from that. */
+  /** If a follower must not log what this step gives it, something has to stop its log thread. */
   #keepFromLogging({ action, before, after, servers: [follower] }: Moment, at: number): void {
     const name = this.#name(follower!);
     const isGiven = action === "CrashInNewLeader" || queued(after, follower!) > queued(before, follower!);
@@ -231,7 +234,7 @@ class Translator {
       (server) => !waitsForQuorum(before, server),
     );
     const apart = looking.filter((server) => !free.includes(server));
-    // One that is left has nobody to elect, so that the leader stays until it is struck itself.
+    // A remaining server has nobody to elect, so the leader stays until it is hit itself.
     const isLeft = apart.length < looking.length || dying !== undefined;
     const [last, ...first] = isLeft ? [undefined, ...apart] : apart;
     for (const server of first) this.#part(before, server!);
@@ -242,7 +245,7 @@ class Translator {
       if (free.includes(server)) this.#say(`wait until ${this.#name(server)} is down`);
   }
 
-  /** Has a server lose its connections. */
+  /** Makes a server lose its connections. */
   #part(before: ZooKeeperState, server: Server): void {
     if (waitsForQuorum(before, server))
       throw new Obstacle("a leader that waits for a quorum does not notice that its follower is gone");
@@ -260,7 +263,7 @@ class Translator {
     this.#cutOff.add(server);
   }
 
-  /** Waits until the servers have done what the model's have. */
+  /** Waits until the servers have caught up with those in the model. */
   #settle({ msgs }: ZooKeeperState): void {
     const servers = [...this.#letters.keys()];
     for (const from of servers) {
@@ -282,7 +285,7 @@ class Translator {
     for (const server of serversIn(after)) {
       const peer = after.peer[server];
       if (peer.state !== "FOLLOWING" || peer.committedRequests.length === 0) continue;
-      // The server refuses a client that has seen what it has still to apply.
+      // The server refuses a client that has seen transactions that the server has not applied yet.
       this.#say(`read at ${this.#name(peer.leader)}`, `wait for answer ${++this.#errands}`);
       this.#say(`read at ${this.#name(server)}`, `wait for answer ${++this.#errands} or 3s`);
     }
@@ -292,7 +295,7 @@ class Translator {
   }
 }
 
-/** How many transactions a follower has still to log. */
+/** How many transactions a follower has yet to log. */
 function queued({ peer }: ZooKeeperState, server: Server): number {
   const { [server]: own } = peer;
   return own.state === "FOLLOWING" ? own.queuedRequests.length : 0;

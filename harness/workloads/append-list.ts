@@ -18,7 +18,7 @@ export interface AppendListOptions {
   readonly mistake: string;
 }
 
-/** How often an append reads the list again because another client was faster. */
+/** How many times an append reads the list again because another client was faster. */
 const attemptsMax = 20;
 
 /**

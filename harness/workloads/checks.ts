@@ -164,7 +164,7 @@ export const clientFunctions: { readonly [workload in WorkloadName]: readonly st
   "append-list": ["append", "read"],
 };
 
-/** How each workload's histories are judged. This is apart from the workloads, so that `check` starts at once. */
+/** How each workload's histories are judged. This is separate from the workloads, so that `check` starts at once. */
 export const workloadChecks: { readonly [workload in WorkloadName]: readonly Check[] } = {
   register: [zookeeperPromises, writesLinearizable((path) => path.startsWith(registerPrefix))],
   "compare-and-set": [

@@ -67,7 +67,7 @@ describe("sequential ids", () => {
 });
 
 describe("set", () => {
-  test("tells clients under faults whether they have changed it", async () => {
+  test("reports to clients under faults whether they changed it", async () => {
     const { violated, outcome } = await trial("set", { faults: trouble });
     expect(violated).toEqual([]);
     expect(outcome("set-by-search")).toBe("holds");

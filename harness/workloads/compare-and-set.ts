@@ -28,8 +28,9 @@ interface Known {
 const pathOf = (key: number): string => `${casPrefix}${key}`;
 
 /**
- * Compare-and-set on znodes. A client replaces the last value that it knows, by a setData on its version. Every value
- * is written only once, so that equal versions mean equal values. So a refusal means that there was another value.
+ * Compare-and-set on znodes. A client replaces the last value that it knows, by a setData on its version. Every value is
+ * written only once, so that equal versions mean equal values. A refusal therefore means that the znode had a different
+ * value.
  */
 export const compareAndSet: Workload<CompareAndSetOptions> = {
   ...titled("compare-and-set"),

@@ -75,7 +75,7 @@ export const doubleBarrier: Workload<DoubleBarrierOptions> = {
 };
 
 interface Group {
-  /** The beginning of its barriers' paths. */
+  /** The prefix of its barriers' paths. */
   readonly name: string;
   readonly size: number;
   /** The current barrier of each worker. It does not change between the end of the work and the final phase. */
@@ -149,7 +149,7 @@ class Participant {
     this.#group.rounds.set(this.#worker.number, ++this.#round);
   }
 
-  /** Creates the barrier, unless another client has. Returns false if the run ends before. */
+  /** Creates the barrier, unless another client has. Returns false if the run ends first. */
   async #makeBarrier({ session }: RecipeClient<ParticipantState, ParticipantCommand>): Promise<boolean> {
     while (!this.#worker.world.stopping) {
       const made = await session.perform({ op: "create", path: this.#path, data: "", mode: "persistent" });

@@ -1,7 +1,7 @@
 import { InputError } from "../../model/index.ts";
 import type { Workload, WorkloadEntry } from "./workload.ts";
 
-/** Makes the entry of a workload for the table, which hides the type of its options. */
+/** Creates a workload's table entry, which hides the type of its options. */
 export function entry<Options extends object>(workload: Workload<Options>): WorkloadEntry {
   return {
     name: workload.name,

@@ -31,7 +31,7 @@ export async function runErrand(
     const errand = errands.of(number);
     if (errand !== undefined && errand !== last) {
       last = errand;
-      // This also ends what nobody answers.
+      // This also ends operations that get no answer.
       session.moveTo(errand.server);
       doing = doing.then(() => perform(errand));
     }

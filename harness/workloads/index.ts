@@ -33,7 +33,7 @@ const byName: { readonly [name in WorkloadName]: WorkloadEntry } = {
 };
 
 /**
- * The workloads of `zabcheck run`. To add one: its name in `names.ts`, a file beside this, its checks in `checks.ts`
- * and its entry here.
+ * The workloads of `zabcheck run`. To add one, create a file in this folder, put its name in `names.ts` and its checks in
+ * `checks.ts`, and list it here.
  */
 export const workloads: readonly WorkloadEntry[] = Object.values(byName);

@@ -42,7 +42,8 @@ const common = {
 
 /**
  * The mistakes that a workload's clients can make. `fixed-path` needs a client that learns about the end of its session
- * while it believes that it holds the lock; here, it learns about the disconnection first. And these clients do release.
+ * while it believes that it holds the lock; here, it learns about the disconnection first. These clients also do release the
+ * lock.
  */
 function mistakesOf(variants: Variants): z.ZodType<string> {
   const others = ["recipe", "fixed-path", "never-released"];
@@ -106,7 +107,7 @@ function workOf(kind: Kind, variants: Variants): Pick<Workload<LockOptions>, "se
 
 type Holding = Extract<LockState, { phase: "holding" | "waiting" | "releasing" }>;
 
-/** How often a holder reads or writes the guarded znode. */
+/** How many times a holder reads or writes the guarded znode. */
 const usesPerHold = 2;
 
 /** How long clients that can give up wait for the lock. */
@@ -167,7 +168,7 @@ class Locker {
     }
   }
 
-  /** Returns false if the run ends before. */
+  /** Returns false if the run ends first. */
   async #untilSettled(): Promise<boolean> {
     while (!(await this.#client.run(isSettled, patienceMs))) {
       if (this.#worker.world.stopping) return false;

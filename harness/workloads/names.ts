@@ -1,4 +1,4 @@
-/** Every workload with a one-line summary. This is apart from the workloads, so that help starts at once. */
+/** Every workload with a one-line summary. This is separate from the workloads, so that help starts at once. */
 export const workloadSummaries = {
   register:
     "several znodes: setData with and without version, getData, sync+getData, watches, sessions that move",

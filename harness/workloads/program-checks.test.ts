@@ -42,7 +42,7 @@ test("a queue that gives out an element twice is found", async () => {
 describe("double barrier", () => {
   const barrier = { barrier: "0", size: 2 };
 
-  test("who gets through alone is found", async () => {
+  test("a client that gets through alone is found", async () => {
     const alone = builder().invoke("client-0", "enter", barrier).ok("client-0");
     expect(await violated("double-barrier", alone)).toEqual(["double-barrier"]);
   });

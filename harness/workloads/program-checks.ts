@@ -40,7 +40,7 @@ function judges(
   };
 }
 
-/** The workloads that somebody else's programs can take part in. */
+/** The workloads that third-party programs can take part in. */
 export type ProgramWorkload =
   | "register"
   | "compare-and-set"
@@ -51,7 +51,10 @@ export type ProgramWorkload =
   | "membership"
   | "configuration";
 
-/** By workload: how copies of somebody else's program are judged. They show no sessions and no requests to the servers. */
+/**
+ * By workload: how copies of a third-party program are judged. Their sessions and their requests to the servers are not
+ * visible.
+ */
 export const programChecks: { readonly [workload in ProgramWorkload]: Judges } = {
   register: judges(["read", "write"], "linearizable", checkRegister),
   "compare-and-set": judges(["read", "cas"], "linearizable", checkRegister),
@@ -72,7 +75,7 @@ function checkRegister(events: readonly Event[]): readonly Verdict[] {
 
 function checkGroup(events: readonly Event[]): readonly Verdict[] {
   const { system, sessionMs = 0 } = programOf(events) ?? {};
-  // Our clients ask a server for each list. Other programs may keep a copy, which can be old.
+  // Our clients ask a server for each list. Other programs may keep a copy, which can be stale.
   const current = system === undefined ? [] : [checkCurrentMembers(events, sessionMs)];
   return [...current, ...checkMembership(events), checkFinalMembers(membersGone(events))];
 }
@@ -84,7 +87,7 @@ export function judgesOf(workload: WorkloadName, events: readonly Event[]): Judg
   return { functions: clientFunctions[workload], checks: workloadChecks[workload] };
 }
 
-/** Tells which member is gone with a program that was killed, as `checkFinalMembers` expects it. */
+/** Records which member disappeared with a killed program, in the form that `checkFinalMembers` expects. */
 function membersGone(events: readonly Event[]): readonly Event[] {
   const members = new Map<Event["process"], Json>();
   return events.map((event) => {

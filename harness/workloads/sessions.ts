@@ -9,7 +9,7 @@ import { make } from "./setup.ts";
 import type { Worker, Workload } from "./workload.ts";
 
 export interface SessionsOptions {
-  /** The limit of ephemeral znodes for each session. */
+  /** The maximum number of ephemeral znodes per session. */
   readonly keys: number;
   readonly create: number;
   readonly remove: number;
@@ -24,7 +24,7 @@ export interface SessionsOptions {
 }
 
 /**
- * The life of sessions. They create ephemeral znodes and watch those of others, move between servers, expire, and are
+ * The session lifecycle. They create ephemeral znodes and watch those of others, move between servers, expire, and are
  * closed. Their znodes must exist as long as they do, and be gone at the end.
  */
 export const sessions: Workload<SessionsOptions> = {
@@ -62,7 +62,7 @@ type Act = "create" | "remove" | "look" | "watch" | "move" | "crash" | "close";
 
 const lookAgainMs = 100;
 
-/** One client with one session after the other. */
+/** One client that opens a series of sessions. */
 class Owner {
   readonly #worker: Worker;
   readonly #keys: number;

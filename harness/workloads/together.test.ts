@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { trial, trouble } from "../testing/trial.ts";
 
 describe("double barrier", () => {
-  test("is passed together under faults, and everybody comes through in the end", async () => {
+  test("is passed together under faults, and everybody gets through in the end", async () => {
     const { violated, outcome } = await trial("double-barrier", { faults: trouble });
     expect(violated).toEqual([]);
     for (const name of ["double-barrier", "progress"]) expect([name, outcome(name)]).toEqual([name, "holds"]);
@@ -65,7 +65,7 @@ describe("sessions", () => {
   test("do not find their znodes if a server that lags behind accepts them", async () => {
     const flags = { defect: "session-from-the-future", faults: "partition", time: 20_000, rate: 1000 };
     const found = new Set<string>();
-    // A session has to move at the right moment, which most seeds have.
+    // A session has to move at the right moment, which happens with most seeds.
     for (let seed = 1; seed <= 8 && !found.has("own-ephemerals-stay"); seed++) {
       const { violated } = await trial("sessions", { ...flags, seed, option: { move: "30" } });
       for (const name of violated) found.add(name);

@@ -19,7 +19,7 @@ export interface Worker {
 
 /** Judges a history. Returns several verdicts if one pass answers several questions. */
 export interface Check {
-  /** The verdict's name, also if the check fails with an error. */
+  /** The verdict's name, even if the check fails with an error. */
   readonly name: string;
   run(history: readonly Event[]): Promise<Verdict | readonly Verdict[]>;
 }
@@ -32,8 +32,8 @@ export interface Check {
 export type Settle = () => Promise<void>;
 
 /**
- * What clients do with an ensemble, and how the history is judged. A workload runs on every kind of cluster. To add
- * one: a file beside this, and its entry in `index.ts`.
+ * What clients do with an ensemble, and how the history is judged. A workload runs on every kind of cluster. To add one,
+ * create a file in this folder and list it in `index.ts`.
  */
 export interface Workload<Options> {
   /** The name in `zabcheck run NAME`. */
@@ -58,11 +58,11 @@ export interface PreparedWorkload {
   setup(session: Session): Promise<void>;
   work(worker: Worker): Promise<Settle | void>;
   read(session: Session, server: ServerName): Promise<void>;
-  /** True if the clients are somebody else's programs. */
+  /** True if the clients are third-party programs. */
   readonly hasPrograms?: true;
-  /** Resolves when all workers have begun, where that takes time. Faults wait for it. */
+  /** Resolves when all workers have begun, if that takes time. Faults wait for it. */
   begun?(world: World): Promise<void>;
-  /** Ends what the workload has started besides sessions. Called however the run ends. */
+  /** Ends what the workload has started besides sessions. Called no matter how the run ends. */
   end?(): Promise<void>;
   readonly checks: readonly Check[];
 }

@@ -10,14 +10,14 @@ const file = "logs/false-clock";
 export const falseClockFiles: Readonly<Record<string, string>> = { [file]: "+0\n", "conf/": "" };
 
 /**
- * The server must run as the official image's user from its first process on. libfaketime creates a semaphore with
- * the process's id in its name, which no other user can open. So a process cannot change its user.
+ * The server must run as the official image's user starting with its first process. libfaketime creates a semaphore with the
+ * process's id in its name, which no other user can open. So a process cannot change its user.
  */
 export const falseClockUser = "1000:1000";
 
 /**
- * Only the wall clock is changed. Java's nanoTime, on which ZooKeeper's sessions and elections depend, is monotonic,
- * and a thread that waits for a time must not wait for another one.
+ * Only the wall clock is changed. Java's nanoTime, on which ZooKeeper's sessions and elections depend, is monotonic, and
+ * timed waits must keep their duration.
  */
 export function falseClockEnvironment(library: string): readonly string[] {
   return [
@@ -25,7 +25,7 @@ export function falseClockEnvironment(library: string): readonly string[] {
     `FAKETIME_TIMESTAMP_FILE=/${file}`,
     "FAKETIME_CACHE_DURATION=1",
     "FAKETIME_DONT_FAKE_MONOTONIC=1",
-    // libfaketime's workaround for C libraries before 2.30 makes Java's timed waits return at once with later ones.
+    // libfaketime's workaround for C libraries before 2.30 makes Java's timed waits return at once with later libraries.
     "FAKETIME_FORCE_MONOTONIC_FIX=0",
     "NO_FAKE_STAT=1",
   ];

@@ -1,6 +1,6 @@
 import type { FaultEntry } from "./effect.ts";
 
-/** Only ensembles that somebody else runs need the user's own command. */
+/** Only externally managed ensembles need the user's own command. */
 export const command: FaultEntry = {
   how: "",
   mechanisms: [],

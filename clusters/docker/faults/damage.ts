@@ -27,7 +27,7 @@ export const damage: FaultEntry = {
     for (const server of fault.servers) await ensemble.awaitServing(server, servingMsMax);
   },
 
-  /** Does not touch a server that runs with its damaged log. One that has ended gets its old log back. */
+  /** Does not touch a server that is running with its damaged log. A server that has exited gets its old log back. */
   async mend(fault, ensemble) {
     for (const server of "servers" in fault ? fault.servers : []) {
       await ensemble.inTurn(() => mendLog(server, ensemble));
@@ -62,7 +62,7 @@ function firstZxid(name: string): number {
 }
 
 /**
- * Cuts the last record of a log in its middle, or flips one bit in the middle record; undefined if there are no
+ * Truncates a log in the middle of its last record, or flips one bit in the middle record; undefined if there are no
  * records.
  */
 export function damagedLog(log: Buffer, damage: LogDamage): Buffer | undefined {

@@ -25,7 +25,7 @@ export interface DockerEnsemble {
   /** Runs `work` alone: no other fault is applied or undone in the meantime. */
   inTurn<T>(work: () => Promise<T>): Promise<T>;
   roles(): Promise<ReadonlyMap<ServerName, ServerRole>>;
-  /** Waits until the server serves or has ended, or until the time is over. */
+  /** Waits until the server serves or has exited, or until the time limit. */
   awaitServing(server: ServerName, timeoutMs: number): Promise<"serves" | "ended" | "silent">;
   /** Sends a request from an administrator's session to one of the other servers; undefined if none answers in time. */
   ask(
@@ -53,7 +53,7 @@ export interface Mechanism {
   hindrance?(member: DockerServer, ensemble: DockerEnsemble): Promise<string | undefined>;
 }
 
-/** Things that an ensemble only has from its start if faults of the run need them. */
+/** Features that an ensemble gets at its start only if the run's faults need them. */
 export type Preparation = "disks" | "slow-links" | "false-clock" | "spare" | "messages";
 
 /** Where probes test whether a fault is possible. */
@@ -74,11 +74,11 @@ export interface TrialEnvironment {
 
 /** The properties of one kind of fault. */
 export interface FaultEntry {
-  /** The means by which it is applied, for people. */
+  /** A human-readable description of how it is applied. */
   readonly how: string;
   readonly mechanisms: readonly Mechanism[];
   readonly needs?: Preparation;
-  /** Tests why the fault is impossible there; undefined if it is possible. */
+  /** Returns the reason why the fault is impossible there; undefined if it is possible. */
   probe(place: TrialEnvironment): Promise<string | undefined>;
   /**
    * The reason why this fault does not fit the current state of the ensemble; undefined if it does. Called before

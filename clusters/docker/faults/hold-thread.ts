@@ -4,7 +4,7 @@ import type { DockerServer } from "../docker-server.ts";
 import { type FaultEntry, heldDead, hits, type Mechanism } from "./effect.ts";
 import { probeTrace } from "./log-writes.ts";
 
-/** The threads that faults in force hold, or have held until their server was killed. */
+/** The threads that active faults hold, or held until their server was killed. */
 const held = new WeakMap<DockerServer, ReadonlySet<string>>();
 
 /** Longer than any run, in µs. The thread continues when strace ends. */

@@ -19,7 +19,7 @@ import { delay, slowLinks } from "./slow-links.ts";
 export type { DockerEnsemble, FaultEntry, Mechanism, TrialEnvironment, Preparation } from "./effect.ts";
 export { falseClockEnvironment, falseClockFiles, falseClockLibrary, falseClockUser } from "./clock.ts";
 
-/** Every kind of fault for real servers. To add one: a file beside this, and its entry here. */
+/** Every kind of fault for real servers. To add one, create a file in this folder and list it here. */
 export const entries: { readonly [kind in FaultKind]: FaultEntry } = {
   partition,
   loss,

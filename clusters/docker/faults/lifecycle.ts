@@ -25,7 +25,7 @@ export const lifecycle: Mechanism = {
       await replaceDisk(member, ensemble);
       return;
     }
-    // A server that ended by itself stays dead, because that is a finding and not a fault.
+    // A server that exited by itself stays dead, because that is a finding and not a fault.
     if (member.killed) await start(member, ensemble);
     const state = await member.state();
     const frozen = hits(member.name, inForce, "pause").length > 0;
@@ -37,15 +37,15 @@ export const lifecycle: Mechanism = {
     const { running, paused, outOfMemory, exitCode } = await member.state();
     if (running) return paused ? "is still frozen" : undefined;
     if (outOfMemory) return "was killed because its container ran out of memory";
-    // Java never ends with these codes by itself.
+    // Java never exits with these codes by itself.
     if (exitCode === 137) return "was killed by somebody else (SIGKILL)";
     return exitCode === 143 ? "was stopped by somebody else (SIGTERM)" : undefined;
   },
 };
 
 /**
- * Starts a dead server. A server that was dead when it was added to the ensemble again does not know that, and would
- * end. So it gets its original configuration. Throws OperationError "disk" if it has no working disk after a power
+ * Starts a dead server. A server that was dead when it was added back to the ensemble does not know that it is a member, and
+ * would exit. So it gets its original configuration. Throws OperationError "disk" if it has no working disk after a power
  * cut.
  */
 export async function start(member: DockerServer, ensemble: DockerEnsemble): Promise<void> {

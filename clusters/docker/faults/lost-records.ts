@@ -4,10 +4,9 @@ import { bufferSource, ProtocolError, readLog } from "../../protocol/index.ts";
 const epochSize = 2 ** 32;
 
 /**
- * Finds transactions that a server has logged but will not read again: complete records after an incomplete one, and
- * gaps between zxids. `logs` contains the files of version-2 by path. `snapshots` contains the zxids of the
- * snapshots, because logs may lack what the newest one contains. Returns a clause for people; undefined if nothing is
- * lost.
+ * Finds transactions that a server has logged but will not read again: complete records after an incomplete one, and gaps
+ * between zxids. `logs` contains the files of version-2 by path. `snapshots` contains the zxids of the snapshots, because
+ * logs may lack what the newest one contains. Returns a human-readable clause; undefined if nothing is lost.
  */
 export function lostRecords(
   logs: Readonly<Record<string, Buffer>>,
@@ -33,7 +32,7 @@ export function lostRecords(
   return undefined;
 }
 
-/** The zxids of a log, and whether each comes after its end. A file that is not a log has none. */
+/** The zxids in a log, and whether each comes after the log's end. A file that is not a log has none. */
 function* recordsOf(log: Buffer): Generator<readonly [zxid: Zxid, isBehind: boolean]> {
   try {
     const records = readLog(bufferSource(log));
@@ -50,7 +49,9 @@ function* recordsOf(log: Buffer): Generator<readonly [zxid: Zxid, isBehind: bool
   }
 }
 
-/** The zxid that must follow `before` in a log before `zxid`. The transactions of each epoch are numbered from 1. */
+/**
+ * The zxid that must follow `before` in a log that later reaches `zxid`. The transactions of each epoch are numbered from 1.
+ */
 function successor(before: Zxid, zxid: Zxid): Zxid {
   const epoch = Math.floor(zxid / epochSize);
   return Math.floor(before / epochSize) === epoch ? before + 1 : epoch * epochSize + 1;

@@ -3,8 +3,7 @@ import type { MessageRule } from "../../interposer/rules.ts";
 import type { DockerEnsemble, Mechanism } from "./effect.ts";
 
 /**
- * Has the interposer cut connections. That tells both ends, before a packet filter could tell only the one that sends
- * something first.
+ * Makes the interposer cut connections. Both ends notice that, whereas a packet filter resets only the end that sends first.
  */
 export const cuts: Mechanism = {
   // If zabcheck dies, the interposer lets everything pass.
@@ -12,12 +11,12 @@ export const cuts: Mechanism = {
   settle: async (_, inForce, ensemble) => ensemble.setMessageRules(rulesOf(inForce)),
 };
 
-/** Has the interposer do what the faults in force ask for. */
+/** Makes the interposer apply the active faults. */
 export async function followFaults(_: Fault, ensemble: DockerEnsemble): Promise<void> {
   await ensemble.setMessageRules(rulesOf(ensemble.inForce()));
 }
 
-/** What the interposer does for the faults in force. */
+/** The interposer's rules for the active faults. */
 function rulesOf(inForce: readonly Fault[]): readonly MessageRule[] {
   const rules = inForce.flatMap((fault): readonly MessageRule[] => {
     const links = linksOf(fault).map(([from, to]) => ({ from: numberOf(from), to: numberOf(to) }));

@@ -39,7 +39,7 @@ export function probeFilter(place: TrialEnvironment, attempt: PacketFilter): Pro
   return probeTable(place, tableOf(attempt));
 }
 
-/** The same with a table as iptables-restore reads it. */
+/** The same, with a table in iptables-restore format. */
 export async function probeTable(place: TrialEnvironment, table: string): Promise<string | undefined> {
   if (place.sideLacks !== undefined) return place.sideLacks;
   const script = filterPrograms.map((program) => `printf '%s' "$TABLE" | ${program}`).join(" || ");

@@ -82,6 +82,6 @@ test("a server that was removed, and died before it learned that it had been add
   expect(await doneWithForgetful([])).toEqual(["reset", "started"]);
 });
 
-test("one that is still removed need not serve", async () => {
+test("a server that is still removed need not serve", async () => {
   expect(await doneWithForgetful([{ kind: "reconfig", leaving: ["server-1"], joining: [] }])).toEqual([]);
 });

@@ -16,7 +16,7 @@ const pollMs = 250;
 /** Fewer lines than a server writes during its start, so that none is from an earlier start. */
 const logTailLines = 50;
 
-/** Starts a dead server. The caller must have the turn. Returns false if a current fault keeps it dead. */
+/** Starts a dead server. The caller must hold the turn. Returns false if a current fault keeps it dead. */
 export async function startDead(member: DockerServer, ensemble: DockerEnsemble): Promise<boolean> {
   const inForce = ensemble.inForce();
   if (heldDead(member.name, inForce)) return false;
@@ -28,13 +28,13 @@ export async function startDead(member: DockerServer, ensemble: DockerEnsemble):
 export interface RestartOptions {
   /** Called while the server is dead. */
   readonly meanwhile?: (member: DockerServer) => Promise<void>;
-  /** Also starts a server that has ended by itself. By default it stays dead, because that is a finding. */
+  /** Also starts a server that has exited by itself. By default it stays dead, because that is a finding. */
   readonly revive?: boolean;
 }
 
 /**
- * Stops a server in an orderly way and starts it again. Returns false if it does not start it: a current fault may
- * keep it dead, and a server that is paused or has ended by itself is not touched.
+ * Stops a server gracefully and starts it again. Returns false if the server is not started: a current fault may keep it
+ * dead, and a server that is paused or has exited by itself is left alone.
  */
 export async function restart(
   server: ServerName,
@@ -89,7 +89,7 @@ export async function restartAndRepair(fault: Fault, ensemble: DockerEnsemble): 
   }
 }
 
-/** How long a rolling restart waits until all servers serve before it continues. */
+/** How long a rolling restart waits for all servers to serve before it continues. */
 const wholeMsMax = 30_000;
 
 /**
@@ -119,7 +119,7 @@ export async function rollingRestarts(
   }
 }
 
-/** Waits until every server of the ensemble serves. Returns those that do not when the time is over. */
+/** Waits until every server of the ensemble serves. Returns those that are still not serving at the time limit. */
 async function silentServers(ensemble: DockerEnsemble, timeoutMs: number): Promise<readonly ServerName[]> {
   const deadline = performance.now() + timeoutMs;
   for (;;) {
@@ -156,7 +156,7 @@ function outcome(emptied: boolean): string {
 }
 
 /**
- * After all faults were undone: starts servers that a failed fault left stopped, and repairs those that ended by
+ * Called after all faults are undone. Starts servers that a failed fault left stopped, and repairs those that exited by
  * themselves.
  */
 export async function repairAll(servers: readonly ServerName[], ensemble: DockerEnsemble): Promise<void> {
@@ -167,7 +167,7 @@ export async function repairAll(servers: readonly ServerName[], ensemble: Docker
   }
 }
 
-/** Makes sure that each of the fault's servers, which have been started, serves. */
+/** Makes sure that each of the fault's servers serves. They have already been started. */
 export async function repair(fault: Fault, ensemble: DockerEnsemble): Promise<void> {
   for (const server of serversOf(fault)) {
     if (!heldDead(server, ensemble.inForce())) await repairWhereRefused(server, ensemble);
@@ -175,9 +175,9 @@ export async function repair(fault: Fault, ensemble: DockerEnsemble): Promise<vo
 }
 
 /**
- * A server that refuses to start because of a known defect is a finding. If all others serve, it gets an empty disk,
- * as an operator would do, and then gets everything from its leader. A server that ended because it was removed from
- * the ensemble is started again once it is a member.
+ * A server that refuses to start because of a known defect is a finding. If all others serve, it gets an empty disk, as it
+ * would from an operator, and then fetches everything from its leader. A server that exited because it was removed from the
+ * ensemble is started again once it is a member.
  */
 export async function repairWhereRefused(server: ServerName, ensemble: DockerEnsemble): Promise<void> {
   if ((await ensemble.awaitServing(server, servingMsMax)) !== "ended") return;
@@ -196,9 +196,8 @@ export async function repairWhereRefused(server: ServerName, ensemble: DockerEns
 }
 
 /**
- * Starts a dead server with an empty disk. The caller must have the turn. Returns false if the server is running:
- * another fault, such as an upgrade, may have started it in the meantime, and a running server must not lose its
- * files.
+ * Starts a dead server with an empty disk. The caller must hold the turn. Returns false if the server is running: another
+ * fault, such as an upgrade, may have started it in the meantime, and a running server must not lose its files.
  */
 async function beginAnew(member: DockerServer, ensemble: DockerEnsemble): Promise<boolean> {
   if ((await member.state()).running) return false;

@@ -48,9 +48,9 @@ export async function labelsOfImage(
 }
 
 /**
- * Makes the Debian image on which server images are built, with the tools that faults need, unless it exists. It runs
- * debootstrap with the mirror of this machine's apt, and imports the result, which takes 40 to 110 s. The tag is set
- * last. Throws OperationError "no-tool", "not-root", "no-mirror" or "base-image".
+ * Builds the Debian image on which server images are built, with the tools that faults need, unless it exists. It runs
+ * debootstrap with the mirror of this machine's apt, and imports the result, which takes 40 to 110 s. The tag is set last.
+ * Throws OperationError "no-tool", "not-root", "no-mirror" or "base-image".
  */
 export async function ensureBaseImage(engine: Engine, progress: ProgressListener): Promise<string> {
   if (await hasBaseImage(engine)) return baseImageTag;
@@ -85,7 +85,7 @@ async function makeBaseImage(mirror: string, progress: ProgressListener): Promis
       root,
       mirror,
     ];
-    // In a separate mount namespace, everything that debootstrap mounts disappears with it, however it ends.
+    // In a separate mount namespace, everything that debootstrap mounts disappears with it, no matter how it exits.
     const [program, ...parameters] = hasTool("unshare")
       ? ["unshare", "--mount", ...debootstrap]
       : debootstrap;

@@ -1,6 +1,6 @@
 import { InputError } from "../../../model/index.ts";
 
-/** The names of the images that are made here. None has the label `zabcheck.run`, so no sweep removes them. */
+/** The names of the images that are built here. None has the label `zabcheck.run`, so no sweep removes them. */
 export const baseImageTag = "zabcheck/base:bookworm";
 
 /**
@@ -9,7 +9,7 @@ export const baseImageTag = "zabcheck/base:bookworm";
  */
 export const toolsLabel = "zabcheck.tools";
 
-/** A label of every image that is made here. */
+/** A label of every image that is built here. */
 export const madeByLabel = "zabcheck.image";
 
 /** A label with the release in an image: "3.9.4". */

@@ -6,7 +6,7 @@ import { imageOfRelease, unknownImage } from "./server-image.ts";
 import { imageOfSystem } from "./system-image.ts";
 import type { ProgressListener } from "./tool.ts";
 
-/** The images of an ensemble's containers. */
+/** The images for an ensemble's containers. */
 export interface Images {
   /** One for each server, in order. */
   readonly servers: readonly string[];
@@ -14,7 +14,7 @@ export interface Images {
   readonly side: SideImage;
 }
 
-/** Finds the images, or makes them. Throws OperationError "unknown-image", and the errors of making one. */
+/** Finds the images, or builds them. Throws OperationError "unknown-image", and any error from building one. */
 export async function imagesOf(
   engine: Engine,
   options: DockerClusterOptions,

@@ -20,7 +20,7 @@ export async function pullOfficialImage(
   { answerMs, standstillMs }: Patience = usualPatience,
 ): Promise<string | undefined> {
   const tag = officialImageTag(release);
-  // Loading the client takes time that is not the registry's.
+  // The time to load the client does not count against the registry.
   const engine = await streamingEngine();
   const tooLong = new AbortController();
   const giveUp = (): void => tooLong.abort();

@@ -42,9 +42,9 @@ export interface MadeImage {
 const waitMsMax = 15 * 60_000;
 
 /**
- * Makes an image of a ZooKeeper release without a registry. It follows the contract of the official image: variables,
- * volumes, user, ports and command. The tag is set last, so an image with that name is complete. Throws InputError
- * for an invalid release or folder of jars, and OperationError for anything that is missing or fails.
+ * Builds an image of a ZooKeeper release without a registry. It follows the contract of the official image: variables,
+ * volumes, user, ports and command. The tag is set last, so an image with that name is complete. Throws InputError for an
+ * invalid release or folder of jars, and OperationError for anything that is missing or fails.
  */
 export async function makeServerImage(engine: Engine, options: ImageOptions): Promise<MadeImage> {
   const progress = options.progress ?? (() => {});
@@ -109,7 +109,7 @@ export function unknownImage(image: string): OperationError {
   );
 }
 
-/** True if there is an image of a release, official or made here. */
+/** True if there is an image of a release, official or built here. */
 export async function hasImageOfRelease(engine: Engine, release: string): Promise<boolean> {
   return (await localImageOf(engine, parseRelease(release))) !== undefined;
 }
@@ -186,7 +186,7 @@ export interface Build {
   /** Folders, by their names in the Dockerfile. */
   readonly folders: Readonly<Record<string, string>>;
   readonly tag: string;
-  /** What to look at if it fails. */
+  /** What to check if it fails. */
   readonly hint: string;
 }
 

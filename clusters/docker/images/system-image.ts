@@ -10,7 +10,7 @@ import type { ProgressListener } from "./tool.ts";
 
 const waitMsMax = 15 * 60_000;
 
-/** The image of a system other than ZooKeeper; makes it if there is none. Throws the errors of making one. */
+/** The image of a system other than ZooKeeper. Builds it if there is none, and throws if the build fails. */
 export async function imageOfSystem(
   engine: Engine,
   system: System,

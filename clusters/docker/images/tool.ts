@@ -4,7 +4,7 @@ import { delimiter, join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { OperationError } from "../../../model/index.ts";
 
-/** Receives a line about the progress of a longer operation. */
+/** Receives a progress line from a long operation. */
 export type ProgressListener = (line: string) => void;
 
 /**
@@ -41,8 +41,8 @@ export interface ToolResult {
 const outputCharsMax = 64 * 1024;
 
 /**
- * Runs a program until it ends, without standard input. Returns the last 64 Ki characters of its output instead of
- * showing them.
+ * Runs a program to completion, without standard input. Returns the last 64 Ki characters of its output instead of showing
+ * them.
  */
 export function runTool(
   name: string,

@@ -1,5 +1,5 @@
-# Cuts a mounted ext4 file system off from its disk: from this moment on nothing more is written, neither data nor
-# journal. What remains is what a power cut leaves.
+# Cuts a mounted ext4 file system off from its disk: from now on nothing is written, neither data nor journal. What remains
+# is what a power cut leaves.
 #
 #     perl cut-power.pl MOUNTPOINT
 use strict;

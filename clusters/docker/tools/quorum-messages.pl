@@ -6,17 +6,17 @@
 # by its source address, connects to the server itself, and passes everything on. A connection carries both directions,
 # so each message is seen once: where its connection was accepted.
 #
-# Standard output: one line a message, in batches; see clusters/interposer/message-line.ts for the form.
-# Standard input: commands. A table of rules replaces the one before, and the first rule that matches wins:
+# Standard output: one line per message, in batches; see clusters/interposer/message-line.ts for the format.
+# Standard input: commands. A table of rules replaces the previous one, and the first rule that matches wins:
 #
 #     rules ID                          begins a table
 #     FROM TO PORT TYPES ZXID ACTION    servers by number or *; types A,B or *; a zxid in hex or *; hold, drop, cut or pass
 #     end                               puts it in force, and answers "rules ID"
-#     step FROM TO PORT N               where a message of these links is held, lets N through, whatever the rules say
+#     step FROM TO PORT N               if these links hold a message, lets N through regardless of the rules
 #
-# When standard input ends, the rules go and everything passes unseen: the ensemble outlives whoever watches it.
+# When standard input ends, the rules are dropped and everything passes unrecorded, so the ensemble outlives its observer.
 #
-# Only what Debian's perl-base has: no Time::HiRes, hence the system call.
+# Uses only Debian's perl-base, which lacks Time::HiRes; hence the system call.
 use strict;
 use warnings;
 use Config;
@@ -26,9 +26,9 @@ use Socket;
 
 use constant { CLOCK_MONOTONIC => 1, IPPROTO_TCP => 6, TCP_NODELAY => 1 };
 use constant { CHUNK => 65_536, UNSENT_MAX => 4 << 20, BATCH_BYTES => 32_768, BATCH_SECONDS => 0.02 };
-# A length beyond this is no length: the stream is not understood, and passes undecoded.
+# A greater length is invalid: the stream is not understood, and passes undecoded.
 use constant PACKET_MAX => 64 << 20;
-# The last words of a snapshot's stream, after their length.
+# The marker that ends a snapshot's stream, preceded by its length.
 use constant SNAPSHOT_END => "\0\0\0\nBenWasHere";
 
 my ($own, $own_address, @peers) = @ARGV;
@@ -87,7 +87,7 @@ sub unwatched {
 
 my (@coming, $coming_id);
 
-# What is to become of a message: "pass" by default.
+# The action for a message; "pass" by default.
 sub action_for {
     my ($flow, $type, $zxid) = @_;
     for my $rule (@rules) {
@@ -130,7 +130,7 @@ sub command {
 # --- connections ---------------------------------------------------------------------------------------------------
 
 # A flow is one direction of a connection: { in, out (sockets), from, to, port, decode, buffer (received, not yet decoded),
-# unsent (on its way), held, steps, raw (not decoded any more) }. Flows are known by their sockets' numbers.
+# unsent (on its way), held, steps, raw (not decoded any more) }. Flows are keyed by their socket numbers.
 my (%by_in, %by_out);
 my $links = 0;
 
@@ -156,7 +156,7 @@ sub accept_from {
     my $address = accept(my $peer, $listener) or return;
     my ($from_port, $from_address) = unpack_sockaddr_in($address);
     my $from = $number_of{ inet_ntoa($from_address) } // 0;
-    # To the server's own address from itself: this never passes the rule that redirects.
+    # Connects from the server's own address to itself, so the redirect rule never applies.
     socket(my $server, PF_INET, SOCK_STREAM, 0) or return reset_connection($peer);
     connect($server, pack_sockaddr_in($port, inet_aton($own_address))) or return reset_connection($peer);
     unblock($_) for $peer, $server;
@@ -181,7 +181,7 @@ sub reset_connection {
     close $socket;
 }
 
-# Ends a connection. A reset reaches both ends also where a packet filter swallows an orderly end.
+# Ends a connection. A reset reaches both ends even if a packet filter swallows an orderly close.
 sub end {
     my ($flow, $reason) = @_;
     return unless delete $by_in{ fileno $flow->{in} };
@@ -200,9 +200,9 @@ sub receive {
     my ($flow) = @_;
     my $count = sysread($flow->{in}, my $bytes, CHUNK);
     return if !defined $count && ($! == EAGAIN || $! == EINTR);
-    # After it has arrived and before it is passed on: so the order of times is that of causes, over all servers.
+    # Taken after the message arrives and before it is forwarded, so timestamps follow causal order across all servers.
     $now = now();
-    # What is still on its way arrives before the end does; what is held is lost, as when a machine dies with its network.
+    # Data in transit arrives before the close. Held data is lost, as when a machine dies along with its network.
     if (!$count) { $flow->{ended} = 1; return $flow->{held} ? end($flow, "close") : finish($flow) }
     $flow->{buffer} .= $bytes;
     release($flow);
@@ -213,7 +213,7 @@ sub finish {
     end($flow, "close") if $flow->{unsent} eq "" && !$flow->{held};
 }
 
-# Passes on what may pass.
+# Forwards every message that may pass.
 sub release {
     my ($flow) = @_;
     $flow->{decode}->($flow) unless $flow->{raw};
@@ -229,7 +229,7 @@ sub transmit {
     elsif ($! != EAGAIN && $! != EINTR) { end($flow, "close") }
 }
 
-# One message of $length bytes at the buffer's head. True if it passed, or was dropped; false if it is held or the
+# Handles one message of $length bytes at the buffer's head. True if it passed or was dropped; false if it is held or the
 # connection is cut.
 sub decide {
     my ($flow, $length, $type, $zxid, $more) = @_;
@@ -285,7 +285,7 @@ sub decode_packets {
     }
 }
 
-# What of a packet's data a reader needs to follow the protocol.
+# The part of a packet's data that a reader needs to follow the protocol.
 sub details {
     my ($type, $data) = @_;
     # TxnHeader {long clientId; int cxid; long zxid; long time; int type}.
@@ -298,7 +298,7 @@ sub details {
     return "";
 }
 
-# A snapshot's stream has no framing: it ends with its last words.
+# A snapshot's stream has no framing: it ends with a marker.
 sub pass_snapshot {
     my ($flow) = @_;
     my $at = index($flow->{buffer}, SNAPSHOT_END);
@@ -310,14 +310,14 @@ sub pass_snapshot {
     return 1;
 }
 
-# --- port 3888: a greeting by who dials, then notifications with their length -----------------------------------------
+# --- port 3888: the caller's greeting, then length-prefixed notifications ---------------------------------------------
 
 sub decode_greeting {
     my ($flow) = @_;
     return if length $flow->{buffer} < 8;
     my $first = unpack("q>", $flow->{buffer});
     my $length = 8;
-    # 3.4 sends its number only.
+    # 3.4 sends only its number.
     if ($first < 0) {
         return if length $flow->{buffer} < 20;
         $length = 20 + unpack("x16 N", $flow->{buffer});
@@ -363,7 +363,7 @@ sub awaited {
     return ($readable, $writable);
 }
 
-# Kept for as long as messages only pass, which is nearly always.
+# Cached while messages only pass through, which is nearly always.
 my @awaited;
 
 while (1) {

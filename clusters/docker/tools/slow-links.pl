@@ -1,13 +1,13 @@
-# Slow links in user space, for kernels without netem: what this host sends to some addresses leaves it later.
+# Slow links in user space, for kernels without netem: delays what this host sends to some addresses.
 #
-#     perl slow-links.pl ADDRESS=MIN-MAX...    delays in ms; without addresses: tries whether it can work, and ends
+#     perl slow-links.pl ADDRESS=MIN-MAX...    delays in ms; without addresses, tests whether it can work and exits
 #
-# The packets that iptables has marked 0x7a are routed into a TUN device, held here, and sent on by a raw socket with
-# the mark 0x7b, which iptables leaves alone. Delays are drawn for each packet; the packets of one address stay in
-# order, as on a wire. Nothing outlives this process: with it goes the device, with that the route, and marked packets
-# go their usual way again. On SIGTERM what is held is still sent, in time.
+# The packets that iptables has marked 0x7a are routed into a TUN device, held here, and forwarded by a raw socket with the
+# mark 0x7b, which iptables leaves alone. Delays are drawn for each packet; the packets of one address stay in order, as on a
+# wire. Nothing outlives this process: the device and its route disappear with it, and marked packets take their usual route
+# again. On SIGTERM, held packets are still sent when they are due.
 #
-# Only what Debian's perl-base has: no Time::HiRes, hence the system call.
+# Uses only Debian's perl-base, which lacks Time::HiRes; hence the system call.
 use strict;
 use warnings;
 use Config;

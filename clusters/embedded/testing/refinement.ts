@@ -19,7 +19,7 @@ import type { EmbeddedServer } from "../server.ts";
 import type { TracedAction } from "../trace.ts";
 import { counterOf, epochOf, lastZxid, type Captured, type Logged } from "../zab-state.ts";
 
-/** The limit of epochs. The model keeps the leaders of each. */
+/** The maximum number of epochs. The model keeps the leaders of each. */
 const epochsMax = 400;
 /** Invariants are not evaluated for longer histories. */
 const judgedMax = 60;
@@ -113,8 +113,8 @@ export class Refinement {
   }
 
   /**
-   * Evaluates every invariant in the current state while histories are short. TotalOrder takes time in the fourth
-   * power of their length.
+   * Evaluates every invariant in the current state while histories are short. TotalOrder takes time proportional to the
+   * fourth power of their length.
    */
   checkInvariants(): void {
     if (this.#failure !== undefined) return;
@@ -171,7 +171,7 @@ export class Refinement {
     this.#failure = `at ${at} s: ${text}\nafter ${this.#recent.join(", ")}`;
   }
 
-  // The model's state, as a text for each variable.
+  // The model's state, as one string per variable.
 
   #ofModel(): Map<string, string> {
     const texts = new Map<string, string>();
@@ -265,7 +265,7 @@ export class Refinement {
     return this.#texts.ofEnsemble(captured, (logged) => this.#value(logged));
   }
 
-  /** Replaces histories by their texts, without `ackSid`. */
+  /** Replaces histories with strings, without `ackSid`. */
   #plain(message: Message): Value {
     if (message.mtype !== "ACKEPOCH" && message.mtype !== "NEWLEADER") return message as unknown as Value;
     return { mtype: message.mtype, mepoch: message.mepoch, mhistory: this.#texts.ofModel(message.mhistory) };
@@ -330,7 +330,7 @@ function set(elements: readonly Value[]): Value {
   return new FiniteSet(elements);
 }
 
-/** The texts of histories without `ackSid`. They are kept, because most histories are compared many times. */
+/** Histories as strings, without `ackSid`. They are cached, because most histories are compared many times. */
 class HistoryTexts {
   readonly #ofModel: WeakMap<History, string> = new WeakMap();
   readonly #ofTransaction: WeakMap<object, string> = new WeakMap();

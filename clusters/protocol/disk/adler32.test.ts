@@ -6,7 +6,7 @@ import { logRecord } from "./log-writer.ts";
 import { setData } from "../../testing/disk-contents.ts";
 
 describe("adler32", () => {
-  test("is that of RFC 1950 for any length", () => {
+  test("matches RFC 1950 for any length", () => {
     expect(adler32(Buffer.from("Wikipedia"))).toBe(0x11e60398);
     const slow = (bytes: Uint8Array): number => {
       let [a, b] = [1, 0];

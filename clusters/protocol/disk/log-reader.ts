@@ -12,13 +12,13 @@ const logHeaderBytes = 16;
 /** An i64 checksum and an i32 length come before the payload, and one byte after it. */
 const recordHeaderBytes = 12;
 const endOfRecord = 0x42;
-/** The least size of a TxnHeader. */
+/** The minimum size of a TxnHeader. */
 const payloadBytesMin = 32;
 
 export interface LogReaderOptions {
   /** Longer records count as torn; 64 MiB by default. */
   readonly recordBytesMax?: number;
-  /** The limit of complete records after the end of a log to report; 1,000 by default. */
+  /** The maximum number of complete records to report after the end of a log; 1,000 by default. */
   readonly behindMax?: number;
   /** Records that were decoded before. Servers log the same ones, so one copy of each is kept. */
   readonly known?: KnownRecords;
@@ -32,10 +32,9 @@ const behindMaxDefault = 1_000;
 /**
  * Reads a transaction log record by record (FileTxnLog), and returns how it ended. Keeps only one record in memory.
  *
- * As for a server, the log ends at the end of the file, at a record of length 0 (preallocated space), or at a record
- * or header that was not completely written. A wrong checksum counts as damage. The rest of the file is searched for
- * complete records, which the server has written but will not read again. Throws ProtocolError if the file is not a
- * transaction log.
+ * As in a server, the log ends at the end of the file, at a record of length 0 (preallocated space), or at a record or
+ * header that was not completely written. A wrong checksum counts as damage. The rest of the file is searched for complete
+ * records, which the server has written but will not read again. Throws ProtocolError if the file is not a transaction log.
  */
 export function* readLog(
   source: ByteSource,
@@ -164,7 +163,7 @@ function identity(bytes: Buffer): string {
 }
 
 /**
- * Searches for complete records from `start` on. The work is limited: checksums are computed only for what begins and
+ * Searches for complete records starting at `start`. The work is limited: checksums are computed only for what begins and
  * ends like a record, and over at most four times the number of bytes.
  */
 function behind(source: ByteSource, start: number, options: LogReaderOptions): { behind?: RecordsBehind } {

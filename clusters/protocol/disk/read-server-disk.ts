@@ -19,7 +19,7 @@ import { readSnapshot, readSnapshotTree } from "./snapshot-reader.ts";
 import { unpackSnappyStream } from "./snappy.ts";
 
 export interface ServerDiskOptions extends LogReaderOptions {
-  /** The limit of an uncompressed file or snapshot. Larger ones count as unread. 1 GiB by default. */
+  /** The size limit for an uncompressed file or snapshot. Larger ones count as unread. 1 GiB by default. */
   readonly unpackedBytesMax?: number;
   /** Called before each file is read. */
   readonly onFile?: (path: string, bytes: number) => void;
@@ -67,9 +67,9 @@ export function readServerDisks(
 }
 
 /**
- * The servers in a directory. It is one server if no file exists twice, because a server may have separate folders
- * for data and logs. Otherwise each sub-folder is a server. A folder that contains only one other folder stands for
- * that one.
+ * The servers in a directory. A server may have separate folders for data and logs, so the directory is one server if no
+ * file occurs twice. Otherwise each sub-folder is a server. A folder that contains only one other folder stands for that
+ * one.
  */
 function serverFolders(directory: string): ServerFolder[] {
   const root = resolve(directory);
@@ -164,7 +164,7 @@ function reasonOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** The last part of each path in which they differ: "server-1", or "a/data" and "b/data". */
+/** The shortest ending of each path that distinguishes it: "server-1", or "a/data" and "b/data". */
 function distinctNames(paths: readonly string[]): string[] {
   const parts = paths.map((path) => path.split("/").filter((part) => part !== "" && part !== "version-2"));
   for (let count = 1; count < 32; count += 1) {

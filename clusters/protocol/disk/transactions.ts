@@ -13,7 +13,7 @@ import { JuteReader } from "../jute-reader.ts";
 import { JuteWriter } from "../jute-writer.ts";
 import { readAcl, readStrings, writeAcl, writeStrings } from "../records.ts";
 
-// A transaction as logs and PROPOSAL packets contain it: TxnHeader, a record of package txn, and TxnDigest.
+// A transaction as stored in logs and PROPOSAL packets: TxnHeader, a record of package txn, and TxnDigest.
 
 export interface DecodedTransaction {
   readonly transaction: Transaction;

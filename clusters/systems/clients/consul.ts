@@ -6,7 +6,7 @@ interface Pair {
   /** In base64. */
   readonly Value: string;
   readonly ModifyIndex: number;
-  /** Greater for each later holder. */
+  /** Increases with each new holder. */
   readonly LockIndex: number;
   /** The session that holds it. */
   readonly Session?: string;
@@ -15,7 +15,7 @@ interface Pair {
 /** Talks to Consul's HTTP interface. */
 export function consulClient({ servers, first, sessionMs, settings }: ClientOptions): SystemClient {
   const timeoutMs = sessionMs / 2;
-  // Reads stay at their server when writes have to go elsewhere.
+  // Reads stay on their server even when writes have to move to another.
   const forReads = new HttpServers(servers, first, timeoutMs);
   const forWrites = new HttpServers(servers, first, timeoutMs);
   const { reads = "default", lockDelay } = settings;
@@ -45,7 +45,7 @@ export function consulClient({ servers, first, sessionMs, settings }: ClientOpti
       ...(behavior === "delete" || token === undefined ? {} : { token }),
       keep: async () => (await ifFound(put(`session/renew/${ID}`))) !== undefined,
       async giveBack() {
-        // Without this, the next one would have to wait for the lock-delay.
+        // Without this, the next holder would have to wait for the lock-delay.
         if (behavior === "release") await put(`kv/${key}?release=${ID}`);
         await end();
       },

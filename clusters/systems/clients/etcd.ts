@@ -19,7 +19,7 @@ const members = "members/";
 /** Talks to etcd's HTTP gateway, in which keys and values are base64. */
 export function etcdClient({ servers, first, sessionMs, settings, name }: ClientOptions): SystemClient {
   const timeoutMs = sessionMs / 2;
-  // Reads stay at their server when writes have to go elsewhere.
+  // Reads stay on their server even when writes have to move to another.
   const forReads = new HttpServers(servers, first, timeoutMs);
   const forWrites = new HttpServers(servers, first, timeoutMs);
   const isSerializable = settings["reads"] === "serializable";
@@ -30,7 +30,7 @@ export function etcdClient({ servers, first, sessionMs, settings, name }: Client
   const range = (key: string, more: object = {}): Promise<Range> =>
     send("kv/range", { key: encoded(key), serializable: isSerializable, ...more }, forReads);
 
-  /** Puts a key that disappears with this client, unless somebody else has it. */
+  /** Puts a key that disappears with this client, unless another client holds it. */
   async function claim(key: string): Promise<Grant | undefined> {
     const { ID } = await send<{ readonly ID: string }>("lease/grant", { TTL: Math.ceil(sessionMs / 1000) });
     const giveBack = async (): Promise<void> => void (await ifFound(send("lease/revoke", { ID })));

@@ -13,7 +13,7 @@ export interface HttpAnswer {
   readonly headers: Headers;
 }
 
-/** Talks to one server for as long as it answers, then to the next one. */
+/** Talks to one server until it stops answering, then moves to the next. */
 export class HttpServers {
   readonly #servers: readonly string[];
   readonly #timeoutMs: number;
@@ -25,7 +25,7 @@ export class HttpServers {
     this.#timeoutMs = timeoutMs;
   }
 
-  /** Sends a request once. Rejects if it is refused, or not answered in time; then nobody knows whether it was done. */
+  /** Sends a request once. Rejects if it is refused or times out; its outcome is then unknown. */
   async ask(path: string, request: RequestInit = {}): Promise<HttpAnswer> {
     const server = this.#servers[this.#current % this.#servers.length];
     try {

@@ -48,7 +48,7 @@ test("is lost at once when the system says so", async () => {
   expect(told).toEqual([true, false]);
 });
 
-test("whoever leaves while a request is under way has nothing afterwards", async () => {
+test("a client that leaves while a request is in flight holds nothing afterwards", async () => {
   const { possession, told, returned } = scene(
     async () => true,
     async (grant) => {

@@ -1,18 +1,18 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Grant } from "./client.ts";
 
-/** How often to ask for what somebody else has. */
+/** How often to ask for a grant that another client holds. */
 const pollMs = 50;
-/** How many times a grant is extended before it would end. */
+/** How many times a grant is extended before it would expire. */
 const extensions = 4;
 
 export interface PossessionOptions {
   take(): Promise<Grant | undefined>;
   /** How long a grant lasts after it was given or extended. */
   readonly sessionMs: number;
-  /** True to take it again when it was lost. */
+  /** True to reacquire the grant after it is lost. */
   readonly again: boolean;
-  /** Called when this client has it, and when it can no longer be sure of that. */
+  /** Called when this client gets the grant, and when it can no longer be sure that it holds it. */
   onChange?(has: boolean, token?: number): void;
 }
 
@@ -24,8 +24,8 @@ export async function succeeds(work: Promise<unknown>): Promise<boolean> {
 }
 
 /**
- * One time of having something that a system grants for a limited time, such as a lock. It counts as lost when a session timeout
- * has passed since the last request that was granted, because then the system may give it to somebody else.
+ * One period of holding something that a system grants for a limited time, such as a lock. The grant counts as lost one
+ * session timeout after the last successful request, because the system may then give it to another client.
  */
 export class Possession {
   readonly #options: PossessionOptions;
@@ -37,17 +37,17 @@ export class Possession {
     this.#options = options;
   }
 
-  /** Waits until it is free, and takes it. Returns its fencing token. */
+  /** Waits until the grant is free, and takes it. Returns its fencing token. */
   async get(): Promise<number | undefined> {
     return new Promise((resolve) => {
       this.#pursuit = this.#pursue(resolve);
     });
   }
 
-  /** Ends it for good. Resolves when the system knows. */
+  /** Gives up the grant permanently. Resolves when the system knows. */
   async giveBack(): Promise<void> {
     this.#isWanted = false;
-    // A request to take it may be under way.
+    // A request to take it may be in flight.
     if (this.#grant === undefined) await this.#pursuit;
     else await this.#release(this.#grant);
   }
@@ -77,7 +77,7 @@ export class Possession {
     }
   }
 
-  /** Resolves when it is lost or given back. */
+  /** Resolves when the grant is lost or released. */
   async #keep(grant: Grant, firstMs: number): Promise<void> {
     const { sessionMs } = this.#options;
     let untilMs = firstMs;

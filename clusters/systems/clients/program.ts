@@ -6,8 +6,8 @@ import { clientOf } from "./index.ts";
 import { Possession, type PossessionOptions, succeeds } from "./possession.ts";
 
 /*
- * A client of a system as a program of its own, with the contract of docs/programs.md. So it can be frozen, cut off and killed like
- * any other. Its options are JSON in the environment.
+ * Runs a system's client as a separate program that follows the contract in docs/programs.md, so it can be frozen, cut off
+ * and killed like any other program. Its options are JSON in the environment.
  */
 
 interface Request {
@@ -43,7 +43,7 @@ const client = await clientOf(system, {
 });
 const say = (line: object): void => void process.stdout.write(`${JSON.stringify(line)}\n`);
 
-/** What this client has, or wants to have. */
+/** What this client holds or is trying to acquire. */
 let possession: Possession | undefined;
 
 async function get(options: Omit<PossessionOptions, "sessionMs">): Promise<Done> {
@@ -57,7 +57,7 @@ const tellLead = (value: boolean, token?: number): void =>
 /** The answer to `acquire` says that it has the lock. */
 const tellLoss = (value: boolean): void => void (value || say({ event: "lock", value }));
 
-/** A run begins only workloads that the client has the methods for. */
+/** A run starts only workloads for which the client has methods. */
 const operations: { readonly [op: string]: (value: Json) => Promise<Done | void> } = {
   start: async () => {
     while (!(await succeeds(client.connect()))) await sleep(retryMs);
@@ -67,7 +67,7 @@ const operations: { readonly [op: string]: (value: Json) => Promise<Done | void>
   cas: async (value) => ({ value: await client.exchange!(...(value as readonly [Json, Json])) }),
   acquire: () => get({ take: client.lock!, again: false, onChange: tellLoss }),
   release: async () => possession?.giveBack(),
-  // With a name, it joins a group, otherwise an election.
+  // With a name, the client joins a group; without one, it joins an election.
   async join(value) {
     if (typeof value === "string") return get({ take: () => client.join!(value), again: true });
     void get({ take: client.lock!, again: true, onChange: tellLead });
@@ -76,7 +76,7 @@ const operations: { readonly [op: string]: (value: Json) => Promise<Done | void>
   members: async () => ({ value: await client.members!() }),
 };
 
-/** What failed without changing anything. */
+/** Failures that changed nothing. */
 const reads = new Set(["read", "members"]);
 
 for await (const line of createInterface(process.stdin)) {

@@ -9,12 +9,12 @@ const register = "register";
 const extend = `return redis.call("get", KEYS[1]) == ARGV[1] and redis.call("pexpire", KEYS[1], ARGV[2]) or 0`;
 const release = `return redis.call("get", KEYS[1]) == ARGV[1] and redis.call("del", KEYS[1]) or 0`;
 
-/** What a replica answers to a write, also one that was the master. */
+/** A replica's answer to a write, even if that replica used to be the master. */
 const isReplica = (error: unknown): boolean => String(error).includes("READONLY");
 
 /**
- * The lock of Redis's documentation on one master (SET NX PX), which Sentinel names. With `wait=all`, nothing counts before every
- * replica has it.
+ * The lock from Redis's documentation (SET NX PX), on the single master that Sentinel names. With `wait=all`, a write counts
+ * only once every replica has it.
  */
 export function redisClient(options: ClientOptions): SystemClient {
   const { servers, addresses, first, sessionMs, settings, name } = options;
@@ -35,7 +35,7 @@ export function redisClient(options: ClientOptions): SystemClient {
     throw new Error("no Sentinel answers");
   }
 
-  /** Rejects if not all replicas have what this connection has written. */
+  /** Rejects unless all replicas have this connection's writes. */
   async function confirm(server: Redis): Promise<void> {
     if (replicas === 0) return;
     const count = await server.wait(replicas, timeoutMs / 2);

@@ -45,7 +45,7 @@ test("the checks of the workload judge a run's history, in its directory and as 
   }
 });
 
-test("of a run's directory the servers' disks are judged, too; of its history it is said how", async () => {
+test("a run's directory also gets its servers' disks judged; its history alone gets a hint on how", async () => {
   const ran = await recorded("register");
   const run = dirname(ran.history);
   const namesOf = ({ checks }: Output): readonly string[] => checks.map(({ name }) => name).toSorted();

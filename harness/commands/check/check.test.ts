@@ -108,7 +108,7 @@ describe("the initial value", () => {
     expect(await main(["check", file("a.edn", excerpt("4")), "--as", "register", "--initial", "5"])).toBe(1);
   });
 
-  test("can be said to be unknown, in a file that does not number its events", async () => {
+  test("can be declared unknown in a file that does not number its events", async () => {
     const seen = (value: number): string => readOf(String(value));
     const words = ["--as", "register", "--initial", "unknown"];
     expect(await main(["check", file("a.edn", seen(4) + seen(4)), ...words])).toBe(0);

@@ -2,7 +2,7 @@ import type { FileHistory } from "../../../checkers/index.ts";
 import { InputError } from "../../../model/errors.ts";
 import type { Json } from "../../../model/index.ts";
 
-/** The limit of nested lists and maps. The EDN reader has the same one. */
+/** The maximum nesting depth of lists and maps. The EDN reader has the same limit. */
 const depthMax = 200;
 
 /** The error to throw instead: a stack overflow can mean that a value of the history is nested too deeply. */

@@ -9,8 +9,8 @@ export interface LinedEvent extends Event {
 const namedEvents = /\bevent(s?) (\d+)(?:-(\d+))?/g;
 
 /**
- * Makes a verdict name events by their lines. Checkers name them by their index, which people cannot find in a file
- * that has none. The events keep their index and get a `line`.
+ * Makes a verdict name events by their lines. Checkers name them by their index, which is hard to find in a file that does
+ * not show indexes. The events keep their index and get a `line`.
  */
 export function namedByLine(verdict: Verdict, { lineOf }: Pick<ParsedHistory, "lineOf">): Verdict {
   if (lineOf === undefined) return verdict;

@@ -55,7 +55,7 @@ const cases = soundTypes.flatMap(({ what, as, initial, make }) =>
   as.map((name) => ({ what, name, initial, make })),
 );
 describe.each(cases)("the history of $what", ({ what, name, initial, make }) => {
-  // In a short history numbers may be owners as well; and who did not answer may come back to a barrier.
+  // In a short history, numbers may also be owners, and a client without an answer may return to a barrier.
   const isUnclear = what === "locks by number" || what === "a barrier";
   const sound = isUnclear ? ["holds", "unknown"] : ["holds"];
 

@@ -8,10 +8,7 @@ import { unsure } from "./uncertain.ts";
  * an answer, which may take effect at any time within the excerpt.
  */
 
-/**
- * The history without those operations from before the excerpt that are refused, as an answer need not repeat what was
- * asked for.
- */
+/** The history without the refused operations that began before the excerpt. An answer need not repeat its request. */
 export function withoutUnclear(
   history: FileHistory,
   refuses: (invocation: Event) => boolean,
@@ -28,14 +25,14 @@ export function withoutUnclear(
   return { history: { ...history, events }, warnings: [`${history.file}: ${what}; they were left out`] };
 }
 
-/** Up to this many operations somebody has picked out to show something, and has left out nothing that matters. */
+/** An excerpt with at most this many operations counts as hand-picked to show something, with nothing relevant left out. */
 const pickedMax = 5;
 /** How often a value may still be written by operations that had begun before the excerpt. */
 const lateWritesMax = 3;
 
 /**
- * Judges a register in an excerpt. Where no order explains the answers, each value that was seen may also have been
- * written by operations from before: then a violation is not certain.
+ * Judges a register in an excerpt. If no order explains the answers, operations from before the excerpt may also have
+ * written each value that was seen. If that explains them, the violation is not certain.
  */
 export function judgeRegister<State>(
   { events }: FileHistory,

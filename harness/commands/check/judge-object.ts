@@ -69,9 +69,9 @@ export async function judgeObject(
     options,
   );
   const value = given ?? assumed;
-  // Of a semaphore the number of its permits is given, and not who has them.
+  // For a semaphore, the given value is the number of permits, not who holds them.
   const isKnown = given !== undefined && name !== "semaphore";
-  // An id that is given twice is wrong whatever was given before.
+  // An id that is issued twice is wrong regardless of what was issued earlier.
   const isDoubted = history.isExcerpt && !isKnown && name !== "unique-ids";
   const calls = verdict.verdict === "violated" ? invocationsOf(history.events) : [];
   return {

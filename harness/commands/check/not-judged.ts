@@ -1,6 +1,6 @@
 import { bystanders, type Event } from "../../../model/history.ts";
 
-/** How often something was invoked that no check looks at, by name. */
+/** How many times each operation that no check covers was invoked, by name. */
 export function leftOut(
   events: readonly Event[],
   judges: (f: string) => boolean,

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { workloadSummaries, type WorkloadName } from "../../workloads/names.ts";
 
-/** The directory of the run that a history belongs to, where its servers' disks and logs lie there, too. */
+/** The directory of the run that a history belongs to, if it also contains the servers' disks and logs. */
 export function runWithServers(history: string): string | undefined {
   const directory = dirname(history);
   const isWhole = ["manifest.json", "servers"].every((name) => existsSync(join(directory, name)));

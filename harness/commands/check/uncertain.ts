@@ -17,7 +17,7 @@ export function doubted(verdict: Verdict): Verdict {
   return unsure(verdict, "the history begins in the middle, and its missing beginning may explain this");
 }
 
-/** The verdict as `unknown`, with what was found, where it is a violation that is not certain. */
+/** Turns an uncertain violation into `unknown`, and keeps what was found. */
 export function unsure(verdict: Verdict, why: string): Verdict {
   if (verdict.verdict !== "violated") return verdict;
   const { violation, ...rest } = verdict;

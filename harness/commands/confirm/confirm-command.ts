@@ -12,8 +12,8 @@ import { perform } from "../museum/perform.ts";
 import { confirmations, type Confirmation } from "./confirmations.ts";
 
 /**
- * Finds a shortest way to a known defect in the model of an affected release, and has stock servers take it. Throws
- * InputError for a defect that cannot be shown in this way, and what `run` throws.
+ * Finds a shortest path to a known defect in the model of an affected release, and makes stock servers follow it. Throws
+ * InputError for a defect that cannot be shown this way, and any error from `run`.
  */
 export async function confirmCommand(issue: string | undefined, flags: ShowingFlags): Promise<void> {
   if (issue === undefined) {
@@ -47,7 +47,7 @@ export async function confirmCommand(issue: string | undefined, flags: ShowingFl
   await perform(demonstrateExhibit(exhibit, flags.release), flags, `zabcheck confirm ${name}`);
 }
 
-/** The steps that have stock servers do what the model's counterexample does. */
+/** The steps that make stock servers follow the model's counterexample. */
 async function stepsTo({ id, release, bounds = {}, beside = [] }: DefectRow): Promise<readonly string[]> {
   const progress = await makeProgress();
   progress.stage(`exploring the servers of ${release}`);

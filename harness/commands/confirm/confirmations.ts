@@ -1,7 +1,7 @@
 import type { DefectId } from "../../../model/index.ts";
 import type { Exhibit } from "../museum/index.ts";
 
-/** What came of having stock servers perform the model's counterexample for a defect. */
+/** The result of running the model's counterexample for a defect on stock servers. */
 export interface Confirmation extends Pick<Exhibit, "outcome" | "measured" | "fixedStopsAt"> {
   readonly id: DefectId;
   /** A release that the same steps do not harm; by default the first with the fix. */
@@ -33,7 +33,7 @@ export const confirmations: readonly Confirmation[] = [
     outcome: "violated",
     // 3.9.3 has ZOOKEEPER-4925.
     fixed: "3.9.4",
-    // The fix has A wait for the thread that the steps hold.
+    // With the fix, A waits for the thread that the steps hold.
     fixedStopsAt: "wait for DIFF,TRUNC,SNAP from B to A",
     measured: [
       { release: "3.8.6", shown: 10, runs: 10 },

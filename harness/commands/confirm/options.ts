@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { addShowingOptions, type ShowingFlags } from "../museum/options.ts";
 
-/** `zabcheck confirm`: what the model says a release does wrong, done by stock servers. */
+/** `zabcheck confirm`: reproduces on stock servers a defect that the model predicts for a release. */
 export function addConfirm(program: Command): void {
   const command = program
     .command("confirm")

@@ -7,9 +7,9 @@ import { exhibits } from "../museum/index.ts";
 export interface DefectInRelease extends Pick<Defect, "summary" | "loses" | "needs" | "fixedIn"> {
   /** "ZOOKEEPER-4925" */
   readonly issue: string;
-  /** True where it was seen on unmodified servers of some release, false where only the model shows it. */
+  /** True if it was seen on unmodified servers of some release; false if only the model shows it. */
   readonly isConfirmed: boolean;
-  /** How many runs of a schedule showed it; absent where that was not counted. */
+  /** How many runs of a schedule showed it; absent if that was not counted. */
   readonly confirmed?: { readonly release: string; readonly shown: number; readonly runs: number };
 }
 
@@ -32,7 +32,7 @@ export function defectsOf(release: string): readonly DefectInRelease[] {
   return rows.toSorted((a, b) => weightOf(a) - weightOf(b));
 }
 
-/** What `zabcheck confirm` or `zabcheck museum` came to on an affected release. */
+/** The outcome of `zabcheck confirm` or `zabcheck museum` on an affected release. */
 function confirmedRuns(id: DefectId): DefectInRelease["confirmed"] {
   const { measured = [] } =
     confirmations.find((each) => each.id === id) ?? exhibits.find(({ name }) => name === String(id)) ?? {};
@@ -68,7 +68,7 @@ function lineOf(release: string): string {
   return release.split(".").slice(0, 2).join(".");
 }
 
-/** `docs/defects.md`: for people who decide about an upgrade. */
+/** `docs/defects.md`: for people who are deciding whether to upgrade. */
 export function defectsPage(): string {
   const groups: { readonly releases: string[]; readonly rows: readonly DefectInRelease[] }[] = [];
   for (const release of allReleases.toReversed()) {

@@ -126,7 +126,7 @@ async function aRun(
   };
 }
 
-/** A run of an ensemble with a defect. A checker that cannot fail would show here. */
+/** A run of an ensemble with a defect. A checker that cannot fail would be exposed here. */
 async function aDefect(flags: DemoFlags, progress: Progress, interruption: AbortSignal): Promise<Part> {
   const request = await prepareRun(
     "register",

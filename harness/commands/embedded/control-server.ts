@@ -43,7 +43,7 @@ async function answer(
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
-  // Pages in a browser name their origin, or another host that leads here. They must not break anything.
+  // Requests from web pages have an origin, or name another host that resolves to this one. They must not break anything.
   const isLocal = /^(127\.0\.0\.1|localhost):\d+$/.test(request.headers.host ?? "");
   if (!isLocal || request.headers.origin !== undefined) {
     return say(response, 403, new InputError("this server answers no web pages", "use curl or your test"));

@@ -22,7 +22,7 @@ export async function embeddedCommand(flags: EmbeddedFlags): Promise<void> {
     try {
       await withInterruption(
         (interruption) => {
-          // Whoever reads the addresses may end the command at once.
+          // A caller may stop the command as soon as it has read the addresses.
           tell(cluster, control, flags);
           return Promise.race([untilAborted(interruption), random()]);
         },
@@ -41,13 +41,13 @@ async function listening<T>(option: string, port: number, listen: () => Promise<
   try {
     return await listen();
   } catch (error) {
-    // The port that is taken may be one of those after the first.
+    // The port in use may be one of the later ones.
     if ((error as NodeJS.ErrnoException).syscall !== "listen") throw error;
     throw unusablePort((error as { readonly port?: number }).port ?? port, option, error);
   }
 }
 
-/** The function that applies the faults of `--faults` until the end; without them it only waits. */
+/** The function that applies the faults of `--faults` until the end; without any, it only waits. */
 async function randomFaults(
   { faults: list }: EmbeddedFlags,
   seed: number,

@@ -15,12 +15,12 @@ export interface ServedState {
   readonly faults: readonly Fault[];
 }
 
-/** Steps that strike clients: "expire 0x100001", "disconnect all". Schedules for real servers do not have them. */
+/** Steps that affect clients: "expire 0x100001", "disconnect all". Schedules for real servers do not have them. */
 const clientStep = /^(expire|disconnect) (all|0x[0-9a-f]{1,16})$/;
 
 /**
- * Faults on request, in the words of schedules (docs/schedules.md), and for single clients. Requests are carried out one
- * after the other.
+ * Applies faults on request, in the syntax of schedules (docs/schedules.md), including faults for individual clients.
+ * Requests run one at a time.
  */
 export class RequestedFaults {
   readonly #cluster: ServedCluster;
@@ -105,7 +105,7 @@ export class RequestedFaults {
     };
   }
 
-  /** Ends steps that still wait. */
+  /** Cancels steps that are still waiting. */
   stop(): void {
     this.#stopping = true;
   }

@@ -10,7 +10,7 @@ import { tryFamilies } from "../faults/faults-command.ts";
 /** A new schedule is drawn after this time, from the next seed. */
 const roundMs = 600_000;
 
-/** Most clients notice half a second. The ensemble needs about one to recover. */
+/** Most clients notice a fault of half a second. The ensemble needs about a second to recover. */
 const pace = { holdMs: [500, 4_000], gapMs: [2_000, 8_000] } as const;
 
 export interface SeededFaults {
@@ -64,7 +64,7 @@ export async function seededFaults(options: SeededFaults): Promise<() => Promise
   };
 }
 
-/** Tells what a fault event means; undefined for events that need not be shown. */
+/** Describes a fault event; undefined for events that need not be shown. */
 function textOf(value: Json): string | undefined {
   const { id, action, fault } = value as {
     readonly id: number;

@@ -6,20 +6,20 @@ import type { ApartOrder } from "./apart.ts";
 
 /** The thread of `exploreApart`: runs the command, and reports its exit code once everything is printed. */
 const { words, terminal } = workerData as ApartOrder;
-// What a thread writes passes through the main thread, one stream at a time. A progress bar would then be removed too late,
-// together with the first results. So it is written directly.
+// A thread's output passes through the main thread, one stream at a time. A progress bar would then be erased too late,
+// along with the first results. So the thread writes directly.
 const write = (text: string): boolean => {
   try {
     writeSync(2, text);
   } catch {
-    // Nobody reads it, or not fast enough.
+    // The reader is gone or too slow.
   }
   return true;
 };
 Object.assign(process.stderr, terminal, { write });
 
 const onSignal = (signal: NodeJS.Signals): void => {
-  // Before anybody listens, there is nothing to end in order.
+  // If there is no listener yet, there is nothing to shut down gracefully.
   if (!process.emit(signal, signal)) parentPort?.postMessage(codeOfSignal(signal));
 };
 parentPort?.on("message", onSignal).unref();

@@ -4,7 +4,7 @@ import { InputError, OperationError } from "../../../model/errors.ts";
 import { parseDurationMs } from "../../terminal/command-line.ts";
 import { supervisedVariable, withInterruption } from "../../terminal/interruption.ts";
 
-/** What the thread is given: the words of the command, and the terminal, which only the main thread knows. */
+/** The thread's input: the command's arguments, and details of the terminal, which only the main thread knows. */
 export interface ApartOrder {
   readonly words: readonly string[];
   readonly terminal: { readonly isTTY: boolean; readonly columns: number };
@@ -15,8 +15,8 @@ const patienceMs = 2000;
 const lookMs = 100;
 
 /**
- * Runs `zabcheck explore` in a thread of its own, and resolves to its exit code. So this thread hears signals and the end
- * of the given time while a function of the model runs. Throws InputError if one does not return then.
+ * Runs `zabcheck explore` in a separate thread, and resolves to its exit code. This lets the main thread handle signals and
+ * the time limit while a model function runs. Throws InputError if that function still does not return.
  */
 export async function exploreApart(words: readonly string[]): Promise<number> {
   const threads = watchThreads();
@@ -74,7 +74,7 @@ function reasonOf(error: NodeJS.ErrnoException): Error {
     : error;
 }
 
-/** What `--time` says, in ms. */
+/** The value of `--time`, in ms. */
 function timeOf(words: readonly string[]): number {
   const text = /(?:^| )--time[ =](\S+)/.exec(words.join(" "))?.[1];
   try {

@@ -10,9 +10,10 @@ import { InputError } from "../../../model/index.ts";
 const extensions: readonly string[] = [".js", ".mjs", ".cjs", ".ts", ".mts", ".cts", ".jsx", ".tsx"];
 
 /**
- * A module that exports models, with all that it imports, as one module: a `data:` URL, which workers can import, too. The
- * file can lie anywhere, be JavaScript or TypeScript, and be written for `import` or for `require`, whatever the nearest
- * package.json says. In it, `zabcheck/model` is this very zabcheck: it would not recognise the values of another copy.
+ * Bundles a module that exports models, and everything it imports, into one `data:` URL that workers can also import. The
+ * file can be anywhere, be JavaScript or TypeScript, and be written for `import` or for `require`, whatever the nearest
+ * package.json says. In the bundle, `zabcheck/model` resolves to the running zabcheck, which would not recognise values from
+ * another copy.
  *
  * Throws InputError with file and line if the file cannot be read or translated.
  */
@@ -39,7 +40,7 @@ export async function bundleModel(
       sourcemap: "inline",
       sourcemapPathTransform: (path, map) => resolve(dirname(map), path),
     });
-    // What is left of it belongs to the bundler, which finds built-in modules with it. A data: URL would not do.
+    // The remaining uses belong to the bundler, which needs the URL to find built-in modules. A data: URL would not work.
     const code = output[0].code.replaceAll("import.meta.url", JSON.stringify(pathToFileURL(file).href));
     const files = output[0].moduleIds.filter((id) => existsSync(id));
     return {
@@ -55,7 +56,7 @@ export async function bundleModel(
 const entries: readonly string[] = ["model", "checkers", "clusters", "results"];
 const required = "\0required:";
 
-/** Finds what a module imports. What this package offers stays outside of the bundle. */
+/** Resolves a module's imports. This package's own exports stay outside the bundle. */
 const ownPackage: Plugin = {
   name: "zabcheck",
   async resolveId(name, from, { kind }) {
@@ -73,15 +74,15 @@ const ownPackage: Plugin = {
     id.startsWith(required) ? `export * from ${JSON.stringify(entryUrl(id.slice(required.length)))};` : null,
 };
 
-/** Node cannot import this package's sources, so that tests that run them use what was compiled. */
+/** Node cannot import this package's sources, so tests that run the sources use the compiled files here. */
 function entryUrl(entry: string): string {
   const folder = import.meta.url.endsWith(".ts") ? "../../../dist" : "../../..";
   return new URL(`${folder}/${entry}/public.js`, import.meta.url).href;
 }
 
 /**
- * Lets each module see where its own file lies, and not where the bundle does. It replaces these names while it reads the
- * file: after that, the bundler would want a source map of the change, without which no place in the model is found.
+ * Lets each module see the location of its own file instead of the bundle's. The names are replaced while the file is
+ * loaded. A later replacement would need its own source map, without which no position in the model could be found.
  */
 const ownPlace: Plugin = {
   name: "place",
@@ -100,7 +101,7 @@ const ownPlace: Plugin = {
   },
 };
 
-/** What the bundler says of an error. */
+/** The bundler's description of an error. */
 interface Refusal {
   readonly code?: string;
   readonly message: string;

@@ -29,7 +29,7 @@ async function zabcheck(
 const small = ["--operations", "2", "--moves", "0"];
 
 describe("zabcheck explore replicated-service", () => {
-  test("tells a verdict of each promise, and its histories as steps and as clients saw them", async () => {
+  test("reports a verdict for each promise, and shows histories as steps and as clients saw them", async () => {
     const { code, text } = await zabcheck("explore", "replicated-service", ...small, "--results", folder);
     expect(code).toBe(1);
     expect(text).toMatch(/^holds {5}WritesLinearizable +holds in all \d+ histories \(beginnings included/m);
@@ -65,7 +65,7 @@ describe("zabcheck explore replicated-service", () => {
     expect(report).toContain("history-SyncedReads-anomaly.jsonl");
   });
 
-  test("writes a history where it is told to, and a trace that can be replayed", async () => {
+  test("writes a history to the given path, and a trace that can be replayed", async () => {
     const [history, trace] = [join(folder, "history.jsonl"), join(folder, "trace.json")];
     await zabcheck(
       "explore",
@@ -107,7 +107,7 @@ describe("zabcheck explore replicated-service", () => {
 describe("zabcheck explore of a recipe", () => {
   const herd = ["explore", "leader-election", "--variant", "watch-leader", "--no-keep"];
 
-  test("tells a counterexample in the words of the client API, and how many a departure wakes", async () => {
+  test("describes a counterexample in terms of the client API, and how many clients a departure wakes", async () => {
     const { code, text } = await zabcheck(...herd);
     expect(code).toBe(1);
     expect(text).toMatch(
@@ -119,12 +119,12 @@ describe("zabcheck explore of a recipe", () => {
     expect(text).not.toContain("or more");
   });
 
-  test("tells what each step changes, where it is asked to", async () => {
+  test("shows what each step changes, on request", async () => {
     const { text } = await zabcheck(...herd, "--changes");
     expect(text).toMatch(/^ +request\[c\d\] +null {2}-> {2}\[op \|-> "create"/m);
   });
 
-  test("proves what is right but for its herd, and counts the herd", async () => {
+  test("proves a recipe correct except for its herd, and counts the herd", async () => {
     const { code, text } = await zabcheck(
       "explore",
       "lock",
@@ -138,7 +138,7 @@ describe("zabcheck explore of a recipe", () => {
     expect(text).toMatch(/^holds {5}SomebodyWillHold/m);
   });
 
-  test("counts states up to the names of clients, unless told otherwise", async () => {
+  test("counts states up to the names of clients by default", async () => {
     const bounds = ["explore", "lock", "--clients", "2", "--no-keep"];
     const distinct = async (...more: readonly string[]): Promise<number> => {
       const { text } = await zabcheck(...bounds, ...more, "--json");
@@ -169,7 +169,7 @@ test("says what each property means: in the terminal where it is violated, on th
 });
 
 describe("zabcheck models", () => {
-  test("lists as one object names, parameters and variants, and nothing else", async () => {
+  test("lists only names, parameters and variants, as one object", async () => {
     const { text } = await zabcheck("models", "--json");
     const output = JSON.parse(text) as { models: { name: string; variants: Record<string, unknown>[] }[] };
     expect(modelsOutput.safeParse(output).error).toBeUndefined();
@@ -184,7 +184,7 @@ describe("zabcheck models", () => {
     }
   });
 
-  test("tells people what breaks in a variant, and what it is known from", async () => {
+  test("explains what breaks in a variant, and where that is known from", async () => {
     const { text } = await zabcheck("models");
     expect(text).toContain("--variant guid-of-closing-session: a protected create takes");
     expect(text).toContain("        breaks OnlyZombiesOverlap; known from: CURATOR-498\n");

@@ -27,7 +27,7 @@ import { watchOf } from "./watched.ts";
 import type { Why } from "./why-broken.ts";
 import { writeFiles, writeTests } from "./written-files.ts";
 
-/** Runs `zabcheck explore` on its own words. Throws InputError. */
+/** Runs `zabcheck explore` with its own arguments. Throws InputError. */
 export async function exploreCommand(words: readonly string[]): Promise<void> {
   const [name, ...rest] = words;
   if (name === undefined)
@@ -135,7 +135,7 @@ async function exploreWithProgress(
   }
 }
 
-/** Parsing is loaded only if there is something to explain. */
+/** The parser is loaded only if there is something to explain. */
 async function explanationsOf(
   model: Model<unknown>,
 ): Promise<(counterexample: Counterexample) => Why | undefined> {

@@ -11,7 +11,7 @@ import {
 import { hintOfNames } from "../../terminal/names.ts";
 import { addParameters } from "./parameter-options.ts";
 
-/** What `zabcheck explore NAME` is given, beside the model's parameters. */
+/** The options of `zabcheck explore NAME`, other than the model's parameters. */
 export interface Flags {
   readonly variant?: string;
   readonly symmetry?: boolean;

@@ -5,10 +5,10 @@ import type { HistoryExample, HistoryExploration } from "../../../checkers/model
 import { OperationError, encodeEvent, encodeHeader, type Model } from "../../../model/index.ts";
 import type { KeptExploration } from "../../../results/index.ts";
 
-/** An exploration, with the histories that are worth showing, where the model records any. */
+/** An exploration, with the histories that are worth showing, if the model records any. */
 export type ShownExploration = Pick<HistoryExploration, "result" | "examples">;
 
-/** One of a model that records no histories. */
+/** An exploration of a model that records no histories. */
 export function plainly(result: ExplorationResult): ShownExploration {
   return { result, examples: [] };
 }
@@ -18,7 +18,7 @@ export interface HistoryFile {
   readonly example: HistoryExample;
 }
 
-/** Where the histories of an exploration that is kept are: "history-ReadsLinearizable.jsonl". */
+/** The file name for a history of a stored exploration: "history-ReadsLinearizable.jsonl". */
 export function historyFiles({ examples }: ShownExploration, directory: string): readonly HistoryFile[] {
   return examples.map((example) => ({
     path: join(
@@ -29,7 +29,7 @@ export function historyFiles({ examples }: ShownExploration, directory: string):
   }));
 }
 
-/** What a report shows of them. */
+/** The histories as a report shows them. */
 export function keptHistories({ examples }: ShownExploration): NonNullable<KeptExploration["histories"]> {
   return examples.map(({ promise, kind, events }) => ({
     property: promise.name,
@@ -39,7 +39,7 @@ export function keptHistories({ examples }: ShownExploration): NonNullable<KeptE
   }));
 }
 
-/** Throws OperationError where a file can't be written. */
+/** Throws OperationError if a file cannot be written. */
 export function writeHistories(files: readonly HistoryFile[]): void {
   for (const { path, example } of files) {
     try {
@@ -58,7 +58,7 @@ export function checkCommand({ path, example }: HistoryFile): string {
   return `zabcheck check ${path} --as ${as}${chosen}`;
 }
 
-/** A model with the promises about its histories among its invariants. Loads the checkers only if there are any. */
+/** Adds the promises about a model's histories to its invariants. Loads the checkers only if there are any. */
 export async function withItsPromises(model: Model<unknown>): Promise<Model<unknown>> {
   if (model.history === undefined) return model;
   const { withPromises } = await import("../../../checkers/model-histories/index.ts");

@@ -22,7 +22,7 @@ export interface Keeping {
   finish(explored: ShownExploration): Promise<string>;
 }
 
-/** Call it when the exploration starts. `words` are those after `zabcheck explore`. */
+/** Call it when the exploration starts. `words` are the arguments after `zabcheck explore`. */
 export function startKeeping(
   found: FoundModel,
   model: Model<unknown>,

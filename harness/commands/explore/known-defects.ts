@@ -2,7 +2,7 @@ import { withDefects } from "../../../checkers/exploration/index.ts";
 import type { ModelDefinition } from "../../../model/index.ts";
 import type { ShownExploration } from "./histories.ts";
 
-/** The least time that may be spent on finding the defect behind a violation. */
+/** The minimum time allowed for finding the defect behind a violation. */
 const timeMinMs = 20_000;
 
 /** Names the known defects behind a violation, if the model knows any and they are not named yet. */

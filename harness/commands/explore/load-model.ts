@@ -7,7 +7,7 @@ import { models } from "../../../model/registry.ts";
 import { hintOfNames } from "../../terminal/names.ts";
 import { isModule } from "./options.ts";
 
-/** A definition, and where it is found again. */
+/** A definition, and where to load it from again. */
 export interface FoundModel {
   readonly definition: ModelDefinition;
   /** The URL of the module's file; null for a built-in model. */
@@ -19,7 +19,7 @@ export interface FoundModel {
 }
 
 /**
- * The model of a name, or the one that a module exports: `./my-model.js`, or `./my-model.js#name` for one of several.
+ * The model with this name, or the one that a module exports: `./my-model.js`, or `./my-model.js#name` for one of several.
  * Throws InputError if there is none.
  */
 export async function loadModel(name: string): Promise<FoundModel> {

@@ -1,11 +1,11 @@
 import { InputError } from "../../../model/index.ts";
 
-/** The least that an exploration is useful with. */
+/** The minimum memory for a useful exploration. */
 const leastBytes = 2 ** 26;
 
 /**
- * What an exploration may take of the memory that the whole process may take. Throws InputError if Node, this program and
- * the model leave too little.
+ * The exploration's share of the memory limit for the whole process. Throws InputError if Node, this program and the model
+ * leave too little.
  */
 export function memoryLeft(processBytes: number): number {
   const { rss, heapUsed } = process.memoryUsage();

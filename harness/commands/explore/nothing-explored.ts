@@ -4,8 +4,8 @@ import type { Model } from "../../../model/index.ts";
 import type { ShownExploration } from "./histories.ts";
 
 /**
- * Turns what holds into `unknown` if there was nothing to explore: no state at all or none beyond the initial ones, because
- * of the model's constraint, or no action that could be taken.
+ * Turns `holds` into `unknown` if there was nothing to explore. Either the model's constraint allowed no states, or none
+ * beyond the initial ones, or no action was enabled.
  */
 export function withoutEmptyPasses(explored: ShownExploration, model: Model<unknown>): ShownExploration {
   const { result } = explored;

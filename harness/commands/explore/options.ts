@@ -1,7 +1,7 @@
 import { isMainThread } from "node:worker_threads";
 import type { Command } from "commander";
 
-/** `zabcheck explore NAME|FILE`: a model's parameters are its options, so that they are declared once it is known. */
+/** `zabcheck explore NAME|FILE`: a model's parameters are its options, so they are declared once the model is known. */
 export function addExplore(program: Command): void {
   program
     .command("explore")
@@ -25,14 +25,14 @@ export function addExplore(program: Command): void {
 }
 
 /**
- * Whether the exploration may keep its thread busy for so long that it must run apart, to hear Ctrl-C: in a function of a
- * user's model, or while it judges the graph of all states.
+ * Whether the exploration must run in a separate thread so that Ctrl-C still works. It can block its thread for a long time
+ * in a function of a user's model, or while it judges the graph of all states.
  */
 function mayBlock([model = "", ...options]: readonly string[]): boolean {
   return isModule(model) || options.some((option) => /^--(liveness|recoverability|property)\b/.test(option));
 }
 
-/** Whether a word names a module, such as `./my-model.js`, and not a built-in model. */
+/** Whether a word names a module, such as `./my-model.js`, rather than a built-in model. */
 export function isModule(model: string): boolean {
   return /[./\\]/.test(model) && !model.startsWith("-");
 }

@@ -7,7 +7,7 @@ import { installed } from "../../testing/index.ts";
 
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 300_000 });
 
-/** Models lie in a folder of their own: no package is installed there. */
+/** Models are in their own folder, where no package is installed. */
 let folder = "";
 let command = "";
 beforeAll(async () => {
@@ -246,7 +246,7 @@ exports.box = { kind: "model", name: "box", summary: "a walk", parameters: {}, b
   actions: ["x", "y", "z"].map(step), invariants: [invariant("Inside", (now) => now.x <= ${size})],
 }) };`;
 
-test("Ctrl-C ends an exploration, and says what it still does", async () => {
+test("Ctrl-C ends an exploration, and says what it is still doing", async () => {
   write("large.js", box(300));
   const child = startProcess(command, ["explore", "./large.js", "--no-keep"], folder);
   child.process.stderr?.on("data", (text) => {

@@ -5,7 +5,7 @@ import type { Progress } from "../../terminal/progress.ts";
 const rateMs = 5000;
 
 /**
- * Shows how an exploration gets on: "1,200,000 states, 310,000 a second, depth 14, 45,000 still to explore, 312 MB". How much
+ * Shows an exploration's progress: "1,200,000 states, 310,000 a second, depth 14, 45,000 still to explore, 312 MB". How much
  * is left is known only if there is a time limit.
  */
 export function progressOf(

@@ -39,7 +39,7 @@ export async function exploreSelected(
     const { exploreHistories } = await import("../../../checkers/model-histories/index.ts");
     return exploreHistories({ ...selectProperties(model, property), history }, options);
   }
-  // Who asks for a temporal property by its name wants to know, however long it takes.
+  // A user who requests a temporal property by name wants the answer, however long it takes.
   const isPromise = (model.temporalProperties ?? []).some(({ name }) => property?.includes(name));
   const liveness = isPromise ? { liveness: options.liveness ?? true } : {};
   const selected = property === undefined ? options : { ...options, ...liveness, properties: property };
@@ -48,7 +48,7 @@ export async function exploreSelected(
   return plainly(property === undefined ? withUnasked(result, model) : result);
 }
 
-/** Says which temporal properties were left out, because the definition keeps them for those who ask. */
+/** Says which temporal properties were left out, because the definition checks them only on request. */
 function withUnasked(
   result: ExplorationResult,
   { temporalProperties = [] }: Model<unknown>,
@@ -67,7 +67,7 @@ function check(what: string, names: readonly string[], known: readonly string[])
   }
 }
 
-/** A path to a witness was sought as the counterexample of an invariant. Here it is what was wanted. */
+/** The search treated the path to a witness as a counterexample to an invariant. Here that path is the desired result. */
 function shownWitness(result: ExplorationResult, name: string): ExplorationResult {
   const { counterexample, distinct, ending } = result;
   const seen = counterexample !== null;

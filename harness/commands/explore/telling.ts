@@ -1,19 +1,19 @@
 import { wordsOf, type Counterexample, type ExplorationResult } from "../../../checkers/exploration/index.ts";
 import { greatest, type Measure, type Model } from "../../../model/index.ts";
 
-/** What a model's own words and figures say of an exploration. */
+/** The model's own descriptions and measures for an exploration. */
 export interface Telling {
-  /** Of each step of the counterexample; null where its name and parameters tell. */
+  /** A description of each step of the counterexample; null if the step's name and parameters are enough. */
   readonly words: readonly (string | null)[];
   readonly measures: readonly Measured[];
-  /** The same of any other counterexample. */
+  /** The same for any other counterexample. */
   readonly wordsOf: (counterexample: Counterexample) => readonly (string | null)[];
 }
 
 export interface Measured {
   readonly name: string;
   readonly most: number;
-  /** Of all states that were explored. */
+  /** The greatest value over all explored states. */
   readonly greatest: number;
 }
 

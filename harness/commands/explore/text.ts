@@ -15,7 +15,7 @@ import { checkCommand, historyFiles, type ShownExploration } from "./histories.t
 import type { Telling } from "./telling.ts";
 import type { Why } from "./why-broken.ts";
 
-/** What is told of an exploration beside its result. */
+/** What is reported about an exploration besides its result. */
 export interface ShownDetails extends Telling, StepDetails {
   readonly watch: ShownExpressions;
   /** What the variant changes. */
@@ -55,7 +55,7 @@ export function linesOf(
   ];
 }
 
-/** Witnesses that measure something are told by their measure. */
+/** Witnesses that measure something are reported by their measure. */
 function witnessLines(
   { witnesses, ending }: ExplorationResult,
   { measures }: ShownDetails,
@@ -70,7 +70,7 @@ function witnessLines(
   ];
 }
 
-/** Where an exploration ended early, what it did not decide is told in one line. */
+/** If an exploration ended early, one line lists what it left undecided. */
 function verdictLinesOf(verdicts: readonly Verdict[]): readonly string[] {
   const open = verdicts.filter(({ verdict }) => verdict === "unknown");
   const [first, second] = open;
@@ -115,7 +115,7 @@ function counterexampleLines(
   ];
 }
 
-/** What is false at the end, and where to read on. */
+/** What is false at the end, and where to read more. */
 function whyLines(why: Why | undefined): readonly string[] {
   if (why === undefined) return [];
   const { part, values, property, action } = why;
@@ -131,7 +131,7 @@ function whyLines(why: Why | undefined): readonly string[] {
   ];
 }
 
-/** Histories that break a promise, or show what is known and no violation: the steps, and what the clients saw of them. */
+/** Histories that break a promise, or show known behaviour that is not a violation: the steps, and what the clients saw. */
 function exampleLines(
   explored: ShownExploration,
   shown: ShownDetails,
@@ -157,7 +157,7 @@ function exampleLines(
   });
 }
 
-/** "       2  ok      getData  {"path":"/x","data":""}  zxid 0x1 of s2": the plain fields alone. */
+/** "       2  ok      getData  {"path":"/x","data":""}  zxid 0x1 of s2": only the plain fields. */
 function eventLine({ process, type, f, value, zxid, server }: Event): string {
   const fields = Object.entries(typeof value === "object" && value !== null ? value : { value });
   const plain = fields.filter(([, field]) => typeof field !== "object" || field === null);

@@ -13,7 +13,7 @@ import type { Model, Now, Value } from "../../../model/index.ts";
 export interface Why {
   /** The part of the property that is false: "now.counter === now.written". */
   readonly part: string | null;
-  /** What the part is about: ["now.counter", "1"]. */
+  /** The values that the part refers to: ["now.counter", "1"]. */
   readonly values: readonly (readonly [expression: string, value: string])[];
   /** "lost-update.js:29" */
   readonly property: string | null;
@@ -60,8 +60,8 @@ const telling = "zabcheck.telling";
 const valueMax = 300;
 
 /**
- * Runs a condition once more and stops where it computes its result, and where functions within it do. There the parts of
- * the result can be evaluated, with everything that they refer to. `states` is the number of its arguments that are states.
+ * Reruns a condition and pauses where it, or a function inside it, computes its result. At those points the parts of the
+ * result can be evaluated, along with everything they refer to. `states` is the number of its arguments that are states.
  */
 function falsePart(
   holds: Condition,
@@ -108,7 +108,7 @@ function falsePart(
         });
         return told;
       };
-      // A function within it matters only if one `false` of its decides, as in `every`.
+      // A nested function matters only if a single `false` from it decides the result, as in `every`.
       if (result !== undefined && (result.isOuter || (result.decides && found !== undefined))) {
         const part = narrowed(result.node, (node) => evaluate(source(node)) === "true");
         if (evaluate(source(part)) === "false") {
@@ -147,7 +147,7 @@ interface Result {
   readonly node: Node;
   readonly parameters: readonly Node[];
   readonly isOuter: boolean;
-  /** The function was given to `every`, so that the first false result is the last one. */
+  /** The function was passed to `every`, so the first false result is the last one. */
   readonly decides: boolean;
 }
 
@@ -189,7 +189,7 @@ function narrowed(node: Node, isTrue: (node: Node) => boolean): Node {
   return narrowed(part(isTrue(part("left")) ? "right" : "left"), isTrue);
 }
 
-/** What an expression is about: "now.history[s1].length". Functions are left out, and what they contain. */
+/** The values that an expression refers to: "now.history[s1].length". Functions and their contents are left out. */
 function subjectsOf(node: Node): readonly Node[] {
   if (/Function|Literal/.test(node.type)) return [];
   if (node.type === "Identifier" || node.type === "MemberExpression") return [node];

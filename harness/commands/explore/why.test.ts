@@ -7,7 +7,7 @@ import { installed } from "../../testing/index.ts";
 
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 300_000 });
 
-/** Three counters: each property breaks at another depth. */
+/** Three counters: each property breaks at a different depth. */
 const model = `import { disabled, each, opaque, pairs, servers, table, vacuous, vocabulary } from "zabcheck/model";
 const set = servers(2, { symmetric: true });
 const { action, invariant, stepProperty, witness } = vocabulary();
@@ -69,7 +69,7 @@ test("a violation says which part is false, with which values, and where it is d
   );
 });
 
-test("a module that asks where it lies keeps its lines", async () => {
+test("a module that asks for its own location keeps its line numbers", async () => {
   writeFileSync(
     join(folder, "placed.js"),
     model.replace("limit = 2;", "limit = import.meta.url === '' ? 0 : 2;"),

@@ -8,12 +8,12 @@ import type { Flags } from "./flags.ts";
 import { writeHistories, type ShownExploration, withItsPromises } from "./histories.ts";
 import type { FoundModel } from "./load-model.ts";
 
-/** States of a graph that Graphviz can still draw. */
+/** The most states in a graph that Graphviz can still draw. */
 const dotStatesMax = 2000;
-/** The length of a random walk by default, in steps. */
+/** The default length of a random walk, in steps. */
 const walkStepsMax = 30;
 
-/** Writes the files that were asked for. Returns what to say about them. Throws OperationError. */
+/** Writes the files that were asked for. Returns a message about them. Throws OperationError. */
 export async function writeFiles(
   found: FoundModel,
   model: Model<unknown>,
@@ -71,7 +71,7 @@ function writeSchedule(
   ];
 }
 
-/** `--tests N`: writes different traces, "lock-1.json" and so on. Returns what to say about them. */
+/** `--tests N`: writes different traces, "lock-1.json" and so on. Returns a message about them. */
 export async function writeTests(
   found: FoundModel,
   model: Model<unknown>,
@@ -93,7 +93,7 @@ export function sampleWalk(
   try {
     return walksOf(model, { count: 1, seed, depthMax: Math.min(depth, walkStepsMax) });
   } catch {
-    // The model may fail in a state that the simulation did not meet. The simulation's result must not be lost.
+    // The model may fail in a state that the simulation did not reach. The simulation's result must not be lost.
     return [];
   }
 }

@@ -11,7 +11,7 @@ import { withInterruption } from "../../terminal/interruption.ts";
 import { makeProgress } from "../../terminal/progress.ts";
 import type { HuntFlags } from "./options.ts";
 
-/** `zabcheck hunt`. Ends with 1 if something was found. Throws InputError. */
+/** `zabcheck hunt`. Exits with 1 if something was found. Throws InputError. */
 export async function huntCommand({
   release,
   time,

@@ -26,7 +26,7 @@ export interface DemonstrationSide {
   /** The step at which a schedule is expected to stop. */
   readonly stopsAt?: string | undefined;
   prepare(seed: number, results: string, progress: Progress): Promise<RunRequest>;
-  /** Whether a run showed the defect. On a side without it, every broken promise counts. */
+  /** Whether a run showed the defect. On the side without the defect, every broken promise counts. */
   shows(manifest: Manifest): boolean;
 }
 
@@ -55,9 +55,9 @@ export function demonstrateExhibit(exhibit: Exhibit, only?: string): Demonstrati
           release,
           seed,
           results,
-          // Slowly, so that servers are synchronized by DIFF, and a loss is not written over.
+          // A low rate, so that servers are synchronized by DIFF and a loss is not overwritten.
           rate: 30,
-          // Few, so that clients read what will be lost; not so few that it is written over before the end.
+          // Few keys, so that clients read what will be lost, but not so few that it is overwritten before the end.
           option: { keys: "20", ...workload },
         });
         const schedule = readSchedule(steps, name);

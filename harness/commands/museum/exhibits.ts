@@ -1,25 +1,25 @@
 import type { TrackRecord } from "./measured.ts";
 
-/** The folder of what came of exhibits, among those of workloads. */
+/** The folder for the results of exhibits, next to the workloads' folders. */
 export const museumScenario = "museum";
 
 /** A known defect, with the steps that show it on unmodified servers. */
 export interface Exhibit {
-  /** As in `zabcheck museum 4925`: the issue's number, and what sets it apart from another exhibit of the same. */
+  /** As in `zabcheck museum 4925`: the issue's number, plus whatever distinguishes it from other exhibits of that issue. */
   readonly name: string;
-  /** Of ZOOKEEPER-4925. */
+  /** For ZOOKEEPER-4925, this is 4925. */
   readonly issue: number;
-  /** What users lose by it, in a few words. */
+  /** What users lose because of it, in a few words. */
   readonly loses: string;
-  /** What a run comes to that shows it: `violated` where clients or disks show the loss, `holds` where nothing is promised. */
+  /** The outcome of a run that shows it: `violated` if clients or disks show the loss, `holds` if nothing is promised. */
   readonly outcome: "violated" | "known-defect" | "holds";
-  /** True where every broken promise counts, whatever defect the checkers suspect behind it. */
+  /** True if every broken promise counts, whatever defect the checkers suspect behind it. */
   readonly anyViolation?: true;
   /** A release that has the defect, and one that has the fix. */
   readonly affected: string;
   /** Absent while the issue is open. */
   readonly fixed?: string;
-  /** The step that a release with the fix does not take, because its servers do something else from there on. */
+  /** The step that a release with the fix does not take, because its servers do something else at that point. */
   readonly fixedStopsAt?: string;
   readonly measured: TrackRecord;
   /** Options of the workload, besides the ones that all exhibits have. */
@@ -28,7 +28,7 @@ export interface Exhibit {
   readonly steps: readonly string[];
 }
 
-/** A quorum has acknowledged writes that one server lacks, and everybody is dead. */
+/** A quorum has acknowledged writes that one server lacks, and all servers are dead. */
 const onlyOneLacksWrites: readonly string[] = [
   "kill A",
   "wait for ACK from B to L",
@@ -37,9 +37,9 @@ const onlyOneLacksWrites: readonly string[] = [
   "kill L",
 ];
 
-/** The leader has logged writes that no other server has, and everybody is dead. */
+/** The leader has logged writes that no other server has, and all servers are dead. */
 const onlyLeaderHasLogged: readonly string[] = [
-  // By then clients have their sessions, and write.
+  // By then clients have their sessions and are writing.
   "wait 1s",
   "hold PROPOSAL from L to all",
   "wait for PROPOSAL from L to A",
@@ -50,7 +50,7 @@ const onlyLeaderHasLogged: readonly string[] = [
   "release all",
 ];
 
-/** The others go on without the former leader, which comes back when the workload has ended. */
+/** The others continue without the former leader, which comes back when the workload has ended. */
 const othersReturn: readonly string[] = ["start A", "start B", "wait until A serves", "wait 1s", "end"];
 
 /** The newest defect first. */
@@ -209,10 +209,10 @@ export const exhibits: readonly Exhibit[] = [
       "wait for ACKEPOCH from A to L",
       "hold ACK from A to L",
       "hold ACK from B to L",
-      // Every client waits for the answer to a write, so that no new one comes between.
+      // Every client waits for the answer to a write, so no new write can intervene.
       "wait 4s",
       "release ACKEPOCH from A to L",
-      // A has got writes that are not committed yet. It gets their commits before UPTODATE.
+      // A has received writes that are not committed yet. It gets their commits before UPTODATE.
       "wait for ACK from A to L",
       "release ACK from B to L",
       "wait for COMMIT from L to A",
@@ -238,7 +238,7 @@ export const exhibits: readonly Exhibit[] = [
       "start L",
       "start A",
       "wait for UPTODATE from L to A",
-      // A has the writes in its log, but not in the memory with which it leads next.
+      // A has the writes in its log, but not in the in-memory state that it uses when it next leads.
       "kill L",
       "release all",
       "start B",
@@ -344,7 +344,7 @@ export const exhibits: readonly Exhibit[] = [
       "wait for LEADERINFO from L to A",
       "kill L",
       "release all",
-      // A write in the new epoch would have the leader send a snapshot.
+      // A write in the new epoch would make the leader send a snapshot.
       "hold PROPOSAL from all to all",
       "start B",
       "wait for UPTODATE from all to all",
@@ -365,7 +365,7 @@ export const exhibits: readonly Exhibit[] = [
     // Most clients of the old leader read, because the first write that it cannot commit stops its client.
     workload: { setData: "1", setDataVersion: "1", syncGetData: "100" },
     steps: [
-      // Some clients have their sessions at L by then. Without a quorum they could not begin one.
+      // Some clients have their sessions at L by then. Without a quorum they could not open one.
       "wait 2s",
       "hold PROPOSAL from L to all",
       // L does not notice that the others are gone.

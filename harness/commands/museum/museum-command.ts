@@ -8,7 +8,7 @@ import { measuredLine } from "./measured.ts";
 import type { ShowingFlags } from "./options.ts";
 import { perform } from "./perform.ts";
 
-/** Throws InputError for an issue that is not in the museum, and what `run` throws. */
+/** Throws InputError for an issue that is not in the museum, and any error from `run`. */
 export async function museumCommand(name: string | undefined, flags: ShowingFlags): Promise<void> {
   if (name !== undefined) {
     const demonstration = demonstrationOf(name, flags.release);

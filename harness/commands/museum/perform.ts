@@ -7,25 +7,23 @@ import type { Demonstration, DemonstrationSide } from "./demonstration.ts";
 import type { ShowingFlags } from "./options.ts";
 import { storeRecord } from "./record.ts";
 
-/** What came of an exhibit's runs on one release. */
+/** The results of an exhibit's runs on one release. */
 interface Showing {
   readonly release: string;
   readonly isAffected: boolean;
   readonly runs: number;
   /** Runs that showed the defect. On a release without it, those that broke any promise. */
   readonly shown: number;
-  /** Why steps were not taken, for each run in which that happened. Such a run says nothing. */
+  /** Why steps were not taken, for each run in which that happened. Such a run proves nothing. */
   readonly unfinished: readonly string[];
   readonly directories: readonly string[];
 }
 
-/** Real servers need not do the same every time. */
+/** Real servers do not behave the same every time. */
 const shareMin = 0.9;
 const attemptsMax = 3;
 
-/**
- * Performs the runs of each side. Prints and stores what came of it, and sets the exit code. Throws what `run` throws.
- */
+/** Performs the runs of each side. Prints and stores the results, and sets the exit code. Throws any error from `run`. */
 export async function perform(exhibit: Demonstration, flags: ShowingFlags, command: string): Promise<void> {
   const progress = await makeProgress();
   const showings: Showing[] = [];
@@ -49,7 +47,7 @@ export async function perform(exhibit: Demonstration, flags: ShowingFlags, comma
   exitWith(isInterrupted ? "unknown" : worst(verdicts.map(({ verdict }) => verdict)));
 }
 
-/** Whether the harness still tells a release with the defect from one without it. */
+/** Whether the harness can still distinguish a release with the defect from one without it. */
 function verdictOf(showing: Showing, exhibit: Demonstration, { runs: asked }: ShowingFlags): Verdict {
   const { release, isAffected, runs, shown, unfinished } = showing;
   const issue = exhibit.defect;

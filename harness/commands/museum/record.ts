@@ -12,7 +12,7 @@ export interface MuseumRecord {
   readonly isInterrupted: boolean;
 }
 
-/** Stores what came of an exhibit like a run, with a page of its own. Returns the directory. `command`: what repeats it. */
+/** Stores an exhibit's results like a run, with their own page. Returns the directory. `command` reproduces them. */
 export async function storeRecord(
   results: string,
   { name, command }: { readonly name: string; readonly command: string },
@@ -28,7 +28,7 @@ export async function storeRecord(
     cluster: { kind: "docker", version: `exhibit ${name}`, servers: [], defect: null },
     parameters: {
       command,
-      // From the record's own directory, so that the results can be moved.
+      // Relative to the record's own directory, so that the results can be moved.
       runs: runs.map((run) => join("..", "..", relative(results, run))),
     },
     schedule: [],

@@ -3,10 +3,7 @@ import { readFileSync } from "node:fs";
 /** The result of comparing two histories on disk, byte for byte. */
 export type HistoryComparison =
   | { readonly same: true; readonly events: number }
-  /**
-   * `events` is the number of equal events at the beginning. `ended` is true if one history is a beginning of the
-   * other.
-   */
+  /** `events` is the number of equal events at the beginning. `ended` is true if one history is a prefix of the other. */
   | { readonly same: false; readonly events: number; readonly ended: "first" | "second" | "neither" };
 
 /** Compares two history files. A torn last line is ignored. */

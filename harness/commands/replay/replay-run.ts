@@ -79,7 +79,7 @@ export function changedVerdicts(before: readonly Verdict[], now: readonly Verdic
   return [...names].filter((name) => outcomes.get(name) !== later.get(name));
 }
 
-/** A killed run left only the beginning of its history. One that ended early differs from there on. */
+/** A killed run left only the beginning of its history. One that ended early differs after that point. */
 function isExpected(history: HistoryComparison, before: Manifest, now: Manifest): boolean {
   if (history.same) return true;
   const cutOff = before.status === "running" || before.status === "checking";
@@ -94,7 +94,7 @@ function outcomeOf(repetition: Repetition, before: Manifest, now: Manifest): Out
   return worst([now.outcome ?? "unknown", ...strayed(repetition, before, now)]);
 }
 
-/** An embedded run with another history is not a repetition. */
+/** An embedded run with a different history is not a repetition. */
 function strayed({ history }: Repetition, before: Manifest, now: Manifest): readonly Outcome[] {
   return history !== null && !isExpected(history, before, now) ? ["unknown"] : [];
 }

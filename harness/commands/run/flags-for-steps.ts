@@ -1,6 +1,6 @@
 import type { RunFlags } from "./flags.ts";
 
-/** What differs between runs whose schedule has the steps. */
+/** The options that differ between runs whose schedule consists of steps. */
 export interface StepsRun extends Pick<RunFlags, "rate" | "option" | "seed" | "results"> {
   readonly release: string;
 }
@@ -11,7 +11,7 @@ export function flagsForSteps(given: StepsRun): RunFlags {
     cluster: "docker",
     servers: 3,
     faults: "none",
-    // The schedule ends it before.
+    // The schedule ends the run earlier.
     time: 180_000,
     clients: 10,
     sessionTimeout: 10_000,

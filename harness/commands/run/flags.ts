@@ -14,9 +14,9 @@ export interface RunFlags {
   readonly clients: number;
   readonly rate?: number;
   readonly sessionTimeout: number;
-  /** Another system than ZooKeeper: "etcd". */
+  /** A system other than ZooKeeper: "etcd". */
   readonly system?: string;
-  /** The command line of somebody else's program, whose copies are the clients. */
+  /** The command line of a third-party program, whose copies are the clients. */
   readonly subject?: string;
   /** The image of the containers that they run in. */
   readonly subjectImage?: string;
@@ -26,7 +26,7 @@ export interface RunFlags {
   readonly release?: string;
   readonly upgradeTo?: string;
   readonly publish?: number;
-  /** The servers of an ensemble that runs already: "zk1:2181,zk2:2181". */
+  /** The servers of an ensemble that is already running: "zk1:2181,zk2:2181". */
   readonly connect?: string;
   readonly yes?: boolean;
   readonly credentials?: string;

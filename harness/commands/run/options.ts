@@ -132,7 +132,7 @@ function defaultsOfPrograms(command: Command): Partial<Pick<RunFlags, "clients">
   return (subject ?? system) === undefined || !isDefault ? {} : { clients: 3 };
 }
 
-/** What follows from the servers that run already. */
+/** The settings implied by servers that are already running. */
 function flagsOfConnection({
   connect,
   faults,

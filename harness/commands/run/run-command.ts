@@ -53,7 +53,7 @@ const pace = {
 /** The share of runs with all faults that upgrade their servers. The others test their release to the end. */
 const upgradeShare = 0.25;
 
-/** `zabcheck run`. Ends with the exit code of the verdict. Throws InputError and OperationError. */
+/** `zabcheck run`. Exits with the verdict's exit code. Throws InputError and OperationError. */
 export async function runCommand(name: string, flags: RunFlags): Promise<void> {
   const progress = await makeProgress();
   const request = await prepareRun(name, flags, progress, givenSchedule(flags));
@@ -119,7 +119,7 @@ export async function prepareRun(
   const chosen = given.schedule === undefined ? familiesOf(wantedFaults) : familiesIn(given.schedule);
   const { time: durationMs, servers, observers = 0, clients, results } = wanted;
   const rate = rateOf(wanted);
-  // Not chosen by name, so that those which do not work here can be left out.
+  // Not chosen by name, so those that do not work here can be left out.
   const isOpen = given.schedule === undefined && choices.has(wantedFaults);
   const isDrawn = isOpen && wanted.upgradeTo === undefined;
   const upgrades =
@@ -177,7 +177,7 @@ export async function prepareRun(
   };
 }
 
-/** The faults that strike servers, and what befalls single clients, which only programs can suffer. */
+/** The faults that hit servers, and the mishaps of individual clients, which apply only to programs. */
 function faultsOf({ faults, subject, system }: RunFlags): {
   readonly faults: string;
   readonly mishaps: readonly Mishap[];
@@ -193,7 +193,7 @@ function faultsOf({ faults, subject, system }: RunFlags): {
   return { faults: others.join(",") || "none", mishaps: own };
 }
 
-/** Throws InputError, the cluster not started, if no program can take part. */
+/** Throws InputError, before the cluster starts, if no program can take part. */
 function programsIn(
   name: string,
   { subject, subjectImage, option }: RunFlags,
@@ -225,7 +225,7 @@ function patternsOf({ logPatterns, cluster }: RunFlags): readonly WrittenLogPatt
   throw new InputError("--log-patterns: embedded servers log no errors", "use --cluster docker");
 }
 
-/** Words for `--faults` that stand for many. */
+/** Words for `--faults` that stand for several families. */
 const choices: ReadonlyMap<string, readonly Family[]> = new Map<string, readonly Family[]>([
   ["all", families],
   ["aimed", aimedFamilies],
@@ -252,13 +252,13 @@ function familiesIn(schedule: Schedule): readonly Family[] {
 /** A machine that cannot show the messages between servers can still run them. */
 async function canRecordMessages(cluster: Cluster, progress: Progress): Promise<boolean> {
   if (cluster.recordMessages === undefined || cluster.kind === "system") return false;
-  // Both need the same.
+  // Recording and holding messages need the same support.
   const support = await cluster.supports("hold");
   if (!support.supported) progress.note(`without the messages between the servers: ${support.reason}`);
   return support.supported;
 }
 
-/** Throws InputError, the cluster stopped, where a step of the schedule cannot be taken here. */
+/** Stops the cluster and throws InputError if a step of the schedule cannot be taken here. */
 async function prepareSteps(cluster: Cluster, schedule: Schedule): Promise<void> {
   try {
     for (const kind of kindsOfSteps(schedule)) {
@@ -279,8 +279,9 @@ async function prepareSteps(cluster: Cluster, schedule: Schedule): Promise<void>
 }
 
 /**
- * Prepares the cluster for the families that it supports, and returns them. Where they were not chosen by name, it leaves out the others and
- * prints a note. If the user named a family that is not supported, it stops the cluster and throws InputError.
+ * Prepares the cluster for the families that it supports, and returns them. If they were not chosen by name, it leaves out
+ * the others and prints a note. If the user named a family that is not supported, it stops the cluster and throws
+ * InputError.
  */
 async function prepareFaults(
   cluster: Cluster,

@@ -9,8 +9,8 @@ const defaultRates: ReadonlyMap<string, number> = new Map([
 ]);
 
 /**
- * The default rate of `zabcheck run`. In virtual time, each operation costs real time. Real servers should be kept
- * busy, but not those that others use.
+ * The default rate of `zabcheck run`. In virtual time, each operation costs real time. Real servers should be kept busy,
+ * unless others use them too.
  */
 export function rateOf({ rate, cluster }: Pick<RunFlags, "rate" | "cluster">): number {
   return rate ?? defaultRates.get(cluster) ?? 1000;
@@ -27,8 +27,8 @@ export function withAimedPace(name: string, flags: RunFlags, seed: number): RunF
 const errandSessionMs = 60_000;
 
 /**
- * `clients`: how many are needed by steps of the schedule that ask for single writes and reads. Throws InputError for a
- * workload whose clients cannot do that.
+ * `clients`: the number of clients needed for schedule steps that request individual writes and reads. Throws InputError for
+ * a workload whose clients cannot do that.
  */
 export function withErrands(name: string, flags: RunFlags, clients: number): RunFlags {
   if (clients === 0) return flags;

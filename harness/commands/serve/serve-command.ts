@@ -13,7 +13,7 @@ import { unusablePort } from "../../terminal/ports.ts";
 import { version } from "../../terminal/version.ts";
 import type { ServeFlags } from "./flags.ts";
 
-/** Serves the results until the user ends it, or writes them as files. */
+/** Serves the results until the user stops it, or writes them as files. */
 export async function serveCommand(flags: ServeFlags): Promise<void> {
   const reader = new StoreReader(flags.results, version(), isAlive);
   const page = readPageFiles();

@@ -1,11 +1,11 @@
 import { effective, type Candidate, type Fails } from "./candidate.ts";
 
 /**
- * Finds a part of `items` that still fails and from which no single item can be removed. `items` themselves must
- * fail. This is ddmin of Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (IEEE TSE 28(2),
- * 2002), figure 5.
+ * Finds a subset of `items` that still fails and from which no single item can be removed. `items` themselves must fail.
+ * This is ddmin of Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (IEEE TSE 28(2), 2002), figure
+ * 5.
  *
- * Differs: nothing is tried twice (`fails` remembers the results), and the empty part is tried first, because many
+ * Differs: nothing is tried twice (`fails` remembers the results), and the empty subset is tried first, because many
  * failures need no item. `isOver` ends the search early.
  */
 export async function ddmin<T>(

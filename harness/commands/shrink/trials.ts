@@ -125,8 +125,8 @@ function failsIn({ verdicts, status }: Manifest, property: string): boolean {
 }
 
 /**
- * The names of violated properties, then those of known defects, also of those that only explain a failure. A smaller run can
- * be searched for each of them. On real servers, a defect can break another property each time.
+ * The names of violated properties, then those of known defects, including defects that only explain a failure. Any of them
+ * can be the target for shrinking. On real servers, a defect can break a different property each time.
  */
 export function failures(verdicts: readonly Verdict[]): readonly string[] {
   const failed = (["violated", "known-defect"] as const).flatMap((outcome) =>

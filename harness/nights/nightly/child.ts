@@ -13,7 +13,7 @@ export interface ChildOrder {
   readonly limitMs: number;
   /** How long it may take to end after it was asked to. Then it is killed. */
   readonly graceMs: number;
-  /** The limit of its resident memory. Ignored if the system does not report it. */
+  /** The limit on its resident memory. Ignored if the system does not report it. */
   readonly memoryBytesMax: number;
   readonly stop: AbortSignal;
   /** Called when the process exists. */
@@ -36,8 +36,8 @@ export interface ChildEnd {
 const lookMs = 1000;
 
 /**
- * Runs a child until it ends. To end it early, it is first sent a SIGINT, upon which it heals the ensemble and keeps
- * its results. If it takes too long, it is killed with all its own children.
+ * Runs a child until it exits. To stop early, the child first gets a SIGINT, which makes it heal the ensemble and keep its
+ * results. If it takes too long, it is killed with all its own children.
  *
  * The child leads its own process group, so that Ctrl-C at the terminal reaches only the supervisor. Its standard
  * input is a pipe that ends when this process dies. Then the child ends itself (`withInterruption`). Throws
@@ -108,7 +108,7 @@ async function watch(
   }
   if (over.aborted) return { ending: "by itself", killed: false };
   child.kill("SIGINT");
-  // It would keep its memory while it ends in an orderly way, so it gets no time for that.
+  // It would keep its memory during a graceful shutdown, so it gets no time for that.
   await pause(ending === "its memory" ? 0 : graceMs);
   if (over.aborted) return { ending, killed: false };
   killGroup(child.pid ?? 0);

@@ -134,7 +134,7 @@ function figuresOfGroup(group: readonly DoneRun[]): CoverageFigures {
   };
 }
 
-/** What each kind of server should experience at least once, in the words of the summary. */
+/** What each kind of server should go through at least once, in the words of the summary. */
 const experiences: readonly {
   readonly words: string;
   readonly seen: (figures: CoverageFigures) => boolean;
@@ -154,8 +154,8 @@ const experiences: readonly {
 type Seen = Pick<NightCoverage, "cells" | "figures">;
 
 /**
- * What the plan asks for and no night has shown: faults that had no effect yet on a workload, and experiences that a
- * kind of server lacks.
+ * What the plan asks for and no night has shown: faults that had no effect yet on a workload, and events that a kind of
+ * server has not gone through.
  */
 function neverSeen(planned: readonly Planned[], seen: readonly Seen[]): readonly string[] {
   const cells = seen.flatMap((each) => each.cells);

@@ -20,7 +20,7 @@ export class Reserve {
     this.#path = join(directory, ".reserve");
   }
 
-  /** If there is no space even for this file, the night notices it by itself. */
+  /** If there is no space even for this file, the night notices that on its own. */
   take(): void {
     try {
       writeFileSync(this.#path, Buffer.alloc(reserveBytes));

@@ -10,7 +10,7 @@ import { judgedResult } from "./judge-partial-run.ts";
 export interface Workplace {
   /** The directory for the results of jobs, arranged like a night's directory. */
   readonly directory: string;
-  /** The words that start zabcheck. */
+  /** The command line that starts zabcheck. */
   readonly command: readonly string[];
 }
 

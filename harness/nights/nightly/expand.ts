@@ -29,10 +29,10 @@ const embeddedShare = 0.6;
 const embeddedOverheadMs = 3000;
 
 /**
- * The jobs of a plan in the order in which they run. Every combination runs with its first seed before any runs with
- * its second, so that a short night still covers everything. Of each round, those come first of which earlier nights have
- * exercised the smallest share. Parts of the plan with different faults take turns, so that a night that ends early has had
- * its share of each. Seeds that the plan leaves open are drawn from the night's seed.
+ * The jobs of a plan in the order in which they run. Every combination runs with its first seed before any runs with its
+ * second, so that a short night still covers everything. Within a round, the jobs that earlier nights have exercised least
+ * come first. Parts of the plan with different faults take turns, so that a night that ends early has had its share of each.
+ * Seeds that the plan leaves open are drawn from the night's seed.
  */
 export function jobsOf(
   plan: NightlyPlan,
@@ -62,7 +62,7 @@ export function jobsOf(
   return withUniqueIds([...plan.explorations.map(explorationJob), ...plan.exhibits.map(exhibitJob), ...runs]);
 }
 
-/** Each combination draws seeds of its own: the same seed would give it the faults that the others have had. */
+/** Each combination draws its own seeds, because the same seed would give it the same faults as the others. */
 function seedsOf({ seeds }: RunMatrix, nightSeed: number, combination: string): readonly number[] {
   if (typeof seeds !== "number") return seeds;
   const random = new Random(nightSeed).fork(`nightly/${combination}`);
@@ -177,7 +177,9 @@ function explorationJob({ model, options, time, memory, limit }: PlannedExplorat
   };
 }
 
-/** On a release with the defect and on one without it: a run each, and two more where it is not shown at once. */
+/**
+ * One run on a release with the defect and one on a release without it, plus two more if the defect does not show at once.
+ */
 function exhibitJob(name: string): Job {
   const servers = 3;
   return {

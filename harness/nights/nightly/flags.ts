@@ -5,7 +5,7 @@ import type { QueueAddress } from "../queue/address.ts";
 export interface NightlyFlags {
   readonly print?: boolean;
   readonly time?: number;
-  /** Of the plan `docker`, with commas between them. */
+  /** The releases for the `docker` plan, separated by commas. */
   readonly release?: string;
   readonly memory?: number;
   readonly processors?: number;

@@ -12,7 +12,7 @@ import { parsePlan } from "./plan.ts";
 const night = mkdtempSync(join(tmpdir(), "zabcheck-job-result-"));
 afterAll(() => rmSync(night, { recursive: true }));
 
-test("an exhibit fails with what it says of the harness, not with what it shows of ZooKeeper", async () => {
+test("a failing exhibit reports what it means for the harness, not what it shows about ZooKeeper", async () => {
   const [job] = jobsOf(await parsePlan({ exhibits: ["4925"] }, "plan.json"), 1);
   const results = join(night, nightFiles.runs, job!.id);
   const summary = "The harness no longer finds ZOOKEEPER-4925 on 3.9.3: 0 of 3 runs showed it";

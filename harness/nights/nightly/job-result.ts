@@ -12,7 +12,7 @@ import { commandOfJob, type Job } from "./job.ts";
 /** What to do with a job whose process has ended. */
 export type Disposition =
   | { readonly kind: "ended"; readonly result: JobResult }
-  /** It did nothing yet, and may be started again. */
+  /** It has done nothing yet and may be started again. */
   | { readonly kind: "could not start"; readonly result: JobResult };
 
 /** The outcome of a job whose process has ended, according to its files. `night` is the night's directory. */
@@ -134,7 +134,7 @@ export function newestRun(night: string, { id, subject }: Job): KeptRun | undefi
   if (!existsSync(folder)) return undefined;
   const found: KeptRun[] = [];
   for (const scenario of readdirSync(folder, { withFileTypes: true })) {
-    // The runs of an exhibit say what servers did. Its record says what that means for the harness.
+    // An exhibit's runs show what the servers did. Its record says what that means for the harness.
     const isWanted = subject.kind !== "exhibit" || scenario.name === museumScenario;
     if (!scenario.isDirectory() || !isWanted) continue;
     for (const entry of readdirSync(join(folder, scenario.name), { withFileTypes: true })) {

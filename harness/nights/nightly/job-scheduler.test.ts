@@ -191,7 +191,7 @@ test("ends early if only jobs are left that would take too long", async () => {
   expect(performance.now() - start).toBeLessThan(20_000);
 });
 
-test("a full disk ends the night in good order after old runs were deleted, and the night resumes when there is space", async () => {
+test("a full disk ends the night cleanly after old runs were deleted; the night resumes when there is space", async () => {
   let free = 100;
   let asked = 0;
   const jobs = [job("first", ["holds"]), job("second", ["holds"])];

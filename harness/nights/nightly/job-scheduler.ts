@@ -12,7 +12,7 @@ import { Journal, type OwnedJournalLine, type OwnedNightState } from "./journal.
 import type { Night } from "./night.ts";
 import type { Workforce } from "./workforce.ts";
 
-/** Is notified of jobs, for the display. */
+/** Receives notifications about jobs, for the display. */
 export interface JobListener {
   started(job: Job): void;
   postponed(job: Job, reason: string): void;
@@ -49,14 +49,13 @@ export interface NightOutcome {
 const backoffUsualMs = 2000;
 const backoffMsMax = 60_000;
 const idleMs = 1000;
-/** The limit of setTimeout: three and a half weeks. */
+/** The maximum delay of setTimeout: three and a half weeks. */
 const timerMsMax = 2 ** 31 - 1;
 
 /**
- * Runs a night's jobs, as many at a time as memory and processors allow. Each step is written to the journal before
- * it is taken. Each job has its own process, so a failure affects only that job. The night ends early if it is
- * interrupted, if its time is over, or if the disk is full. Then running jobs are asked to end, and their results are
- * kept.
+ * Runs a night's jobs, as many at a time as memory and processors allow. Each step is written to the journal before it is
+ * taken. Each job has its own process, so a failure affects only that job. The night ends early if it is interrupted, if its
+ * time is up, or if the disk is full. Then running jobs are asked to end, and their results are kept.
  */
 export async function runJobs(options: JobSchedulerOptions): Promise<NightOutcome> {
   const scheduler = new JobScheduler(options);
@@ -239,7 +238,7 @@ class JobScheduler {
   }
 }
 
-/** An error around a job counts as the job's failure. */
+/** An error while handling a job counts as the job's failure. */
 function failed(job: Job, error: unknown): Disposition {
   const reason = error instanceof Error ? error.message : String(error);
   return { kind: "ended", result: { ...notRun(job, reason), status: "crashed" } };

@@ -200,7 +200,7 @@ test("what earlier nights have exercised least comes first in each round", async
   expect(order).toEqual([...round, ...round]);
 });
 
-test("each run has faults of its own, and a night for one release alternates between aimed faults and all others", async () => {
+test("each run has its own faults, and a night for one release alternates between aimed faults and all others", async () => {
   const plan = await parsePlan(await shippedPlans["docker"]!(1_800_000, 1, ["3.8.4"]), "shipped");
   const expanded = jobsOf(plan, 1);
   const seeds = new Set(expanded.map(({ subject }) => subject.seed));
@@ -314,7 +314,7 @@ test("the docker plan is three releases with every workload and every fault, as 
   expect(new Set(tiny.map(({ subject }) => subject.name)).size).toBe(workloads.length);
 });
 
-test("the museum plan has the harness find every known defect again", async () => {
+test("the museum plan makes the harness find every known defect again", async () => {
   const plan = await parsePlan(await shippedPlans["museum"]!(undefined, 1), "shipped");
   const expanded = jobsOf(plan, 1);
   expect(expanded.map(({ words }) => words.join(" "))).toEqual(exhibits.map(({ name }) => `museum ${name}`));

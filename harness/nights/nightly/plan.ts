@@ -78,7 +78,7 @@ export interface PlannedExploration {
   readonly limit?: number;
 }
 
-/** A text for one of the command line's parsers. */
+/** A string for one of the command-line parsers. */
 function text<T>(parse: (text: string) => T) {
   return z.string().transform((given, context): T => {
     try {
@@ -281,7 +281,7 @@ export function namesOf(list: "all" | readonly string[]): readonly string[] {
   return list === "all" ? workloadNames() : list;
 }
 
-/** Options in the form of command-line texts. */
+/** Options as command-line strings. */
 export function texts(options: OptionValues): Readonly<Record<string, string>> {
   return Object.fromEntries(Object.entries(options).map(([name, value]) => [name, String(value)]));
 }

@@ -43,7 +43,7 @@ async function embeddedPlan(timeMs: number | undefined): Promise<WrittenPlan> {
   return { name: "embedded", ...budget(timeMs), keep: { days: 30, size: "4g" }, runs };
 }
 
-/** This run's kinds of faults. Each run begins at another kind, and each round has another order. */
+/** This run's kinds of faults. Each run begins at a different kind, and each round has a different order. */
 function kindsOf(known: readonly string[], run: number): readonly string[] {
   const around = Math.floor((run * kindsTogether) / known.length);
   const first = run * kindsTogether + around;

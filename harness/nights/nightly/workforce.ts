@@ -22,7 +22,7 @@ export interface Workforce {
 export function localWorkforce(place: Workplace): Workforce {
   return {
     perform(job, stop, { started, running }) {
-      // Noted before there is a process, so that a resumed night knows that there may be one.
+      // Recorded before the process starts, so that a resumed night knows that there may be one.
       started();
       return doJob(job, place, stop, running);
     },

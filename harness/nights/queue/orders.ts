@@ -80,7 +80,7 @@ export function stopKey(night: string): string {
   return `zabcheck:stop:${night}`;
 }
 
-/** The key differs between two workers with the same job, so that nothing is taken from a worker that was given up. */
+/** Two workers with the same job use different keys, so that nothing is accepted from an abandoned worker. */
 export function parcelKey(entry: string, unique: string): string {
   return `zabcheck:parcel:${entry}/${unique}`;
 }

@@ -10,7 +10,7 @@ import { nightFiles } from "../summary/index.ts";
 import { keptSeconds, type Parcel } from "./orders.ts";
 
 const chunkBytes = 2 ** 20;
-/** The limit of the compressed size. Redis keeps the files in memory until the plan takes them. */
+/** The maximum compressed size. Redis keeps the files in memory until the plan takes them. */
 const parcelBytesMax: number = 2 ** 29;
 
 /** Thrown if files are too large to send. */
@@ -62,7 +62,7 @@ async function fill(archive: Pack, folder: string): Promise<void> {
   for (const path of filesBelow(folder)) {
     const { size } = statSync(path);
     const header = { name: relative(folder, path), size };
-    // Limited to the file's current size, because a process that still writes must not corrupt the archive.
+    // Limited to the file's current size, because a process that is still writing must not corrupt the archive.
     if (size === 0) archive.entry(header, "");
     else await pipeline(createReadStream(path, { end: size - 1 }), archive.entry(header));
   }

@@ -23,7 +23,7 @@ import { takeParcel } from "./parcel.ts";
 const lookMs = 3000;
 /** When a worker is asked to end a job, it gets the job's grace time and this time to send the results. */
 const sendMs = 120_000;
-/** The limit for the last commands, because Redis may not be available. */
+/** The time limit for the last commands, because Redis may not be available. */
 const goodbyeMs = 10_000;
 /** A warning is shown if there is no worker for this long. */
 const lonelyMs = 10_000;
@@ -140,7 +140,7 @@ class QueueWorkforce implements Workforce {
     this.#lonelySinceMs ??= nowMs;
     if (nowMs - this.#lonelySinceMs < lonelyMs) return;
     this.#tell("no worker takes jobs from the queue; start one with: zabcheck worker --queue URL");
-    // Shows no further warning until another worker came and went.
+    // Shows no further warning until another worker has come and gone.
     this.#lonelySinceMs = Number.POSITIVE_INFINITY;
   }
 

@@ -11,7 +11,7 @@ const quick = { workloads: ["register"], faults: ["kill,pause"], rate: 200, clie
 describe.skipIf(redisHere.reason !== undefined)(redisHere.title("a plan on a queue"), () => {
   const setting = new QueueSetting();
 
-  test("that is killed resumes with the results from the meantime", async () => {
+  test("that is killed resumes with the results that arrived in the meantime", async () => {
     const plan = { runs: [{ ...quick, time: "6s", seeds: 4 }] };
     const first = setting.nightly(plan);
     await until(async () => (await setting.queue.getWaitingCount()) === 4, "its jobs wait");

@@ -22,9 +22,9 @@ import {
 import { ParcelTooLarge, sendFolder } from "./parcel.ts";
 import { keepForGood, makeWorkplace, removeWorkplace, sweepWorkplaces } from "./workplaces.ts";
 
-/** If a job has lost this many workers, it probably kills them, and is given up. */
+/** If a job has lost this many workers, it is probably killing them, and is abandoned. */
 const lostMax = 2;
-/** The interval between checks whether a plan wants to end its jobs. */
+/** How often to check whether a plan wants to end its jobs. */
 const lookMs = 1000;
 
 /**
@@ -127,7 +127,7 @@ class Host {
     if (this.#refusal !== undefined) return giveBack(entry, token);
     const running = [...this.#underWay.values()].map(({ order: { job: each } }) => each);
     if (nextJob([job], running, this.#capacity) === undefined) {
-      // Another host may have room for it. This one takes no job before one of its own has ended.
+      // Another host may have room for it. This one takes no job until one of its own has ended.
       await this.#worker.pause(true);
       return giveBack(entry, token);
     }

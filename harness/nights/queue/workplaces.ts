@@ -18,7 +18,7 @@ import { unwritable } from "../../../results/index.ts";
 
 const prefix = "job-";
 const ownerFile = "owner.json";
-/** A run whose worker was killed ends itself in an orderly way, and needs its files for that. */
+/** A run whose worker was killed shuts down gracefully, and needs its files for that. */
 const endingMs = 600_000;
 
 /** Throws OperationError if the folder cannot be created. */

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { Manifest } from "../../../results/index.ts";
 import type { Job } from "../nightly/job.ts";
 
-/** Jobs for a stand-in of zabcheck, so that a hundred of them take seconds. */
+/** Jobs for a stand-in for zabcheck, so that a hundred of them take seconds. */
 
 export function job(id: string, words: readonly string[], more: Partial<Job> = {}): Job {
   return {
@@ -56,10 +56,10 @@ const unknown = {
 };
 
 /**
- * Writes a stand-in of zabcheck into `folder` and returns the words that start it. Its first argument selects its
- * behaviour: holds, violates, unknown, hangs (ends when asked), confesses (hangs, with a violation), deaf (does not
- * end when asked), crashes (after its first operation), dies (killed by itself), refuses, absent (cannot start), eats
- * (memory), sleeps MS. Each call adds a line to `calls`.
+ * Writes a stand-in for zabcheck into `folder` and returns the command line that starts it. Its first argument selects its
+ * behaviour: holds, violates, unknown, hangs (ends when asked), confesses (hangs, with a violation), deaf (does not end when
+ * asked), crashes (after its first operation), dies (killed by itself), refuses, absent (cannot start), eats (memory),
+ * sleeps MS. Each call adds a line to `calls`.
  */
 export function standIn(folder: string): { readonly command: readonly string[]; readonly calls: string } {
   const calls = join(folder, "calls");

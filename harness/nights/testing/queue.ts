@@ -44,7 +44,7 @@ export class TestRedis {
     return `redis://127.0.0.1:${this.port}`;
   }
 
-  /** Starts empty, also after `end`. */
+  /** Starts empty, even after `end`. */
   async begin(): Promise<void> {
     const words = ["--port", String(this.port), "--bind", "127.0.0.1", "--save", "", "--appendonly", "no"];
     this.#server = spawn("redis-server", [...words, "--dir", this.#folder], { stdio: "ignore" });
@@ -113,7 +113,7 @@ export async function until(holds: () => boolean | Promise<boolean>, what: strin
   }
 }
 
-/** The setting for tests of the queue. Registers vitest's hooks, and deletes everything after each test. */
+/** The setup for tests of the queue. Registers vitest's hooks, and deletes everything after each test. */
 export class QueueSetting {
   folder = "";
   redis!: TestRedis;

@@ -8,7 +8,7 @@ export interface PendingCall {
   readonly value: Json;
 }
 
-/** An object that works. `fresh` is a number that no call had before. */
+/** An object that works. `fresh` is a number that no earlier call has used. */
 export interface SoundObject {
   /** The next request of a client, given its last answered call. */
   ask(
@@ -17,7 +17,7 @@ export interface SoundObject {
     fresh: number,
     random: Random,
   ): Omit<PendingCall, "client">;
-  /** Takes effect, and gives the answer; undefined where the caller has to wait. */
+  /** Applies the call and returns the answer; undefined if the caller has to wait. */
   apply(call: PendingCall): Json | undefined;
   /** True if a call takes effect only while its client waits for the answer. */
   readonly isNeverLate?: boolean;
@@ -29,12 +29,12 @@ interface Running extends PendingCall {
 }
 
 const clients = 4;
-/** Of 100 operations, how many get no answer; half of these take effect later, or never. */
+/** The percentage of operations that get no answer; half of these take effect later, or never. */
 const unanswered = 12;
 
 /**
- * A history of an object that works, with moments drawn at random at which operations take effect. As in Jepsen, a
- * client whose operation was not answered continues as another process.
+ * A history of a correct object whose operations take effect at random moments. As in Jepsen, a client whose operation was
+ * not answered continues as another process.
  */
 export function soundHistory(object: SoundObject, operations: number, random: Random): readonly Event[] {
   const events: Event[] = [];

@@ -12,7 +12,7 @@ function object(
   return { ask: (_, __, fresh, random) => random.pick(calls(fresh, random)), apply };
 }
 
-/** Values of a register: fresh ones, or few that repeat. */
+/** Values of a register: fresh ones, or a few that repeat. */
 function register(valuesMax: number): SoundObject {
   let held: Json = null;
   const value = (fresh: number, random: Random): number =>
@@ -118,7 +118,7 @@ function set(): SoundObject {
   );
 }
 
-/** Elements are put in and taken out; `place` says which one is the next. */
+/** Elements are put in and taken out; `place` selects the next one to take. */
 function container(
   put: string,
   take: string,
@@ -219,7 +219,7 @@ function lock({ valueOf, locks = 1, permits = 1, again = 0, isShared = false }: 
   };
 }
 
-/** Members join and leave; the list is that of the moment. */
+/** Members join and leave; the list is always current. */
 function membership(): SoundObject {
   const members = new Set<Json>();
   return object(
@@ -236,7 +236,7 @@ function membership(): SoundObject {
   );
 }
 
-/** A barrier for all clients, used again and again: nobody passes before all are there. */
+/** A reusable barrier for all clients: nobody passes until all have arrived. */
 function barrier(size: number, value: Json): SoundObject {
   const rounds = new Map<string, number>();
   const there = new Map<string, Set<number>>();
@@ -265,7 +265,7 @@ export interface SoundType {
 const byProcess = (): Json => null;
 const byOwner = (client: number): Json => ({ owner: `c${client}` });
 
-/** An object for each type of history; some for several. */
+/** An object for each type of history. Some objects serve several types. */
 export const soundTypes: readonly SoundType[] = [
   {
     what: "a register whose values differ",

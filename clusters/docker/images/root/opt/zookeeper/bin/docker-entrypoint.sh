@@ -1,6 +1,6 @@
 #!/bin/sh
-# Writes the configuration from ZOO_* variables where none is mounted, gives the volumes to the user zookeeper and
-# becomes the command as that user. Variables and defaults: those of the official image.
+# Writes the configuration from ZOO_* variables if none is mounted, gives the volumes to the user zookeeper, and executes the
+# command as that user. The variables and defaults are those of the official image.
 set -eu
 
 conf=${ZOO_CONF_DIR:-/conf}
@@ -19,7 +19,7 @@ if [ "${1:-}" = zkServer.sh ] && [ "$(id -u)" = 0 ]; then
   fi
 fi
 
-# 3.4 knows neither `server.1=host:2888:3888;2181` nor a client port that is set per server.
+# 3.4 supports neither `server.1=host:2888:3888;2181` nor a client port that is set per server.
 is34() {
   ls /opt/zookeeper/lib/zookeeper-3.4.*.jar >/dev/null 2>&1
 }
@@ -39,7 +39,7 @@ if [ ! -f "$conf/zoo.cfg" ]; then
     if is34; then echo "clientPort=2181"; fi
     for server in ${ZOO_SERVERS:-server.1=localhost:2888:3888;2181}; do
       if is34; then
-        # One server alone is no ensemble.
+        # A single server is not an ensemble.
         [ -z "${ZOO_SERVERS:-}" ] || echo "${server%%;*}"
       else
         echo "$server"
