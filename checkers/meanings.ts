@@ -63,7 +63,7 @@ const meanings: { readonly [property: string]: string } = {
   "leader-was-lowest": "A client leads only after its candidate had the lowest number.",
   "fencing-tokens": "The guarded znode accepts the tokens of leaders in increasing order only.",
   "one-holder": "One program at a time leads, or holds the lock, as far as programs can know.",
-  "tokens-rise": "Whoever asks later to lead, or for the lock, gets a greater fencing token.",
+  "tokens-rise": "A client that asks later for leadership or for the lock gets a greater fencing token.",
   "zombie-leaders":
     "An older leader may not know yet that it was replaced. This is counted and breaks no promise.",
 };

@@ -64,7 +64,7 @@ export const defects: readonly Defect[] = [
   {
     id: "kept-ack",
     summary:
-      "A leader counts a follower's acknowledgement of a write although it has told that follower since to truncate the write.",
+      "A leader counts a follower's acknowledgement of a write although it has since told that follower to truncate the write.",
     loses: "acknowledged writes",
     needs: "a leader with a slow disk, a follower that restarts, and the leader's death",
     seenOn: ["3.9.5"],
@@ -75,7 +75,7 @@ export const defects: readonly Defect[] = [
   {
     id: "unwritten-epoch",
     summary:
-      "A leader that cannot write which epoch it accepts leads that epoch all the same, and can later lead it again with other writes.",
+      "A leader that cannot write which epoch it accepts leads that epoch anyway, and can later lead it again with other writes.",
     loses: "acknowledged writes, and a server that does not start again",
     needs: "a disk error during an election, and another election",
     method: "Leader.getEpochToPropose",
@@ -245,7 +245,7 @@ export const defects: readonly Defect[] = [
   {
     id: 4685,
     summary:
-      "A follower acknowledges a proposal before the new leader, which then waits for a quorum in vain and ends its term.",
+      "A follower acknowledges a proposal before it acknowledges NEWLEADER, so the leader gets no quorum and ends its term.",
     loses: "time: a leader has to be elected again",
     needs: "an election while writes wait",
     method: "Learner.syncWithLeader",

@@ -132,7 +132,7 @@ function verdictOf(
   const known =
     anomalous === 0
       ? ""
-      : `; ${number(anomalous)} of them show the known anomaly ${anomaly ?? ""}, which is no violation`;
+      : `; ${number(anomalous)} of them show the known anomaly ${anomaly ?? ""}, which is not a violation`;
   if (violated > 0) {
     const example = examples.find((each) => each.promise === promise && each.kind === "violation");
     const why = example?.violation === undefined ? "" : `; one of them: ${example.violation.summary}`;

@@ -7,7 +7,7 @@ const chunkBytes = 1 << 20;
 const ratioMax = 250;
 /** Up to this size, any compression ratio is accepted. */
 const harmlessBytes = 2 ** 27;
-const hint = "if it is a history all the same, unpack it first: gunzip --keep";
+const hint = "if it really is a history, unpack it first: gunzip --keep";
 
 /** True if the file is compressed with gzip. */
 export function isPacked(path: string): boolean {

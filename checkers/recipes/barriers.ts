@@ -48,7 +48,7 @@ export function checkBarriers(events: readonly Event[]): Verdict[] {
     deal(`enter ${name}`, entering, size, 0, mayBeGone, promise);
     deal(`leave ${name}`, leaving, size, gone, mayBeGone, promise);
   }
-  return [promise.verdict("nobody is through a barrier before all are there", "barriers")];
+  return [promise.verdict("nobody passes a barrier before all have arrived", "barriers")];
 }
 
 /** Operations are in call order. `gone` participants need not have begun, like those that `mayBeGone`. */
@@ -139,6 +139,6 @@ function sizeOf(operations: readonly Operation[]): Size {
   }
   if (named !== Infinity) return { size: named, doubt: undefined };
   const isUsedAgain = processes.size < operations.length;
-  const doubt = isUsedAgain ? "the barrier was used again, and no size is told" : undefined;
+  const doubt = isUsedAgain ? "the barrier was reused, and no size is given" : undefined;
   return { size: processes.size, doubt };
 }

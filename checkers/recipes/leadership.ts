@@ -236,7 +236,7 @@ function zombies(beliefs: readonly Belief[]): Verdict {
   const told =
     count === 0
       ? "no two of them overlap"
-      : `${count} times an older leader went on believing, at most ${longestMs.toFixed(0)} ms long ` +
+      : `${count} times an older leader still believed that it led, for at most ${longestMs.toFixed(0)} ms ` +
         "(unavoidable without synchronised clocks; the tokens keep the guarded resource safe)";
   const evidence: Json = first.map(({ zombie, by }) => ({
     zombie: zombie.candidate,

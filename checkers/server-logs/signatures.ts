@@ -38,7 +38,7 @@ export const signatures: readonly Signature[] = [
     issue: 4685,
     pattern: /^NEWLEADER ACK from sid: .* is from a different epoch/,
     summary:
-      "A follower acknowledged a proposal before the new leader, which then waits for a quorum in vain.",
+      "A follower acknowledged a proposal before it acknowledged NEWLEADER, so the leader gets no quorum.",
   },
   ...startupDefects,
   {

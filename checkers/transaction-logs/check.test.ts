@@ -60,7 +60,7 @@ describe("checkTransactionLogs", () => {
     expect(worst(alone.map(({ verdict }) => verdict))).toBe("unknown");
     expect(alone.find(({ name }) => name === "same-transaction")?.vacuous).toBe(true);
     expect(alone.find(({ name }) => name === "nothing-missing")?.detail).toBe(
-      "one server was given alone: there is no other to compare it with",
+      "only one server was given, so there is nothing to compare",
     );
     const others = [disk("server-1", [at(11)]), disk("server-2", []), disk("server-3", [])];
     expect(outcomeOf(others)).toBe("unknown");

@@ -152,6 +152,6 @@ function diskVerdicts(
 
 function whyUntested(count: number, withLogs: readonly { readonly name: string }[]): string {
   const has = withLogs[0] === undefined ? "no server has" : `only ${withLogs[0].name} has`;
-  if (count === 1) return "one server was given alone: there is no other to compare it with";
+  if (count === 1) return "only one server was given, so there is nothing to compare";
   return `${has} transactions in its log, of ${count} servers: there is no other to compare it with`;
 }

@@ -264,7 +264,7 @@ function unanswered(joined: readonly JoinedWrite[], servers: readonly ServerLog[
   }
   const detail =
     `of ${counts.unanswered} unanswered writes ${counts.happened} happened, ${counts.refused} were refused, ` +
-    `${counts.neverLogged} were never logged, ${counts.unresolved} cannot be told`;
+    `${counts.neverLogged} were never logged, ${counts.unresolved} are undetermined`;
   return {
     name: "unanswered-writes",
     verdict: "holds",

@@ -108,7 +108,7 @@ const hints: readonly (readonly [RegExp, string])[] = [
 
 function hintOf(reason: string): string {
   for (const [pattern, hint] of hints) if (pattern.test(reason)) return hint;
-  return "`docker info` and the Engine's own log may tell more";
+  return "`docker info` and the Engine's own log may show more";
 }
 
 function asEngineError(error: unknown): EngineError {

@@ -86,7 +86,9 @@ describe.skipIf(docker.reason !== undefined)(docker.title("older releases"), () 
     );
     expect(await reasonOf({ release: "3.9.5", servers: 3 }, "upgrade")).toMatch(/no release to upgrade to/);
     expect(await reasonOf({ release: "3.9.5", servers: 1 }, "damage")).toMatch(/no minority/);
-    expect(await reasonOf({ release: "3.9.5", servers: 2 }, "reconfig")).toMatch(/nobody to lose/);
+    expect(await reasonOf({ release: "3.9.5", servers: 2 }, "reconfig")).toMatch(
+      /too small to lose a server/,
+    );
   });
 
   test("an image without tools can run servers, and refuses every fault that needs a tool", async () => {

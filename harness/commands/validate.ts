@@ -44,5 +44,5 @@ async function validate(name: string, flags: ValidateFlags): Promise<void> {
 
 function lastMessages(evidence: unknown): readonly string[] {
   const { before = [] } = (evidence ?? {}) as { readonly before?: readonly string[] };
-  return before.length === 0 ? [] : ["the last messages before it, and itself:", ...before];
+  return before.length === 0 ? [] : ["the message, and those just before it:", ...before];
 }

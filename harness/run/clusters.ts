@@ -48,7 +48,7 @@ export async function makeCluster(
   if (wish.connect !== undefined) return connected(wish, wish.connect);
   for (const [flag, name] of flagsOfConnections)
     if (wish[flag] !== undefined)
-      throw new InputError(`--${name} is for ensembles that run already`, "add --connect");
+      throw new InputError(`--${name} applies only to an ensemble that is already running`, "add --connect");
   if (wish.system !== undefined) return otherSystem(wish, wish.system, tell);
   return wish.cluster === "docker" ? docker(wish, tell) : embedded(wish, seed);
 }

@@ -43,7 +43,7 @@ async function run(...flags: readonly string[]): Promise<{ readonly code: unknow
 }
 
 test(
-  "a run against an ensemble that runs already, with a fault by a command",
+  "a run against an ensemble that is already running, with a fault by a command",
   { timeout: 180_000 },
   async () => {
     const served = new ServedCluster({ seed: 1, port: 0 });

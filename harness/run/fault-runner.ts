@@ -210,7 +210,7 @@ export class FaultRunner {
       step: "apply",
       id,
       fault,
-      undo: "the cluster's own journal tells; `zabcheck clean` does it",
+      undo: "see the cluster's journal; `zabcheck clean` undoes it",
     });
     this.#record(entry, { id, action: "apply", plan: entry.plan, fault, leader: leader ?? null });
     const handle = await this.#attempt(entry, id, () => this.#apply(resolved.fault));

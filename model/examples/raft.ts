@@ -394,13 +394,13 @@ export const raft: ModelDefinition = {
   },
   variants: {
     "votes-twice": {
-      summary: "a server votes for whoever asks, also a second time in a term",
+      summary: "a server votes for every candidate, even twice in one term",
       holds: false,
       property: "OneLeaderPerTerm",
       parameters: { elections: 2 },
     },
     "commits-alone": {
-      summary: "a leader commits what it has, whoever else has it",
+      summary: "a leader commits entries without waiting for a quorum",
       holds: false,
       property: "NoLogDivergence",
       alone: true,

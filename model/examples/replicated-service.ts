@@ -393,7 +393,7 @@ function words(
     case "RestoreSnapshot":
       return `${who}: goes back to an older snapshot`;
     case "Move":
-      return `${who}: loses its connection, and goes on at ${nameOf(after.at[client])}`;
+      return `${who}: loses its connection, and reconnects to ${nameOf(after.at[client])}`;
     default:
       return undefined;
   }

@@ -80,7 +80,7 @@ export const zabVariants: { readonly [name in ZabVariant]: VariantDeclaration } 
     alone: true,
   },
   "corrupted-proposal": {
-    summary: "FollowerProcessPROPOSE keeps another value than was proposed",
+    summary: "FollowerProcessPROPOSE keeps a different value from the one proposed",
     holds: false,
     property: "PrefixConsistency",
     parameters: { timeouts: 0 },

@@ -14,7 +14,7 @@ export function invariants({ eachServer, eachPair, bounds, code }: Constants): I
   const AcknowledgedIsKept = zookeeper.invariant(
     {
       name: "AcknowledgedIsKept",
-      meaning: "A leader that serves has every write that a client was told to be done.",
+      meaning: "A leader that serves has every acknowledged write.",
     },
     eachServer,
     (now, i) => {

@@ -12,7 +12,7 @@ export function words(before: Read, after: Read, { action, parameters }: Taken):
   const has = (server: Server): string => list(after.database[server].dataTree);
   const commits = (): string => {
     const committed = after.acknowledged.filter((zxid) => !before.acknowledged.includes(zxid));
-    return committed.length === 0 ? "" : `, and commits ${list(committed)}: the client is told`;
+    return committed.length === 0 ? "" : `, and commits ${list(committed)}: the client gets its reply`;
   };
   switch (action) {
     case "Elect": {
@@ -20,7 +20,7 @@ export function words(before: Read, after: Read, { action, parameters }: Taken):
       return `${one} is elected with ${nameOf(second)}: it leads epoch ${epoch} with ${has(first)}, and sends ${sent(after, first, second)}`;
     }
     case "DiskErrorInGetEpochToPropose":
-      return `${one} is elected with ${nameOf(second)}, and cannot write that it accepts epoch ${after.disk[first].currentEpoch}: it leads that epoch all the same, and sends ${sent(after, first, second)}`;
+      return `${one} is elected with ${nameOf(second)}, and cannot write that it accepts epoch ${after.disk[first].currentEpoch}: it leads that epoch anyway, and sends ${sent(after, first, second)}`;
     case "CrashInLoadData":
       return `${one} is elected with ${nameOf(second)}, and killed while it writes its snapshot over the one with the same zxid: it starts again with ${has(first)}${endOf(after.peer[first])}`;
     case "CrashInDiscovery":

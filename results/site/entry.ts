@@ -71,7 +71,7 @@ function sentence(manifest: Manifest, state: EntryState): string {
     case "going on":
       return status === "checking"
         ? `The ${what} has ended and is being judged.`
-        : `The ${what} is going on.`;
+        : `The ${what} is still running.`;
     case "killed":
       return `The ${what} was killed before it was judged.`;
     case "failed":

@@ -41,7 +41,7 @@ test("writes the page and the files of every entry, and can write them again", (
 });
 
 test("never writes into the results or into a folder with other files", () => {
-  expect(() => write(join(store, "site"))).toThrow("lies within the results");
-  expect(() => write(store)).toThrow("lies within the results");
+  expect(() => write(join(store, "site"))).toThrow("is inside the results folder");
+  expect(() => write(store)).toThrow("is inside the results folder");
   expect(() => write(folder)).toThrow("holds other files");
 });

@@ -12,7 +12,7 @@ import type { StoreReader } from "./store-reader.ts";
 export function writeSite(reader: StoreReader, folder: string, page: PageFiles = readPageFiles()): void {
   const target = resolve(folder);
   if (`${target}${sep}`.startsWith(reader.root + sep)) {
-    throw new InputError(`${folder}: lies within the results`, "choose a folder outside");
+    throw new InputError(`${folder}: is inside the results folder`, "choose a folder outside");
   }
   if (existsSync(target) && readdirSync(target).length > 0 && !existsSync(join(target, "index.json"))) {
     throw new InputError(`${folder}: holds other files`, "choose a new or an empty folder");

@@ -19,7 +19,7 @@ export class SessionOrderCheck {
   readonly see: See = (step) => {
     if (!step.isAnswered || step.op === "addAuth") return;
     const isKnown = step.zxid > 0 && !isUnknownSession(step.session);
-    if (!isKnown) this.sameServer.notJudged("the history does not tell their sessions and zxids");
+    if (!isKnown) this.sameServer.notJudged("the history does not record their sessions and zxids");
     if (!isKnown || (step.isWrite && !step.hasPosition)) return;
     const last = this.#newest.get(step.session);
     if (last !== undefined) {

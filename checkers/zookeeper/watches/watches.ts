@@ -129,7 +129,7 @@ function doubtOf({ watching, open }: ZookeeperHistory): string | undefined {
   const isUnknown = ({ session }: Step): boolean => isUnknownSession(session);
   const unknown = watching.find(isUnknown) ?? open.find(isUnknown);
   if (unknown === undefined) return undefined;
-  return `the history does not tell the session of ${nameOf(unknown)}, which may have changed what is watched`;
+  return `the history does not record the session of ${nameOf(unknown)}, which may have changed what is watched`;
 }
 
 /** The connections that deliver events with zxids. */

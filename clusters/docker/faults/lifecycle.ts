@@ -83,7 +83,7 @@ async function replaceDisk(member: DockerServer, { disks }: DockerEnsemble): Pro
     throw new OperationError(
       "disk",
       `${member.name} would start on the disk whose power was cut, because something else uses its volume`,
-      "which container mounts it? `docker ps --filter volume=NAME` tells",
+      "run `docker ps --filter volume=NAME` to see which container mounts it",
     );
   }
   unpowered.delete(member);

@@ -20,7 +20,7 @@ export const reconfig: FaultEntry = {
   needs: "spare",
   probe({ voters, releases }) {
     if (voters < 3) {
-      return Promise.resolve(`an ensemble of ${voters} has nobody to lose: --servers 3 or more`);
+      return Promise.resolve(`an ensemble of ${voters} is too small to lose a server: --servers 3 or more`);
     }
     const old = releases.find((release) => release?.startsWith("3.4.") === true);
     return old === undefined ? always() : Promise.resolve(`ZooKeeper ${old} has no reconfig`);

@@ -78,7 +78,7 @@ function serverFolders(directory: string): ServerFolder[] {
   if (all.length === 0) {
     throw new InputError(
       `${directory}: expected a server's data directory, found no version-2 folder in it`,
-      "give one directory for each server: the one that holds its data, and its logs where these lie apart",
+      "give one directory for each server: the one that holds its data, and its logs if they are stored separately",
     );
   }
   const children = list(root, directory)

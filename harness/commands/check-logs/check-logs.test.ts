@@ -146,7 +146,7 @@ describe("check-logs", () => {
       "Nothing is missing: the servers agree on 4 transactions.",
     );
     expect((await checkLogs(join(root, "server-1"))).output.summary).toBe(
-      "It is unknown whether anything is missing: one server was given alone: there is no other to compare it with.",
+      "It is unknown whether anything is missing: only one server was given, so there is nothing to compare.",
     );
   });
 

@@ -21,7 +21,7 @@ export function withoutUnclear(
     if (!unclear.has(event)) processes.delete(event.process);
     return false;
   });
-  const what = `the answers of ${unclear.size} operations that began earlier do not tell what was asked for`;
+  const what = `the answers of ${unclear.size} operations that began earlier do not show what was requested`;
   return { history: { ...history, events }, warnings: [`${history.file}: ${what}; they were left out`] };
 }
 

@@ -9,7 +9,7 @@ export function addEmbedded(program: Command): void {
     .description("serve a simulated ensemble to any ZooKeeper client, for tests of applications")
     .option(
       "--port <number>",
-      "port of the first server on the loopback interface; the others have the next ones; 0 takes free ones",
+      "port of the first server on the loopback interface; the others use the following ports; 0 picks free ports",
       integerBetween(0, 65_535 - 18),
       2181,
     )

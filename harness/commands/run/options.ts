@@ -59,7 +59,7 @@ export function addRun(program: Command): void {
     )
     .option(
       "--system <name>",
-      "test another system than ZooKeeper: etcd, redis, consul or eureka (docs/systems.md)",
+      "test a system other than ZooKeeper: etcd, redis, consul or eureka (docs/systems.md)",
     )
     .option(
       "--subject <command>",

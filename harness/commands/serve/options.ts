@@ -6,7 +6,7 @@ import type { ServeFlags } from "./flags.ts";
 export function addServe(program: Command): void {
   program
     .command("serve")
-    .description("show all results in the browser, and follow those that are still going on")
+    .description("show all results in the browser, and follow those that are still running")
     .addOption(resultsOption())
     .option(
       "--port <number>",

@@ -60,7 +60,7 @@ function isReckonedWith({ phase, again }: ParticipantState): boolean {
 const variants: Variants<(recipe: ParticipantDecisions) => ParticipantDecisions> = {
   recipe: { summary: "the recipe", holds: true, change: (recipe) => recipe },
   "leaves-early": {
-    summary: "who has finished goes, whoever still works",
+    summary: "a client leaves while others are still working",
     holds: false,
     property: "LeaveTogether",
     source: "the first half of the recipe alone",
@@ -68,7 +68,7 @@ const variants: Variants<(recipe: ParticipantDecisions) => ParticipantDecisions>
     change: leavesEarly,
   },
   "enters-early": {
-    summary: "who has joined begins, without counting",
+    summary: "a client begins as soon as it has joined, without counting the others",
     holds: false,
     property: "EnterTogether",
     source: "the second half of the recipe alone",
@@ -76,7 +76,7 @@ const variants: Variants<(recipe: ParticipantDecisions) => ParticipantDecisions>
     change: entersEarly,
   },
   "watches-nothing": {
-    summary: "who waits has looked for the ready znode without a watch, and is never told",
+    summary: "a client checks the ready znode without a watch, and is never notified",
     holds: false,
     property: "AllWillBeThrough",
     source: "ZooKeeper Recipes and Solutions, Double Barriers, Enter, step 2",
@@ -84,7 +84,7 @@ const variants: Variants<(recipe: ParticipantDecisions) => ParticipantDecisions>
     change: watchesNothing,
   },
   "joins-too-late": {
-    summary: "whose session expired joins again and begins, though the others may be done",
+    summary: "a client whose session expired joins again and begins, though the others may be done",
     holds: false,
     property: "LeaveTogether",
     source: "ZooKeeper Recipes and Solutions, Double Barriers, says nothing of sessions that expire",
@@ -92,7 +92,8 @@ const variants: Variants<(recipe: ParticipantDecisions) => ParticipantDecisions>
     change: joinsTooLate,
   },
   "works-on": {
-    summary: "whose session expired goes on working: its znode is gone, and the others do not wait for it",
+    summary:
+      "a client whose session expired keeps working: its znode is gone, and the others do not wait for it",
     holds: false,
     property: "LeaveTogether",
     source: "ZooKeeper Recipes and Solutions, Double Barriers, says nothing of sessions that expire",

@@ -223,7 +223,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
       leadsTo(
         {
           name: "EveryCandidateLeads",
-          meaning: "Every candidate leads one day, unless its session expires.",
+          meaning: "Every candidate eventually leads, unless its session expires.",
         },
         each(all),
         (now, client) => wantsToLead(now, client) && !believes(now, client),

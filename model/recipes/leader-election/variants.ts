@@ -120,7 +120,7 @@ export const elections: Variants<ElectionChange> = {
     change: { candidate: deciding(keepsGuid) },
   },
   "keeps-leadership": {
-    summary: "a leader goes on leading across a disconnection that cost it its session",
+    summary: "a leader keeps leading after a disconnection has ended its session",
     holds: false,
     property: "OnlyZombiesOverlap",
     source: "CURATOR-444, CURATOR-653, CURATOR-696",

@@ -92,7 +92,7 @@ function happening(
         : `${requestWords(request)} takes effect, its reply is lost with the connection`;
     case "Reconnect": {
       const events = (after.events[client] as readonly RecipeWatchEvent[]).map(eventWords);
-      return `connects again${events.length === 0 ? "" : `, where its watches tell ${events.join(", ")}`}`;
+      return `connects again${events.length === 0 ? "" : `, where its watches report ${events.join(", ")}`}`;
     }
     case "Expire": {
       const session = endOfSession(before.tree as Tree, mention(client));

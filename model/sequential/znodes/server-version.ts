@@ -30,7 +30,7 @@ export function serverFeatures(version: string): ServerFeatures {
   const match = /^(\d{1,4})\.(\d{1,4})(?:\.(\d{1,4}))?/.exec(version);
   if (match === null) {
     throw new InputError(
-      `"${version}" is no release of ZooKeeper`,
+      `"${version}" is not a ZooKeeper release`,
       "give it as three numbers with dots, such as 3.9.5",
     );
   }

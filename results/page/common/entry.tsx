@@ -25,7 +25,7 @@ export function Badge({ outcome }: { readonly outcome: Outcome }): ComponentChil
 }
 
 const stateWords: { readonly [state in EntryState]: string } = {
-  "going on": "going on",
+  "going on": "running",
   ended: "no verdict",
   killed: "was killed",
   interrupted: "ended early",

@@ -18,7 +18,7 @@ test("follows a run from its start to its verdict, beginning at the list", async
     );
     const recorder = new HistoryRecorder(run.file("history"), true);
     await page.getByRole("link", { name: "register on embedded" }).click();
-    await text("The run is going on.");
+    await text("The run is still running.");
     await text(/^0 operations in/);
     const write = (time: number): void => {
       recorder.append({ time, process: 0, type: "invoke", f: "write", value: 1 });
@@ -47,7 +47,7 @@ test("follows an exploration, and says so if it was killed", async () => {
   log.add(progress, 1100);
   const { path } = log.run!;
   await served({ hash: `#/exploration/explore-zab/${basename(path)}` }, async ({ text }) => {
-    await text("The exploration is going on.");
+    await text("The exploration is still running.");
     await text(/^1\D000 states in 1\.1 s/);
     log.add({ ...progress, distinct: 21_000, level: 4 }, 11_100);
     await text(
