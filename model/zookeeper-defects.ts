@@ -434,7 +434,7 @@ export function hasDefect(release: string, { since, fixedIn }: Pick<Defect, "sin
 }
 
 /** True if a release includes a change, given the first release with that change in each line. */
-export function includesChange(release: string, firsts: readonly string[]): boolean {
+function includesChange(release: string, firsts: readonly string[]): boolean {
   const [line, patch] = partsOf(release);
   const parts = firsts.map(partsOf);
   const own = parts.find(([each]) => each === line);

@@ -55,7 +55,7 @@ const creates: fc.Arbitrary<CreateRequest> = fc
   })
   .map(({ ttlMs, ...create }) => (create.mode.endsWith("-ttl") ? { ...create, ttlMs } : create));
 
-export const subRequests: fc.Arbitrary<SubRequest> = fc.oneof(
+const subRequests: fc.Arbitrary<SubRequest> = fc.oneof(
   creates,
   fc.record({ op: fc.constant("delete" as const), path, version: int32 }),
   fc.record({ op: fc.constant("setData" as const), path, data, version: int32 }),

@@ -373,7 +373,7 @@ function judgementOf(
   };
 }
 
-export function describeEnding(ending: Ending): string {
+function describeEnding(ending: Ending): string {
   switch (ending) {
     case "violation":
       return "the exploration ended when another property was violated";

@@ -36,12 +36,6 @@ export interface Predicate {
   readonly falseFlag: number;
 }
 
-/** The number of predicates and flags that the properties of a model need. */
-export interface PropertyCounts {
-  readonly predicates: number;
-  readonly flags: number;
-}
-
 /**
  * Judges states. The result of a predicate is remembered for the ids of the components that it reads. If a step writes
  * nothing that a predicate has ever read, the predicate is skipped, because its result has not changed. States that

@@ -32,7 +32,7 @@ export const nothing = -4;
 export const targetsMax: number = 2 ** 29;
 
 /** The limit for nodes: a walk stores a row and a node together in one Int32. */
-export const nodesMaxDefault: number = 2 ** (32 - rowBits);
+const nodesMaxDefault: number = 2 ** (32 - rowBits);
 
 /** The number of ints in a node's head: [word, mask, mask of its table, start of its table]. */
 export const headInts = 4;

@@ -14,7 +14,7 @@ export interface Values {
 }
 
 /** The number of ints in an update's head: [start of its entries in `table`, mask]. */
-export const updateHeadInts = 2;
+const updateHeadInts = 2;
 
 /**
  * Remembers the results of updates. Each combination of a component and a function has a small hash table of [id before

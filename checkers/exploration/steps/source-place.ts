@@ -81,7 +81,7 @@ function locationOf(author: unknown): {
 const maps: Map<string, SourceMap | undefined> = new Map();
 
 /** A place in a file that was written, for one in a module that may have been bundled. Lines and columns count from 1. */
-export function originalPlace(url: string, line: number, column: number): Place {
+function originalPlace(url: string, line: number, column: number): Place {
   if (!maps.has(url)) maps.set(url, inlineMapOf(url));
   const entry = maps.get(url)?.findEntry(line - 1, column - 1);
   return entry !== undefined && "originalSource" in entry

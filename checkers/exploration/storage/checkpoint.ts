@@ -125,7 +125,7 @@ const writeBytesMax = 2 ** 26;
  * Writes a checkpoint to a folder while no worker runs. A rename makes it valid all at once. Throws OperationError if
  * it cannot be written; the previous checkpoint then stays valid.
  */
-export function writeCheckpoint(
+function writeCheckpoint(
   directory: string,
   identity: ExplorationIdentity,
   memory: SharedMemory,

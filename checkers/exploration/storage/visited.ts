@@ -8,7 +8,7 @@ export const slotInts = 2;
 const overhang = 4096;
 const firstCapacity = 2 ** 16;
 /** The table grows when it is fuller than this. */
-export const loadMax = 0.8;
+const loadMax = 0.8;
 /** The factor by which it grows: a state takes 10 to 15 bytes. */
 const growth = 1.5;
 

@@ -37,11 +37,7 @@ export function recipePresentation(
 }
 
 /** What a client cannot know, and what it waits for. Other steps need no explanation. */
-export function serviceExplanation(
-  before: State,
-  after: State,
-  { action, parameters }: Taken,
-): string | undefined {
+function serviceExplanation(before: State, after: State, { action, parameters }: Taken): string | undefined {
   const client = parameters[0] as Client;
   const name = nameOf(client);
   const request = before.request[client] as RecipeRequest | null;

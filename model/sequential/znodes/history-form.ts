@@ -32,9 +32,6 @@ import type { WatchEvent, WatchEventType, ZnodeAnswer, ZnodeRequest } from "./op
 export const watchesProcess = "watches";
 export const sessionsProcess = "sessions";
 
-/** The invocations' names: every operation of a client, and the reads that are preceded by a sync. */
-export type ZnodeFunction = ZnodeRequest["op"] | "sync+getData" | "sync+exists" | "sync+getChildren";
-
 /** An event without what the recorder adds (index, time). */
 export type EventDraft = Omit<Event, "index" | "time">;
 

@@ -7,7 +7,7 @@ import { store } from "./store.ts";
  * Reads a history that may still be growing, from its beginning. `take` gets each event once, in order. `failed` gets the
  * reason if the history cannot be read. Returns a function that stops reading.
  */
-export function followHistory(
+function followHistory(
   id: string,
   take: (events: readonly Event[]) => void,
   failed: (error: unknown) => void,

@@ -70,7 +70,7 @@ interface Row {
 }
 
 /** The most frequent operation first. */
-export function latenciesOf({ operations, functions }: History): readonly Row[] {
+function latenciesOf({ operations, functions }: History): readonly Row[] {
   const { count, f, kind, start, end } = operations;
   const outcomeOfKind = kinds.map((each) => outcomes.indexOf(outcomeOf(each)));
   const counts = Array.from({ length: functions.length }, () => outcomes.map(() => 0));

@@ -1,8 +1,5 @@
 import type { SeenOperation } from "./seen-operations.ts";
 
-/** The expression that ShiViz needs to read the log. It is its default for logs of two lines. */
-export const shivizExpression = String.raw`(?<host>\S*) (?<clock>{.*})\n(?<event>.*)`;
-
 type Clock = Map<string, number>;
 
 /**

@@ -12,7 +12,7 @@ export interface ServerLogText {
   readonly zeroMs: number;
 }
 
-export const serverStates = ["leads", "follows", "observes", "looks", "down", "paused"] as const;
+const serverStates = ["leads", "follows", "observes", "looks", "down", "paused"] as const;
 type ServerState = (typeof serverStates)[number];
 
 const stateOf: { readonly [kind in ServerEvent["kind"]]?: ServerState } = {

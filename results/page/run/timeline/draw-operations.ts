@@ -87,7 +87,7 @@ export function drawOperations(
 }
 
 /** The first operation of a lane that ends at this time or later. */
-export function firstEndingFrom({ begins, end }: Lanes, lane: number, time: number): number {
+function firstEndingFrom({ begins, end }: Lanes, lane: number, time: number): number {
   const begin = begins[lane]!;
   return begin + firstThat(begins[lane + 1]! - begin, (at) => end[begin + at]! >= time);
 }
