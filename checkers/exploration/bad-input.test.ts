@@ -114,6 +114,21 @@ describe("a model that", () => {
       );
   });
 
+  it.each<[string, readonly unknown[], (list: never) => unknown]>([
+    ["the second list that it reads", [1], (list: number[]) => list.push(2)],
+    ["a record in a list", [{ n: 1 }], (list: { n: number }[]) => list[0]!.n++],
+    ["a long list", Array.from({ length: 100 }, () => 0), (list: number[]) => list.pop()],
+  ])("changes %s is refused", async (_, list, change) => {
+    const effect = (now: { first: readonly number[]; list: never }): void =>
+      void (now.first.length > 0 && change(now.list));
+    const model = {
+      ...modelWith({}),
+      initial: [{ first: [0], list }],
+      actions: [action("Change", [[]], effect as never) as never],
+    };
+    expect(await messageOf(model)).toMatch(/changes a value of the state in place/);
+  });
+
   it("projects an entry to something that is not a value is refused", async () => {
     const nothing = (): unknown => undefined;
     const model = modelWith({

@@ -26,6 +26,7 @@ import { makeSpillFolder } from "./storage/spill.ts";
 import { chosenViolation, summarise, type Ended } from "./findings/summary.ts";
 import { symmetriesOf } from "./states/symmetry.ts";
 import { enter, leave } from "../running-calls.ts";
+import { checkEqualValues } from "./steps/equal-values.ts";
 import { placeOfError, placeOfFunction } from "./steps/source-place.ts";
 import { watch } from "./watch-search.ts";
 import { judgeWholeGraph, type GraphResults } from "./whole-graph.ts";
@@ -67,6 +68,7 @@ async function exploreAny(
     ("kind" in subject ? defaultProperties(subject, whole, options.liveness) : undefined);
   const model = selectProperties(whole, named);
   checkOptions({ ...options, model });
+  if (options.module !== undefined) checkEqualValues(model);
   const spill = options.spill === undefined ? null : makeSpillFolder(options.spill);
   try {
     return await exploreWith(subject, model, options, spill);
@@ -116,7 +118,6 @@ async function exploreWith(
     memoryBytesMax,
     spill,
     depthMax: options.depthMax ?? Number.POSITIVE_INFINITY,
-    checksEqualValues: options.module !== undefined,
     betweenLevels: (frontier) => checkpoints?.consider(frontier, (performance.now() - started) / 1000),
   };
   const setting: Setting = { program, memory, view, options };

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import {
   disabled,
   each,
+  equal,
   InputError,
   opaque,
   pairs,
@@ -66,6 +67,11 @@ const questions: { readonly [name: string]: (now: Now<State>) => boolean } = {
   "JSON.stringify of sets": ({ voters }) => JSON.stringify({ voters }) === '{"voters":["<s1>","<s2>"]}',
   "JSON.stringify of a whole state": (now) => JSON.stringify(now).split("leader").length > 3,
   structuredClone: ({ role }) => Object.values(structuredClone(plain(role))).join() === "leader,leader",
+  equal: ({ role }) =>
+    equal(
+      role,
+      table(all, () => "leader"),
+    ),
   "Array.from of keys": ({ role }) =>
     Array.from(Object.keys(role), (server) => plain(role)[server]).join() === "leader,leader",
   "tables of pairs": ({ sent }) =>
@@ -162,6 +168,16 @@ describe.each(Object.entries(questions))("%s", (_, asks) => {
 });
 
 describe("a table of a state", () => {
+  it("is copied when it is assigned, so that the action can change it afterwards", async () => {
+    const elect = action("Elect", each(all), (now, next, server) => {
+      next.role = initial.role;
+      next.role[server] = "leader";
+      next.sent[s2] = now.sent[s1];
+      next.sent[s2][server] = [1];
+    });
+    expect(await judged({ actions: [elect] })).toMatchObject({ distinct: 3 });
+  });
+
   const refusals: readonly (readonly [string, (now: Now<State>, next: State) => unknown, RegExp])[] = [
     [
       "a name in place of its identity",

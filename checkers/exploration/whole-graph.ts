@@ -180,7 +180,6 @@ async function exploreApart(
     memoryBytesMax: memoryMax(options),
     spill: null,
     depthMax: Number.POSITIVE_INFINITY,
-    checksEqualValues: false,
   });
   search.begin();
   const release = watch(search, memory, options);

@@ -17,7 +17,7 @@ export interface Successor<State> {
 
 /** Every successor, in the order of the actions and of their parameters. Throws ModelError where the model does. */
 export function successors<State>(model: Model<State>, state: State): Successor<State>[] {
-  const copy = copier(state as Value);
+  const copy = copier(state as Value, guarded);
   return model.actions.flatMap((action) => {
     return parameterLists(action, state as Now<State>).flatMap((parameters) => {
       const next = takeInto(copy() as State, action, state, parameters);
@@ -32,7 +32,7 @@ export function take<State>(
   state: State,
   parameters: readonly Value[],
 ): State | undefined {
-  return takeInto(draft(state), action, state, parameters);
+  return takeInto(copier(state as Value, guarded)() as State, action, state, parameters);
 }
 
 function takeInto<State>(
@@ -50,26 +50,41 @@ function takeInto<State>(
       { cause: error },
     );
   }
-  return taken ? frozenState(next) : undefined;
+  return taken ? frozenState(draft(next)) : undefined;
 }
 
 /** A copy that has its own tables and shares all other values. */
 export function draft<State>(state: State): State {
-  return copier(state as Value)() as State;
+  return copier(state as Value, (tables) => tables)() as State;
 }
 
-/** Makes drafts of one value. It looks for the tables only once, because that costs far more than copying them. */
-function copier(value: Value): () => Value {
+type Fields = Record<string, Value>;
+
+/** A table that an action assigns is copied, as in the engine. So `next.votes = none; next.votes[s] = true` leaves `none` alone. */
+const copyingTables: ProxyHandler<Fields> = {
+  set: (fields, name, value: Value) =>
+    Reflect.set(fields, name, isTable(value) ? copier(value, guarded)() : value),
+};
+
+function guarded(fields: Fields): Fields {
+  return new Proxy(fields, copyingTables);
+}
+
+/**
+ * Makes drafts of one value. It looks for the tables only once, because that costs far more than copying them. `finish` gets
+ * each copy that contains tables.
+ */
+function copier(value: Value, finish: (fields: Fields) => Fields): () => Value {
   if (typeof value !== "object" || value === null) return () => value;
   const entries = Object.entries(value as { readonly [name: string]: Value });
   const original = Object.fromEntries(entries);
   const tables = entries
     .filter(([, entry]) => isTable(entry))
-    .map(([name, entry]) => ({ name, copy: copier(entry) }));
+    .map(([name, entry]) => ({ name, copy: copier(entry, finish) }));
   return () => {
     const made = { ...original };
     for (const { name, copy } of tables) made[name] = copy();
-    return made;
+    return tables.length === 0 ? made : finish(made);
   };
 }
 

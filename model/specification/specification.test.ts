@@ -136,6 +136,7 @@ describe("a finite set", () => {
   it.each([3, 300])("of %i lists has exactly these", (size) => {
     const even = new FiniteSet(Array.from({ length: size }, (_, n) => [2 * n]));
     for (let n = 0; n < 2 * size; n++) expect(even.has([n])).toBe(n % 2 === 0);
+    expect(even.has(undefined as never)).toBe(false);
   });
 
   it("tells elements apart whose hashes agree in one half", () => {

@@ -179,7 +179,8 @@ function rankOf(value: Value): number {
   if (value === null) return ranks.null;
   if (Array.isArray(value)) return ranks.list;
   if (value instanceof FiniteSet) return ranks.set;
-  return isPlain(value) ? ranks.record : refuse(value);
+  // A table of the state is not plain, but it can be compared.
+  return isPlain(value) || value.constructor === Object ? ranks.record : refuse(value);
 }
 
 /**
@@ -258,16 +259,6 @@ function checked<T extends Value>(value: T): T {
   return value;
 }
 
-/** Adds an element to a sorted list, unless it is there. Throws ModelError if it is not a value. */
-function insert<T extends Value>(sorted: T[], element: T): void {
-  // Elements often come in order.
-  const last = sorted.length - 1;
-  const place = last < 0 || compare(sorted[last] as T, element) < 0 ? last + 1 : -1 - search(sorted, element);
-  if (place < 0) return;
-  for (let i = last; i >= place; i--) sorted[i + 1] = sorted[i] as T;
-  sorted[place] = checked(element);
-}
-
 /** In a set up to this size, comparing all hashes is cheaper than a binary search. */
 const scannedMax = 128;
 
@@ -293,10 +284,9 @@ export class FiniteSet<T extends Value> implements Iterable<T> {
 
   constructor(elements: Iterable<T> = none) {
     if (elements === none) return;
-    const sorted: T[] = [];
-    for (const element of elements) insert(sorted, element);
-    // A copy takes less memory than an array that has grown.
-    this.#elements = sorted.slice();
+    const all = [...elements].map(checked);
+    const ascends = (element: T, i: number): boolean => i === 0 || compare(all[i - 1] as T, element) < 0;
+    this.#elements = all.every(ascends) ? all : all.sort(compare).filter(ascends);
   }
 
   get size(): number {
@@ -314,7 +304,7 @@ export class FiniteSet<T extends Value> implements Iterable<T> {
 
   has(element: T): boolean {
     const elements = this.#elements;
-    if (elements.length > scannedMax) return search(elements, element) >= 0;
+    if (elements.length > scannedMax && element !== undefined) return search(elements, element) >= 0;
     if (typeof element !== "object") return elements.includes(element);
     const hashes = (this.#hashes ??= elements.map(lowHalf));
     const lo = lowHalf(element);

@@ -33,6 +33,14 @@ const scope = new Map<string, unknown>([
 ]);
 const valueOf = (text: string): unknown => evaluate(parseExpression(text), scope);
 
+test("an expression can compare contents", () => {
+  expect(valueOf("[equal(now.log, [1, 2, 3]), equal(now.log, []), now.acks.isSubsetOf(now.acks)]")).toEqual([
+    true,
+    false,
+    true,
+  ]);
+});
+
 test("an expression reads the state as JavaScript does", () => {
   const cases = [
     "now.role[s1] === 'LEADING' && now.log.length > 2",

@@ -8,7 +8,6 @@ import type { Program } from "./program.ts";
 import { Random } from "../../../model/random.ts";
 import { lock, unlock } from "../states/growable-memory.ts";
 import { checkSymmetry } from "../states/symmetry.ts";
-import { checkEqualValues } from "../steps/equal-values.ts";
 import { settle, writeOut, type Unsettled } from "../storage/delayed-duplicates.ts";
 import { pauseReason, stopReason, word, type SharedMemory } from "../storage/shared-memory.ts";
 import { Visited } from "../storage/visited.ts";
@@ -27,14 +26,15 @@ export interface SearchOptions {
   readonly spill: string | null;
   /** Levels beyond this one are not explored. */
   readonly depthMax: number;
-  /** Check in some states that the model compares values by their contents (see `checkEqualValues`). */
-  readonly checksEqualValues: boolean;
   /** Called at the end of each level but the last, while all workers wait. */
   readonly betweenLevels?: (frontier: Frontier) => void;
 }
 
-/** The number of chunks at the beginning from which states are sampled, and the size of a sample for symmetry. */
-const sampledChunks = 32;
+/**
+ * The number of chunks at the beginning in which symmetry is checked, and the number of states that are checked in
+ * each.
+ */
+const symmetryChunks = 32;
 const symmetrySamples = 4;
 
 /**
@@ -158,7 +158,7 @@ export class BreadthFirst {
     this.program.catchUp();
     this.#heaps.look();
     if (this.#heaps.isFull || !this.#expand(chunk)) this.stop(stopReason.memory);
-    else this.#sample(chunk);
+    else this.#sampleSymmetry(chunk);
     this.#count();
     this.frontier.release(chunk);
   }
@@ -183,23 +183,24 @@ export class BreadthFirst {
     }
   }
 
-  /** Checks what the engine assumes about the model: in the first chunks, then at every power of two. */
-  #sample(chunk: number): void {
-    const { program, frontier } = this;
-    const turn = this.#chunks++;
-    const count = frontier.rowCount(chunk);
-    if (count === 0 || (turn >= sampledChunks / this.#options.workers && (turn & (turn - 1)) !== 0)) return;
-    const { permutations, width } = program.fingerprints;
-    const packing = program.packings[frontier.packing(chunk)]!;
-    const drawState = (): unknown => {
-      const at = frontier.offset(chunk) + (packing.words + width) * this.#random.below(count);
-      return program.stateOf(frontier.rows, at, packing);
-    };
-    if (this.#options.checksEqualValues) checkEqualValues(program.model, drawState());
+  /**
+   * Checks now and then whether the model is as symmetric as it claims: in the first chunks, then more and more
+   * rarely.
+   */
+  #sampleSymmetry(chunk: number): void {
+    const { permutations } = this.program.fingerprints;
     if (permutations.length === 1) return;
+    const turn = this.#chunks++;
+    // After the first chunks, at every power of two.
+    if (turn >= symmetryChunks / this.#options.workers && (turn & (turn - 1)) !== 0) return;
+    const count = this.frontier.rowCount(chunk);
+    const packing = this.program.packings[this.frontier.packing(chunk)]!;
+    const stride = packing.words + this.program.fingerprints.width;
     for (let sample = 0; sample < Math.min(count, symmetrySamples); sample++) {
-      const state = drawState();
-      checkSymmetry(program.model, state, permutations[this.#random.between(1, permutations.length - 1)]!);
+      const at = this.frontier.offset(chunk) + stride * this.#random.below(count);
+      const permutation = permutations[this.#random.between(1, permutations.length - 1)]!;
+      const state = this.program.stateOf(this.frontier.rows, at, packing);
+      checkSymmetry(this.program.model, state, permutation);
     }
   }
 

@@ -51,8 +51,7 @@ async function work(order: WorkerOrder): Promise<WorkerReport> {
         );
   const betweenLevels = (frontier: Frontier): void =>
     checkpoints?.consider(frontier, (performance.now() - started) / 1000);
-  const checksEqualValues = order.model.module !== null;
-  const search = new BreadthFirst(program, order.memory, { ...order, checksEqualValues, betweenLevels });
+  const search = new BreadthFirst(program, order.memory, { ...order, betweenLevels });
   search.runInWorker();
   return { type: "done", findings: search.findings, evaluations: program.transitions.evaluations };
 }

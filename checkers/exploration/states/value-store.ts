@@ -40,12 +40,19 @@ export function logBytes(log: SharedArrayBuffer): Uint8Array {
 
 type Added = (kind: number, id: number, hash: Hash) => void;
 
-/** A value that no model can change: a private copy of a list, with frozen elements, or else the value itself, frozen. */
+/** Copying a longer list for each call could cost far more than the call itself. */
+const lentMax = 64;
+
+/** True for the lists that the store does not freeze. A model must only get copies of them (see `LentLists`). */
+export function isLent(value: Value): value is readonly Value[] {
+  return Array.isArray(value) && value.length <= lentMax;
+}
+
+/** A value that no model can change: a private copy of a short list, with frozen elements, or else the value itself, frozen. */
 function toKeep(value: Value): Value {
-  if (!Array.isArray(value)) return freeze(value);
-  const list = value as readonly Value[];
-  for (let i = 0; i < list.length; i++) freeze(list[i]!);
-  return list.slice();
+  if (!isLent(value)) return freeze(value);
+  for (let i = 0; i < value.length; i++) freeze(value[i]!);
+  return value.slice();
 }
 
 /**
@@ -57,8 +64,8 @@ export class ValueStore {
   /** A value from another worker is undefined until it is needed. `#places` has its position in the log. */
   readonly #values: (Value | undefined)[][];
   readonly #places: number[][];
-  /** Frozen copies of the lists in `#values`, by the list. Few explorations need them. */
-  readonly #frozen: Map<Value, Value> = new Map();
+  /** Frozen copies of the lists in `#values`. Few explorations need them. */
+  readonly #frozen: (Value | undefined)[][];
   readonly #ids: IdTable[];
   /** One more kind, for the atoms in logged values. */
   readonly #atomKind: number;
@@ -75,6 +82,7 @@ export class ValueStore {
     this.#added = added;
     this.#atomKind = kinds;
     this.#values = Array.from({ length: kinds + 1 }, () => []);
+    this.#frozen = this.#values.map(() => []);
     this.#places = this.#values.map(() => []);
     this.#ids = this.#values.map(() => new IdTable());
   }
@@ -96,13 +104,10 @@ export class ValueStore {
   /** The frozen value of an id; the same object each time. */
   value(kind: number, id: number): Value {
     const value = this.kept(kind, id);
-    if (!Array.isArray(value)) return value;
-    let frozen = this.#frozen.get(value);
-    if (frozen === undefined) this.#frozen.set(value, (frozen = freeze(value.slice())));
-    return frozen;
+    return isLent(value) ? (this.#frozen[kind]![id] ??= freeze(value.slice())) : value;
   }
 
-  /** The store's own object for an id. A list is not frozen, so a model must only get a copy of it (see `LentLists`). */
+  /** The store's own object for an id. It may not be frozen (see `isLent`). */
   kept(kind: number, id: number): Value {
     const value = this.#values[kind]![id];
     if (value !== undefined) return value;

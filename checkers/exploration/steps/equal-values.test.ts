@@ -9,7 +9,7 @@ interface State {
   last: { readonly n: number };
 }
 
-const { action, invariant } = vocabulary<State>();
+const { action, invariant, witness, eventually } = vocabulary<State>();
 const state: State = { sent: [{ n: 1 }], last: { n: 1 } };
 const modelWith = (part: Partial<Model<State>>): Model<unknown> =>
   opaque<State>({ name: "sample", parameters: {}, identities: [], initial: [state], actions: [], ...part });
@@ -34,19 +34,36 @@ function partsWith(same: (one: State["last"], other: State["last"]) => boolean):
     },
     { invariants: [invariant("IsLast", isLast)] },
     { constraint: isLast },
+    { witnesses: [witness("IsLast", isLast)] },
+    { temporalProperties: [eventually("IsLast", isLast)] },
   ];
 }
 
 it("refuses === in every kind of function, and accepts equal", () => {
   for (const part of partsWith((one, other) => one === other))
-    expect(() => checkEqualValues(modelWith(part), state)).toThrow("with equal(a, b)");
+    expect(() => checkEqualValues(modelWith(part))).toThrow("with equal(a, b)");
   for (const part of partsWith((one, other) => one === other || equal(one, other)))
-    expect(() => checkEqualValues(modelWith(part), state)).not.toThrow();
+    expect(() => checkEqualValues(modelWith(part))).not.toThrow();
 });
 
-it.each(models)("accepts $name, on which users build their own models", async (definition) => {
-  const options = { depthMax: 12, timeMs: 500, liveness: false, recoverability: false };
-  await expect(explore(buildModel(definition, {}), { ...options, module: "" })).resolves.toBeDefined();
+it("refuses a comparison with a constant that an action has assigned", () => {
+  const none: State["sent"] = [];
+  const Clear = action("Clear", [[]], (now, next) =>
+    now.sent === none ? disabled : void (next.sent = none),
+  );
+  expect(() => checkEqualValues(modelWith({ actions: [Clear] }))).toThrow("Clear: compares lists");
+});
+
+it("does not blame === for a function that depends on something else", () => {
+  let calls = 0;
+  const Count = action("Count", [[]], (_, next) => void (next.last = { n: calls++ }));
+  expect(() => checkEqualValues(modelWith({ actions: [Count] }))).toThrow(
+    "depends on something besides the state",
+  );
+});
+
+it.each(models)("accepts $name, on which users build their own models", (definition) => {
+  expect(() => checkEqualValues(buildModel(definition, {}))).not.toThrow();
 });
 
 it("reports no counterexample that holds when it is repeated", async () => {

@@ -1,55 +1,147 @@
+import { Random } from "../../../model/random.ts";
 import {
   canonical,
   FiniteSet,
+  freeze,
   ModelError,
   parameterFunctions,
   parameterLists,
   stateKey,
   take,
+  type Action,
   type Model,
   type Now,
   type Value,
 } from "../../../model/specification/index.ts";
 import { encodeValue } from "../states/value-codec.ts";
-import { attempt } from "./attempt.ts";
+import { attempt, dependsOnMore } from "./attempt.ts";
 
 export const comparesByIdentity =
   "compares lists, records or sets with ===, includes or indexOf: compare their contents with equal(a, b) from zabcheck/model";
 
+/** The size of the sample: states, calls in all, and parameter lists of one function in one state. */
+const statesMax = 100;
+const callsMax = 2000;
+const listsMax = 30;
+/** Copying a state counts as one call for this many characters of its text. */
+const charactersPerCall = 100;
+/** Results also differ if a function uses a clock or chance. This many further calls distinguish that case. */
+const repetitions = 20;
+
+type Lists = readonly (readonly Value[])[];
+type Call<T> = (now: Now<unknown>, parameters: readonly Value[]) => T;
+
 /**
- * Checks for one state that no action or condition depends on whether equal values are one object. It calls each of them
- * twice: with all equal values shared, and with none. Throws ModelError if the results differ.
+ * Checks in a sample of reachable states that no action or condition depends on whether equal values are one object. The
+ * engine copies and shares values as it likes, so such a model would get wrong verdicts. Throws ModelError if it finds one.
+ * Other errors of the model are left to the exploration, which can say more about them.
  */
-export function checkEqualValues(model: Model<unknown>, state: unknown): void {
-  const copiers = [sharing(), (value: Value): Value => copied(value, (part) => part)];
-  const states = copiers.map((copy) => copy(state as Value) as Now<unknown>);
-  const check = (
+export function checkEqualValues(model: Model<unknown>): void {
+  const random = new Random(0);
+  const sample = <T>(all: readonly T[]): readonly T[] =>
+    all.length <= listsMax ? all : Array.from({ length: listsMax }, () => all[random.below(all.length)]!);
+  const waiting = [...sample(model.initial)];
+  const seen = new Set<string>();
+  for (let calls = 0; waiting.length > 0 && seen.size < statesMax && calls < callsMax;) {
+    // One of the latest states, so that the sample gets deep.
+    const [state] = waiting.splice(-1 - random.below(Math.min(waiting.length, listsMax)), 1);
+    const key = unlessFailing(() => stateKey(freeze(state as Value)));
+    if (key === undefined || seen.has(key)) continue;
+    seen.add(key);
+    const copies = new StateCopies(state as Value, sample);
+    if (copies.keepConditions(model))
+      waiting.push(...model.actions.flatMap((action) => copies.successors(action)));
+    calls += copies.calls + ((1 + copies.steps) * key.length) / charactersPerCall;
+  }
+}
+
+/** One state three times: as the model made it, with all equal parts shared, and with none. */
+class StateCopies {
+  calls = 0;
+  steps = 0;
+  readonly #copiers = [
+    (value: Value): Value => value,
+    sharing(),
+    (value: Value): Value => copied(value, (part) => part),
+  ];
+  readonly #states: readonly Value[];
+  readonly #sample: (lists: Lists) => Lists;
+
+  constructor(state: Value, sample: (lists: Lists) => Lists) {
+    this.#states = this.#copiers.map((copy) => freeze(copy(state)));
+    this.#sample = sample;
+  }
+
+  /** Compares the model's conditions. Returns false if the exploration would not continue from this state. */
+  keepConditions(model: Model<unknown>): boolean {
+    const { constraint, invariants = [], witnesses = [], recoverable = [], temporalProperties = [] } = model;
+    const isTrue = (name: string, test: (...given: never[]) => unknown, lists: Lists = [[]]): boolean => {
+      const call: Call<boolean> = (now, given) => test(...([now, ...given] as never[])) !== false;
+      return this.#sample(lists).every((list) => this.#result(name, test, call, list, String) === true);
+    };
+    if (!invariants.every(({ name, holds, parameters }) => isTrue(name, holds, parameters))) return false;
+    if (constraint !== undefined && !isTrue("the constraint", constraint)) return false;
+    for (const { name, seen } of witnesses) isTrue(name, seen);
+    for (const property of [...recoverable, ...temporalProperties]) {
+      const lists = "parameters" in property ? property.parameters : undefined;
+      for (const test of [property.from, property.to])
+        if (test !== undefined) isTrue(property.name, test, lists);
+    }
+    return true;
+  }
+
+  /** Compares an action's steps, and returns the states that they lead to. */
+  successors(action: Action<unknown>): unknown[] {
+    const { name, effect } = action;
+    const [source] = parameterFunctions(action) ?? [];
+    const textOf = source === undefined ? () => "" : canonical;
+    const lists = this.#result(
+      `the parameters of ${name}`,
+      source,
+      (now) => parameterLists(action, now),
+      [],
+      textOf,
+    );
+    const next = this.#sample(lists ?? []).flatMap(
+      (list) => this.#result(name, effect, (now, given) => take(action, now, given), list, stateKey) ?? [],
+    );
+    this.steps += next.length;
+    return next;
+  }
+
+  /** The result for the model's own objects; undefined if the call fails. Throws ModelError if a copy gives another one. */
+  #result<T>(
     name: string,
     author: unknown,
-    result: (now: Now<unknown>, parameters: readonly Value[]) => unknown,
-    parameters?: readonly Value[],
-  ): void => {
-    const compare = (): void => {
-      const [shared, separate] = copiers.map((copy, i) => result(states[i]!, parameters?.map(copy) ?? []));
-      if (shared !== separate) throw new ModelError(comparesByIdentity);
+    call: Call<T | undefined>,
+    parameters: readonly Value[],
+    textOf: (result: T) => string,
+  ): T | undefined {
+    this.calls++;
+    const run = (i: number): { readonly result: T; readonly text: string } | undefined =>
+      unlessFailing(() => {
+        const given = parameters.map((each) => freeze(this.#copiers[i]!(each)));
+        const result = call(this.#states[i] as Now<unknown>, given);
+        return result === undefined ? undefined : { result, text: textOf(result) };
+      });
+    const compare = (): T | undefined => {
+      const own = run(0);
+      if (run(1)?.text === own?.text && run(2)?.text === own?.text) return own?.result;
+      const isRepeatable = Array.from({ length: repetitions }, () => run(0)?.text).every(
+        (text) => text === own?.text,
+      );
+      throw new ModelError(isRepeatable ? comparesByIdentity : dependsOnMore);
     };
-    attempt(name, author, compare, parameters);
-  };
-  for (const action of model.actions) {
-    const lists = (now: Now<unknown>): string => canonical(parameterLists(action, now));
-    if (parameterFunctions(action) !== undefined)
-      check(`the parameters of ${action.name}`, action.effect, lists);
-    const successor = (now: Now<unknown>, parameters: readonly Value[]): string | undefined => {
-      const next = take(action, now, parameters);
-      return next === undefined ? undefined : stateKey(next);
-    };
-    for (const list of parameterLists(action, state as Now<unknown>))
-      check(action.name, action.effect, successor, list);
+    return attempt(name, author, compare, parameters.length === 0 ? undefined : parameters);
   }
-  for (const { name, holds, parameters } of model.invariants ?? []) {
-    for (const list of parameters) check(name, holds, (now, given) => holds(now, ...given) !== false, list);
+}
+
+function unlessFailing<T>(run: () => T): T | undefined {
+  try {
+    return run();
+  } catch {
+    return undefined;
   }
-  if (model.constraint !== undefined) check("the constraint", model.constraint, model.constraint);
 }
 
 /** Copies values so that parts with the same contents, and the same order of fields, are one object. */

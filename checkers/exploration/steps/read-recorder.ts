@@ -16,7 +16,7 @@ import {
   type Show,
 } from "./state-view.ts";
 import type { Layout } from "../states/layout.ts";
-import type { ValueStore } from "../states/value-store.ts";
+import { isLent, type ValueStore } from "../states/value-store.ts";
 import type { Ids } from "../states/packing.ts";
 
 type Mode = "idle" | "reading" | "reading through" | "writing";
@@ -169,7 +169,7 @@ export class Recorder {
     }
     if (!this.#lends) return this.#store.value(this.#variableOf[component]!, id);
     const value = this.#store.kept(this.#variableOf[component]!, id);
-    return Array.isArray(value) ? this.#lent.lend(value) : value;
+    return isLent(value) ? this.#lent.lend(value) : value;
   }
 
   /** For properties, `reads` contains only components. */

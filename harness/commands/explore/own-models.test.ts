@@ -148,12 +148,12 @@ test("values that cannot be part of a state are refused, also in an initial stat
   expect(await refusal(initial("() => 1"))).toContain("an initial state: more: a function cannot be part of");
 });
 
-test("a model that compares lists with === is refused, with any number of workers", async () => {
+test("a model that compares lists with === is refused, in every kind of search", async () => {
   const text = counter()
     .replace("{ n: 0 }", "{ n: 0, a: [1], b: [1] }")
     .replace("now.n === 3", "now.n === 3 || now.a === now.b");
-  expect(await refusal(text)).toMatch(/^zabcheck: model\.js:3: Count\(\): compares lists.*equal\(a, b\)/);
-  expect(await explore("./model.js", "--workers", "2")).toMatchObject({ code: 64 });
+  expect(await refusal(text)).toMatch(/^zabcheck: model\.js:3: Count: compares lists.*equal\(a, b\)/);
+  expect(await explore("./model.js", "--depth-first")).toMatchObject({ code: 64 });
 });
 
 test("parameter lists that are not lists get a readable error", async () => {
