@@ -23,6 +23,8 @@ export const comparesByIdentity =
 const statesMax = 100;
 const callsMax = 2000;
 const listsMax = 30;
+/** The sample cannot be interrupted, so it ends early if the model's functions are very slow. */
+const timeMaxMs = 1000;
 /** Copying a state counts as one call for this many characters of its text. */
 const charactersPerCall = 100;
 /** Results also differ if a function uses a clock or chance. This many further calls distinguish that case. */
@@ -42,7 +44,9 @@ export function checkEqualValues(model: Model<unknown>): void {
     all.length <= listsMax ? all : Array.from({ length: listsMax }, () => all[random.below(all.length)]!);
   const waiting = [...sample(model.initial)];
   const seen = new Set<string>();
+  const endAtMs = performance.now() + timeMaxMs;
   for (let calls = 0; waiting.length > 0 && seen.size < statesMax && calls < callsMax;) {
+    if (performance.now() > endAtMs) return;
     // One of the latest states, so that the sample gets deep.
     const [state] = waiting.splice(-1 - random.below(Math.min(waiting.length, listsMax)), 1);
     const key = unlessFailing(() => stateKey(freeze(state as Value)));

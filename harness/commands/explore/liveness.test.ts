@@ -58,7 +58,8 @@ test("a loop is shown with what is watched, in a trace that can be replayed, and
 const slow = `import { disabled, opaque, vocabulary } from "zabcheck/model";
 const { action, eventually } = vocabulary();
 const isThere = (now) => {
-  if (now.n === 0) process.stderr.write("judging\\n");
+  // The sample before the search does not get this far.
+  if (now.n === 2) process.stderr.write("judging\\n");
   for (const end = performance.now() + 500; performance.now() < end;);
   return now.n === 300;
 };

@@ -40,7 +40,7 @@ export function linesOf(
     `${number(result.generated)} generated, ${number(result.distinct)} distinct, depth ${result.depth}; ` +
       `${result.seconds.toFixed(1)} s, ${number(Math.round(result.generatedPerSecond))} states/s` +
       (result.unexpanded > 0
-        ? `; ${number(result.unexpanded)} states were found and not explored further`
+        ? `; ${number(result.unexpanded)} left unexplored`
         : ""),
     "",
     ...actionLines(result),
