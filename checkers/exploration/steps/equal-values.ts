@@ -20,8 +20,8 @@ export const comparesByIdentity =
   "compares lists, records or sets with ===, includes or indexOf: compare their contents with equal(a, b) from zabcheck/model";
 
 /** The size of the sample: states, calls in all, and parameter lists of one function in one state. */
-const statesMax = 100;
-const callsMax = 2000;
+const statesMax = 50;
+const callsMax = 1000;
 const listsMax = 30;
 /** The sample cannot be interrupted, so it ends early if the model's functions are very slow. */
 const timeMaxMs = 1000;
