@@ -350,12 +350,16 @@ export class FiniteSet<T extends Value> implements Iterable<T> {
 
   /** All subsets, including the empty set and this one: TLA+'s SUBSET. */
   subsets(): FiniteSet<FiniteSet<T>> {
-    // Each list is followed by those that begin with it, which is their order.
-    const from = (first: number, chosen: readonly T[]): FiniteSet<T>[] => [
-      inOrder(chosen),
-      ...this.#elements.slice(first).flatMap((element, i) => from(first + i + 1, [...chosen, element])),
-    ];
-    return inOrder(from(0, none));
+    const elements = this.#elements;
+    const all: FiniteSet<T>[] = [];
+    // Each subset is followed by those that begin with it, which is their order.
+    const add = (chosen: readonly T[], first: number): void => {
+      all.push(inOrder(chosen));
+      for (let i = first; i < elements.length; i++)
+        add(chosen.toSpliced(chosen.length, 0, elements[i] as T), i + 1);
+    };
+    add(none, 0);
+    return inOrder(all);
   }
 
   map<U extends Value>(transform: (element: T) => U): FiniteSet<U> {

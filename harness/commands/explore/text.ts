@@ -39,9 +39,7 @@ export function linesOf(
     ...(shown.variant === undefined ? [] : [`variant ${result.variant}: ${shown.variant}`]),
     `${number(result.generated)} generated, ${number(result.distinct)} distinct, depth ${result.depth}; ` +
       `${result.seconds.toFixed(1)} s, ${number(Math.round(result.generatedPerSecond))} states/s` +
-      (result.unexpanded > 0
-        ? `; ${number(result.unexpanded)} left unexplored`
-        : ""),
+      (result.unexpanded > 0 ? `; ${number(result.unexpanded)} left unexplored` : ""),
     "",
     ...actionLines(result),
     "",
