@@ -112,7 +112,7 @@ function checkRealTime(
     const { completion, invocation } = append;
     if (latest !== undefined && completion !== undefined && isAnswered(completion)) {
       if (completion.index < latest.invocation.index) {
-        const what = `${element} comes in ${list} after ${field(latest, "element")}, which was begun later`;
+        const what = `${element} stands in ${list} behind ${field(latest, "element")}, which was begun later`;
         order.broken(what, latest.completion ?? latest.invocation, [
           invocation,
           completion,

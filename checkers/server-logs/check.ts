@@ -90,7 +90,7 @@ const eventsOfDefects: readonly (KnownIssue & { readonly kind: ServerEventKind }
     ...knownIssue(1549),
     kind: "keeps what it should give up",
     summary:
-      "Its leader told it to truncate its log, but it continued from a snapshot that contains the truncated transactions.",
+      "Its leader had it truncate its log, and it went on with a snapshot that holds what it was to give up.",
   },
   {
     ...knownIssue(3023),

@@ -41,7 +41,7 @@ export class WatchViolations {
   left(change: ZnodeChange, { kind, path, step, zxid }: Registration, seenAt: number): void {
     const what = `the ${kind} watch on ${path}, set by ${nameOf(step)} at zxid ${show(zxid)}`;
     const of = change.path === path ? "" : ` of ${change.path}`;
-    const missing = `did not report the change at zxid ${show(change.zxid)}${of} before event ${seenAt} showed it`;
+    const missing = `did not tell the change at zxid ${show(change.zxid)}${of} before event ${seenAt} showed it`;
     const which = `${eventOf[change.type]} is missing`;
     const others = [step.invocation, step.completion];
     this.#promise.broken(`${what}, ${missing}: ${which}`, this.#event(seenAt), others, this.#doubt);
@@ -68,7 +68,7 @@ export class WatchViolations {
   noWatch(watch: WatchStep): void {
     if (this.#mayHaveOlder(watch.session)) return;
     const why =
-      "for which it had no watch: it was never set, had already fired, or had another change to report first";
+      "for which it had no watch: it was never set, or has fired before, or had something else to tell first";
     this.#broken(watch, why);
   }
 
@@ -81,14 +81,13 @@ export class WatchViolations {
   }
 
   withoutZxid(watch: WatchStep): void {
-    const why =
-      "although its server sends zxids, and it was not restoring a watch that had missed this change";
+    const why = "although its server tells zxids, and it was not setting watches again that had missed this";
     this.#broken(watch, why);
   }
 
   missedUntold(step: Step, list: WatchList, path: string, seenAt: number): void {
     const what = `${nameOf(step)} set the ${list === "children" ? "children" : "data"} watch on ${path} again`;
-    const since = `what had changed since zxid ${show(step.request["relativeZxid"] as number)} was not reported`;
+    const since = `what had changed since zxid ${show(step.request["relativeZxid"] as number)} was not told`;
     const others = [step.invocation, step.completion];
     this.#promise.broken(`${what}, and ${since}`, this.#event(seenAt), others, this.#doubt);
   }

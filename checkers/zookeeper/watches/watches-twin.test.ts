@@ -95,7 +95,7 @@ test("refuses an event without a zxid if the server sends zxids and no watches w
   const moves = [...ask(addWatch("/c")), note, ...write(set("/c")), ...write(set("/c"))];
   const { legal, fast, detail } = compare(planOf(moves, { damage: "without zxid" }));
   expect([legal, fast]).toEqual([false, "violated"]);
-  expect(detail).toMatch(/without a zxid, although its server sends zxids/);
+  expect(detail).toMatch(/without a zxid, although its server tells zxids/);
 });
 
 describe("a watch whose request was lost with the connection", () => {
