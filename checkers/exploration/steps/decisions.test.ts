@@ -37,5 +37,5 @@ it("starts over when there are nearly as many decisions as a walk can tell apart
 });
 
 it("stops if a single walk needs more", async () => {
-  await expect(exploreWith(8)).rejects.toThrow(/fewer decisions in one walk than the limit/);
+  await expect(exploreWith(8)).rejects.toThrow(/fewer than 8 decisions in one walk/);
 });

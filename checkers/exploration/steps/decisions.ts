@@ -312,7 +312,7 @@ export class DecisionGraph {
         return node;
     }
     const node = this.#nodes.length;
-    assert(node < this.#nodesMax, "fewer decisions in one walk than the limit");
+    assert(node < this.#nodesMax, `fewer than ${this.#nodesMax} decisions in one walk`);
     this.#nodes.push({ components, members, known: relevant, children: 0 });
     alike.push(node);
     this.#newHead(node, components);
