@@ -156,6 +156,24 @@ test("a model that compares lists with === is refused, in every kind of search",
   expect(await explore("./model.js", "--depth-first")).toMatchObject({ code: 64 });
 });
 
+test("--watch explains a missing prefix, and works if a variable is called now", async () => {
+  write("model.js", counter().replace("{ n: 0 }", "{ n: 0, now: [1] }").replace("now.n < 4", "now.n < 1"));
+  expect(await explore("./model.js", "--watch", "n + 1")).toMatchObject({
+    code: 64,
+    stderr: expect.stringContaining("write now.n + 1"),
+  });
+  const { stdout } = await explore("./model.js", "--watch", "now.n + 1", "--watch", "equal(now.now, [1])");
+  expect(stdout).toMatch(/now\.n \+ 1 = 2\n +equal\(now\.now, \[1\]\) = true/);
+});
+
+test("an exploration that ends early does not claim that something never happens", async () => {
+  const parts = 'witnesses: [vocabulary().witness("Huge", (now) => now.n > 9)]';
+  write("model.js", counter(parts).replace("count)],", 'count), action("Never", [[]], () => disabled)],'));
+  const [early, whole] = [await explore("./model.js", "--depth", "2"), await explore("./model.js")];
+  expect(early.stdout).toMatch(/not enabled so far\n[^]*NOT SEEN +Huge in what was explored\n/);
+  expect(whole.stdout).toMatch(/never enabled\n[^]*NOT SEEN +Huge\n/);
+});
+
 test("parameter lists that are not lists get a readable error", async () => {
   const given = (lists: string): string => counter().replace("[[]]", lists);
   for (const lists of ["[0, 1]", "() => [0, 1]", '["ab"]', "3", "() => 3"])

@@ -12,12 +12,12 @@ import { equal, InputError, nameOf, type Model, type Value } from "../../../mode
  * that is not JavaScript.
  */
 export function watchOf(model: Model<unknown>, expressions: readonly string[]): ShownExpressions {
-  const variables = Object.keys(model.initial[0] as object);
+  const variables = Object.keys(model.initial[0] as object).filter((name) => name !== "now");
   const bare = expressions.find((expression) =>
     variables.includes(/^\s*([\w$]+)/.exec(expression)?.[1] ?? ""),
   );
   if (bare !== undefined)
-    throw new InputError(`--watch '${bare}': variables belong to now`, `write now.${bare.trim()}`);
+    throw new InputError(`--watch '${bare}': a variable needs the prefix now.`, `write now.${bare.trim()}`);
   const identities = model.identities.flatMap(({ members }) => members);
   const names = identities.map(nameOf).filter((name) => /^[a-z_$][\w$]*$/i.test(name));
   const values = identities.filter((identity) => names.includes(nameOf(identity)));
