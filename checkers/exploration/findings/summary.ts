@@ -23,6 +23,7 @@ import {
   type WitnessCoverage,
 } from "./result.ts";
 import { encodeValue } from "../states/value-codec.ts";
+import { attempt } from "../steps/attempt.ts";
 import { comparesByIdentity } from "../steps/equal-values.ts";
 import { stepFlags } from "../properties/step-properties.ts";
 import { stopReason, word, type SharedMemory } from "../storage/shared-memory.ts";
@@ -216,7 +217,7 @@ function counterexampleOf({ program, violation, recoveries, promises }: Ended): 
 /** Throws ModelError if the replayed path ends in a state that keeps the invariant. Such a counterexample would be false. */
 function confirmBroken(model: Model<unknown>, name: string, state: unknown): void {
   const invariant = model.invariants!.find((each) => each.name === name)!;
-  if (judgeState(invariant, state as Now<unknown>) === false) return;
+  if (attempt(name, invariant.holds, () => judgeState(invariant, state as Now<unknown>)) === false) return;
   throw new ModelError(
     `${name} was broken, but holds when the same steps are repeated; the model probably ${comparesByIdentity}`,
   );

@@ -1,5 +1,5 @@
-import { expect, it } from "vitest";
-import { disabled, equal, opaque, setOf, vocabulary, type Model } from "../../../model/index.ts";
+import { expect, it, vi } from "vitest";
+import { canonical, disabled, equal, opaque, setOf, vocabulary, type Model } from "../../../model/index.ts";
 import { models } from "../../../model/registry.ts";
 import { buildModel, explore } from "../explore.ts";
 import { checkEqualValues } from "./equal-values.ts";
@@ -35,15 +35,19 @@ function partsWith(same: (one: State["last"], other: State["last"]) => boolean):
     { invariants: [invariant("IsLast", isLast)] },
     { constraint: isLast },
     { witnesses: [witness("IsLast", isLast)] },
-    { temporalProperties: [eventually("IsLast", isLast)] },
+    { temporalProperties: [eventually("IsLast", [[0], [1]], (now, turn) => turn === 1 && isLast(now))] },
   ];
 }
 
 it("refuses === in every kind of function, and accepts equal", () => {
   for (const part of partsWith((one, other) => one === other))
     expect(() => checkEqualValues(modelWith(part))).toThrow("with equal(a, b)");
-  for (const part of partsWith((one, other) => one === other || equal(one, other)))
-    expect(() => checkEqualValues(modelWith(part))).not.toThrow();
+  const same = vi.fn((one: State["last"], other: State["last"]) => one === other || equal(one, other));
+  for (const part of partsWith(same)) {
+    same.mockClear();
+    checkEqualValues(modelWith(part));
+    expect(new Set(same.mock.calls.map(([one, other]) => one === other))).toEqual(new Set([true, false]));
+  }
 });
 
 it("refuses a comparison with a constant that an action has assigned", () => {
@@ -63,7 +67,12 @@ it("does not blame === for a function that depends on something else", () => {
 });
 
 it.each(models)("accepts $name, on which users build their own models", (definition) => {
-  expect(() => checkEqualValues(buildModel(definition, {}))).not.toThrow();
+  using _ = vi.spyOn(performance, "now").mockReturnValue(0);
+  const model = buildModel(definition, {});
+  const sampled = new Set<string>();
+  const counts = invariant("Counts", (now) => sampled.add(canonical(now as never)).size > 0);
+  checkEqualValues({ ...model, invariants: [counts as never, ...(model.invariants ?? [])] });
+  expect(sampled.size).toBeGreaterThan(1);
 });
 
 it("reports no counterexample that holds when it is repeated", async () => {

@@ -53,7 +53,7 @@ export function checkEqualValues(model: Model<unknown>): void {
     if (key === undefined || seen.has(key)) continue;
     seen.add(key);
     const copies = new StateCopies(state as Value, sample);
-    if (copies.keepConditions(model))
+    if (copies.compareConditions(model))
       waiting.push(...model.actions.flatMap((action) => copies.successors(action)));
     calls += copies.calls + ((1 + copies.steps) * key.length) / charactersPerCall;
   }
@@ -77,11 +77,12 @@ class StateCopies {
   }
 
   /** Compares the model's conditions. Returns false if the exploration would not continue from this state. */
-  keepConditions(model: Model<unknown>): boolean {
+  compareConditions(model: Model<unknown>): boolean {
     const { constraint, invariants = [], witnesses = [], recoverable = [], temporalProperties = [] } = model;
     const isTrue = (name: string, test: (...given: never[]) => unknown, lists: Lists = [[]]): boolean => {
       const call: Call<boolean> = (now, given) => test(...([now, ...given] as never[])) !== false;
-      return this.#sample(lists).every((list) => this.#result(name, test, call, list, String) === true);
+      const results = this.#sample(lists).map((list) => this.#result(name, test, call, list, String));
+      return results.every((result) => result === true);
     };
     if (!invariants.every(({ name, holds, parameters }) => isTrue(name, holds, parameters))) return false;
     if (constraint !== undefined && !isTrue("the constraint", constraint)) return false;
