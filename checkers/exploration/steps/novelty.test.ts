@@ -1,5 +1,5 @@
 import { expect, it, vi } from "vitest";
-import { disabled, opaque, vocabulary, type Model } from "../../../model/index.ts";
+import { disabled, opaque, project, servers, table, vocabulary, type Model } from "../../../model/index.ts";
 import { explore } from "../explore.ts";
 import { ActionNovelty } from "./novelty.ts";
 import { Transitions } from "./transitions.ts";
@@ -103,6 +103,26 @@ it("calls a function of parameter lists once for all actions that share it", asy
   );
   const { generated } = await explore({ ...race(1), actions, fairness: [], temporalProperties: [] });
   expect([generated, lists.mock.calls.length]).toEqual([1 + 3 * places, places + 1]);
+});
+
+it("calls a function of parameter lists again if what it projects has changed", async () => {
+  const one = servers(1, { symmetric: false });
+  const [server] = one.members as [never];
+  const half = (count: number): number => count >> 1;
+  const Count = vocabulary<{ count: Record<never, number> }>().action(
+    "Count",
+    (now) => (project(now.count as never, server, half) < 3 ? [[]] : []),
+    (now, next) => void (next.count = table(one, () => (now.count[server] as number) + 1)),
+  );
+  const model = {
+    ...race(1),
+    identities: [one],
+    initial: [{ count: table(one, () => 0) }],
+    actions: [Count as never],
+  };
+  expect((await explore({ ...model, fairness: [], temporalProperties: [] }, { depthMax: 20 })).distinct).toBe(
+    7,
+  );
 });
 
 it("finds thousands of direct steps from one state", async () => {
