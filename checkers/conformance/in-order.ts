@@ -2,7 +2,7 @@ import type { ZabZxid } from "../../model/zab/index.ts";
 import { same, showZxid } from "./zxids.ts";
 
 /**
- * The order of one learner's stream. A follower exits if it is told to commit any transaction but the first pending one
+ * The order of one learner's stream. A follower exits if a COMMIT does not name its first pending transaction
  * (`FollowerZooKeeperServer.commit`), and it acknowledges in the order in which it logs.
  */
 export class InOrder {

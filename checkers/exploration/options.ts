@@ -8,7 +8,10 @@ export interface ExplorationOptions {
   /** For a definition. A model that is already built has its own. */
   readonly parameters?: Parameters;
   readonly variant?: string;
-  /** The URL of the module that exports the definition. Several workers need it, unless the model is built in. With it, the engine also checks in some states that the model does not compare values with `===`. */
+  /**
+   * The URL of the module that exports the definition. Several workers need it, unless the model is built in. If it is set,
+   * the engine also checks a sample of states for comparisons with `===`.
+   */
   readonly module?: string;
   /** Judge only these properties. A path to a witness is sought if it is named here; by default witnesses are only noted. */
   readonly properties?: readonly string[];

@@ -4,12 +4,12 @@ export interface Hash {
   readonly hi: number;
 }
 
-/** The high half of the last hash. Functions that run for each value return only the low half, and so allocate nothing. */
+/** The high half of the latest hash. To avoid allocations, `mix` and its callers return only the low half. */
 export const last = { hi: 0 };
 
 /**
  * Scrambles 64 bits. Different inputs give different results, because each of the three rounds can be undone. A round is
- * the finalizer of MurmurHash3 (Appleby 2011).
+ * the finalizer of MurmurHash3 (Appleby 2011). Returns the low half, and stores the high half in `last`.
  */
 export function mix(lo: number, hi: number): number {
   const first = finalize(lo ^ Math.imul(hi, 0x9e3779b1) ^ 0x2c1b3c6d);
@@ -58,7 +58,7 @@ export function hashOfSet(size: number, sumLo: number, sumHi: number): Hash {
   return { lo: mixSet(size, sumLo, sumHi), hi: last.hi };
 }
 
-/** The same as two halves, like `mix`. */
+/** Like `hashOfSet`, but returns the low half and stores the high half in `last`. */
 export function mixSet(size: number, sumLo: number, sumHi: number): number {
   // Without the size, an element whose hash is 0 would not count.
   return mix(sumLo, sumHi ^ (hashSeeds.set + size));

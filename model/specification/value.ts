@@ -119,7 +119,7 @@ function lowHalf(value: Value): number {
   return mix(value | 0, Math.floor(value / 2 ** 32) | 0);
 }
 
-/** Two cheap rounds for each element, one in each half, and a thorough one at the end. */
+/** Scrambles each half once for each element, and mixes both halves thoroughly at the end. */
 function hashList(list: readonly Value[]): number {
   let lo = 0x2c1b3c6d;
   let hi = hashSeeds.list + list.length;
@@ -210,7 +210,7 @@ function compareLists(one: readonly Value[], other: readonly Value[]): number {
   return one.length - other.length;
 }
 
-/** Of the fields in which records differ, the one with the least name decides. A record that lacks it comes last. */
+/** The first differing field in alphabetical order decides. A record that lacks this field comes last. */
 function compareRecords(one: Fields, other: Fields): number {
   let least: string | undefined;
   let order = 0;
@@ -352,7 +352,7 @@ export class FiniteSet<T extends Value> implements Iterable<T> {
   subsets(): FiniteSet<FiniteSet<T>> {
     const elements = this.#elements;
     const all: FiniteSet<T>[] = [];
-    // Each subset is followed by those that begin with it, which is their order.
+    // A subset comes just before its extensions, so the result is already sorted.
     const add = (chosen: readonly T[], first: number): void => {
       all.push(inOrder(chosen));
       for (let i = first; i < elements.length; i++)

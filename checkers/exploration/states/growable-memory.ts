@@ -60,8 +60,8 @@ export function unlock(words: Int32Array, index: number): void {
 }
 
 /**
- * The array itself if it has this length, or else a copy that is at least four times as long. Pages that were never
- * written take no memory, so long steps waste nothing and save copying.
+ * Returns the array if it is long enough, or else a copy that is about four times as long. Unwritten pages take no memory,
+ * so growing in large steps wastes nothing and saves copying.
  */
 export function withRoom(array: Int32Array, length: number): Int32Array {
   if (length <= array.length) return array;

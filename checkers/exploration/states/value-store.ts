@@ -48,7 +48,7 @@ export function isLent(value: Value): value is readonly Value[] {
   return Array.isArray(value) && value.length <= lentMax;
 }
 
-/** A value that no model can change: a private copy of a short list, with frozen elements, or else the value itself, frozen. */
+/** Protects a value from changes by the model. It copies a short list and freezes its elements; it freezes any other value. */
 function toKeep(value: Value): Value {
   if (!isLent(value)) return freeze(value);
   for (let i = 0; i < value.length; i++) freeze(value[i]!);
@@ -107,7 +107,7 @@ export class ValueStore {
     return isLent(value) ? (this.#frozen[kind]![id] ??= freeze(value.slice())) : value;
   }
 
-  /** The store's own object for an id. It may not be frozen (see `isLent`). */
+  /** The store's own object for an id. Short lists are not frozen (see `isLent`). */
   kept(kind: number, id: number): Value {
     const value = this.#values[kind]![id];
     if (value !== undefined) return value;

@@ -47,7 +47,7 @@ export function checkEqualValues(model: Model<unknown>): void {
   const endAtMs = performance.now() + timeMaxMs;
   for (let calls = 0; waiting.length > 0 && seen.size < statesMax && calls < callsMax;) {
     if (performance.now() > endAtMs) return;
-    // One of the latest states, so that the sample gets deep.
+    // Prefers recent states, so that the sample reaches deep ones.
     const [state] = waiting.splice(-1 - random.below(Math.min(waiting.length, listsMax)), 1);
     const key = unlessFailing(() => stateKey(freeze(state as Value)));
     if (key === undefined || seen.has(key)) continue;
@@ -59,7 +59,7 @@ export function checkEqualValues(model: Model<unknown>): void {
   }
 }
 
-/** One state three times: as the model made it, with all equal parts shared, and with none. */
+/** Three versions of one state: the model's own, one that shares all equal parts, and one that shares none. */
 class StateCopies {
   calls = 0;
   steps = 0;

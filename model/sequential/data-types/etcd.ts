@@ -5,7 +5,7 @@ import { refusal } from "./refusal.ts";
 
 type Fields = { readonly [name: string]: Json };
 
-/** These have 64 bits, so many are long integers. */
+/** 64-bit values, which often do not fit into a JavaScript number. */
 type LeaseId = number | string;
 
 interface Entry {
