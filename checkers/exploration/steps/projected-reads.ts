@@ -1,5 +1,6 @@
 import { canonical, freeze, ModelError, type Value } from "../../../model/specification/index.ts";
 import type { Show } from "./state-view.ts";
+import { withRoom } from "../states/growable-memory.ts";
 import type { Layout } from "../states/layout.ts";
 import type { ValueStore } from "../states/value-store.ts";
 
@@ -116,11 +117,7 @@ export class Aspects {
       number = shown.values.push(freeze(value)) - 1;
       shown.ids.set(key, number);
     }
-    if (id >= shown.shownIds.length) {
-      const wider = new Int32Array(2 * id);
-      wider.set(shown.shownIds);
-      shown.shownIds = wider;
-    }
+    shown.shownIds = withRoom(shown.shownIds, id + 1);
     shown.shownIds[id] = number + 1;
     return number;
   }
