@@ -96,6 +96,7 @@ describe("a value", () => {
     ["lists of high bits", (n) => [(n & 1023) << 22, (n >> 10) << 22]],
   ])("has a hash whose halves collide as rarely as random numbers: %s", (_, valueOf) => {
     const hashes = Array.from({ length: 2 ** 19 }, (_, n) => halvesOf(valueOf(n)));
+    expect(new Set(hashes.map((each) => each.join())).size).toBe(hashes.length);
     // 32 collisions are expected in each half.
     for (const half of [0, 1])
       expect(hashes.length - new Set(hashes.map((each) => each[half])).size).toBeLessThan(64);

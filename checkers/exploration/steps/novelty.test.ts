@@ -125,6 +125,11 @@ it("calls a function of parameter lists again if what it projects has changed", 
   );
 });
 
+it("judges every state if an invariant reads the whole state", async () => {
+  const invariants = [invariant("NotThere", ({ lap, place }) => lap + place < 3000) as never];
+  expect((await explore({ ...race(1), invariants })).counterexample?.length).toBe(3000);
+});
+
 it("finds thousands of direct steps from one state", async () => {
   const Jump = action(
     "Jump",
