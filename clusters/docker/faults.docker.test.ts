@@ -115,20 +115,26 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
   );
 
   test("starve: the server's container gets that share of a processor", { timeout: timeoutMs }, async () => {
-    const count = async (): Promise<number> =>
-      Number(
-        await inside(
-          cluster,
-          "server-1",
-          "server",
-          `i=0; end=$(( $(date +%s%N) + 500000000 )); while [ $(date +%s%N) -lt $end ]; do i=$((i+1)); done; echo $i`,
-        ),
+    // Other load on the machine also slows a program down. Only the kernel's count tells a quota from that.
+    const run = (command: string): Promise<string> => inside(cluster, "server-1", "server", command);
+    const throttledPeriods = async (): Promise<number> => {
+      const statistics = await run("cat /sys/fs/cgroup/cpu.stat /sys/fs/cgroup/cpu/cpu.stat");
+      return Number(/^nr_throttled (\d+)$/m.exec(statistics)![1]);
+    };
+    const spin = async (): Promise<{ share: number; throttled: number }> => {
+      const before = await throttledPeriods();
+      const share = await run(
+        `perl -MPOSIX -e '($began) = POSIX::times; $used = (times)[0] + (times)[1] while $used < 0.2;
+          print $used * sysconf(_SC_CLK_TCK) / ((POSIX::times)[0] - $began)'`,
       );
-    const before = await count();
+      return { share: Number(share), throttled: (await throttledPeriods()) - before };
+    };
     const fault = await cluster.apply({ kind: "starve", servers: ["server-1"], share: 0.05 });
-    expect(await count()).toBeLessThan(before / 3);
+    const starved = await spin();
+    expect(starved.throttled).toBeGreaterThan(0);
+    expect(starved.share).toBeLessThan(0.07);
     await fault.undo();
-    expect(await count()).toBeGreaterThan(before / 3);
+    expect((await spin()).throttled).toBe(0);
   });
 
   test("clock: a leader's clock jumps, and what it writes says so", { timeout: timeoutMs }, async () => {
