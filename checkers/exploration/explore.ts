@@ -27,6 +27,7 @@ import { chosenViolation, summarise, type Ended } from "./findings/summary.ts";
 import { symmetriesOf } from "./states/symmetry.ts";
 import { enter, leave } from "../running-calls.ts";
 import { checkEqualValues } from "./steps/equal-values.ts";
+import { listsToSplit } from "./steps/lists-to-split.ts";
 import { placeOfError, placeOfFunction } from "./steps/source-place.ts";
 import { watch } from "./watch-search.ts";
 import { judgeWholeGraph, type GraphResults } from "./whole-graph.ts";
@@ -87,12 +88,14 @@ async function exploreWith(
   const reference = workers === 1 ? undefined : await referenceOf(subject, model, options);
   const view = options.view === true;
   const symmetry = options.symmetry === true;
+  const split = listsToSplit(model);
   const identity = (): ExplorationIdentity =>
-    identityOf(model, { ...options, symmetry, view, deadlock: options.deadlock === true });
+    identityOf(model, { ...options, symmetry, view, split, deadlock: options.deadlock === true });
   const values = makeValueLog();
   if (options.resume !== undefined) readCheckpointValues(options.resume, identity(), values);
   const program = new Program(model, values, {
     view,
+    split,
     permutations: symmetry ? symmetriesOf(model) : [],
     isShared: workers > 1 || options.checkpoint !== undefined,
     unpacked: options.mode === "depth-first" || options.mode === "simulation",
@@ -132,7 +135,16 @@ async function exploreWith(
     findings =
       reference === undefined
         ? await alone(first)
-        : await together(first, { reference, memory, view, identity, searchOptions, secondsBefore, options });
+        : await together(first, {
+            reference,
+            memory,
+            view,
+            split,
+            identity,
+            searchOptions,
+            secondsBefore,
+            options,
+          });
   } finally {
     release();
     first.close();
@@ -311,6 +323,7 @@ interface Together {
   readonly reference: ModelReference;
   readonly memory: SharedMemory;
   readonly view: boolean;
+  readonly split: readonly string[];
   readonly identity: () => ExplorationIdentity;
   readonly searchOptions: SearchOptions;
   readonly secondsBefore: number;
@@ -326,6 +339,7 @@ async function together(first: BreadthFirst, it: Together): Promise<readonly Vio
     model: it.reference,
     memory: it.memory,
     view: it.view,
+    split: it.split,
     symmetry: it.options.symmetry === true,
     deadlock,
     worker,

@@ -10,6 +10,7 @@ import { Outcomes } from "./properties/outcomes.ts";
 import { Transitions } from "./steps/transitions.ts";
 import { exploreNaively, type NaiveOptions, type NaiveResult } from "./testing/slow-twin.ts";
 import { ladderOf, ladderPlan } from "./testing/ladders.ts";
+import { listModelOf, listPlan } from "./testing/random-lists.ts";
 import { modelOf, modelPlan } from "./testing/random-models.ts";
 import type { ExplorationResult } from "./findings/result.ts";
 
@@ -50,6 +51,7 @@ function smallEnough(model: Model<unknown>, options: NaiveOptions = {}): NaiveRe
   }
 }
 
+const anyModel = fc.oneof(modelPlan.map(modelOf), ladderPlan.map(ladderOf), listPlan.map(listModelOf));
 const statesMax = 1500;
 const runs = { numRuns: 150 };
 
@@ -68,6 +70,15 @@ it("agrees with the slow twin on random models with symmetry", async () => {
       await compare(modelOf(plan), { symmetry: true });
     }),
     runs,
+  );
+});
+
+it("agrees with the slow twin on models whose lists are split", async () => {
+  await fc.assert(
+    fc.asyncProperty(listPlan, fc.boolean(), async (plan, symmetry) => {
+      await compare(listModelOf(plan), { symmetry });
+    }),
+    { numRuns: 300 },
   );
 });
 
@@ -92,10 +103,9 @@ it("agrees with the slow twin when a view leaves out ghosts", async () => {
 it("agrees with the slow twin whichever actions are direct, also if that changes with every walk", async () => {
   const { start } = Transitions.prototype;
   using walks = vi.spyOn(Transitions.prototype, "start");
-  const models = fc.oneof(modelPlan.map(modelOf), ladderPlan.map(ladderOf));
   await fc.assert(
     fc.asyncProperty(
-      models,
+      anyModel,
       fc.infiniteStream(fc.boolean()),
       fc.boolean(),
       async (model, coins, deadlock) => {
@@ -112,10 +122,9 @@ it("agrees with the slow twin whichever actions are direct, also if that changes
 
 it("agrees with the slow twin whichever conditions are direct, also if that changes all the time", async () => {
   using isDirect = vi.spyOn(Outcomes.prototype, "isDirect", "get");
-  const models = fc.oneof(modelPlan.map(modelOf), ladderPlan.map(ladderOf));
   const coins = fc.array(fc.boolean(), { minLength: 1 });
   await fc.assert(
-    fc.asyncProperty(models, coins, async (model, choices) => {
+    fc.asyncProperty(anyModel, coins, async (model, choices) => {
       let asked = 0;
       isDirect.mockClear().mockImplementation(() => choices[asked++ % choices.length]!);
       await compare(model, {});

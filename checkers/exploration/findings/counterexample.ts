@@ -150,7 +150,7 @@ function firstIdentity(parameters: readonly Value[]): Identity | undefined {
 
 export function changesBetween(layout: Layout, before: unknown, after: unknown): EntryChange[] {
   const changes: EntryChange[] = [];
-  for (const { name, shape } of layout.variables) {
+  for (const { name, shape } of layout.declared) {
     const olds: Value[] = [];
     forEachEntry(shape, (before as Record<string, Value>)[name]!, name, (component, entry) => {
       olds[component] = entry;

@@ -42,8 +42,13 @@ export class Outcomes {
   }
 
   /** Takes the result of an evaluation, with the components that it read and their ids. Throws as `Trie.insert` does. */
-  add(reads: readonly number[], ids: readonly number[], leaf: number): void {
-    if (!this.isDirect) this.root = this.#trie.insert(this.root, reads, ids, leaf);
+  add(
+    reads: readonly number[],
+    ids: readonly number[],
+    leaf: number,
+    isDirect: boolean = this.isDirect,
+  ): void {
+    if (!isDirect) this.root = this.#trie.insert(this.root, reads, ids, leaf);
     this.#novelty.noteReads(1, ids);
     if (++this.#evaluations < this.#nextChoice) return;
     this.#isDirect = this.#novelty.take() >= directShare * this.#asked;

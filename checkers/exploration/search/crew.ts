@@ -25,6 +25,7 @@ export interface WorkerOrder {
   readonly memory: SharedMemory;
   readonly view: boolean;
   readonly symmetry: boolean;
+  readonly split: readonly string[];
   readonly deadlock: boolean;
   readonly worker: number;
   readonly workers: number;

@@ -19,6 +19,7 @@ import { attempt } from "../steps/attempt.ts";
 import { Recorder } from "../steps/read-recorder.ts";
 import { StepProperties, stepFlags, stutteringPredicates } from "../properties/step-properties.ts";
 import { Transitions } from "../steps/transitions.ts";
+import { splitEntries, splitListsOf, type SplitList } from "../states/split-lists.ts";
 import { ValueStore } from "../states/value-store.ts";
 
 /** Options that change how a model is explored. */
@@ -32,6 +33,8 @@ export interface ProgramOptions {
    * time.
    */
   readonly unpacked?: boolean;
+  /** The lists that are stored element by element. All workers need the same ones. */
+  readonly split?: readonly string[];
   /** True if other workers or checkpoints need the values that are met. */
   readonly isShared?: boolean;
   /** The largest number of decisions to keep; by default as many as possible. */
@@ -62,12 +65,13 @@ export class Program {
   /** Packings that were read from the log but are not used yet. */
   #announced: Packing[] = [];
   readonly #ids: Ids;
+  readonly #lists: readonly (SplitList | undefined)[];
 
   constructor(model: Model<unknown>, values: SharedArrayBuffer, options: ProgramOptions) {
     this.model = model;
     this.#values = values;
     this.#isShared = options.isShared === true;
-    const layout = layoutOf(model, options.view);
+    const layout = layoutOf(model, options.view, options.split);
     this.layout = layout;
     const components = layout.components.length;
     if (components > shapeMask)
@@ -77,6 +81,7 @@ export class Program {
     this.#packingKind = layout.variables.length + 1;
     const added = this.#added.bind(this);
     this.store = new ValueStore(values, this.#packingKind + 1, this.#isShared, added);
+    this.#lists = splitListsOf(layout, this.store);
     const aspects = new Aspects(layout, this.store);
     this.recorder = new Recorder(layout, this.store, aspects);
     this.fingerprints = new Fingerprints(layout, options.permutations);
@@ -196,7 +201,9 @@ export class Program {
    */
   rowOf(state: unknown): Row {
     const ids = attempt("an initial state", undefined, () =>
-      entriesOf(this.layout, state).map((entry, component) => this.recorder.idOf(component, entry)),
+      splitEntries(this.#lists, entriesOf(this.layout, state)).map((entry, component) =>
+        this.recorder.idOf(component, entry),
+      ),
     );
     this.#ids.set(ids);
     while (ids.some((id, component) => !this.packing.fits(component, id))) this.repack();
@@ -215,7 +222,11 @@ export class Program {
   stateOf(row: Row, at: number, packing: Packing = this.packing): unknown {
     const ids = new Int32Array(this.#ids.length);
     packing.unpack(row, at, ids);
-    return stateOf(this.layout, (component) => this.#valueAt(component, ids[component]!));
+    return stateOf(this.layout, (component) => {
+      const own = this.store.value(this.layout.components[component]!.variable.index, ids[component]!);
+      const list = this.#lists[component];
+      return list?.isSplit(own) === true ? Object.freeze(list.join(ids)) : own;
+    });
   }
 
   /** Converts rows from an earlier packing to the present one. */
@@ -233,10 +244,6 @@ export class Program {
 
   #firstBits(): number[] {
     return firstPacking(this.layout.variables.map(() => 1));
-  }
-
-  #valueAt(component: number, id: number): Value {
-    return this.store.value(this.layout.components[component]!.variable.index, id);
   }
 
   #added(kind: number, id: number, hash: Hash): void {

@@ -33,6 +33,7 @@ async function work(order: WorkerOrder): Promise<WorkerReport> {
   const model = await find(order.model);
   const program = new Program(model, order.memory.values, {
     view: order.view,
+    split: order.split,
     permutations: order.symmetry ? symmetriesOf(model) : [],
     knowledge: order.memory.knowledge,
     isShared: true,

@@ -32,27 +32,36 @@ export interface Component {
   readonly path: readonly Identity[];
   /** "msgs[s1][s2]" */
   readonly name: string;
+  /** The components that hold the elements of a short list (see `SplitList`); usually none. */
+  readonly elements: readonly number[];
 }
 
 /** How a model's states are laid out as rows. */
 export interface Layout {
+  /** The model's own variables. */
+  readonly declared: readonly Variable[];
+  /** The same, followed by one variable for each element of a split list. */
   readonly variables: readonly Variable[];
   readonly components: readonly Component[];
 }
 
 /**
- * The layout of a model's states, taken from the first initial state. A `view` hides the ghosts. Throws ModelError if
- * there is no initial state.
+ * The layout of a model's states, taken from the first initial state. A `view` hides the ghosts. `split` names the
+ * lists that are stored element by element. Throws ModelError if there is no initial state.
  */
-export function layoutOf(model: Model<unknown>, view: boolean = false): Layout {
+export function layoutOf(
+  model: Model<unknown>,
+  view: boolean = false,
+  split: readonly string[] = [],
+): Layout {
   const first = model.initial[0];
   if (typeof first !== "object" || first === null) throw new ModelError("the model has no initial state");
   const components: Component[] = [];
-  const variables = Object.entries(first as Record<string, Value>).map(([name, value], index) => {
+  const declared = Object.entries(first as Record<string, Value>).map(([name, value], index) => {
     const shapeAt = (entry: Value, path: readonly Identity[]): Shape => {
       if (!isTable(entry)) {
         const component = components.length;
-        components.push({ index: component, variable, path, name: componentName(name, path) });
+        components.push({ index: component, variable, path, name: componentName(name, path), elements: [] });
         return { kind: "entry", component };
       }
       const entries = Object.entries(entry) as unknown as [Identity, Value][];
@@ -73,7 +82,23 @@ export function layoutOf(model: Model<unknown>, view: boolean = false): Layout {
     return variable;
   });
   if (components.length === 0) throw new ModelError("the model's state has no variables");
-  return { variables, components };
+  const variables: Variable[] = [...declared];
+  for (const { name, shape } of declared) {
+    if (shape.kind === "table" || !split.includes(name)) continue;
+    const list = (first as Record<string, readonly Value[]>)[name]!;
+    const elements = list.map((_, i) => addElement(`${name}[${i}]`, variables, components));
+    components[shape.component] = { ...components[shape.component]!, elements };
+  }
+  return { declared, variables, components };
+}
+
+/** Adds a variable with one component. Returns the number of the component. */
+function addElement(name: string, variables: Variable[], components: Component[]): number {
+  const shape = { kind: "entry", component: components.length } as const;
+  const variable = { name, index: variables.length, shape, isGhost: false, isHidden: false };
+  variables.push(variable);
+  components.push({ index: shape.component, variable, path: [], name, elements: [] });
+  return shape.component;
 }
 
 export function componentName(variable: string, path: readonly Identity[]): string {
@@ -104,16 +129,16 @@ export function forEachEntry(
   }
 }
 
-/** The entries of a whole state in the order of components. */
+/** The entries of a whole state in the order of components. Lists are not split. */
 export function entriesOf(layout: Layout, state: unknown): Value[] {
-  const entries: Value[] = layout.components.map(() => null);
+  const entries: Value[] = [];
   const record = state as { readonly [name: string]: Value };
   const names = Object.keys(record);
-  const unknown = names.find((name) => !layout.variables.some((variable) => variable.name === name));
-  if (unknown !== undefined || names.length !== layout.variables.length) {
+  const unknown = names.find((name) => !layout.declared.some((variable) => variable.name === name));
+  if (unknown !== undefined || names.length !== layout.declared.length) {
     throw new ModelError("initial states must all have the same variables");
   }
-  for (const { name, shape } of layout.variables) {
+  for (const { name, shape } of layout.declared) {
     forEachEntry(shape, record[name]!, name, (component, entry) => {
       entries[component] = entry;
     });
@@ -127,5 +152,5 @@ export function stateOf(layout: Layout, entry: (component: number) => Value): un
     if (shape.kind === "entry") return entry(shape.component);
     return Object.fromEntries([...shape.entries].map(([key, inner]) => [key, build(inner)]));
   };
-  return Object.fromEntries(layout.variables.map(({ name, shape }) => [name, build(shape)]));
+  return Object.fromEntries(layout.declared.map(({ name, shape }) => [name, build(shape)]));
 }

@@ -6,6 +6,7 @@ import {
   type Value,
 } from "../../../model/specification/index.ts";
 import { LentLists } from "./lent-lists.ts";
+import { behind, hasListView, listView } from "./list-views.ts";
 import type { Aspects } from "./projected-reads.ts";
 import {
   stateView,
@@ -16,8 +17,11 @@ import {
   type Show,
 } from "./state-view.ts";
 import type { Layout } from "../states/layout.ts";
+import { splitListsOf, type SplitList } from "../states/split-lists.ts";
 import { isLent, type ValueStore } from "../states/value-store.ts";
 import type { Ids } from "../states/packing.ts";
+
+const viewWritten = new Error("a view of a list was written");
 
 type Mode = "idle" | "reading" | "reading through" | "writing";
 
@@ -54,7 +58,20 @@ export class Recorder {
   readonly #variableOf: Int32Array;
   readonly #lent: LentLists = new LentLists();
   #lends = true;
+  readonly #lists: readonly (SplitList | undefined)[];
+  /** True if the current function gets views of split lists. Otherwise it gets plain lists, and reads all their elements. */
+  #showsViews = false;
+  /** The split lists of which the current function has got a view, and these views. */
+  readonly #viewed: SplitList[] = [];
+  readonly #views: (readonly Value[])[] = [];
+  /** What the current views call. */
+  #noteElement: (component: number) => void = () => {};
+  /** True if the current function has assigned a split list. */
+  #hasAssignedList = false;
   #changesMet = 0;
+  /** The arguments of `write`. A closure for each call would cost a tenth of a direct action's time. */
+  #action: Action<unknown> | undefined;
+  #parameters: readonly Value[] = [];
   #state: Ids = new Int32Array(0);
   #evaluation = 0;
   #mode: Mode = "idle";
@@ -66,6 +83,7 @@ export class Recorder {
     this.#store = store;
     this.#aspects = aspects;
     this.#variableOf = Int32Array.from(layout.components, ({ variable }) => variable.index);
+    this.#lists = splitListsOf(layout, store);
     this.#readIn = layout.components.map(() => 0);
     this.#writtenIn = new Float64Array(layout.components.length);
     this.now = stateView(layout, {
@@ -84,12 +102,12 @@ export class Recorder {
 
   /**
    * Evaluates a function of the state. Afterwards `reads` and `ids` say what its result depended on. Properties may
-   * read ghosts, but the constraint may not.
+   * read ghosts, but the constraint may not. A direct function runs faster, but `reads` may then contain more than it has read.
    */
-  read<T>(state: Ids, seesGhosts: boolean, run: () => T): T {
+  read<T>(state: Ids, isDirect: boolean, seesGhosts: boolean, run: () => T): T {
     this.#seesGhosts = seesGhosts;
     try {
-      return this.#run("reading", state, run);
+      return this.#run("reading", state, !isDirect, run);
     } finally {
       this.#seesGhosts = false;
     }
@@ -97,20 +115,23 @@ export class Recorder {
 
   /** The same, but `reads` may contain aspects. */
   readThrough<T>(state: Ids, run: () => T): T {
-    return this.#run("reading through", state, run);
+    return this.#run("reading through", state, false, run);
   }
 
   /** Evaluates an effect. Afterwards `written` and `updated` say what it changed. */
-  write(state: Ids, action: Action<unknown>, parameters: readonly Value[]): unknown {
-    this.#begin("writing", state);
-    try {
-      const result = action.effect(this.now as Now<unknown>, this.next, ...parameters);
-      if (this.updated.length > 0) this.#settleUpdates();
-      return this.#mustRepeat() ? this.write(state, action, parameters) : result;
-    } finally {
-      this.#mode = "idle";
-    }
+  write(state: Ids, isDirect: boolean, action: Action<unknown>, parameters: readonly Value[]): unknown {
+    this.#action = action;
+    this.#parameters = parameters;
+    return this.#run("writing", state, !isDirect, this.#runAction);
   }
+
+  readonly #runAction = (): unknown => {
+    const result = this.#action!.effect(this.now as Now<unknown>, this.next, ...this.#parameters);
+    if (this.updated.length > 0) this.#settleUpdates();
+    if (this.#hasAssignedList) this.#settleLists();
+    if (this.#views.length > 0) this.#settleViews();
+    return result;
+  };
 
   /** The id of the value that was written to a component. Throws ModelError if it is not a valid value. */
   writtenId(component: number): number {
@@ -128,14 +149,28 @@ export class Recorder {
     }
   }
 
-  #run<T>(mode: Mode, state: Ids, run: () => T): T {
-    this.#begin(mode, state);
+  #run<T>(mode: Mode, state: Ids, showsViews: boolean, run: () => T): T {
+    this.#begin(mode, state, showsViews);
     try {
-      const result = run();
-      return this.#mustRepeat() ? this.#run(mode, state, run) : result;
+      const result = showsViews ? this.#withViews(run) : run();
+      return this.#mustRepeat() ? this.#run(mode, state, showsViews, run) : result;
     } finally {
       this.#mode = "idle";
     }
+  }
+
+  /** A function that fails on views runs again on plain lists. For example, `structuredClone` refuses a view. */
+  #withViews<T>(run: () => T): T {
+    try {
+      return run();
+    } catch (error) {
+      if (this.#views.length === 0) throw error;
+    }
+    // The first reads stay, so that the order of reads depends only on the values that were read.
+    const [reads, ids] = [this.reads.slice(), this.ids.slice()];
+    this.#begin(this.#mode, this.#state, false);
+    for (const [i, read] of reads.entries()) this.#note(read, ids[i]!);
+    return run();
   }
 
   /** True if the function has changed a lent list. It is then repeated on frozen lists, and fails at the line that does it. */
@@ -145,8 +180,12 @@ export class Recorder {
     return true;
   }
 
-  #begin(mode: Mode, state: Ids): void {
+  #begin(mode: Mode, state: Ids, showsViews: boolean): void {
     this.#state = state;
+    this.#showsViews = showsViews;
+    this.#hasAssignedList = false;
+    empty(this.#viewed);
+    empty(this.#views);
     this.#evaluation++;
     this.#lent.reset();
     empty(this.reads);
@@ -163,28 +202,55 @@ export class Recorder {
     const id = this.#state[component]!;
     if (this.#readIn[component] !== this.#evaluation) {
       this.#refuseGhost(component);
-      this.#readIn[component] = this.#evaluation;
-      this.reads.push(component);
-      this.ids.push(id);
+      this.#note(component, id);
     }
-    if (!this.#lends) return this.#store.value(this.#variableOf[component]!, id);
     const value = this.#store.kept(this.#variableOf[component]!, id);
-    return isLent(value) ? this.#lent.lend(value) : value;
+    if (!isLent(value)) return value;
+    const list = this.#lists[component];
+    if (list?.isSplit(value) === true) return this.#showsViews ? this.#viewOf(list) : this.#readAll(list);
+    return this.#lends ? this.#lent.lend(value) : this.#store.value(this.#variableOf[component]!, id);
+  }
+
+  /** Adds a component or an aspect to `reads`, unless it is there already. */
+  #note(read: number, id: number): void {
+    if (this.#readIn[read] === this.#evaluation) return;
+    this.#readIn[read] = this.#evaluation;
+    this.reads.push(read);
+    this.ids.push(id);
+  }
+
+  #readAll(list: SplitList): readonly Value[] {
+    for (const element of list.elements) this.#note(element, this.#state[element]!);
+    const joined = list.join(this.#state);
+    return this.#lends ? this.#lent.lend(joined) : Object.freeze(joined);
+  }
+
+  #viewOf(list: SplitList): readonly Value[] {
+    const known = this.#viewed.indexOf(list);
+    if (known >= 0) return this.#views[known]!;
+    if (this.#views.length === 0) {
+      const evaluation = this.#evaluation;
+      // A model may keep a view. In later evaluations it is an ordinary list.
+      this.#noteElement = (element) => {
+        if (evaluation === this.#evaluation) this.#note(element, this.#state[element]!);
+      };
+    }
+    const view = listView(list.join(this.#state).slice(), list.elements, this.#noteElement);
+    this.#viewed.push(list);
+    this.#views.push(view);
+    return view;
   }
 
   /** For properties, `reads` contains only components. */
   #project(component: number, show: Show, more: readonly Value[]): Value {
-    if (this.#mode === "reading" || this.#mode === "idle" || this.#readIn[component] === this.#evaluation) {
+    const isRead = this.#readIn[component] === this.#evaluation;
+    if (this.#mode === "reading" || this.#mode === "idle" || isRead || this.#lists[component] !== undefined) {
       return show(this.#read(component), ...more);
     }
     this.#refuseGhost(component);
     const aspect = this.#aspects.number(component, show, more);
     const id = this.#aspects.idOf(aspect, this.#state[component]!);
-    if (this.#readIn[aspect] !== this.#evaluation) {
-      this.#readIn[aspect] = this.#evaluation;
-      this.reads.push(aspect);
-      this.ids.push(id);
-    }
+    this.#note(aspect, id);
     return this.#aspects.value(aspect, id);
   }
 
@@ -221,6 +287,7 @@ export class Recorder {
       this.written.push(component);
     }
     this.#pending[component] = withoutViews(value);
+    if (this.#lists[component] !== undefined) this.#hasAssignedList = true;
   }
 
   #readDraft(component: number): Value {
@@ -234,8 +301,8 @@ export class Recorder {
 
   #update(component: number, change: EntryUpdate): void {
     const isUpdated = this.#updatedIn[component] === this.#evaluation;
-    if (this.#writtenIn[component] === this.#evaluation) {
-      this.#write(component, change.apply(this.#pending[component]!));
+    if (this.#writtenIn[component] === this.#evaluation || this.#lists[component] !== undefined) {
+      this.#write(component, change.apply(this.#readDraft(component)));
     } else if (isUpdated) {
       const first = this.#change[component]!;
       this.#change[component] = {
@@ -266,6 +333,49 @@ export class Recorder {
       }
     }
     this.updated.length = kept;
+  }
+
+  /** Replaces each assignment of a split list by writes of the components that it may change. */
+  #settleLists(): void {
+    for (const component of this.written.splice(0)) {
+      const list = this.#lists[component];
+      if (list === undefined) this.written.push(component);
+      else this.#settleList(component, list);
+    }
+  }
+
+  #settleList(component: number, list: SplitList): void {
+    const value = this.#pending[component]!;
+    const isSplit = list.isSplit(value);
+    const isRead = this.#readIn[component] === this.#evaluation;
+    const wasSplit = list.isSplit(this.#store.kept(this.#variableOf[component]!, this.#state[component]!));
+    const keepsForm = isRead && isSplit === wasSplit;
+    if (!isSplit || !keepsForm) this.#add(component, isSplit ? list.nulls : value);
+    if (!isSplit && keepsForm) return;
+    const values = isSplit ? value : list.nulls;
+    const view = behind(values);
+    const sources = view?.note === this.#noteElement && this.#views.length > 0 ? view.sources : undefined;
+    for (let i = 0; i < list.elements.length; i++) {
+      const element = list.elements[i]!;
+      if (sources?.[i] === element) continue;
+      const after = values[i]!;
+      const isKnown = this.#readIn[element] === this.#evaluation;
+      if (!isKnown || after !== this.#store.value(this.#variableOf[element]!, this.#state[element]!))
+        this.#add(element, after);
+    }
+  }
+
+  #add(component: number, value: Value): void {
+    this.written.push(component);
+    this.#pending[component] = value;
+  }
+
+  /** Makes sure that nothing depends on a view after the evaluation. */
+  #settleViews(): void {
+    // States hold only plain values. The error makes the action run again on plain lists.
+    if (this.written.some((component) => hasListView(this.#pending[component]!))) throw viewWritten;
+    // The function of an update runs later, and may then look at a view.
+    if (this.updated.length > 0) for (const list of this.#viewed) this.#readAll(list);
   }
 
   #name(component: number): string {

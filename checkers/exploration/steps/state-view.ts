@@ -8,6 +8,7 @@ import {
   type Identity,
   type Value,
 } from "../../../model/specification/index.ts";
+import { behind } from "./list-views.ts";
 import { forEachEntry, type Layout, type Shape } from "../states/layout.ts";
 
 /** Reads and writes of components by one evaluation of a model's function. */
@@ -37,7 +38,7 @@ export interface EntryUpdate {
  * table does not have is an error, never `undefined`. Without `write` it is read-only.
  */
 export function stateView(layout: Layout, access: ViewAccess): unknown {
-  const shapes = new Map(layout.variables.map(({ name, shape }) => [name, shape]));
+  const shapes = new Map(layout.declared.map(({ name, shape }) => [name, shape]));
   return view(shapes, "", access);
 }
 
@@ -125,7 +126,7 @@ export function withoutViews(value: Value): Value {
 
 function hasView(value: Value): boolean {
   if (typeof value !== "object" || value === null || isFrozen(value)) return false;
-  if (Array.isArray(value)) return value.some(hasView);
+  if (Array.isArray(value)) return (behind(value)?.list ?? value).some(hasView);
   if (Object.getPrototypeOf(value) !== Object.prototype) return views.has(value);
   const record = value as { readonly [name: string]: Value };
   for (const name in record) if (hasView(record[name]!)) return true;

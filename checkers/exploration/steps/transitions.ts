@@ -323,14 +323,15 @@ export class Transitions implements Waiting {
   #evaluate(instance: number): number {
     const { action, actionIndex, parameters } = this.instances[instance]!;
     const recorder = this.#recorder;
+    const isDirect = this.#isDirect[actionIndex]!;
     this.evaluations++;
     enter(action.name);
     try {
-      const result = recorder.write(this.#ids, action, parameters);
+      const result = recorder.write(this.#ids, isDirect, action, parameters);
       const taken = isTaken(result);
       if (this.evaluations <= alwaysTwice || this.evaluations % sometimesTwice === 0) {
         const once = this.#done(result);
-        const again = this.#done(recorder.write(this.#ids, action, parameters));
+        const again = this.#done(recorder.write(this.#ids, isDirect, action, parameters));
         if (!same(once, again)) throw new ModelError(dependsOnMore);
       }
       this.#novelty[actionIndex]!.noteCall(instance, recorder.ids, taken);

@@ -28,7 +28,7 @@ import { logBytes } from "../states/value-store.ts";
  * Changed with every change of the engine that affects workers or checkpoints. A worker or a checkpoint from another
  * version is then recognised.
  */
-export const engineVersion = "10";
+export const engineVersion = "11";
 
 /** What identifies an exploration. A checkpoint of another exploration cannot be resumed. */
 export interface ExplorationIdentity {
@@ -41,7 +41,7 @@ export interface ExplorationIdentity {
   readonly deadlock: boolean;
   /** A hash of the model's code. */
   readonly signature: string;
-  /** A hash of its initial states, parameter lists, witnesses, ghosts and identities. */
+  /** A hash of its initial states, parameter lists, witnesses, ghosts, identities and split lists. */
   readonly structure: string;
   /** A hash of the option `sourceText`, which also covers helper functions and constants. */
   readonly sourceHash: string;
@@ -53,6 +53,7 @@ export function identityOf(
     readonly symmetry: boolean;
     readonly view: boolean;
     readonly deadlock: boolean;
+    readonly split: readonly string[];
     readonly sourceText?: string;
   },
 ): ExplorationIdentity {
@@ -65,7 +66,7 @@ export function identityOf(
     view: options.view,
     deadlock: options.deadlock,
     signature: signatureOf(model),
-    structure: structureOf(model),
+    structure: structureOf(model, options.split),
     sourceHash: digestOf(options.sourceText ?? ""),
   };
 }
@@ -83,7 +84,7 @@ export function signatureOf(model: Model<unknown>): string {
   return digestOf(texts.join("\n"));
 }
 
-function structureOf(model: Model<unknown>): string {
+function structureOf(model: Model<unknown>, split: readonly string[]): string {
   const { initial, actions, invariants, stepProperties, witnesses, ghosts, identities } = model;
   const declared = [
     initial,
@@ -93,6 +94,7 @@ function structureOf(model: Model<unknown>): string {
     witnesses?.map(({ name, seen }) => [name, String(seen)]),
     ghosts,
     identities,
+    split,
   ];
   return digestOf(attempt("an initial state or a parameter", undefined, () => JSON.stringify(declared)));
 }
