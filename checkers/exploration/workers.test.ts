@@ -10,6 +10,7 @@ import type { ModelDefinition, Now } from "../../model/index.ts";
 import { explore } from "./explore.ts";
 import { statesMax } from "./findings/fewest-switches.ts";
 import type { ExplorationResult } from "./findings/result.ts";
+import { listsToSplit } from "./steps/lists-to-split.ts";
 
 const parameters = { servers: 2, transactions: 2, timeouts: 1, restarts: 1, epochs: 3 };
 
@@ -201,3 +202,24 @@ it.each([0, 3999])(
     expect((await explore(lateRead, { module, workers: 2 })).counterexample?.length).toBe(4);
   },
 );
+
+it("splits the same lists in all workers, and after a checkpoint", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "zabcheck-workers-"));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const [file, checkpoint] = [join(folder, "clocks.mjs"), join(folder, "checkpoint")];
+  writeFileSync(
+    file,
+    `const effect = (now, next, at) => void (next.clocks = now.clocks.with(at, (now.clocks[at] + 1) % 10));
+    const build = () => ({
+      name: "clocks", parameters: {}, identities: [], initial: [{ clocks: [0, 0, 0, 0] }],
+      actions: [{ name: "Tick", parameters: [[0], [1], [2], [3]], effect }],
+    });
+    export const clocks = { kind: "model", name: "clocks", summary: "four clocks", parameters: {}, build };`,
+  );
+  const module = pathToFileURL(file).href;
+  const { clocks } = (await import(module)) as { readonly clocks: ModelDefinition };
+  expect(listsToSplit(clocks.build({}))).toEqual(["clocks"]);
+  await explore(clocks, { module, workers: 2, depthMax: 12, checkpoint });
+  const { generated, distinct, depth } = await explore(clocks, { module, workers: 3, resume: checkpoint });
+  expect([generated, distinct, depth]).toEqual([40_001, 10_000, 37]);
+});

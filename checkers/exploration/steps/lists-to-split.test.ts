@@ -86,6 +86,26 @@ it("shows a list as a whole in a counterexample, and gives a step property one o
   ]);
 });
 
+it("treats a view that a model has kept from an earlier call as an ordinary list", async () => {
+  const known = new Map<string, readonly number[]>();
+  const Back = action("Back", [[]], ({ clocks: before }, next) => {
+    known.set(String(before), before);
+    next.clocks = known.get("0,0,0,0") ?? [0, 0, 0, 0];
+  });
+  const model = clocks(tick);
+  const isBack = stepProperty(
+    "IsBack",
+    (_, after, taken) => taken.action !== "Back" || after.clocks[0] === 0,
+  );
+  const withBack = {
+    ...model,
+    actions: [...model.actions, Back as never],
+    stepProperties: [isBack as never],
+  };
+  expect(listsToSplit(withBack)).toEqual(["clocks"]);
+  expect((await explore(withBack)).verdicts).toMatchObject([{ verdict: "holds" }]);
+});
+
 it.each([
   ["an element", (list: number[]) => (list[0] = 7)],
   ["the order", (list: number[]) => list.reverse()],
