@@ -3,14 +3,8 @@ import { totalmem } from "node:os";
 import { InputError } from "../../model/errors.ts";
 import { ModelError, type Model, type ModelDefinition } from "../../model/specification/index.ts";
 import { BreadthFirst, frontierShare, type SearchOptions } from "./search/breadth-first.ts";
-import {
-  Checkpoints,
-  engineVersion,
-  identityOf,
-  readCheckpoint,
-  readCheckpointValues,
-  type ExplorationIdentity,
-} from "./storage/checkpoint.ts";
+import { Checkpoints, readCheckpoint, readCheckpointValues } from "./storage/checkpoint.ts";
+import { engineVersion, identityOf, type ExplorationIdentity } from "./storage/exploration-identity.ts";
 import { runCrew, type ModelReference } from "./search/crew.ts";
 import type { ViolatingStep } from "./search/expansion.ts";
 import { checkOptions, workersOf, type ExplorationOptions } from "./options.ts";

@@ -9,7 +9,7 @@ import {
   type ModelDefinition,
   type Parameters,
 } from "../../../model/specification/index.ts";
-import { signatureOf } from "../storage/checkpoint.ts";
+import { signatureOf } from "../storage/exploration-identity.ts";
 import { decodeValue, type EncodedValue } from "../states/value-codec.ts";
 import { isBrokenBy } from "./broken-promise.ts";
 import { changesBetween, describeKind, type EntryChange, type Counterexample } from "./counterexample.ts";

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { ModelError, type Parameters } from "../../../model/specification/index.ts";
 import { OperationError } from "../../../model/errors.ts";
-import type { ExplorationIdentity } from "../storage/checkpoint.ts";
+import type { ExplorationIdentity } from "../storage/exploration-identity.ts";
 import type { ViolatingStep } from "./expansion.ts";
 import type { SharedMemory } from "../storage/shared-memory.ts";
 

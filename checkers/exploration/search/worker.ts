@@ -1,7 +1,8 @@
 import { parentPort, workerData } from "node:worker_threads";
 import { ModelError, type Model, type ModelDefinition } from "../../../model/specification/index.ts";
 import { OperationError } from "../../../model/errors.ts";
-import { Checkpoints, engineVersion } from "../storage/checkpoint.ts";
+import { Checkpoints } from "../storage/checkpoint.ts";
+import { engineVersion } from "../storage/exploration-identity.ts";
 import { BreadthFirst } from "./breadth-first.ts";
 import { type ModelReference, type WorkerOrder, type WorkerReport } from "./crew.ts";
 import type { Frontier } from "../storage/frontier.ts";

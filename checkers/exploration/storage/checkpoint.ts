@@ -16,93 +16,12 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { InputError, OperationError } from "../../../model/errors.ts";
-import { fixedLists, hashText, parameterFunctions, type Model } from "../../../model/specification/index.ts";
-import { attempt } from "../steps/attempt.ts";
+import { checkIdentity, type ExplorationIdentity } from "./exploration-identity.ts";
 import { chunkField, type Frontier } from "./frontier.ts";
 import { growTo } from "../states/growable-memory.ts";
 import { word, type SharedMemory } from "./shared-memory.ts";
 import { chunkFile, runFile } from "./spill.ts";
 import { logBytes } from "../states/value-store.ts";
-
-/**
- * Changed with every change of the engine that affects workers or checkpoints. A worker or a checkpoint from another
- * version is then recognised.
- */
-export const engineVersion = "11";
-
-/** What identifies an exploration. A checkpoint of another exploration cannot be resumed. */
-export interface ExplorationIdentity {
-  readonly engine: string;
-  readonly model: string;
-  readonly parameters: string;
-  readonly variant: string;
-  readonly symmetry: boolean;
-  readonly view: boolean;
-  readonly deadlock: boolean;
-  /** A hash of the model's code. */
-  readonly signature: string;
-  /** A hash of its initial states, parameter lists, witnesses, ghosts, identities and split lists. */
-  readonly structure: string;
-  /** A hash of the option `sourceText`, which also covers helper functions and constants. */
-  readonly sourceHash: string;
-}
-
-export function identityOf(
-  model: Model<unknown>,
-  options: {
-    readonly symmetry: boolean;
-    readonly view: boolean;
-    readonly deadlock: boolean;
-    readonly split: readonly string[];
-    readonly sourceText?: string;
-  },
-): ExplorationIdentity {
-  return {
-    engine: engineVersion,
-    model: model.name,
-    parameters: JSON.stringify(model.parameters),
-    variant: model.variant ?? "",
-    symmetry: options.symmetry,
-    view: options.view,
-    deadlock: options.deadlock,
-    signature: signatureOf(model),
-    structure: structureOf(model, options.split),
-    sourceHash: digestOf(options.sourceText ?? ""),
-  };
-}
-
-/** A hash of the model's code: it changes if the text of an action or a property changes. */
-export function signatureOf(model: Model<unknown>): string {
-  const texts = [
-    ...model.actions.map(({ name, effect }) => `${name} ${effect.toString()}`),
-    ...[...(model.invariants ?? []), ...(model.stepProperties ?? [])].map(
-      ({ name, holds }) => `${name} ${holds.toString()}`,
-    ),
-    String(model.constraint),
-    ...(model.temporalProperties ?? []).map(({ name, from, to }) => `${name} ${String(from)} ${String(to)}`),
-  ];
-  return digestOf(texts.join("\n"));
-}
-
-function structureOf(model: Model<unknown>, split: readonly string[]): string {
-  const { initial, actions, invariants, stepProperties, witnesses, ghosts, identities } = model;
-  const declared = [
-    initial,
-    actions.map((action) => parameterFunctions(action)?.map(String) ?? fixedLists(action)),
-    invariants?.map(({ parameters }) => parameters),
-    stepProperties?.map(({ parameters }) => parameters),
-    witnesses?.map(({ name, seen }) => [name, String(seen)]),
-    ghosts,
-    identities,
-    split,
-  ];
-  return digestOf(attempt("an initial state or a parameter", undefined, () => JSON.stringify(declared)));
-}
-
-function digestOf(text: string): string {
-  const { lo, hi } = hashText(text);
-  return `${(hi >>> 0).toString(16)}${(lo >>> 0).toString(16).padStart(8, "0")}`;
-}
 
 const format = "zabcheck-checkpoint";
 const formatVersion = 2;
@@ -255,7 +174,7 @@ export function readCheckpoint(
   overflow: Overflow,
 ): number {
   const header = readHeader(directory);
-  checkIdentity(directory, header, identity);
+  checkIdentity(directory, header.identity, identity);
   const folder = join(directory, header.folder);
   checkFiles(folder, header);
   if (header.chunkInts !== chunkInts) {
@@ -334,7 +253,7 @@ export function readCheckpointValues(
   values: SharedArrayBuffer,
 ): void {
   const header = readHeader(directory);
-  checkIdentity(directory, header, identity);
+  checkIdentity(directory, header.identity, identity);
   readWhole(join(directory, header.folder, "values"), values, header.files["values"]!);
   new Int32Array(values, 0, 2).set([0, header.files["values"]! / Int32Array.BYTES_PER_ELEMENT]);
 }
@@ -365,34 +284,6 @@ function readHeader(directory: string): Header {
   if (!/^level-\d+-\w+$/.test(it.folder ?? ""))
     throw new InputError(`${path}: is damaged`, "expected the name of a level's folder");
   return it as Header;
-}
-
-/** Names for the fields of an identity whose values mean nothing to users. */
-const internalFields: { readonly [field: string]: string } = {
-  engine: "zabcheck's engine",
-  signature: "the model's code",
-  structure: "the model's structure",
-  sourceHash: "the text of the model's files",
-};
-
-function checkIdentity(directory: string, header: Header, identity: ExplorationIdentity): void {
-  const before = header.identity as unknown as Record<string, unknown>;
-  for (const [field, value] of Object.entries(identity)) {
-    if (before[field] === value) continue;
-    const what = internalFields[field] ?? field;
-    const hint =
-      field in internalFields
-        ? "start over without --resume"
-        : `there it is ${show(before[field])}, here ${show(value)}`;
-    throw new InputError(
-      `${directory}: the checkpoint belongs to another exploration: ${what} differs`,
-      hint,
-    );
-  }
-}
-
-function show(value: unknown): string {
-  return value === "" ? "none" : String(value);
 }
 
 function readWhole(path: string, buffer: SharedArrayBuffer, bytes: number): void {
