@@ -3,7 +3,12 @@ import { totalmem } from "node:os";
 import { InputError } from "../../model/errors.ts";
 import { ModelError, type Model, type ModelDefinition } from "../../model/specification/index.ts";
 import { BreadthFirst, frontierShare, type SearchOptions } from "./search/breadth-first.ts";
-import { Checkpoints, readCheckpoint, readCheckpointValues } from "./storage/checkpoint.ts";
+import {
+  Checkpoints,
+  readCheckpoint,
+  readCheckpointSplit,
+  readCheckpointValues,
+} from "./storage/checkpoint.ts";
 import { engineVersion, identityOf, type ExplorationIdentity } from "./storage/exploration-identity.ts";
 import { runCrew, type ModelReference } from "./search/crew.ts";
 import type { ViolatingStep } from "./search/expansion.ts";
@@ -21,7 +26,7 @@ import { chosenViolation, summarise, type Ended } from "./findings/summary.ts";
 import { symmetriesOf } from "./states/symmetry.ts";
 import { enter, leave } from "../running-calls.ts";
 import { checkEqualValues } from "./steps/equal-values.ts";
-import { listsToSplit } from "./steps/lists-to-split.ts";
+import { listsToSplit, splittableLists } from "./steps/lists-to-split.ts";
 import { placeOfError, placeOfFunction } from "./steps/source-place.ts";
 import { watch } from "./watch-search.ts";
 import { judgeWholeGraph, type GraphResults } from "./whole-graph.ts";
@@ -63,13 +68,26 @@ async function exploreAny(
     ("kind" in subject ? defaultProperties(subject, whole, options.liveness) : undefined);
   const model = selectProperties(whole, named);
   checkOptions({ ...options, model });
-  if (options.module !== undefined) checkEqualValues(model);
+  const split = sampleAndSplit(model, options);
   const spill = options.spill === undefined ? null : makeSpillFolder(options.spill);
   try {
-    return await exploreWith(subject, model, options, spill);
+    return await exploreWith(subject, model, options, spill, split);
   } finally {
     if (spill !== null) rmSync(spill, { recursive: true, force: true });
   }
+}
+
+/** Tries a sample of steps, if the model comes from a user's file or has short lists. Returns the lists to split. */
+function sampleAndSplit(
+  model: Model<unknown>,
+  { module, depthMax, resume }: ExplorationOptions,
+): readonly string[] {
+  const lists = splittableLists(model);
+  const sample = module !== undefined || lists.length > 0 ? checkEqualValues(model, depthMax) : [];
+  if (resume === undefined) return listsToSplit(model, sample);
+  // The sample depends on the depth and on a time limit, so it could choose other lists now.
+  const before = readCheckpointSplit(resume);
+  return lists.filter((name) => before.includes(name));
 }
 
 async function exploreWith(
@@ -77,12 +95,12 @@ async function exploreWith(
   model: Model<unknown>,
   options: ExplorationOptions,
   spill: string | null,
+  split: readonly string[],
 ): Promise<ExplorationResult> {
   const workers = workersOf(options);
   const reference = workers === 1 ? undefined : await referenceOf(subject, model, options);
   const view = options.view === true;
   const symmetry = options.symmetry === true;
-  const split = listsToSplit(model);
   const identity = (): ExplorationIdentity =>
     identityOf(model, { ...options, symmetry, view, split, deadlock: options.deadlock === true });
   const values = makeValueLog();

@@ -10,7 +10,7 @@ import type { ModelDefinition, Now } from "../../model/index.ts";
 import { explore } from "./explore.ts";
 import { statesMax } from "./findings/fewest-switches.ts";
 import type { ExplorationResult } from "./findings/result.ts";
-import { listsToSplit } from "./steps/lists-to-split.ts";
+import { readCheckpointSplit } from "./storage/checkpoint.ts";
 
 const parameters = { servers: 2, transactions: 2, timeouts: 1, restarts: 1, epochs: 3 };
 
@@ -218,8 +218,8 @@ it("splits the same lists in all workers, and after a checkpoint", async () => {
   );
   const module = pathToFileURL(file).href;
   const { clocks } = (await import(module)) as { readonly clocks: ModelDefinition };
-  expect(listsToSplit(clocks.build({}))).toEqual(["clocks"]);
   await explore(clocks, { module, workers: 2, depthMax: 12, checkpoint });
+  expect(readCheckpointSplit(checkpoint)).toEqual(["clocks"]);
   const { generated, distinct, depth } = await explore(clocks, { module, workers: 3, resume: checkpoint });
   expect([generated, distinct, depth]).toEqual([40_001, 10_000, 37]);
 });

@@ -41,7 +41,10 @@ export class Outcomes {
     this.#asked++;
   }
 
-  /** Takes the result of an evaluation, with the components that it read and their ids. Throws as `Trie.insert` does. */
+  /**
+   * Takes the result of an evaluation, with the components that it read and their ids. A direct evaluation reads in another
+   * order, so it must not get into the trie. Throws as `Trie.insert` does.
+   */
   add(
     reads: readonly number[],
     ids: readonly number[],

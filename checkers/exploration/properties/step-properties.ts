@@ -21,7 +21,6 @@ import { Outcomes } from "./outcomes.ts";
 import { outcome, outcomeOf, type Predicate } from "./predicates.ts";
 import { attempt } from "../steps/attempt.ts";
 import type { Instance } from "../steps/transitions.ts";
-import { splitListsOf } from "../states/split-lists.ts";
 import { Trie } from "../steps/trie.ts";
 import type { ValueStore } from "../states/value-store.ts";
 
@@ -105,14 +104,8 @@ export class StepProperties {
     this.#known = new Int32Array(2 * components + 1);
     this.#trie = new Trie(2 * components + 1);
     this.notes = new Notes(effects, field.steps, keyOf);
-    const lists = splitListsOf(layout, store);
-    const reader = (shift: number) => (component: number) => {
-      const own = store.value(layout.components[component]!.variable.index, this.#read(shift + component));
-      const list = lists[component];
-      if (list?.isSplit(own) !== true) return own;
-      for (const element of list.elements) this.#read(shift + element);
-      return Object.freeze(list.join(this.#step, shift));
-    };
+    const reader = (shift: number) => (component: number) =>
+      store.value(layout.components[component]!.variable.index, this.#read(shift + component));
     this.#before = stateView(layout, { read: reader(0) });
     this.#after = stateView(layout, { read: reader(components) });
     this.#taken = takenView(() => {

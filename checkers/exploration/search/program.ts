@@ -1,3 +1,4 @@
+import { assert } from "../../../model/errors.ts";
 import { ModelError, type Hash, type Model, type Value } from "../../../model/specification/index.ts";
 import { Aspects } from "../steps/projected-reads.ts";
 import { Fingerprints } from "../states/fingerprints.ts";
@@ -71,7 +72,12 @@ export class Program {
     this.model = model;
     this.#values = values;
     this.#isShared = options.isShared === true;
-    const layout = layoutOf(model, options.view, options.split);
+    const { split = [] } = options;
+    assert(
+      split.length === 0 || (model.stepProperties ?? []).length === 0,
+      "no split lists beside step properties",
+    );
+    const layout = layoutOf(model, options.view, split);
     this.layout = layout;
     const components = layout.components.length;
     if (components > shapeMask)

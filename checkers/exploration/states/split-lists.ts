@@ -34,11 +34,11 @@ export class SplitList {
     return Array.isArray(value) && value.length === this.elements.length;
   }
 
-  /** The list in the state whose ids begin at `first`. It is the same object as last time if its elements are the same. */
-  join(ids: Ids, first: number = 0): readonly Value[] {
+  /** The list in a state. It is the same object as last time if its elements are the same. */
+  join(ids: Ids): readonly Value[] {
     let changed: Value[] | undefined;
     for (let i = 0; i < this.elements.length; i++) {
-      const id = ids[first + this.elements[i]!]!;
+      const id = ids[this.elements[i]!]!;
       if (id === this.#joinedIds[i]) continue;
       this.#joinedIds[i] = id;
       this.#joined = changed ??= this.#joined.slice();

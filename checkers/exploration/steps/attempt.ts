@@ -37,7 +37,9 @@ export function failureOf(
 function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return `threw ${String(error)}`;
   if (error instanceof TrieConflict) return dependsOnMore;
-  const mutates = /read only property|not extensible|Cannot (?:delete|define) property/.test(error.message);
+  const mutates = /read only property|not extensible|Cannot (?:delete|define|redefine) property/.test(
+    error.message,
+  );
   if (error instanceof TypeError && mutates) {
     return `changes a value of the state in place: make a new one instead (${error.message})`;
   }

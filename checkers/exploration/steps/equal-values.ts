@@ -30,39 +30,51 @@ const charactersPerCall = 100;
 /** Results also differ if a function uses a clock or chance. This many further calls distinguish that case. */
 const repetitions = 20;
 
+/** A step that the sample has taken. */
+export interface SampledStep {
+  readonly action: Action<unknown>;
+  readonly state: unknown;
+  readonly parameters: readonly Value[];
+}
+
 type Lists = readonly (readonly Value[])[];
 type Call<T> = (now: Now<unknown>, parameters: readonly Value[]) => T;
 
 /**
  * Checks in a sample of reachable states that no action or condition depends on whether equal values are one object. The
  * engine copies and shares values as it likes, so such a model would get wrong verdicts. Throws ModelError if it finds one.
- * Other errors of the model are left to the exploration, which can say more about them.
+ * Other errors of the model are left to the exploration, which can say more about them. Returns the steps of the sample.
  */
-export function checkEqualValues(model: Model<unknown>): void {
+export function checkEqualValues(model: Model<unknown>, depthMax: number = Infinity): readonly SampledStep[] {
   const random = new Random(0);
   const sample = <T>(all: readonly T[]): readonly T[] =>
     all.length <= listsMax ? all : Array.from({ length: listsMax }, () => all[random.below(all.length)]!);
-  const waiting = [...sample(model.initial)];
+  const waiting = sample(model.initial).map((state) => ({ state, depth: 1 }));
+  const steps: SampledStep[] = [];
   const seen = new Set<string>();
   const endAtMs = performance.now() + timeMaxMs;
   for (let calls = 0; waiting.length > 0 && seen.size < statesMax && calls < callsMax;) {
-    if (performance.now() > endAtMs) return;
+    if (performance.now() > endAtMs) break;
     // Prefers recent states, so that the sample reaches deep ones.
-    const [state] = waiting.splice(-1 - random.below(Math.min(waiting.length, listsMax)), 1);
+    const { state, depth } = waiting.splice(-1 - random.below(Math.min(waiting.length, listsMax)), 1)[0]!;
     const key = unlessFailing(() => stateKey(freeze(state as Value)));
     if (key === undefined || seen.has(key)) continue;
     seen.add(key);
     const copies = new StateCopies(state as Value, sample);
-    if (copies.compareConditions(model))
-      waiting.push(...model.actions.flatMap((action) => copies.successors(action)));
-    calls += copies.calls + ((1 + copies.steps) * key.length) / charactersPerCall;
+    if (copies.compareConditions(model) && depth < depthMax) {
+      const next = model.actions.flatMap((action) => copies.successors(action));
+      waiting.push(...next.map((each) => ({ state: each, depth: depth + 1 })));
+    }
+    steps.push(...copies.steps);
+    calls += copies.calls + ((1 + copies.steps.length) * key.length) / charactersPerCall;
   }
+  return steps;
 }
 
 /** Three versions of one state: the model's own, one that shares all equal parts, and one that shares none. */
 class StateCopies {
   calls = 0;
-  steps = 0;
+  readonly steps: SampledStep[] = [];
   readonly #copiers = [
     (value: Value): Value => value,
     sharing(),
@@ -107,11 +119,11 @@ class StateCopies {
       [],
       textOf,
     );
-    const next = this.#sample(lists ?? []).flatMap(
-      (list) => this.#result(name, effect, (now, given) => take(action, now, given), list, stateKey) ?? [],
-    );
-    this.steps += next.length;
-    return next;
+    return this.#sample(lists ?? []).flatMap((parameters) => {
+      const next = this.#result(name, effect, (now, given) => take(action, now, given), parameters, stateKey);
+      if (next !== undefined) this.steps.push({ action, state: this.#states[0], parameters });
+      return next ?? [];
+    });
   }
 
   /** The result for the model's own objects; undefined if the call fails. Throws ModelError if a copy gives another one. */

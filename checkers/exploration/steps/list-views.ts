@@ -1,67 +1,90 @@
-import { isFrozen, partsOf, type Value } from "../../../model/specification/index.ts";
+import { inspect } from "node:util";
+import { isFrozen, type Value } from "../../../model/specification/index.ts";
 
-/** The source of an element that the model has put into a list. */
-const noSource = -1;
-
-/** The key under which a view gives its handler. */
-const handlerKey = Symbol("view");
+/** The source of an element that does not come from a current view. */
+export const noSource = -1;
 
 /**
- * A frozen list that reports which of its elements a function looks at. `with` looks at none, and returns another view. So
- * `next.clock = now.clock.with(p, now.clock[p] + 1)` reads one element and writes one.
+ * Makes views: arrays that report which of their elements a function reads. Each element has a source, such as its component.
+ * `with` reads nothing, and returns another view. So `next.clock = now.clock.with(p, now.clock[p] + 1)` reads one element.
  *
- * `sources` has the component that each element comes from. `note` is called with it whenever the element is read.
+ * A view is a real array whose elements are getters. A Proxy would be simpler, but `structuredClone` refuses it, and
+ * `util.inspect` reads it unnoticed.
  */
-export function listView(
-  list: readonly Value[],
-  sources: readonly number[],
-  note: (component: number) => void,
-): readonly Value[] {
-  return new Proxy(Object.freeze(list), new ListHandler(list, sources, note));
-}
+export class ListViews {
+  /** The source of the element that `peek` returned last. */
+  peeked: number = noSource;
+  readonly #note: (source: number) => void;
+  #generation = 0;
+  #isUnnoticed = false;
 
-class ListHandler implements ProxyHandler<readonly Value[]> {
-  readonly list: readonly Value[];
-  readonly sources: readonly number[];
-  readonly note: (component: number) => void;
-
-  constructor(list: readonly Value[], sources: readonly number[], note: (component: number) => void) {
-    this.list = list;
-    this.sources = sources;
-    this.note = note;
+  /** `note` is called with the source of each element that is read. */
+  constructor(note: (source: number) => void) {
+    this.#note = note;
   }
 
-  get(list: readonly Value[], key: string | symbol): unknown {
-    if (key === handlerKey) return this;
-    if (key === "with") {
-      return (at: number, value: Value) =>
-        listView([...list].with(at, value), this.sources.with(at, noSource), this.note);
+  /** Turns all views so far into ordinary lists, because a model may keep them. */
+  expire(): void {
+    this.#generation++;
+  }
+
+  /** A view that can be changed like any other array, unless it is frozen. */
+  of(values: readonly Value[], sources: readonly number[]): readonly Value[] {
+    const view = [...values];
+    if (sources.every((source) => source === noSource)) return view;
+    const generation = this.#generation;
+    for (const [at, source] of sources.entries()) {
+      if (source === noSource) continue;
+      const value = values[at]!;
+      Object.defineProperty(view, at, {
+        get: () => {
+          if (generation === this.#generation) this.#read(source);
+          return value;
+        },
+        set: (other: Value) => {
+          Object.defineProperty(view, at, { value: other, writable: true });
+        },
+      });
     }
-    this.#look(key);
-    return list[key as never];
+    Object.defineProperty(view, "with", { value: (at: number, value: Value) => this.#with(view, at, value) });
+    return Object.defineProperty(view, inspect.custom, { value: () => [...view] });
   }
 
-  getOwnPropertyDescriptor(list: readonly Value[], key: string | symbol): PropertyDescriptor | undefined {
-    this.#look(key);
-    return Object.getOwnPropertyDescriptor(list, key);
+  /** An element of any list. It does not count as read; its source is left in `peeked`. */
+  peek(list: readonly Value[], at: number): Value {
+    this.peeked = noSource;
+    return this.unnoticed((it) => it[at]!, list);
   }
 
-  /** A method such as `indexOf` counts as reading all elements. Remembering where it stopped would cost more than it saves. */
-  #look(key: string | symbol): void {
-    if (key === "length") return;
-    const found: unknown = this.sources[key as never];
-    const read = typeof found === "function" ? this.sources : typeof found === "number" ? [found] : [];
-    for (const source of read) if (source !== noSource) this.note(source);
+  /** Calls a function whose reads do not count. */
+  unnoticed<T, R>(look: (value: T) => R, value: T): R {
+    this.#isUnnoticed = true;
+    try {
+      return look(value);
+    } finally {
+      this.#isUnnoticed = false;
+    }
+  }
+
+  #read(source: number): void {
+    if (this.#isUnnoticed) this.peeked = source;
+    else this.#note(source);
+  }
+
+  #with(view: readonly Value[], at: number, value: Value): readonly Value[] {
+    const [values, sources]: [Value[], number[]] = [[], []];
+    for (let i = 0; i < view.length; i++) {
+      values.push(this.peek(view, i));
+      sources.push(this.peeked);
+    }
+    return this.of(values.with(at, value), sources.with(at, noSource));
   }
 }
 
-/** What is behind a view; undefined for any other list. */
-export function behind(list: readonly Value[]): Pick<ListHandler, "list" | "sources" | "note"> | undefined {
-  return (list as { [handlerKey]?: ListHandler })[handlerKey];
-}
-
-/** True if a value is a view or contains one. */
-export function hasListView(value: Value): boolean {
-  if (typeof value !== "object" || value === null || isFrozen(value)) return false;
-  return (Array.isArray(value) && behind(value) !== undefined) || partsOf(value).some(hasListView);
+/** A copy of the new lists and records in a value. It replaces views by plain lists, which are much faster. */
+export function plainCopy(value: Value): Value {
+  if (typeof value !== "object" || value === null || isFrozen(value)) return value;
+  if (Array.isArray(value)) return Array.from(value, plainCopy);
+  if (Object.getPrototypeOf(value) !== Object.prototype) return value;
+  return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, plainCopy(field as Value)]));
 }

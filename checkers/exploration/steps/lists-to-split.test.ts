@@ -1,9 +1,23 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import fc from "fast-check";
-import { expect, it, vi } from "vitest";
-import { disabled, opaque, vocabulary, type Model, type Now } from "../../../model/index.ts";
+import { expect, it, onTestFinished, vi } from "vitest";
+import {
+  disabled,
+  equal,
+  opaque,
+  project,
+  vacuous,
+  vocabulary,
+  type Model,
+  type Now,
+} from "../../../model/index.ts";
 import { explore } from "../explore.ts";
 import { terminationDetection } from "../testing/published/termination-detection.ts";
 import { listModelOf, listPlan } from "../testing/random-lists.ts";
+import { checkEqualValues } from "./equal-values.ts";
+import { ListViews, noSource } from "./list-views.ts";
 import { listsToSplit } from "./lists-to-split.ts";
 
 interface State {
@@ -26,84 +40,105 @@ function clocks(tick: (now: Now<State>, next: State, at: number) => void): Model
   });
 }
 
+const after = (list: readonly number[], at: number): number => list[at]! + 1;
+const split = (model: Model<unknown>): string[] => listsToSplit(model, checkEqualValues(model));
+
 function tick(now: Now<State>, next: State, at: number): void {
   next.clocks = now.clocks.with(at, now.clocks[at]! + 1);
 }
 
 it("splits the lists of EWD998, and those of the random models", () => {
   const ring = terminationDetection({ nodes: 3, most: 3, isFair: false });
-  expect(listsToSplit(ring)).toEqual(["active", "color", "counter", "pending"]);
-  const chosen = fc.sample(listPlan, { numRuns: 20, seed: 1 }).map((plan) => listsToSplit(listModelOf(plan)));
+  expect(split(ring)).toEqual(["active", "color", "counter", "pending"]);
+  const chosen = fc.sample(listPlan, { numRuns: 20, seed: 1 }).map((plan) => split(listModelOf(plan)));
   expect(new Set(chosen.map(String))).toEqual(new Set(["left,right,owners"]));
 });
 
 it("splits a list that steps change without reading it", () => {
   const Set = action("Set", [[0], [1]], (now, next, at) => void (next.clocks = now.clocks.with(at, 1)));
-  expect(listsToSplit({ ...clocks(tick), actions: [Set as never] })).toEqual(["clocks"]);
+  expect(split({ ...clocks(tick), actions: [Set as never] })).toEqual(["clocks"]);
 });
 
 it("does not split a list that steps read as a whole, or a ghost", () => {
   const mapped = clocks((now, next, at) => {
     next.clocks = now.clocks.map((clock, i) => (i === at ? clock + 1 : clock));
   });
-  expect(listsToSplit(mapped)).toEqual([]);
-  expect(listsToSplit({ ...clocks(tick), ghosts: ["clocks" as never] })).toEqual([]);
+  expect(split(mapped)).toEqual([]);
+  expect(split({ ...clocks(tick), ghosts: ["clocks" as never] })).toEqual([]);
 });
 
-it("takes no step of its sample from a state that the exploration would not expand", () => {
-  const counted = vi.fn(tick);
-  const isEarly = (now: Now<State>): boolean => now.clocks.every((clock) => clock < 2);
-  listsToSplit({ ...clocks(counted), constraint: isEarly as never });
-  listsToSplit({ ...clocks(counted), invariants: [invariant("Early", isEarly) as never] });
-  expect(new Set(counted.mock.calls.map(([now]) => isEarly(now)))).toEqual(new Set([true]));
+it("does not split a list that steps project, or the lists of a model with step properties", async () => {
+  const projected = clocks((now, next, at) => {
+    next.clocks = now.clocks.with(at, project(now, "clocks", after, at));
+  });
+  expect(split(projected)).toEqual([]);
+  // `equal` reads no element if it gets one list twice.
+  const Early = stepProperty("Early", (before, then) =>
+    equal(before.clocks, then.clocks) ? vacuous : then.clocks[0]! < 3,
+  );
+  const watched = { ...clocks(tick), stepProperties: [Early as never] };
+  expect([split(watched), (await explore(watched)).counterexample?.length]).toEqual([[], 4]);
 });
 
-it("ends its sample before states get huge", () => {
-  const double = vi.fn((now: Now<State>, next: State) => void (next.clocks = [...now.clocks, ...now.clocks]));
-  listsToSplit(clocks(double));
-  expect(double.mock.lastCall?.[0].clocks.length).toBeLessThan(100_000);
+it("takes no step of its sample beyond the depth of the exploration", async () => {
+  const expanded = new Set<string>();
+  const model = clocks((now, next, at) => {
+    expanded.add(String(now.clocks));
+    tick(now, next, at);
+  });
+  await explore(model, { depthMax: 2 });
+  expect([...expanded]).toEqual(["0,0,0,0"]);
+});
+
+it("resumes with the lists that the checkpoint has split", async () => {
+  const checkpoint = mkdtempSync(join(tmpdir(), "zabcheck-split-"));
+  onTestFinished(() => rmSync(checkpoint, { recursive: true, force: true }));
+  // Only early steps read few elements.
+  const model = clocks((now, next, at) => {
+    tick(now, next, at);
+    next.clocks = now.clocks[at] === 0 && now.clocks[3 - at] === 0 ? next.clocks : [...next.clocks];
+  });
+  expect([listsToSplit(model, checkEqualValues(model, 2)), split(model)]).toEqual([["clocks"], []]);
+  await explore(model, { checkpoint, depthMax: 2 });
+  expect((await explore(model, { resume: checkpoint })).distinct).toBe(6 ** 4);
 });
 
 it("runs an action for each value of an element, not for each list", async () => {
   const counted = vi.fn(tick);
-  listsToSplit(clocks(counted));
+  split(clocks(counted));
   const sample = counted.mock.calls.length;
   expect((await explore(clocks(counted))).distinct).toBe(6 ** 4);
   // There are 20 effects and 4,320 steps. The first effects run twice, and again for a wider packing.
   expect(counted.mock.calls.length - 2 * sample).toBeLessThan(3 * 20);
 });
 
-it("shows a list as a whole in a counterexample, and gives a step property one object for an unchanged list", async () => {
-  const Wait = action("Wait", [[]], () => {});
-  const model = clocks(tick);
-  const { counterexample } = await explore({
-    ...model,
-    actions: [Wait as never, ...model.actions],
-    stepProperties: [stepProperty("Still", (before, after) => before.clocks === after.clocks) as never],
-  });
+it("shows a list as a whole in a counterexample", async () => {
+  const invariants = [invariant("Still", (now) => now.clocks[2] !== 3) as never];
+  const { counterexample } = await explore({ ...clocks(tick), invariants });
   expect(counterexample?.steps.at(-1)?.changes).toEqual([
-    { entry: "clocks", before: [0, 0, 0, 0], after: [1, 0, 0, 0] },
+    { entry: "clocks", before: [0, 0, 2, 0], after: [0, 0, 3, 0] },
   ]);
 });
 
-it("treats a view that a model has kept from an earlier call as an ordinary list", async () => {
-  const known = new Map<string, readonly number[]>();
-  const Back = action("Back", [[]], ({ clocks: before }, next) => {
-    known.set(String(before), before);
-    next.clocks = known.get("0,0,0,0") ?? [0, 0, 0, 0];
+it("treats a view from an earlier call as an ordinary list", () => {
+  const note = vi.fn();
+  const views = new ListViews(note);
+  const view = views.of([4, 5], [0, 1]);
+  expect([views.peek(view, 1), views.peeked]).toEqual([5, 1]);
+  views.expire();
+  expect([views.peek(view, 1), views.peeked, view[0], view.with(0, 6)[1]]).toEqual([5, noSource, 4, 5]);
+  expect(note).not.toHaveBeenCalled();
+});
+
+it("does not take a view that a model has kept for the present list", async () => {
+  let kept: readonly number[] = [0, 0, 0, 0];
+  const Back = action("Back", [[]], (now, next) => {
+    if (now.clocks[0] === 5) next.clocks = kept.with(0, -1);
+    else if (equal(now.clocks, kept)) kept = now.clocks;
   });
-  const model = clocks(tick);
-  const isBack = stepProperty(
-    "IsBack",
-    (_, after, taken) => taken.action !== "Back" || after.clocks[0] === 0,
-  );
-  const withBack = {
-    ...model,
-    actions: [...model.actions, Back as never],
-    stepProperties: [isBack as never],
-  };
-  expect(listsToSplit(withBack)).toEqual(["clocks"]);
-  expect((await explore(withBack)).verdicts).toMatchObject([{ verdict: "holds" }]);
+  const ticking = clocks((now, next, at) => (now.clocks[0] === -1 ? undefined : tick(now, next, at)));
+  const model = { ...ticking, actions: [...ticking.actions, Back as never] };
+  expect([split(model), (await explore(model)).distinct]).toEqual([["clocks"], 6 ** 4 + 1]);
 });
 
 it.each([
@@ -115,7 +150,7 @@ it.each([
     tick(now, next, at);
     if (now.clocks[at] === 4) change(now.clocks as number[]);
   });
-  expect(listsToSplit(model)).toEqual(["clocks"]);
+  expect(split(model)).toEqual(["clocks"]);
   await expect(explore(model)).rejects.toMatchObject({
     message: expect.stringContaining("changes a value of the state in place"),
     details: ["the state there:", "  clocks = <<4, 0, 0, 0>>"],

@@ -1,119 +1,75 @@
-import { Random } from "../../../model/random.ts";
 import {
-  canonical,
-  draft,
-  freeze,
-  parameterLists,
+  disabled,
+  projecting,
   take,
   type Action,
   type Model,
-  type Now,
   type Value,
 } from "../../../model/specification/index.ts";
-import { isEnding } from "../../running-calls.ts";
 import { attempt } from "./attempt.ts";
-import { listView } from "./list-views.ts";
+import type { SampledStep } from "./equal-values.ts";
+import { ListViews, plainCopy } from "./list-views.ts";
+import type { Show } from "./state-view.ts";
 
-/** Longer lists would make rows too wide. So would too many lists. */
-const lengthMax = 16;
+/** A condition that reads a split list as a whole gets slower with each element. Many lists would make rows too wide. */
+const lengthMax = 10;
 const listsMax = 16;
-/** The size of the sample: calls in all, and parameter lists of one action in one state. */
-const callsMax = 500;
-const callsPerAction = 20;
-/** A state counts as one call for this many characters of its text. */
-const charactersPerCall = 100;
 /** A list is split if the steps that use it read, on average, at most this many elements and this share of them. */
 const elementsMax = 2;
 const shareMax = 2 / 3;
 
 type State = { readonly [variable: string]: Value };
 
-/** A list that could be split, and what the steps of the sample have read of it. */
-interface Candidate {
-  readonly name: string;
-  readonly length: number;
-  steps: number;
-  elements: number;
-}
-
-/**
- * The variables that should be stored element by element (see `SplitList`): short lists of which a step usually reads only one or
- * two elements. It takes a short random walk to find out. The choice affects only the speed, never a result.
- */
-export function listsToSplit(model: Model<unknown>): string[] {
-  const candidates = Object.entries(model.initial[0] as State)
-    .map(([name, value]) => ({
-      name,
-      length: Array.isArray(value) ? value.length : 0,
-      steps: 0,
-      elements: 0,
-    }))
-    // Actions change ghosts without reading them, which needs a single component.
-    .filter(
-      ({ name, length }) => length >= 2 && length <= lengthMax && !model.ghosts?.includes(name as never),
-    );
-  if (candidates.length === 0) return [];
-  try {
-    walk(model, candidates);
-  } catch {
-    // The exploration meets the same error if it is reachable, and can say more about it.
-  }
-  return candidates
-    .filter(({ length, steps, elements }) => elements / steps <= Math.min(elementsMax, shareMax * length))
+/** The variables that can be stored element by element (see `SplitList`): those that begin as short lists. */
+export function splittableLists({ initial, ghosts = [], stepProperties = [] }: Model<unknown>): string[] {
+  // Step properties cannot read split lists. They mostly compare whole lists, so splitting would gain nothing.
+  if (stepProperties.length > 0) return [];
+  // Ghosts are mostly changed with `update`, and an action that calls it counts as reading whole lists.
+  if (ghosts.length > 0) return [];
+  return Object.entries(initial[0] as State)
+    .filter(([, value]) => Array.isArray(value) && value.length >= 2 && value.length <= lengthMax)
     .slice(0, listsMax)
-    .map(({ name }) => name);
+    .map(([name]) => name);
 }
 
-function walk(model: Model<unknown>, candidates: readonly Candidate[]): void {
-  const random = new Random(0);
-  const pick = <T>(all: readonly T[]): T => all[random.below(all.length)]!;
-  let next: readonly unknown[] = [];
-  for (let calls = 0; calls < callsMax && !isEnding();) {
-    const state = freeze(pick(next.length > 0 ? next : model.initial) as State);
-    calls += 1 + canonical(state).length / charactersPerCall;
-    next = (isExpanded(model, state) ? model.actions : []).flatMap((action) =>
-      attempt(action.name, action.effect, () => {
-        const all = parameterLists(action, state as Now<unknown>);
-        const lists =
-          all.length <= callsPerAction ? all : Array.from({ length: callsPerAction }, () => pick(all));
-        calls += lists.length;
-        return lists.flatMap((parameters) => countedStep(action, state, parameters, candidates) ?? []);
-      }),
-    );
-  }
-}
-
-/** False if the exploration would not continue from a state. The model's functions may not even end there. */
-function isExpanded({ constraint, invariants = [] }: Model<unknown>, state: State): boolean {
-  const now = state as Now<unknown>;
-  return (
-    attempt("the constraint", constraint, () => constraint?.(now) !== false) &&
-    invariants.every(({ name, holds, parameters }) =>
-      attempt(name, holds, () => parameters.every((list) => holds(now, ...list) !== false)),
-    )
-  );
-}
-
-/** Takes a step, and counts the elements that it reads. Returns undefined if it is not enabled. */
-function countedStep(
-  action: Action<unknown>,
-  state: State,
-  parameters: readonly Value[],
-  candidates: readonly Candidate[],
-): unknown {
-  const next = take(action as Action<State>, state, parameters);
-  if (next === undefined) return undefined;
-  const viewed = { ...state };
-  const read = candidates.map(({ name }) => {
-    const [list, positions] = [state[name], new Set<number>()];
-    if (Array.isArray(list)) viewed[name] = listView([...list], [...list.keys()], (at) => positions.add(at));
-    return positions;
+/** The lists that are worth splitting, because the steps of a sample usually read only one or two of their elements. */
+export function listsToSplit(model: Model<unknown>, sample: readonly SampledStep[]): string[] {
+  const names = splittableLists(model);
+  if (names.length === 0) return [];
+  const used = sample.map((step) => elementsRead(step, names));
+  return names.filter((name) => {
+    const counts = used.flatMap((each) => each.get(name) ?? []);
+    const average = counts.reduce((sum, count) => sum + count, 0) / counts.length;
+    const { length } = (model.initial[0] as State)[name] as readonly Value[];
+    return average <= Math.min(elementsMax, shareMax * length);
   });
-  action.effect(viewed as Now<unknown>, draft(viewed), ...parameters);
-  for (const [i, { size }] of read.entries()) {
-    const candidate = candidates[i]!;
-    if (size > 0 || next[candidate.name] !== state[candidate.name]) candidate.steps++;
-    candidate.elements += size;
+}
+
+/** For each of these lists that a step reads or changes: how many elements it reads. */
+function elementsRead(
+  { action, state, parameters }: SampledStep,
+  names: readonly string[],
+): Map<string, number> {
+  const now = { ...(state as State) };
+  const read = new Map(names.map((name) => [name, new Set<number>()]));
+  for (const [name, positions] of read) {
+    const list = now[name];
+    if (Array.isArray(list)) now[name] = new ListViews((at) => positions.add(at)).of(list, [...list.keys()]);
   }
-  return next;
+  // `project` saves more than splitting would, but only on a list that is not split. So it counts as reading all elements.
+  const value = (name: string, show: Show, more: readonly Value[]): Value =>
+    show(plainCopy(now[name]!), ...more);
+  Object.defineProperty(now, projecting, { value });
+  const counts = new Map<string, number>();
+  const effect: Action<State>["effect"] = (_, next) => {
+    action.effect(now as never, next, ...parameters);
+    for (const [name, { size }] of read) if (size > 0 || next[name] !== now[name]) counts.set(name, size);
+    return disabled;
+  };
+  try {
+    attempt(action.name, action.effect, () => take({ ...action, effect } as Action<State>, now, parameters));
+  } catch {
+    // The step succeeded in the sample, so the model is not deterministic. The exploration will say so.
+  }
+  return counts;
 }

@@ -6,9 +6,10 @@ import {
   type Value,
 } from "../../../model/specification/index.ts";
 import { LentLists } from "./lent-lists.ts";
-import { behind, hasListView, listView } from "./list-views.ts";
+import { ListViews, noSource, plainCopy } from "./list-views.ts";
 import type { Aspects } from "./projected-reads.ts";
 import {
+  hasView,
   stateView,
   withoutViews,
   type Access,
@@ -20,8 +21,6 @@ import type { Layout } from "../states/layout.ts";
 import { splitListsOf, type SplitList } from "../states/split-lists.ts";
 import { isLent, type ValueStore } from "../states/value-store.ts";
 import type { Ids } from "../states/packing.ts";
-
-const viewWritten = new Error("a view of a list was written");
 
 type Mode = "idle" | "reading" | "reading through" | "writing";
 
@@ -62,16 +61,11 @@ export class Recorder {
   /** True if the current function gets views of split lists. Otherwise it gets plain lists, and reads all their elements. */
   #showsViews = false;
   /** The split lists of which the current function has got a view, and these views. */
-  readonly #viewed: SplitList[] = [];
-  readonly #views: (readonly Value[])[] = [];
-  /** What the current views call. */
-  #noteElement: (component: number) => void = () => {};
+  readonly #viewed: Map<SplitList, readonly Value[]> = new Map();
+  readonly #views: ListViews = new ListViews((element) => this.#noteComponent(element));
   /** True if the current function has assigned a split list. */
   #hasAssignedList = false;
   #changesMet = 0;
-  /** The arguments of `write`. A closure for each call would cost a tenth of a direct action's time. */
-  #action: Action<unknown> | undefined;
-  #parameters: readonly Value[] = [];
   #state: Ids = new Int32Array(0);
   #evaluation = 0;
   #mode: Mode = "idle";
@@ -120,18 +114,17 @@ export class Recorder {
 
   /** Evaluates an effect. Afterwards `written` and `updated` say what it changed. */
   write(state: Ids, isDirect: boolean, action: Action<unknown>, parameters: readonly Value[]): unknown {
-    this.#action = action;
-    this.#parameters = parameters;
-    return this.#run("writing", state, !isDirect, this.#runAction);
+    this.#begin("writing", state, !isDirect);
+    try {
+      const result = action.effect(this.now as Now<unknown>, this.next, ...parameters);
+      if (this.updated.length > 0) this.#settleUpdates();
+      if (this.#hasAssignedList) this.#settleLists();
+      if (this.#viewed.size > 0) this.#settleViews();
+      return this.#mustRepeat() ? this.write(state, isDirect, action, parameters) : result;
+    } finally {
+      this.#mode = "idle";
+    }
   }
-
-  readonly #runAction = (): unknown => {
-    const result = this.#action!.effect(this.now as Now<unknown>, this.next, ...this.#parameters);
-    if (this.updated.length > 0) this.#settleUpdates();
-    if (this.#hasAssignedList) this.#settleLists();
-    if (this.#views.length > 0) this.#settleViews();
-    return result;
-  };
 
   /** The id of the value that was written to a component. Throws ModelError if it is not a valid value. */
   writtenId(component: number): number {
@@ -152,25 +145,11 @@ export class Recorder {
   #run<T>(mode: Mode, state: Ids, showsViews: boolean, run: () => T): T {
     this.#begin(mode, state, showsViews);
     try {
-      const result = showsViews ? this.#withViews(run) : run();
+      const result = run();
       return this.#mustRepeat() ? this.#run(mode, state, showsViews, run) : result;
     } finally {
       this.#mode = "idle";
     }
-  }
-
-  /** A function that fails on views runs again on plain lists. For example, `structuredClone` refuses a view. */
-  #withViews<T>(run: () => T): T {
-    try {
-      return run();
-    } catch (error) {
-      if (this.#views.length === 0) throw error;
-    }
-    // The first reads stay, so that the order of reads depends only on the values that were read.
-    const [reads, ids] = [this.reads.slice(), this.ids.slice()];
-    this.#begin(this.#mode, this.#state, false);
-    for (const [i, read] of reads.entries()) this.#note(read, ids[i]!);
-    return run();
   }
 
   /** True if the function has changed a lent list. It is then repeated on frozen lists, and fails at the line that does it. */
@@ -184,8 +163,10 @@ export class Recorder {
     this.#state = state;
     this.#showsViews = showsViews;
     this.#hasAssignedList = false;
-    empty(this.#viewed);
-    empty(this.#views);
+    if (this.#viewed.size > 0) {
+      this.#viewed.clear();
+      this.#views.expire();
+    }
     this.#evaluation++;
     this.#lent.reset();
     empty(this.reads);
@@ -202,7 +183,7 @@ export class Recorder {
     const id = this.#state[component]!;
     if (this.#readIn[component] !== this.#evaluation) {
       this.#refuseGhost(component);
-      this.#note(component, id);
+      this.#noteComponent(component);
     }
     const value = this.#store.kept(this.#variableOf[component]!, id);
     if (!isLent(value)) return value;
@@ -219,25 +200,22 @@ export class Recorder {
     this.ids.push(id);
   }
 
+  #noteComponent(component: number): void {
+    this.#note(component, this.#state[component]!);
+  }
+
   #readAll(list: SplitList): readonly Value[] {
-    for (const element of list.elements) this.#note(element, this.#state[element]!);
+    for (const element of list.elements) this.#noteComponent(element);
     const joined = list.join(this.#state);
     return this.#lends ? this.#lent.lend(joined) : Object.freeze(joined);
   }
 
   #viewOf(list: SplitList): readonly Value[] {
-    const known = this.#viewed.indexOf(list);
-    if (known >= 0) return this.#views[known]!;
-    if (this.#views.length === 0) {
-      const evaluation = this.#evaluation;
-      // A model may keep a view. In later evaluations it is an ordinary list.
-      this.#noteElement = (element) => {
-        if (evaluation === this.#evaluation) this.#note(element, this.#state[element]!);
-      };
+    let view = this.#viewed.get(list);
+    if (view === undefined) {
+      view = Object.freeze(this.#views.of(list.join(this.#state), list.elements));
+      this.#viewed.set(list, view);
     }
-    const view = listView(list.join(this.#state).slice(), list.elements, this.#noteElement);
-    this.#viewed.push(list);
-    this.#views.push(view);
     return view;
   }
 
@@ -286,7 +264,8 @@ export class Recorder {
       this.#writtenIn[component] = this.#evaluation;
       this.written.push(component);
     }
-    this.#pending[component] = withoutViews(value);
+    // Looking for tables must not count as reading the elements of a list.
+    this.#pending[component] = this.#views.unnoticed(hasView, value) ? withoutViews(value) : value;
     if (this.#lists[component] !== undefined) this.#hasAssignedList = true;
   }
 
@@ -350,32 +329,30 @@ export class Recorder {
     const isRead = this.#readIn[component] === this.#evaluation;
     const wasSplit = list.isSplit(this.#store.kept(this.#variableOf[component]!, this.#state[component]!));
     const keepsForm = isRead && isSplit === wasSplit;
-    if (!isSplit || !keepsForm) this.#add(component, isSplit ? list.nulls : value);
+    if (!isSplit || !keepsForm) this.#addWrite(component, isSplit ? list.nulls : value);
     if (!isSplit && keepsForm) return;
     const values = isSplit ? value : list.nulls;
-    const view = behind(values);
-    const sources = view?.note === this.#noteElement && this.#views.length > 0 ? view.sources : undefined;
     for (let i = 0; i < list.elements.length; i++) {
       const element = list.elements[i]!;
-      if (sources?.[i] === element) continue;
-      const after = values[i]!;
+      const after = this.#views.peek(values, i);
+      const source = this.#views.peeked;
+      if (source === element) continue;
+      if (source !== noSource) this.#noteComponent(source);
       const isKnown = this.#readIn[element] === this.#evaluation;
       if (!isKnown || after !== this.#store.value(this.#variableOf[element]!, this.#state[element]!))
-        this.#add(element, after);
+        this.#addWrite(element, after);
     }
   }
 
-  #add(component: number, value: Value): void {
+  #addWrite(component: number, value: Value): void {
     this.written.push(component);
     this.#pending[component] = value;
   }
 
-  /** Makes sure that nothing depends on a view after the evaluation. */
+  /** Notes the elements that are needed after the evaluation: those within written values, and those that updates may read. */
   #settleViews(): void {
-    // States hold only plain values. The error makes the action run again on plain lists.
-    if (this.written.some((component) => hasListView(this.#pending[component]!))) throw viewWritten;
-    // The function of an update runs later, and may then look at a view.
-    if (this.updated.length > 0) for (const list of this.#viewed) this.#readAll(list);
+    for (const component of this.written) this.#pending[component] = plainCopy(this.#pending[component]!);
+    if (this.updated.length > 0) for (const list of this.#viewed.keys()) this.#readAll(list);
   }
 
   #name(component: number): string {

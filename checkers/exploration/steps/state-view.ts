@@ -8,7 +8,6 @@ import {
   type Identity,
   type Value,
 } from "../../../model/specification/index.ts";
-import { behind } from "./list-views.ts";
 import { forEachEntry, type Layout, type Shape } from "../states/layout.ts";
 
 /** Reads and writes of components by one evaluation of a model's function. */
@@ -124,9 +123,10 @@ export function withoutViews(value: Value): Value {
   );
 }
 
-function hasView(value: Value): boolean {
+/** True if a value is the view of a table or of a state, or contains one. */
+export function hasView(value: Value): boolean {
   if (typeof value !== "object" || value === null || isFrozen(value)) return false;
-  if (Array.isArray(value)) return (behind(value)?.list ?? value).some(hasView);
+  if (Array.isArray(value)) return value.some(hasView);
   if (Object.getPrototypeOf(value) !== Object.prototype) return views.has(value);
   const record = value as { readonly [name: string]: Value };
   for (const name in record) if (hasView(record[name]!)) return true;

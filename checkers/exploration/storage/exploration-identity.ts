@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { InputError } from "../../../model/errors.ts";
 import { fixedLists, hashText, parameterFunctions, type Model } from "../../../model/specification/index.ts";
 import { attempt } from "../steps/attempt.ts";
@@ -19,10 +20,12 @@ export interface ExplorationIdentity {
   readonly deadlock: boolean;
   /** A hash of the model's code. */
   readonly signature: string;
-  /** A hash of its initial states, parameter lists, witnesses, ghosts, identities and split lists. */
+  /** A hash of its initial states, parameter lists, witnesses, ghosts and identities. */
   readonly structure: string;
   /** A hash of the option `sourceText`, which also covers helper functions and constants. */
   readonly sourceHash: string;
+  /** The lists that its rows store element by element. */
+  readonly split: readonly string[];
 }
 
 export function identityOf(
@@ -44,8 +47,9 @@ export function identityOf(
     view: options.view,
     deadlock: options.deadlock,
     signature: signatureOf(model),
-    structure: structureOf(model, options.split),
+    structure: structureOf(model),
     sourceHash: digestOf(options.sourceText ?? ""),
+    split: options.split,
   };
 }
 
@@ -62,7 +66,7 @@ export function signatureOf(model: Model<unknown>): string {
   return digestOf(texts.join("\n"));
 }
 
-function structureOf(model: Model<unknown>, split: readonly string[]): string {
+function structureOf(model: Model<unknown>): string {
   const { initial, actions, invariants, stepProperties, witnesses, ghosts, identities } = model;
   const declared = [
     initial,
@@ -72,7 +76,6 @@ function structureOf(model: Model<unknown>, split: readonly string[]): string {
     witnesses?.map(({ name, seen }) => [name, String(seen)]),
     ghosts,
     identities,
-    split,
   ];
   return digestOf(attempt("an initial state or a parameter", undefined, () => JSON.stringify(declared)));
 }
@@ -87,6 +90,7 @@ const internalFields: { readonly [field: string]: string } = {
   engine: "zabcheck's engine",
   signature: "the model's code",
   structure: "the model's structure",
+  split: "the layout of states",
   sourceHash: "the text of the model's files",
 };
 
@@ -98,7 +102,7 @@ export function checkIdentity(
 ): void {
   const before = stored as unknown as Record<string, unknown>;
   for (const [field, value] of Object.entries(identity)) {
-    if (before[field] === value) continue;
+    if (isDeepStrictEqual(before[field], value)) continue;
     const what = internalFields[field] ?? field;
     const hint =
       field in internalFields

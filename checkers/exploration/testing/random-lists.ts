@@ -1,3 +1,4 @@
+import { inspect } from "node:util";
 import fc from "fast-check";
 import {
   disabled,
@@ -7,7 +8,6 @@ import {
   servers,
   setOf,
   update,
-  vacuous,
   vocabulary,
   type FiniteSet,
   type Model,
@@ -28,10 +28,11 @@ interface State {
   sum: number;
 }
 
-const { action, invariant, stepProperty, witness } = vocabulary<State>();
+const { action, invariant, witness } = vocabulary<State>();
 const two = servers(2, { symmetric: true });
 const other = (bit: number | undefined): number => (bit === 1 ? 0 : 1);
 const firstOf = (list: List): number => list[0] ?? 0;
+const boxed = (_: unknown, list: List): State["box"] => ({ list });
 const mirrored = (list: List): List => list.toReversed();
 
 /** Ways to look at lists; `i` is 0 or 1. */
@@ -45,7 +46,7 @@ const questions: Record<string, (now: Now<State>, i: number) => boolean> = {
   borrowed: ({ left }) => Array.prototype.includes.call(left, 1),
   spread: ({ right }) => [...right][1] === 0,
   values: ({ left }) => Object.values(left)[2] === 0,
-  descriptor: ({ left }, i) => Object.getOwnPropertyDescriptor(left, i)?.value === 0,
+  inspected: ({ left }) => inspect(left) !== "[ 1, 1, 0 ]",
   json: ({ left }) => JSON.stringify(left) !== "[1,1,0]",
   clone: ({ left, right }, i) => right[i] === 0 && structuredClone(left)[1] === 0,
   equal: ({ left, right }) => !equal(left, right),
@@ -73,6 +74,23 @@ const changes: Record<string, (now: Now<State>, next: State, i: number, server: 
     next.right = copy;
     copy[i] = other(copy[i]);
   },
+  edit: ({ left }, next, i) => {
+    const copy = left.with(i, 0);
+    next.left = copy;
+    Reflect.set(copy, 1 - i, 1);
+  },
+  pop: ({ right }, next, i) => {
+    const copy = right.with(i, 1);
+    copy.pop();
+    copy.push(0);
+    next.right = copy.with(0, i);
+  },
+  rotate: ({ left }, next) => {
+    const copy = left.with(0, 1);
+    copy.push(copy.shift()!);
+    next.left = copy;
+  },
+  argument: ({ left }, next) => update(next, "box", boxed, left),
   shorten: ({ left }, next) => (next.left = left.slice(-2)),
   lengthen: ({ left }, next) => (next.left = [...left, 0].slice(-4)),
   replace: (_, next) => (next.left = [1, 0]),
@@ -94,7 +112,7 @@ export interface ListPlan {
   }[];
   /** An invariant says that not all of these are false. */
   readonly required: readonly string[];
-  readonly watched: string;
+  readonly wanted: string;
   readonly constraint: string | null;
   readonly beginsShort: boolean;
 }
@@ -113,7 +131,7 @@ export const listPlan: fc.Arbitrary<ListPlan> = fc.record({
     { minLength: 2, maxLength: 4 },
   ),
   required: fc.array(question, { minLength: 3, maxLength: 5 }),
-  watched: question,
+  wanted: question,
   constraint: fc.option(question, { freq: 2 }),
   beginsShort: fc.boolean(),
 });
@@ -145,7 +163,7 @@ export function listModelOf(plan: ListPlan): Model<unknown> {
     sets: setOf(),
     sum: 0,
   };
-  const { required, watched, constraint } = plan;
+  const { required, wanted, constraint } = plan;
   return opaque<State>({
     name: "random-lists",
     parameters: {},
@@ -153,12 +171,14 @@ export function listModelOf(plan: ListPlan): Model<unknown> {
     initial: plan.beginsShort ? [first, { ...first, left: [0, 1] }] : [first],
     actions: [Look, ...actions],
     ...(constraint === null ? {} : { constraint: (now) => now.left[1] === 0 || ask(constraint, now, 0) }),
-    invariants: [invariant("Required", [[0], [1]], (now, i) => required.some((name) => ask(name, now, i)))],
-    stepProperties: [
-      stepProperty("Watched", (before, after) =>
-        ask(watched, before, 0) === ask(watched, after, 0) ? vacuous : after.right[0]! + after.left[1]! < 2,
+    invariants: [
+      invariant(
+        "Required",
+        [[0], [1]],
+        (now, i) =>
+          now.left[0] !== now.right[1] || now.left[i] === 0 || required.some((name) => ask(name, now, i)),
       ),
     ],
-    witnesses: [witness("Unwatched", (now) => !ask(watched, now, 1))],
+    witnesses: [witness("Wanted", (now) => ask(wanted, now, 1))],
   });
 }
