@@ -9,6 +9,7 @@ import {
   servers,
   setOf,
   table,
+  vacuous,
   vocabulary,
   type FiniteSet,
   type Model,
@@ -168,6 +169,18 @@ describe.each(Object.entries(questions))("%s", (_, asks) => {
 });
 
 describe("a table of a state", () => {
+  it.each<[string, (before: Now<State>, after: Now<State>) => boolean]>([
+    ["equal", (before, after) => equal(before.role, after.role)],
+    ["equal on whole states", (before, after) => equal(before as never, after as never)],
+    ["===", (before, after) => before.role === after.role],
+    ["=== on whole states", (before, after) => before === after],
+  ])("hides no step from a step property that first compares it with %s", async (_, isSame) => {
+    const steps = stepProperty("NeverSecond", (before, after) =>
+      isSame(before, after) ? vacuous : after.voters.size < 2,
+    );
+    expect(await judged({ stepProperties: [steps] })).toMatchObject({ broken: 3 });
+  });
+
   it("is copied when it is assigned, so that the action can change it afterwards", async () => {
     const elect = action("Elect", each(all), (now, next, server) => {
       next.role = initial.role;

@@ -293,8 +293,17 @@ function partsOf(model: Model<unknown>, trie: Trie, firstPredicate: number, firs
   });
 }
 
-/** The properties as predicates on states, for steps that change nothing. They are judged for every action. */
-export function stutteringPredicates(model: Model<unknown>, parts: readonly Part[]): Predicate[] {
+/**
+ * The properties as predicates on states, for steps that change nothing. They are judged for every action.
+ *
+ * `after` is a second view of the state that is judged. With one view on both sides, `equal(before.votes, after.votes)` would
+ * read nothing, and all steps that change the table would be skipped.
+ */
+export function stutteringPredicates(
+  model: Model<unknown>,
+  parts: readonly Part[],
+  after: Now<unknown>,
+): Predicate[] {
   const all: readonly Taken[] = model.actions.flatMap((action) =>
     fixedLists(action).map((parameters) => ({ action: action.name, parameters })),
   );
@@ -303,7 +312,7 @@ export function stutteringPredicates(model: Model<unknown>, parts: readonly Part
     .map((part) => ({
       name: part.name,
       kind: "stuttering",
-      judge: stutteringOf(part, all),
+      judge: stutteringOf(part, all, after),
       author: part.author,
       trueFlag: part.mayExercise,
       falseFlag: part.mayBreak,
@@ -314,7 +323,11 @@ export function stutteringPredicates(model: Model<unknown>, parts: readonly Part
  * Judges a property on a step that changes nothing, for each of these actions. False means that all real steps must be
  * checked. An error also gives false, because the model may never take such a step.
  */
-function stutteringOf({ judge, namesAction }: Part, all: readonly Taken[]): Predicate["judge"] {
+function stutteringOf(
+  { judge, namesAction }: Part,
+  all: readonly Taken[],
+  after: Now<unknown>,
+): Predicate["judge"] {
   // A property can look at the action without naming it: `(...all) => ...`.
   let hasLooked = false;
   const unnamed = takenView(() => {
@@ -325,7 +338,7 @@ function stutteringOf({ judge, namesAction }: Part, all: readonly Taken[]): Pred
   return (now) => {
     hasLooked = false;
     try {
-      const judgement = together(actions.map((taken) => judgementOf(judge(now, now, taken))));
+      const judgement = together(actions.map((taken) => judgementOf(judge(now, after, taken))));
       return !hasLooked && judgement;
     } catch {
       return false;

@@ -1,5 +1,11 @@
 import { assert } from "../../../model/errors.ts";
-import { ModelError, type Hash, type Model, type Value } from "../../../model/specification/index.ts";
+import {
+  ModelError,
+  type Hash,
+  type Model,
+  type Now,
+  type Value,
+} from "../../../model/specification/index.ts";
 import { Aspects } from "../steps/projected-reads.ts";
 import { Fingerprints } from "../states/fingerprints.ts";
 import type { Permutation } from "../states/permuted-hashes.ts";
@@ -124,7 +130,10 @@ export class Program {
       startOfSteps,
       firstFlag,
     );
-    const predicates = [...ofStates, ...stutteringPredicates(model, this.stepProperties.parts)];
+    const predicates = [
+      ...ofStates,
+      ...stutteringPredicates(model, this.stepProperties.parts, recorder.next as Now<unknown>),
+    ];
     this.predicates = new Predicates(predicates, model.constraint, recorder, effects, knowledge, first);
     if (options.unpacked === true) this.packings.push(first);
     this.store.catchUp();
