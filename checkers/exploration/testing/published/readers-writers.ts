@@ -9,7 +9,7 @@ interface Resource {
 const { action, invariant } = vocabulary<Resource>();
 
 /** Readers and writers wait in one queue. Its states are those of ReadersWriters.tla in tlaplus/Examples. */
-export function readersWriters(actors: number): Model<unknown> {
+export function readersWriters(actors: number, waitingMax?: number): Model<unknown> {
   const each = Array.from({ length: actors }, (_, actor) => [actor] as const);
   const wishes = each.flatMap(([actor]) => ["read", "write"].map((wish) => [wish, actor] as const));
 
@@ -37,6 +37,7 @@ export function readersWriters(actors: number): Model<unknown> {
     identities: [],
     initial: [{ readers: setOf(), writers: setOf(), waiting: [] }],
     actions: [Try, ReadOrWrite, Stop],
+    ...(waitingMax === undefined ? {} : { constraint: ({ waiting }) => waiting.length <= waitingMax }),
     invariants: [invariant("Safety", ({ readers, writers }) => writers.size <= (readers.size === 0 ? 1 : 0))],
   } satisfies Model<Resource>);
 }

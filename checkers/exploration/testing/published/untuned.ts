@@ -16,7 +16,9 @@ const ports = {
   // Larger bounds, in which start-up and compilation matter less.
   "lamport-mutex-large": () => lamportMutex({ processes: 3, clockMax: 10, fairness: "none" }),
   "ewd998-large": () => terminationDetection({ nodes: 3, most: 4, isFair: false }),
+  "readers-writers-large": () => readersWriters(5, 6),
   "sliding-puzzle-large": () => slidingPuzzle(["abbc", "abbc", "deef", "dghf", "i   "]),
+  "sliding-puzzle-huge": () => slidingPuzzle(["abbc", "abbc", "deef", "dgh ", "i   "]),
 };
 
 export const portNames: readonly string[] = Object.keys(ports);
