@@ -192,11 +192,9 @@ export class StateGraph {
       let leaf = outcomes.find(ids);
       if (leaf === 0) {
         this.look();
-        const { isDirect } = outcomes;
         leaf = attempt(name, author, () =>
-          recorder.read(ids, isDirect, true, () => truthOf(holds(recorder.now as Now<unknown>))) ? -1 : -2,
+          outcomes.learn(recorder, ids, true, () => (truthOf(holds(recorder.now as Now<unknown>)) ? -1 : -2)),
         );
-        outcomes.add(recorder.reads, recorder.ids, leaf, isDirect);
       }
       return leaf === -1;
     };

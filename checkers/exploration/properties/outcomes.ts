@@ -1,5 +1,6 @@
 import type { Ids } from "../states/packing.ts";
 import { Novelty } from "../steps/novelty.ts";
+import type { Recorder } from "../steps/read-recorder.ts";
 import type { Trie } from "../steps/trie.ts";
 
 /** A condition becomes direct if at least this share of its lookups have a new combination of values. */
@@ -42,15 +43,21 @@ export class Outcomes {
   }
 
   /**
-   * Takes the result of an evaluation, with the components that it read and their ids. A direct evaluation reads in another
-   * order, so it must not get into the trie. Throws as `Trie.insert` does.
+   * Evaluates the condition in a state, and takes the result. `leafOf` reads the recorder's state. Throws as `Trie.insert` does.
    */
-  add(
-    reads: readonly number[],
-    ids: readonly number[],
-    leaf: number,
-    isDirect: boolean = this.isDirect,
-  ): void {
+  learn(recorder: Recorder, ids: Ids, seesGhosts: boolean, leafOf: () => number): number {
+    const { isDirect } = this;
+    const leaf = recorder.read(ids, isDirect, seesGhosts, leafOf);
+    this.#add(recorder.reads, recorder.ids, leaf, isDirect);
+    return leaf;
+  }
+
+  /** Takes the result of an evaluation, with the components that it read and their ids. Throws as `Trie.insert` does. */
+  add(reads: readonly number[], ids: readonly number[], leaf: number): void {
+    this.#add(reads, ids, leaf, this.isDirect);
+  }
+
+  #add(reads: readonly number[], ids: readonly number[], leaf: number, isDirect: boolean): void {
     if (!isDirect) this.root = this.#trie.insert(this.root, reads, ids, leaf);
     this.#novelty.noteReads(1, ids);
     if (++this.#evaluations < this.#nextChoice) return;

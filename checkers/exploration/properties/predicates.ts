@@ -194,11 +194,9 @@ export class Predicates {
     const { name, kind, judge, author } = this.all[p]!;
     const recorder = this.#recorder;
     return attempt(name, author, () => {
-      const { isDirect } = this.#outcomes[p]!;
-      const leaf = outcomeOf(
-        recorder.read(ids, isDirect, kind !== "constraint", () => judge(recorder.now as Now<unknown>)),
+      const leaf = this.#outcomes[p]!.learn(recorder, ids, kind !== "constraint", () =>
+        outcomeOf(judge(recorder.now as Now<unknown>)),
       );
-      this.#outcomes[p]!.add(recorder.reads, recorder.ids, leaf, isDirect);
       for (const component of recorder.reads) this.#knowledge.noteRead(p, component);
       return leaf;
     });
