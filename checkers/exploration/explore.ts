@@ -25,7 +25,7 @@ import { makeSpillFolder } from "./storage/spill.ts";
 import { chosenViolation, summarise, type Ended } from "./findings/summary.ts";
 import { symmetriesOf } from "./states/symmetry.ts";
 import { enter, leave } from "../running-calls.ts";
-import { checkEqualValues } from "./steps/equal-values.ts";
+import { sampleSteps } from "./steps/equal-values.ts";
 import { listsToSplit, splittableLists } from "./steps/lists-to-split.ts";
 import { placeOfError, placeOfFunction } from "./steps/source-place.ts";
 import { watch } from "./watch-search.ts";
@@ -77,13 +77,13 @@ async function exploreAny(
   }
 }
 
-/** Tries a sample of steps, if the model comes from a user's file or has short lists. Returns the lists to split. */
+/** Chooses the lists to split. Samples the steps of a model that has short lists or comes from a user's file. */
 function sampleAndSplit(
   model: Model<unknown>,
   { module, depthMax, resume }: ExplorationOptions,
 ): readonly string[] {
   const lists = splittableLists(model);
-  const sample = module !== undefined || lists.length > 0 ? checkEqualValues(model, depthMax) : [];
+  const sample = module !== undefined || lists.length > 0 ? sampleSteps(model, depthMax) : [];
   if (resume === undefined) return listsToSplit(model, sample);
   // The sample depends on the depth and on a time limit, so it could choose other lists now.
   const before = readCheckpointSplit(resume);

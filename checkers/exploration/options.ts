@@ -10,7 +10,7 @@ export interface ExplorationOptions {
   readonly variant?: string;
   /**
    * The URL of the module that exports the definition. Several workers need it, unless the model is built in. If it is set,
-   * the engine also checks a sample of states for comparisons with `===`.
+   * the engine also checks a sample of states for comparisons with `===`. It always checks models that have short lists.
    */
   readonly module?: string;
   /** Judge only these properties. A path to a witness is sought if it is named here; by default witnesses are only noted. */

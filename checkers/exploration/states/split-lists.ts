@@ -4,16 +4,17 @@ import type { Ids } from "./packing.ts";
 import type { ValueStore } from "./value-store.ts";
 
 /**
- * A variable that is stored element by element, because it begins as a short list. Such a list usually has an entry for each
- * process, and a step reads and writes only one or two of them.
+ * A list variable that is stored element by element. Such a list usually has an entry for each process, and a step reads and
+ * writes only one or two of them.
  *
- * While the list has its first length, each element is a component, and the variable's own component holds a list of nulls.
- * Any other value is held by the variable's own component, and the elements are null. So a state has exactly one row,
+ * While the list has its initial length, each element has a component, and the variable's own component holds `nulls`. For any
+ * other value, the variable's own component holds the value, and the other components hold null. So a state has exactly one row,
  * whatever the model assigns.
  */
 export class SplitList {
   /** The components of the elements. */
   readonly elements: readonly number[];
+  /** A list of nulls of the initial length. */
   readonly nulls: readonly Value[];
   readonly #kinds: readonly number[];
   readonly #store: ValueStore;
@@ -29,12 +30,12 @@ export class SplitList {
     this.#joinedIds = new Int32Array(elements.length).fill(-1);
   }
 
-  /** True if a value has the first length. That is also true of the list of nulls that stands for such a value. */
+  /** True for any list of the initial length, including `nulls`. */
   isSplit(value: Value): value is readonly Value[] {
     return Array.isArray(value) && value.length === this.elements.length;
   }
 
-  /** The list in a state. It is the same object as last time if its elements are the same. */
+  /** Builds the list from the ids of a state. Repeated calls for one state return the same object. */
   join(ids: Ids): readonly Value[] {
     let changed: Value[] | undefined;
     for (let i = 0; i < this.elements.length; i++) {

@@ -2,7 +2,7 @@ import { expect, it, vi } from "vitest";
 import { canonical, disabled, equal, opaque, setOf, vocabulary, type Model } from "../../../model/index.ts";
 import { models } from "../../../model/registry.ts";
 import { buildModel, explore } from "../explore.ts";
-import { checkEqualValues } from "./equal-values.ts";
+import { sampleSteps } from "./equal-values.ts";
 
 interface State {
   sent: readonly { readonly n: number }[];
@@ -41,11 +41,11 @@ function partsWith(same: (one: State["last"], other: State["last"]) => boolean):
 
 it("refuses === in every kind of function, and accepts equal", () => {
   for (const part of partsWith((one, other) => one === other))
-    expect(() => checkEqualValues(modelWith(part))).toThrow("with equal(a, b)");
+    expect(() => sampleSteps(modelWith(part))).toThrow("with equal(a, b)");
   const same = vi.fn((one: State["last"], other: State["last"]) => one === other || equal(one, other));
   for (const part of partsWith(same)) {
     same.mockClear();
-    checkEqualValues(modelWith(part));
+    sampleSteps(modelWith(part));
     expect(new Set(same.mock.calls.map(([one, other]) => one === other))).toEqual(new Set([true, false]));
   }
 });
@@ -55,13 +55,13 @@ it("refuses a comparison with a constant that an action has assigned", () => {
   const Clear = action("Clear", [[]], (now, next) =>
     now.sent === none ? disabled : void (next.sent = none),
   );
-  expect(() => checkEqualValues(modelWith({ actions: [Clear] }))).toThrow("Clear: compares lists");
+  expect(() => sampleSteps(modelWith({ actions: [Clear] }))).toThrow("Clear: compares lists");
 });
 
 it("does not blame === for a function that depends on something else", () => {
   let calls = 0;
   const Count = action("Count", [[]], (_, next) => void (next.last = { n: calls++ }));
-  expect(() => checkEqualValues(modelWith({ actions: [Count] }))).toThrow(
+  expect(() => sampleSteps(modelWith({ actions: [Count] }))).toThrow(
     "depends on something besides the state",
   );
 });
@@ -71,7 +71,7 @@ it.each(models)("accepts $name, on which users build their own models", (definit
   const model = buildModel(definition, {});
   const sampled = new Set<string>();
   const counts = invariant("Counts", (now) => sampled.add(canonical(now as never)).size > 0);
-  checkEqualValues({ ...model, invariants: [counts as never, ...(model.invariants ?? [])] });
+  sampleSteps({ ...model, invariants: [counts as never, ...(model.invariants ?? [])] });
   expect(sampled.size).toBeGreaterThan(1);
 });
 

@@ -41,11 +41,11 @@ type Lists = readonly (readonly Value[])[];
 type Call<T> = (now: Now<unknown>, parameters: readonly Value[]) => T;
 
 /**
- * Checks in a sample of reachable states that no action or condition depends on whether equal values are one object. The
- * engine copies and shares values as it likes, so such a model would get wrong verdicts. Throws ModelError if it finds one.
- * Other errors of the model are left to the exploration, which can say more about them. Returns the steps of the sample.
+ * Takes a sample of reachable steps. On the way it checks that no action or condition depends on whether equal values are one
+ * object. The engine copies and shares values freely, so such a model would get wrong verdicts. Throws ModelError if it finds
+ * one. Other errors of the model are left to the exploration, which can say more about them.
  */
-export function checkEqualValues(model: Model<unknown>, depthMax: number = Infinity): readonly SampledStep[] {
+export function sampleSteps(model: Model<unknown>, depthMax: number = Infinity): readonly SampledStep[] {
   const random = new Random(0);
   const sample = <T>(all: readonly T[]): readonly T[] =>
     all.length <= listsMax ? all : Array.from({ length: listsMax }, () => all[random.below(all.length)]!);

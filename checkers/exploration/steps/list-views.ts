@@ -9,7 +9,7 @@ export const noSource = -1;
  * `with` reads nothing, and returns another view. So `next.clock = now.clock.with(p, now.clock[p] + 1)` reads one element.
  *
  * A view is a real array whose elements are getters. A Proxy would be simpler, but `structuredClone` refuses it, and
- * `util.inspect` reads it unnoticed.
+ * `util.inspect` bypasses its traps.
  */
 export class ListViews {
   /** The source of the element that `peek` returned last. */
@@ -56,7 +56,7 @@ export class ListViews {
     return this.unnoticed((it) => it[at]!, list);
   }
 
-  /** Calls a function whose reads do not count. */
+  /** Calls a function without noting what it reads. */
   unnoticed<T, R>(look: (value: T) => R, value: T): R {
     this.#isUnnoticed = true;
     try {

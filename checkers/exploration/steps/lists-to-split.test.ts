@@ -16,7 +16,7 @@ import {
 import { explore } from "../explore.ts";
 import { terminationDetection } from "../testing/published/termination-detection.ts";
 import { listModelOf, listPlan } from "../testing/random-lists.ts";
-import { checkEqualValues } from "./equal-values.ts";
+import { sampleSteps } from "./equal-values.ts";
 import { ListViews, noSource } from "./list-views.ts";
 import { listsToSplit } from "./lists-to-split.ts";
 
@@ -41,7 +41,7 @@ function clocks(tick: (now: Now<State>, next: State, at: number) => void): Model
 }
 
 const after = (list: readonly number[], at: number): number => list[at]! + 1;
-const split = (model: Model<unknown>): string[] => listsToSplit(model, checkEqualValues(model));
+const split = (model: Model<unknown>): string[] => listsToSplit(model, sampleSteps(model));
 
 function tick(now: Now<State>, next: State, at: number): void {
   next.clocks = now.clocks.with(at, now.clocks[at]! + 1);
@@ -98,7 +98,7 @@ it("resumes with the lists that the checkpoint has split", async () => {
     tick(now, next, at);
     next.clocks = now.clocks[at] === 0 && now.clocks[3 - at] === 0 ? next.clocks : [...next.clocks];
   });
-  expect([listsToSplit(model, checkEqualValues(model, 2)), split(model)]).toEqual([["clocks"], []]);
+  expect([listsToSplit(model, sampleSteps(model, 2)), split(model)]).toEqual([["clocks"], []]);
   await explore(model, { checkpoint, depthMax: 2 });
   expect((await explore(model, { resume: checkpoint })).distinct).toBe(6 ** 4);
 });

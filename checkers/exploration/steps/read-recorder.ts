@@ -59,10 +59,10 @@ export class Recorder {
   #lends = true;
   readonly #lists: readonly (SplitList | undefined)[];
   /** True if the current function gets views of split lists. Otherwise it gets plain lists, and reads all their elements. */
-  #showsViews = false;
-  /** The split lists of which the current function has got a view, and these views. */
-  readonly #viewed: Map<SplitList, readonly Value[]> = new Map();
-  readonly #views: ListViews = new ListViews((element) => this.#noteComponent(element));
+  #showsListViews = false;
+  /** The views that the current function has received. */
+  readonly #shownLists: Map<SplitList, readonly Value[]> = new Map();
+  readonly #listViews: ListViews = new ListViews((element) => this.#noteComponent(element));
   /** True if the current function has assigned a split list. */
   #hasAssignedList = false;
   #changesMet = 0;
@@ -96,7 +96,7 @@ export class Recorder {
 
   /**
    * Evaluates a function of the state. Afterwards `reads` and `ids` say what its result depended on. Properties may
-   * read ghosts, but the constraint may not. A direct function runs faster, but `reads` may then contain more than it has read.
+   * read ghosts, but the constraint may not. A direct function gets plain lists, which are faster. It counts as reading all their elements.
    */
   read<T>(state: Ids, isDirect: boolean, seesGhosts: boolean, run: () => T): T {
     this.#seesGhosts = seesGhosts;
@@ -119,7 +119,7 @@ export class Recorder {
       const result = action.effect(this.now as Now<unknown>, this.next, ...parameters);
       if (this.updated.length > 0) this.#settleUpdates();
       if (this.#hasAssignedList) this.#settleLists();
-      if (this.#viewed.size > 0) this.#settleViews();
+      if (this.#shownLists.size > 0) this.#settleListViews();
       return this.#mustRepeat() ? this.write(state, isDirect, action, parameters) : result;
     } finally {
       this.#mode = "idle";
@@ -142,11 +142,11 @@ export class Recorder {
     }
   }
 
-  #run<T>(mode: Mode, state: Ids, showsViews: boolean, run: () => T): T {
-    this.#begin(mode, state, showsViews);
+  #run<T>(mode: Mode, state: Ids, showsListViews: boolean, run: () => T): T {
+    this.#begin(mode, state, showsListViews);
     try {
       const result = run();
-      return this.#mustRepeat() ? this.#run(mode, state, showsViews, run) : result;
+      return this.#mustRepeat() ? this.#run(mode, state, showsListViews, run) : result;
     } finally {
       this.#mode = "idle";
     }
@@ -159,13 +159,13 @@ export class Recorder {
     return true;
   }
 
-  #begin(mode: Mode, state: Ids, showsViews: boolean): void {
+  #begin(mode: Mode, state: Ids, showsListViews: boolean): void {
     this.#state = state;
-    this.#showsViews = showsViews;
+    this.#showsListViews = showsListViews;
     this.#hasAssignedList = false;
-    if (this.#viewed.size > 0) {
-      this.#viewed.clear();
-      this.#views.expire();
+    if (this.#shownLists.size > 0) {
+      this.#shownLists.clear();
+      this.#listViews.expire();
     }
     this.#evaluation++;
     this.#lent.reset();
@@ -188,7 +188,7 @@ export class Recorder {
     const value = this.#store.kept(this.#variableOf[component]!, id);
     if (!isLent(value)) return value;
     const list = this.#lists[component];
-    if (list?.isSplit(value) === true) return this.#showsViews ? this.#viewOf(list) : this.#readAll(list);
+    if (list?.isSplit(value) === true) return this.#showsListViews ? this.#viewOf(list) : this.#readAll(list);
     return this.#lends ? this.#lent.lend(value) : this.#store.value(this.#variableOf[component]!, id);
   }
 
@@ -211,10 +211,10 @@ export class Recorder {
   }
 
   #viewOf(list: SplitList): readonly Value[] {
-    let view = this.#viewed.get(list);
+    let view = this.#shownLists.get(list);
     if (view === undefined) {
-      view = Object.freeze(this.#views.of(list.join(this.#state), list.elements));
-      this.#viewed.set(list, view);
+      view = Object.freeze(this.#listViews.of(list.join(this.#state), list.elements));
+      this.#shownLists.set(list, view);
     }
     return view;
   }
@@ -265,7 +265,7 @@ export class Recorder {
       this.written.push(component);
     }
     // Looking for tables must not count as reading the elements of a list.
-    this.#pending[component] = this.#views.unnoticed(hasView, value) ? withoutViews(value) : value;
+    this.#pending[component] = this.#listViews.unnoticed(hasView, value) ? withoutViews(value) : value;
     if (this.#lists[component] !== undefined) this.#hasAssignedList = true;
   }
 
@@ -328,14 +328,15 @@ export class Recorder {
     const isSplit = list.isSplit(value);
     const isRead = this.#readIn[component] === this.#evaluation;
     const wasSplit = list.isSplit(this.#store.kept(this.#variableOf[component]!, this.#state[component]!));
+    // An effect may rely on the old form only if it has read the variable.
     const keepsForm = isRead && isSplit === wasSplit;
     if (!isSplit || !keepsForm) this.#addWrite(component, isSplit ? list.nulls : value);
     if (!isSplit && keepsForm) return;
     const values = isSplit ? value : list.nulls;
     for (let i = 0; i < list.elements.length; i++) {
       const element = list.elements[i]!;
-      const after = this.#views.peek(values, i);
-      const source = this.#views.peeked;
+      const after = this.#listViews.peek(values, i);
+      const source = this.#listViews.peeked;
       if (source === element) continue;
       if (source !== noSource) this.#noteComponent(source);
       const isKnown = this.#readIn[element] === this.#evaluation;
@@ -349,10 +350,10 @@ export class Recorder {
     this.#pending[component] = value;
   }
 
-  /** Notes the elements that are needed after the evaluation: those within written values, and those that updates may read. */
-  #settleViews(): void {
+  /** Reads all elements of views that outlive the evaluation: views in written values, and views that an update may use. */
+  #settleListViews(): void {
     for (const component of this.written) this.#pending[component] = plainCopy(this.#pending[component]!);
-    if (this.updated.length > 0) for (const list of this.#viewed.keys()) this.#readAll(list);
+    if (this.updated.length > 0) for (const list of this.#shownLists.keys()) this.#readAll(list);
   }
 
   #name(component: number): string {
