@@ -115,7 +115,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
   );
 
   test("starve: the server's container gets that share of a processor", { timeout: timeoutMs }, async () => {
-    // Other load on the machine also slows a program down. Only the kernel's count tells a quota from that.
+    // Other load also slows a program down, so the test asks the kernel how often it has enforced the quota.
     const run = (command: string): Promise<string> => inside(cluster, "server-1", "server", command);
     const throttledPeriods = async (): Promise<number> => {
       const statistics = await run("cat /sys/fs/cgroup/cpu.stat /sys/fs/cgroup/cpu/cpu.stat");
@@ -132,6 +132,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
     const fault = await cluster.apply({ kind: "starve", servers: ["server-1"], share: 0.05 });
     const starved = await spin();
     expect(starved.throttled).toBeGreaterThan(0);
+    expect(starved.share).toBeGreaterThan(0);
     expect(starved.share).toBeLessThan(0.07);
     await fault.undo();
     expect((await spin()).throttled).toBe(0);

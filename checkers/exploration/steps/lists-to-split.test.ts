@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
-import { expect, it, onTestFinished, vi } from "vitest";
+import { beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import {
   disabled,
   equal,
@@ -47,6 +47,12 @@ function tick(now: Now<State>, next: State, at: number): void {
   next.clocks = now.clocks.with(at, now.clocks[at]! + 1);
 }
 
+// On a busy machine, the time limit could end the sample early.
+beforeEach(() => {
+  const clock = vi.spyOn(performance, "now").mockReturnValue(0);
+  return () => clock.mockRestore();
+});
+
 it("splits the lists of EWD998, and those of the random models", () => {
   const ring = terminationDetection({ nodes: 3, most: 3, isFair: false });
   expect(split(ring)).toEqual(["active", "color", "counter", "pending"]);
@@ -55,11 +61,11 @@ it("splits the lists of EWD998, and those of the random models", () => {
 });
 
 it("splits a list that steps change without reading it", () => {
-  const Set = action("Set", [[0], [1]], (now, next, at) => void (next.clocks = now.clocks.with(at, 1)));
-  expect(split({ ...clocks(tick), actions: [Set as never] })).toEqual(["clocks"]);
+  const Mark = action("Mark", [[0], [1]], (now, next, at) => void (next.clocks = now.clocks.with(at, 1)));
+  expect(split({ ...clocks(tick), actions: [Mark as never] })).toEqual(["clocks"]);
 });
 
-it("does not split a list that steps read as a whole, or a ghost", () => {
+it("does not split a list that steps read as a whole, or the lists of a model with ghosts", () => {
   const mapped = clocks((now, next, at) => {
     next.clocks = now.clocks.map((clock, i) => (i === at ? clock + 1 : clock));
   });
@@ -72,7 +78,6 @@ it("does not split a list that steps project, or the lists of a model with step 
     next.clocks = now.clocks.with(at, project(now, "clocks", after, at));
   });
   expect(split(projected)).toEqual([]);
-  // `equal` reads no element if it gets one list twice.
   const Early = stepProperty("Early", (before, then) =>
     equal(before.clocks, then.clocks) ? vacuous : then.clocks[0]! < 3,
   );
@@ -130,7 +135,7 @@ it("treats a view from an earlier call as an ordinary list", () => {
   expect(note).not.toHaveBeenCalled();
 });
 
-it("does not take a view that a model has kept for the present list", async () => {
+it("does not mistake a view that a model has kept for the current list", async () => {
   let kept: readonly number[] = [0, 0, 0, 0];
   const Back = action("Back", [[]], (now, next) => {
     if (now.clocks[0] === 5) next.clocks = kept.with(0, -1);
