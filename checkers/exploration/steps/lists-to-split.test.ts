@@ -85,6 +85,33 @@ it("does not split a list that steps project, or the lists of a model with step 
   expect([split(watched), (await explore(watched)).counterexample?.length]).toEqual([[], 4]);
 });
 
+it.each([
+  { length: 10, read: 2, isSplit: true },
+  { length: 11, read: 1, isSplit: false },
+  { length: 10, read: 3, isSplit: false },
+  { length: 2, read: 2, isSplit: false },
+])("splits a list of $length of which steps read $read: $isSplit", ({ length, read, isSplit }) => {
+  const Look = action("Look", [[]], (now) => void now.clocks.slice(0, read));
+  const initial = [{ clocks: Array.from({ length }, () => 0) }];
+  expect(split({ ...clocks(tick), initial, actions: [Look as never] })).toEqual(isSplit ? ["clocks"] : []);
+});
+
+it("stores a plain list if a step writes a view into another value", async () => {
+  const words = vocabulary<State & { saved: readonly (readonly number[])[] }>();
+  const Save = words.action("Save", [[]], (now, next) => void (next.saved = [now.clocks]));
+  const isPlain = words.invariant("IsPlain", ({ saved }) =>
+    saved.every((list) => !Object.hasOwn(list, "with")),
+  );
+  const ticking = clocks(tick);
+  const model = {
+    ...ticking,
+    initial: [{ clocks: [0, 0, 0, 0], saved: [] }],
+    actions: [...ticking.actions, Save as never],
+    invariants: [isPlain as never],
+  };
+  expect([split(model), (await explore(model, { depthMax: 4 })).counterexample]).toEqual([["clocks"], null]);
+});
+
 it("takes no step of its sample beyond the depth of the exploration", async () => {
   const expanded = new Set<string>();
   const model = clocks((now, next, at) => {
