@@ -69,7 +69,7 @@ export function EntryPage({
             </div>
             <p class="subtitle">{moment(found.entry.startedAt)}</p>
             <p class="says">
-              <Data text={found.entry.headline} max={400} />
+              <Data text={found.entry.headline} max={400} isSentence />
             </p>
           </header>
           {children(found)}

@@ -10,16 +10,22 @@ const charactersMax = 300;
 export function Data({
   text,
   max = charactersMax,
+  isSentence = false,
 }: {
   readonly text: string;
   /** Characters that are shown before the reader asks for more. */
   readonly max?: number;
+  /** A checker's sentence puts values between backticks. They are shown as code. */
+  readonly isSentence?: boolean;
 }): ComponentChild {
   const [isWhole, setWhole] = useState(false);
   const isLong = text.length > max;
+  const shown = visible(isLong && !isWhole ? text.slice(0, max) : text);
   return (
     <bdi class="data">
-      {visible(isLong && !isWhole ? text.slice(0, max) : text)}
+      {isSentence
+        ? shown.split(/`([^`]+)`/).map((piece, i) => (i % 2 === 0 ? piece : <code key={i}>{piece}</code>))
+        : shown}
       {isLong ? (
         <button type="button" onClick={() => setWhole(!isWhole)}>
           {isWhole ? "less" : `… ${text.length - max} more characters`}

@@ -167,7 +167,7 @@ function Verdicts({
             <Data text={verdict.name} />
           </div>
           <div class="what">
-            <Data text={verdict.violation?.summary ?? verdict.detail} max={600} />
+            <Data text={verdict.violation?.summary ?? verdict.detail} max={600} isSentence />
             {verdict.meaning === undefined ? null : <div class="meaning">{verdict.meaning}</div>}
             {more?.(verdict)}
           </div>

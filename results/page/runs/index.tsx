@@ -159,7 +159,7 @@ function Line({ entry }: { readonly entry: Entry }): ComponentChild {
         </span>
       </div>
       <p>
-        <Data text={entry.headline} />
+        <Data text={entry.headline} isSentence />
       </p>
       <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
         <summary>Files</summary>

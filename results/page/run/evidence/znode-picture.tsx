@@ -12,8 +12,10 @@ const filledUpTo = 4;
 const involvedMax = 24;
 const rowHeight = 44;
 /** The width of the time between two moments, with and without an operation in progress. */
-const columnWidth = { busy: 208, idle: 16 };
+const columnWidth = { busy: 240, idle: 16 };
 const nameWidth = 84;
+/** The widest that characters of a label are on average, in pixels. */
+const characterWidth = 7;
 
 /**
  * Shows only the evidence and other writes to its znode. Each start and end has its own position, so the order is right
@@ -81,10 +83,10 @@ export function ZnodePicture({
                   />
                   <text x="6" y="16">
                     {number === undefined ? null : <tspan class="number">{number} </tspan>}
-                    {asked}
+                    {shortened(asked!, number === undefined ? wide : wide - 2 * characterWidth)}
                   </text>
                   <text x="6" y="31">
-                    {answered === undefined ? "" : `→ ${answered}`}
+                    {answered === undefined ? "" : shortened(`→ ${answered}`, wide)}
                   </text>
                 </svg>
               </a>
@@ -140,4 +142,10 @@ function around(history: History, numbers: ReadonlyMap<number, number>, key: num
 
 function withoutPath(text: string, path: string): string {
   return path === "" ? text : text.replace(` ${visible(path)}`, "");
+}
+
+/** Ends a label with "…" if its box would cut it off. A cut "version=126" would read as "version=12". */
+function shortened(label: string, boxWidth: number): string {
+  const most = Math.floor(boxWidth / characterWidth) - 1;
+  return label.length <= most ? label : `${label.slice(0, Math.max(0, most - 1))}…`;
 }
