@@ -1,3 +1,4 @@
+export * from "./freeze.ts";
 export { hashInPlace, hashOfSet, hashPlace, hashText, type Hash } from "./hash.ts";
 export * from "./identity.ts";
 export * from "./interpret.ts";
@@ -8,5 +9,6 @@ export * from "./permute.ts";
 export * from "./recorded-history.ts";
 export * from "./refinement.ts";
 export * from "./returned.ts";
+export * from "./sequence.ts";
 export * from "./value.ts";
 export * from "./vocabulary.ts";

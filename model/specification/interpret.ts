@@ -1,5 +1,6 @@
 import { ModelError } from "./model-error.ts";
-import { canonical, freeze, type Value } from "./value.ts";
+import { freeze } from "./freeze.ts";
+import { canonical, type Value } from "./value.ts";
 import { permute } from "./permute.ts";
 import { isIdentity, type Identity } from "./identity.ts";
 import { parameterLists, type Action, type Model, type Now } from "./model.ts";

@@ -2,7 +2,8 @@ import { draft, successors } from "./interpret.ts";
 import type { Model, Now, StepProperty } from "./model.ts";
 import { vacuous, type Judgement } from "./returned.ts";
 import { ModelError } from "./model-error.ts";
-import { canonical, freeze, type Value } from "./value.ts";
+import { freeze } from "./freeze.ts";
+import { canonical, type Value } from "./value.ts";
 import { vocabulary, type Named } from "./vocabulary.ts";
 
 /** Successors that a refinement remembers: states of the abstract model. */

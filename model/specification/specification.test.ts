@@ -6,7 +6,9 @@ import { forAll, judgeState, judgeStep, project, update, type Model, type Taken 
 import { vocabulary } from "./vocabulary.ts";
 import { disabled, vacuous } from "./returned.ts";
 import { ModelError } from "./model-error.ts";
-import { at, canonical, equal, FiniteSet, freeze, hashOf, setOf, type Value } from "./value.ts";
+import { freeze } from "./freeze.ts";
+import { at } from "./sequence.ts";
+import { canonical, equal, FiniteSet, hashOf, setOf, type Value } from "./value.ts";
 
 const set = servers(2, { symmetric: true });
 const [s1, s2] = set.members as readonly [Server, Server];
@@ -177,6 +179,7 @@ describe("a finite set", () => {
           expect(canonical(one.map((each) => [each]))).toBe(
             canonical(new FiniteSet(a.map((each) => [each]))),
           );
+          expect(one.find(isFlat)).toBe([...one].find(isFlat));
           expect([one.some(isFlat), one.every(isFlat)]).toEqual([a.some(isFlat), a.every(isFlat)]);
         },
       ),

@@ -3,7 +3,8 @@ import { clients, mention, servers, type Identity } from "./identity.ts";
 import { greatest, isMeasuring, measuring } from "./measure.ts";
 import { permute } from "./permute.ts";
 import { ModelError } from "./model-error.ts";
-import { canonical, freeze, setOf } from "./value.ts";
+import { freeze } from "./freeze.ts";
+import { canonical, setOf } from "./value.ts";
 
 const [one, two] = clients(2, { symmetric: true }).members;
 const [server] = servers(1, { symmetric: true }).members;
@@ -38,6 +39,10 @@ describe("the text of a frozen value", () => {
     expect(canonical({ ...value, n: 1 })).toBe(canonical({ n: 1, list: [1, 2] }));
     expect(canonical([...value.list, 3])).toBe(canonical([1, 2, 3]));
     expect(() => canonical(Object.create(value) as never)).toThrow(ModelError);
+  });
+
+  it("is not among its keys, so a model that lists or copies all of them cannot meet it", () => {
+    expect([value, value.list, freeze(setOf(1))].flatMap(Object.getOwnPropertySymbols)).toEqual([]);
   });
 
   it("leaves the names of fields that begin with # to the engine", () => {

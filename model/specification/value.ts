@@ -2,6 +2,7 @@ import { finalize, hashPlace, hashSeeds, hashText, last, mix, mixSet, type Hash 
 import type { Identity } from "./identity.ts";
 import { WithMemo } from "./memo.ts";
 import { ModelError } from "./model-error.ts";
+import { noCode, tupleCode } from "./tuple-code.ts";
 
 /** Values that states consist of: plain, immutable and finite. */
 export type Value =
@@ -106,10 +107,7 @@ function lowHalf(value: Value): number {
     return lo;
   }
   if (typeof value === "object" && value !== null) {
-    if (WithMemo.has(value)) {
-      last.hi = WithMemo.hi(value);
-      return WithMemo.lo(value);
-    }
+    if (WithMemo.has(value)) return WithMemo.lowHalf(value);
     if (Array.isArray(value)) return hashList(value);
     return value instanceof FiniteSet ? hashElements(listOf(value)) : hashRecord(value as Fields);
   }
@@ -121,6 +119,8 @@ function lowHalf(value: Value): number {
 
 /** Scrambles each half once for each element, and mixes both halves thoroughly at the end. */
 function hashList(list: readonly Value[]): number {
+  const code = tupleCode(list);
+  if (code !== noCode) return mix(code, hashSeeds.tuple);
   let lo = 0x2c1b3c6d;
   let hi = hashSeeds.list + list.length;
   for (let i = 0; i < list.length; i++) {
@@ -159,6 +159,12 @@ function hashRecord(record: Fields): number {
   return mix(lo, hi);
 }
 
+/** The number by which sets look up a value: its code (see `tupleCode`), or else a negative number from its hash. */
+function keyOf(value: Value): number {
+  const code = Array.isArray(value) ? WithMemo.code(value) : noCode;
+  return code === noCode ? lowHalf(value) | (1 << 31) : code;
+}
+
 /** Lets `canonical` say why this is not a value. */
 function refuse(value: Value): never {
   throw new Error(`${canonical(value)} has no hash`);
@@ -191,14 +197,13 @@ function compare(one: Value, other: Value): number {
   if (one === other) return 0;
   if (typeof one === "number" && typeof other === "number") return one - other;
   if (typeof one === "string" && typeof other === "string") return one < other ? -1 : 1;
-  if (Array.isArray(one) && Array.isArray(other)) return compareLists(one, other);
-  const rank = rankOf(one);
-  return (
-    rank - rankOf(other) ||
-    (rank === ranks.set
-      ? compareLists(listOf(one as FiniteSet<Value>), listOf(other as FiniteSet<Value>))
-      : compareRecords(one as Fields, other as Fields))
-  );
+  if (Array.isArray(one) && Array.isArray(other)) {
+    const code = WithMemo.code(one);
+    const otherCode = code === noCode ? noCode : WithMemo.code(other);
+    return otherCode === noCode ? compareLists(one, other) : code - otherCode;
+  }
+  if (one instanceof FiniteSet && other instanceof FiniteSet) return compareLists(listOf(one), listOf(other));
+  return rankOf(one) - rankOf(other) || compareRecords(one as Fields, other as Fields);
 }
 
 function compareLists(one: readonly Value[], other: readonly Value[]): number {
@@ -255,18 +260,34 @@ function search(sorted: readonly Value[], element: Value): number {
 
 /** Throws ModelError if this is not a value. */
 function checked<T extends Value>(value: T): T {
-  if (typeof value !== "string" && !Number.isSafeInteger(value)) hashOf(value);
+  if (typeof value !== "string" && !Number.isSafeInteger(value)) keyOf(value);
   return value;
 }
 
-/** In a set up to this size, comparing all hashes is cheaper than a binary search. */
+/** Checks that all elements of a list are values, sorts the list in place, and leaves out duplicates. */
+function ascending<T extends Value>(all: T[]): readonly T[] {
+  let ascends = true;
+  for (let i = 0; i < all.length; i++) {
+    checked(all[i] as T);
+    ascends &&= i === 0 || compare(all[i - 1] as T, all[i] as T) < 0;
+  }
+  return ascends ? all : all.sort(compare).filter((each, i) => i === 0 || !equal(all[i - 1] as T, each));
+}
+
+/** One of 32 bits, chosen by a key. */
+function bitOf(key: number): number {
+  return 1 << (Math.imul(key, 0x9e3779b1) >>> 27);
+}
+
+/** In a set up to this size, comparing all keys is cheaper than a binary search. */
 const scannedMax = 128;
 
 /** An immutable set of values. Sets with the same elements are equal. Elements are iterated in ascending order. */
 export class FiniteSet<T extends Value> implements Iterable<T> {
   #elements: readonly T[] = none;
-  /** Half of each element's hash, once `has` has needed them. */
-  #hashes: readonly number[] | undefined;
+  /** The key of each element, once `has` has needed them, and the bits of all keys (a Bloom filter). */
+  #keys: readonly number[] | undefined;
+  #keyBits = 0;
   /**
    * The elements, for `JSON.stringify`. It is a property of each set so that `structuredClone`, which would silently lose
    * the elements, refuses to copy a set.
@@ -284,9 +305,7 @@ export class FiniteSet<T extends Value> implements Iterable<T> {
 
   constructor(elements: Iterable<T> = none) {
     if (elements === none) return;
-    const all = [...elements].map(checked);
-    const ascends = (element: T, i: number): boolean => i === 0 || compare(all[i - 1] as T, element) < 0;
-    this.#elements = all.every(ascends) ? all : all.sort(compare).filter(ascends);
+    this.#elements = ascending([...elements]);
   }
 
   get size(): number {
@@ -303,15 +322,31 @@ export class FiniteSet<T extends Value> implements Iterable<T> {
   }
 
   has(element: T): boolean {
+    const code = Array.isArray(element) ? WithMemo.code(element) : noCode;
+    if (code === noCode || this.#elements.length > scannedMax) return this.#contains(element);
+    const keys = this.#keys ?? this.#index();
+    if ((this.#keyBits & bitOf(code)) === 0) return false;
+    for (let i = 0; i < keys.length; i++) if (keys[i] === code) return true;
+    return false;
+  }
+
+  /** The general case of `has`. It is separate so that V8 can inline the rest. */
+  #contains(element: T): boolean {
     const elements = this.#elements;
     if (elements.length > scannedMax && element !== undefined) return search(elements, element) >= 0;
     if (typeof element !== "object") return elements.includes(element);
-    const hashes = (this.#hashes ??= elements.map(lowHalf));
-    const lo = lowHalf(element);
-    for (let i = 0; i < hashes.length; i++) {
-      if (hashes[i] === lo && compare(elements[i] as T, element) === 0) return true;
+    const keys = this.#keys ?? this.#index();
+    const key = keyOf(element);
+    for (let i = 0; i < keys.length; i++) {
+      if (keys[i] === key && equal(elements[i] as T, element)) return true;
     }
     return false;
+  }
+
+  #index(): readonly number[] {
+    this.#keys = this.#elements.map(keyOf);
+    for (const key of this.#keys) this.#keyBits |= bitOf(key);
+    return this.#keys;
   }
 
   isSubsetOf(other: FiniteSet<T>): boolean {
@@ -363,7 +398,7 @@ export class FiniteSet<T extends Value> implements Iterable<T> {
   }
 
   map<U extends Value>(transform: (element: T) => U): FiniteSet<U> {
-    return new FiniteSet(this.#elements.map((element) => transform(element)));
+    return inOrder(ascending(this.#elements.map((element) => transform(element))));
   }
 
   filter(keep: (element: T) => boolean): FiniteSet<T> {
@@ -372,7 +407,9 @@ export class FiniteSet<T extends Value> implements Iterable<T> {
   }
 
   some(test: (element: T) => boolean): boolean {
-    return this.#elements.some((element) => test(element));
+    const elements = this.#elements;
+    for (let i = 0; i < elements.length; i++) if (test(elements[i] as T)) return true;
+    return false;
   }
 
   every(test: (element: T) => boolean): boolean {
@@ -381,7 +418,9 @@ export class FiniteSet<T extends Value> implements Iterable<T> {
 
   /** The least element that passes the test: TLA+'s CHOOSE. */
   find(test: (element: T) => boolean): T | undefined {
-    return this.#elements.find((element) => test(element));
+    const elements = this.#elements;
+    for (let i = 0; i < elements.length; i++) if (test(elements[i] as T)) return elements[i];
+    return undefined;
   }
 }
 
@@ -390,34 +429,12 @@ export function setOf<T extends Value>(...elements: readonly T[]): FiniteSet<T> 
   return new FiniteSet(elements);
 }
 
-/**
- * Makes a value and everything in it immutable. A model that changes one in place then throws an error and damages
- * nothing. Throws ModelError as `canonical` does.
- */
-export function freeze<T extends Value>(value: T): T {
-  if (typeof value !== "object" || value === null || isFrozen(value)) return value;
-  const parts = partsOf(value);
-  for (let i = 0; i < parts.length; i++) freeze(parts[i] as Value);
-  if (Object.isExtensible(value)) new WithMemo(value, lowHalf(value), last.hi);
-  return Object.freeze(value);
-}
-
-/** True if `freeze` has frozen this object. */
-export function isFrozen(value: object): boolean {
-  return WithMemo.has(value);
+/** Makes a set from elements that are known to be sorted and all different. It checks nothing. */
+export function setInOrder<T extends Value>(elements: readonly T[]): FiniteSet<T> {
+  return inOrder(elements);
 }
 
 /** The elements of a list or a set, or the values of a record's fields. */
 export function partsOf(value: Value & object): readonly Value[] {
   return Array.isArray(value) ? value : value instanceof FiniteSet ? listOf(value) : Object.values(value);
-}
-
-/**
- * The element at a position, counted from 1 as in TLA+. Throws ModelError if the position is out of range, as TLC does.
- */
-export function at<T>(sequence: readonly T[], position: number): T {
-  if (!Number.isInteger(position) || position < 1 || position > sequence.length) {
-    throw new ModelError(`position ${position} is outside of a sequence of length ${sequence.length}`);
-  }
-  return sequence[position - 1] as T;
 }

@@ -7,7 +7,7 @@ import { attempt } from "../steps/attempt.ts";
  * Changed with every change of the engine that affects workers or checkpoints. A worker or a checkpoint from another
  * version is then recognised.
  */
-export const engineVersion = "11";
+export const engineVersion = "12";
 
 /** What identifies an exploration. A checkpoint of another exploration cannot be resumed. */
 export interface ExplorationIdentity {
