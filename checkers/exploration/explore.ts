@@ -30,7 +30,7 @@ import { listsToSplit, splittableLists } from "./steps/lists-to-split.ts";
 import { placeOfError, placeOfFunction } from "./steps/source-place.ts";
 import { watch } from "./watch-search.ts";
 import { judgeWholeGraph, type GraphResults } from "./whole-graph.ts";
-import { makeValueLog } from "./states/value-store.ts";
+import { makeValueLog } from "./states/value-log.ts";
 
 /**
  * Explores every state that a model can reach, breadth-first by default, and judges the model's properties. Throws

@@ -9,7 +9,7 @@ import { BreadthFirst } from "./search/breadth-first.ts";
 import { Program } from "./search/program.ts";
 import { symmetriesOf } from "./states/symmetry.ts";
 import { isEnding } from "../running-calls.ts";
-import { makeValueLog } from "./states/value-store.ts";
+import { makeValueLog } from "./states/value-log.ts";
 import { makeSharedMemory, stopReason, word } from "./storage/shared-memory.ts";
 import type { Visited } from "./storage/visited.ts";
 import { watch } from "./watch-search.ts";

@@ -5,7 +5,7 @@ import type { Path } from "../search/paths.ts";
 import { Program } from "../search/program.ts";
 import { field } from "../steps/effect-record.ts";
 import type { Instance } from "../steps/transitions.ts";
-import { makeValueLog } from "../states/value-store.ts";
+import { makeValueLog } from "../states/value-log.ts";
 import { Walk } from "../steps/walk.ts";
 import type { Row } from "../states/packing.ts";
 

@@ -1,6 +1,7 @@
 import { expect, it, vi } from "vitest";
 import { dieHard } from "../../../model/examples/index.ts";
 import { explore } from "../explore.ts";
+import { ValueLog } from "../states/value-log.ts";
 import { Coverage } from "../storage/coverage.ts";
 import { word } from "../storage/shared-memory.ts";
 import { BreadthFirst } from "./breadth-first.ts";
@@ -13,4 +14,9 @@ it("holds the lock while it adds to the counts that workers share", async () => 
   });
   await explore(dieHard);
   expect([...locks]).toEqual([1]);
+});
+
+it("ends without a verdict if the log of values is nearly full", async () => {
+  using _ = vi.spyOn(ValueLog.prototype, "isFull", "get").mockReturnValue(true);
+  expect(await explore(dieHard)).toMatchObject({ ending: "memory", verdicts: [{ verdict: "unknown" }] });
 });

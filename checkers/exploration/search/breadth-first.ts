@@ -157,7 +157,7 @@ export class BreadthFirst {
     }
     this.program.catchUp();
     this.#heaps.look();
-    if (this.#heaps.isFull || !this.#expand(chunk)) this.stop(stopReason.memory);
+    if (this.#heaps.isFull || this.program.store.isFull || !this.#expand(chunk)) this.stop(stopReason.memory);
     else this.#sampleSymmetry(chunk);
     this.#count();
     this.frontier.release(chunk);

@@ -27,6 +27,7 @@ import { Recorder } from "../steps/read-recorder.ts";
 import { StepProperties, stepFlags, stutteringPredicates } from "../properties/step-properties.ts";
 import { Transitions } from "../steps/transitions.ts";
 import { splitEntries, splitListsOf, type SplitList } from "../states/split-lists.ts";
+import { firstInteger } from "../states/value-bodies.ts";
 import { ValueStore } from "../states/value-store.ts";
 
 /** Options that change how a model is explored. */
@@ -66,8 +67,6 @@ export class Program {
   readonly stepProperties: StepProperties;
   /** All packings so far. New rows have the last one. */
   readonly packings: Packing[] = [];
-  readonly #values: SharedArrayBuffer;
-  readonly #isShared: boolean;
   readonly #packingKind: number;
   /** Packings that were read from the log but are not used yet. */
   #announced: Packing[] = [];
@@ -76,8 +75,6 @@ export class Program {
 
   constructor(model: Model<unknown>, values: SharedArrayBuffer, options: ProgramOptions) {
     this.model = model;
-    this.#values = values;
-    this.#isShared = options.isShared === true;
     const { split = [] } = options;
     assert(
       split.length === 0 || (model.stepProperties ?? []).length === 0,
@@ -92,7 +89,7 @@ export class Program {
     // The kinds of values: one for each variable, one for instances of actions, one for packings.
     this.#packingKind = layout.variables.length + 1;
     const added = this.#added.bind(this);
-    this.store = new ValueStore(values, this.#packingKind + 1, this.#isShared, added);
+    this.store = new ValueStore(values, this.#packingKind + 1, options.isShared === true, added);
     this.#lists = splitListsOf(layout, this.store);
     const aspects = new Aspects(layout, this.store);
     this.recorder = new Recorder(layout, this.store, aspects);
@@ -179,16 +176,16 @@ export class Program {
    * that could have the same hash.
    */
   census(): { readonly actionsOfInstances: readonly number[]; readonly valuePairs: number } {
-    // A second store reads the log much faster, because it computes no fingerprints.
-    const store = this.#isShared
-      ? new ValueStore(this.#values, this.#packingKind + 1, false, () => {})
-      : this.store;
-    store.catchUp();
-    const kind = this.layout.variables.length;
-    const actionOf = (_: unknown, id: number): number => (store.kept(kind, id) as readonly number[])[0]!;
+    const counts = [...this.store.counts];
+    const actionsOfInstances = this.transitions.instances.map(({ actionIndex }) => actionIndex);
+    // Catching up would index all values and compute their fingerprints, which takes much longer.
+    this.store.peek((kind, ints, place) => {
+      counts[kind]!++;
+      if (kind === this.layout.variables.length) actionsOfInstances.push(firstInteger(ints, place));
+    });
     return {
-      actionsOfInstances: Array.from({ length: store.count(kind) }, actionOf),
-      valuePairs: store.pairs,
+      actionsOfInstances,
+      valuePairs: counts.reduce((sum, count) => sum + (count * (count - 1)) / 2, 0),
     };
   }
 

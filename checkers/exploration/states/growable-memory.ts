@@ -47,16 +47,21 @@ export function growTo(buffer: SharedArrayBuffer, bytes: number): boolean {
   return true;
 }
 
+/** The states of a lock's word (Drepper, "Futexes Are Tricky", 2011). */
+const [free, held, awaited] = [0, 1, 2];
+/** Most sections end sooner than a thread could fall asleep. */
+const spinsMax = 200;
+
 /** Enters a critical section that one word guards; 0 means free. Keep the section short. */
 export function lock(words: Int32Array, index: number): void {
-  while (Atomics.compareExchange(words, index, 0, 1) !== 0) {
-    Atomics.wait(words, index, 1, 1);
+  for (let spin = 0; spin < spinsMax; spin++) {
+    if (Atomics.compareExchange(words, index, free, held) === free) return;
   }
+  while (Atomics.exchange(words, index, awaited) !== free) Atomics.wait(words, index, awaited);
 }
 
 export function unlock(words: Int32Array, index: number): void {
-  Atomics.store(words, index, 0);
-  Atomics.notify(words, index, 1);
+  if (Atomics.exchange(words, index, free) === awaited) Atomics.notify(words, index, 1);
 }
 
 /**

@@ -1,11 +1,15 @@
 import fc from "fast-check";
-import { expect, it, vi } from "vitest";
-import { canonical } from "../../../model/index.ts";
+import { describe, expect, it, vi } from "vitest";
+import { canonical, freeze, setOf, type Value } from "../../../model/index.ts";
 import { valuesOf } from "../testing/random-values.ts";
 import { IdTable } from "./id-table.ts";
-import { makeValueLog, ValueStore } from "./value-store.ts";
+import { makeValueLog } from "./value-log.ts";
+import { ValueStore } from "./value-store.ts";
 
-const value = valuesOf([null, true, false, 0, -1, 2 ** 40, "", "0", "\ud800", "🦓"], ["x", "0", "__proto__"]);
+const value = valuesOf(
+  [null, true, false, 0, -1, 2 ** 28 - 1, 2 ** 28, -(2 ** 28) - 1, 2 ** 40, "", "0", "\ud800", "🦓"],
+  ["x", "0", "__proto__"],
+);
 
 it("numbers values as a list of their texts would, whichever worker meets them", () => {
   fc.assert(
@@ -56,4 +60,70 @@ it("notices a value that another worker adds just before the lock is taken", () 
   const [one, other] = [0, 1].map(() => new ValueStore(log, 1, true, () => {})) as [ValueStore, ValueStore];
   vi.spyOn(one, "catchUp").mockImplementationOnce(() => void other.id(0, 7));
   expect([one.id(0, 8), one.id(0, 7)]).toEqual([1, 0]);
+});
+
+describe.each(["the same worker", "another worker"])("the elements of values, as %s gets them,", (who) => {
+  /** A function that stores a value and returns what the store gives back. */
+  function storing(): <T extends Value>(made: T) => T {
+    const log = makeValueLog();
+    const isShared = who === "another worker";
+    const one = new ValueStore(log, 1, isShared, () => {});
+    const other = isShared ? new ValueStore(log, 1, true, () => {}) : one;
+    return <T extends Value>(made: T): T => {
+      const id = one.id(0, made);
+      other.catchUp();
+      return other.value(0, id) as T;
+    };
+  }
+
+  it("are shared with other values, and frozen", () => {
+    const stored = storing();
+    const [list, set] = [stored([{ to: 1 }]), stored(setOf({ to: 1 }, { to: 2 }))];
+    expect(list[0]).toBe([...set][0]);
+    expect([list, set, ...set].every(Object.isFrozen)).toBe(true);
+  });
+
+  it("keep the order of their fields", () => {
+    const stored = storing();
+    for (const [n, record] of [
+      { a: 0, b: 0 },
+      { b: 0, a: 0 },
+    ].entries()) {
+      const made = [n, [setOf(record)]];
+      expect(JSON.stringify(stored(made))).toBe(JSON.stringify(made));
+    }
+  });
+
+  it("are one object or two, as the model made them", () => {
+    const stored = storing();
+    stored([{ to: 1 }]);
+    const one = { to: 1 };
+    const list = stored([one, { to: 1 }, one]);
+    expect(list.map((each) => each === list[0])).toEqual([true, false, true]);
+  });
+
+  it("do not change if the model changes an element that was replaced", () => {
+    const stored = storing();
+    stored([{ to: 1 }]);
+    const made = { to: 1 };
+    const list = stored([0, made]);
+    made.to = 2;
+    expect(list).toEqual([0, { to: 1 }]);
+  });
+});
+
+it("does not replace a record by one with another prototype", () => {
+  const store = new ValueStore(makeValueLog(), 1, false, () => {});
+  store.id(0, [{}]);
+  const [, bare] = store.value(0, store.id(0, [0, Object.create(null) as Value])) as [number, object];
+  expect("constructor" in bare).toBe(false);
+});
+
+it("does not walk all paths through an element whose halves are one object", () => {
+  const store = new ValueStore(makeValueLog(), 1, false, () => {});
+  const doubled = (levels: number): Value => {
+    const half = levels === 0 ? 0 : freeze(doubled(levels - 1));
+    return [half, half];
+  };
+  expect([store.id(0, [0, doubled(60)]), store.id(0, [1, doubled(60)])]).toEqual([0, 1]);
 });

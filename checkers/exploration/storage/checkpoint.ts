@@ -21,7 +21,7 @@ import { chunkField, type Frontier } from "./frontier.ts";
 import { growTo } from "../states/growable-memory.ts";
 import { word, type SharedMemory } from "./shared-memory.ts";
 import { chunkFile, runFile } from "./spill.ts";
-import { logBytes } from "../states/value-store.ts";
+import { logBytes } from "../states/value-log.ts";
 
 const format = "zabcheck-checkpoint";
 const formatVersion = 2;

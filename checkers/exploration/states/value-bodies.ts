@@ -1,0 +1,71 @@
+import { FiniteSet, partsOf, setInOrder, type Value } from "../../../model/specification/index.ts";
+
+/*
+ * How a value is written in the log. A body begins with an int that holds a form and a number:
+ *
+ * - integer: the integer itself
+ * - part: the id of a value that has an entry of its own
+ * - atom (a text, a large number, a boolean or null): the length of its JSON, whose 16-bit units follow
+ * - list, set, record: the number of parts, whose bodies follow. A record has its names first.
+ */
+const forms = { integer: 0, part: 1, atom: 2, list: 3, set: 4, record: 5 } as const;
+const formBits = 3;
+
+/** The table of parts: atoms, and the shared elements of lists and sets (see `withSharedElements`). */
+export interface Parts {
+  /** The id of an atom, or of a shared element; -1 for any other object. */
+  idOf(part: Value): number;
+  valueOf(id: number): Value;
+}
+
+function head(form: number, number: number): number {
+  return (number << formBits) | form;
+}
+
+function fitsIntoHead(value: Value): value is number {
+  return typeof value === "number" && (value << formBits) >> formBits === value;
+}
+
+/** Appends a value to a body, and returns the body. */
+export function writeBody(value: Value, table: Parts, body: number[] = []): number[] {
+  if (fitsIntoHead(value)) body.push(head(forms.integer, value));
+  else if (typeof value === "object" && value !== null) {
+    const form = Array.isArray(value) ? forms.list : value instanceof FiniteSet ? forms.set : forms.record;
+    const parts = form === forms.record ? [...Object.keys(value), ...partsOf(value)] : partsOf(value);
+    body.push(head(form, parts.length));
+    for (let i = 0; i < parts.length; i++) {
+      const id = fitsIntoHead(parts[i]!) ? -1 : table.idOf(parts[i]!);
+      if (id >= 0) body.push(head(forms.part, id));
+      else writeBody(parts[i]!, table, body);
+    }
+  } else {
+    const text = JSON.stringify(value);
+    body.push(head(forms.atom, text.length));
+    for (let i = 0; i < text.length; i++) body.push(text.charCodeAt(i));
+  }
+  return body;
+}
+
+/** Builds the value whose body begins at the cursor, and moves the cursor past it. */
+export function readBody(ints: Int32Array, cursor: { at: number }, table: Parts): Value {
+  const first = ints[cursor.at++]!;
+  const [form, number] = [first & (2 ** formBits - 1), first >> formBits];
+  if (form === forms.integer) return number;
+  if (form === forms.part) return table.valueOf(number);
+  if (form === forms.atom) {
+    const units = ints.subarray(cursor.at, (cursor.at += number));
+    return JSON.parse(Array.from(units, (unit) => String.fromCharCode(unit)).join("")) as Value;
+  }
+  const parts: Value[] = [];
+  for (let i = 0; i < number; i++) parts.push(readBody(ints, cursor, table));
+  // A copy takes less memory than an array that has grown.
+  if (form === forms.list) return parts.slice();
+  if (form === forms.set) return setInOrder(parts.slice());
+  const names = parts.splice(0, number / 2) as string[];
+  return Object.fromEntries(names.map((name, i) => [name, parts[i]!]));
+}
+
+/** The first element of a list that begins with a small integer, from the place of its body. */
+export function firstInteger(ints: Int32Array, place: number): number {
+  return ints[place + 1]! >> formBits;
+}
