@@ -7,7 +7,7 @@ import { exploreEach } from "./explore-each.ts";
 import { itfOf, replay, traceOf } from "./findings/trace.ts";
 import type { ExplorationOptions } from "./options.ts";
 import { Program } from "./search/program.ts";
-import { makeValueLog } from "./states/value-store.ts";
+import { makeValueLog } from "./states/value-log.ts";
 import { lamportMutex } from "./testing/published/lamport-mutex.ts";
 import { peterson, type PetersonFairness } from "./testing/published/peterson.ts";
 import { terminationDetection } from "./testing/published/termination-detection.ts";

@@ -223,3 +223,34 @@ it("splits the same lists in all workers, and after a checkpoint", async () => {
   const { generated, distinct, depth } = await explore(clocks, { module, workers: 3, resume: checkpoint });
   expect([generated, distinct, depth]).toEqual([40_001, 10_000, 37]);
 });
+
+it("explores levels that are divided among workers", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "zabcheck-workers-"));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const [file, checkpoint] = [join(folder, "queues.mjs"), join(folder, "checkpoint")];
+  // Each level has eight times as many queues as the one before. `count` makes two states of each.
+  writeFileSync(
+    file,
+    `const disabled = Symbol.for("zabcheck.disabled");
+    const send = (now, next, to) => (now.queue.length === 6 ? disabled : void (next.queue = [...now.queue, { to }]));
+    const textOf = (queue) => queue.map(({ to }) => to).join("");
+    const build = ({ bad }) => ({
+      name: "queues", parameters: { bad }, identities: [], initial: [0, 1].map((count) => ({ count, queue: [] })),
+      actions: [{ name: "Send", parameters: Array.from({ length: 8 }, (_, to) => [to]), effect: send }],
+      invariants: [{ name: "Safe", parameters: [[]], holds: (now) => now.count === 0 || textOf(now.queue) !== String(bad) }],
+    });
+    const bad = { kind: "integer", summary: "a queue", default: 9, minimum: 0, maximum: 1e7 };
+    export const queues = { kind: "model", name: "queues", summary: "all queues", parameters: { bad }, build };`,
+  );
+  const module = pathToFileURL(file).href;
+  const { queues } = (await import(module)) as { readonly queues: ModelDefinition };
+  await explore(queues, { module, workers: 2, depthMax: 7, checkpoint });
+  const { generated, distinct, verdicts } = await explore(queues, { module, workers: 3, resume: checkpoint });
+  const states = (2 * (8 ** 7 - 1)) / 7;
+  expect([generated, distinct, verdicts[0]?.verdict]).toEqual([states, states, "holds"]);
+  const { counterexample } = await explore(queues, { module, workers: 2, parameters: { bad: 765_432 } });
+  expect(counterexample?.steps.at(-1)?.state).toEqual({
+    count: 1,
+    queue: [7, 6, 5, 4, 3, 2].map((to) => ({ to })),
+  });
+});

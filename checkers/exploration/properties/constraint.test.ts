@@ -2,6 +2,7 @@ import { expect, it, vi } from "vitest";
 import { disabled, opaque, project, update, vocabulary, type Model, type Now } from "../../../model/index.ts";
 import { explore } from "../explore.ts";
 import { exploreNaively } from "../testing/slow-twin.ts";
+import { Outcomes } from "./outcomes.ts";
 import { Predicates } from "./predicates.ts";
 
 interface State {
@@ -10,7 +11,7 @@ interface State {
   flag: boolean;
 }
 
-const { action } = vocabulary<State>();
+const { action, invariant } = vocabulary<State>();
 const isSmall = (sum: number): boolean => sum < 20;
 const addOne = (sum: number): number => sum + 1;
 
@@ -21,7 +22,7 @@ const actions = [
   action("Add", [[]], (now, next) => (project(now, "sum", isSmall) ? update(next, "sum", addOne) : disabled)),
 ];
 
-function bounded(constraint: (now: Now<State>) => boolean): Model<unknown> {
+function bounded(constraint: (now: Now<State>) => boolean, more: Partial<Model<State>> = {}): Model<unknown> {
   const initial = [{ age: 0, sum: 0, flag: false }];
   return opaque<State>({
     name: "bounded",
@@ -30,6 +31,7 @@ function bounded(constraint: (now: Now<State>) => boolean): Model<unknown> {
     initial,
     actions,
     constraint,
+    ...more,
   });
 }
 
@@ -37,6 +39,7 @@ it.each<[string, (now: Now<State>) => boolean]>([
   ["a variable only in late states", (now) => now.age < 8 || !now.flag],
   ["what an effect writes, and then something else", (now) => !now.flag || now.age < 8],
   ["what an effect projects and updates", (now) => now.sum < 8],
+  ["something that lets an effect leave first, and stay later", (now) => !now.flag || now.age > 8],
   ["only what an effect writes", (now) => now.age < 8],
 ])("applies a constraint that reads %s", async (_, constraint) => {
   const model = bounded(constraint);
@@ -48,4 +51,27 @@ it("skips the constraint for steps that cannot leave it", async () => {
   using asked = vi.spyOn(Predicates.prototype, "constraint");
   const { distinct } = await explore(bounded((now) => now.age < 8));
   expect(asked.mock.calls.length).toBeLessThan(distinct / 2);
+});
+
+it("skips the constraint for steps that always leave it", async () => {
+  using asked = vi.spyOn(Predicates.prototype, "constraint");
+  const { distinct } = await explore(bounded((now) => !now.flag));
+  expect(asked.mock.calls.length).toBeLessThan(distinct / 2);
+});
+
+it("still judges the states after steps that always leave the constraint", async () => {
+  const invariants = [invariant("Young", (now) => !now.flag || now.age < 8)];
+  const { verdicts } = await explore(bounded((now) => !now.flag, { invariants }));
+  expect(verdicts).toMatchObject([{ verdict: "violated" }]);
+});
+
+it("applies a constraint that is direct", async () => {
+  using _ = vi.spyOn(Outcomes.prototype, "isDirect", "get").mockReturnValue(true);
+  for (const model of [
+    bounded((now) => !now.flag || now.age < 8),
+    bounded((now) => !now.flag || now.age > 8),
+  ]) {
+    const { generated, distinct } = exploreNaively(model);
+    expect(await explore(model)).toMatchObject({ generated, distinct });
+  }
 });

@@ -23,6 +23,9 @@ import { Trie } from "../steps/trie.ts";
 /** The results of a property, as leaves of its trie. */
 export const outcome = { true: -1, vacuous: -2, false: -3 } as const;
 
+/** The notes of effects whose steps all leave the constraint, and of those whose steps may leave it. */
+const [alwaysLeaves, mayLeave] = [["always"], ["sometimes"]];
+
 /** A condition on a state: a property with one of its parameter lists. */
 export interface Predicate {
   readonly name: string;
@@ -48,8 +51,8 @@ export class Predicates {
   readonly projections: Projections = new Projections();
   /** For each effect: the predicates whose result it can change. */
   readonly notes: Notes<number>;
-  /** For each effect: an empty list if none of its steps can leave the constraint. */
-  readonly constraintNotes: Notes<number>;
+  /** For each effect: an empty list if none of its steps can leave the constraint; else `alwaysLeaves` or `mayLeave`. */
+  readonly constraintNotes: Notes<string>;
   readonly #effects: Effects;
   /** The number of predicates without the constraint, which is the last one. */
   readonly #checked: number;
@@ -95,7 +98,7 @@ export class Predicates {
     this.#trie = new Trie(this.#components);
     this.#outcomes = this.all.map(() => new Outcomes(this.#trie));
     this.notes = new Notes(effects, field.predicates, (list) => list);
-    this.constraintNotes = new Notes(effects, field.constraint, (list) => list.length);
+    this.constraintNotes = new Notes(effects, field.constraint, (list) => list);
     this.catchUp();
   }
 
@@ -110,16 +113,27 @@ export class Predicates {
 
   /** The same for the state after an effect, given by its record. It also fills `constraintNotes`. */
   constraintAfter(at: number, ids: Ids): boolean {
-    if (!this.constraint(ids)) return false;
-    if (this.constraintNotes.get(at) !== undefined) return true;
+    const isWithin = this.constraint(ids);
+    if (this.constraintNotes.get(at) === undefined) {
+      const isCertain = this.#determinesConstraint(this.#effects.records[at + field.effect]!, ids);
+      this.constraintNotes.set(at, isCertain ? (isWithin ? [] : alwaysLeaves) : mayLeave);
+    }
+    return isWithin;
+  }
+
+  /** True if every step of an effect leaves the constraint, and changes nothing that a property reads. */
+  leavesUnnoticed(at: number): boolean {
+    return this.constraintNotes.get(at) === alwaysLeaves && this.notes.get(at)?.length === 0;
+  }
+
+  /** True if the constraint has the same result after all steps of an effect. Call it right after `constraint`, with the same ids. */
+  #determinesConstraint(effect: number, ids: Ids): boolean {
     const [effects, p] = [this.#effects, this.#checked];
-    const effect = effects.records[at + field.effect]!;
     const changed = effects.changedSets[effects.changedSet(effect)]!;
-    const alwaysStays =
-      !changed.some((component) => this.#knowledge.reads(p, component)) ||
-      this.#trie.asksOnly(this.#outcomes[p]!.root, ids, (component) => effects.determines(effect, component));
-    this.constraintNotes.set(at, alwaysStays ? [] : [p]);
-    return true;
+    if (!changed.some((component) => this.#knowledge.reads(p, component))) return true;
+    const isDetermined = (component: number): boolean => effects.determines(effect, component);
+    const { isDirect, root } = this.#outcomes[p]!;
+    return isDirect ? this.#recorder.reads.every(isDetermined) : this.#trie.asksOnly(root, ids, isDetermined);
   }
 
   /**

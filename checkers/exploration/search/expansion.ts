@@ -5,6 +5,7 @@ import { appendSuccessors, fingerprintSuccessors } from "../steps/step-loops.ts"
 import { insertFingerprints, touchHomes } from "../storage/visited-loops.ts";
 import { countInstances, dropCleared, noteParents, selectNoted } from "./expansion-loops.ts";
 import { PackingOutgrown, type Row } from "../states/packing.ts";
+import { Division } from "./division.ts";
 import { NextLevel } from "./next-level.ts";
 import type { Program } from "./program.ts";
 import { slotInts, type Visited } from "../storage/visited.ts";
@@ -64,7 +65,12 @@ export class Expansion {
   readonly #program: Program;
   readonly #visited: Visited;
   readonly #frontier: Frontier;
+  /** The next level for each worker, and for this one. */
+  readonly #nexts: readonly NextLevel[];
   readonly #next: NextLevel;
+  readonly #division: Division;
+  /** False if this worker keeps the new states of the current chunk for itself. */
+  #divides = false;
   readonly #surroundings: Surroundings;
   readonly #checkDeadlock: boolean;
   readonly #isShared: boolean;
@@ -88,12 +94,17 @@ export class Expansion {
     frontier: Frontier,
     parents: SharedArrayBuffer,
     surroundings: Surroundings,
-    options: { readonly deadlock: boolean; readonly workers: number },
+    options: { readonly deadlock: boolean; readonly worker: number; readonly workers: number },
   ) {
     this.#program = program;
     this.#visited = visited;
     this.#frontier = frontier;
-    this.#next = new NextLevel(program, frontier, parents);
+    this.#nexts = Array.from(
+      { length: options.workers },
+      (_, worker) => new NextLevel(program, frontier, parents, worker),
+    );
+    this.#next = this.#nexts[options.worker]!;
+    this.#division = new Division(program, options.workers);
     this.#surroundings = surroundings;
     this.#checkDeadlock = options.deadlock;
     this.#isShared = options.workers > 1;
@@ -134,6 +145,7 @@ export class Expansion {
     countInstances(this.generated, records, steps.effects, steps.count);
     if (this.#checkDeadlock) this.#findDeadlocks(source, rows, steps);
     this.#judgeSteps(source, steps);
+    this.#divides = this.#frontier.isDivisible(source.stride) && this.#division.choose();
     for (let from = 0; from < steps.count; from += batchMax) {
       const to = Math.min(steps.count, from + batchMax);
       if (!this.#surroundings.makeRoom(to - from)) return false;
@@ -161,9 +173,9 @@ export class Expansion {
     }
   }
 
-  /** Hands over the current chunk of the next level. */
+  /** Hands over the current chunks of the next level. */
   finish(): void {
-    this.#next.finish();
+    for (const next of this.#nexts) next.finish();
   }
 
   /** A chunk's rows, converted to the present packing if necessary. */
@@ -245,7 +257,11 @@ export class Expansion {
     if (predicates.hasConstraint) {
       for (let f = 0; f < found; f++) fresh[f] = this.#within[fresh[f]! - begin]!;
     }
-    return this.#appendAll(source, steps, found);
+    if (!this.#divides) return this.#appendAll(source, steps, this.#next, 0, found);
+    const ends = this.#division.sort(source.rows, steps.effects, steps.offsets, fresh, found);
+    return this.#nexts.every((next, worker) =>
+      this.#appendAll(source, steps, next, ends[worker - 1] ?? 0, ends[worker]!),
+    );
   }
 
   #judgeSteps(source: Source, steps: Steps): void {
@@ -281,14 +297,15 @@ export class Expansion {
   #appendAll(
     { rows, first, firstNumber, stride }: Source,
     { effects, offsets }: Steps,
-    found: number,
+    next: NextLevel,
+    firstFresh: number,
+    endOfFresh: number,
   ): boolean {
     const { transitions, packing } = this.#program;
     const { records, updates } = transitions.effects;
-    const next = this.#next;
-    for (let begin = 0; begin < found;) {
+    for (let begin = firstFresh; begin < endOfFresh;) {
       if (!next.hasRoom()) return false;
-      const end = Math.min(found, begin + next.room);
+      const end = Math.min(endOfFresh, begin + next.room);
       const { rows: out, offset: to, number } = next;
       appendSuccessors(
         rows,
@@ -324,7 +341,7 @@ export class Expansion {
         this.fresh,
       );
       next.add(end - begin);
-      this.#judge(effects, out, to, stride, begin, end, number);
+      this.#judge(effects, out, to, next.parents, begin, end, number);
       begin = end;
     }
     return true;
@@ -335,12 +352,12 @@ export class Expansion {
     effects: Int32Array,
     out: Row,
     to: number,
-    stride: number,
+    parents: Int32Array,
     begin: number,
     end: number,
     firstNumber: number,
   ): void {
-    const { transitions, predicates, knowledge } = this.#program;
+    const { transitions, predicates, knowledge, stride } = this.#program;
     const { records } = transitions.effects;
     let version: number;
     do {
@@ -367,7 +384,7 @@ export class Expansion {
         this.subject = firstNumber + row;
         const broken = predicates.checkAfter(at, this.#program.idsOf(out, to + row * stride));
         if (broken === undefined) continue;
-        const parent = this.#next.parents[2 * this.subject]!;
+        const parent = parents[2 * this.subject]!;
         this.#found("invariant", broken.name, parent, records[at + field.instance]!, this.subject);
       }
     } while (knowledge.version !== version);
@@ -378,13 +395,19 @@ export class Expansion {
    * there are. It may leave out visited ones.
    */
   #withinConstraint(source: Source, steps: Steps, begin: number, end: number): number {
-    const { records } = this.#program.transitions.effects;
-    const { usual } = this.#program.predicates.constraintNotes;
+    const { transitions, predicates } = this.#program;
+    const { records } = transitions.effects;
+    const { usual } = predicates.constraintNotes;
     const [lo, hi, within] = [this.#lo, this.#hi, this.#within];
     const doubtful = selectNoted(records, field.constraint, usual, steps.effects, begin, end, this.#selected);
     for (let s = 0; s < doubtful; s++) {
       const i = this.#selected[s]!;
-      if (this.#visited.slot(lo[i]!, hi[i]!) >= 0 || !this.#satisfiesConstraint(source, steps, i)) lo[i] = 0;
+      if (
+        predicates.leavesUnnoticed(steps.effects[i]!) ||
+        this.#visited.slot(lo[i]!, hi[i]!) >= 0 ||
+        !this.#satisfiesConstraint(source, steps, i)
+      )
+        lo[i] = 0;
     }
     return dropCleared(lo, hi, begin, end, within);
   }

@@ -3,19 +3,21 @@ import type { Frontier } from "../storage/frontier.ts";
 import { GrowingView } from "../storage/shared-memory.ts";
 import type { Program } from "./program.ts";
 
-/** Fills chunks of the next level with states, one chunk at a time. */
+/** Fills chunks of the next level with states for one worker, one chunk at a time. */
 export class NextLevel {
   /** For each state by number: [number of the state before, instance]. */
   parents: Int32Array = new Int32Array(0);
   readonly #program: Program;
   readonly #frontier: Frontier;
   readonly #allParents: GrowingView;
+  readonly #worker: number;
   #chunk = -1;
   #packing = -1;
   #rows = 0;
   #rowsMax = 0;
 
-  constructor(program: Program, frontier: Frontier, parents: SharedArrayBuffer) {
+  constructor(program: Program, frontier: Frontier, parents: SharedArrayBuffer, worker: number) {
+    this.#worker = worker;
     this.#program = program;
     this.#frontier = frontier;
     this.#allParents = new GrowingView(parents);
@@ -64,7 +66,7 @@ export class NextLevel {
 
   /** Hands over the current chunk. */
   finish(): void {
-    if (this.#chunk >= 0 && this.#rows > 0) this.#frontier.publish(this.#chunk, this.#rows);
+    if (this.#chunk >= 0 && this.#rows > 0) this.#frontier.publish(this.#chunk, this.#rows, this.#worker);
     else if (this.#chunk >= 0) this.#frontier.release(this.#chunk);
     this.#chunk = -1;
     this.#rows = 0;

@@ -4,7 +4,7 @@ import { buildModel } from "../explore.ts";
 import { Program } from "../search/program.ts";
 import { DepthFirst } from "../search/sequential.ts";
 import { makeSharedMemory } from "../storage/shared-memory.ts";
-import { makeValueLog } from "../states/value-store.ts";
+import { makeValueLog } from "../states/value-log.ts";
 
 const parameters = { servers: 2, transactions: 2, timeouts: 1, restarts: 1, epochs: 3 };
 const distinct = 4715;

@@ -232,6 +232,18 @@ export class Effects {
     return at;
   }
 
+  /** The id that an effect, given by its record, writes to a component; else the id in the row. It ignores updates. */
+  writtenId(at: number, component: number, row: Row, offset: number): number {
+    const { records } = this;
+    const { word, shift, mask } = this.#packing;
+    const first = at + field.change + this.#fingerprints.width;
+    const end = first + writeInts * (records[at + field.shape]! & shapeMask);
+    const write = placeOf(word[component]!, records, first, end, writeInts);
+    const before = row[offset + word[component]!]!;
+    const after = write === end ? before : (before & records[write + 1]!) | records[write + 2]!;
+    return (after >>> shift[component]!) & mask[component]!;
+  }
+
   /** Replays an effect on a row in place, including the fingerprints. */
   replay(at: number, row: Row, offset: number): void {
     const { records } = this;

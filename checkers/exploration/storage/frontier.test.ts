@@ -20,15 +20,15 @@ function twoWorkers(): readonly [Frontier, Frontier] {
   return [of(0), of(1)];
 }
 
-function fill(frontier: Frontier, rows: number): number {
+function fill(frontier: Frontier, rows: number, worker: number = 0): number {
   const chunk = frontier.allocate(0, rows)!;
-  frontier.publish(chunk, rows);
+  frontier.publish(chunk, rows, worker);
   return chunk;
 }
 
 it("gives a worker its own chunks first, then the last of the others, each once", () => {
   const [one, other] = twoWorkers();
-  const chunks = [fill(one, 3), fill(other, 3), fill(one, 3), fill(other, 3), fill(one, 3)];
+  const chunks = [fill(one, 3), fill(other, 3, 1), fill(one, 3), fill(other, 3, 1), fill(one, 3)];
   expect(one.advance()).toBe(15);
   const order = [other, other, other, one, one, one, other];
   expect(order.map((frontier) => frontier.take())).toEqual([
@@ -45,7 +45,7 @@ it("gives a worker its own chunks first, then the last of the others, each once"
 it("counts the states that wait", () => {
   const [one, other] = twoWorkers();
   const first = fill(one, 3);
-  fill(other, 4);
+  fill(other, 4, 1);
   one.advance();
   expect(other.unexpanded).toBe(7);
   expect(one.take()).toBe(first);

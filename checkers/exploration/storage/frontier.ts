@@ -42,9 +42,9 @@ export interface FrontierOptions {
  * own, and hands it over when it is full. Chunks that were expanded are reused. Each level has a list of its chunks. An
  * entry is the number of a chunk, or -1 minus its slot in the level's file on disk.
  *
- * A worker first takes the chunks that it filled itself, then the last ones of others (as in work stealing: Blumofe &
- * Leiserson, J. ACM 46(5), 1999). So each worker stays among similar states and has less to learn that others have
- * learnt, too.
+ * A worker first takes the chunks that are meant for it, usually those that it filled itself. Then it takes the last ones of
+ * others (as in work stealing: Blumofe & Leiserson, J. ACM 46(5), 1999). So each worker stays among similar states and has less
+ * to learn that others have learnt, too.
  */
 export class Frontier {
   readonly chunkInts: number;
@@ -53,9 +53,9 @@ export class Frontier {
   readonly #rows: GrowingView;
   readonly #chunks: GrowingView;
   readonly #lists: readonly [GrowingView, GrowingView];
-  /** For each entry of a list: the number, plus one, of the worker that filled the chunk; 0 if unknown; or `taken`. */
-  readonly #makers: readonly [GrowingView, GrowingView];
-  readonly #maker: number;
+  /** For each entry of a list: the number, plus one, of the worker that the chunk is meant for; 0 if unknown; or `taken`. */
+  readonly #takers: readonly [GrowingView, GrowingView];
+  readonly #taker: number;
   readonly #workers: number;
   /** Where to look next for this worker's own chunks and for those of others, and in which level. */
   #own = 0;
@@ -68,7 +68,7 @@ export class Frontier {
 
   constructor(memory: SharedMemory, { worker, workers, chunkInts, hasMemory, spill }: FrontierOptions) {
     this.chunkInts = chunkInts;
-    this.#maker = worker + 1;
+    this.#taker = worker + 1;
     this.#workers = workers;
     this.#bytesMax = spill?.frontierBytesMax ?? Number.POSITIVE_INFINITY;
     this.#files =
@@ -81,7 +81,7 @@ export class Frontier {
     this.#rows = new GrowingView(memory.rows);
     this.#chunks = new GrowingView(memory.chunks);
     this.#lists = [new GrowingView(memory.lists[0]), new GrowingView(memory.lists[1])];
-    this.#makers = [new GrowingView(memory.makers[0]), new GrowingView(memory.makers[1])];
+    this.#takers = [new GrowingView(memory.takers[0]), new GrowingView(memory.takers[1])];
     this.#free = new GrowingView(memory.free);
   }
 
@@ -99,6 +99,12 @@ export class Frontier {
     if (this.#workers === 1) return fitting;
     const share = Math.ceil(this.#control[word.levelRows]! / (sharesEach * this.#workers));
     return Math.min(fitting, Math.max(shareMin, share));
+  }
+
+  /** True if the level is so large that each worker can fill several chunks for each other worker. */
+  isDivisible(stride: number): boolean {
+    const [workers, rows] = [this.#workers, this.#control[word.levelRows]!];
+    return workers > 1 && rows >= sharesEach * workers * workers * this.rowsMax(stride);
   }
 
   /** The position in `rows` where a chunk begins. */
@@ -173,8 +179,8 @@ export class Frontier {
     return (1 - this.#control[word.current]!) as 0 | 1;
   }
 
-  /** Hands a chunk over to the next level. */
-  publish(chunk: number, rows: number): void {
+  /** Hands a chunk over to the next level. `worker` takes it before the chunks of others. */
+  publish(chunk: number, rows: number, worker: number): void {
     this.#setRowCount(chunk, rows);
     const control = this.#control;
     const list = this.#nextList;
@@ -184,10 +190,10 @@ export class Frontier {
       entry = this.#isFull() ? this.#toDisk(chunk, list) : chunk;
       const at = control[word.listed + list]!;
       const chunks = this.#lists[list].reach(at + 1);
-      const makers = this.#makers[list].reach(at + 1);
-      if (chunks === undefined || makers === undefined) throw new RangeError("too many chunks");
+      const takers = this.#takers[list].reach(at + 1);
+      if (chunks === undefined || takers === undefined) throw new RangeError("too many chunks");
       chunks[at] = entry;
-      makers[at] = this.#maker;
+      takers[at] = worker + 1;
       control[word.listed + list] = at + 1;
       control[word.frontierRows]! += rows;
     } finally {
@@ -239,16 +245,16 @@ export class Frontier {
     lock(control, word.lock);
     try {
       const count = control[word.listed + list]!;
-      const makers = this.#makers[list].reach(count) as Int32Array;
+      const takers = this.#takers[list].reach(count) as Int32Array;
       if (this.#level !== control[word.level]) {
         this.#level = control[word.level]!;
         this.#own = 0;
         this.#others = count - 1;
       }
-      while (this.#own < count && makers[this.#own] !== this.#maker) this.#own++;
-      while (this.#others >= 0 && makers[this.#others] === taken) this.#others--;
+      while (this.#own < count && takers[this.#own] !== this.#taker) this.#own++;
+      while (this.#others >= 0 && takers[this.#others] === taken) this.#others--;
       const at = this.#own < count ? this.#own : this.#others;
-      if (at >= 0) makers[at] = taken;
+      if (at >= 0) takers[at] = taken;
       return at;
     } finally {
       unlock(control, word.lock);
@@ -376,10 +382,10 @@ export class Frontier {
   #waitingRows(list: 0 | 1): number {
     const count = this.#control[word.listed + list]!;
     const entries = this.#lists[list].reach(count) as Int32Array;
-    const makers = this.#makers[list].reach(count) as Int32Array;
+    const takers = this.#takers[list].reach(count) as Int32Array;
     let rows = 0;
     for (let i = 0; i < count; i++) {
-      if (makers[i] === taken) continue;
+      if (takers[i] === taken) continue;
       const entry = entries[i]!;
       const slot = chunkField.count * (-1 - entry);
       rows +=

@@ -67,8 +67,8 @@ export interface SharedMemory {
   readonly chunks: SharedArrayBuffer;
   /** The lists of chunks of the current and of the next level. */
   readonly lists: readonly [SharedArrayBuffer, SharedArrayBuffer];
-  /** For each entry of the two lists: which worker filled the chunk (see `Frontier`). */
-  readonly makers: readonly [SharedArrayBuffer, SharedArrayBuffer];
+  /** For each entry of the two lists: which worker the chunk is meant for (see `Frontier`). */
+  readonly takers: readonly [SharedArrayBuffer, SharedArrayBuffer];
   readonly free: SharedArrayBuffer;
   /** The fields of each chunk on disk, for list 0 and for list 1. */
   readonly diskChunks: readonly [SharedArrayBuffer, SharedArrayBuffer];
@@ -88,7 +88,7 @@ export function makeSharedMemory(values: SharedArrayBuffer, knowledge: SharedArr
     rows: growable(small, bufferBytesMax),
     chunks: growable(small, 2 ** 28),
     lists: [growable(small, 2 ** 28), growable(small, 2 ** 28)],
-    makers: [growable(small, 2 ** 28), growable(small, 2 ** 28)],
+    takers: [growable(small, 2 ** 28), growable(small, 2 ** 28)],
     free: growable(small, 2 ** 28),
     diskChunks: [growable(small, 2 ** 28), growable(small, 2 ** 28)],
     coverage: growable(small, 2 ** 30),
