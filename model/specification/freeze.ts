@@ -1,5 +1,4 @@
-import { WithMemo } from "./memo.ts";
-import { noCode, tupleCode } from "./tuple-code.ts";
+import { WithCode, WithMemo } from "./memo.ts";
 import { hashOf, partsOf, type Value } from "./value.ts";
 
 /**
@@ -12,7 +11,8 @@ export function freeze<T extends Value>(value: T): T {
   for (let i = 0; i < parts.length; i++) freeze(parts[i] as Value);
   if (Object.isExtensible(value)) {
     const { lo, hi } = hashOf(value);
-    new WithMemo(value, lo, hi, Array.isArray(value) ? tupleCode(value) : noCode);
+    new WithMemo(value, lo, hi);
+    if (Array.isArray(value)) new WithCode(value);
   }
   return Object.freeze(value);
 }

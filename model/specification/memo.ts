@@ -9,18 +9,16 @@ class Existing {
   }
 }
 
-/** Keeps the hash, the tuple code and the canonical text of a frozen value in private fields, where no model can see or copy them. */
+/** Keeps the hash and the canonical text of a frozen value in private fields, where no model can see or copy them. */
 export class WithMemo extends Existing {
   readonly #lo: number;
   readonly #hi: number;
-  readonly #code: number;
   #text: string | undefined;
 
-  constructor(value: object, lo: number, hi: number, code: number) {
+  constructor(value: object, lo: number, hi: number) {
     super(value);
     this.#lo = lo;
     this.#hi = hi;
-    this.#code = code;
   }
 
   /** True if a value has these fields. `lowHalf` and `text` need them. */
@@ -34,13 +32,23 @@ export class WithMemo extends Existing {
     return (value as WithMemo).#lo;
   }
 
-  /** The `tupleCode` of any list. */
-  static code(list: readonly unknown[]): number {
-    return #code in list ? list.#code : tupleCode(list);
-  }
-
   /** The text, which is computed when it is first needed. */
   static text<T extends object>(value: T, compute: (value: T) => string): string {
     return ((value as object as WithMemo).#text ??= compute(value));
+  }
+}
+
+/** Keeps the `tupleCode` of a frozen list. Other values save the memory for this field. */
+export class WithCode extends Existing {
+  readonly #code: number;
+
+  constructor(list: readonly unknown[]) {
+    super(list);
+    this.#code = tupleCode(list);
+  }
+
+  /** The code of any list, frozen or not. */
+  static of(list: readonly unknown[]): number {
+    return #code in list ? list.#code : tupleCode(list);
   }
 }

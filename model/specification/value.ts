@@ -1,6 +1,6 @@
 import { finalize, hashPlace, hashSeeds, hashText, last, mix, mixSet, type Hash } from "./hash.ts";
 import type { Identity } from "./identity.ts";
-import { WithMemo } from "./memo.ts";
+import { WithCode, WithMemo } from "./memo.ts";
 import { ModelError } from "./model-error.ts";
 import { noCode, tupleCode } from "./tuple-code.ts";
 
@@ -161,7 +161,7 @@ function hashRecord(record: Fields): number {
 
 /** The number by which sets look up a value: its code (see `tupleCode`), or else a negative number from its hash. */
 function keyOf(value: Value): number {
-  const code = Array.isArray(value) ? WithMemo.code(value) : noCode;
+  const code = Array.isArray(value) ? WithCode.of(value) : noCode;
   return code === noCode ? lowHalf(value) | (1 << 31) : code;
 }
 
@@ -198,8 +198,8 @@ function compare(one: Value, other: Value): number {
   if (typeof one === "number" && typeof other === "number") return one - other;
   if (typeof one === "string" && typeof other === "string") return one < other ? -1 : 1;
   if (Array.isArray(one) && Array.isArray(other)) {
-    const code = WithMemo.code(one);
-    const otherCode = code === noCode ? noCode : WithMemo.code(other);
+    const code = WithCode.of(one);
+    const otherCode = code === noCode ? noCode : WithCode.of(other);
     return otherCode === noCode ? compareLists(one, other) : code - otherCode;
   }
   if (one instanceof FiniteSet && other instanceof FiniteSet) return compareLists(listOf(one), listOf(other));
@@ -322,7 +322,7 @@ export class FiniteSet<T extends Value> implements Iterable<T> {
   }
 
   has(element: T): boolean {
-    const code = Array.isArray(element) ? WithMemo.code(element) : noCode;
+    const code = Array.isArray(element) ? WithCode.of(element) : noCode;
     if (code === noCode || this.#elements.length > scannedMax) return this.#contains(element);
     const keys = this.#keys ?? this.#index();
     if ((this.#keyBits & bitOf(code)) === 0) return false;
