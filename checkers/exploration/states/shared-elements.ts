@@ -1,15 +1,16 @@
 import { FiniteSet, isFrozen, partsOf, setInOrder, type Value } from "../../../model/specification/index.ts";
 
-/** Elements with more levels than this are not compared, so they are not shared. */
+/** An element is not replaced if the comparison would have to go deeper than this. */
 const depthMax = 3;
-/** Nor are the elements of larger lists and sets, because the search for duplicates is quadratic. */
+/** Larger lists and sets stay as they are, because the search for duplicates is quadratic. */
 const elementsMax = 128;
 
 /**
  * Replaces the new elements of a list or a set by equal objects that were met before. A model has many boards or queues, but few
  * pieces or messages. `firstOf` returns the first object that was equal to an element. Other values stay as they are.
  *
- * Two equal elements of one list stay two objects, so that `list.filter((each) => each !== list[0])` removes only one.
+ * A new element is not replaced by an object that the list already contains, so `list.filter((each) => each !== list[0])` usually
+ * removes only one. Models must still use `equal`.
  */
 export function withSharedElements(value: Value, firstOf: (element: Value) => Value): Value {
   const isList = Array.isArray(value);

@@ -11,13 +11,6 @@ import { FiniteSet, partsOf, setInOrder, type Value } from "../../../model/speci
 const forms = { integer: 0, part: 1, atom: 2, list: 3, set: 4, record: 5 } as const;
 const formBits = 3;
 
-/** The table of parts: atoms, and the shared elements of lists and sets (see `withSharedElements`). */
-export interface Parts {
-  /** The id of an atom, or of a shared element; -1 for any other object. */
-  idOf(part: Value): number;
-  valueOf(id: number): Value;
-}
-
 function head(form: number, number: number): number {
   return (number << formBits) | form;
 }
@@ -26,17 +19,17 @@ function fitsIntoHead(value: Value): value is number {
   return typeof value === "number" && (value << formBits) >> formBits === value;
 }
 
-/** Appends a value to a body, and returns the body. */
-export function writeBody(value: Value, table: Parts, body: number[] = []): number[] {
+/** Appends a value to a body, and returns the body. `idOf` returns the id of a part; -1 if it must be written out. */
+export function writeBody(value: Value, idOf: (part: Value) => number, body: number[] = []): number[] {
   if (fitsIntoHead(value)) body.push(head(forms.integer, value));
   else if (typeof value === "object" && value !== null) {
     const form = Array.isArray(value) ? forms.list : value instanceof FiniteSet ? forms.set : forms.record;
     const parts = form === forms.record ? [...Object.keys(value), ...partsOf(value)] : partsOf(value);
     body.push(head(form, parts.length));
     for (let i = 0; i < parts.length; i++) {
-      const id = fitsIntoHead(parts[i]!) ? -1 : table.idOf(parts[i]!);
+      const id = fitsIntoHead(parts[i]!) ? -1 : idOf(parts[i]!);
       if (id >= 0) body.push(head(forms.part, id));
-      else writeBody(parts[i]!, table, body);
+      else writeBody(parts[i]!, idOf, body);
     }
   } else {
     const text = JSON.stringify(value);
@@ -47,17 +40,17 @@ export function writeBody(value: Value, table: Parts, body: number[] = []): numb
 }
 
 /** Builds the value whose body begins at the cursor, and moves the cursor past it. */
-export function readBody(ints: Int32Array, cursor: { at: number }, table: Parts): Value {
+export function readBody(ints: Int32Array, cursor: { at: number }, partOf: (id: number) => Value): Value {
   const first = ints[cursor.at++]!;
   const [form, number] = [first & (2 ** formBits - 1), first >> formBits];
   if (form === forms.integer) return number;
-  if (form === forms.part) return table.valueOf(number);
+  if (form === forms.part) return partOf(number);
   if (form === forms.atom) {
     const units = ints.subarray(cursor.at, (cursor.at += number));
     return JSON.parse(Array.from(units, (unit) => String.fromCharCode(unit)).join("")) as Value;
   }
   const parts: Value[] = [];
-  for (let i = 0; i < number; i++) parts.push(readBody(ints, cursor, table));
+  for (let i = 0; i < number; i++) parts.push(readBody(ints, cursor, partOf));
   // A copy takes less memory than an array that has grown.
   if (form === forms.list) return parts.slice();
   if (form === forms.set) return setInOrder(parts.slice());

@@ -4,7 +4,7 @@ import { canonical, freeze, setOf, type Value } from "../../../model/index.ts";
 import { valuesOf } from "../testing/random-values.ts";
 import { IdTable } from "./id-table.ts";
 import { makeValueLog } from "./value-log.ts";
-import { ValueStore } from "./value-store.ts";
+import { sharedElementsMax, ValueStore } from "./value-store.ts";
 
 const value = valuesOf(
   [null, true, false, 0, -1, 2 ** 28 - 1, 2 ** 28, -(2 ** 28) - 1, 2 ** 40, "", "0", "\ud800", "🦓"],
@@ -89,9 +89,25 @@ describe.each(["the same worker", "another worker"])("the elements of values, as
       { a: 0, b: 0 },
       { b: 0, a: 0 },
     ].entries()) {
-      const made = [n, [setOf(record)]];
-      expect(JSON.stringify(stored(made))).toBe(JSON.stringify(made));
+      for (const made of [
+        [n, [setOf(record)]],
+        [n, [[[[record]]]]],
+      ])
+        expect(JSON.stringify(stored(made))).toBe(JSON.stringify(made));
     }
+  });
+
+  it("are frozen even if they are lists", () => {
+    expect(Object.isFrozen(storing()([[1]])[0])).toBe(true);
+  });
+
+  it("are not replaced in the model's own list", () => {
+    const stored = storing();
+    stored([{ to: 1 }]);
+    const element = { to: 1 };
+    const made = [0, element];
+    stored(made);
+    expect(made[1]).toBe(element);
   });
 
   it("are one object or two, as the model made them", () => {
@@ -126,4 +142,26 @@ it("does not walk all paths through an element whose halves are one object", () 
     return [half, half];
   };
   expect([store.id(0, [0, doubled(60)]), store.id(0, [1, doubled(60)])]).toEqual([0, 1]);
+});
+
+it("does not refer to another worker's part whose fields have another order", () => {
+  const log = makeValueLog();
+  const [one, other] = [0, 1].map(() => new ValueStore(log, 1, true, () => {})) as [ValueStore, ValueStore];
+  one.id(0, [{ a: 0, b: 0 }]);
+  other.catchUp();
+  const id = other.id(0, [0, { b: 0, a: 0 }]);
+  one.catchUp();
+  expect(JSON.stringify(one.value(0, id))).toBe('[0,{"b":0,"a":0}]');
+});
+
+it("does not share elements between variables", () => {
+  const store = new ValueStore(makeValueLog(), 2, false, () => {});
+  const [one, other] = [0, 1].map((kind) => (store.value(kind, store.id(kind, [{ to: 1 }])) as Value[])[0]);
+  expect(one).not.toBe(other);
+});
+
+it("stops sharing the elements of a variable if they rarely repeat", () => {
+  const store = new ValueStore(makeValueLog(), 1, false, () => {});
+  for (let n = 0; n < 2 * sharedElementsMax; n++) store.id(0, [{ n }]);
+  expect(store.counts).toEqual([2 * sharedElementsMax, sharedElementsMax]);
 });

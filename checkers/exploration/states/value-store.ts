@@ -1,10 +1,18 @@
-import { freeze, hashOf, type Hash, type Value } from "../../../model/specification/index.ts";
+import { freeze, hashInPlace, hashOf, type Hash, type Value } from "../../../model/specification/index.ts";
 import { IdTable } from "./id-table.ts";
 import { withSharedElements } from "./shared-elements.ts";
-import { readBody, writeBody, type Parts } from "./value-bodies.ts";
+import { readBody, writeBody } from "./value-bodies.ts";
 import { ValueLog } from "./value-log.ts";
 
 type Added = (kind: number, id: number, hash: Hash) => void;
+
+/** Sharing ends for a kind after this many different elements. If elements rarely repeat, it only costs time and memory. */
+export const sharedElementsMax = 1024;
+
+/** Each kind has its own shared elements, so that what a model keeps in two variables stays apart. */
+function hashOfElement(kind: number, element: Value): Hash {
+  return hashInPlace({ lo: kind, hi: 0 }, hashOf(element));
+}
 
 /** Copying a longer list for each call could cost far more than the call itself. */
 const lentMax = 64;
@@ -33,12 +41,11 @@ export class ValueStore {
   /** Frozen copies of the lists in `#values`. Few explorations need them. */
   readonly #frozen: (Value | undefined)[][];
   readonly #ids: IdTable[];
-  /** One more kind, for `Parts`. */
+  /** One more kind, for parts that values in the log refer to: atoms and shared elements. */
   readonly #partKind: number;
-  readonly #parts: Parts = {
-    idOf: (part) => this.#partId(part),
-    valueOf: (id) => this.kept(this.#partKind, id),
-  };
+  readonly #partOf = (id: number): Value => this.kept(this.#partKind, id);
+  /** For each kind: the number of shared elements that this worker has added. */
+  readonly #sharedElements: number[];
   readonly #added: Added;
   readonly #isShared: boolean;
 
@@ -50,6 +57,7 @@ export class ValueStore {
     this.#partKind = kinds;
     this.#values = Array.from({ length: kinds + 1 }, () => []);
     this.#frozen = this.#values.map(() => []);
+    this.#sharedElements = this.#values.map(() => 0);
     this.#places = this.#values.map(() => []);
     this.#ids = this.#values.map(() => new IdTable());
   }
@@ -83,8 +91,8 @@ export class ValueStore {
   kept(kind: number, id: number): Value {
     const value = this.#values[kind]![id];
     if (value !== undefined) return value;
-    const built = readBody(this.#log.ints, { at: this.#places[kind]![id]! }, this.#parts);
-    return (this.#values[kind]![id] = kind === this.#partKind ? freeze(built) : protect(built));
+    const built = readBody(this.#log.ints, { at: this.#places[kind]![id]! }, this.#partOf);
+    return (this.#values[kind]![id] = protect(built));
   }
 
   /** The id of a value. What the store keeps of it is frozen. Throws ModelError if it is not a valid value. */
@@ -92,8 +100,8 @@ export class ValueStore {
     const hash = hashOf(value);
     const known = this.#ids[kind]!.find(hash);
     if (known < 0) return this.#append(kind, hash, this.#toKeep(kind, value));
-    // This saves building it later. A part must be the same in all workers, because their values refer to it.
-    if (this.#isShared && kind !== this.#partKind) this.#values[kind]![known] ??= this.#toKeep(kind, value);
+    // This saves building it later.
+    if (this.#isShared) this.#values[kind]![known] ??= this.#toKeep(kind, value);
     return known;
   }
 
@@ -107,22 +115,36 @@ export class ValueStore {
     this.#log.peek(visit);
   }
 
-  #toKeep(kind: number, value: Value): Value {
-    return kind === this.#partKind ? freeze(value) : protect(withSharedElements(value, this.#firstOf));
+  #sharesElements(kind: number): boolean {
+    return this.#sharedElements[kind]! < sharedElementsMax;
   }
 
-  readonly #firstOf = (element: Value): Value => this.kept(this.#partKind, this.id(this.#partKind, element));
+  #toKeep(kind: number, value: Value): Value {
+    if (!this.#sharesElements(kind)) return protect(value);
+    return protect(withSharedElements(value, (element) => this.#firstOf(kind, element)));
+  }
 
-  #partId(part: Value): number {
+  /** The first element of a kind's values that was equal to this one, in any worker. */
+  #firstOf(kind: number, element: Value): Value {
+    const hash = hashOfElement(kind, element);
+    const known = this.#ids[this.#partKind]!.find(hash);
+    if (known >= 0) return this.#partOf(known);
+    this.#sharedElements[kind]!++;
+    return this.#partOf(this.#append(this.#partKind, hash, freeze(element)));
+  }
+
+  /** The id of an atom, or of the very object that is shared; -1 for any other object. */
+  #partId(kind: number, part: Value): number {
     if (typeof part !== "object" || part === null) return this.id(this.#partKind, part);
-    const id = this.#ids[this.#partKind]!.find(hashOf(part));
+    if (!this.#sharesElements(kind)) return -1;
+    const id = this.#ids[this.#partKind]!.find(hashOfElement(kind, part));
     return id >= 0 && this.#values[this.#partKind]![id] === part ? id : -1;
   }
 
   #append(kind: number, hash: Hash, value: Value): number {
     if (!this.#isShared) return this.#add(kind, hash, -1, value);
     // As much as possible happens outside of the lock.
-    const body = writeBody(value, this.#parts);
+    const body = writeBody(value, (part) => this.#partId(kind, part));
     this.catchUp();
     const ids = this.#ids[kind]!;
     const place = this.#log.append(kind, hash, body, () => ids.find(hash) >= 0);
