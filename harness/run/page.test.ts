@@ -13,7 +13,7 @@ test("the page of a run shows what its servers did, and a lost write in the tree
   expect(await main([...run.split(" "), "--json", "--results", store])).toBe(1);
   const { directory } = JSON.parse(stdout) as { readonly directory: string };
   await served({ hash: `#/run/${relative(store, directory)}` }, async ({ page, text, picture }) => {
-    const [, lost = ""] = /writes were lost: `([\d.]+)`/.exec(await text("Why this is a violation"))!;
+    const [, lost = ""] = /writes were lost: ([\d.]+) to /.exec(await text("Why this is a violation"))!;
     await page.waitForURL(/from=/);
     await picture("report", { height: 1560 });
 
