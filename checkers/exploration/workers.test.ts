@@ -12,6 +12,23 @@ import { statesMax } from "./findings/fewest-switches.ts";
 import type { ExplorationResult } from "./findings/result.ts";
 import { readCheckpointSplit } from "./storage/checkpoint.ts";
 
+/** A folder that is removed after the test. */
+function scratch(): string {
+  const folder = mkdtempSync(join(tmpdir(), "zabcheck-workers-"));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  return folder;
+}
+
+/** Writes a module that exports `model`, and loads it. Workers find it by `module`. */
+async function written(
+  source: string,
+): Promise<{ readonly model: ModelDefinition; readonly module: string }> {
+  const file = join(scratch(), "model.mjs");
+  writeFileSync(file, source);
+  const module = pathToFileURL(file).href;
+  return { ...((await import(module)) as { readonly model: ModelDefinition }), module };
+}
+
 const parameters = { servers: 2, transactions: 2, timeouts: 1, restarts: 1, epochs: 3 };
 
 it.each([
@@ -175,12 +192,8 @@ it("counts the same with several workers if states differ only in ghosts", { tim
 it.each([0, 3999])(
   "judges state %i while another worker reads a variable for the first time",
   async (bad) => {
-    const folder = mkdtempSync(join(tmpdir(), "zabcheck-late-read-"));
-    onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-    const file = join(folder, "late-read.mjs");
     // The first worker to reach the last level pauses before it reads x. Meanwhile the other one takes all other chunks.
-    writeFileSync(
-      file,
+    const { model, module } = await written(
       `let hasPaused = false;
     const holds = (now) => {
       if (now.time < 3) return true;
@@ -195,42 +208,32 @@ it.each([0, 3999])(
       actions: [{ name: "Tick", parameters: [[]], effect }],
       invariants: [{ name: "Safe", parameters: [[]], holds }],
     });
-    export const lateRead = { kind: "model", name: "late-read", summary: "reads x late", parameters: {}, build };`,
+    export const model = { kind: "model", name: "late-read", summary: "reads x late", parameters: {}, build };`,
     );
-    const module = pathToFileURL(file).href;
-    const { lateRead } = (await import(module)) as { readonly lateRead: ModelDefinition };
-    expect((await explore(lateRead, { module, workers: 2 })).counterexample?.length).toBe(4);
+    expect((await explore(model, { module, workers: 2 })).counterexample?.length).toBe(4);
   },
 );
 
 it("splits the same lists in all workers, and after a checkpoint", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "zabcheck-workers-"));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  const [file, checkpoint] = [join(folder, "clocks.mjs"), join(folder, "checkpoint")];
-  writeFileSync(
-    file,
+  const checkpoint = join(scratch(), "checkpoint");
+  const { model, module } = await written(
     `const effect = (now, next, at) => void (next.clocks = now.clocks.with(at, (now.clocks[at] + 1) % 10));
     const build = () => ({
       name: "clocks", parameters: {}, identities: [], initial: [{ clocks: [0, 0, 0, 0] }],
       actions: [{ name: "Tick", parameters: [[0], [1], [2], [3]], effect }],
     });
-    export const clocks = { kind: "model", name: "clocks", summary: "four clocks", parameters: {}, build };`,
+    export const model = { kind: "model", name: "clocks", summary: "four clocks", parameters: {}, build };`,
   );
-  const module = pathToFileURL(file).href;
-  const { clocks } = (await import(module)) as { readonly clocks: ModelDefinition };
-  await explore(clocks, { module, workers: 2, depthMax: 12, checkpoint });
+  await explore(model, { module, workers: 2, depthMax: 12, checkpoint });
   expect(readCheckpointSplit(checkpoint)).toEqual(["clocks"]);
-  const { generated, distinct, depth } = await explore(clocks, { module, workers: 3, resume: checkpoint });
+  const { generated, distinct, depth } = await explore(model, { module, workers: 3, resume: checkpoint });
   expect([generated, distinct, depth]).toEqual([40_001, 10_000, 37]);
 });
 
 it("explores levels that are divided among workers", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "zabcheck-workers-"));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  const [file, checkpoint] = [join(folder, "queues.mjs"), join(folder, "checkpoint")];
-  // Each level has eight times as many queues as the one before. `count` makes two states of each.
-  writeFileSync(
-    file,
+  const checkpoint = join(scratch(), "checkpoint");
+  // Each level has eight times as many queues as the one before. Each queue occurs in two states.
+  const { model, module } = await written(
     `const disabled = Symbol.for("zabcheck.disabled");
     const send = (now, next, to) => (now.queue.length === 6 ? disabled : void (next.queue = [...now.queue, { to }]));
     const textOf = (queue) => queue.map(({ to }) => to).join("");
@@ -240,15 +243,13 @@ it("explores levels that are divided among workers", async () => {
       invariants: [{ name: "Safe", parameters: [[]], holds: (now) => now.count === 0 || textOf(now.queue) !== String(bad) }],
     });
     const bad = { kind: "integer", summary: "a queue", default: 9, minimum: 0, maximum: 1e7 };
-    export const queues = { kind: "model", name: "queues", summary: "all queues", parameters: { bad }, build };`,
+    export const model = { kind: "model", name: "queues", summary: "all queues", parameters: { bad }, build };`,
   );
-  const module = pathToFileURL(file).href;
-  const { queues } = (await import(module)) as { readonly queues: ModelDefinition };
-  await explore(queues, { module, workers: 2, depthMax: 7, checkpoint });
-  const { generated, distinct, verdicts } = await explore(queues, { module, workers: 3, resume: checkpoint });
+  await explore(model, { module, workers: 2, depthMax: 7, checkpoint });
+  const { generated, distinct, verdicts } = await explore(model, { module, workers: 3, resume: checkpoint });
   const states = (2 * (8 ** 7 - 1)) / 7;
   expect([generated, distinct, verdicts[0]?.verdict]).toEqual([states, states, "holds"]);
-  const { counterexample } = await explore(queues, { module, workers: 2, parameters: { bad: 765_432 } });
+  const { counterexample } = await explore(model, { module, workers: 2, parameters: { bad: 765_432 } });
   expect(counterexample?.steps.at(-1)?.state).toEqual({
     count: 1,
     queue: [7, 6, 5, 4, 3, 2].map((to) => ({ to })),

@@ -1,8 +1,12 @@
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { opaque, servers, table, vocabulary } from "../../../model/index.ts";
 import { makeValueLog } from "../states/value-log.ts";
 import { Walk } from "../steps/walk.ts";
+import { Frontier } from "../storage/frontier.ts";
+import { makeSharedMemory } from "../storage/shared-memory.ts";
+import { BreadthFirst } from "./breadth-first.ts";
 import { Division } from "./division.ts";
+import { Expansion } from "./expansion.ts";
 import { Program } from "./program.ts";
 
 const { action } = vocabulary<{ flag: boolean; n: number }>();
@@ -51,4 +55,36 @@ it("divides neither by a variable with few values nor by a table", () => {
   const program = new Program(model, makeValueLog(), { view: false, permutations: [] });
   for (let n = 0; n < 5000; n++) program.rowOf(stateOf(n));
   expect(new Division(program, 2).choose()).toBe(false);
+});
+
+it.each([
+  { isLarge: true, takers: [0, 1] },
+  { isLarge: false, takers: [1] },
+])("hands new states to the workers $takers if isLarge is $isLarge", ({ isLarge, takers }) => {
+  const program = programWith(5000);
+  const memory = makeSharedMemory(makeValueLog(), program.knowledge.buffer);
+  const options = {
+    deadlock: false,
+    worker: 1,
+    workers: 2,
+    memoryBytesMax: Infinity,
+    spill: null,
+    depthMax: Infinity,
+  };
+  const search = new BreadthFirst(program, memory, options);
+  search.begin();
+  using _ = vi.spyOn(Frontier.prototype, "isDivisible").mockReturnValue(isLarge);
+  using published = vi.spyOn(Frontier.prototype, "publish");
+  const surroundings = { makeRoom: () => true, found: () => {} };
+  const expansion = new Expansion(
+    program,
+    search.visited,
+    search.frontier,
+    memory.parents,
+    surroundings,
+    options,
+  );
+  expansion.expand(search.frontier.take()!);
+  expansion.finish();
+  expect(published.mock.calls.map(([, , worker]) => worker)).toEqual(takers);
 });

@@ -76,3 +76,15 @@ it("filters rows that another worker wrote after the memory had grown", () => {
   }
   expect(other.filterUnsettled([stride], (rows, at) => rows[at] !== 7)).toBe(100);
 });
+
+it("divides a level only if each worker can fill several chunks for each other worker", () => {
+  // A chunk holds 16 rows of this length.
+  const stride = 64;
+  const isDivisible = (rows: number): boolean => {
+    const [one] = twoWorkers();
+    fill(one, rows);
+    one.advance();
+    return one.isDivisible(stride);
+  };
+  expect([255, 256].map(isDivisible)).toEqual([false, true]);
+});
