@@ -27,7 +27,8 @@ function show(value: Json): string {
   return typeof value === "string" ? (value === "" ? '""' : value) : JSON.stringify(value);
 }
 
-function cut(text: string, charactersMax: number): string {
+/** Shortens a text to this length, and marks the cut with "…". */
+export function cut(text: string, charactersMax: number): string {
   return text.length <= charactersMax ? text : `${text.slice(0, charactersMax - 1)}…`;
 }
 

@@ -2,6 +2,8 @@ import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
 
 const charactersMax = 300;
+/** A value between backticks. A backtick in the middle of a word belongs to the data, and stays visible. */
+const quoted = /(?<=^|[\s(])`([^`]+)`(?=$|[\s,;:.)])/;
 
 /**
  * Untrusted text from a history, a server or a path. Invisible characters and those that change the writing direction are
@@ -24,7 +26,7 @@ export function Data({
   return (
     <bdi class="data">
       {isSentence
-        ? shown.split(/`([^`]+)`/).map((piece, i) => (i % 2 === 0 ? piece : <code key={i}>{piece}</code>))
+        ? shown.split(quoted).map((piece, i) => (i % 2 === 0 ? piece : <code key={i}>{piece}</code>))
         : shown}
       {isLong ? (
         <button type="button" onClick={() => setWhole(!isWhole)}>

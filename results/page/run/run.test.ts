@@ -56,7 +56,11 @@ beforeAll(() => {
     verdict: "violated",
     meaning: "A write that was acknowledged is never lost.",
     detail: "a write was lost",
-    violation: { summary: "The write of `305` was lost.", events: [...invoked, ...read], earliest: read[1]! },
+    violation: {
+      summary: "The write of `305` was lost, and `a`b` too.",
+      events: [...invoked, ...read],
+      earliest: read[1]!,
+    },
   };
   ({ id } = storeRun(events, { outcome: "violated", verdicts: [verdict], operations: 400 }));
 });
@@ -86,7 +90,8 @@ test("a violation opens in focus, and its operations lead to their events", asyn
     expect(seen).toContain("Promised: A write that was acknowledged is never lost.");
     expect(seen).toContain("400 operations");
     await page.locator("#evidence svg text", { hasText: "setData" }).first().waitFor();
-    expect(await page.locator(".says").innerText()).toBe("The write of 305 was lost.");
+    expect(await page.locator(".says").innerText()).toBe("The write of 305 was lost, and `a`b` too.");
+    expect(await page.locator(".znode a text").allTextContents()).toContainEqual(expect.stringMatching(/…$/));
     const overflow = `[...document.querySelectorAll(".znode a text")].filter((label) =>
       label.getComputedTextLength() + 6 > label.parentNode.width.baseVal.value).length`;
     expect(await page.evaluate(overflow)).toBe(0);

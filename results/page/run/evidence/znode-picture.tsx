@@ -4,6 +4,7 @@ import { setParameters } from "../../common/route.ts";
 import { Data, visible } from "../../common/text.tsx";
 import { OperationTexts } from "../history/operation-texts.ts";
 import type { History } from "../history/history.ts";
+import { cut } from "../../../report/event-text.ts";
 import { kindOf } from "../../../columns/history-intake.ts";
 import { kinds } from "../../../columns/operation-table.ts";
 
@@ -14,7 +15,7 @@ const rowHeight = 44;
 /** The width of the time between two moments, with and without an operation in progress. */
 const columnWidth = { busy: 240, idle: 16 };
 const nameWidth = 84;
-/** The widest that characters of a label are on average, in pixels. */
+/** A generous estimate of the width of one character, in pixels. */
 const characterWidth = 7;
 
 /**
@@ -52,7 +53,7 @@ export function ZnodePicture({
             <g key={number}>
               <line x1={nameWidth} x2={width} y1={(row + 0.5) * rowHeight} y2={(row + 0.5) * rowHeight} />
               <text class="name" x="0" y={(row + 0.5) * rowHeight + 4}>
-                {visible(`process ${processes.at(number)}`.slice(0, 14))}
+                {visible(cut(`process ${processes.at(number)}`, 14))}
               </text>
             </g>
           ))}
@@ -144,8 +145,7 @@ function withoutPath(text: string, path: string): string {
   return path === "" ? text : text.replace(` ${visible(path)}`, "");
 }
 
-/** Ends a label with "…" if its box would cut it off. A cut "version=126" would read as "version=12". */
+/** Fits a label into its box. Without a mark, a clipped "version=126" would read as "version=12". */
 function shortened(label: string, boxWidth: number): string {
-  const most = Math.floor(boxWidth / characterWidth) - 1;
-  return label.length <= most ? label : `${label.slice(0, Math.max(0, most - 1))}…`;
+  return cut(label, Math.max(1, Math.floor(boxWidth / characterWidth) - 1));
 }
