@@ -38,7 +38,7 @@ export class WithMemo extends Existing {
   }
 }
 
-/** Keeps the `tupleCode` of a frozen list. Other values save the memory for this field. */
+/** Keeps the `tupleCode` of a frozen list. It is a separate class so that records and sets need no memory for it. */
 export class WithCode extends Existing {
   readonly #code: number;
 

@@ -258,7 +258,7 @@ function search(sorted: readonly Value[], element: Value): number {
   return -1 - from;
 }
 
-/** Throws ModelError if this is not a value. */
+/** Throws ModelError if this is not a value. Computing its key is the cheapest way to find out. */
 function checked<T extends Value>(value: T): T {
   if (typeof value !== "string" && !Number.isSafeInteger(value)) keyOf(value);
   return value;

@@ -8,8 +8,8 @@ const runLength = 64;
 
 /**
  * Divides new states among workers by the variable that has the most values, such as a queue. Each worker learns the effects
- * for the values that it meets.
- * If only one worker meets a value, the others save that time and memory. The division cannot change a result.
+ * for the values that it meets. If only one worker meets a value, the others save that time and memory. The division cannot
+ * change a result.
  */
 export class Division {
   readonly #program: Program;
@@ -44,10 +44,10 @@ export class Division {
     fresh: Int32Array,
     count: number,
   ): readonly number[] {
-    const known = this.#program.transitions.effects;
+    const allEffects = this.#program.transitions.effects;
     for (let f = 0; f < count; f++) {
       const step = fresh[f]!;
-      const id = known.writtenId(effects[step]!, this.#component, rows, offsets[step]!);
+      const id = allEffects.writtenId(effects[step]!, this.#component, rows, offsets[step]!);
       this.#steps[Math.floor(id / runLength) % this.#steps.length]!.push(step);
     }
     let end = 0;

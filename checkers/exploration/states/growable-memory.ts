@@ -49,7 +49,7 @@ export function growTo(buffer: SharedArrayBuffer, bytes: number): boolean {
 
 /** The states of a lock's word (Drepper, "Futexes Are Tricky", 2011). */
 const [free, held, awaited] = [0, 1, 2];
-/** Most sections end sooner than a thread could fall asleep. */
+/** Most sections are so short that trying again is cheaper than sleeping. */
 const spinsMax = 200;
 
 /** Enters a critical section that one word guards; 0 means free. Keep the section short. */

@@ -8,7 +8,7 @@ const header = { lock: 0, end: 1, ints: 2 } as const;
 const entry = { kind: 0, lo: 1, hi: 2, length: 3, body: 4 } as const;
 
 const bytesMax = int32Max - 2 ** 16;
-/** Beyond this share a search should end, so that it does not fail in the middle of a chunk. */
+/** A search ends when this share of the log is used. Otherwise it would fail in the middle of a chunk. */
 const fullest = 0.85;
 
 /**

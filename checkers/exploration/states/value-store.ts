@@ -133,7 +133,7 @@ export class ValueStore {
     return this.#partOf(this.#append(this.#partKind, hash, freeze(element)));
   }
 
-  /** The id of an atom, or of the very object that is shared; -1 for any other object. */
+  /** The id of an atom or of a shared object. It is -1 for any other object, even an equal one. */
   #partId(kind: number, part: Value): number {
     if (typeof part !== "object" || part === null) return this.id(this.#partKind, part);
     if (!this.#sharesElements(kind)) return -1;

@@ -232,7 +232,7 @@ export class Effects {
     return at;
   }
 
-  /** The id that an effect, given by its record, writes to a component; else the id in the row. It ignores updates. */
+  /** A component's id after the writes of an effect, given by its record. It ignores the effect's updates. */
   writtenId(at: number, component: number, row: Row, offset: number): number {
     const { records } = this;
     const { word, shift, mask } = this.#packing;
