@@ -126,14 +126,12 @@ export class Predicates {
     return this.constraintNotes.get(at) === alwaysLeaves && this.notes.get(at)?.length === 0;
   }
 
-  /** True if the constraint has the same result after all steps of an effect. Call it right after `constraint`, with the same ids. */
+  /** True if the constraint has the same result after all steps of an effect. `ids` are those after one of them. */
   #determinesConstraint(effect: number, ids: Ids): boolean {
     const [effects, p] = [this.#effects, this.#checked];
     const changed = effects.changedSets[effects.changedSet(effect)]!;
     if (!changed.some((component) => this.#knowledge.reads(p, component))) return true;
-    const isDetermined = (component: number): boolean => effects.determines(effect, component);
-    const { isDirect, root } = this.#outcomes[p]!;
-    return isDirect ? this.#recorder.reads.every(isDetermined) : this.#trie.asksOnly(root, ids, isDetermined);
+    return this.#trie.asksOnly(this.#outcomes[p]!.root, ids, (read) => effects.determines(effect, read));
   }
 
   /**
