@@ -8,7 +8,6 @@ export { disabled, vacuous, type Judgement } from "./specification/returned.ts";
 export {
   forAll,
   opaque,
-  project,
   update,
   type Action,
   type Model,

@@ -7,7 +7,6 @@ import {
   each,
   InputError,
   opaque,
-  project,
   servers,
   table,
   vocabulary,
@@ -129,30 +128,6 @@ describe("a model that", () => {
     expect(await messageOf(model)).toMatch(/changes a value of the state in place/);
   });
 
-  it("projects an entry to something that is not a value is refused", async () => {
-    const nothing = (): unknown => undefined;
-    const model = modelWith({
-      actions: [
-        action("Look", [[]], (now, next) => {
-          next.list = project(now, "list", nothing) === undefined ? [] : [1];
-        }),
-      ],
-    });
-    expect(await messageOf(model)).toMatch(/Look\(\): undefined cannot be part of a state/);
-  });
-
-  it("passes a new function to project each time is refused", async () => {
-    const model = modelWith({
-      actions: [
-        action("Look", [[]], (now, next) => {
-          const size = project(now, "list", (list) => list.length);
-          next.list = size > 2 ? [] : [...now.list, size];
-        }),
-      ],
-    });
-    expect(await messageOf(model)).toMatch(/Look\(\): .*new function to project each time/);
-  });
-
   it("writes in a property is refused", async () => {
     const model = modelWith({
       invariants: [
@@ -162,7 +137,7 @@ describe("a model that", () => {
         }),
       ],
     });
-    expect(await messageOf(model)).toMatch(/Writes: list was written outside of an action/);
+    expect(await messageOf(model)).toMatch(/Writes: changes list in the state that it reads/);
   });
 
   it("keeps a draft and writes it later is refused", async () => {
@@ -180,7 +155,7 @@ describe("a model that", () => {
         }),
       ],
     });
-    expect(await messageOf(model)).toMatch(/WritesLater: list was written outside of an action/);
+    expect(await messageOf(model)).toMatch(/WritesLater: uses the state of an earlier call/);
   });
 
   it.each([
@@ -222,7 +197,7 @@ describe("a model that", () => {
       ],
     });
     expect(await messageOf(model, true)).toMatch(
-      /declares identities symmetric but distinguishes them.*Work leads to other states/,
+      /Work: distinguishes identities that are declared symmetric \(renaming s1 to s2/,
     );
   });
 
@@ -232,7 +207,7 @@ describe("a model that", () => {
       invariants: [
         invariant("Counts", (now) => {
           calls++;
-          return calls % 2 === 0 ? now.list.length > 0 : now.role[set.members[0] as Server] !== "";
+          return calls % 2 === 1 || now.list.length > 9;
         }),
       ],
     });
@@ -248,7 +223,7 @@ describe("a model that", () => {
         }),
       ],
     });
-    expect(await messageOf(model)).toMatch(/Roll\(\): depends on something besides the state/);
+    expect(await messageOf(model)).toMatch(/Roll: depends on something besides the state/);
   });
 
   it("has no initial state, or an action without an effect, is refused", async () => {

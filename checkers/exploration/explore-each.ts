@@ -1,9 +1,10 @@
 import type { ModelDefinition } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
+import { noProperty } from "./findings/verdicts.ts";
 import { buildModel, explore } from "./explore.ts";
 import type { Counterexample } from "./findings/counterexample.ts";
 import type { ExplorationResult } from "./findings/result.ts";
-import { defaultProperties, propertiesOf } from "./input/select-properties.ts";
+import { propertiesOf } from "./input/select-properties.ts";
 import type { ExplorationOptions } from "./options.ts";
 
 /**
@@ -16,8 +17,7 @@ export async function exploreEach(
   options: ExplorationOptions,
 ): Promise<ExplorationResult> {
   const model = buildModel(definition, options);
-  const order =
-    options.properties ?? defaultProperties(definition, model, options.liveness) ?? propertiesOf(model);
+  const order = options.properties ?? propertiesOf(model);
   const endAtMs = performance.now() + (options.timeMs ?? 0);
   const violated: Verdict[] = [];
   const counterexamples: Counterexample[] = [];
@@ -36,12 +36,15 @@ export async function exploreEach(
     if (counterexample !== null) counterexamples.push(counterexample);
     if (counterexample?.kind === "deadlock") deadlock = false;
     // A property that needs the whole graph is judged only after a complete exploration, one after the other.
-    const others = verdicts.filter((each) => !found.includes(each));
+    const others = verdicts.filter(
+      (each) => !found.includes(each) && (violated.length === 0 || each.name !== noProperty),
+    );
     const isLast = result.ending !== "violation" && others.every(({ verdict }) => verdict !== "violated");
     if (!isLast) continue;
     const place = ({ name }: Verdict): number => order.indexOf(name);
     const all = [...violated, ...others].toSorted((a, b) => place(a) - place(b));
     const [first = null] = counterexamples;
-    return { ...result, verdicts: all, counterexample: first, counterexamples };
+    const notJudged = result.notJudged.filter(({ name }) => !broken.includes(name));
+    return { ...result, verdicts: all, notJudged, counterexample: first, counterexamples };
   }
 }

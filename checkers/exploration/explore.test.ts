@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { dieHard } from "../../model/examples/index.ts";
-import { disabled, opaque, project, update, vocabulary } from "../../model/index.ts";
+import { disabled, opaque, update, vocabulary } from "../../model/index.ts";
 import { zabModel } from "../../model/zab/index.ts";
 import { explore } from "./explore.ts";
 
@@ -39,7 +39,7 @@ it("distinguishes updates and projections with the same function by their furthe
     initial: [{ sum: 0, steps: 0 }],
     actions: [
       action("Add", [[1], [10]], (now, next, more) => {
-        if (now.steps === 2 || project(now, "sum", isAt, more)) return disabled;
+        if (now.steps === 2 || isAt(now.sum, more)) return disabled;
         update(next, "sum", add, more);
         next.steps = now.steps + 1;
         return undefined;

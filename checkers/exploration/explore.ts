@@ -1,35 +1,30 @@
 import { rmSync } from "node:fs";
-import { totalmem } from "node:os";
 import { InputError } from "../../model/errors.ts";
 import { ModelError, type Model, type ModelDefinition } from "../../model/specification/index.ts";
 import { BreadthFirst, frontierShare, type SearchOptions } from "./search/breadth-first.ts";
-import {
-  Checkpoints,
-  readCheckpoint,
-  readCheckpointSplit,
-  readCheckpointValues,
-} from "./storage/checkpoint.ts";
+import { Checkpoints, readCheckpoint, readCheckpointValues } from "./storage/checkpoint.ts";
 import { engineVersion, identityOf, type ExplorationIdentity } from "./storage/exploration-identity.ts";
 import { runCrew, type ModelReference } from "./search/crew.ts";
 import type { ViolatingStep } from "./search/expansion.ts";
-import { checkOptions, workersOf, type ExplorationOptions } from "./options.ts";
-import { checkModel } from "./input/check-model.ts";
+import { checkOptions, memoryMax, workersOf, type ExplorationOptions } from "./options.ts";
+import { checkDefinition, checkModel } from "./input/check-model.ts";
 import { checkVariant, completeParameters } from "./input/parameters.ts";
-import { defaultProperties, selectProperties } from "./input/select-properties.ts";
+import { propertiesOf, selectProperties } from "./input/select-properties.ts";
 import { chunkIntsFor } from "./storage/frontier.ts";
 import { Program } from "./search/program.ts";
 import type { ExplorationResult } from "./findings/result.ts";
 import { makeSharedMemory, stopReason, word, type SharedMemory } from "./storage/shared-memory.ts";
-import { DepthFirst, Simulation, type SequentialOptions } from "./search/sequential.ts";
+import { DepthFirst } from "./search/sequential.ts";
+import { Simulation } from "./search/simulation.ts";
+import type { Ended } from "./findings/ended.ts";
+import { shortened } from "./findings/shorten.ts";
 import { makeSpillFolder } from "./storage/spill.ts";
-import { chosenViolation, summarise, type Ended } from "./findings/summary.ts";
+import { chosenViolation, summarise } from "./findings/summary.ts";
 import { symmetriesOf } from "./states/symmetry.ts";
 import { enter, leave } from "../running-calls.ts";
-import { sampleSteps } from "./steps/equal-values.ts";
-import { listsToSplit, splittableLists } from "./steps/lists-to-split.ts";
 import { placeOfError, placeOfFunction } from "./steps/source-place.ts";
 import { watch } from "./watch-search.ts";
-import { judgeWholeGraph, type GraphResults } from "./whole-graph.ts";
+import { judgeWholeGraph, type Explored } from "./whole-graph.ts";
 import { makeValueLog } from "./states/value-log.ts";
 
 /**
@@ -59,35 +54,28 @@ function inputErrorOf(model: string, error: ModelError): InputError {
 
 async function exploreAny(
   subject: ModelDefinition | Model<unknown>,
-  options: ExplorationOptions,
+  given: ExplorationOptions,
 ): Promise<ExplorationResult> {
-  const whole = "kind" in subject ? buildModel(subject, options) : subject;
+  const whole = "kind" in subject ? buildModel(subject, given) : subject;
   checkModel(whole);
-  const named =
-    options.properties ??
-    ("kind" in subject ? defaultProperties(subject, whole, options.liveness) : undefined);
-  const model = selectProperties(whole, named);
+  // A default for symmetry is left to the caller, because symmetry changes the counts.
+  const { symmetry: _, ...defaults } = ("kind" in subject ? subject.exploration : undefined) ?? {};
+  const options = { ...defaults, ...given };
+  const model = selectProperties(whole, options.properties);
   checkOptions({ ...options, model });
-  const split = sampleAndSplit(model, options);
   const spill = options.spill === undefined ? null : makeSpillFolder(options.spill);
   try {
-    return await exploreWith(subject, model, options, spill, split);
+    const result = await exploreWith(subject, model, options, spill);
+    const others = propertiesOf(whole).filter((name) => options.properties?.includes(name) === false);
+    return { ...result, notJudged: [...others.map(notSelected), ...result.notJudged] };
   } finally {
     if (spill !== null) rmSync(spill, { recursive: true, force: true });
   }
 }
 
-/** Chooses the lists to split. Samples the steps of a model that has short lists or comes from a user's file. */
-function sampleAndSplit(
-  model: Model<unknown>,
-  { module, depthMax, resume }: ExplorationOptions,
-): readonly string[] {
-  const lists = splittableLists(model);
-  const sample = module !== undefined || lists.length > 0 ? sampleSteps(model, depthMax) : [];
-  if (resume === undefined) return listsToSplit(model, sample);
-  // The sample depends on the depth and on a time limit, so it could choose other lists now.
-  const before = readCheckpointSplit(resume);
-  return lists.filter((name) => before.includes(name));
+/** The entry for a property that was left out because others were asked for. */
+export function notSelected(name: string): ExplorationResult["notJudged"][number] {
+  return { name, reason: "not selected" };
 }
 
 async function exploreWith(
@@ -95,25 +83,25 @@ async function exploreWith(
   model: Model<unknown>,
   options: ExplorationOptions,
   spill: string | null,
-  split: readonly string[],
 ): Promise<ExplorationResult> {
   const workers = workersOf(options);
   const reference = workers === 1 ? undefined : await referenceOf(subject, model, options);
   const view = options.view === true;
   const symmetry = options.symmetry === true;
   const identity = (): ExplorationIdentity =>
-    identityOf(model, { ...options, symmetry, view, split, deadlock: options.deadlock === true });
+    identityOf(model, { ...options, symmetry, view, deadlock: options.deadlock === true });
   const values = makeValueLog();
   if (options.resume !== undefined) readCheckpointValues(options.resume, identity(), values);
   const program = new Program(model, values, {
     view,
-    split,
+    audit: options.audit ?? "sample",
+    observe: options.observe,
     permutations: symmetry ? symmetriesOf(model) : [],
     isShared: workers > 1 || options.checkpoint !== undefined,
     unpacked: options.mode === "depth-first" || options.mode === "simulation",
   });
   const memory = makeSharedMemory(values, program.knowledge.buffer);
-  const memoryBytesMax = options.memoryBytesMax ?? totalmem() / 2;
+  const memoryBytesMax = memoryMax(options);
   const secondsBefore =
     options.resume === undefined
       ? 0
@@ -135,9 +123,8 @@ async function exploreWith(
     depthMax: options.depthMax ?? Number.POSITIVE_INFINITY,
     betweenLevels: (frontier) => checkpoints?.consider(frontier, (performance.now() - started) / 1000),
   };
-  const setting: Setting = { program, memory, view, options };
-  if (options.mode === "simulation") return simulate(setting);
-  if (options.mode === "depth-first") return depthFirst(setting);
+  if (options.mode === "simulation") return simulate(program, memory, options);
+  if (options.mode === "depth-first") return depthFirst(program, memory, options);
   // This thread adds the initial states. With several workers it does nothing else.
   const first = new BreadthFirst(program, memory, { ...searchOptions, workers: 1 });
   if (options.resume === undefined) first.begin();
@@ -151,7 +138,6 @@ async function exploreWith(
             reference,
             memory,
             view,
-            split,
             identity,
             searchOptions,
             secondsBefore,
@@ -163,108 +149,87 @@ async function exploreWith(
   }
   const seconds = secondsBefore + (performance.now() - started) / 1000;
   first.visited.refresh();
-  const isComplete = first.control[word.stop] === stopReason.none;
   // Reads values that only workers have met. They are needed only to show what was found.
   if (findings.length > 0) program.catchUp();
-  const { visited, control } = first;
-  const isInMemory = control[word.runs] === 0;
-  const elapsedMs = performance.now() - started;
-  const explored = { program, visited, isComplete, isInMemory, elapsedMs };
-  const judged = await judgeWholeGraph(explored, options);
-  return summarise({
-    program,
-    memory,
-    mode: "breadth-first",
-    violation: chosenViolation(program, memory, findings, first.frontier.unexpanded),
-    view,
-    symmetry,
-    workers,
+  const { visited, frontier, parentBytes } = first;
+  const { unexpanded } = frontier;
+  const searched = { program, memory, visited, elapsedMs: performance.now() - started };
+  return conclude(searched, options, {
+    violation: chosenViolation(program, memory, findings, unexpanded),
     seconds,
-    unexpanded: first.frontier.unexpanded,
-    visitedBytes: first.visited.bytes + first.parentBytes,
-    frontierBytes: first.frontier.bytes,
-    ...judged,
+    unexpanded,
+    visitedBytes: visited.bytes + parentBytes,
+    frontierBytes: frontier.bytes,
   });
 }
 
-interface Setting {
-  readonly program: Program;
-  readonly memory: SharedMemory;
-  readonly view: boolean;
-  readonly options: ExplorationOptions;
+/** Judges the graph of all states, and builds the result. `own` is what only the kind of search knows. */
+async function conclude(
+  searched: Pick<Explored, "program" | "visited" | "elapsedMs"> & { readonly memory: SharedMemory },
+  options: ExplorationOptions,
+  own: Pick<Ended, "violation" | "seconds" | "unexpanded" | "visitedBytes" | "frontierBytes" | "walks">,
+): Promise<ExplorationResult> {
+  const { program, memory } = searched;
+  const { mode = "breadth-first", view = false, symmetry = false, deadlock = false, workers = 1 } = options;
+  const control = new Int32Array(memory.control);
+  const explored = {
+    ...searched,
+    isComplete: control[word.stop] === stopReason.none,
+    isInMemory: control[word.runs] === 0,
+  };
+  const judged = await judgeWholeGraph(explored, options);
+  program.auditor.finish();
+  return summarise({ program, memory, mode, view, symmetry, deadlock, workers, ...own, ...judged });
 }
 
 /** The default length of a random walk, in steps. */
 const walkStepsMax = 200;
 const walksMaxDefault = 1000;
 
-async function simulate({ program, memory, view, options }: Setting): Promise<ExplorationResult> {
-  const depthMax = options.depthMax ?? walkStepsMax;
-  const seed = options.seed ?? 0;
+async function simulate(
+  program: Program,
+  memory: SharedMemory,
+  options: ExplorationOptions,
+): Promise<ExplorationResult> {
+  const { depthMax = walkStepsMax, seed = 0, deadlock = false } = options;
   const walksMax =
     options.walksMax ?? (options.timeMs === undefined ? walksMaxDefault : Number.POSITIVE_INFINITY);
-  const search = new Simulation(program, memory, sequentialOptions(options, depthMax));
-  const started = performance.now();
-  const release = watch(search, memory, options);
-  try {
-    await search.run(seed, walksMax);
-  } finally {
-    release();
-  }
-  const seconds = (performance.now() - started) / 1000;
-  const common = sequentialEnding(search, { program, memory, view, options }, seconds);
-  const { visited } = search;
-  const explored = { program, visited, isComplete: false, isInMemory: true, elapsedMs: 1000 * seconds };
-  return summarise({
-    ...common,
-    ...(await judgeWholeGraph(explored, options)),
-    mode: "simulation",
+  const search = new Simulation(program, memory, { deadlock, depthMax, memoryBytesMax: memoryMax(options) });
+  const elapsedMs = await timed(() => search.run(seed, walksMax), watch(search, memory, options));
+  const { visited, finding } = search;
+  return conclude({ program, memory, visited, elapsedMs }, options, {
+    violation: finding && (await shortened(program.model, finding, options.signal)),
+    seconds: elapsedMs / 1000,
     unexpanded: 0,
+    visitedBytes: visited.bytes,
     frontierBytes: 0,
     walks: { count: search.walks, depthMax, seed },
   });
 }
 
-async function depthFirst({ program, memory, view, options }: Setting): Promise<ExplorationResult> {
-  const depthMax = options.depthMax ?? Number.POSITIVE_INFINITY;
-  const search = new DepthFirst(program, memory, sequentialOptions(options, depthMax));
+async function depthFirst(
+  program: Program,
+  memory: SharedMemory,
+  options: ExplorationOptions,
+): Promise<ExplorationResult> {
+  const { depthMax = Number.POSITIVE_INFINITY, deadlock = false } = options;
+  const search = new DepthFirst(program, memory, { deadlock, depthMax, memoryBytesMax: memoryMax(options) });
+  const elapsedMs = await timed(() => search.run(), watch(search, memory, options));
+  const { visited, finding, unexpanded, stackBytes } = search;
+  return conclude({ program, memory, visited, elapsedMs }, options, {
+    violation: finding,
+    seconds: elapsedMs / 1000,
+    unexpanded,
+    visitedBytes: visited.bytes,
+    frontierBytes: stackBytes,
+  });
+}
+
+/** Runs a search, stops watching it, and returns how long it took in ms. */
+async function timed(run: () => Promise<void>, release: () => void): Promise<number> {
   const started = performance.now();
-  const release = watch(search, memory, options);
-  try {
-    await search.run();
-  } finally {
-    release();
-  }
-  const seconds = (performance.now() - started) / 1000;
-  const common = sequentialEnding(search, { program, memory, view, options }, seconds);
-  const { unexpanded, stackBytes } = search;
-  const isComplete = search.control[word.stop] === stopReason.none;
-  const { visited } = search;
-  const explored = { program, visited, isComplete, isInMemory: true, elapsedMs: 1000 * seconds };
-  const judged = await judgeWholeGraph(explored, options);
-  return summarise({ ...common, ...judged, mode: "depth-first", unexpanded, frontierBytes: stackBytes });
-}
-
-function sequentialOptions(options: ExplorationOptions, depthMax: number): SequentialOptions {
-  const memoryBytesMax = options.memoryBytesMax ?? totalmem() / 2;
-  return { deadlock: options.deadlock === true, memoryBytesMax, depthMax };
-}
-
-function sequentialEnding(
-  search: DepthFirst | Simulation,
-  { program, memory, view, options }: Setting,
-  seconds: number,
-): Omit<Ended, "mode" | "unexpanded" | "frontierBytes" | keyof GraphResults> {
-  return {
-    program,
-    memory,
-    violation: search.finding,
-    view,
-    symmetry: options.symmetry === true,
-    workers: 1,
-    seconds,
-    visitedBytes: search.visited.bytes,
-  };
+  await run().finally(release);
+  return performance.now() - started;
 }
 
 /** Builds a definition's model. Throws InputError if the parameters do not fit or the model cannot be built. */
@@ -272,6 +237,7 @@ export function buildModel(
   definition: ModelDefinition,
   options: Pick<ExplorationOptions, "parameters" | "variant">,
 ): Model<unknown> {
+  checkDefinition(definition);
   checkVariant(definition, options.variant);
   const parameters = completeParameters(definition, options.parameters ?? {}, options.variant);
   enter("build");
@@ -335,7 +301,6 @@ interface Together {
   readonly reference: ModelReference;
   readonly memory: SharedMemory;
   readonly view: boolean;
-  readonly split: readonly string[];
   readonly identity: () => ExplorationIdentity;
   readonly searchOptions: SearchOptions;
   readonly secondsBefore: number;
@@ -351,7 +316,7 @@ async function together(first: BreadthFirst, it: Together): Promise<readonly Vio
     model: it.reference,
     memory: it.memory,
     view: it.view,
-    split: it.split,
+    audit: it.options.audit ?? "sample",
     symmetry: it.options.symmetry === true,
     deadlock,
     worker,

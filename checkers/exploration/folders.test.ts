@@ -8,6 +8,7 @@ const here = dirname(fileURLToPath(import.meta.url));
 /** The folders as README.md lists them: each imports only those before it. */
 const order = [
   "input",
+  "audit",
   "states",
   "conditions",
   "steps",

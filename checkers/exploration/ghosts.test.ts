@@ -1,14 +1,5 @@
 import { expect, it } from "vitest";
-import {
-  disabled,
-  InputError,
-  opaque,
-  project,
-  update,
-  vocabulary,
-  type Model,
-  type Now,
-} from "../../model/index.ts";
+import { disabled, InputError, opaque, update, vocabulary, type Model, type Now } from "../../model/index.ts";
 import { explore } from "./explore.ts";
 
 interface State {
@@ -81,11 +72,6 @@ const readers: readonly (readonly [string, Partial<Model<State>>, RegExp])[] = [
   ["an action", { actions: [look((now) => now.last)] }, /Look\(\): reads last, .* ghost/],
   ["an action by its draft", { actions: [look((_, next) => next.last)] }, /Look\(\): reads last/],
   [
-    "an action by a projection",
-    { actions: [look((now) => project(now, "last", show))] },
-    /Look\(\): reads last/,
-  ],
-  [
     "an action by a copy of the state",
     { actions: [look((now) => ({ ...now }).level)] },
     /Look\(\): reads last/,
@@ -138,10 +124,10 @@ it("lets an action read a ghost after it has written it", async () => {
   expect((await explore(ladder({ actions: [both] }))).distinct).toBe(2);
 });
 
-it("names the variable whose update fails", async () => {
+it("names the action whose update fails", async () => {
   const fail = (): string => {
     throw new Error("no such luck");
   };
   const failing = action("Fail", [[]], (_, next) => update(next, "last", fail));
-  await expect(explore(ladder({ actions: [failing] }))).rejects.toThrow(/update of last.*: no such luck/);
+  await expect(explore(ladder({ actions: [failing] }))).rejects.toThrow(/Fail\(\): no such luck/);
 });

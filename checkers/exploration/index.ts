@@ -14,6 +14,8 @@ export { withDefects } from "./defects-behind.ts";
 export { exploreEach } from "./explore-each.ts";
 export { exploreEachDefect } from "./explore-each-defect.ts";
 export { propertiesOf, selectProperties } from "./input/select-properties.ts";
+export { checkDefinition } from "./input/check-model.ts";
+export { noProperty } from "./findings/verdicts.ts";
 export * from "./findings/walks.ts";
 export type { ExplorationOptions, ExplorationProgress } from "./options.ts";
 export * from "./input/parameters.ts";

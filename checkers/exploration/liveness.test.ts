@@ -12,7 +12,7 @@ import { lamportMutex } from "./testing/published/lamport-mutex.ts";
 import { peterson, type PetersonFairness } from "./testing/published/peterson.ts";
 import { terminationDetection } from "./testing/published/termination-detection.ts";
 import { graphOf, graphPlan } from "./testing/random-graphs.ts";
-import { breaksNaively } from "./testing/slow-liveness.ts";
+import { judgeNaively } from "./testing/slow-liveness.ts";
 import { judgeWholeGraph } from "./whole-graph.ts";
 
 const slowMs = 120_000;
@@ -27,9 +27,8 @@ it(
         const model = graphOf(plan);
         const { verdicts, counterexample } = await explore(model);
         const [verdict] = verdicts;
-        expect(verdict?.verdict === "violated").toBe(breaksNaively(model, model.temporalProperties![0]!));
-        // Only where the bounds cut something off, the engine may be unable to tell.
-        if (verdict?.verdict === "unknown") expect(plan.bound).toBeLessThan(plan.places);
+        fc.pre(verdict?.detail.startsWith("nothing was tested") === false);
+        expect(verdict.verdict).toBe(judgeNaively(model, model.temporalProperties![0]!));
         if (counterexample !== null)
           expect(replay(definitionOf(model), traceOf(model, null, counterexample)).outcome).toBe("broken");
       }),
@@ -42,11 +41,14 @@ function definitionOf(model: Model<unknown>): Parameters<typeof exploreEach>[0] 
   return { kind: "model", name: model.name, summary: "", parameters: {}, build: () => model };
 }
 
+/** TLC reports no error. But from some states in which a request waits, every behaviour exceeds the bound on the clocks. */
+const cutOff = "unknown";
+
 /** For each property, in the order of the model: whether TLC finds it to hold. */
 type Row = readonly [
   model: Model<unknown>,
   counts: readonly [number, number, number],
-  holds: readonly boolean[],
+  holds: readonly (boolean | typeof cutOff)[],
 ];
 
 const ofPeterson = (fairness: PetersonFairness, ...holds: readonly boolean[]): Row => [
@@ -66,12 +68,12 @@ const rows: readonly Row[] = [
   [
     lamportMutex({ processes: 2, clockMax: 5, fairness: "some step but requests" }),
     [1_326, 685, 34],
-    [true, true],
+    [cutOff, cutOff],
   ],
   [
     lamportMutex({ processes: 3, clockMax: 3, fairness: "each step but requests" }),
     [41_533, 10_209, 31],
-    [true, true],
+    [cutOff, cutOff],
   ],
 ];
 
@@ -84,8 +86,10 @@ it.each(rows.map((row) => [row[0].name, row[0].parameters, ...row] as const))(
     const judged = result.verdicts.filter(({ name }) =>
       model.temporalProperties?.some((property) => property.name === name),
     );
-    expect(judged.map(({ verdict }) => verdict)).toEqual(holds.map((each) => (each ? "holds" : "violated")));
-    expect(result.counterexamples).toHaveLength(holds.filter((each) => !each).length);
+    expect(judged.map(({ verdict }) => verdict)).toEqual(
+      holds.map((each) => (each === cutOff ? each : each ? "holds" : "violated")),
+    );
+    expect(result.counterexamples).toHaveLength(holds.filter((each) => each === false).length);
   },
 );
 
@@ -163,19 +167,22 @@ describe("a temporal property is judged soundly", () => {
       expect(verdicts).toMatchObject([{ verdict: "unknown", detail: expect.stringContaining(reason) }]);
     }
     const { verdicts, notJudged } = await explore(room("weak"), { liveness: false });
-    expect({ verdicts, notJudged }).toEqual({
-      verdicts: [],
-      notJudged: [{ name: "WhoWaitsEnters", reason: "it was switched off" }],
+    expect({ verdicts: verdicts.map(({ name }) => name), notJudged }).toEqual({
+      verdicts: ["(no property)"],
+      notJudged: [{ name: "WhoWaitsEnters", reason: "switched off; --liveness judges it" }],
     });
   });
 
   it("not after states were written to disk", async () => {
-    const program = new Program(room("weak"), makeValueLog(), { view: false, permutations: [] });
+    const program = new Program(room("weak"), makeValueLog(), {
+      view: false,
+      permutations: [],
+      audit: "none",
+    });
     const visited = undefined as never;
     const explored = { program, visited, isComplete: true, isInMemory: false, elapsedMs: 0 };
     expect(await judgeWholeGraph(explored, {})).toMatchObject({
-      promises: [],
-      undecided: [{ name: "WhoWaitsEnters", reason: "the states did not fit into memory" }],
+      promises: [{ reason: expect.stringContaining("the states did not fit into memory") }],
     });
   });
 });

@@ -1,6 +1,6 @@
-import { availableParallelism } from "node:os";
+import { availableParallelism, totalmem } from "node:os";
 import { InputError } from "../../model/errors.ts";
-import type { Model, Parameters } from "../../model/specification/index.ts";
+import type { Model, Now, Parameters } from "../../model/specification/index.ts";
 import { workersMax } from "./storage/shared-memory.ts";
 
 /** How to explore. */
@@ -8,16 +8,13 @@ export interface ExplorationOptions {
   /** For a definition. A model that is already built has its own. */
   readonly parameters?: Parameters;
   readonly variant?: string;
-  /**
-   * The URL of the module that exports the definition. Several workers need it, unless the model is built in. If it is set,
-   * the engine also checks a sample of states for comparisons with `===`. It always checks models that have short lists.
-   */
+  /** The URL of the module that exports the definition. Several workers need it, unless the model is built in. */
   readonly module?: string;
   /** Judge only these properties. A path to a witness is sought if it is named here; by default witnesses are only noted. */
   readonly properties?: readonly string[];
   /** States that differ only by a permutation of symmetric identities count as one. */
   readonly symmetry?: boolean;
-  /** Ignore the model's ghost variables when states are compared. */
+  /** Ignore the model's ghost variables when states are compared. A property that reads one is then never `holds`. */
   readonly view?: boolean;
   /** Report a state without successors as a violation. */
   readonly deadlock?: boolean;
@@ -26,13 +23,16 @@ export interface ExplorationOptions {
   /** For random walks: their seed (0 by default) and their number (1,000 by default). */
   readonly seed?: number;
   readonly walksMax?: number;
-  /** Judge the model's `recoverable` properties. By default they are judged up to a million states. */
-  readonly recoverability?: boolean;
   /**
-   * Judge the model's temporal properties. By default they are judged up to a million states, or 100,000 if the exploration
-   * uses symmetry or a view: then all states must be explored once more without it.
+   * Whether to judge the model's `recoverable` properties, and its temporal ones. By default they are judged up to a million
+   * states, and are `unknown` beyond that. With `false` they get no verdict.
    */
+  readonly recoverability?: boolean;
   readonly liveness?: boolean;
+  /** Which states are executed again on plain objects: a sample by default. */
+  readonly audit?: "sample" | "all";
+  /** Is shown every state, except those that agree with an earlier one in all that it reads. It needs one worker. */
+  readonly observe?: (now: Now<unknown>) => void;
   /** The number of threads. By default 1, the calling thread. */
   readonly workers?: number;
   /** A memory limit; by default half of the machine's memory. If it is reached, the result is `unknown`. */
@@ -81,6 +81,11 @@ export function checkOptions({
   }
   if (view === true && (model.ghosts ?? []).length === 0)
     throw new InputError(`the model ${model.name} has no ghost variables`, "leave out --view");
+}
+
+/** The memory limit in bytes. */
+export function memoryMax({ memoryBytesMax }: ExplorationOptions): number {
+  return memoryBytesMax ?? totalmem() / 2;
 }
 
 /** Throws InputError if the number of workers is too large for this machine. */

@@ -1,3 +1,4 @@
+import { inspect } from "node:util";
 import { describe, expect, it } from "vitest";
 import {
   disabled,
@@ -9,6 +10,7 @@ import {
   servers,
   setOf,
   table,
+  update,
   vacuous,
   vocabulary,
   type FiniteSet,
@@ -181,16 +183,80 @@ describe("a table of a state", () => {
     expect(await judged({ stepProperties: [steps] })).toMatchObject({ broken: 3 });
   });
 
-  it("is copied when it is assigned, so that the action can change it afterwards", async () => {
-    const elect = action("Elect", each(all), (now, next, server) => {
-      next.role = initial.role;
-      next.role[server] = "leader";
-      next.sent[s2] = now.sent[s1];
-      next.sent[s2][server] = [1];
-    });
-    expect(await judged({ actions: [elect] })).toMatchObject({ distinct: 3 });
+  it.each<[string, (now: Now<State>, next: State) => unknown, object]>([
+    [
+      "can be swapped",
+      (_, next) => ([next.sent[s1], next.sent[s2]] = [next.sent[s2], next.sent[s1]]),
+      { [s1]: { [s1]: [] }, [s2]: { [s1]: [7] } },
+    ],
+    [
+      "keeps its contents when its place is assigned",
+      (_, next) => {
+        const old = next.sent[s1];
+        next.sent = table(all, () => table(all, () => []));
+        next.sent[s2][s2] = old[s1];
+        old[s1] = [8];
+      },
+      { [s1]: { [s1]: [] }, [s2]: { [s2]: [7] } },
+    ],
+    [
+      "can be filled after it was assigned",
+      (now, next) => {
+        const row = { ...now.sent[s2] };
+        next.sent[s2] = row;
+        row[s1] = [8];
+      },
+      { [s2]: { [s1]: [8] } },
+    ],
+    [
+      "can stand in two places",
+      (_, next) => {
+        next.sent[s2] = next.sent[s1];
+        next.sent[s2][s2] = [8];
+      },
+      { [s1]: { [s1]: [7], [s2]: [8] }, [s2]: { [s1]: [7], [s2]: [8] } },
+    ],
+    [
+      "is updated at once",
+      (_, next) => {
+        let count = 0;
+        for (const server of all.members) update(next.sent[s2], server, (list) => [...list, count++]);
+      },
+      { [s2]: { [s1]: [0], [s2]: [1] } },
+    ],
+  ])("%s", async (_, change, sent) => {
+    const first = {
+      ...initial,
+      sent: table(all, (from) => table(all, (to) => (from === s1 && to === s1 ? [7] : []))),
+    };
+    const Change = action("Change", [[]], (now, next) =>
+      now.log.length > 0 ? disabled : void (change(now, next), (next.voters = setOf(s1))),
+    );
+    const seen: unknown[] = [];
+    const observe = (now: unknown): number => seen.push(JSON.parse(JSON.stringify((now as State).sent)));
+    await explore(modelOf({ initial: [first], actions: [Change] }), { depthMax: 2, observe });
+    expect(seen.at(-1)).toMatchObject(sent);
   });
 
+  it("can be the key of a cache, and so can the state", async () => {
+    const cache = new WeakMap<object, number>();
+    const cached = (key: object, role: object): number => {
+      if (!cache.has(key)) cache.set(key, Object.values(role).filter((each) => each === "leader").length);
+      return cache.get(key)!;
+    };
+    for (const keyOf of [(now: Now<State>) => now, (now: Now<State>) => now.role]) {
+      const invariants = [invariant("NotBoth", (now) => cached(keyOf(now), now.role) < 2)];
+      expect(await judged({ invariants })).toMatchObject({ broken: 3 });
+    }
+  });
+
+  it("shows its entries to console.log", async () => {
+    const shown: string[] = [];
+    await explore(modelOf({}), { observe: (now) => void shown.push(inspect((now as State).role)) });
+    expect(shown[0]).toBe(inspect(initial.role));
+  });
+
+  const constant = table(all, () => "follower");
   const refusals: readonly (readonly [string, (now: Now<State>, next: State) => unknown, RegExp])[] = [
     [
       "a name in place of its identity",
@@ -203,7 +269,16 @@ describe("a table of a state", () => {
     ["its elements one by one", ({ role }) => [...(role as never as Server[])], /not iterable/],
     ["the length of a set", ({ voters }) => voters.length > 0, /a finite set has no length/],
     ["a clone of a set", (now) => structuredClone(plain(now)), /structuredClone cannot copy a finite set/],
-    ["a set of tables", ({ role }) => setOf(role as never), /copy it, \{ \.\.\.table \}/],
+    [
+      "a change of now through next",
+      (now, next) => ((next.sent[s2] = now.sent[s1]), (next.sent[s2][s1] = [1])),
+      /changes sent\[s1\]\[s1\] in the state that it reads/,
+    ],
+    [
+      "a change of a constant through next",
+      (_, next) => ((next.role = constant), (next.role[s1] = "leader")),
+      /in place/,
+    ],
     ["to lose an entry", (_, next) => delete (next.role as Partial<State["role"]>)[s1], /in place/],
   ];
   it.each(refusals)("refuses to give %s", async (_, ask, message) => {

@@ -1,6 +1,6 @@
 import type { ExplorationOptions } from "./options.ts";
 import type { BreadthFirst } from "./search/breadth-first.ts";
-import type { DepthFirst, Simulation } from "./search/sequential.ts";
+import type { Sequential } from "./search/sequential.ts";
 import { stopReason, word, type SharedMemory } from "./storage/shared-memory.ts";
 
 const progressMs = 250;
@@ -10,7 +10,7 @@ const progressMs = 250;
  * watching.
  */
 export function watch(
-  search: BreadthFirst | DepthFirst | Simulation,
+  search: BreadthFirst | Sequential,
   memory: SharedMemory,
   { timeMs, signal, onProgress }: ExplorationOptions,
 ): () => void {

@@ -1,33 +1,16 @@
-import { totalmem } from "node:os";
 import type { Model } from "../../model/index.ts";
-import type { Promised } from "./findings/summary.ts";
+import { isEnding } from "../running-calls.ts";
+import type { GraphResults, Promised, Unjudged } from "./findings/ended.ts";
 import { conditionsOf, judgePromise } from "./graph/promises.ts";
-import { judgeRecoverable, type Recovery } from "./graph/recoverability.ts";
+import { judgeRecoverable } from "./graph/recoverability.ts";
 import { StateGraph, Unjudgeable } from "./graph/state-graph.ts";
-import type { ExplorationOptions } from "./options.ts";
+import { memoryMax, type ExplorationOptions } from "./options.ts";
 import { BreadthFirst } from "./search/breadth-first.ts";
 import { Program } from "./search/program.ts";
-import { symmetriesOf } from "./states/symmetry.ts";
-import { isEnding } from "../running-calls.ts";
 import { makeValueLog } from "./states/value-log.ts";
 import { makeSharedMemory, stopReason, word } from "./storage/shared-memory.ts";
 import type { Visited } from "./storage/visited.ts";
 import { watch } from "./watch-search.ts";
-
-/** What was judged on the graph of all states. */
-export interface GraphResults {
-  readonly recoveries: readonly Recovery[];
-  readonly promises: readonly Promised[];
-  /** Properties that were not to be judged, and why. */
-  readonly notJudged: readonly Reason[];
-  /** Properties that could not be judged, and why. */
-  readonly undecided: readonly Reason[];
-}
-
-export interface Reason {
-  readonly name: string;
-  readonly reason: string;
-}
 
 export interface Explored {
   readonly program: Program;
@@ -41,118 +24,72 @@ export interface Explored {
 
 /** Up to this many states, properties of the whole graph are judged by default. It takes a second pass over all states. */
 const statesMax = 1_000_000;
-/** The same if all states must be explored once more for it, without symmetry or a view. */
-const statesApartMax = 100_000;
-
-const incomplete = "not all states were explored";
 
 /** What judging a temporal property takes beside the graph, for each state. */
 const judgingBytes = 64;
 
-const spilled = "the states did not fit into memory";
+/** The option that switches a kind of property on or off. */
+type Switch = "recoverability" | "liveness";
 
-/** Judges what needs the graph of all states: the `recoverable` and the temporal properties. */
+/** Judges what needs the graph of all states. Each `recoverable` and each temporal property gets one result, in their order. */
 export async function judgeWholeGraph(
   explored: Explored,
   options: ExplorationOptions,
 ): Promise<GraphResults> {
-  const { program } = explored;
-  const { recoverable = [], temporalProperties = [] } = program.model;
+  const { program, visited } = explored;
+  const { recoverable = [], temporalProperties = [], fairness = [] } = program.model;
   const look = untilEnd(explored, options);
-  const kept: { graph?: StateGraph } = {};
-  const graph = (): StateGraph => {
+  const graph = once(() => {
     program.catchUp();
-    return (kept.graph ??= new StateGraph(program, explored.visited, memoryMax(options), look));
-  };
-  const whyNot = recoverable.length === 0 ? undefined : whyNotRecoverable(explored, options);
-  const recoveries =
-    whyNot === undefined
-      ? unlessUnjudgeable(() => recoverable.map((each) => judgeRecoverable(graph(), each)))
-      : [];
-  const { judged, rest } =
-    temporalProperties.length === 0 ? noPromises : await promisesOf(explored, options, graph, look);
-  const left = temporalProperties.slice(judged.length);
+    return new StateGraph(program, visited, memoryMax(options), look);
+  });
+  const recoveries = recoverable.map(
+    (each) =>
+      whyNot("recoverability", explored, options) ?? unlessUnjudgeable(() => judgeRecoverable(graph(), each)),
+  );
+  // Symmetry and views merge states that differ only in which client waits, and would hide one that waits forever.
+  const isMerged = program.fingerprints.permutations.length > 1 || options.view === true;
+  const states =
+    temporalProperties.length === 0
+      ? explored
+      : (whyNot("liveness", explored, options) ??
+        (isMerged ? await exploreUnmerged(explored, options) : explored));
+  const judging = once(() => {
+    const { program: own, visited: all } = states as Explored;
+    const whole = states === explored ? graph() : new StateGraph(own, all, memoryMax(options), look);
+    whole.require(whole.bytes + judgingBytes * whole.states);
+    return { whole, conditions: conditionsOf(fairness, own.transitions.instances) };
+  });
+  const promises = temporalProperties.map((each) =>
+    "why" in states
+      ? states
+      : unlessUnjudgeable((): Promised => {
+          const { whole, conditions } = judging();
+          return {
+            ...judgePromise(whole, conditions, each),
+            statesUnmerged: isMerged ? whole.states : undefined,
+          };
+        }),
+  );
   // The signal is still waiting to be heard. If nobody listened any more, it would end the command before it has printed.
   if (isEnding()) await new Promise((resolve) => setImmediate(resolve));
-  const reasons = (properties: readonly { readonly name: string }[], reason: string): readonly Reason[] =>
-    properties.map(({ name }) => ({ name, reason }));
-  return {
-    recoveries: typeof recoveries === "string" ? [] : recoveries,
-    promises: judged,
-    notJudged: [
-      ...(whyNot === undefined ? [] : reasons(recoverable, whyNot)),
-      ...(rest?.isChoice === true ? reasons(left, rest.reason) : []),
-    ],
-    undecided: [
-      ...(typeof recoveries === "string" ? reasons(recoverable, recoveries) : []),
-      ...(rest?.isChoice === false ? reasons(left, rest.reason) : []),
-    ],
-  };
+  return { recoveries, promises };
 }
 
-function whyNotRecoverable(
+function whyNot(
+  option: Switch,
   { visited, isComplete, isInMemory }: Explored,
-  { recoverability }: ExplorationOptions,
-): string | undefined {
-  if (recoverability === false) return "it was switched off";
-  if (!isComplete) return incomplete;
-  if (!isInMemory) return spilled;
-  if (recoverability === true || visited.distinct <= statesMax) return undefined;
-  return `there are more than ${number(statesMax)} states; use --recoverability to judge it anyway`;
-}
-
-/** Why temporal properties were not judged, and whether somebody chose that. */
-interface Unjudged {
-  readonly reason: string;
-  readonly isChoice: boolean;
-}
-
-/** The first temporal properties, and why the others were not judged. */
-interface Promises {
-  readonly judged: readonly Promised[];
-  readonly rest?: Unjudged;
-}
-
-const noPromises: Promises = { judged: [] };
-
-async function promisesOf(
-  { program, visited, isComplete, isInMemory, elapsedMs }: Explored,
   options: ExplorationOptions,
-  graph: () => StateGraph,
-  look: () => void,
-): Promise<Promises> {
-  const { model } = program;
-  const none = (reason: string, isChoice = false): Promises => ({ judged: [], rest: { reason, isChoice } });
-  if (options.liveness === false) return none("it was switched off", true);
-  if (!isComplete) return none(incomplete);
-  if (!isInMemory) return none(spilled);
-  // Symmetry merges states that differ only in which client waits, and would hide one that waits forever.
-  const permutations = options.symmetry === true ? symmetriesOf(model).length + 1 : 1;
-  const isApart = permutations > 1 || options.view === true;
-  const most = isApart ? statesApartMax : statesMax;
-  if (options.liveness !== true && visited.distinct * permutations > most) {
-    const without = isApart ? " without symmetry" : "";
-    return none(
-      `there are more than ${number(most)} states${without}; use --liveness to judge it anyway`,
-      true,
-    );
-  }
-  const { timeMs } = options;
-  const rest = timeMs === undefined ? options : { ...options, timeMs: Math.max(1, timeMs - elapsedMs) };
-  const apart = isApart ? await exploreApart(model, rest) : undefined;
-  if (typeof apart === "string") return none(apart);
-  const judged: Promised[] = [];
-  const reason = unlessUnjudgeable(() => {
-    const states =
-      apart === undefined ? graph() : new StateGraph(apart.program, apart.visited, memoryMax(options), look);
-    states.require(states.bytes + judgingBytes * states.states);
-    const conditions = conditionsOf(model.fairness ?? [], states.program.transitions.instances);
-    const statesApart = apart === undefined ? undefined : states.states;
-    for (const each of model.temporalProperties ?? [])
-      judged.push({ ...judgePromise(states, conditions, each), statesApart });
-    return undefined;
-  });
-  return reason === undefined ? { judged } : { judged, rest: { reason, isChoice: false } };
+): Unjudged | undefined {
+  if (options[option] === false) return { why: "switched off", option };
+  if (!isComplete) return { why: "incomplete" };
+  if (!isInMemory) return { why: "impossible", reason: "the states did not fit into memory; raise --memory" };
+  return options[option] === true || visited.distinct <= statesMax ? undefined : tooMany(option, "");
+}
+
+function tooMany(option: Switch, how: string): Unjudged {
+  const reason = `there are more than ${statesMax.toLocaleString("en")} states${how}; use --${option} to judge it anyway, or --no-${option} to leave it out`;
+  return { why: "impossible", reason };
 }
 
 /** A function that throws Unjudgeable once the time is up or the user has interrupted the command. */
@@ -160,53 +97,82 @@ function untilEnd({ elapsedMs }: Explored, { timeMs, signal }: ExplorationOption
   const endMs = performance.now() + (timeMs ?? Number.POSITIVE_INFINITY) - elapsedMs;
   return () => {
     if (isEnding() || signal?.aborted === true) throw new Unjudgeable("it was interrupted");
-    if (performance.now() > endMs) throw new Unjudgeable("the time was up");
+    if (performance.now() > endMs) throw new Unjudgeable("the time was up; raise --time");
   };
 }
 
-/** Explores all states once more, without symmetry and without a view. Returns a reason if that is not possible. */
-async function exploreApart(
-  model: Model<unknown>,
+/** Explores all states once more, without symmetry and without a view. */
+async function exploreUnmerged(
+  explored: Explored,
   options: ExplorationOptions,
-): Promise<Pick<Explored, "program" | "visited"> | string> {
+): Promise<Explored | Unjudged> {
+  const how = options.view === true ? " without a view" : " without symmetry";
+  // Most orbits of a large model have several states, so it is not worth trying.
+  const orbit = Math.min(explored.program.fingerprints.permutations.length, 6);
+  if (options.liveness !== true && explored.visited.distinct * orbit > 2 * statesMax)
+    return tooMany("liveness", how);
   const values = makeValueLog();
-  const bare = { ...model, invariants: [], stepProperties: [], witnesses: [] };
-  const program = new Program(bare, values, { view: false, permutations: [] });
+  const bare: Model<unknown> = {
+    ...explored.program.model,
+    invariants: [],
+    stepProperties: [],
+    witnesses: [],
+  };
+  const program = new Program(bare, values, {
+    view: false,
+    permutations: [],
+    audit: options.audit ?? "sample",
+  });
   const memory = makeSharedMemory(values, program.knowledge.buffer);
-  const search = new BreadthFirst(program, memory, {
+  const isTooLarge = (): boolean => options.liveness !== true && search.visited.distinct > statesMax;
+  const search: BreadthFirst = new BreadthFirst(program, memory, {
     deadlock: false,
     worker: 0,
     workers: 1,
     memoryBytesMax: memoryMax(options),
     spill: null,
     depthMax: Number.POSITIVE_INFINITY,
+    betweenLevels: () => {
+      if (isTooLarge()) search.stop(stopReason.depth);
+    },
   });
   search.begin();
-  const release = watch(search, memory, options);
+  const { timeMs } = options;
+  const release = watch(
+    search,
+    memory,
+    timeMs === undefined ? options : { ...options, timeMs: Math.max(1, timeMs - explored.elapsedMs) },
+  );
   try {
     await search.run();
   } finally {
     release();
     search.close();
   }
-  const isComplete = search.control[word.stop] === stopReason.none;
-  return isComplete ? { program, visited: search.visited } : `${incomplete} without symmetry`;
+  if (search.control[word.stop] === stopReason.none) return { ...explored, program, visited: search.visited };
+  if (isTooLarge()) return tooMany("liveness", how);
+  return { why: "impossible", reason: `not all states were explored${how}; raise --time or --memory` };
 }
 
-function memoryMax({ memoryBytesMax }: ExplorationOptions): number {
-  return memoryBytesMax ?? totalmem() / 2;
+/** Computes a result when it is first needed. If that fails, it fails again without a second try. */
+function once<T>(compute: () => T): () => T {
+  let result: { readonly value: T } | { readonly error: unknown } | undefined;
+  return () => {
+    try {
+      result ??= { value: compute() };
+    } catch (error) {
+      result = { error };
+    }
+    if ("error" in result) throw result.error;
+    return result.value;
+  };
 }
 
-/** The result, or the reason why there is none. */
-function unlessUnjudgeable<T>(judge: () => T): T | string {
+function unlessUnjudgeable<T>(judge: () => T): T | Unjudged {
   try {
     return judge();
   } catch (error) {
-    if (error instanceof Unjudgeable) return error.message;
+    if (error instanceof Unjudgeable) return { why: "impossible", reason: error.message };
     throw error;
   }
-}
-
-function number(value: number): string {
-  return value.toLocaleString("en");
 }

@@ -10,7 +10,6 @@ import type { ModelDefinition, Now } from "../../model/index.ts";
 import { explore } from "./explore.ts";
 import { statesMax } from "./findings/fewest-switches.ts";
 import type { ExplorationResult } from "./findings/result.ts";
-import { readCheckpointSplit } from "./storage/checkpoint.ts";
 
 /** A folder that is removed after the test. */
 function scratch(): string {
@@ -29,6 +28,11 @@ async function written(
   return { ...((await import(module)) as { readonly model: ModelDefinition }), module };
 }
 
+/** How many states are audited depends on the time and on the number of workers. */
+function withoutAudit(verdicts: ExplorationResult["verdicts"]): ExplorationResult["verdicts"] {
+  return verdicts.map((each) => ({ ...each, detail: each.detail.replace(/audited [\d,]+ of/, "") }));
+}
+
 const parameters = { servers: 2, transactions: 2, timeouts: 1, restarts: 1, epochs: 3 };
 
 it.each([
@@ -45,7 +49,7 @@ it.each([
     alone.distinct,
     alone.depth,
   ]);
-  expect(together.verdicts).toEqual(alone.verdicts);
+  expect(withoutAudit(together.verdicts)).toEqual(withoutAudit(alone.verdicts));
   expect(together.witnesses).toEqual(alone.witnesses);
 });
 
@@ -180,7 +184,15 @@ it("counts the same with several workers if states differ only in ghosts", { tim
         const said = (it: ExplorationResult): unknown => {
           const { generated, distinct, depth, unexpanded, actions, verdicts, witnesses } = it;
           const counts = actions.map((each) => [each.name, each.generated]);
-          return { generated, distinct, depth, unexpanded, counts, verdicts, witnesses };
+          return {
+            generated,
+            distinct,
+            depth,
+            unexpanded,
+            counts,
+            verdicts: withoutAudit(verdicts),
+            witnesses,
+          };
         };
         expect(said(together)).toEqual(said(alone));
       }),
@@ -214,23 +226,7 @@ it.each([0, 3999])(
   },
 );
 
-it("splits the same lists in all workers, and after a checkpoint", async () => {
-  const checkpoint = join(scratch(), "checkpoint");
-  const { model, module } = await written(
-    `const effect = (now, next, at) => void (next.clocks = now.clocks.with(at, (now.clocks[at] + 1) % 10));
-    const build = () => ({
-      name: "clocks", parameters: {}, identities: [], initial: [{ clocks: [0, 0, 0, 0] }],
-      actions: [{ name: "Tick", parameters: [[0], [1], [2], [3]], effect }],
-    });
-    export const model = { kind: "model", name: "clocks", summary: "four clocks", parameters: {}, build };`,
-  );
-  await explore(model, { module, workers: 2, depthMax: 12, checkpoint });
-  expect(readCheckpointSplit(checkpoint)).toEqual(["clocks"]);
-  const { generated, distinct, depth } = await explore(model, { module, workers: 3, resume: checkpoint });
-  expect([generated, distinct, depth]).toEqual([40_001, 10_000, 37]);
-});
-
-it("explores levels that are divided among workers", async () => {
+it("exchanges many values between workers, also after a checkpoint", async () => {
   const checkpoint = join(scratch(), "checkpoint");
   // Each level has eight times as many queues as the one before. Each queue occurs in two states.
   const { model, module } = await written(

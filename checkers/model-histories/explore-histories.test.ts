@@ -8,7 +8,7 @@ import {
 } from "../../model/index.ts";
 import { buildModel, explore, replay, traceOf, type ExplorationOptions } from "../exploration/index.ts";
 import { exploreHistories, type HistoryExploration } from "./explore-histories.ts";
-import { observed, withPromises } from "./tally.ts";
+import { observer, withPromises } from "./tally.ts";
 
 const slowMs = 60_000;
 
@@ -91,10 +91,10 @@ describe("what is covered", () => {
   ])("is every history of every run within %j, as enumerating all paths shows", async (bounds) => {
     const model = modelOf(bounds);
     const seen = new Set<string>();
-    await explore(observed(model, (events) => seen.add(JSON.stringify(events))));
+    await explore(model, { observe: observer(model, (events) => seen.add(JSON.stringify(events))) });
     const met = new Set<string>();
-    const look = observed(model, (events) => met.add(JSON.stringify(events)));
-    for (const state of everyWay(model)) look.invariants?.at(-1)?.holds(state as never);
+    const look = observer(model, (events) => met.add(JSON.stringify(events)));
+    for (const state of everyWay(model)) look(state);
     expect(seen).toEqual(met);
     expect(seen.size).toBeGreaterThan(20);
   });

@@ -3,13 +3,14 @@ import {
   decodeValue,
   describeBounds,
   explore,
+  noProperty,
   type Counterexample,
   type ExplorationOptions,
   type ExplorationResult,
 } from "../exploration/index.ts";
 import type { Verdict, Violation } from "../verdict.ts";
 import { judgedEvents, judgeOf } from "./judges.ts";
-import { observed, observer, recordedIn, sought, Tally, type PromiseTally } from "./tally.ts";
+import { observer, recordedIn, sought, Tally, type PromiseTally } from "./tally.ts";
 
 /** How much of a model's histories was judged. */
 export type HistoryCoverage =
@@ -51,7 +52,7 @@ export interface HistoryExploration {
  * walks see only the histories that they walk. Violations found there are real; otherwise the verdict is `unknown`.
  *
  * A separate search then looks for each violated promise and each known anomaly that was seen. If it is breadth-first, it
- * finds a shortest path. The engine needs no changes, because a promise is an invariant of the variable that holds the
+ * finds a shortest path. For that search, a promise is an invariant of the variable that holds the
  * history. Throws InputError for a model that records no history, and for several workers, which cannot be told what to
  * judge.
  */
@@ -68,7 +69,7 @@ export async function exploreHistories(
   const see = (events: readonly Event[]): void => {
     for (const tally of tallies) tally.add(events);
   };
-  const explored = await explore(observed(model, see), options);
+  const explored = await explore(model, { ...options, observe: observer(model, see) });
   const found = tallies.map((tally) => tally.result);
   const coverage = coverageOf(explored);
   const examples: HistoryExample[] = [];
@@ -82,7 +83,10 @@ export async function exploreHistories(
     const verdict = verdictOf(tally, coverage, explored, examples);
     return meaning === undefined ? verdict : { ...verdict, meaning };
   });
-  const verdicts = [...explored.verdicts.filter(({ name }) => name !== observer), ...promises];
+  const verdicts = [
+    ...explored.verdicts.filter(({ name }) => name !== noProperty || promises.length === 0),
+    ...promises,
+  ];
   const first = examples.find(({ kind }) => kind === "violation");
   const counterexample = explored.counterexample ?? first?.counterexample ?? null;
   return { result: { ...explored, verdicts, counterexample }, coverage, tallies: found, examples };
@@ -99,10 +103,16 @@ async function exampleOf(
   model: Model<unknown>,
   tally: Tally,
   kind: HistoryExample["kind"],
-  { checkpoint: _checkpoint, resume: _resume, onProgress: _onProgress, ...options }: ExplorationOptions,
+  {
+    checkpoint: _checkpoint,
+    resume: _resume,
+    onProgress: _onProgress,
+    properties: _properties,
+    ...options
+  }: ExplorationOptions,
 ): Promise<readonly HistoryExample[]> {
   const broken = sought(model, tally, kind === "violation" ? "violated" : "anomaly");
-  const { counterexample } = await explore(broken, options);
+  const { counterexample } = await explore(broken, { ...options, deadlock: false });
   // None if time ran out before it was found again.
   if (counterexample === null) return [];
   const last = counterexample.steps.at(-1)?.state ?? counterexample.initial;
@@ -171,7 +181,7 @@ function describeCoverage(coverage: HistoryCoverage): string {
     case "every":
       return "every history was judged";
     case "one a state":
-      return "one history was judged for each state, that of the way on which it was found first";
+      return "one history was judged for each state, that of the way on which it was found first; leave out --view";
     case "walks":
       return "those of random walks were judged";
     case "some":

@@ -81,19 +81,19 @@ function isWorthJudging(history: RecordedHistory): boolean {
   return last !== undefined && !last.some(({ type }) => type === "invoke");
 }
 
-/** The name of the invariant that shows histories. */
-export const observer = "histories are seen";
-
-/** A model that passes each history to `see` once, and continues regardless of the result. */
-export function observed(model: Model<unknown>, see: (events: readonly Event[]) => void): Model<unknown> {
+/** An observer of states that passes each history to `see` once. */
+export function observer(
+  model: Model<unknown>,
+  see: (events: readonly Event[]) => void,
+): (now: unknown) => void {
   const seen = new Set<string>();
-  const look = historyInvariant(model, observer, (recorded) => {
+  return (now) => {
+    const recorded = recordedIn(model, now);
+    if (!isWorthJudging(recorded)) return;
     const key = canonical(recorded as Value);
     if (!seen.has(key)) see(eventsOf(recorded));
     seen.add(key);
-    return vacuous;
-  });
-  return { ...model, invariants: [...(model.invariants ?? []), look] };
+  };
 }
 
 /** A model with its promises among its invariants, so that code that knows nothing of histories can check them. */
@@ -112,7 +112,8 @@ export function withPromises(model: Model<unknown>): Model<unknown> {
 export function sought(model: Model<unknown>, tally: Tally, saying: Saying): Model<unknown> {
   const { name } = tally.promise;
   const look = historyInvariant(model, name, (recorded) => tally.say(eventsOf(recorded)) !== saying);
-  return { ...model, invariants: [look], stepProperties: [], recoverable: [], temporalProperties: [] };
+  const { history: _, ...rest } = model;
+  return { ...rest, invariants: [look], stepProperties: [], recoverable: [], temporalProperties: [] };
 }
 
 /** The history that a state has recorded. */

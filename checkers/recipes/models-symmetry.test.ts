@@ -12,14 +12,14 @@ const symmetric: readonly ModelDefinition[] = [
 
 it.each(symmetric.map((definition) => ({ name: definition.name, definition })))(
   "$name does not tell its clients apart",
-  ({ name, definition }) => {
+  async ({ name, definition }) => {
     const failures = { clients: 3, "sessions-expire": 2, "connection-losses": 2 };
     const parameters = name === replicatedService.name ? { operations: 6, moves: 2 } : failures;
-    expect(exchangeIdentities(buildModel(definition, { parameters }))).toBeGreaterThan(40);
+    expect(await exchangeIdentities(buildModel(definition, { parameters }))).toBeGreaterThan(40);
   },
 );
 
-it("would be found out if it did", () => {
+it("would be found out if it did", async () => {
   const [definition] = symmetric as readonly [ModelDefinition];
   const model = buildModel(definition, { parameters: { clients: 3 } });
   const [first] = model.identities[0]?.members ?? [];
@@ -40,5 +40,5 @@ it("would be found out if it did", () => {
       }) as typeof action.effect,
     })),
   };
-  expect(() => exchangeIdentities(partial)).toThrow("distinguishes them");
+  await expect(exchangeIdentities(partial)).rejects.toThrow("distinguishes identities");
 });

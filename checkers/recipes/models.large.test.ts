@@ -23,10 +23,14 @@ describe("within its default bounds", () => {
     { timeout: slowMs },
     async ({ definition, variant }) => {
       const options = variant === undefined ? {} : { variant };
-      const result = await explore(definition, { ...options, symmetry: true, recoverability: true });
+      const result = await explore(definition, {
+        ...options,
+        symmetry: true,
+        recoverability: true,
+        liveness: false,
+      });
       expect(result.ending).toBe("complete");
       expect(result.verdicts.filter(({ verdict, vacuous }) => verdict !== "holds" || vacuous)).toEqual([]);
-      expect(result.notJudged).toEqual([]);
       const { measures = [] } = buildModel(definition, options);
       const unseen = result.witnesses.filter(({ name, seen }) => !seen && !isMeasuring(measures, name));
       expect(unseen.map(({ name }) => name)).toEqual([]);
@@ -50,10 +54,10 @@ describe("a recipe that is correct except for its herd effect", () => {
         parameters: bounds,
         symmetry: true,
         recoverability: true,
+        liveness: false,
       });
       expect(result.ending).toBe("complete");
       expect(result.verdicts.filter(({ verdict }) => verdict !== "holds")).toEqual([]);
-      expect(result.notJudged).toEqual([]);
     },
   );
 });
@@ -61,10 +65,10 @@ describe("a recipe that is correct except for its herd effect", () => {
 describe("symmetry", () => {
   it.each(subjects.filter(({ definition }) => definition.name !== "double-barrier"))(
     "of $name does not tell clients apart",
-    ({ definition, variant }) => {
+    async ({ definition, variant }) => {
       const parameters = { clients: 3, "sessions-expire": 2, "connection-losses": 2 };
       const model = buildModel(definition, { parameters, ...(variant === undefined ? {} : { variant }) });
-      expect(exchangeIdentities(model)).toBeGreaterThan(20);
+      expect(await exchangeIdentities(model)).toBeGreaterThan(20);
     },
   );
 

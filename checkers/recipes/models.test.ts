@@ -114,10 +114,9 @@ describe("a recipe", () => {
     "$name $variant is right, and one departure wakes $woken of three clients",
     async ({ definition, variant, woken }) => {
       const parameters = { "allow-herd": true };
-      const result = await explore(definition, { parameters, variant, symmetry: true });
+      const result = await explore(definition, { parameters, variant, symmetry: true, liveness: false });
       expect(result.ending).toBe("complete");
       expect(result.verdicts.filter(({ verdict }) => verdict !== "holds")).toEqual([]);
-      expect(result.notJudged).toEqual([]);
       const { measures = [] } = buildModel(definition, { parameters, variant });
       expect(measures.map((measure) => greatest(measure, result.witnesses))).toEqual([woken]);
     },
@@ -170,7 +169,9 @@ describe("a mistake in a recipe", () => {
     "$name $variant is found in $states states",
     { timeout: slowMs },
     async ({ definition, variant, states }) => {
-      const { verdicts, counterexample } = await explore(definition, { variant, symmetry: true });
+      // A mistake that makes the goal unreachable breaks the temporal property, too.
+      const liveness = variant.startsWith("never-re");
+      const { verdicts, counterexample } = await explore(definition, { variant, symmetry: true, liveness });
       const violated = verdicts.filter(({ verdict }) => verdict === "violated");
       expect(violated.map(({ name }) => name)).toEqual([definition.variants?.[variant]?.property]);
       expect(counterexample?.length).toBe(states);

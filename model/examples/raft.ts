@@ -7,11 +7,9 @@ import {
   opaque,
   pairs,
   product,
-  project,
   servers,
   setOf,
   table,
-  update,
   vacuous,
   vocabulary,
   type FiniteSet,
@@ -85,17 +83,20 @@ function build(bounds: Bounds, variant: string | undefined): Model<Raft> {
   ): ((now: Now<Raft>) => (readonly [Extract<RaftMessage, { mtype: T }>])[])[] =>
     all.map(
       (i) => (now: Now<Raft>) =>
-        [...project(now.messages, i, undelivered, mtype)]
+        [...undelivered(now.messages[i], mtype)]
           .map((m) => m as Extract<RaftMessage, { mtype: T }>)
           .filter((m) => m.mterm === now.currentTerm[i] || (earlierTerms && m.mterm < now.currentTerm[i]))
           .map((m) => [m] as const),
     );
 
-  const send = (next: Raft, message: RaftMessage): void => update(next.messages, message.mdest, put, message);
-  const deliver = (next: Raft, message: RaftMessage): void =>
-    update(next.messages, message.mdest, receive, message);
+  const send = (next: Raft, message: RaftMessage): void => {
+    next.messages[message.mdest] = put(next.messages[message.mdest], message);
+  };
+  const deliver = (next: Raft, message: RaftMessage): void => {
+    next.messages[message.mdest] = receive(next.messages[message.mdest], message);
+  };
   const wasSent = (now: Now<Raft>, message: RaftMessage): boolean =>
-    project(now.messages, message.mdest, has, message);
+    has(now.messages[message.mdest], message);
 
   /** `Reply`: the request is delivered, the response sent, perhaps again. */
   const reply = (next: Raft, response: RaftMessage, request: RaftMessage): void => {
@@ -203,7 +204,7 @@ function build(bounds: Bounds, variant: string | undefined): Model<Raft> {
     "UpdateTerm",
     all.map((i) => (now: Now<Raft>) => {
       const term = now.currentTerm[i];
-      return [...project(now.messages, i, everSent)].filter((m) => m.mterm > term).map((m) => [m] as const);
+      return [...everSent(now.messages[i])].filter((m) => m.mterm > term).map((m) => [m] as const);
     }),
     (_, next, m) => {
       next.currentTerm[m.mdest] = m.mterm;

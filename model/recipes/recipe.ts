@@ -51,7 +51,7 @@ export function serviceParameters(defaults: {
 }
 
 /** Recipes are symmetric in their clients, and no client may wait forever. */
-export const exploration = { symmetry: true, recoverability: true, liveness: false } as const;
+export const exploration = { symmetry: true, recoverability: true } as const;
 
 export function integer(
   summary: string,

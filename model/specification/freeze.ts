@@ -1,5 +1,5 @@
-import { WithCode, WithMemo } from "./memo.ts";
-import { hashOf, partsOf, type Value } from "./value.ts";
+import { WithMemo } from "./memo.ts";
+import { fieldOrderOf, hashOf, partsOf, type Value } from "./value.ts";
 
 /**
  * Makes a value and everything in it immutable. A model that changes one in place then throws an error and damages
@@ -11,8 +11,7 @@ export function freeze<T extends Value>(value: T): T {
   for (let i = 0; i < parts.length; i++) freeze(parts[i] as Value);
   if (Object.isExtensible(value)) {
     const { lo, hi } = hashOf(value);
-    new WithMemo(value, lo, hi);
-    if (Array.isArray(value)) new WithCode(value);
+    new WithMemo(value, lo, hi, fieldOrderOf(value));
   }
   return Object.freeze(value);
 }

@@ -18,7 +18,7 @@ export interface Successor<State> {
 
 /** Every successor, in the order of the actions and of their parameters. Throws ModelError where the model does. */
 export function successors<State>(model: Model<State>, state: State): Successor<State>[] {
-  const copy = copier(state as Value, guarded);
+  const copy = copier(state as Value);
   return model.actions.flatMap((action) => {
     return parameterLists(action, state as Now<State>).flatMap((parameters) => {
       const next = takeInto(copy() as State, action, state, parameters);
@@ -33,7 +33,7 @@ export function take<State>(
   state: State,
   parameters: readonly Value[],
 ): State | undefined {
-  return takeInto(copier(state as Value, guarded)() as State, action, state, parameters);
+  return takeInto(copier(state as Value)() as State, action, state, parameters);
 }
 
 function takeInto<State>(
@@ -51,41 +51,26 @@ function takeInto<State>(
       { cause: error },
     );
   }
-  return taken ? frozenState(draft(next)) : undefined;
+  return taken ? (freeze(next as Value) as State) : undefined;
 }
 
 /** A copy that has its own tables and shares all other values. */
 export function draft<State>(state: State): State {
-  return copier(state as Value, (tables) => tables)() as State;
+  return copier(state as Value)() as State;
 }
 
-type Fields = Record<string, Value>;
-
-/** A table that an action assigns is copied, as in the engine. So `next.votes = none; next.votes[s] = true` leaves `none` alone. */
-const copyingTables: ProxyHandler<Fields> = {
-  set: (fields, name, value: Value) =>
-    Reflect.set(fields, name, isTable(value) ? copier(value, guarded)() : value),
-};
-
-function guarded(fields: Fields): Fields {
-  return new Proxy(fields, copyingTables);
-}
-
-/**
- * Makes drafts of one value. It looks for the tables only once, because that costs far more than copying them. `finish` gets
- * each copy that contains tables.
- */
-function copier(value: Value, finish: (fields: Fields) => Fields): () => Value {
+/** Makes drafts of one value. It looks for the tables only once, because that costs far more than copying them. */
+function copier(value: Value): () => Value {
   if (typeof value !== "object" || value === null) return () => value;
   const entries = Object.entries(value as { readonly [name: string]: Value });
   const original = Object.fromEntries(entries);
   const tables = entries
     .filter(([, entry]) => isTable(entry))
-    .map(([name, entry]) => ({ name, copy: copier(entry, finish) }));
+    .map(([name, entry]) => ({ name, copy: copier(entry) }));
   return () => {
     const made = { ...original };
     for (const { name, copy } of tables) made[name] = copy();
-    return tables.length === 0 ? made : finish(made);
+    return made;
   };
 }
 
@@ -94,10 +79,6 @@ export function isTable(value: unknown): value is { readonly [identity: string]:
   if (typeof value !== "object" || value === null || Array.isArray(value)) return false;
   const keys = Object.keys(value);
   return keys.length > 0 && keys.every(isIdentity);
-}
-
-function frozenState<State>(state: State): State {
-  return freeze(state as Value) as State;
 }
 
 /** A text that two states share exactly when they are equal. Variables named in `without` are ignored. */

@@ -258,10 +258,7 @@ export interface ModelDefinition {
   readonly source?: string;
   readonly parameters: { readonly [name: string]: ParameterDeclaration };
   readonly variants?: { readonly [name: string]: VariantDeclaration };
-  /**
-   * Defaults for explorations: whether to use symmetry, and whether to judge `recoverable` for any number of states.
-   * Without `liveness`, temporal properties are judged only if they are asked for or belong to the variant.
-   */
+  /** Defaults for the options of an exploration that have these names. */
   readonly exploration?: {
     readonly symmetry?: boolean;
     readonly recoverability?: boolean;
@@ -273,19 +270,15 @@ export interface ModelDefinition {
   build(parameters: Parameters, variant?: string): Model<unknown>;
 }
 
-/** A state can have its own way to do `update` and `project`, under these names. */
+/** The method with which an engine's draft lets `update` read a ghost. */
 export const updating: unique symbol = Symbol.for("zabcheck.updating");
-export const projecting: unique symbol = Symbol.for("zabcheck.projecting");
 
 /**
- * Changes an entry like `draft[key] = change(draft[key], ...more)`, but without reading it. So nothing else that the
- * action does may depend on the entry. An engine then runs the action once for all values of the entry.
- *
- * `change` may depend only on its arguments and on what the action has read before. Define it outside of the action and
- * pass what it needs as `more`: the engine then remembers its results.
+ * Changes an entry: `draft[key] = change(draft[key], ...more)`. This is the only way for an action to read a ghost. The
+ * action must not use what `change` sees for anything else.
  *
  * @example
- * update(next.msgs[from], to, append, message);
+ * update(next, "history", invoke, client, "getData");
  */
 export function update<T extends object, K extends keyof T, More extends readonly unknown[]>(
   draft: T,
@@ -293,31 +286,9 @@ export function update<T extends object, K extends keyof T, More extends readonl
   change: (entry: T[K], ...more: More) => T[K],
   ...more: More
 ): void {
-  const its = (
-    draft as { [updating]?: (key: K, change: (entry: T[K], ...more: More) => T[K], more: More) => void }
-  )[updating];
-  if (its === undefined) draft[key] = change(draft[key], ...more);
-  else its.call(draft, key, change, more);
-}
-
-/**
- * Reads an entry through a function, like `show(state[key], ...more)`. The action must not depend on anything else in
- * the entry. An engine then runs the action once for all entries that look the same through the function.
- *
- * Define `show` outside of the action. It must return a value of the model, never `undefined`.
- *
- * @example
- * const head = project(now.msgs[from], to, headOf);
- */
-export function project<T extends object, K extends keyof T, More extends readonly unknown[], Shown>(
-  state: T,
-  key: K,
-  show: (entry: T[K], ...more: More) => Shown,
-  ...more: More
-): Shown {
-  type Show = typeof show;
-  const its = (state as { [projecting]?: (key: K, show: Show, more: More) => Shown })[projecting];
-  return its === undefined ? show(state[key], ...more) : its.call(state, key, show, more);
+  const changed = (): T[K] => change(draft[key], ...more);
+  const permit = (draft as { [updating]?: (key: K, run: () => T[K]) => T[K] })[updating];
+  draft[key] = permit === undefined ? changed() : permit(key, changed);
 }
 
 /** The functions that compute an action's parameter lists; undefined if the lists are fixed. */

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { draft, stateKey, successors, take } from "./interpret.ts";
 import { each, pairs, servers, table, type PerServer, type Server } from "./identity.ts";
-import { forAll, judgeState, judgeStep, project, update, type Model, type Taken } from "./model.ts";
+import { forAll, judgeState, judgeStep, update, type Model, type Taken } from "./model.ts";
 import { vocabulary } from "./vocabulary.ts";
 import { disabled, vacuous } from "./returned.ts";
 import { ModelError } from "./model-error.ts";
@@ -280,11 +280,11 @@ describe("the plain meaning of a model", () => {
     expect(successors(tokens, steps[0]?.state as Tokens)).toEqual([]);
   });
 
-  it("treats updates and projections like reads and writes", () => {
+  it("treats an update like a read and a write", () => {
     const add = (passed: number, more: number): number => passed + more;
     const [pass] = [
       action("Pass", each(set), (now, next, i) => {
-        if (!project(now.held, i, (held) => held)) return disabled;
+        if (!now.held[i]) return disabled;
         update(next, "passed", add, 2);
         return undefined;
       }),

@@ -1,8 +1,7 @@
 import { finalize, hashPlace, hashSeeds, hashText, last, mix, mixSet, type Hash } from "./hash.ts";
 import type { Identity } from "./identity.ts";
-import { WithCode, WithMemo } from "./memo.ts";
+import { WithMemo } from "./memo.ts";
 import { ModelError } from "./model-error.ts";
-import { noCode, tupleCode } from "./tuple-code.ts";
 
 /** Values that states consist of: plain, immutable and finite. */
 export type Value =
@@ -119,8 +118,6 @@ function lowHalf(value: Value): number {
 
 /** Scrambles each half once for each element, and mixes both halves thoroughly at the end. */
 function hashList(list: readonly Value[]): number {
-  const code = tupleCode(list);
-  if (code !== noCode) return mix(code, hashSeeds.tuple);
   let lo = 0x2c1b3c6d;
   let hi = hashSeeds.list + list.length;
   for (let i = 0; i < list.length; i++) {
@@ -159,10 +156,20 @@ function hashRecord(record: Fields): number {
   return mix(lo, hi);
 }
 
-/** The number by which sets look up a value: its code (see `tupleCode`), or else a negative number from its hash. */
-function keyOf(value: Value): number {
-  const code = Array.isArray(value) ? WithCode.of(value) : noCode;
-  return code === noCode ? lowHalf(value) | (1 << 31) : code;
+/** A hash of the order of the fields in all records of a value. Equal values can differ in it. */
+export function fieldOrderOf(value: Value): number {
+  if (typeof value !== "object" || value === null) return 0;
+  if (WithMemo.has(value)) return WithMemo.order(value);
+  let hash = 0;
+  if (Array.isArray(value) || value instanceof FiniteSet) {
+    const parts = partsOf(value);
+    for (let i = 0; i < parts.length; i++) hash = finalize(hash ^ fieldOrderOf(parts[i] as Value));
+  } else {
+    const record = value as Fields;
+    for (const name in record)
+      hash = finalize(hash ^ placeOfField(name).lo ^ fieldOrderOf(record[name] as Value));
+  }
+  return hash;
 }
 
 /** Lets `canonical` say why this is not a value. */
@@ -197,11 +204,7 @@ function compare(one: Value, other: Value): number {
   if (one === other) return 0;
   if (typeof one === "number" && typeof other === "number") return one - other;
   if (typeof one === "string" && typeof other === "string") return one < other ? -1 : 1;
-  if (Array.isArray(one) && Array.isArray(other)) {
-    const code = WithCode.of(one);
-    const otherCode = code === noCode ? noCode : WithCode.of(other);
-    return otherCode === noCode ? compareLists(one, other) : code - otherCode;
-  }
+  if (Array.isArray(one) && Array.isArray(other)) return compareLists(one, other);
   if (one instanceof FiniteSet && other instanceof FiniteSet) return compareLists(listOf(one), listOf(other));
   return rankOf(one) - rankOf(other) || compareRecords(one as Fields, other as Fields);
 }
@@ -258,9 +261,9 @@ function search(sorted: readonly Value[], element: Value): number {
   return -1 - from;
 }
 
-/** Throws ModelError if this is not a value. Computing its key is the cheapest way to find out. */
+/** Throws ModelError if this is not a value. Computing its hash is the cheapest way to find out. */
 function checked<T extends Value>(value: T): T {
-  if (typeof value !== "string" && !Number.isSafeInteger(value)) keyOf(value);
+  if (typeof value !== "string" && !Number.isSafeInteger(value)) lowHalf(value);
   return value;
 }
 
@@ -274,20 +277,14 @@ function ascending<T extends Value>(all: T[]): readonly T[] {
   return ascends ? all : all.sort(compare).filter((each, i) => i === 0 || !equal(all[i - 1] as T, each));
 }
 
-/** One of 32 bits, chosen by a key. */
-function bitOf(key: number): number {
-  return 1 << (Math.imul(key, 0x9e3779b1) >>> 27);
-}
-
-/** In a set up to this size, comparing all keys is cheaper than a binary search. */
+/** In a set up to this size, comparing all hashes is cheaper than a binary search. */
 const scannedMax = 128;
 
 /** An immutable set of values. Sets with the same elements are equal. Elements are iterated in ascending order. */
 export class FiniteSet<T extends Value> implements Iterable<T> {
   #elements: readonly T[] = none;
-  /** The key of each element, once `has` has needed them, and the bits of all keys (a Bloom filter). */
-  #keys: readonly number[] | undefined;
-  #keyBits = 0;
+  /** Half of each element's hash, once `has` has needed them. */
+  #hashes: readonly number[] | undefined;
   /**
    * The elements, for `JSON.stringify`. It is a property of each set so that `structuredClone`, which would silently lose
    * the elements, refuses to copy a set.
@@ -322,31 +319,15 @@ export class FiniteSet<T extends Value> implements Iterable<T> {
   }
 
   has(element: T): boolean {
-    const code = Array.isArray(element) ? WithCode.of(element) : noCode;
-    if (code === noCode || this.#elements.length > scannedMax) return this.#contains(element);
-    const keys = this.#keys ?? this.#index();
-    if ((this.#keyBits & bitOf(code)) === 0) return false;
-    for (let i = 0; i < keys.length; i++) if (keys[i] === code) return true;
-    return false;
-  }
-
-  /** The general case of `has`. It is separate so that V8 can inline the rest. */
-  #contains(element: T): boolean {
     const elements = this.#elements;
     if (elements.length > scannedMax && element !== undefined) return search(elements, element) >= 0;
     if (typeof element !== "object") return elements.includes(element);
-    const keys = this.#keys ?? this.#index();
-    const key = keyOf(element);
-    for (let i = 0; i < keys.length; i++) {
-      if (keys[i] === key && equal(elements[i] as T, element)) return true;
+    const hashes = (this.#hashes ??= elements.map(lowHalf));
+    const hash = lowHalf(element);
+    for (let i = 0; i < hashes.length; i++) {
+      if (hashes[i] === hash && equal(elements[i] as T, element)) return true;
     }
     return false;
-  }
-
-  #index(): readonly number[] {
-    this.#keys = this.#elements.map(keyOf);
-    for (const key of this.#keys) this.#keyBits |= bitOf(key);
-    return this.#keys;
   }
 
   isSubsetOf(other: FiniteSet<T>): boolean {

@@ -1,4 +1,4 @@
-import { at, disabled, project, setOf, update, type Action, type Server } from "../specification/index.ts";
+import { at, disabled, setOf, type Action, type Server } from "../specification/index.ts";
 import { broadcast, discard, pending, reply } from "./channels.ts";
 import { include, connectedSids, violate, zab, type Draft, type Read, type Zab } from "./state.ts";
 import {
@@ -44,9 +44,9 @@ export function broadcasting(constants: Constants): Action<Zab>[] {
     if (lastEpoch !== epoch || counter > lastCounter) return disabled;
     const { zxid, value } = at(history, zxidToIndex(history, [epoch, counter]));
     next.sendCounter[i] = counter;
-    const recipients = project(now.ackeRecv, i, connectedSids);
+    const recipients = connectedSids(now.ackeRecv[i]);
     broadcast(now, next, i, recipients, { mtype: "PROPOSE", mzxid: zxid, mdata: value });
-    update(next, "proposalMsgsLog", include, [{ source: i, epoch, zxid, data: value }]);
+    next.proposalMsgsLog = include(next.proposalMsgsLog, [{ source: i, epoch, zxid, data: value }]);
     next.pc = ["LeaderBroadcastPROPOSE", i];
   });
 
@@ -143,7 +143,7 @@ function tryToCommit(
   if (earlierUncommitted || noQuorum) return satisfied(earlierUncommitted, noQuorum);
   if (committed + 1 !== index) violate(now, next, "commitInconsistent");
   next.lastCommitted[leader] = { index, zxid };
-  const recipients = project(now.ackldRecv, leader, connectedSids);
+  const recipients = connectedSids(now.ackldRecv[leader]);
   if (!seeded("silent-commits")) broadcast(now, next, leader, recipients, { mtype: "COMMIT", mzxid: zxid });
   return 1;
 }

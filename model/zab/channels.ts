@@ -1,14 +1,10 @@
-import { project, update, type FiniteSet, type Server } from "../specification/index.ts";
-import type { Channel, Message, ZabMessageType } from "./messages.ts";
+import type { FiniteSet, Server } from "../specification/index.ts";
+import type { Message, ZabMessageType } from "./messages.ts";
 import type { Draft, Read } from "./state.ts";
-
-const headOf = (channel: Channel): Message | null => channel[0] ?? null;
-const tailOf = (channel: Channel): Channel => channel.slice(1);
-const append = (channel: Channel, message: Message): Channel => [...channel, message];
 
 /** What `from` has sent to `to` and `to` may process next. */
 export function head(now: Read, from: Server, to: Server): Message | null {
-  return project(now.msgs[from], to, headOf);
+  return now.msgs[from][to][0] ?? null;
 }
 
 /** `PendingCEPOCH(to, from)` and so on: the head of the channel, if it is of this type. */
@@ -24,12 +20,12 @@ export function pending<T extends ZabMessageType>(
 
 /** `Send(i, j, m)` */
 export function send(next: Draft, from: Server, to: Server, message: Message): void {
-  update(next.msgs[from], to, append, message);
+  next.msgs[from][to] = [...next.msgs[from][to], message];
 }
 
 /** `Discard(i, j)` */
 export function discard(next: Draft, from: Server, to: Server): void {
-  update(next.msgs[from], to, tailOf);
+  next.msgs[from][to] = next.msgs[from][to].slice(1);
 }
 
 /** `Reply(i, j, m)`: i takes the first message from j, and sends m. */

@@ -1,12 +1,4 @@
-import {
-  disabled,
-  project,
-  setOf,
-  update,
-  type Action,
-  type FiniteSet,
-  type Server,
-} from "../specification/index.ts";
+import { disabled, setOf, type Action, type FiniteSet, type Server } from "../specification/index.ts";
 import { broadcast, clean, discard, pending, reply, send } from "./channels.ts";
 import {
   connectedSids,
@@ -113,8 +105,8 @@ export function discovery(constants: Constants): Action<Zab>[] {
       peerLastEpoch: msg.mepoch,
       peerHistory: msg.mhistory,
     };
-    const heard = project(now.ackeRecv, i, sids);
-    update(next.ackeRecv, i, updateRecv<AckeEntry>, entry);
+    const heard = sids(now.ackeRecv[i]);
+    next.ackeRecv[i] = updateRecv<AckeEntry>(next.ackeRecv[i], entry);
     if (isQuorum(heard)) {
       const history = now.history[i];
       reply(next, i, j, { mtype: "NEWLEADER", mepoch: epoch, mhistory: history });
@@ -167,5 +159,5 @@ function determineInitialHistory(
 /** `SetPacketsForChecking`: the initial history counts as broadcast in the new epoch. */
 function logProposals(next: Draft, source: Server, epoch: number, history: History): void {
   const proposals = history.map(({ zxid, value }): Proposal => ({ source, epoch, zxid, data: value }));
-  update(next, "proposalMsgsLog", include, proposals);
+  next.proposalMsgsLog = include(next.proposalMsgsLog, proposals);
 }

@@ -39,7 +39,6 @@ export const zabModel: ModelDefinition = {
     },
   },
   variants: zabVariants,
-  exploration: { liveness: false },
   build(parameters, variant) {
     const constants = constantsOf(parameters, variant);
     const declared = variant === undefined ? undefined : zabVariants[variant as ZabVariant];

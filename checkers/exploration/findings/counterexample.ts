@@ -1,15 +1,15 @@
 import {
+  equal,
   isIdentity,
   ModelError,
   nameOf,
-  stateKey,
   take,
   type Action,
   type Identity,
   type Value,
 } from "../../../model/specification/index.ts";
 import { encodeValue, type EncodedValue } from "../states/value-codec.ts";
-import { forEachEntry, type Layout } from "../states/layout.ts";
+import { entriesOf, type Layout } from "../states/layout.ts";
 import { showCall } from "../states/show-value.ts";
 import type { Instance } from "../steps/transitions.ts";
 
@@ -149,18 +149,12 @@ function firstIdentity(parameters: readonly Value[]): Identity | undefined {
 }
 
 export function changesBetween(layout: Layout, before: unknown, after: unknown): EntryChange[] {
-  const changes: EntryChange[] = [];
-  for (const { name, shape } of layout.declared) {
-    const olds: Value[] = [];
-    forEachEntry(shape, (before as Record<string, Value>)[name]!, name, (component, entry) => {
-      olds[component] = entry;
-    });
-    forEachEntry(shape, (after as Record<string, Value>)[name]!, name, (component, entry) => {
-      const old = olds[component]!;
-      if (old === entry || stateKey({ entry: old }) === stateKey({ entry })) return;
-      const label = layout.components[component]?.name ?? name;
-      changes.push({ entry: label, before: encodeValue(old), after: encodeValue(entry) });
-    });
-  }
-  return changes;
+  const olds = entriesOf(layout, before);
+  return entriesOf(layout, after).flatMap((entry, component) => {
+    const old = olds[component]!;
+    if (equal(old, entry)) return [];
+    return [
+      { entry: layout.components[component]!.name, before: encodeValue(old), after: encodeValue(entry) },
+    ];
+  });
 }

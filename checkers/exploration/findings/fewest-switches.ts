@@ -1,12 +1,8 @@
 import type { Model } from "../../../model/index.ts";
 import { actorOf } from "./counterexample.ts";
-import type { ViolatingStep } from "../search/expansion.ts";
 import type { Path } from "../search/paths.ts";
-import { Program } from "../search/program.ts";
-import { field } from "../steps/effect-record.ts";
 import type { Instance } from "../steps/transitions.ts";
-import { makeValueLog } from "../states/value-log.ts";
-import { Walk } from "../steps/walk.ts";
+import { Stepper, type Goal } from "./stepper.ts";
 import type { Row } from "../states/packing.ts";
 
 /** A path to a state, and how often the actor changes on it. `actor` is who took the last step. */
@@ -32,22 +28,16 @@ export const statesMax = 100_000;
  * have taken the last step (Dijkstra's principle). Undefined if there are too many states, or if there is no such path,
  * as can happen with an unsound symmetry.
  */
-export function fewestSwitches(
-  model: Model<unknown>,
-  { kind, property }: Pick<ViolatingStep, "kind" | "property">,
-  length: number,
-): Path | undefined {
-  const program = new Program(model, makeValueLog(), { view: false, permutations: [], unpacked: true });
-  const search = new Levels(program, kind, property);
+export function fewestSwitches(model: Model<unknown>, goal: Goal, length: number): Path | undefined {
+  const search = new Levels(new Stepper(model), goal);
   for (let level = 1; level < length && search.size <= statesMax; level++)
     search.expand(level === length - 1);
   return search.size > statesMax ? undefined : search.best();
 }
 
 class Levels {
-  readonly #program: Program;
-  readonly #kind: ViolatingStep["kind"];
-  readonly #property: string;
+  readonly #stepper: Stepper;
+  readonly #goal: Goal;
   readonly #seen: Set<number> = new Set();
   readonly #actors: (string | null)[] = [];
   #level: Map<number, Reached> = new Map();
@@ -55,16 +45,16 @@ class Levels {
   readonly #goals: Way[] = [];
   readonly #initial: Map<Way, number> = new Map();
 
-  constructor(program: Program, kind: ViolatingStep["kind"], property: string) {
-    this.#program = program;
-    this.#kind = kind;
-    this.#property = property;
+  constructor(stepper: Stepper, goal: Goal) {
+    this.#goal = goal;
+    this.#stepper = stepper;
+    const { program } = stepper;
     for (const [index, state] of program.model.initial.entries()) {
       const row = program.rowOf(state);
       const way: Way = { actor: null, switches: -1, instance: -1, before: undefined };
       this.#initial.set(way, index);
-      const key = this.#key(row);
-      if (this.#seen.has(key) || !program.predicates.constraint(program.idsOf(row, 0))) continue;
+      const key = stepper.key(row);
+      if (this.#seen.has(key) || !stepper.isWithinBounds(row)) continue;
       this.#seen.add(key);
       this.#level.set(key, { row, ways: [way] });
     }
@@ -75,42 +65,36 @@ class Levels {
   }
 
   best(): Path | undefined {
-    if (this.#kind === "deadlock") this.#goals.push(...this.#deadlocked());
+    if (this.#goal.kind === "deadlock") this.#goals.push(...this.#deadlocked());
     const [best] = this.#goals.toSorted((a, b) => a.switches - b.switches);
     if (best === undefined) return undefined;
     const instances: Instance[] = [];
     let way: Way = best;
     for (; way.before !== undefined; way = way.before) {
-      instances.unshift(this.#program.transitions.instances[way.instance]!);
+      instances.unshift(this.#stepper.program.transitions.instances[way.instance]!);
     }
     return { initial: this.#initial.get(way)!, instances };
   }
 
   expand(isLast: boolean): void {
-    const { transitions, stride } = this.#program;
-    const walk = new Walk(transitions);
+    const stepper = this.#stepper;
     const next = new Map<number, Reached>();
-    const after = new Int32Array(stride);
     for (const { row, ways } of this.#level.values()) {
       if (this.size > statesMax) return;
-      const enabled = walk.run(row, 0, stride, 1);
-      for (let i = 0; i < enabled; i++) {
-        const at = walk.effects[i]!;
-        after.set(row);
-        transitions.effects.replay(at, after, 0);
-        const instance = transitions.effects.records[at + field.instance]!;
-        if (isLast && this.#kind !== "deadlock") {
-          if (this.#breaks(row, after, at))
+      for (const move of stepper.moves(row)) {
+        const { instance } = move;
+        const after = stepper.after(row, move);
+        if (isLast && this.#goal.kind !== "deadlock") {
+          if (stepper.breaks(this.#goal, row, move, after))
             for (const way of ways) this.#goals.push(this.#after(way, instance));
           continue;
         }
-        const key = this.#key(after);
+        const key = stepper.key(after);
         let reached = next.get(key);
         if (reached === undefined) {
-          if (this.#seen.has(key) || !this.#program.predicates.constraint(this.#program.idsOf(after, 0)))
-            continue;
+          if (this.#seen.has(key) || !stepper.isWithinBounds(after)) continue;
           this.#seen.add(key);
-          reached = { row: after.slice(), ways: [] };
+          reached = { row: after, ways: [] };
           next.set(key, reached);
         }
         for (const way of ways) keepBest(reached.ways, this.#after(way, instance));
@@ -119,17 +103,8 @@ class Levels {
     this.#level = next;
   }
 
-  #breaks(row: Row, after: Row, at: number): boolean {
-    const { predicates, stepProperties } = this.#program;
-    if (this.#kind === "step") return stepProperties.breaks(this.#property, at, row, 0);
-    return predicates.breaks(this.#property, this.#program.idsOf(after, 0));
-  }
-
   #deadlocked(): Way[] {
-    const walk = new Walk(this.#program.transitions);
-    const dead = [...this.#level.values()].filter(
-      ({ row }) => walk.run(row, 0, this.#program.stride, 1) === 0,
-    );
+    const dead = [...this.#level.values()].filter(({ row }) => this.#stepper.moves(row).length === 0);
     return dead.flatMap(({ ways }) => ways);
   }
 
@@ -143,14 +118,8 @@ class Levels {
   #actorOf(instance: number): string | null {
     const known = this.#actors[instance];
     if (known !== undefined) return known;
-    const { action, parameters } = this.#program.transitions.instances[instance]!;
+    const { action, parameters } = this.#stepper.program.transitions.instances[instance]!;
     return (this.#actors[instance] = actorOf(action, parameters));
-  }
-
-  /** 53 bits of the fingerprint. */
-  #key(row: Row): number {
-    const at = this.#program.packing.words;
-    return (row[at]! >>> 0) * 2 ** 21 + (row[at + 1]! >>> 11);
   }
 }
 

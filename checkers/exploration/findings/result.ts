@@ -48,7 +48,9 @@ export interface ExplorationResult {
   readonly counterexample: Counterexample | null;
   /** One for each violated property, if the exploration went on after the first (see `exploreEach`). */
   readonly counterexamples?: readonly Counterexample[];
-  /** Properties without a verdict, and why they were not judged. */
+  /** The number of states that were executed again, as a whole, on plain objects. */
+  readonly audited: number;
+  /** The properties that the user switched off, and how. Every other property has exactly one verdict. */
   readonly notJudged: readonly { readonly name: string; readonly reason: string }[];
   /** Only for random walks. */
   readonly walks?: { readonly count: number; readonly depthMax: number; readonly seed: number };

@@ -1,7 +1,7 @@
 import { outside } from "./state-graph.ts";
 
 /** A graph in which each step belongs to an instance of an action (see `StateGraph`). */
-export interface Steps {
+export interface StepGraph {
   readonly states: number;
   readonly first: Int32Array;
   readonly targets: Int32Array;
@@ -31,7 +31,7 @@ export interface Conditions {
  * (Emerson & Lei, Modalities for model checking, Sci. Comput. Program. 8(3), 1987).
  */
 export function fairComponents(
-  graph: Steps,
+  graph: StepGraph,
   conditions: Conditions,
   region: Uint8Array,
   needed?: Uint8Array,
@@ -109,7 +109,7 @@ export function fairComponents(
  * between them whose targets are `inside`.
  */
 function unfairIn(
-  { first, targets, instances }: Steps,
+  { first, targets, instances }: StepGraph,
   { strong, ofInstance }: Conditions,
   component: Int32Array,
   inside: (target: number) => boolean,
@@ -134,7 +134,7 @@ function unfairIn(
 
 /** Whether a step of a condition is possible in a state. A step out of the model's bounds is one, too. */
 export function enables(
-  { first, instances }: Steps,
+  { first, instances }: StepGraph,
   { ofInstance }: Conditions,
   state: number,
   condition: number,

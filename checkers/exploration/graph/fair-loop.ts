@@ -1,4 +1,4 @@
-import { enables, type Conditions, type Steps } from "./fair-components.ts";
+import { enables, type Conditions, type StepGraph } from "./fair-components.ts";
 import { outside } from "./state-graph.ts";
 
 /** A loop, as the numbers of its steps. Without steps, its state lasts forever. */
@@ -16,7 +16,7 @@ const statesToSearch = 200_000;
  * `fairComponents`). `distance`: of each state from the beginning. `needed`: the loop must contain one of these states.
  */
 export function shortestFairLoop(
-  graph: Steps,
+  graph: StepGraph,
   conditions: Conditions,
   components: readonly Int32Array[],
   distance: Int32Array,
@@ -50,7 +50,7 @@ export function shortestFairLoop(
 const aNeededState = -1;
 
 class Loops {
-  readonly #graph: Steps;
+  readonly #graph: StepGraph;
   readonly #conditions: Conditions;
   readonly #needed: Uint8Array | undefined;
   /** The states of the component at hand are marked with its number. */
@@ -62,7 +62,7 @@ class Loops {
   readonly #metFrom: Int32Array;
   #searches = 0;
 
-  constructor(graph: Steps, conditions: Conditions, needed: Uint8Array | undefined) {
+  constructor(graph: StepGraph, conditions: Conditions, needed: Uint8Array | undefined) {
     this.#graph = graph;
     this.#conditions = conditions;
     this.#needed = needed;

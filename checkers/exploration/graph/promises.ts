@@ -1,7 +1,6 @@
 import {
   canonical,
   type Fairness,
-  type Now,
   type TemporalProperty,
   type Value,
 } from "../../../model/specification/index.ts";
@@ -19,8 +18,8 @@ export interface Kept {
   readonly given: number;
   /** The number of states in which it was not kept yet and from which a step leads out of the model's bounds. */
   readonly leaving: number;
-  /** True if every behaviour leaves the bounds before it shows whether the promise is kept. */
-  readonly isUntested: boolean;
+  /** The number of those states from which every behaviour that fairness allows leaves the bounds. They were not judged at all. */
+  readonly cutOff: number;
   readonly broken: Broken | undefined;
 }
 
@@ -49,7 +48,7 @@ export function judgePromise(
     name: property.name,
     given: results.reduce((sum, { given }) => sum + given, 0),
     leaving: Math.max(0, ...results.map(({ leaving }) => leaving)),
-    isUntested: results.some(({ isUntested }) => isUntested),
+    cutOff: Math.max(0, ...results.map(({ cutOff }) => cutOff)),
     broken: broken.toSorted((a, b) => lengthOf(a) - lengthOf(b))[0],
   };
 }
@@ -61,7 +60,7 @@ function judgeList(
   list: readonly Value[],
 ): Omit<Kept, "name"> {
   const condition = (holds: NonNullable<typeof from>): ((state: number) => boolean) =>
-    graph.predicate(name, (now: Now<unknown>) => holds(now, ...list), holds);
+    graph.predicate(name, holds, list);
   const isKept = condition(to);
   const isGiven =
     from !== undefined ? condition(from) : promise === "eventually" ? isInitial(graph) : (): boolean => true;
@@ -78,14 +77,24 @@ function judgeList(
   const { leaving } = open;
   return {
     given: given.length,
-    leaving,
-    isUntested:
-      loop === undefined &&
-      leaving > 0 &&
-      ((!isLasting && !open.isKeptSomewhere) ||
-        fairComponents(graph, conditions, new Uint8Array(graph.states).fill(1)).length === 0),
+    leaving: leaving.length,
+    cutOff: loop === undefined ? cutOffAmong(graph, conditions, leaving) : 0,
     broken: loop === undefined ? undefined : { ...open.behaviour(loop.start, loop.steps), parameters: list },
   };
+}
+
+/**
+ * Counts the states from which no fair loop can be reached within the bounds. It is enough to look at states with a step out of the
+ * bounds: if the promise is open in such a state and can neither be kept nor broken, the state leads to one of them.
+ */
+function cutOffAmong(graph: StateGraph, conditions: Conditions, leaving: readonly number[]): number {
+  if (leaving.length === 0) return 0;
+  const loops = fairComponents(graph, conditions, new Uint8Array(graph.states).fill(1));
+  const staysWithin = graph.closure(
+    loops.map((component) => component[0]!),
+    true,
+  );
+  return leaving.filter((state) => staysWithin[state] === 0).length;
 }
 
 function isInitial({ parents }: StateGraph): (state: number) => boolean {
@@ -97,9 +106,8 @@ class Open {
   readonly region: Uint8Array;
   /** The length of the shortest path on which the promise stays open, in steps from an initial state. */
   readonly distance: Int32Array;
-  /** Whether the promise is kept in some state, immediately or later. */
-  isKeptSomewhere = false;
-  leaving = 0;
+  /** The states from which a step leads out of the bounds. */
+  readonly leaving: number[] = [];
   readonly #graph: StateGraph;
   /** The step by which a state was met; -1 if the promise was given there. And the state before it. */
   readonly #metBy: Int32Array;
@@ -120,11 +128,7 @@ class Open {
     }
     const queue: number[] = [];
     const meet = (state: number, distance: number, step: number, from: number): void => {
-      if (this.region[state] === 1) return;
-      if (!isOpen(state)) {
-        this.isKeptSomewhere = true;
-        return;
-      }
+      if (this.region[state] === 1 || !isOpen(state)) return;
       this.region[state] = 1;
       this.distance[state] = distance;
       this.#metBy[state] = step;
@@ -147,7 +151,7 @@ class Open {
         if (to === outside) leaves = true;
         else meet(to, this.distance[state]! + 1, step, state);
       }
-      if (leaves) this.leaving++;
+      if (leaves) this.leaving.push(state);
     }
   }
 

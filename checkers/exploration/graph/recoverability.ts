@@ -7,6 +7,8 @@ export interface Recovery {
   readonly name: string;
   /** The number of states from which the goal must be reachable. */
   readonly required: number;
+  /** The components that its conditions have read. */
+  readonly reads: readonly number[];
   /**
    * The first of these states, breadth-first, from which the goal is not reachable, and the number of states that are
    * reachable from there.
@@ -19,8 +21,8 @@ export interface Recovery {
  * reached? A backward search finds all states that can reach the goal.
  */
 export function judgeRecoverable(graph: StateGraph, { name, from, to }: Recoverable<unknown>): Recovery {
-  const isGoal = graph.predicate(`${name} (to)`, to);
-  const isRequired = from === undefined ? () => true : graph.predicate(`${name} (from)`, from);
+  const isGoal = graph.predicate(name, to);
+  const isRequired = from === undefined ? () => true : graph.predicate(name, from);
   const goals: number[] = [];
   for (let state = 0; state < graph.states; state++) if (isGoal(state)) goals.push(state);
   const canReach = graph.closure(goals, true);
@@ -31,7 +33,9 @@ export function judgeRecoverable(graph: StateGraph, { name, from, to }: Recovera
     required++;
     if (canReach[state] === 0 && trapped < 0) trapped = state;
   }
-  if (trapped < 0) return { name, required, trap: undefined };
+  graph.audit();
+  const reads = [...graph.readBy.get(name)!];
+  if (trapped < 0) return { name, required, reads, trap: undefined };
   const states = graph.closure([trapped], false).reduce((sum, marked) => sum + marked, 0);
-  return { name, required, trap: { path: graph.pathTo(trapped), states } };
+  return { name, required, reads, trap: { path: graph.pathTo(trapped), states } };
 }

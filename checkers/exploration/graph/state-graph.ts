@@ -1,6 +1,7 @@
 import { assert } from "../../../model/errors.ts";
-import { truthOf, type Now } from "../../../model/specification/index.ts";
-import { Outcomes } from "../properties/outcomes.ts";
+import { truthOf, type Now, type Value } from "../../../model/specification/index.ts";
+import type { Condition } from "../audit/questions.ts";
+import { outcome, Outcomes } from "../properties/outcomes.ts";
 import { pathTo, type Path } from "../search/paths.ts";
 import type { Program } from "../search/program.ts";
 import { leastFingerprint } from "../states/fingerprints.ts";
@@ -8,8 +9,9 @@ import { int32Max } from "../states/growable-memory.ts";
 import { PackingOutgrown, type Packing, type Row } from "../states/packing.ts";
 import { attempt } from "../steps/attempt.ts";
 import { field } from "../steps/effect-record.ts";
+import { Firsts } from "../steps/firsts.ts";
 import { Trie } from "../steps/trie.ts";
-import { Walk } from "../steps/walk.ts";
+import { oneRow, StepFinder } from "../steps/step-finder.ts";
 import type { Visited } from "../storage/visited.ts";
 
 /** Thrown if properties of the graph cannot be judged. The message is the reason. */
@@ -36,14 +38,16 @@ export class StateGraph {
   targets: Int32Array = new Int32Array(1 << 15);
   instances: Int32Array = new Int32Array(1 << 15);
   states = 0;
+  /** For each property: the components that its conditions have read. */
+  readonly readBy: Map<string, Set<number>> = new Map();
   /** The rows of all states. */
   #rows: Row;
   /** For each state: [the state before, instance], or [-1, number of the initial state]. */
   readonly parents: Int32Array;
   #steps = 0;
-  readonly #walk: Walk;
+  readonly #finder: StepFinder;
   #pair: readonly [Row, Row] = [new Int32Array(0), new Int32Array(0)];
-  readonly #trie: Trie;
+  readonly #trie: Trie = new Trie();
   /** The packing of the rows. */
   #packing: Packing;
 
@@ -55,9 +59,8 @@ export class StateGraph {
     const states = visited.slotsMax;
     const distinct = visited.distinct;
     this.#packing = program.packing;
-    this.#walk = new Walk(program.transitions);
+    this.#finder = new StepFinder(program.transitions);
     const { words } = this.#packing;
-    this.#trie = new Trie(program.layout.components.length);
     this.require(4 * states + 4 * distinct * (words + 3));
     this.#rows = new Int32Array(distinct * words);
     this.parents = new Int32Array(2 * distinct);
@@ -77,7 +80,8 @@ export class StateGraph {
 
   /** Throws Unjudgeable if this is more memory than allowed. */
   require(bytes: number): void {
-    if (bytes > this.bytesMax) throw new Unjudgeable("the graph of states does not fit into memory");
+    if (bytes > this.bytesMax)
+      throw new Unjudgeable("the graph of states does not fit into memory; raise --memory");
   }
 
   /**
@@ -134,9 +138,9 @@ export class StateGraph {
     const [row, after] = this.#scratch(stride);
     row.set(this.#rows.subarray(state * words, (state + 1) * words));
     fingerprints.write(this.program.idsOf(row, 0), row, words);
-    const enabled = this.#walk.run(row, 0, stride, 1);
-    for (let i = 0; i < enabled; i++) {
-      const at = this.#walk.effects[i]!;
+    const steps = this.#finder.find(oneRow(row));
+    for (let i = 0; i < steps.count; i++) {
+      const at = steps.effects[i]!;
       after.set(row);
       effects.replay(at, after, 0);
       const instance = effects.records[at + field.instance]!;
@@ -179,25 +183,39 @@ export class StateGraph {
     this.instances[this.#steps++] = instance;
   }
 
-  /** A function that evaluates a condition on a state, and remembers the results. `author`: the model's function. */
+  /** A function that evaluates a condition of a property on a state, and remembers the results. */
   predicate(
     name: string,
-    holds: (now: Now<unknown>) => boolean,
-    author: unknown = holds,
+    author: (now: Now<unknown>, ...parameters: readonly Value[]) => boolean,
+    parameters: readonly Value[] = [],
   ): (state: number) => boolean {
-    const { recorder } = this.program;
-    const outcomes = new Outcomes(this.#trie);
+    const { recorder, auditor, layout } = this.program;
+    const [outcomes, firsts] = [new Outcomes(this.#trie), new Firsts(layout.components.length)];
+    const test = (now: Now<unknown>): boolean => truthOf(author(now, ...parameters));
+    const condition: Condition = { name, author, parameters: [[]], test };
+    const read = this.readBy.get(name) ?? new Set<number>();
+    this.readBy.set(name, read);
     return (state) => {
       const ids = this.program.idsOf(this.#rows, state * this.#packing.words);
       let leaf = outcomes.find(ids);
       if (leaf === 0) {
         this.look();
-        leaf = attempt(name, author, () =>
-          outcomes.learn(recorder, ids, true, () => (truthOf(holds(recorder.now as Now<unknown>)) ? -1 : -2)),
-        );
+        leaf = attempt(name, author, () => outcomes.learn(recorder, ids, true, test));
+        for (const component of recorder.reads) read.add(component);
+        auditor.condition(condition, ids, firsts.note(recorder, -leaf), recorder.reads);
       }
-      return leaf === -1;
+      return leaf === outcome.true;
     };
+  }
+
+  /** Audits the conditions that were evaluated so far in further states, as far as symmetry calls for it. */
+  audit(): void {
+    this.program.auditor.revisit({
+      rows: this.#rows,
+      first: 0,
+      stride: this.#packing.words,
+      count: this.states,
+    });
   }
 
   /** Marks with 1 each state that can be reached from some states along the steps, forwards or backwards. */

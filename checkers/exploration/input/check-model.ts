@@ -1,60 +1,179 @@
+import { InputError } from "../../../model/errors.ts";
 import {
   isIdentity,
   listsOf,
   ModelError,
+  nameOf,
   parameterFunctions,
   type Action,
+  type Fairness,
+  type HistoryDeclaration,
+  type HistoryPromise,
+  type Invariant,
+  type Measure,
   type Model,
+  type ModelDefinition,
+  type ParameterDeclaration,
+  type Presentation,
+  type Recoverable,
+  type TemporalProperty,
+  type VariantDeclaration,
+  type Witness,
 } from "../../../model/specification/index.ts";
 
-/** The fields of a model, as modules in JavaScript may misspell them. */
-const fields: { readonly [K in keyof Required<Model<unknown>>]: "list" | "function" | "other" } = {
-  name: "other",
-  parameters: "other",
-  variant: "other",
-  identities: "list",
-  initial: "list",
-  actions: "list",
-  constraint: "function",
-  invariants: "list",
-  stepProperties: "list",
-  witnesses: "list",
-  recoverable: "list",
-  temporalProperties: "list",
-  fairness: "list",
-  measures: "list",
-  history: "other",
-  ghosts: "list",
-  presentation: "other",
+/* Modules in JavaScript were not checked by a compiler. A misspelt field would be ignored, and with it perhaps a property. */
+
+/** The name of the verdict about deadlocks. No property may have it. */
+export const deadlockName = "Deadlock";
+
+type Kind = "list" | "function" | "text" | "flag" | "record" | "integer" | "anything";
+
+/** What each field of a declaration must be. A question mark makes it optional. */
+type Fields<T> = { readonly [K in keyof Required<T>]: Kind | `${Kind}?` };
+
+const kinds: { readonly [K in Kind]: readonly [description: string, test: (value: unknown) => boolean] } = {
+  list: ["a list", Array.isArray],
+  function: ["a function", (value) => typeof value === "function"],
+  text: ["a text", (value) => typeof value === "string"],
+  flag: ["true or false", (value) => typeof value === "boolean"],
+  record: ["a record", isRecord],
+  integer: ["a whole number", Number.isInteger],
+  anything: ["given", (value) => value !== undefined],
 };
 
-/** Throws ModelError if this is not a valid model. Modules in JavaScript were not checked by a compiler. */
+const property = { name: "text", meaning: "text?" } as const;
+const parameter = { kind: "text", summary: "text" } as const;
+
+const fields = {
+  definition: {
+    kind: "text",
+    name: "text",
+    summary: "text?",
+    source: "text?",
+    parameters: "record",
+    variants: "record?",
+    exploration: "record?",
+    defects: "function?",
+    build: "function",
+  } satisfies Fields<ModelDefinition>,
+  exploration: { symmetry: "flag?", recoverability: "flag?", liveness: "flag?" } satisfies Fields<
+    ModelDefinition["exploration"]
+  >,
+  variant: {
+    summary: "text?",
+    holds: "flag?",
+    property: "text?",
+    alone: "flag?",
+    source: "text?",
+    parameters: "record?",
+  } satisfies Fields<VariantDeclaration>,
+  model: {
+    name: "text?",
+    parameters: "record?",
+    variant: "text?",
+    identities: "list?",
+    initial: "list?",
+    actions: "list?",
+    constraint: "function?",
+    invariants: "list?",
+    stepProperties: "list?",
+    witnesses: "list?",
+    recoverable: "list?",
+    temporalProperties: "list?",
+    fairness: "list?",
+    measures: "list?",
+    history: "record?",
+    ghosts: "list?",
+    presentation: "record?",
+  } satisfies Fields<Model<unknown>>,
+  action: {
+    name: "text",
+    parameters: "anything",
+    effect: "function",
+    wrapped: "function?",
+    actor: "function?",
+    fault: "flag?",
+  } satisfies Fields<Action<unknown>>,
+  invariant: { ...property, parameters: "anything", holds: "function" } satisfies Fields<Invariant<unknown>>,
+  witness: { ...property, seen: "function" } satisfies Fields<Witness<unknown>>,
+  recoverable: { ...property, from: "function?", to: "function" } satisfies Fields<Recoverable<unknown>>,
+  temporal: {
+    ...property,
+    promise: "text",
+    parameters: "anything",
+    from: "function?",
+    to: "function",
+  } satisfies Fields<TemporalProperty<unknown>>,
+  fairness: { kind: "text", actions: "list", each: "function?" } satisfies Fields<Fairness>,
+  measure: { name: "text", most: "integer", of: "function" } satisfies Fields<Measure<unknown>>,
+  history: { variable: "text", promises: "list" } satisfies Fields<HistoryDeclaration<unknown>>,
+  promise: {
+    ...property,
+    as: "text",
+    verdict: "text?",
+    initial: "anything?",
+    only: "list?",
+    anomaly: "text?",
+  } satisfies Fields<HistoryPromise>,
+  presentation: {
+    channel: "text?",
+    message: "function?",
+    traffic: "function?",
+    step: "function?",
+    explanation: "function?",
+    sources: "record?",
+  } satisfies Fields<Presentation<unknown>>,
+} as const;
+
+const parameterFields: { readonly [K in ParameterDeclaration["kind"]]: object } = {
+  integer: { ...parameter, default: "integer", minimum: "integer", maximum: "integer" },
+  flag: { ...parameter, default: "flag" },
+  choice: { ...parameter, default: "anything", choices: "list" },
+  list: { ...parameter, default: "anything", choices: "list" },
+};
+
+/** Throws InputError if a definition has a field that it cannot have, or lacks one. */
+export function checkDefinition(definition: ModelDefinition): void {
+  try {
+    checkFields("its definition", definition, fields.definition);
+    checkFields("its field 'exploration'", definition.exploration ?? {}, fields.exploration);
+    for (const [name, variant] of Object.entries(definition.variants ?? {}))
+      checkFields(`its variant ${name}`, variant, fields.variant);
+    for (const [name, declared] of Object.entries(definition.parameters)) {
+      const known = isRecord(declared) && Object.hasOwn(parameterFields, declared.kind);
+      if (!known) refuse(`its parameter ${name} needs a kind: ${Object.keys(parameterFields).join(", ")}`);
+      checkFields(`its parameter ${name}`, declared, parameterFields[declared.kind]);
+    }
+  } catch (error) {
+    if (!(error instanceof ModelError)) throw error;
+    throw new InputError(`the model ${definition.name}: ${error.message}`, "correct the model", error);
+  }
+}
+
+/** Throws ModelError if this is not a valid model. */
 export function checkModel(model: Model<unknown>): void {
-  if (typeof model !== "object" || model === null) refuse("its function `build` does not return a model");
-  checkFields(model);
-  const { initial, actions, identities } = model;
+  if (!isRecord(model)) refuse("its function `build` does not return a model");
+  checkFields("it", model, fields.model);
+  const { initial, actions, identities, history } = model;
   if (!Array.isArray(initial) || initial.length === 0) refuse("it has no initial state");
   if (!initial.every(isRecord))
     refuse("an initial state must be a record of variables, such as { counter: 0 }");
   if (!Array.isArray(actions) || actions.length === 0) refuse("it has no actions");
   if (!Array.isArray(identities))
     refuse("it does not list its identities (identities: [] if there are none)");
-  if (!identities.every(({ members }) => Array.isArray(members) && members.every(isIdentity)))
+  if (!identities.every((set) => Array.isArray(set?.members) && set.members.every(isIdentity)))
     refuse("identities must be sets of identities, as servers(3, ...) and clients(2, ...) make them");
-  const names = new Set<string>();
-  for (const action of actions) {
-    checkAction(action);
-    if (names.has(action.name)) refuse(`two actions have the name ${action.name}`);
-    names.add(action.name);
-  }
-  const variables = Object.keys(initial[0] as object);
-  const unknown = model.ghosts?.find((ghost) => !variables.includes(ghost));
-  if (unknown !== undefined)
-    refuse(
-      `ghosts names ${String(unknown)}, which is not a variable; the variables are: ${variables.join(", ")}`,
-    );
+  const twice = duplicateIn(model.identities.flatMap(({ members }) => members.map(nameOf)));
+  if (twice !== undefined)
+    refuse(`two of its sets of identities contain ${twice}: give one of them another prefix`);
+  for (const action of actions) checkAction(action);
+  if (history !== undefined) checkFields("its history", history, fields.history);
+  checkFields("its presentation", model.presentation ?? {}, fields.presentation);
+  checkVariables(model, "ghosts", model.ghosts ?? []);
+  checkVariables(model, "its history", history === undefined ? [] : [history.variable]);
   checkFairness(model);
-  checkProperties(model, names);
+  checkProperties(model);
+  checkNames(model);
 }
 
 function refuse(what: string): never {
@@ -65,18 +184,30 @@ function isRecord(value: unknown): boolean {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-function checkFields(model: Model<unknown>): void {
-  for (const [name, value] of Object.entries(model)) {
-    if (value === undefined) continue;
-    const expected = (fields as { readonly [name: string]: string })[name];
-    if (expected === undefined)
-      refuse(
-        `it has a field '${name}', which a model does not have; it can have: ${Object.keys(fields).join(", ")}`,
-      );
-    if (expected === "list" && !Array.isArray(value)) refuse(`its field '${name}' must be a list`);
-    if (expected === "function" && typeof value !== "function")
-      refuse(`its field '${name}' must be a function of the state`);
+function duplicateIn(names: readonly string[]): string | undefined {
+  return names.find((name, at) => names.indexOf(name) < at);
+}
+
+function checkFields(what: string, declared: unknown, expected: object): void {
+  const names = Object.keys(expected);
+  if (!isRecord(declared)) refuse(`${what} must be a record with the fields ${names.join(", ")}`);
+  const given = declared as { readonly [name: string]: unknown };
+  const unknown = Object.keys(given).find((name) => !names.includes(name) && given[name] !== undefined);
+  if (unknown !== undefined)
+    refuse(`${what} has a field '${unknown}', which it cannot have; it can have: ${names.join(", ")}`);
+  for (const [name, kind] of Object.entries(expected) as [string, string][]) {
+    const [description, test] = kinds[kind.replace("?", "") as Kind];
+    if (given[name] === undefined && kind.endsWith("?")) continue;
+    if (!test(given[name]))
+      refuse(`${what === "it" ? "its field" : `${what}: its field`} '${name}' must be ${description}`);
   }
+}
+
+function checkVariables({ initial }: Model<unknown>, what: string, names: readonly string[]): void {
+  const variables = Object.keys(initial[0] as object);
+  const unknown = names.find((name) => !variables.includes(name));
+  if (unknown !== undefined)
+    refuse(`${what} names ${unknown}, which is not a variable; the variables are: ${variables.join(", ")}`);
 }
 
 const exampleOfAction = 'action("Increment", [[]], (now, next) => { next.counter = now.counter + 1; })';
@@ -88,10 +219,22 @@ function checkAction(action: Action<unknown>): void {
       `${name}an action needs a name and an effect, with parameter lists between them: ${exampleOfAction}`,
     );
   }
+  checkFields(`the action ${action.name}`, action, fields.action);
   const functions = parameterFunctions(action);
-  if (functions === undefined) located(action.name, () => listsOf(action.parameters));
+  if (functions === undefined) checkLists(action.name, action.parameters);
   else if (!functions.every((each) => typeof each === "function"))
     refuse(`${action.name}: its parameters must be lists, or functions of the state, but not both`);
+}
+
+/** Fixed parameter lists are read many times, so an iterator will not do. */
+function checkLists(name: string, lists: unknown): void {
+  try {
+    listsOf(lists);
+  } catch (error) {
+    if (!(error instanceof ModelError)) throw error;
+    refuse(`${name}: ${error.message}`);
+  }
+  if (!Array.isArray(lists)) refuse(`${name}: its parameter lists must be an array: write [...lists]`);
 }
 
 function checkFairness({ actions, fairness = [] }: Model<unknown>): void {
@@ -100,41 +243,61 @@ function checkFairness({ actions, fairness = [] }: Model<unknown>): void {
     const isSound = isRecord(condition) && Array.isArray(condition.actions);
     if (!isSound || !["weak", "strong"].includes(condition.kind))
       refuse("fairness is declared by weakFairness([Action, ...]) or strongFairness([Action, ...])");
-    const unknown = condition.actions.find((name) => !names.includes(name));
-    if (unknown !== undefined) refuse(`its fairness names ${unknown}, which is not one of its actions`);
+    checkFields("a fairness condition", condition, fields.fairness);
+    const unknown = condition.actions.findIndex((name) => !names.includes(name));
+    if (unknown >= 0)
+      refuse(`its fairness names ${condition.actions[unknown]}, which is not one of its actions`);
   }
 }
 
 const promises: readonly unknown[] = ["eventually", "always eventually", "eventually always", "leads to"];
 
-function checkProperties(model: Model<unknown>, names: Set<string>): void {
-  const check = (kind: string, name: unknown, condition: unknown, field: string): void => {
-    if (typeof name !== "string" || typeof condition !== "function")
-      refuse(`${kind} needs a name and a function '${field}'`);
+function checkProperties(model: Model<unknown>): void {
+  const { invariants = [], stepProperties = [], temporalProperties = [] } = model;
+  const check = (kind: string, all: readonly { readonly name: string }[] = [], expected: object): void => {
+    for (const each of all)
+      checkFields(
+        typeof each?.name === "string" ? `the ${kind} ${each.name}` : `each ${kind}`,
+        each,
+        expected,
+      );
   };
-  for (const { name, holds, parameters } of [...(model.invariants ?? []), ...(model.stepProperties ?? [])]) {
-    check("a property", name, holds, "holds");
-    if (names.has(name)) refuse(`two of its actions or properties have the name ${name}`);
-    names.add(name);
-    located(name, () => listsOf(parameters));
-  }
-  for (const { name, to } of model.recoverable ?? []) check("a recoverable property", name, to, "to");
-  for (const { name, promise, parameters, from, to } of model.temporalProperties ?? []) {
-    check("a temporal property", name, to, "to");
+  check("invariant", invariants, fields.invariant);
+  check("step property", stepProperties, fields.invariant);
+  check("witness", model.witnesses, fields.witness);
+  check("recoverable property", model.recoverable, fields.recoverable);
+  check("temporal property", temporalProperties, fields.temporal);
+  check("measure", model.measures, fields.measure);
+  check("promise", model.history?.promises, fields.promise);
+  for (const { name, parameters } of [...invariants, ...stepProperties, ...temporalProperties])
+    checkLists(name, parameters);
+  for (const { name, promise, from } of temporalProperties) {
     if (!promises.includes(promise)) refuse(`${name}: its promise must be one of: ${promises.join(", ")}`);
-    if (promise === "leads to") check("a temporal property of the form `leads to`", name, from, "from");
-    if (names.has(name)) refuse(`two of its actions or properties have the name ${name}`);
-    names.add(name);
-    located(name, () => listsOf(parameters));
+    if ((promise === "leads to") !== (from !== undefined))
+      refuse(`${name}: a temporal property has a function 'from' exactly if its promise is "leads to"`);
   }
-  for (const { name, seen } of model.witnesses ?? []) check("a witness", name, seen, "seen");
 }
 
-function located(name: string, check: () => unknown): void {
-  try {
-    check();
-  } catch (error) {
-    if (!(error instanceof ModelError)) throw error;
-    refuse(`${name}: ${error.message}`);
-  }
+/** Verdicts, counterexamples and options know actions and properties by their names. */
+function checkNames(model: Model<unknown>): void {
+  const {
+    actions,
+    invariants = [],
+    stepProperties = [],
+    witnesses = [],
+    recoverable = [],
+    temporalProperties = [],
+  } = model;
+  const namesOf = (...lists: readonly (readonly { readonly name: string }[])[]): string[] =>
+    lists.flat().map(({ name }) => name);
+  const twoActions = duplicateIn(namesOf(actions));
+  if (twoActions !== undefined) refuse(`two actions have the name ${twoActions}`);
+  const judged = namesOf(invariants, stepProperties, recoverable, temporalProperties);
+  const twice =
+    duplicateIn([...namesOf(actions), ...judged]) ??
+    duplicateIn([...judged, ...namesOf(witnesses, model.history?.promises ?? [])]) ??
+    duplicateIn(namesOf(model.measures ?? []));
+  if (twice !== undefined) refuse(`two of its actions or properties have the name ${twice}`);
+  if (judged.includes(deadlockName))
+    refuse(`the name ${deadlockName} belongs to the verdict of --deadlock: rename the property`);
 }

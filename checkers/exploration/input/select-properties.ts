@@ -1,8 +1,8 @@
 import {
+  truthOf,
   withProperties,
   type Invariant,
   type Model,
-  type ModelDefinition,
   type Witness,
 } from "../../../model/specification/index.ts";
 
@@ -22,29 +22,13 @@ export function selectProperties(
     name,
     ...(meaning === undefined ? {} : { meaning }),
     parameters: [[]],
-    holds: (now) => !seen(now),
+    holds: (now) => !truthOf(seen(now)),
   }));
   return {
     ...selected,
     invariants: [...invariants, ...sought],
     witnesses: witnesses.filter((witness) => !isNamed(witness)),
   };
-}
-
-/**
- * The properties that are judged if nobody names any: all but the temporal ones that the definition keeps for those who ask.
- */
-export function defaultProperties(
-  definition: ModelDefinition,
-  model: Model<unknown>,
-  liveness: boolean | undefined,
-): readonly string[] | undefined {
-  const { temporalProperties = [] } = model;
-  if (liveness === true || definition.exploration?.liveness !== false || temporalProperties.length === 0)
-    return undefined;
-  const ofVariant = definition.variants?.[model.variant ?? ""]?.property;
-  const left = temporalProperties.filter(({ name }) => name !== ofVariant).map(({ name }) => name);
-  return propertiesOf(model).filter((name) => !left.includes(name));
 }
 
 /** The names of the properties that a model judges. */

@@ -1,9 +1,8 @@
 import { expect, it, vi } from "vitest";
-import { disabled, opaque, project, update, vocabulary, type Model, type Now } from "../../../model/index.ts";
+import { disabled, opaque, vocabulary, type Model, type Now } from "../../../model/index.ts";
 import { explore } from "../explore.ts";
 import { exploreNaively } from "../testing/slow-twin.ts";
 import { Outcomes } from "./outcomes.ts";
-import { Predicates } from "./predicates.ts";
 
 interface State {
   age: number;
@@ -12,14 +11,12 @@ interface State {
 }
 
 const { action, invariant } = vocabulary<State>();
-const isSmall = (sum: number): boolean => sum < 20;
-const addOne = (sum: number): number => sum + 1;
 
 /* Each effect stays within the constraint in its first steps, and leaves it in later ones. */
 const actions = [
   action("Age", [[]], (now, next) => (now.age === 12 ? disabled : void (next.age = now.age + 1))),
   action("Raise", [[]], (_, next) => void (next.flag = true)),
-  action("Add", [[]], (now, next) => (project(now, "sum", isSmall) ? update(next, "sum", addOne) : disabled)),
+  action("Add", [[]], (now, next) => (now.sum < 20 ? void (next.sum = now.sum + 1) : disabled)),
 ];
 
 function bounded(constraint: (now: Now<State>) => boolean, more: Partial<Model<State>> = {}): Model<unknown> {
@@ -38,7 +35,7 @@ function bounded(constraint: (now: Now<State>) => boolean, more: Partial<Model<S
 it.each<[string, (now: Now<State>) => boolean]>([
   ["a variable only in late states", (now) => now.age < 8 || !now.flag],
   ["what an effect writes, and then something else", (now) => !now.flag || now.age < 8],
-  ["what an effect projects and updates", (now) => now.sum < 8],
+  ["what an effect reads and writes", (now) => now.sum < 8],
   ["something that lets an effect leave first, and stay later", (now) => !now.flag || now.age > 8],
   ["only what an effect writes", (now) => now.age < 8],
 ])("applies a constraint that reads %s", async (_, constraint) => {
@@ -47,19 +44,7 @@ it.each<[string, (now: Now<State>) => boolean]>([
   expect(await explore(model)).toMatchObject({ generated, distinct });
 });
 
-it("skips the constraint for steps that cannot leave it", async () => {
-  using asked = vi.spyOn(Predicates.prototype, "constraint");
-  const { distinct } = await explore(bounded((now) => now.age < 8));
-  expect(asked.mock.calls.length).toBeLessThan(distinct / 2);
-});
-
-it("skips the constraint for steps that always leave it", async () => {
-  using asked = vi.spyOn(Predicates.prototype, "constraint");
-  const { distinct } = await explore(bounded((now) => !now.flag));
-  expect(asked.mock.calls.length).toBeLessThan(distinct / 2);
-});
-
-it("still judges the states after steps that always leave the constraint", async () => {
+it("judges the states after steps that leave the constraint", async () => {
   const invariants = [invariant("Young", (now) => !now.flag || now.age < 8)];
   const { verdicts } = await explore(bounded((now) => !now.flag, { invariants }));
   expect(verdicts).toMatchObject([{ verdict: "violated" }]);

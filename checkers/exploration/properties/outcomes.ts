@@ -1,7 +1,11 @@
+import { judgementOf, vacuous, type Judgement, type Now } from "../../../model/specification/index.ts";
 import type { Ids } from "../states/packing.ts";
 import { Novelty } from "../steps/novelty.ts";
 import type { Recorder } from "../steps/read-recorder.ts";
 import type { Trie } from "../steps/trie.ts";
+
+/** The results of a condition, as leaves of its trie. */
+export const outcome = { true: -1, vacuous: -2, false: -3 } as const;
 
 /** A condition becomes direct if at least this share of its lookups have a new combination of values. */
 const directShare = 1 / 3;
@@ -42,23 +46,16 @@ export class Outcomes {
     this.#asked++;
   }
 
-  /**
-   * Evaluates the condition in a state, and takes the result. `leafOf` reads the recorder's state. Throws as `Trie.insert` does.
-   */
-  learn(recorder: Recorder, ids: Ids, seesGhosts: boolean, leafOf: () => number): number {
-    const { isDirect } = this;
-    const leaf = recorder.read(ids, isDirect, seesGhosts, leafOf);
-    this.#add(recorder.reads, recorder.ids, leaf, isDirect);
+  /** Evaluates the condition in a state (see `Recorder.evaluate`), and returns the leaf. Throws as `Trie.insert` does. */
+  learn(recorder: Recorder, ids: Ids, seesGhosts: boolean, judge: (now: Now<unknown>) => Judgement): number {
+    const judgement = judgementOf(recorder.evaluate(ids, seesGhosts, judge));
+    const leaf = judgement === vacuous ? outcome.vacuous : judgement ? outcome.true : outcome.false;
+    if (!this.isDirect) this.root = this.#trie.insert(this.root, recorder.reads, recorder.ids, leaf);
+    this.#noteReads(recorder.ids);
     return leaf;
   }
 
-  /** Takes the result of an evaluation, with the components that it read and their ids. Throws as `Trie.insert` does. */
-  add(reads: readonly number[], ids: readonly number[], leaf: number): void {
-    this.#add(reads, ids, leaf, this.isDirect);
-  }
-
-  #add(reads: readonly number[], ids: readonly number[], leaf: number, isDirect: boolean): void {
-    if (!isDirect) this.root = this.#trie.insert(this.root, reads, ids, leaf);
+  #noteReads(ids: readonly number[]): void {
     this.#novelty.noteReads(1, ids);
     if (++this.#evaluations < this.#nextChoice) return;
     this.#isDirect = this.#novelty.take() >= directShare * this.#asked;

@@ -1,43 +1,46 @@
 import {
-  judgementOf,
+  forAll,
   truthOf,
   vacuous,
-  type Invariant,
   type Judgement,
   type Model,
   type Now,
-  type Value,
-  type Witness,
 } from "../../../model/specification/index.ts";
-import type { Effects } from "../steps/effects.ts";
-import { field } from "../steps/effect-record.ts";
-import type { Knowledge } from "./property-knowledge.ts";
-import { Notes } from "./effect-lists.ts";
+import type { Condition } from "../audit/questions.ts";
 import type { Ids, Packing } from "../states/packing.ts";
-import { Outcomes } from "./outcomes.ts";
-import { Projections } from "./judged-projections.ts";
-import type { Recorder } from "../steps/read-recorder.ts";
 import { attempt } from "../steps/attempt.ts";
+import { field } from "../steps/effect-record.ts";
+import type { Effects } from "../steps/effects.ts";
+import { Firsts, type Urgency } from "../steps/firsts.ts";
+import type { Recorder } from "../steps/read-recorder.ts";
 import { Trie } from "../steps/trie.ts";
-
-/** The results of a property, as leaves of its trie. */
-export const outcome = { true: -1, vacuous: -2, false: -3 } as const;
-
-/** The notes of effects whose steps all leave the constraint, and of those whose steps may leave it. */
-const [alwaysLeaves, mayLeave] = [["always"], ["sometimes"]];
+import { Notes } from "./effect-lists.ts";
+import { Projections } from "./judged-projections.ts";
+import { outcome, Outcomes } from "./outcomes.ts";
+import type { Knowledge } from "./property-knowledge.ts";
 
 /** A condition on a state: a property with one of its parameter lists. */
 export interface Predicate {
   readonly name: string;
-  readonly kind: "invariant" | "witness" | "stuttering" | "constraint";
+  readonly kind: "invariant" | "witness" | "stuttering" | "observer" | "constraint";
   readonly judge: (now: Now<unknown>) => Judgement;
   /** The function that the model's author wrote. */
   readonly author: unknown;
-  /** The flag to set when the condition is true: for an invariant "exercised", for a witness "seen". */
+  /** The flag to set when the condition is true: for an invariant "exercised", for a witness "seen"; -1 if there is none. */
   readonly trueFlag: number;
   /** The flag to set when the condition is false; -1 if there is none. */
   readonly falseFlag: number;
+  /** The property for all its parameter lists, as it is audited; undefined for the engine's own predicates. */
+  readonly whole?: Condition;
 }
+
+/** Audits a condition that has just been evaluated in a state. */
+export type AuditCondition = (
+  condition: Condition,
+  ids: Ids,
+  urgency: Urgency,
+  reads: readonly number[],
+) => void;
 
 /**
  * Judges states. The result of a predicate is remembered for the ids of the components that it reads. If a step writes
@@ -51,14 +54,14 @@ export class Predicates {
   readonly projections: Projections = new Projections();
   /** For each effect: the predicates whose result it can change. */
   readonly notes: Notes<number>;
-  /** For each effect: an empty list if none of its steps can leave the constraint; else `alwaysLeaves` or `mayLeave`. */
-  readonly constraintNotes: Notes<string>;
   readonly #effects: Effects;
   /** The number of predicates without the constraint, which is the last one. */
   readonly #checked: number;
   readonly #recorder: Recorder;
-  readonly #trie: Trie;
+  readonly #trie: Trie = new Trie();
   readonly #outcomes: readonly Outcomes[];
+  readonly #firsts: ReadonlyMap<Condition, Firsts>;
+  readonly #audit: AuditCondition;
   readonly #knowledge: Knowledge;
   readonly #components: number;
   #packing: Packing;
@@ -73,7 +76,9 @@ export class Predicates {
     effects: Effects,
     knowledge: Knowledge,
     packing: Packing,
+    audit: AuditCondition,
   ) {
+    this.#audit = audit;
     this.#recorder = recorder;
     this.#effects = effects;
     this.#knowledge = knowledge;
@@ -81,24 +86,15 @@ export class Predicates {
     this.#components = packing.word.length;
     this.#checked = properties.length;
     this.hasConstraint = constraint !== undefined;
-    this.all =
-      constraint === undefined
-        ? properties
-        : [
-            ...properties,
-            {
-              name: "the constraint",
-              kind: "constraint",
-              judge: (now) => truthOf(constraint(now)),
-              author: constraint,
-              trueFlag: -1,
-              falseFlag: -1,
-            },
-          ];
-    this.#trie = new Trie(this.#components);
+    this.all = [
+      ...properties,
+      ...(constraint === undefined ? [] : ofTest("constraint", "the constraint", constraint, -1)),
+    ];
+    this.#firsts = new Map(
+      this.all.flatMap(({ whole }) => (whole === undefined ? [] : [[whole, new Firsts(this.#components)]])),
+    );
     this.#outcomes = this.all.map(() => new Outcomes(this.#trie));
     this.notes = new Notes(effects, field.predicates, (list) => list);
-    this.constraintNotes = new Notes(effects, field.constraint, (list) => list);
     this.catchUp();
   }
 
@@ -111,27 +107,19 @@ export class Predicates {
     return !this.hasConstraint || this.#outcome(this.#checked, ids) !== outcome.false;
   }
 
-  /** The same for the state after an effect, given by its record. It also fills `constraintNotes`. */
-  constraintAfter(at: number, ids: Ids): boolean {
-    const isWithin = this.constraint(ids);
-    if (this.constraintNotes.get(at) === undefined) {
-      const isCertain = this.#determinesConstraint(this.#effects.records[at + field.effect]!, ids);
-      this.constraintNotes.set(at, isCertain ? (isWithin ? [] : alwaysLeaves) : mayLeave);
-    }
-    return isWithin;
-  }
-
-  /** True if every step of an effect leaves the constraint, and changes nothing that a property reads. */
-  leavesUnnoticed(at: number): boolean {
-    return this.constraintNotes.get(at) === alwaysLeaves && this.notes.get(at)?.length === 0;
-  }
-
-  /** True if the constraint has the same result after all steps of an effect. `ids` are those after one of them. */
-  #determinesConstraint(effect: number, ids: Ids): boolean {
-    const [effects, p] = [this.#effects, this.#checked];
-    const changed = effects.changedSets[effects.changedSet(effect)]!;
-    if (!changed.some((component) => this.#knowledge.reads(p, component))) return true;
-    return this.#trie.asksOnly(this.#outcomes[p]!.root, ids, (read) => effects.determines(effect, read));
+  /**
+   * What the search has claimed about a state that it expands, whether it judged the state or skipped it: no invariant is false, the
+   * constraint is true, and the flags know of every invariant that it exercises and every witness that it shows.
+   */
+  claims(ids: Ids): (readonly [Condition, Judgement])[] {
+    return [...this.#firsts.keys()].flatMap((whole): (readonly [Condition, Judgement])[] => {
+      const parts = [...this.all.keys()].filter((p) => this.all[p]!.whole === whole);
+      const { kind, trueFlag } = this.all[parts[0]!]!;
+      if (kind === "constraint") return [[whole, true]];
+      if (kind === "witness") return this.#knowledge.flag(trueFlag) ? [] : [[whole, false]];
+      if (!this.#knowledge.flag(trueFlag)) return [[whole, vacuous]];
+      return [[whole, forAll(parts, (p) => this.#outcome(p, ids) !== outcome.vacuous || vacuous)]];
+    });
   }
 
   /**
@@ -166,7 +154,6 @@ export class Predicates {
     this.#version = version;
     this.#packing = packing;
     this.notes.forget();
-    this.constraintNotes.forget();
     this.#affectedBy = [];
     const read = new Set<number>();
     for (let p = 0; p < this.#checked; p++) {
@@ -178,6 +165,12 @@ export class Predicates {
       packing,
       [...read].toSorted((a, b) => a - b),
     );
+  }
+
+  /** The components that the predicates of a property have read in any worker. */
+  readBy(name: string): readonly number[] {
+    const parts = [...this.all.keys()].filter((p) => this.all[p]!.name === name);
+    return [...Array(this.#components).keys()].filter((c) => parts.some((p) => this.#knowledge.reads(p, c)));
   }
 
   /** True for a witness that was seen: there is no need to look for it again. */
@@ -203,15 +196,15 @@ export class Predicates {
   }
 
   #learn(p: number, ids: Ids): number {
-    const { name, kind, judge, author } = this.all[p]!;
+    const { name, kind, judge, author, whole } = this.all[p]!;
     const recorder = this.#recorder;
-    return attempt(name, author, () => {
-      const leaf = this.#outcomes[p]!.learn(recorder, ids, kind !== "constraint", () =>
-        outcomeOf(judge(recorder.now as Now<unknown>)),
-      );
-      for (const component of recorder.reads) this.#knowledge.noteRead(p, component);
-      return leaf;
-    });
+    const leaf = attempt(name, author, () =>
+      this.#outcomes[p]!.learn(recorder, ids, kind !== "constraint", judge),
+    );
+    for (const component of recorder.reads) this.#knowledge.noteRead(p, component);
+    if (whole !== undefined)
+      this.#audit(whole, ids, this.#firsts.get(whole)!.note(recorder, -leaf), recorder.reads);
+    return leaf;
   }
 
   /** The predicates that have ever read something that an effect changes. */
@@ -234,27 +227,37 @@ export class Predicates {
 /** The model's invariants and witnesses as predicates. Each property has one flag; flags are numbered from 0. */
 export function statePredicates({ invariants = [], witnesses = [] }: Model<unknown>): Predicate[] {
   return [
-    ...invariants.flatMap((invariant, flag) => instancesOf(invariant, flag)),
-    ...witnesses.map((witness, index) => ofWitness(witness, invariants.length + index)),
+    ...invariants.flatMap(({ name, parameters, holds }, flag) =>
+      partsOf("invariant", { name, author: holds, parameters, test: holds }, flag),
+    ),
+    ...witnesses.flatMap(({ name, seen }, index) => ofTest("witness", name, seen, invariants.length + index)),
   ];
 }
 
-function instancesOf({ name, parameters, holds }: Invariant<unknown>, trueFlag: number): Predicate[] {
-  return parameters.map((list: readonly Value[]) => ({
+/** A predicate that shows each state to a function, unless the function has seen the parts that it reads. */
+export function observerPredicate(observe: (now: Now<unknown>) => void): Predicate {
+  const judge = (now: Now<unknown>): Judgement => (observe(now), vacuous);
+  return { name: "the observer", kind: "observer", judge, author: observe, trueFlag: -1, falseFlag: -1 };
+}
+
+function ofTest(
+  kind: Predicate["kind"],
+  name: string,
+  author: (now: Now<unknown>) => boolean,
+  trueFlag: number,
+): Predicate[] {
+  return partsOf(kind, { name, author, parameters: [[]], test: (now) => truthOf(author(now)) }, trueFlag);
+}
+
+function partsOf(kind: Predicate["kind"], whole: Condition, trueFlag: number): Predicate[] {
+  const { name, author, parameters, test } = whole;
+  return parameters.map((list) => ({
     name,
-    kind: "invariant",
-    judge: (now) => holds(now, ...list),
-    author: holds,
+    kind,
+    judge: (now) => test(now, ...list),
+    author,
     trueFlag,
     falseFlag: -1,
+    whole,
   }));
-}
-
-function ofWitness({ name, seen }: Witness<unknown>, trueFlag: number): Predicate {
-  return { name, kind: "witness", judge: (now) => truthOf(seen(now)), author: seen, trueFlag, falseFlag: -1 };
-}
-
-export function outcomeOf(judgement: Judgement): number {
-  if (judgementOf(judgement) === vacuous) return outcome.vacuous;
-  return judgement === true ? outcome.true : outcome.false;
 }

@@ -10,19 +10,18 @@ import {
   type Taken,
   type Value,
 } from "../../../model/specification/index.ts";
-import { stateView } from "../steps/state-view.ts";
 import type { Effects } from "../steps/effects.ts";
+import { Firsts } from "../steps/firsts.ts";
+import type { Recorder } from "../steps/read-recorder.ts";
 import { field } from "../steps/effect-record.ts";
 import type { Knowledge } from "./property-knowledge.ts";
-import type { Layout } from "../states/layout.ts";
 import { Notes } from "./effect-lists.ts";
 import type { Packing, Row } from "../states/packing.ts";
-import { Outcomes } from "./outcomes.ts";
-import { outcome, outcomeOf, type Predicate } from "./predicates.ts";
+import { outcome, Outcomes } from "./outcomes.ts";
+import type { Predicate } from "./predicates.ts";
 import { attempt } from "../steps/attempt.ts";
-import type { Instance } from "../steps/transitions.ts";
+import type { Transitions } from "../steps/transitions.ts";
 import { Trie } from "../steps/trie.ts";
-import type { ValueStore } from "../states/value-store.ts";
 
 /** A step property with one of its parameter lists. */
 interface Part {
@@ -32,8 +31,10 @@ interface Part {
   readonly author: unknown;
   /** True if the property takes the action as an argument. */
   readonly namesAction: boolean;
-  /** The predicate for steps that change nothing that the property reads; -1 if all steps must be checked. */
-  readonly stuttering: number;
+  /** Its predicate, which judges steps that change nothing that the property reads. It also holds what the property has read. */
+  readonly predicate: number;
+  /** True if that predicate cannot tell, so that all steps must be checked. */
+  readonly needsAllSteps: boolean;
   /**
    * Flags: a step has exercised the property; a step that changes nothing might exercise it; such a step might
    * violate it.
@@ -42,6 +43,7 @@ interface Part {
   readonly mayExercise: number;
   readonly mayBreak: number;
   readonly outcomes: Outcomes;
+  readonly firsts: Firsts;
 }
 
 /**
@@ -67,15 +69,13 @@ export class StepProperties {
   readonly #effects: Effects;
   readonly #components: number;
   /** The trie's components are those of the state before, those of the state after, and the instance. */
-  readonly #trie: Trie;
+  readonly #trie: Trie = new Trie();
   readonly #knowledge: Knowledge;
   /** The current step: ids before, ids after, the instance. */
   readonly #step: Int32Array;
-  readonly #before: unknown;
-  readonly #after: unknown;
+  readonly #recorder: Recorder;
+  readonly #transitions: Transitions;
   readonly #taken: Taken;
-  readonly #reads: number[] = [];
-  readonly #ids: number[] = [];
   /** For the current effect: the ids that it read and wrote; -1 if unknown. */
   readonly #known: Int32Array;
   #packing: Packing;
@@ -86,33 +86,29 @@ export class StepProperties {
   /** `firstPredicate` and `firstFlag` are the first numbers that belong to step properties in `knowledge`. */
   constructor(
     model: Model<unknown>,
-    layout: Layout,
-    store: ValueStore,
-    effects: Effects,
-    instances: readonly Instance[],
+    recorder: Recorder,
+    transitions: Transitions,
     knowledge: Knowledge,
     packing: Packing,
     firstPredicate: number,
     firstFlag: number,
   ) {
+    const { effects, instances } = transitions;
     this.#effects = effects;
+    this.#recorder = recorder;
+    this.#transitions = transitions;
     this.#knowledge = knowledge;
     this.#packing = packing;
-    this.#components = layout.components.length;
+    this.#components = packing.word.length;
     const components = this.#components;
     this.#step = new Int32Array(2 * components + 1);
     this.#known = new Int32Array(2 * components + 1);
-    this.#trie = new Trie(2 * components + 1);
     this.notes = new Notes(effects, field.steps, keyOf);
-    const reader = (shift: number) => (component: number) =>
-      store.value(layout.components[component]!.variable.index, this.#read(shift + component));
-    this.#before = stateView(layout, { read: reader(0) });
-    this.#after = stateView(layout, { read: reader(components) });
-    this.#taken = takenView(() => {
-      const { action, parameters } = instances[this.#read(2 * components)]!;
+    this.#taken = trackedTaken(() => {
+      const { action, parameters } = instances[recorder.readId(2 * components)]!;
       return { action: action.name, parameters };
     });
-    this.parts = partsOf(model, this.#trie, firstPredicate, firstFlag);
+    this.parts = partsOf(model, this.#trie, this.#step.length, firstPredicate, firstFlag);
   }
 
   get bytes(): number {
@@ -188,11 +184,11 @@ export class StepProperties {
   }
 
   #isConcerned(part: number, changed: readonly number[]): boolean {
-    const { stuttering, exercised, mayExercise, mayBreak } = this.parts[part]!;
+    const { predicate, needsAllSteps, exercised, mayExercise, mayBreak } = this.parts[part]!;
     const knowledge = this.#knowledge;
-    if (stuttering < 0 || knowledge.flag(mayBreak)) return true;
+    if (needsAllSteps || knowledge.flag(mayBreak)) return true;
     if (knowledge.flag(mayExercise) && !knowledge.flag(exercised)) return true;
-    return changed.some((component) => knowledge.reads(stuttering, component));
+    return changed.some((component) => knowledge.reads(predicate, component));
   }
 
   /** Fills `#known` with what an effect determines for all its steps. */
@@ -205,10 +201,6 @@ export class StepProperties {
     this.#effects.forEachWrite(effect, (component, id) => {
       known[components + component] = id;
     });
-    // Their old values were not read.
-    this.#effects.forEachUpdate(effect, (component) => {
-      known[components + component] = -1;
-    });
     known[2 * components] = this.#effects.records[at + field.instance]!;
   }
 
@@ -217,9 +209,7 @@ export class StepProperties {
     const components = this.#components;
     if (component < components) return this.#packing.idAt(component, row, from);
     if (component === 2 * components) return this.#effects.records[at + field.instance]!;
-    const effect = this.#effects.records[at + field.effect]!;
-    const before = this.#packing.idAt(component - components, row, from);
-    return this.#effects.idAfter(effect, component - components, before);
+    return this.#effects.idAfter(at, component - components, row, from);
   }
 
   #learn(index: number, at: number, row: Row, from: number): number {
@@ -227,18 +217,21 @@ export class StepProperties {
     this.#noteStep(at, row, from);
     const known = part.outcomes.find(this.#step);
     if (known !== 0) return known;
-    this.#reads.length = this.#ids.length = 0;
-    return attempt(part.name, part.author, () => {
-      const [before, after] = [this.#before as Now<unknown>, this.#after as Now<unknown>];
-      const leaf = outcomeOf(part.judge(before, after, this.#taken));
-      part.outcomes.add(this.#reads, this.#ids, leaf);
-      for (const read of this.#reads) {
-        if (read === 2 * this.#components) continue;
-        const component = read % this.#components;
-        if (part.stuttering >= 0) this.#knowledge.noteRead(part.stuttering, component);
-      }
-      return leaf;
-    });
+    const [recorder, components] = [this.#recorder, this.#components];
+    const leaf = attempt(part.name, part.author, () =>
+      part.outcomes.learn(recorder, this.#step, true, (before) =>
+        part.judge(before, recorder.another(components), this.#taken),
+      ),
+    );
+    const reads = recorder.reads.filter((read) => read < 2 * components).map((read) => read % components);
+    for (const read of reads) this.#knowledge.noteRead(part.predicate, read);
+    const { instances, suspects } = this.#transitions;
+    suspects.add(
+      instances[this.#step[2 * components]!]!.actionIndex,
+      part.firsts.note(recorder, -leaf),
+      reads,
+    );
+    return leaf;
   }
 
   #noteStep(at: number, row: Row, from: number): void {
@@ -250,73 +243,63 @@ export class StepProperties {
     this.#effects.forEachWrite(effect, (component, id) => {
       step[components + component] = id;
     });
-    this.#effects.forEachUpdate(effect, (component, update) => {
-      step[components + component] = this.#effects.updates.idAfter(update, step[component]!);
-    });
     step[2 * components] = this.#effects.records[at + field.instance]!;
   }
 
   #noteExercised(part: number, leaf: number): void {
     if (leaf !== outcome.vacuous) this.#knowledge.setFlag(this.parts[part]!.exercised);
   }
-
-  #read(component: number): number {
-    const id = this.#step[component]!;
-    if (!this.#reads.includes(component)) {
-      this.#reads.push(component);
-      this.#ids.push(id);
-    }
-    return id;
-  }
 }
 
 /** The number of flags for each step property. The first one means "exercised". */
 export const stepFlags = 3;
 
-function partsOf(model: Model<unknown>, trie: Trie, firstPredicate: number, firstFlag: number): Part[] {
+function partsOf(
+  model: Model<unknown>,
+  trie: Trie,
+  positions: number,
+  firstPredicate: number,
+  firstFlag: number,
+): Part[] {
   const areFixed = model.actions.every((action) => parameterFunctions(action) === undefined);
   let predicate = firstPredicate;
   return (model.stepProperties ?? []).flatMap((property, index) => {
     const namesAction = isToldTheAction(property);
+    const firsts = new Firsts(positions);
     const flag = firstFlag + stepFlags * index;
     return property.parameters.map((list): Part => ({
       name: property.name,
       judge: (before, after, taken) => property.holds(before, after, ...list, taken),
       author: property.holds,
       namesAction,
-      stuttering: namesAction && !areFixed ? -1 : predicate++,
+      predicate: predicate++,
+      needsAllSteps: namesAction && !areFixed,
       exercised: flag,
       mayExercise: flag + 1,
       mayBreak: flag + 2,
       outcomes: new Outcomes(trie),
+      firsts,
     }));
   });
 }
 
-/**
- * The properties as predicates on states, for steps that change nothing. They are judged for every action.
- *
- * `after` is a second view of the state that is judged. With one view on both sides, `equal(before.votes, after.votes)` would
- * read nothing, and all steps that change the table would be skipped.
- */
+/** The properties as predicates on states, for steps that change nothing. They are judged for every action. */
 export function stutteringPredicates(
   model: Model<unknown>,
   parts: readonly Part[],
-  after: Now<unknown>,
+  recorder: Recorder,
 ): Predicate[] {
   const all: readonly Taken[] = model.actions.flatMap((action) =>
     fixedLists(action).map((parameters) => ({ action: action.name, parameters })),
   );
-  return parts
-    .filter(({ stuttering }) => stuttering >= 0)
-    .map((part) => ({
-      name: part.name,
-      kind: "stuttering",
-      judge: stutteringOf(part, all, after),
-      author: part.author,
-      trueFlag: part.mayExercise,
-      falseFlag: part.mayBreak,
-    }));
+  return parts.map((part) => ({
+    name: part.name,
+    kind: "stuttering",
+    judge: part.needsAllSteps ? () => false : stutteringOf(part, all, recorder),
+    author: part.author,
+    trueFlag: part.mayExercise,
+    falseFlag: part.mayBreak,
+  }));
 }
 
 /**
@@ -326,17 +309,19 @@ export function stutteringPredicates(
 function stutteringOf(
   { judge, namesAction }: Part,
   all: readonly Taken[],
-  after: Now<unknown>,
+  recorder: Recorder,
 ): Predicate["judge"] {
   // A property can look at the action without naming it: `(...all) => ...`.
   let hasLooked = false;
-  const unnamed = takenView(() => {
+  const unnamed = trackedTaken(() => {
     hasLooked = true;
     return { action: "", parameters: [] };
   });
   const actions = namesAction ? all : [unnamed];
   return (now) => {
     hasLooked = false;
+    // With one object on both sides, `equal(before.votes, after.votes)` would read nothing.
+    const after = recorder.another(0);
     try {
       const judgement = together(actions.map((taken) => judgementOf(judge(now, after, taken))));
       return !hasLooked && judgement;
@@ -347,7 +332,7 @@ function stutteringOf(
 }
 
 /** An action with its parameters that calls `look` whenever a property looks at it. */
-function takenView(look: () => Taken): Taken {
+function trackedTaken(look: () => Taken): Taken {
   return {
     get action(): string {
       return look().action;

@@ -1,19 +1,15 @@
 import { meet } from "./barrier.ts";
+import { breathing } from "./breathing.ts";
 import { Coverage } from "../storage/coverage.ts";
 import { batchMax, Expansion, type ViolatingStep } from "./expansion.ts";
 import { chunkIntsFor, Frontier } from "../storage/frontier.ts";
 import { Heaps } from "../storage/heap-limit.ts";
 import { located, pathTo } from "./paths.ts";
 import type { Program } from "./program.ts";
-import { Random } from "../../../model/random.ts";
 import { lock, unlock } from "../states/growable-memory.ts";
-import { checkSymmetry } from "../states/symmetry.ts";
 import { settle, writeOut, type Unsettled } from "../storage/delayed-duplicates.ts";
 import { pauseReason, stopReason, word, type SharedMemory } from "../storage/shared-memory.ts";
 import { Visited } from "../storage/visited.ts";
-
-/** How often a search on the calling thread lets other code run. */
-const sliceMs = 50;
 
 export interface SearchOptions {
   readonly deadlock: boolean;
@@ -29,19 +25,6 @@ export interface SearchOptions {
   /** Called at the end of each level but the last, while all workers wait. */
   readonly betweenLevels?: (frontier: Frontier) => void;
 }
-
-/**
- * The number of chunks at the beginning in which symmetry is checked, and the number of states that are checked in
- * each.
- */
-const symmetryChunks = 32;
-const symmetrySamples = 4;
-
-/**
- * After this many states, the decisions are discarded. At first it is not known what actions read and how many values
- * variables have.
- */
-const reorderings: readonly number[] = [8_000, 80_000];
 
 /** The share of the allowed memory that the frontier may take before it goes to disk. */
 export const frontierShare = 0.2;
@@ -63,17 +46,12 @@ export class BreadthFirst {
   readonly #options: SearchOptions;
   readonly #memory: SharedMemory;
   readonly #heaps: Heaps;
-  readonly #random: Random;
-  /** The number of expanded states, and how often the decisions were discarded. */
+  /** The number of expanded states. */
   #expanded = 0;
-  #reordered = 0;
-  /** The number of chunks taken. */
-  #chunks = 0;
 
   constructor(program: Program, memory: SharedMemory, options: SearchOptions) {
     this.program = program;
     this.#options = options;
-    this.#random = new Random(options.worker);
     this.#memory = memory;
     this.control = new Int32Array(memory.control);
     this.#heaps = new Heaps(this.control, options.worker);
@@ -122,14 +100,7 @@ export class BreadthFirst {
 
   /** Explores on the calling thread, and lets other code run now and then. For one worker. */
   async run(): Promise<void> {
-    let since = performance.now();
-    while (this.control[word.done] === 0) {
-      this.#step();
-      if (performance.now() - since > sliceMs) {
-        await new Promise((resolve) => setImmediate(resolve));
-        since = performance.now();
-      }
-    }
+    for (const breathe = breathing(); this.control[word.done] === 0; await breathe()) this.#step();
   }
 
   /** Explores until all workers are done. */
@@ -158,7 +129,7 @@ export class BreadthFirst {
     this.program.catchUp();
     this.#heaps.look();
     if (this.#heaps.isFull || this.program.store.isFull || !this.#expand(chunk)) this.stop(stopReason.memory);
-    else this.#sampleSymmetry(chunk);
+    this.program.auditor.checkOrders();
     this.#count();
     this.frontier.release(chunk);
   }
@@ -169,10 +140,6 @@ export class BreadthFirst {
       this.program.transitions.reconsider(this.#expanded);
     }
     this.#expanded += this.frontier.rowCount(chunk);
-    if (this.#expanded > (reorderings[this.#reordered] ?? Number.POSITIVE_INFINITY)) {
-      this.#reordered++;
-      this.program.transitions.forgetDecisions();
-    }
     try {
       return this.#expansion.expand(chunk);
     } catch (error) {
@@ -180,27 +147,6 @@ export class BreadthFirst {
       throw located(error, this.program, () =>
         pathTo(this.program, new Int32Array(this.#memory.parents), subject),
       );
-    }
-  }
-
-  /**
-   * Checks now and then whether the model is as symmetric as it claims: in the first chunks, then more and more
-   * rarely.
-   */
-  #sampleSymmetry(chunk: number): void {
-    const { permutations } = this.program.fingerprints;
-    if (permutations.length === 1) return;
-    const turn = this.#chunks++;
-    // After the first chunks, at every power of two.
-    if (turn >= symmetryChunks / this.#options.workers && (turn & (turn - 1)) !== 0) return;
-    const count = this.frontier.rowCount(chunk);
-    const packing = this.program.packings[this.frontier.packing(chunk)]!;
-    const stride = packing.words + this.program.fingerprints.width;
-    for (let sample = 0; sample < Math.min(count, symmetrySamples); sample++) {
-      const at = this.frontier.offset(chunk) + stride * this.#random.below(count);
-      const permutation = permutations[this.#random.between(1, permutations.length - 1)]!;
-      const state = this.program.stateOf(this.frontier.rows, at, packing);
-      checkSymmetry(this.program.model, state, permutation);
     }
   }
 
@@ -233,7 +179,8 @@ export class BreadthFirst {
     const expansion = this.#expansion;
     Atomics.add(this.control, word.distinct, expansion.added);
     Atomics.add(this.control, word.inTable, expansion.added);
-    expansion.added = 0;
+    Atomics.add(this.control, word.audited, expansion.audited);
+    expansion.added = expansion.audited = 0;
   }
 
   /** Adds this worker's counts for each instance to the shared ones. */

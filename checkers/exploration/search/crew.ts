@@ -4,6 +4,7 @@ import { fileURLToPath } from "node:url";
 import { ModelError, type Parameters } from "../../../model/specification/index.ts";
 import { OperationError } from "../../../model/errors.ts";
 import type { ExplorationIdentity } from "../storage/exploration-identity.ts";
+import type { AuditScope } from "./auditor.ts";
 import type { ViolatingStep } from "./expansion.ts";
 import type { SharedMemory } from "../storage/shared-memory.ts";
 
@@ -25,7 +26,7 @@ export interface WorkerOrder {
   readonly memory: SharedMemory;
   readonly view: boolean;
   readonly symmetry: boolean;
-  readonly split: readonly string[];
+  readonly audit: AuditScope;
   readonly deadlock: boolean;
   readonly worker: number;
   readonly workers: number;
@@ -41,7 +42,7 @@ export interface WorkerOrder {
 }
 
 export type WorkerReport =
-  | { readonly type: "done"; readonly findings: readonly ViolatingStep[]; readonly evaluations: number }
+  | { readonly type: "done"; readonly findings: readonly ViolatingStep[] }
   | { readonly type: "failed"; readonly kind: "other"; readonly message: string }
   | {
       readonly type: "failed";

@@ -71,24 +71,3 @@ export function selectNoted(
   }
   return count;
 }
-
-/**
- * Removes the fingerprints whose low half was set to 0. Writes the earlier positions of the others into `kept`, and
- * returns how many there are.
- */
-export function dropCleared(
-  lo: Int32Array,
-  hi: Int32Array,
-  begin: number,
-  end: number,
-  kept: Int32Array,
-): number {
-  let count = 0;
-  for (let i = begin; i < end; i++) {
-    if (lo[i] === 0) continue;
-    lo[begin + count] = lo[i]!;
-    hi[begin + count] = hi[i]!;
-    kept[count++] = i;
-  }
-  return count;
-}

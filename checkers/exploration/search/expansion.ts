@@ -3,13 +3,12 @@ import { leastFingerprint } from "../states/fingerprints.ts";
 import type { Frontier } from "../storage/frontier.ts";
 import { appendSuccessors, fingerprintSuccessors } from "../steps/step-loops.ts";
 import { insertFingerprints, touchHomes } from "../storage/visited-loops.ts";
-import { countInstances, dropCleared, noteParents, selectNoted } from "./expansion-loops.ts";
+import { countInstances, noteParents, selectNoted } from "./expansion-loops.ts";
 import { PackingOutgrown, type Row } from "../states/packing.ts";
-import { Division } from "./division.ts";
 import { NextLevel } from "./next-level.ts";
 import type { Program } from "./program.ts";
 import { slotInts, type Visited } from "../storage/visited.ts";
-import { Walk } from "../steps/walk.ts";
+import { StepFinder, type Rows, type Steps } from "../steps/step-finder.ts";
 
 /** The number of successors that are looked up together, so that their cache misses overlap. */
 export const batchMax = 512;
@@ -35,20 +34,9 @@ export interface Surroundings {
   found(finding: ViolatingStep): void;
 }
 
-/** Rows that are expanded together. */
-interface Source {
-  readonly rows: Row;
-  /** Where the first row begins, and the number of its state. */
-  readonly first: number;
+/** The rows of a chunk, and the number of the first one's state. */
+interface Source extends Rows {
   readonly firstNumber: number;
-  readonly stride: number;
-}
-
-/** The steps from these rows: for each the record of its effect, and where its row begins. */
-interface Steps {
-  readonly effects: Int32Array;
-  readonly offsets: Int32Array;
-  readonly count: number;
 }
 
 /** Expands chunks of the current level into chunks of the next. One for each worker. */
@@ -58,6 +46,8 @@ export class Expansion {
   fresh: Float64Array = new Float64Array(64);
   /** The number of new states since it was last set to 0. */
   added = 0;
+  /** The same for states that were audited as a whole. */
+  audited = 0;
   /** The number of the state on which the model's functions ran last. */
   subject = -1;
   /** Keeps V8 from removing reads whose only purpose is to fetch slots into the processor's cache. */
@@ -65,17 +55,12 @@ export class Expansion {
   readonly #program: Program;
   readonly #visited: Visited;
   readonly #frontier: Frontier;
-  /** The next level for each worker, and for this one. */
-  readonly #nexts: readonly NextLevel[];
   readonly #next: NextLevel;
-  readonly #division: Division;
-  /** False if this worker keeps the new states of the current chunk for itself. */
-  #divides = false;
   readonly #surroundings: Surroundings;
   readonly #checkDeadlock: boolean;
   readonly #isShared: boolean;
   readonly #width: number;
-  readonly #walk: Walk;
+  readonly #finder: StepFinder;
   /** The fingerprints of all successors of the current chunk, and the smallest one of each orbit. */
   #prints: Int32Array = new Int32Array(0);
   #lo: Int32Array = new Int32Array(0);
@@ -94,22 +79,17 @@ export class Expansion {
     frontier: Frontier,
     parents: SharedArrayBuffer,
     surroundings: Surroundings,
-    options: { readonly deadlock: boolean; readonly worker: number; readonly workers: number },
+    options: { readonly deadlock: boolean; readonly workers: number },
   ) {
     this.#program = program;
     this.#visited = visited;
     this.#frontier = frontier;
-    this.#nexts = Array.from(
-      { length: options.workers },
-      (_, worker) => new NextLevel(program, frontier, parents, worker),
-    );
-    this.#next = this.#nexts[options.worker]!;
-    this.#division = new Division(program, options.workers);
+    this.#next = new NextLevel(program, frontier, parents);
     this.#surroundings = surroundings;
     this.#checkDeadlock = options.deadlock;
     this.#isShared = options.workers > 1;
     this.#width = program.fingerprints.width;
-    this.#walk = new Walk(program.transitions);
+    this.#finder = new StepFinder(program.transitions);
     this.#scratch = new Int32Array(program.strideMax);
   }
 
@@ -138,14 +118,13 @@ export class Expansion {
 
   /** Expands one chunk of the current level. Returns false if there is no memory. */
   expand(chunk: number): boolean {
-    const rows = this.#frontier.rowCount(chunk);
-    const { source, steps } = this.#stepsFrom(chunk, rows);
+    const { source, steps } = this.#stepsFrom(chunk);
     const { records } = this.#program.transitions.effects;
     if (this.generated.length < this.#program.transitions.instances.length) this.#widenCounts();
     countInstances(this.generated, records, steps.effects, steps.count);
-    if (this.#checkDeadlock) this.#findDeadlocks(source, rows, steps);
+    if (this.#checkDeadlock) this.#findDeadlocks(source, steps);
     this.#judgeSteps(source, steps);
-    this.#divides = this.#frontier.isDivisible(source.stride) && this.#division.choose();
+    this.#audit(source, steps);
     for (let from = 0; from < steps.count; from += batchMax) {
       const to = Math.min(steps.count, from + batchMax);
       if (!this.#surroundings.makeRoom(to - from)) return false;
@@ -155,27 +134,33 @@ export class Expansion {
   }
 
   /** Finds all steps from a chunk's rows, with the fingerprints of their successors. */
-  #stepsFrom(chunk: number, rows: number): { readonly source: Source; readonly steps: Steps } {
+  #stepsFrom(chunk: number): { readonly source: Source; readonly steps: Steps } {
     for (;;) {
       const source = this.#source(chunk);
       try {
-        const steps = this.#located(source, () => {
-          const count = this.#walk.run(source.rows, source.first, source.stride, rows);
-          const { effects, offsets } = this.#walk;
-          this.#fingerprint(source.rows, { effects, offsets, count });
-          return { effects, offsets, count };
-        });
+        const steps = this.#finder.find(source);
+        this.#fingerprint(source.rows, steps);
         return { source, steps };
       } catch (error) {
+        this.subject = source.firstNumber + this.#program.transitions.suspects.row;
         if (!(error instanceof PackingOutgrown)) throw error;
         this.#program.repack();
       }
     }
   }
 
-  /** Hands over the current chunks of the next level. */
+  #audit(source: Source, steps: Steps): void {
+    const { auditor } = this.#program;
+    try {
+      this.audited += auditor.expanded(source, () => steps, true);
+    } finally {
+      this.subject = source.firstNumber + auditor.row;
+    }
+  }
+
+  /** Hands over the current chunk of the next level. */
   finish(): void {
-    for (const next of this.#nexts) next.finish();
+    this.#next.finish();
   }
 
   /** A chunk's rows, converted to the present packing if necessary. */
@@ -185,24 +170,14 @@ export class Expansion {
     const firstNumber = frontier.firstNumber(chunk);
     const first = frontier.offset(chunk);
     const written = packings[frontier.packing(chunk)] ?? packing;
-    if (written === packing) return { rows: frontier.rows, first, firstNumber, stride };
     const count = frontier.rowCount(chunk);
+    if (written === packing) return { rows: frontier.rows, first, firstNumber, stride, count };
     if (this.#converted.length < count * stride) this.#converted = new Int32Array(count * stride);
     this.#program.convert(written, frontier.rows, first, count, this.#converted);
-    return { rows: this.#converted, first: 0, firstNumber, stride };
+    return { rows: this.#converted, first: 0, firstNumber, stride, count };
   }
 
-  /** Runs something, and remembers the state if the model's functions fail. */
-  #located<T>({ first, firstNumber, stride }: Source, run: () => T): T {
-    try {
-      return run();
-    } catch (error) {
-      this.subject = firstNumber + (this.#walk.at - first) / stride;
-      throw error;
-    }
-  }
-
-  #findDeadlocks({ first, firstNumber, stride }: Source, count: number, steps: Steps): void {
+  #findDeadlocks({ first, firstNumber, stride, count }: Source, steps: Steps): void {
     const alive = new Set(steps.offsets.subarray(0, steps.count));
     for (let row = 0; row < count; row++) {
       if (!alive.has(first + row * stride)) this.#found("deadlock", "Deadlock", -1, -1, firstNumber + row);
@@ -212,37 +187,28 @@ export class Expansion {
   /** Computes `#prints`, `#lo` and `#hi`. */
   #fingerprint(rows: Row, { effects, offsets, count }: Steps): void {
     const { transitions, fingerprints, packing } = this.#program;
-    const { updates } = transitions.effects;
     if (this.#lo.length < count) {
       this.#lo = new Int32Array(2 * count);
       this.#hi = new Int32Array(2 * count);
       this.#prints = new Int32Array(2 * count * this.#width);
     }
-    for (let i = 0; i < count;) {
-      i = fingerprintSuccessors(
-        rows,
-        packing.words,
-        effects,
-        offsets,
-        i,
-        count,
-        transitions.effects.records,
-        fingerprints.hashes,
-        fingerprints.hashAt,
-        updates.heads,
-        updates.table,
-        packing.word,
-        packing.shift,
-        packing.mask,
-        this.#width,
-        this.#prints,
-        this.#lo,
-        this.#hi,
-      );
-      if (i === count) break;
-      this.#walk.at = offsets[i]!;
-      transitions.effects.learnUpdates(effects[i]!, rows, this.#walk.at);
-    }
+    fingerprintSuccessors(
+      rows,
+      packing.words,
+      effects,
+      offsets,
+      count,
+      transitions.effects.records,
+      fingerprints.hashes,
+      fingerprints.hashAt,
+      packing.word,
+      packing.shift,
+      packing.mask,
+      this.#width,
+      this.#prints,
+      this.#lo,
+      this.#hi,
+    );
   }
 
   /** Stores and judges the new states of a batch. Returns false if there is no memory. */
@@ -257,11 +223,7 @@ export class Expansion {
     if (predicates.hasConstraint) {
       for (let f = 0; f < found; f++) fresh[f] = this.#within[fresh[f]! - begin]!;
     }
-    if (!this.#divides) return this.#appendAll(source, steps, this.#next, 0, found);
-    const ends = this.#division.sort(source.rows, steps.effects, steps.offsets, fresh, found);
-    return this.#nexts.every((next, worker) =>
-      this.#appendAll(source, steps, next, ends[worker - 1] ?? 0, ends[worker]!),
-    );
+    return this.#appendAll(source, steps, found);
   }
 
   #judgeSteps(source: Source, steps: Steps): void {
@@ -285,7 +247,8 @@ export class Expansion {
       const i = this.#selected[s]!;
       const at = effects[i]!;
       const from = offsets[i]!;
-      this.subject = firstNumber + (from - first) / stride;
+      transitions.suspects.row = (from - first) / stride;
+      this.subject = firstNumber + transitions.suspects.row;
       const broken = stepProperties.check(at, rows, from);
       if (broken !== undefined) {
         this.#found("step", broken, this.subject, records[at + field.instance]!, -1);
@@ -297,13 +260,12 @@ export class Expansion {
   #appendAll(
     { rows, first, firstNumber, stride }: Source,
     { effects, offsets }: Steps,
-    next: NextLevel,
-    firstFresh: number,
     endOfFresh: number,
   ): boolean {
     const { transitions, packing } = this.#program;
-    const { records, updates } = transitions.effects;
-    for (let begin = firstFresh; begin < endOfFresh;) {
+    const { records } = transitions.effects;
+    const next = this.#next;
+    for (let begin = 0; begin < endOfFresh;) {
       if (!next.hasRoom()) return false;
       const end = Math.min(endOfFresh, begin + next.room);
       const { rows: out, offset: to, number } = next;
@@ -320,11 +282,6 @@ export class Expansion {
         to,
         records,
         this.#prints,
-        updates.heads,
-        updates.table,
-        packing.word,
-        packing.shift,
-        packing.mask,
       );
       noteParents(
         effects,
@@ -392,24 +349,18 @@ export class Expansion {
 
   /**
    * Moves the fingerprints of successors that satisfy the constraint to the beginning of the batch, and returns how many
-   * there are. It may leave out visited ones.
+   * there are. It leaves out visited ones.
    */
   #withinConstraint(source: Source, steps: Steps, begin: number, end: number): number {
-    const { transitions, predicates } = this.#program;
-    const { records } = transitions.effects;
-    const { usual } = predicates.constraintNotes;
-    const [lo, hi, within] = [this.#lo, this.#hi, this.#within];
-    const doubtful = selectNoted(records, field.constraint, usual, steps.effects, begin, end, this.#selected);
-    for (let s = 0; s < doubtful; s++) {
-      const i = this.#selected[s]!;
-      if (
-        predicates.leavesUnnoticed(steps.effects[i]!) ||
-        this.#visited.slot(lo[i]!, hi[i]!) >= 0 ||
-        !this.#satisfiesConstraint(source, steps, i)
-      )
-        lo[i] = 0;
+    const [lo, hi] = [this.#lo, this.#hi];
+    let count = 0;
+    for (let i = begin; i < end; i++) {
+      if (this.#visited.slot(lo[i]!, hi[i]!) >= 0 || !this.#satisfiesConstraint(source, steps, i)) continue;
+      lo[begin + count] = lo[i]!;
+      hi[begin + count] = hi[i]!;
+      this.#within[count++] = i;
     }
-    return dropCleared(lo, hi, begin, end, within);
+    return count;
   }
 
   /** True if a successor satisfies the constraint. One that does not is judged, but neither stored nor expanded. */
@@ -426,7 +377,7 @@ export class Expansion {
     transitions.effects.replay(at, scratch, 0);
     this.subject = firstNumber + (from - first) / stride;
     const ids = this.#program.idsOf(scratch, 0);
-    if (predicates.constraintAfter(at, ids)) return true;
+    if (predicates.constraint(ids)) return true;
     const broken = predicates.checkAfter(at, ids);
     if (broken !== undefined) {
       const instance = transitions.effects.records[at + field.instance]!;

@@ -1,26 +1,24 @@
 import type { Row } from "../states/packing.ts";
 import type { Frontier } from "../storage/frontier.ts";
-import { GrowingView } from "../storage/shared-memory.ts";
+import { GrowingInts } from "../storage/shared-memory.ts";
 import type { Program } from "./program.ts";
 
-/** Fills chunks of the next level with states for one worker, one chunk at a time. */
+/** Fills chunks of the next level, one chunk at a time. */
 export class NextLevel {
   /** For each state by number: [number of the state before, instance]. */
   parents: Int32Array = new Int32Array(0);
   readonly #program: Program;
   readonly #frontier: Frontier;
-  readonly #allParents: GrowingView;
-  readonly #worker: number;
+  readonly #allParents: GrowingInts;
   #chunk = -1;
   #packing = -1;
   #rows = 0;
   #rowsMax = 0;
 
-  constructor(program: Program, frontier: Frontier, parents: SharedArrayBuffer, worker: number) {
-    this.#worker = worker;
+  constructor(program: Program, frontier: Frontier, parents: SharedArrayBuffer) {
     this.#program = program;
     this.#frontier = frontier;
-    this.#allParents = new GrowingView(parents);
+    this.#allParents = new GrowingInts(parents);
   }
 
   /** Makes sure that another row can be added. Returns false if there is no memory. */
@@ -66,7 +64,7 @@ export class NextLevel {
 
   /** Hands over the current chunk. */
   finish(): void {
-    if (this.#chunk >= 0 && this.#rows > 0) this.#frontier.publish(this.#chunk, this.#rows, this.#worker);
+    if (this.#chunk >= 0 && this.#rows > 0) this.#frontier.publish(this.#chunk, this.#rows);
     else if (this.#chunk >= 0) this.#frontier.release(this.#chunk);
     this.#chunk = -1;
     this.#rows = 0;

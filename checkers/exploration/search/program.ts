@@ -1,4 +1,3 @@
-import { assert } from "../../../model/errors.ts";
 import {
   ModelError,
   type Hash,
@@ -6,11 +5,12 @@ import {
   type Now,
   type Value,
 } from "../../../model/specification/index.ts";
-import { Aspects } from "../steps/projected-reads.ts";
+import { Effects } from "../steps/effects.ts";
+import { Auditor, orderFlags, type AuditScope } from "./auditor.ts";
 import { Fingerprints } from "../states/fingerprints.ts";
 import type { Permutation } from "../states/permuted-hashes.ts";
 import { Knowledge } from "../properties/property-knowledge.ts";
-import { entriesOf, layoutOf, stateOf, type Layout } from "../states/layout.ts";
+import { entriesOf, isReordered, layoutOf, stateOf, type Layout } from "../states/layout.ts";
 import { shapeMask } from "../steps/effect-record.ts";
 import {
   fieldBitsMax,
@@ -21,12 +21,11 @@ import {
   type Ids,
   type Row,
 } from "../states/packing.ts";
-import { Predicates, statePredicates } from "../properties/predicates.ts";
+import { observerPredicate, Predicates, statePredicates } from "../properties/predicates.ts";
 import { attempt } from "../steps/attempt.ts";
 import { Recorder } from "../steps/read-recorder.ts";
 import { StepProperties, stepFlags, stutteringPredicates } from "../properties/step-properties.ts";
 import { Transitions } from "../steps/transitions.ts";
-import { splitEntries, splitListsOf, type SplitList } from "../states/split-lists.ts";
 import { firstInteger } from "../states/value-bodies.ts";
 import { ValueStore } from "../states/value-store.ts";
 
@@ -41,12 +40,11 @@ export interface ProgramOptions {
    * time.
    */
   readonly unpacked?: boolean;
-  /** The lists that are stored element by element. All workers need the same ones. */
-  readonly split?: readonly string[];
   /** True if other workers or checkpoints need the values that are met. */
   readonly isShared?: boolean;
-  /** The largest number of decisions to keep; by default as many as possible. */
-  readonly nodesMax?: number;
+  readonly audit: AuditScope;
+  /** See `ExplorationOptions`. */
+  readonly observe?: ((now: Now<unknown>) => void) | undefined;
   /** What all workers know about properties, if there are several workers. */
   readonly knowledge?: SharedArrayBuffer;
 }
@@ -65,22 +63,17 @@ export class Program {
   readonly knowledge: Knowledge;
   readonly predicates: Predicates;
   readonly stepProperties: StepProperties;
+  readonly auditor: Auditor;
   /** All packings so far. New rows have the last one. */
   readonly packings: Packing[] = [];
   readonly #packingKind: number;
   /** Packings that were read from the log but are not used yet. */
   #announced: Packing[] = [];
   readonly #ids: Ids;
-  readonly #lists: readonly (SplitList | undefined)[];
 
   constructor(model: Model<unknown>, values: SharedArrayBuffer, options: ProgramOptions) {
     this.model = model;
-    const { split = [] } = options;
-    assert(
-      split.length === 0 || (model.stepProperties ?? []).length === 0,
-      "no split lists beside step properties",
-    );
-    const layout = layoutOf(model, options.view, split);
+    const layout = layoutOf(model, options.view);
     this.layout = layout;
     const components = layout.components.length;
     if (components > shapeMask)
@@ -88,50 +81,56 @@ export class Program {
     this.#ids = new Int32Array(components);
     // The kinds of values: one for each variable, one for instances of actions, one for packings.
     this.#packingKind = layout.variables.length + 1;
-    const added = this.#added.bind(this);
-    this.store = new ValueStore(values, this.#packingKind + 1, options.isShared === true, added);
-    this.#lists = splitListsOf(layout, this.store);
-    const aspects = new Aspects(layout, this.store);
-    this.recorder = new Recorder(layout, this.store, aspects);
+    const reordered = (kind: number): void => this.auditor.noteReordered(kind);
+    const listener = { added: this.#added.bind(this), reordered };
+    const store = (this.store = new ValueStore(
+      values,
+      this.#packingKind + 1,
+      options.isShared === true,
+      listener,
+    ));
+    const recorder = (this.recorder = new Recorder(layout, store, reordered));
     this.fingerprints = new Fingerprints(layout, options.permutations);
-    const { recorder, store, fingerprints } = this;
     const first = options.unpacked === true ? widestPacking(layout) : new Packing(layout, this.#firstBits());
-    this.transitions = new Transitions(
-      model,
-      layout,
-      store,
-      recorder,
-      aspects,
-      fingerprints,
-      first,
-      options.nodesMax,
-    );
-    const { effects, instances } = this.transitions;
-    const ofStates = statePredicates(model);
-    const firstFlag = (model.invariants ?? []).length + (model.witnesses ?? []).length;
+    const effects = new Effects(this.fingerprints, first);
+    this.transitions = new Transitions(model, layout, store, recorder, effects, first);
+    const ofStates = [
+      ...statePredicates(model),
+      ...(options.observe === undefined ? [] : [observerPredicate(options.observe)]),
+    ];
     const steps = model.stepProperties ?? [];
     const parts = steps.reduce((sum, { parameters }) => sum + parameters.length, 0);
-    const flags = firstFlag + stepFlags * steps.length;
+    const firstStepFlag = (model.invariants ?? []).length + (model.witnesses ?? []).length;
+    const firstOrderFlag = firstStepFlag + stepFlags * steps.length;
+    const flags = firstOrderFlag + orderFlags * this.#packingKind;
     // The constraint needs one more predicate.
-    this.knowledge = new Knowledge(ofStates.length + parts + 1, components, flags, options.knowledge);
-    const { knowledge } = this;
-    const startOfSteps = ofStates.length;
+    const knowledge = (this.knowledge = new Knowledge(
+      ofStates.length + parts + 1,
+      components,
+      flags,
+      options.knowledge,
+    ));
+    this.auditor = new Auditor(this, options.audit, options.permutations.length > 0, firstOrderFlag);
     this.stepProperties = new StepProperties(
       model,
-      layout,
-      store,
-      effects,
-      instances,
+      recorder,
+      this.transitions,
       knowledge,
       first,
-      startOfSteps,
-      firstFlag,
+      ofStates.length,
+      firstStepFlag,
     );
-    const predicates = [
-      ...ofStates,
-      ...stutteringPredicates(model, this.stepProperties.parts, recorder.next as Now<unknown>),
-    ];
-    this.predicates = new Predicates(predicates, model.constraint, recorder, effects, knowledge, first);
+    const predicates = [...ofStates, ...stutteringPredicates(model, this.stepProperties.parts, recorder)];
+    const audit = this.auditor.condition.bind(this.auditor);
+    this.predicates = new Predicates(
+      predicates,
+      model.constraint,
+      recorder,
+      effects,
+      knowledge,
+      first,
+      audit,
+    );
     if (options.unpacked === true) this.packings.push(first);
     this.store.catchUp();
     if (options.unpacked !== true && this.#announced.length === 0) {
@@ -213,10 +212,11 @@ export class Program {
    */
   rowOf(state: unknown): Row {
     const ids = attempt("an initial state", undefined, () =>
-      splitEntries(this.#lists, entriesOf(this.layout, state)).map((entry, component) =>
-        this.recorder.idOf(component, entry),
-      ),
+      entriesOf(this.layout, state).map((entry, component) => this.recorder.idOf(component, entry)),
     );
+    for (const [name, shape] of this.layout.shape.entries)
+      if (isReordered(shape, (state as Record<string, Value>)[name]!))
+        this.auditor.noteReordered(shape.variable);
     this.#ids.set(ids);
     while (ids.some((id, component) => !this.packing.fits(component, id))) this.repack();
     const row = new Int32Array(this.stride);
@@ -231,14 +231,12 @@ export class Program {
     return this.#ids;
   }
 
-  stateOf(row: Row, at: number, packing: Packing = this.packing): unknown {
-    const ids = new Int32Array(this.#ids.length);
-    packing.unpack(row, at, ids);
-    return stateOf(this.layout, (component) => {
-      const own = this.store.value(this.layout.components[component]!.variable.index, ids[component]!);
-      const list = this.#lists[component];
-      return list?.isSplit(own) === true ? Object.freeze(list.join(ids)) : own;
-    });
+  /** The state with these ids, as plain objects. */
+  stateOf(ids: Ids): unknown {
+    const { components } = this.layout;
+    return stateOf(this.layout, (component) =>
+      this.store.value(components[component]!.variable.index, ids[component]!),
+    );
   }
 
   /** Converts rows from an earlier packing to the present one. */
@@ -259,12 +257,10 @@ export class Program {
   }
 
   #added(kind: number, id: number, hash: Hash): void {
-    const value = (): Value => this.store.kept(kind, id);
-    if (kind < this.layout.variables.length) {
-      this.fingerprints.add(kind, id, hash, value);
-      this.transitions.noteValue(id);
-    } else if (kind < this.#packingKind) this.transitions.addInstance(value());
-    // Not used immediately, because this can happen in the middle of a walk.
+    const value = (): Value => this.store.value(kind, id);
+    if (kind < this.layout.variables.length) this.fingerprints.add(kind, id, hash, value);
+    else if (kind < this.#packingKind) this.transitions.addInstance(value());
+    // Not used immediately, because this can happen in the middle of a chunk.
     else this.#announce(value() as readonly number[]);
   }
 

@@ -1,20 +1,17 @@
 import { Coverage } from "../storage/coverage.ts";
+import { breathing } from "./breathing.ts";
 import type { ViolatingStep } from "./expansion.ts";
 import { leastFingerprint } from "../states/fingerprints.ts";
-import { checkSymmetry } from "../states/symmetry.ts";
 import { Heaps } from "../storage/heap-limit.ts";
 import { located, type Path } from "./paths.ts";
 import type { Program } from "./program.ts";
-import { Random } from "../../../model/random.ts";
 import { stopReason, word, type SharedMemory } from "../storage/shared-memory.ts";
 import { field } from "../steps/effect-record.ts";
 import type { Instance } from "../steps/transitions.ts";
 import { Visited } from "../storage/visited.ts";
-import { Walk } from "../steps/walk.ts";
+import { oneRow, StepFinder, type Steps } from "../steps/step-finder.ts";
 import type { Row } from "../states/packing.ts";
 
-/** How often a search on the calling thread lets other code run. */
-const sliceMs = 50;
 /** The memory that a row on the stack takes beside its ids, in bytes. */
 const rowOverheadBytes = 120;
 
@@ -30,20 +27,18 @@ export interface PathFinding extends ViolatingStep {
   readonly path: Path;
 }
 
-interface Node {
+/** A state on a path. */
+export interface PathNode {
   readonly row: Row;
   readonly depth: number;
   readonly initial: number;
   /** How it was reached. */
-  readonly before: Node | undefined;
+  readonly before: PathNode | undefined;
   readonly instance: number;
 }
 
-/** The number of states at the beginning in which symmetry is checked. */
-const symmetryStates = 128;
-
 /** The common part of searches that follow one path at a time. */
-abstract class Sequential {
+export abstract class Sequential {
   readonly control: Int32Array;
   readonly visited: Visited;
   readonly heaps: Heaps;
@@ -53,8 +48,8 @@ abstract class Sequential {
   /** The number of states on the longest path. */
   depth = 0;
   readonly #coverage: Coverage;
-  readonly #walk: Walk;
-  #since = performance.now();
+  readonly #finder: StepFinder;
+  protected readonly breathe: () => Promise<void> = breathing();
 
   constructor(program: Program, memory: SharedMemory, options: SequentialOptions) {
     this.program = program;
@@ -63,7 +58,7 @@ abstract class Sequential {
     this.heaps = new Heaps(this.control, 0);
     this.visited = new Visited(this.control, memory.visited);
     this.#coverage = new Coverage(memory.coverage);
-    this.#walk = new Walk(program.transitions);
+    this.#finder = new StepFinder(program.transitions);
   }
 
   /** The number of states that were found but not explored yet. */
@@ -82,62 +77,51 @@ abstract class Sequential {
     return this.control[word.stop] !== stopReason.none;
   }
 
-  protected async breathe(): Promise<void> {
-    if (performance.now() - this.#since < sliceMs) return;
-    await new Promise((resolve) => setImmediate(resolve));
-    this.#since = performance.now();
-  }
-
-  protected initial(index: number): Node | undefined {
+  protected initial(index: number): PathNode | undefined {
     const row = this.program.rowOf(this.program.model.initial[index]);
-    const node: Node = { row, depth: 1, initial: index, before: undefined, instance: -1 };
+    const node: PathNode = { row, depth: 1, initial: index, before: undefined, instance: -1 };
     const { predicates } = this.program;
     const ids = this.program.idsOf(row, 0);
-    const broken = this.#located(node, () => predicates.check(ids));
+    const broken = this.located(node, () => predicates.check(ids));
     if (broken !== undefined) this.#found("invariant", broken.name, node);
-    return this.#located(node, () => predicates.constraint(ids)) ? node : undefined;
+    return this.located(node, () => predicates.constraint(ids)) ? node : undefined;
   }
 
   /** The enabled effects of a node. Reports a deadlock if there are none. The array is valid until the next call. */
-  protected enabled(node: Node): Int32Array {
-    const count = this.#located(node, () => this.#walk.run(node.row, 0, this.program.stride, 1));
+  protected enabled(node: PathNode): Int32Array {
+    const { effects, count } = this.located(node, () => this.#finder.find(oneRow(node.row)));
     if (count === 0 && this.options.deadlock) this.#found("deadlock", "Deadlock", node);
-    return this.#walk.effects.subarray(0, count);
+    return effects.subarray(0, count);
+  }
+
+  /** Audits a node after its steps were taken. `areFound` is true if `enabled` was last called for this node. */
+  protected audit(node: PathNode, isNew: boolean, areFound: boolean): void {
+    const rows = oneRow(node.row);
+    let steps: Steps | undefined = areFound ? this.#finder : undefined;
+    const find = (): Steps => (steps ??= this.#finder.find(rows));
+    this.control[word.audited]! += this.located(node, () => this.program.auditor.expanded(rows, find, isNew));
   }
 
   /** Takes a step, judges it, and returns the next node; undefined if the constraint ends the path. */
-  protected step(node: Node, effectAt: number): Node | undefined {
+  protected step(node: PathNode, effectAt: number): PathNode | undefined {
     const { program } = this;
     const { effects } = program.transitions;
     const row = node.row.slice();
     effects.replay(effectAt, row, 0);
     const instance = this.instanceOf(effectAt);
-    const next: Node = { row, depth: node.depth + 1, initial: node.initial, before: node, instance };
+    const next: PathNode = { row, depth: node.depth + 1, initial: node.initial, before: node, instance };
     program.catchUp();
-    const brokenStep = this.#located(node, () => program.stepProperties.check(effectAt, node.row, 0));
+    const brokenStep = this.located(node, () => program.stepProperties.check(effectAt, node.row, 0));
     if (brokenStep !== undefined) this.#found("step", brokenStep, next);
     const ids = program.idsOf(row, 0);
-    const broken = this.#located(next, () => program.predicates.checkAfter(effectAt, ids));
+    const broken = this.located(next, () => program.predicates.checkAfter(effectAt, ids));
     if (broken !== undefined) this.#found("invariant", broken.name, next);
-    const stays = this.#located(next, () => program.predicates.constraint(ids));
+    const stays = this.located(next, () => program.predicates.constraint(ids));
     return stays ? next : undefined;
   }
 
-  /** Checks whether the model is as symmetric as it claims: in the first states, then at every power of two. */
-  #sampleSymmetry({ row }: Node): void {
-    const { program } = this;
-    const { permutations } = program.fingerprints;
-    const turn = this.visited.distinct;
-    if (permutations.length === 1 || (turn > symmetryStates && (turn & (turn - 1)) !== 0)) return;
-    checkSymmetry(
-      program.model,
-      program.stateOf(row, 0),
-      permutations[1 + (turn % (permutations.length - 1))]!,
-    );
-  }
-
   /** Adds a state. Returns true if it is new. */
-  protected add(node: Node): boolean {
+  protected add(node: PathNode): boolean {
     const { program, visited } = this;
     if (this.heaps.look() && (this.heaps.isFull || this.bytes > this.options.memoryBytesMax))
       this.stop(stopReason.memory);
@@ -150,7 +134,6 @@ abstract class Sequential {
     if (!visited.add(lo, hi)) return false;
     this.control[word.distinct]! += 1;
     this.control[word.inTable]! += 1;
-    if (this.finding === undefined) this.#sampleSymmetry(node);
     if (node.depth > this.depth) this.control[word.level] = this.depth = node.depth;
     return true;
   }
@@ -164,21 +147,21 @@ abstract class Sequential {
     return this.program.transitions.effects.records[effectAt + field.instance]!;
   }
 
-  #found(kind: ViolatingStep["kind"], property: string, node: Node): void {
+  #found(kind: ViolatingStep["kind"], property: string, node: PathNode): void {
     if (this.finding !== undefined) return;
     this.finding = { kind, property, parent: -1, instance: -1, state: -1, path: this.#pathTo(node) };
     this.stop(stopReason.violation);
   }
 
-  #pathTo(node: Node): Path {
+  #pathTo(node: PathNode): Path {
     const instances: Instance[] = [];
-    for (let at: Node = node; at.before !== undefined; at = at.before) {
+    for (let at: PathNode = node; at.before !== undefined; at = at.before) {
       instances.push(this.program.transitions.instances[at.instance]!);
     }
     return { initial: node.initial, instances: instances.reverse() };
   }
 
-  #located<T>(node: Node, run: () => T): T {
+  protected located<T>(node: PathNode, run: () => T): T {
     try {
       return run();
     } catch (error) {
@@ -198,7 +181,7 @@ export class DepthFirst extends Sequential {
   unexpanded = 0;
 
   async run(): Promise<void> {
-    const stack: Node[] = [];
+    const stack: PathNode[] = [];
     for (const index of this.program.model.initial.keys()) {
       const node = this.initial(index);
       if (node !== undefined && this.add(node)) stack.push(node);
@@ -207,7 +190,7 @@ export class DepthFirst extends Sequential {
     const { transitions } = this.program;
     for (let expanded = 0; stack.length > 0 && !this.stopped; expanded++) {
       if (expanded >= transitions.nextChoice) transitions.reconsider(expanded);
-      const node = stack.pop() as Node;
+      const node = stack.pop() as PathNode;
       if (node.depth > this.options.depthMax) {
         this.unexpanded++;
         continue;
@@ -218,38 +201,12 @@ export class DepthFirst extends Sequential {
         this.count(this.instanceOf(effectAt), isNew);
         if (isNew) stack.push(next);
       }
+      this.audit(node, true, true);
       this.waiting = stack.length;
       this.stackBytes = Math.max(this.stackBytes, stack.length * rowBytes);
       await this.breathe();
     }
     this.unexpanded += stack.length;
     if (this.unexpanded > 0) this.stop(stopReason.depth);
-  }
-}
-
-/** Random walks. Each step is drawn from all successors with equal probability. */
-export class Simulation extends Sequential {
-  walks = 0;
-  /** The number of all steps. */
-  steps = 0;
-
-  async run(seed: number, walksMax: number): Promise<void> {
-    const random = new Random(seed);
-    while (this.walks < walksMax && !this.stopped) {
-      this.walks++;
-      let node = this.initial(random.below(this.program.model.initial.length));
-      if (node !== undefined) this.add(node);
-      while (node !== undefined && node.depth <= this.options.depthMax && !this.stopped) {
-        const enabled = this.enabled(node);
-        if (enabled.length === 0) break;
-        const effectAt = enabled[random.below(enabled.length)]!;
-        node = this.step(node, effectAt);
-        this.steps++;
-        const isNew = node !== undefined && this.add(node);
-        this.count(this.instanceOf(effectAt), isNew);
-      }
-      await this.breathe();
-    }
-    this.stop(stopReason.depth);
   }
 }

@@ -34,7 +34,7 @@ async function work(order: WorkerOrder): Promise<WorkerReport> {
   const model = await find(order.model);
   const program = new Program(model, order.memory.values, {
     view: order.view,
-    split: order.split,
+    audit: order.audit,
     permutations: order.symmetry ? symmetriesOf(model) : [],
     knowledge: order.memory.knowledge,
     isShared: true,
@@ -55,7 +55,8 @@ async function work(order: WorkerOrder): Promise<WorkerReport> {
     checkpoints?.consider(frontier, (performance.now() - started) / 1000);
   const search = new BreadthFirst(program, order.memory, { ...order, betweenLevels });
   search.runInWorker();
-  return { type: "done", findings: search.findings, evaluations: program.transitions.evaluations };
+  program.auditor.finish();
+  return { type: "done", findings: search.findings };
 }
 
 async function find({

@@ -1,7 +1,7 @@
 /**
  * Memory that workers share and that grows in place. Address space is reserved once, and pages are committed as needed.
- * Views have a fixed length, because V8 optimises those as well as ordinary arrays; it does not optimise length-
- * tracking views.
+ * Typed arrays on it have a fixed length, because V8 optimises those as well as ordinary arrays; it does not optimise
+ * arrays that grow with their buffer.
  */
 
 interface GrowableBuffer extends SharedArrayBuffer {

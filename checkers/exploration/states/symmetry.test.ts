@@ -68,13 +68,13 @@ it.each(["breadth-first", "depth-first"] as const)("refuses asymmetric condition
   const exploreWith = (more: Partial<Model<State>>) =>
     explore(opaque<State>({ ...model, ...more }), { symmetry: true, mode });
   const Small = stepProperty("Small", (_, after) => after.count[second] < 2);
-  await expect(exploreWith({ stepProperties: [Small] })).rejects.toThrow("Small has another result");
+  await expect(exploreWith({ stepProperties: [Small] })).rejects.toThrow("Small: distinguishes");
   await expect(exploreWith({ constraint: (now) => now.count[second] < 2 })).rejects.toThrow(
-    "the constraint has another result",
+    "the constraint: distinguishes",
   );
   await expect(
     exploreWith({ recoverable: [{ name: "Counts", to: (now) => now.count[second] > 0 }] }),
-  ).rejects.toThrow("Counts has another result");
+  ).rejects.toThrow("Counts: distinguishes");
   const fails = (): never => {
     throw new Error("is broken");
   };

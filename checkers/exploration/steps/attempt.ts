@@ -7,7 +7,8 @@ import { placeOfError, placeOfFunction } from "./source-place.ts";
 import { TrieConflict } from "./trie.ts";
 
 export const dependsOnMore =
-  "depends on something besides the state and its parameters (or passes a new function to project each time)";
+  "depends on something besides the state and its parameters, such as a clock, chance or a variable outside of the function";
+export const changesInPlace = "changes a value of the state in place: make a new one instead";
 
 /** Runs a function of the model, `author`. Turns an error into a ModelError (see `failureOf`). */
 export function attempt<T>(name: string, author: unknown, run: () => T, parameters?: readonly Value[]): T {
@@ -41,7 +42,7 @@ function reasonOf(error: unknown): string {
     error.message,
   );
   if (error instanceof TypeError && mutates) {
-    return `changes a value of the state in place: make a new one instead (${error.message})`;
+    return `${changesInPlace} (${error.message})`;
   }
   if (error.name === "DataCloneError") {
     return `structuredClone cannot copy a finite set, and need not, as sets never change (${error.message})`;

@@ -1,22 +1,15 @@
 import { assert } from "../../../model/errors.ts";
-import { targetsMax } from "./decisions.ts";
-import type { EntryUpdate } from "./state-view.ts";
 import type { Fingerprints } from "../states/fingerprints.ts";
-import { withRoom } from "../states/growable-memory.ts";
-import { Updates, type Values } from "./entry-updates.ts";
-import { field, shapeBits, shapeMask, updateInts, writeInts } from "./effect-record.ts";
+import { int32Max, withRoom } from "../states/growable-memory.ts";
+import { field, shapeBits, shapeMask, writeInts } from "./effect-record.ts";
 import { PackingOutgrown, type Packing, type Row } from "../states/packing.ts";
 
 /** What one evaluation of an action read and wrote, as components and ids. */
 export interface Evaluated {
-  readonly instance: number;
   readonly reads: readonly number[];
-  readonly readIds: readonly number[];
-  readonly writes: readonly number[];
-  readonly writeIds: readonly number[];
-  /** Components whose new value is a function of the old one, and these functions. */
-  readonly updated: readonly number[];
-  readonly changes: readonly EntryUpdate[];
+  readonly ids: readonly number[];
+  readonly written: readonly number[];
+  readonly writtenIds: readonly number[];
 }
 
 /**
@@ -33,9 +26,7 @@ export class Effects {
   /** Sets of components that effects change, each in ascending order. */
   readonly changedSets: (readonly number[])[] = [[]];
   readonly #largerSets: Map<number, number> = new Map();
-  /** The results of updates. */
-  readonly updates: Updates;
-  /** [instance, reads, writes, updates, (component, id) of each read and of each write, (component, number) of each update]. */
+  /** [instance, reads, writes, (component, id) of each read and of each write]. */
   #facts: Int32Array = new Int32Array(1 << 14);
   #factsUsed = 0;
   /** Positions begin at 2, so that 0 can mean "none". */
@@ -45,11 +36,9 @@ export class Effects {
   readonly #fingerprints: Fingerprints;
   #packing: Packing;
 
-  /** `valueOf` and `idOf` translate between a component's ids and its values. */
-  constructor(fingerprints: Fingerprints, packing: Packing, values: Values) {
+  constructor(fingerprints: Fingerprints, packing: Packing) {
     this.#fingerprints = fingerprints;
     this.#packing = packing;
-    this.updates = new Updates(fingerprints, values);
   }
 
   get count(): number {
@@ -57,7 +46,7 @@ export class Effects {
   }
 
   get bytes(): number {
-    return 4 * (this.#recordsUsed + this.#factsUsed) + 16 * this.count + this.updates.bytes;
+    return 4 * (this.#recordsUsed + this.#factsUsed) + 16 * this.count;
   }
 
   recordOf(effect: number): number {
@@ -68,20 +57,18 @@ export class Effects {
    * Adds an effect and returns its number. Throws PackingOutgrown if an id does not fit into its field; nothing is
    * added then.
    */
-  add(evaluated: Evaluated): number {
-    const { instance, reads, readIds, writes, writeIds, updated, changes } = evaluated;
+  add(instance: number, { reads, ids: readIds, written: writes, writtenIds: writeIds }: Evaluated): number {
     for (let i = 0; i < writes.length; i++) {
       if (!this.#packing.fits(writes[i]!, writeIds[i]!)) throw new PackingOutgrown();
     }
     const at = this.#factsUsed;
-    this.#factsUsed += factInts + 2 * (reads.length + writes.length + updated.length);
+    this.#factsUsed += factInts + 2 * (reads.length + writes.length);
     this.#facts = withRoom(this.#facts, this.#factsUsed);
     const facts = this.#facts;
     let to = at;
     facts[to++] = instance;
     facts[to++] = reads.length;
     facts[to++] = writes.length;
-    facts[to++] = updated.length;
     for (let i = 0; i < reads.length; i++) {
       facts[to++] = reads[i]!;
       facts[to++] = readIds[i]!;
@@ -90,13 +77,8 @@ export class Effects {
       facts[to++] = writes[i]!;
       facts[to++] = writeIds[i]!;
     }
-    for (let i = 0; i < updated.length; i++) {
-      facts[to++] = updated[i]!;
-      facts[to++] = this.updates.number(updated[i]!, changes[i]!);
-    }
     let set = 0;
     for (const component of writes) set = this.#setWith(set, component);
-    for (const component of updated) set = this.#setWith(set, component);
     this.#changedSetOf.push(set);
     const effect = this.#factAt.push(at) - 1;
     this.#recordAt.push(this.#encode(effect));
@@ -130,10 +112,7 @@ export class Effects {
 
   /** Calls `visit` with each component that an effect read, and its id. */
   forEachRead(effect: number, visit: (component: number, id: number) => void): void {
-    this.#forEach(effect, 0, (read, id) => {
-      // Higher numbers are aspects. They leave the value of their component open.
-      if (read < this.#packing.word.length) visit(read, id);
-    });
+    this.#forEach(effect, 0, visit);
   }
 
   /** Calls `visit` with each component that an effect writes, and its new id. */
@@ -141,41 +120,15 @@ export class Effects {
     this.#forEach(effect, 1, visit);
   }
 
-  /** Calls `visit` with each component that an effect updates, and the number of the update. */
-  forEachUpdate(effect: number, visit: (component: number, update: number) => void): void {
-    this.#forEach(effect, 2, visit);
-  }
-
-  /** The number, in `changedSets`, of the set of components that an effect writes or updates. */
+  /** The number, in `changedSets`, of the set of components that an effect writes. */
   changedSet(effect: number): number {
     return this.#changedSetOf[effect]!;
   }
 
-  /** True if an effect reads or writes a component. The component then has the same value after each of its steps. */
-  determines(effect: number, component: number): boolean {
+  #forEach(effect: number, kind: 0 | 1, visit: (component: number, number: number) => void): void {
     const facts = this.#facts;
     const at = this.#factAt[effect]!;
-    const end = at + factInts + 2 * (facts[at + 1]! + facts[at + 2]!);
-    return placeOf(component, facts, at + factInts, end, 2) < end;
-  }
-
-  /** The id of a component after an effect, from its id before. */
-  idAfter(effect: number, component: number, before: number): number {
-    let after = before;
-    this.forEachWrite(effect, (written, id) => {
-      if (written === component) after = id;
-    });
-    this.forEachUpdate(effect, (updated, update) => {
-      if (updated === component) after = this.updates.idAfter(update, before);
-    });
-    return after;
-  }
-
-  #forEach(effect: number, kind: 0 | 1 | 2, visit: (component: number, number: number) => void): void {
-    const facts = this.#facts;
-    const at = this.#factAt[effect]!;
-    let first = at + factInts;
-    for (let before = 0; before < kind; before++) first += 2 * facts[at + 1 + before]!;
+    const first = at + factInts + 2 * kind * facts[at + 1]!;
     const end = first + 2 * facts[at + 1 + kind]!;
     for (let i = first; i < end; i += 2) visit(facts[i]!, facts[i + 1]!);
   }
@@ -195,15 +148,14 @@ export class Effects {
     const fact = this.#factAt[effect]!;
     const reads = fact + factInts;
     const writes = reads + 2 * facts[fact + 1]!;
-    const updates = writes + 2 * facts[fact + 2]!;
-    const end = updates + 2 * facts[fact + 3]!;
+    const end = writes + 2 * facts[fact + 2]!;
     const at = this.#recordsUsed;
-    assert(at < targetsMax, "effects whose places fit into a target");
+    assert(at < int32Max, "effects whose places are Int32s");
     const firstWrite = at + field.change + width;
     const records = (this.records = withRoom(this.records, firstWrite + writeInts * (end - writes)));
     for (let i = at; i < firstWrite; i++) records[i] = 0;
     let to = firstWrite;
-    for (let w = writes; w < updates; w += 2) {
+    for (let w = writes; w < end; w += 2) {
       const component = facts[w]!;
       const write = placeOf(packing.word[component]!, records, firstWrite, to, writeInts);
       if (write === to) {
@@ -215,7 +167,7 @@ export class Effects {
       records[write + 2]! |= facts[w + 1]! << packing.shift[component]!;
     }
     const firstUnread = to;
-    for (let w = writes; w < updates; w += 2) {
+    for (let w = writes; w < end; w += 2) {
       const component = facts[w]!;
       const read = placeOf(component, facts, reads, writes, 2);
       if (read === writes) records[to++] = component;
@@ -225,15 +177,13 @@ export class Effects {
     const words = (firstUnread - firstWrite) / writeInts;
     records[at + field.instance] = facts[fact]!;
     records[at + field.effect] = effect;
-    records[at + field.shape] =
-      words | ((to - firstUnread) << shapeBits) | (facts[fact + 3]! << (2 * shapeBits));
-    for (let u = updates; u < end; u++) records[to++] = facts[u]!;
+    records[at + field.shape] = words | ((to - firstUnread) << shapeBits);
     this.#recordsUsed = to;
     return at;
   }
 
-  /** A component's id after the writes of an effect, given by its record. It ignores the effect's updates. */
-  writtenId(at: number, component: number, row: Row, offset: number): number {
+  /** A component's id after an effect, given by its record. */
+  idAfter(at: number, component: number, row: Row, offset: number): number {
     const { records } = this;
     const { word, shift, mask } = this.#packing;
     const first = at + field.change + this.#fingerprints.width;
@@ -253,46 +203,22 @@ export class Effects {
     const shape = records[at + field.shape]!;
     const firstWrite = at + field.change + width;
     const firstUnread = firstWrite + writeInts * (shape & shapeMask);
-    const firstUpdate = firstUnread + ((shape >>> shapeBits) & shapeMask);
-    const end = firstUpdate + updateInts * (shape >>> (2 * shapeBits));
+    const end = firstUnread + (shape >>> shapeBits);
     const prints = offset + packing.words;
     for (let i = 0; i < width; i++) row[prints + i] = row[prints + i]! ^ records[at + field.change + i]!;
-    for (let u = firstUnread; u < firstUpdate; u++) {
+    for (let u = firstUnread; u < end; u++) {
       const component = records[u]!;
       fingerprints.flip(component, packing.idAt(component, row, offset), row, prints);
-    }
-    for (let u = firstUpdate; u < end; u += updateInts) {
-      const component = records[u]!;
-      const before = packing.idAt(component, row, offset);
-      const after = this.updates.idAfter(records[u + 1]!, before);
-      if (!packing.fits(component, after)) throw new PackingOutgrown();
-      fingerprints.flip(component, before, row, prints);
-      fingerprints.flip(component, after, row, prints);
-      const to = offset + packing.word[component]!;
-      const bits = after << packing.shift[component]!;
-      row[to] = (row[to]! & ~packing.fieldMask(component)) | bits;
     }
     for (let w = firstWrite; w < firstUnread; w += writeInts) {
       const to = offset + records[w]!;
       row[to] = (row[to]! & records[w + 1]!) | records[w + 2]!;
     }
   }
-
-  /**
-   * Learns the results of an effect's updates for a row in which it is enabled. Throws PackingOutgrown if a result
-   * does not fit into its field.
-   */
-  learnUpdates(at: number, row: Row, offset: number): void {
-    const packing = this.#packing;
-    this.forEachUpdate(this.records[at + field.effect]!, (component, update) => {
-      const before = packing.idAt(component, row, offset);
-      if (!packing.fits(component, this.updates.idAfter(update, before))) throw new PackingOutgrown();
-    });
-  }
 }
 
 /** The number of ints before the pairs. */
-const factInts = 4;
+const factInts = 3;
 
 /** The position of the first entry of `stride` ints that begins with `wanted`; `end` if there is none. */
 function placeOf(wanted: number, array: Int32Array, begin: number, end: number, stride: number): number {

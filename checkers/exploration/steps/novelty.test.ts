@@ -1,5 +1,6 @@
 import { expect, it, vi } from "vitest";
-import { disabled, opaque, project, servers, table, vocabulary, type Model } from "../../../model/index.ts";
+import { disabled, opaque, servers, table, vocabulary, type Model } from "../../../model/index.ts";
+import { AuditBudget } from "../audit/budget.ts";
 import { explore } from "../explore.ts";
 import { ActionNovelty } from "./novelty.ts";
 import { Transitions } from "./transitions.ts";
@@ -95,6 +96,7 @@ it("judges a direct step that is the first to write a variable", async () => {
 });
 
 it("calls a function of parameter lists once for all actions that share it", async () => {
+  using _ = vi.spyOn(AuditBudget.prototype, "spend").mockReturnValue(false);
   const lists = vi.fn(({ place }: { readonly place: number }) =>
     place < places ? [[place + 1] as const] : [],
   );
@@ -105,13 +107,13 @@ it("calls a function of parameter lists once for all actions that share it", asy
   expect([generated, lists.mock.calls.length]).toEqual([1 + 3 * places, places + 1]);
 });
 
-it("calls a function of parameter lists again if what it projects has changed", async () => {
+it("calls a function of parameter lists again if what it reads has changed", async () => {
   const one = servers(1, { symmetric: false });
   const [server] = one.members as [never];
   const half = (count: number): number => count >> 1;
   const Count = vocabulary<{ count: Record<never, number> }>().action(
     "Count",
-    (now) => (project(now.count as never, server, half) < 3 ? [[]] : []),
+    (now) => (half(now.count[server]) < 3 ? [[]] : []),
     (now, next) => void (next.count = table(one, () => (now.count[server] as number) + 1)),
   );
   const model = {

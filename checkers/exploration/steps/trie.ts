@@ -13,58 +13,24 @@ export class TrieConflict extends Error {}
  */
 export class Trie {
   /** For each node: [component, start of its children in `slots`, mask, children]. Node 0 is not used. */
-  #nodes: Int32Array = new Int32Array(4 * 1024);
+  nodes: Int32Array = new Int32Array(4 * 1024);
   /** Pairs [id + 1, reference]. 0 marks a free pair. */
-  #slots: Int32Array = new Int32Array(2 * 8 * 1024);
-  /** For each node: the components that are asked for at the node or below it, as bits. */
-  #below: Int32Array;
-  /** The nodes of the path that is being inserted. */
-  readonly #path: number[] = [];
+  slots: Int32Array = new Int32Array(2 * 8 * 1024);
   /** The starts of tables that nodes have outgrown, by `Math.clz32` of their size. */
   readonly #free: number[][] = Array.from({ length: 32 }, () => []);
   #nodesUsed = 1;
   #slotsUsed = 0;
-  /** The number of words in a set of components. */
-  readonly setWords: number;
-  readonly #componentOf: (asked: number) => number;
-
-  /** `componentOf` maps what a node asks for to a component, if it is not a component itself. */
-  constructor(components: number, componentOf: (asked: number) => number = (asked) => asked) {
-    this.#componentOf = componentOf;
-    this.setWords = Math.ceil(components / 32);
-    this.#below = new Int32Array(this.setWords * 1024);
-  }
-
-  /** The number of nodes, including node 0. */
-  get nodeCount(): number {
-    return this.#nodesUsed;
-  }
 
   get bytes(): number {
-    return 4 * ((4 + this.setWords) * this.#nodesUsed + this.#slotsUsed);
+    return 4 * (4 * this.#nodesUsed + this.#slotsUsed);
   }
 
   component(node: number): number {
-    return this.#nodes[4 * node]!;
-  }
-
-  /** One word of the set of components that are asked for at a node or below it. */
-  below(node: number, word: number): number {
-    return this.#below[node * this.setWords + word]!;
+    return this.nodes[4 * node]!;
   }
 
   child(node: number, id: number): number {
-    const nodes = this.#nodes;
-    const slots = this.#slots;
-    const start = nodes[4 * node + 1]!;
-    const mask = nodes[4 * node + 2]!;
-    let slot = id & mask;
-    for (;;) {
-      const key = slots[start + 2 * slot]!;
-      if (key === id + 1) return slots[start + 2 * slot + 1]!;
-      if (key === 0) return 0;
-      slot = (slot + stepOf(id)) & mask;
-    }
+    return childOf(this.nodes, this.slots, node, id);
   }
 
   /** The leaf that a state leads to; 0 if this path was not met yet. */
@@ -72,14 +38,6 @@ export class Trie {
     let reference = root;
     while (reference > 0) reference = this.child(reference, ids[this.component(reference)]!);
     return reference;
-  }
-
-  /** True if a state's path is known and all components on it pass a test. */
-  asksOnly(root: number, ids: Ids, test: (component: number) => boolean): boolean {
-    let reference = root;
-    while (reference > 0 && test(this.component(reference)))
-      reference = this.child(reference, ids[this.component(reference)]!);
-    return reference < 0;
   }
 
   /**
@@ -96,7 +54,6 @@ export class Trie {
     const first = node;
     for (let i = 0; i < components.length; i++) {
       if (node < 0 || this.component(node) !== components[i]) throw new TrieConflict("another read");
-      this.#path[i] = node;
       const id = ids[i]!;
       let next = this.child(node, id);
       if (i === components.length - 1) {
@@ -108,45 +65,32 @@ export class Trie {
       }
       node = next;
     }
-    this.#addBelow(components);
     return first;
   }
 
   #newNode(component: number): number {
     const node = this.#nodesUsed++;
-    this.#nodes = withRoom(this.#nodes, 4 * this.#nodesUsed);
-    this.#below = withRoom(this.#below, this.setWords * this.#nodesUsed);
+    this.nodes = withRoom(this.nodes, 4 * this.#nodesUsed);
     const at = 4 * node;
-    this.#nodes[at] = component;
-    this.#nodes[at + 1] = this.#allocate(2);
-    this.#nodes[at + 2] = 1;
-    this.#nodes[at + 3] = 0;
+    this.nodes[at] = component;
+    this.nodes[at + 1] = this.#allocate(2);
+    this.nodes[at + 2] = 1;
+    this.nodes[at + 3] = 0;
     return node;
-  }
-
-  #addBelow(components: readonly number[]): void {
-    for (let word = 0; word < this.setWords; word++) {
-      let bits = 0;
-      for (let i = components.length - 1; i >= 0; i--) {
-        const component = this.#componentOf(components[i]!);
-        if (component >>> 5 === word) bits |= 1 << (component & 31);
-        this.#below[this.#path[i]! * this.setWords + word]! |= bits;
-      }
-    }
   }
 
   #setChild(node: number, id: number, reference: number): void {
     const at = 4 * node;
-    const children = this.#nodes[at + 3]!;
-    const mask = this.#nodes[at + 2]!;
+    const children = this.nodes[at + 3]!;
+    const mask = this.nodes[at + 2]!;
     if (2 * (children + 1) > mask + 1) this.#widen(node);
-    this.#nodes[at + 3] = children + (this.#put(node, id, reference) ? 1 : 0);
+    this.nodes[at + 3] = children + (this.#put(node, id, reference) ? 1 : 0);
   }
 
   #put(node: number, id: number, reference: number): boolean {
-    const start = this.#nodes[4 * node + 1]!;
-    const mask = this.#nodes[4 * node + 2]!;
-    const slots = this.#slots;
+    const start = this.nodes[4 * node + 1]!;
+    const mask = this.nodes[4 * node + 2]!;
+    const slots = this.slots;
     let slot = id & mask;
     while (slots[start + 2 * slot] !== 0 && slots[start + 2 * slot] !== id + 1)
       slot = (slot + stepOf(id)) & mask;
@@ -158,14 +102,14 @@ export class Trie {
 
   #widen(node: number): void {
     const at = 4 * node;
-    const start = this.#nodes[at + 1]!;
-    const size = this.#nodes[at + 2]! + 1;
-    this.#nodes[at + 1] = this.#allocate(2 * size);
-    this.#nodes[at + 2] = 2 * size - 1;
+    const start = this.nodes[at + 1]!;
+    const size = this.nodes[at + 2]! + 1;
+    this.nodes[at + 1] = this.#allocate(2 * size);
+    this.nodes[at + 2] = 2 * size - 1;
     for (let slot = start; slot < start + 2 * size; slot += 2) {
-      const key = this.#slots[slot]!;
-      if (key !== 0) this.#put(node, key - 1, this.#slots[slot + 1]!);
-      this.#slots[slot] = 0;
+      const key = this.slots[slot]!;
+      if (key !== 0) this.#put(node, key - 1, this.slots[slot + 1]!);
+      this.slots[slot] = this.slots[slot + 1] = 0;
     }
     this.#free[Math.clz32(size)]!.push(start);
   }
@@ -176,8 +120,18 @@ export class Trie {
     const start = this.#slotsUsed;
     this.#slotsUsed += 2 * pairs;
     assert(this.#slotsUsed < int32Max, "tries whose places are Int32s");
-    this.#slots = withRoom(this.#slots, this.#slotsUsed);
+    this.slots = withRoom(this.slots, this.#slotsUsed);
     return start;
+  }
+}
+
+/** `Trie.child`, for loops that hold the trie's arrays. */
+export function childOf(nodes: Int32Array, slots: Int32Array, node: number, id: number): number {
+  const start = nodes[4 * node + 1]!;
+  const mask = nodes[4 * node + 2]!;
+  for (let slot = id & mask; ; slot = (slot + stepOf(id)) & mask) {
+    const key = slots[start + 2 * slot]!;
+    if (key === id + 1 || key === 0) return slots[start + 2 * slot + 1]!;
   }
 }
 

@@ -258,12 +258,6 @@ export function readCheckpointValues(
   new Int32Array(values, 0, 2).set([0, header.files["values"]! / Int32Array.BYTES_PER_ELEMENT]);
 }
 
-/** The lists that a checkpoint stores element by element. Throws InputError if the folder has no checkpoint. */
-export function readCheckpointSplit(directory: string): readonly unknown[] {
-  const split: unknown = readHeader(directory).identity?.split;
-  return Array.isArray(split) ? split : [];
-}
-
 function readHeader(directory: string): Header {
   const path = join(directory, "checkpoint.json");
   let header: unknown;

@@ -7,7 +7,7 @@ import { attempt } from "../steps/attempt.ts";
  * Changed with every change of the engine that affects workers or checkpoints. A worker or a checkpoint from another
  * version is then recognised.
  */
-export const engineVersion = "12";
+export const engineVersion = "13";
 
 /** What identifies an exploration. A checkpoint of another exploration cannot be resumed. */
 export interface ExplorationIdentity {
@@ -24,8 +24,6 @@ export interface ExplorationIdentity {
   readonly structure: string;
   /** A hash of the option `sourceText`, which also covers helper functions and constants. */
   readonly sourceHash: string;
-  /** The lists that its rows store element by element. */
-  readonly split: readonly string[];
 }
 
 export function identityOf(
@@ -34,7 +32,6 @@ export function identityOf(
     readonly symmetry: boolean;
     readonly view: boolean;
     readonly deadlock: boolean;
-    readonly split: readonly string[];
     readonly sourceText?: string;
   },
 ): ExplorationIdentity {
@@ -49,7 +46,6 @@ export function identityOf(
     signature: signatureOf(model),
     structure: structureOf(model),
     sourceHash: digestOf(options.sourceText ?? ""),
-    split: options.split,
   };
 }
 
@@ -90,7 +86,6 @@ const internalFields: { readonly [field: string]: string } = {
   engine: "zabcheck's engine",
   signature: "the model's code",
   structure: "the model's structure",
-  split: "the layout of states",
   sourceHash: "the text of the model's files",
 };
 

@@ -20,15 +20,15 @@ function twoWorkers(): readonly [Frontier, Frontier] {
   return [of(0), of(1)];
 }
 
-function fill(frontier: Frontier, rows: number, worker: number = 0): number {
+function fill(frontier: Frontier, rows: number): number {
   const chunk = frontier.allocate(0, rows)!;
-  frontier.publish(chunk, rows, worker);
+  frontier.publish(chunk, rows);
   return chunk;
 }
 
 it("gives a worker its own chunks first, then the last of the others, each once", () => {
   const [one, other] = twoWorkers();
-  const chunks = [fill(one, 3), fill(other, 3, 1), fill(one, 3), fill(other, 3, 1), fill(one, 3)];
+  const chunks = [fill(one, 3), fill(other, 3), fill(one, 3), fill(other, 3), fill(one, 3)];
   expect(one.advance()).toBe(15);
   const order = [other, other, other, one, one, one, other];
   expect(order.map((frontier) => frontier.take())).toEqual([
@@ -45,7 +45,7 @@ it("gives a worker its own chunks first, then the last of the others, each once"
 it("counts the states that wait", () => {
   const [one, other] = twoWorkers();
   const first = fill(one, 3);
-  fill(other, 4, 1);
+  fill(other, 4);
   one.advance();
   expect(other.unexpanded).toBe(7);
   expect(one.take()).toBe(first);
@@ -75,16 +75,4 @@ it("filters rows that another worker wrote after the memory had grown", () => {
     one.rows[one.offset(chunk)] = 7;
   }
   expect(other.filterUnsettled([stride], (rows, at) => rows[at] !== 7)).toBe(100);
-});
-
-it("divides a level only if each worker can fill several chunks for each other worker", () => {
-  // A chunk holds 16 rows of this length.
-  const stride = 64;
-  const isDivisible = (rows: number): boolean => {
-    const [one] = twoWorkers();
-    fill(one, rows);
-    one.advance();
-    return one.isDivisible(stride);
-  };
-  expect([255, 256].map(isDivisible)).toEqual([false, true]);
 });

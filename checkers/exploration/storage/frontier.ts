@@ -1,8 +1,7 @@
 import { lock, unlock } from "../states/growable-memory.ts";
 import type { Row } from "../states/packing.ts";
-import { walkRowsMax } from "../steps/walk.ts";
 import { ChunkFile, chunkFile } from "./spill.ts";
-import { GrowingView, word, type SharedMemory } from "./shared-memory.ts";
+import { GrowingInts, word, type SharedMemory } from "./shared-memory.ts";
 
 /** Fields of a chunk: its rows, the number of its first state, and the packing of its rows. */
 export const chunkField = { rows: 0, firstNumber: 1, packing: 2, count: 3 } as const;
@@ -13,6 +12,7 @@ export const chunkField = { rows: 0, firstNumber: 1, packing: 2, count: 3 } as c
  */
 const chunkIntsMin = 2 ** 13;
 const widestRowsMin = 32;
+const chunkRowsMax = 2 ** 10;
 
 /** The number of ints in a chunk, from the largest number of ints in a row. */
 export function chunkIntsFor(strideMax: number): number {
@@ -42,7 +42,7 @@ export interface FrontierOptions {
  * own, and hands it over when it is full. Chunks that were expanded are reused. Each level has a list of its chunks. An
  * entry is the number of a chunk, or -1 minus its slot in the level's file on disk.
  *
- * A worker first takes the chunks that are meant for it, usually those that it filled itself. Then it takes the last ones of
+ * A worker first takes the chunks that it filled itself. Then it takes the last ones of
  * others (as in work stealing: Blumofe & Leiserson, J. ACM 46(5), 1999). So each worker stays among similar states and has less
  * to learn that others have learnt, too.
  */
@@ -50,21 +50,21 @@ export class Frontier {
   readonly chunkInts: number;
   readonly #control: Int32Array;
   readonly #hasMemory: () => boolean;
-  readonly #rows: GrowingView;
-  readonly #chunks: GrowingView;
-  readonly #lists: readonly [GrowingView, GrowingView];
-  /** For each entry of a list: the number, plus one, of the worker that the chunk is meant for; 0 if unknown; or `taken`. */
-  readonly #takers: readonly [GrowingView, GrowingView];
+  readonly #rows: GrowingInts;
+  readonly #chunks: GrowingInts;
+  readonly #lists: readonly [GrowingInts, GrowingInts];
+  /** For each entry of a list: the number, plus one, of the worker that filled the chunk; 0 if unknown; or `taken`. */
+  readonly #takers: readonly [GrowingInts, GrowingInts];
   readonly #taker: number;
   readonly #workers: number;
   /** Where to look next for this worker's own chunks and for those of others, and in which level. */
   #own = 0;
   #others = 0;
   #level = -1;
-  readonly #free: GrowingView;
+  readonly #free: GrowingInts;
   readonly #bytesMax: number;
   readonly #files: readonly ChunkFile[] | undefined;
-  readonly #diskChunks: readonly [GrowingView, GrowingView];
+  readonly #diskChunks: readonly [GrowingInts, GrowingInts];
 
   constructor(memory: SharedMemory, { worker, workers, chunkInts, hasMemory, spill }: FrontierOptions) {
     this.chunkInts = chunkInts;
@@ -75,14 +75,14 @@ export class Frontier {
       spill === undefined
         ? undefined
         : [chunkFile(spill.folder, 0), chunkFile(spill.folder, 1)].map((path) => new ChunkFile(path));
-    this.#diskChunks = [new GrowingView(memory.diskChunks[0]), new GrowingView(memory.diskChunks[1])];
+    this.#diskChunks = [new GrowingInts(memory.diskChunks[0]), new GrowingInts(memory.diskChunks[1])];
     this.#hasMemory = hasMemory;
     this.#control = new Int32Array(memory.control);
-    this.#rows = new GrowingView(memory.rows);
-    this.#chunks = new GrowingView(memory.chunks);
-    this.#lists = [new GrowingView(memory.lists[0]), new GrowingView(memory.lists[1])];
-    this.#takers = [new GrowingView(memory.takers[0]), new GrowingView(memory.takers[1])];
-    this.#free = new GrowingView(memory.free);
+    this.#rows = new GrowingInts(memory.rows);
+    this.#chunks = new GrowingInts(memory.chunks);
+    this.#lists = [new GrowingInts(memory.lists[0]), new GrowingInts(memory.lists[1])];
+    this.#takers = [new GrowingInts(memory.takers[0]), new GrowingInts(memory.takers[1])];
+    this.#free = new GrowingInts(memory.free);
   }
 
   get bytes(): number {
@@ -95,16 +95,10 @@ export class Frontier {
 
   /** The number of rows in a new chunk: as many as fit, or a share for each worker if the level is small. */
   rowsMax(stride: number): number {
-    const fitting = Math.min(walkRowsMax, Math.floor(this.chunkInts / stride));
+    const fitting = Math.min(chunkRowsMax, Math.floor(this.chunkInts / stride));
     if (this.#workers === 1) return fitting;
     const share = Math.ceil(this.#control[word.levelRows]! / (sharesEach * this.#workers));
     return Math.min(fitting, Math.max(shareMin, share));
-  }
-
-  /** True if the level is so large that each worker can fill several chunks for each other worker. */
-  isDivisible(stride: number): boolean {
-    const [workers, rows] = [this.#workers, this.#control[word.levelRows]!];
-    return workers > 1 && rows >= sharesEach * workers * workers * this.rowsMax(stride);
   }
 
   /** The position in `rows` where a chunk begins. */
@@ -179,8 +173,8 @@ export class Frontier {
     return (1 - this.#control[word.current]!) as 0 | 1;
   }
 
-  /** Hands a chunk over to the next level. `worker` takes it before the chunks of others. */
-  publish(chunk: number, rows: number, worker: number): void {
+  /** Hands a chunk over to the next level. */
+  publish(chunk: number, rows: number): void {
     this.#setRowCount(chunk, rows);
     const control = this.#control;
     const list = this.#nextList;
@@ -193,7 +187,7 @@ export class Frontier {
       const takers = this.#takers[list].reach(at + 1);
       if (chunks === undefined || takers === undefined) throw new RangeError("too many chunks");
       chunks[at] = entry;
-      takers[at] = worker + 1;
+      takers[at] = this.#taker;
       control[word.listed + list] = at + 1;
       control[word.frontierRows]! += rows;
     } finally {
@@ -358,7 +352,7 @@ export class Frontier {
     stride: number,
     keep: (rows: Row, at: number, stride: number, number: number, to: number) => boolean,
   ): number {
-    // Another worker may have made the chunk, beyond the end of this worker's view.
+    // Another worker may have made the chunk, beyond the end of this worker's array.
     const rows = this.#rows.whole;
     const first = this.firstNumber(chunk);
     const count = this.rowCount(chunk);

@@ -41,10 +41,12 @@ export const word = {
   settled: 22,
   /** The number of chunks on disk in list 0 and in list 1. */
   onDisk: 23,
+  /** The number of states that were audited as a whole. */
+  audited: 25,
   /** The size of each worker's heap in KiB. */
-  heaps: 25,
+  heaps: 26,
   /** Includes a heap's word for each of `workersMax`. */
-  count: 89,
+  count: 90,
 } as const;
 
 /** Values of `word.pause`: a worker needs a larger table, or the table must be written to disk. */
@@ -67,7 +69,7 @@ export interface SharedMemory {
   readonly chunks: SharedArrayBuffer;
   /** The lists of chunks of the current and of the next level. */
   readonly lists: readonly [SharedArrayBuffer, SharedArrayBuffer];
-  /** For each entry of the two lists: which worker the chunk is meant for (see `Frontier`). */
+  /** For each entry of the two lists: which worker filled the chunk (see `Frontier`). */
   readonly takers: readonly [SharedArrayBuffer, SharedArrayBuffer];
   readonly free: SharedArrayBuffer;
   /** The fields of each chunk on disk, for list 0 and for list 1. */
@@ -107,8 +109,8 @@ function reachBytes(buffer: SharedArrayBuffer, bytes: number): boolean {
   return growTo(buffer, rounded) || growTo(buffer, bytes);
 }
 
-/** A view of a growing buffer. It is replaced only if it has become too short. */
-export class GrowingView {
+/** The ints of a growing buffer. The array is replaced only if it has become too short. */
+export class GrowingInts {
   ints: Int32Array;
   readonly #buffer: SharedArrayBuffer;
 
@@ -117,7 +119,7 @@ export class GrowingView {
     this.ints = new Int32Array(buffer, 0, buffer.byteLength >>> 2);
   }
 
-  /** The view, with at least `length` ints. Undefined if there is no memory or address space. */
+  /** The array, with at least `length` ints. Undefined if there is no memory or address space. */
   reach(length: number): Int32Array | undefined {
     if (length > this.ints.length) {
       if (!reachBytes(this.#buffer, 4 * length)) return undefined;
@@ -126,7 +128,7 @@ export class GrowingView {
     return this.ints;
   }
 
-  /** A view of the whole buffer, including what others have added. */
+  /** An array of the whole buffer, including what others have added. */
   get whole(): Int32Array {
     return this.reach(this.#buffer.byteLength >>> 2) as Int32Array;
   }

@@ -1,5 +1,5 @@
 import { rehash } from "./visited-loops.ts";
-import { word, GrowingView } from "./shared-memory.ts";
+import { word, GrowingInts } from "./shared-memory.ts";
 import { isBefore } from "./spill.ts";
 
 /** The number of ints in a slot. */
@@ -22,16 +22,16 @@ const growth = 1.5;
  */
 export class Visited {
   readonly #control: Int32Array;
-  readonly #view: GrowingView;
+  readonly #ints: GrowingInts;
   slots: Int32Array = new Int32Array(0);
   /** The home slot is the first half times this. */
   scale = 0;
 
   constructor(control: Int32Array, buffer: SharedArrayBuffer) {
     this.#control = control;
-    this.#view = new GrowingView(buffer);
+    this.#ints = new GrowingInts(buffer);
     if (this.capacity === 0) {
-      this.#view.reach(2 * (firstCapacity + overhang));
+      this.#ints.reach(2 * (firstCapacity + overhang));
       control[word.capacity] = firstCapacity;
     }
     this.refresh();
@@ -65,7 +65,7 @@ export class Visited {
 
   /** Adopts the size that another worker has given the table. */
   refresh(): void {
-    this.slots = this.#view.reach(2 * (this.capacity + overhang)) as Int32Array;
+    this.slots = this.#ints.reach(2 * (this.capacity + overhang)) as Int32Array;
     this.scale = this.capacity / 2 ** 32;
   }
 
@@ -134,7 +134,7 @@ export class Visited {
   grow(): boolean {
     const before = this.capacity;
     const capacity = this.#nextCapacity;
-    const slots = this.#view.reach(2 * (capacity + overhang));
+    const slots = this.#ints.reach(2 * (capacity + overhang));
     if (slots === undefined) return false;
     this.#control[word.capacity] = capacity;
     this.refresh();

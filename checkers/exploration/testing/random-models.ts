@@ -4,7 +4,6 @@ import {
   each,
   opaque,
   pairs,
-  project,
   servers,
   setOf,
   table,
@@ -156,13 +155,13 @@ function satisfies(now: Now<State>, guard: Guard, i: Server, j: Server): boolean
     case "head":
       return now.box[j][i][0] === guard.is;
     case "projected-head":
-      return project(now.box[j], i, headOf) === guard.is;
+      return headOf(now.box[j][i]) === guard.is;
     case "room":
       return hasRoom(now.box[i][j]);
     case "projected-room":
-      return project(now.box[i], j, hasRoom);
+      return hasRoom(now.box[i][j]);
     case "number-seen":
-      return project(now.seen, i, sizeOf) === guard.is;
+      return sizeOf(now.seen[i]) === guard.is;
     case "clock":
       return now.clock < guard.below;
     case "marked":
@@ -191,7 +190,7 @@ function apply(
       next.role[i] = next.role[j];
       break;
     case "mirror":
-      next.role[i] = project(next.role, j, mirrored);
+      next.role[i] = mirrored(next.role[j]);
       break;
     case "token":
       next.token = effect.to === "i" ? i : null;
@@ -237,7 +236,7 @@ export function modelOf(plan: ModelPlan): Model<unknown> {
       dependent: (now: Now<State>) => lists.filter(([i]) => now.role[i] !== 2),
       "in parts": all.map(
         (s) => (now: Now<State>) =>
-          lists.filter(([i, j]) => i === s && !project(now.seen, s, includes, j) && now.role[s] !== 2),
+          lists.filter(([i, j]) => i === s && !includes(now.seen[s], j) && now.role[s] !== 2),
       ),
     }[one.lists];
     return action(

@@ -17,10 +17,13 @@ interface State {
 }
 
 /**
- * Says whether a behaviour breaks a temporal property, in the plainest way. It tries every set of states: can exactly these
+ * Judges a temporal property in the plainest way. It tries every set of states: can exactly these
  * states be visited again and again? It is suitable for about ten states.
  */
-export function breaksNaively(model: Model<unknown>, property: TemporalProperty<unknown>): boolean {
+export function judgeNaively(
+  model: Model<unknown>,
+  property: TemporalProperty<unknown>,
+): "holds" | "violated" | "unknown" {
   const states = statesOf(model);
   const fairness = partsOf(model, states);
   const sets = Array.from({ length: 2 ** states.length - 1 }, (_, index) =>
@@ -29,7 +32,7 @@ export function breaksNaively(model: Model<unknown>, property: TemporalProperty<
   const repeated = sets.filter(
     (set) => isConnected(states, set) && fairness.every((part) => isFair(states, set, part)),
   );
-  return property.parameters.some((list) => {
+  const verdicts = property.parameters.map((list) => {
     const holds = (condition: TemporalProperty<unknown>["to"], state: number): boolean =>
       condition(states[state]!.state as Now<unknown>, ...list);
     const isKept = (state: number): boolean => holds(property.to, state);
@@ -42,19 +45,23 @@ export function breaksNaively(model: Model<unknown>, property: TemporalProperty<
         from.filter((state) => reachable.has(state) && !isKept(state)),
         (state) => !isKept(state),
       );
-    const within = (region: ReadonlySet<number>): boolean =>
-      repeated.some((set) => set.every((state) => region.has(state)));
-    switch (property.promise) {
-      case "eventually":
-        return within(open(initial));
-      case "always eventually":
-        return within(open(all));
-      case "leads to":
-        return within(open(all.filter((state) => holds(property.from!, state))));
-      case "eventually always":
-        return repeated.some((set) => set.some((state) => !isKept(state)));
-    }
+    const owed = {
+      eventually: () => open(initial),
+      "always eventually": () => open(all),
+      "leads to": () => open(all.filter((state) => holds(property.from!, state))),
+      "eventually always": () => reachable,
+    }[property.promise]();
+    const breaks = (set: readonly number[]): boolean =>
+      set.every((state) => owed.has(state)) && !set.every(isKept);
+    if (repeated.some(breaks)) return "violated";
+    const leaves = (state: number): boolean => states[state]!.steps.some(({ to }) => to === undefined);
+    const canLeave = (state: number): boolean =>
+      [...reach(states, [state], (each) => owed.has(each))].some(leaves);
+    const canStay = (state: number): boolean =>
+      repeated.some((set) => reach(states, [state], () => true).has(set[0]!));
+    return [...owed].some((state) => canLeave(state) && !canStay(state)) ? "unknown" : "holds";
   });
+  return (["violated", "unknown"] as const).find((verdict) => verdicts.includes(verdict)) ?? "holds";
 }
 
 function kept(model: Model<unknown>, states: readonly unknown[]): readonly unknown[] {

@@ -1,29 +1,18 @@
-import { Random, successors, type Model } from "../../../model/index.ts";
-import { symmetries } from "../../exploration/testing/slow-twin.ts";
-import { checkSymmetry } from "../../exploration/states/symmetry.ts";
-
-const walks = 6;
-const stepsMax = 40;
+import type { Model } from "../../../model/index.ts";
+import { explore } from "../../exploration/index.ts";
 
 /**
- * Swaps identities in states on random paths through a model, and compares the successors. Returns the number of states.
- * Throws SymmetryError if the model distinguishes the identities.
+ * Audits every state of some random walks under symmetry, and returns the number of these states; 0 if the model has no symmetric
+ * identities. Throws InputError if the model distinguishes them.
  */
-export function exchangeIdentities(model: Model<unknown>): number {
-  const permutations = symmetries(model);
-  let checked = 0;
-  if (permutations.length === 0) return checked;
-  const random = new Random(1);
-  for (let walk = 0; walk < walks; walk++) {
-    let state: unknown = random.pick(model.initial);
-    for (let step = 0; step < stepsMax; step++) {
-      const permutation = random.pick(permutations);
-      checkSymmetry(model, state, permutation);
-      checked++;
-      const next = successors(model, state);
-      if (next.length === 0) break;
-      state = random.pick(next).state;
-    }
-  }
-  return checked;
+export async function exchangeIdentities(model: Model<unknown>): Promise<number> {
+  if (!model.identities.some(({ symmetric, members }) => symmetric && members.length > 1)) return 0;
+  const { audited } = await explore(model, {
+    mode: "simulation",
+    walksMax: 6,
+    depthMax: 40,
+    symmetry: true,
+    audit: "all",
+  });
+  return audited;
 }

@@ -15,7 +15,6 @@ import { commandFor, type Flags } from "./flags.ts";
 import type { ShownExploration } from "./histories.ts";
 import { withKnownDefects } from "./known-defects.ts";
 import { loadModel, type FoundModel } from "./load-model.ts";
-import { withoutEmptyPasses } from "./nothing-explored.ts";
 import { memoryLeft } from "./memory-left.ts";
 import { outputOf } from "./output.ts";
 import { parametersFrom } from "./parameter-options.ts";
@@ -56,7 +55,7 @@ export async function exploreCommand(words: readonly string[]): Promise<void> {
     : undefined;
   const explored = await withKnownDefects(
     found.definition,
-    withoutEmptyPasses(await exploreWithProgress(found, model, parameters, flags, keeping?.log), model),
+    await exploreWithProgress(found, model, parameters, flags, keeping?.log),
   );
   const { result } = explored;
   const telling = tellingOf(model, result);
@@ -95,7 +94,6 @@ async function exploreWithProgress(
   const timeMs = flags.time;
   const show = progressOf(progress, timeMs);
   const startMs = performance.now();
-  const recoverability = flags.recoverability ?? definition.exploration?.recoverability;
   const options: ExplorationOptions = {
     parameters,
     ...(flags.variant === undefined ? {} : { variant: flags.variant }),
@@ -107,6 +105,7 @@ async function exploreWithProgress(
     deadlock: flags.deadlock === true,
     workers: flags.workers,
     seed: flags.seed,
+    audit: flags.audit,
     ...(flags.memory === undefined ? {} : { memoryBytesMax: memoryLeft(flags.memory) }),
     ...(timeMs === undefined ? {} : { timeMs }),
     ...(flags.depth === undefined ? {} : { depthMax: flags.depth }),
@@ -114,7 +113,7 @@ async function exploreWithProgress(
     ...(flags.checkpoint === undefined ? {} : { checkpoint: flags.checkpoint }),
     ...(flags.resume === undefined ? {} : { resume: flags.resume }),
     ...(flags.spill === undefined ? {} : { spill: flags.spill }),
-    ...(recoverability === undefined ? {} : { recoverability }),
+    ...(flags.recoverability === undefined ? {} : { recoverability: flags.recoverability }),
     ...(flags.liveness === undefined ? {} : { liveness: flags.liveness }),
     onProgress(now) {
       show(now);

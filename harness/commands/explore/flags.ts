@@ -1,4 +1,4 @@
-import { Command, InvalidArgumentError } from "commander";
+import { Command, InvalidArgumentError, Option } from "commander";
 import { InputError, type ModelDefinition } from "../../../model/index.ts";
 import {
   integerBetween,
@@ -17,6 +17,7 @@ export interface Flags {
   readonly symmetry?: boolean;
   readonly view?: boolean;
   readonly deadlock?: boolean;
+  readonly audit: "sample" | "all";
   readonly workers: number;
   readonly memory?: number;
   readonly time?: number;
@@ -81,7 +82,7 @@ function addOptions(command: Command, definition: ModelDefinition): Command {
     .option("--no-symmetry", "all states count")
     .option(
       "--view",
-      "ignore ghost variables when comparing states (zab ignores the last action; models that record histories keep one for each state)",
+      "ignore ghost variables when comparing states; a property that reads one is then unknown at best",
     )
     .option("--deadlock", "a state without successors is a violation")
     .option(
@@ -91,7 +92,7 @@ function addOptions(command: Command, definition: ModelDefinition): Command {
     .option("--no-recoverability", "do not judge it")
     .option(
       "--liveness",
-      "judge temporal properties (eventually, leads to) even if there are more than a million states, or 100,000 with symmetry",
+      "judge temporal properties (eventually, leads to) even if there are more than a million states",
     )
     .option("--no-liveness", "do not judge them")
     .option("--property <names>", "judge only these properties: A,B", namesIn)
@@ -103,6 +104,14 @@ function addOptions(command: Command, definition: ModelDefinition): Command {
     )
     .option("--show <witness>", "show a shortest path to a witness")
     .optionsGroup("How to explore:")
+    .addOption(
+      new Option(
+        "--audit <states>",
+        "which states to execute again in plain JavaScript, as a check of the engine and the model",
+      )
+        .choices(["sample", "all"])
+        .default("sample"),
+    )
     .option("--workers <n>", "threads", integerBetween(1, 64), 1)
     .option("--memory <size>", "memory limit: 8g; the answer is 'unknown' when it is reached", parseSizeBytes)
     .option(
@@ -113,7 +122,10 @@ function addOptions(command: Command, definition: ModelDefinition): Command {
     .option("--checkpoint <folder>", "write checkpoints to this folder, between levels")
     .option("--resume <folder>", "continue from the checkpoint in this folder")
     .option("--depth-first", "depth-first: counterexamples are not the shortest")
-    .option("--simulate", "random walks, see --depth, --seed and --walks")
+    .option(
+      "--simulate",
+      "weighted random walks, for defects that lie too deep for a search; see --time, --walks, --depth and --seed",
+    )
     .option("--depth <n>", "levels to explore; steps of a path or walk", integerBetween(1, 1_000_000))
     .option(
       "--walks <n>",

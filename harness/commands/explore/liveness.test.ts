@@ -58,7 +58,6 @@ test("a loop is shown with what is watched, in a trace that can be replayed, and
 const slow = `import { disabled, opaque, vocabulary } from "zabcheck/model";
 const { action, eventually } = vocabulary();
 const isThere = (now) => {
-  // The sample before the search does not get this far.
   if (now.n === 2) process.stderr.write("judging\\n");
   for (const end = performance.now() + 500; performance.now() < end;);
   return now.n === 300;
@@ -77,7 +76,7 @@ export const slow = {
 `;
 
 test.each([
-  ["--time", ["--time", "9s"], "the time was up"],
+  ["--time", ["--time", "9s"], "the time was up; raise --time"],
   ["Ctrl-C", [], "it was interrupted"],
 ])("%s ends the judging of a temporal property", async (_, words, reason) => {
   writeFileSync(join(folder, "slow.js"), slow);
@@ -91,12 +90,12 @@ test.each([
   expect(code).toBe(2);
 });
 
-test("built-in models judge temporal properties if they are asked to", async () => {
+test("built-in models judge temporal properties unless they are switched off", async () => {
   const small = ["lock", "--clients", "2", "--sessions-expire", "0", "--connection-losses", "0", "--no-keep"];
-  const { code, stdout } = await zabcheck("explore", ...small);
+  const { code, stdout } = await zabcheck("explore", ...small, "--no-liveness");
   expect(code).toBe(0);
-  expect(stdout).toContain("not judged  WhoWaitsHolds: use --liveness, or --property with its name");
-  for (const words of [["--liveness"], ["--property", "WhoWaitsHolds"]])
+  expect(stdout).toContain("not judged  WhoWaitsHolds: switched off; --liveness judges it");
+  for (const words of [[], ["--property", "WhoWaitsHolds"]])
     expect((await zabcheck("explore", ...small, ...words)).stdout).toMatch(/^holds {5}WhoWaitsHolds/m);
   const lost = await zabcheck(
     "explore",

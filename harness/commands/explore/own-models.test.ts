@@ -207,7 +207,7 @@ test("a model's parameters are options, whatever their names are, and flags can 
     /whose option would be --time.*rename the parameter/,
   );
   write("parameters.js", declared("N: 3"));
-  expect((await explore("./parameters.js")).stderr).toMatch(/does not declare its parameter 'N' as expected/);
+  expect((await explore("./parameters.js")).stderr).toMatch(/its parameter N needs a kind/);
 });
 
 test("a checkpoint survives a move of the model, but not a change of a function that it imports", async () => {

@@ -1,37 +1,17 @@
 import { InvalidArgumentError, Option, type Command } from "commander";
-import {
-  InputError,
-  type ModelDefinition,
-  type ParameterDeclaration,
-  type Parameters,
-} from "../../../model/index.ts";
-import { optionName } from "../../../checkers/exploration/index.ts";
+import { type ModelDefinition, type ParameterDeclaration, type Parameters } from "../../../model/index.ts";
+import { checkDefinition, optionName } from "../../../checkers/exploration/index.ts";
 import { integerBetween } from "../../terminal/command-line.ts";
 import { hintOfNames } from "../../terminal/names.ts";
 
 /** Adds a model's parameters to the options of its command. Throws InputError for one that is not declared properly. */
 export function addParameters(command: Command, definition: ModelDefinition): void {
+  checkDefinition(definition);
   for (const [name, declaration] of Object.entries(definition.parameters)) {
-    checkDeclaration(definition.name, name, declaration);
     for (const option of optionsOf(name, declaration)) {
       command.addOption(option.helpGroup("The model's parameters:"));
     }
   }
-}
-
-/** Modules in JavaScript were not checked by a compiler. */
-function checkDeclaration(model: string, name: string, declaration: ParameterDeclaration): void {
-  const { kind, summary } = declaration;
-  const isWhole =
-    (kind === "integer" &&
-      [declaration.default, declaration.minimum, declaration.maximum].every(Number.isInteger)) ||
-    (kind === "flag" && typeof declaration.default === "boolean") ||
-    ((kind === "choice" || kind === "list") && Array.isArray(declaration.choices));
-  if (isWhole && typeof summary === "string") return;
-  throw new InputError(
-    `the model ${model} does not declare its parameter '${name}' as expected`,
-    'such as: { kind: "integer", summary: "clients", default: 3, minimum: 1, maximum: 9 }, or kind "flag", "choice" or "list"',
-  );
 }
 
 /** The parameters that were given, from the options that commander has parsed. */

@@ -2,12 +2,12 @@ import {
   explore,
   exploreEach,
   exploreEachDefect,
+  notSelected,
   propertiesOf,
-  selectProperties,
   type ExplorationOptions,
   type ExplorationResult,
 } from "../../../checkers/exploration/index.ts";
-import { InputError, type Model, type ModelDefinition } from "../../../model/index.ts";
+import { InputError, type HistoryPromise, type Model, type ModelDefinition } from "../../../model/index.ts";
 import { hintOfNames } from "../../terminal/names.ts";
 import type { Flags } from "./flags.ts";
 import { plainly, type ShownExploration } from "./histories.ts";
@@ -23,6 +23,8 @@ export async function exploreSelected(
   if (show !== undefined) {
     if (property !== undefined)
       throw new InputError("--show and --property cannot be combined", "choose one of them");
+    if (options.deadlock === true)
+      throw new InputError("--show and --deadlock cannot be combined", "choose one of them");
     check(
       "witness",
       [show],
@@ -33,30 +35,39 @@ export async function exploreSelected(
   const promises = model.history?.promises ?? [];
   if (property !== undefined)
     check("property", property, [...propertiesOf(model), ...promises.map(({ name }) => name)]);
-  const judged = promises.filter(({ name }) => property?.includes(name) !== false);
-  if (model.history !== undefined && judged.length > 0) {
-    const history = { ...model.history, promises: judged };
-    const { exploreHistories } = await import("../../../checkers/model-histories/index.ts");
-    return exploreHistories({ ...selectProperties(model, property), history }, options);
-  }
-  // A user who requests a temporal property by name wants the answer, however long it takes.
-  const isPromise = (model.temporalProperties ?? []).some(({ name }) => property?.includes(name));
-  const liveness = isPromise ? { liveness: options.liveness ?? true } : {};
-  const selected = property === undefined ? options : { ...options, ...liveness, properties: property };
-  const each = definition.defects === undefined ? exploreEach : exploreEachDefect;
-  const result = await (flags.continue === true ? each : explore)(definition, selected);
-  return plainly(property === undefined ? withUnasked(result, model) : result);
+  // A user who asks for a property by name wants the answer, however long it takes.
+  const isNamed = ({ name }: { readonly name: string }): boolean => property?.includes(name) === true;
+  const selected: ExplorationOptions = {
+    ...(model.temporalProperties?.some(isNamed) === true ? { liveness: true } : {}),
+    ...(model.recoverable?.some(isNamed) === true ? { recoverability: true } : {}),
+    ...options,
+    ...(property === undefined ? {} : { properties: property }),
+  };
+  const judged = property === undefined ? promises : promises.filter(isNamed);
+  const explored = await exploreJudged(definition, model, judged, flags, selected);
+  const others = promises.filter((each) => !judged.includes(each)).map(({ name }) => notSelected(name));
+  return {
+    ...explored,
+    result: { ...explored.result, notJudged: [...explored.result.notJudged, ...others] },
+  };
 }
 
-/** Says which temporal properties were left out, because the definition checks them only on request. */
-function withUnasked(
-  result: ExplorationResult,
-  { temporalProperties = [] }: Model<unknown>,
-): ExplorationResult {
-  const told = [...result.verdicts, ...result.notJudged].map(({ name }) => name);
-  const unasked = temporalProperties.filter(({ name }) => !told.includes(name));
-  const reason = "use --liveness, or --property with its name";
-  return { ...result, notJudged: [...result.notJudged, ...unasked.map(({ name }) => ({ name, reason }))] };
+async function exploreJudged(
+  definition: ModelDefinition,
+  model: Model<unknown>,
+  promises: readonly HistoryPromise[],
+  flags: Pick<Flags, "continue">,
+  options: ExplorationOptions,
+): Promise<ShownExploration> {
+  if (model.history !== undefined && promises.length > 0) {
+    const { exploreHistories } = await import("../../../checkers/model-histories/index.ts");
+    return exploreHistories(
+      { ...model, history: { ...model.history, promises } },
+      { ...definition.exploration, ...options },
+    );
+  }
+  const each = definition.defects === undefined ? exploreEach : exploreEachDefect;
+  return plainly(await (flags.continue === true ? each : explore)(definition, options));
 }
 
 function check(what: string, names: readonly string[], known: readonly string[]): void {

@@ -45,7 +45,7 @@ export function linesOf(
     "",
     ...witnessLines(result, shown),
     ...verdictLinesOf(result.verdicts),
-    ...result.notJudged.map(({ name, reason }) => `not judged  ${name}: ${reason}`),
+    ...notJudgedLines(result),
     ...(isOfHistory ? [] : counterexamples).flatMap((each) => counterexampleLines(each, result.mode, shown)),
     ...exampleLines(explored, shown, directory),
     "",
@@ -55,11 +55,11 @@ export function linesOf(
 
 /** Witnesses that measure something are reported by their measure. */
 function witnessLines(
-  { witnesses, ending }: ExplorationResult,
+  { witnesses, ending, view }: ExplorationResult,
   { measures }: ShownDetails,
 ): readonly string[] {
   const others = witnesses.filter(({ name }) => !measures.some((measure) => isMeasuring([measure], name)));
-  const far = ending === "complete" ? "" : " in what was explored";
+  const far = ending === "complete" && view.length === 0 ? "" : " in what was explored";
   return [
     ...others.map(({ name, meaning, seen }) =>
       seen ? `seen      ${name}` : `NOT SEEN  ${name}${far}${meaning === undefined ? "" : `: ${meaning}`}`,
@@ -68,18 +68,31 @@ function witnessLines(
   ];
 }
 
-/** If an exploration ended early, one line lists what it left undecided. */
+/** Properties that are undecided for the same reason share a line. */
 function verdictLinesOf(verdicts: readonly Verdict[]): readonly string[] {
   const open = verdicts.filter(({ verdict }) => verdict === "unknown");
-  const [first, second] = open;
-  if (first === undefined || second === undefined || open.some(({ detail }) => detail !== first.detail)) {
-    return allVerdictLines(verdicts);
-  }
-  const names = open.map(({ name }) => name).join(", ");
+  const shared = namesBy(open, ({ detail }) => detail).filter(([, names]) => names.length > 1);
+  const alone = verdicts.filter((each) => !shared.some(([, names]) => names.includes(each.name)));
   return [
-    ...allVerdictLines(verdicts.filter((verdict) => !open.includes(verdict))),
-    `unknown   ${first.detail}: ${names}`,
+    ...allVerdictLines(alone),
+    ...shared.map(([detail, names]) => `unknown   ${detail}: ${names.join(", ")}`),
   ];
+}
+
+function notJudgedLines({ notJudged }: ExplorationResult): readonly string[] {
+  return namesBy(notJudged, ({ reason }) => reason).map(
+    ([reason, names]) => `not judged  ${names.join(", ")}: ${reason}`,
+  );
+}
+
+function namesBy<T extends { readonly name: string }>(
+  all: readonly T[],
+  keyOf: (each: T) => string,
+): (readonly [string, string[]])[] {
+  return [...new Set(all.map(keyOf))].map((key) => [
+    key,
+    all.filter((each) => keyOf(each) === key).map(({ name }) => name),
+  ]);
 }
 
 function actionLines({ actions, ending }: ExplorationResult): string[] {

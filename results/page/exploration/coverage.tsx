@@ -30,7 +30,7 @@ export function Coverage({
 }: {
   readonly exploration: KeptExploration;
 }): ComponentChild {
-  const { actions, notJudged, ending } = result;
+  const { actions, notJudged, ending, view } = result;
   const witnesses = result.witnesses.filter(({ name }) => !isMeasuring(measures, name));
   const most = Math.max(1, ...actions.map(({ generated }) => generated));
   return (
@@ -74,7 +74,8 @@ export function Coverage({
       ))}
       {measures.map(({ name, greatest }) => (
         <p key={name} class="note">
-          {name}: {greatest} at most{ending === "complete" ? "" : ", in what was explored"}.
+          {name}: {greatest} at most
+          {ending === "complete" && view.length === 0 ? "" : ", in what was explored"}.
         </p>
       ))}
       {notJudged.map(({ name, reason }) => (

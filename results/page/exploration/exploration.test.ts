@@ -49,7 +49,7 @@ test("keys, the slider and clicks walk along a counterexample, and the address r
     const now = page.locator(".path-now");
     expect(await now.innerText()).toBe("LeaderProcessACKEPOCH(s4, s3)");
     await page.keyboard.press("ArrowLeft");
-    expect(await now.innerText()).toBe("FollowerProcessNEWEPOCH(s3, s4)");
+    expect(await now.innerText()).toBe("LeaderProcessACKEPOCH(s1, s2)");
     await page.keyboard.press("Home");
     expect(await now.innerText()).toBe("The initial state");
     await page.getByRole("slider").fill("3");
@@ -87,7 +87,7 @@ test("the page alone explains the defect: what is expected, what happens instead
     { hash: `#/exploration/${noProtection}?step=2`, width: 390, scheme: "dark" },
     async ({ page, text }) => {
       const all = await text("From here on, SomebodyWillLead cannot be reached any more.");
-      expect(all).toContain("the reply is lost, so c2 does not know that it was done");
+      expect(all).toContain("the reply is lost, so c1 does not know that it was done");
       expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390);
     },
   );

@@ -1,8 +1,7 @@
 import { expect, it, vi } from "vitest";
-import { canonical, disabled, equal, opaque, setOf, vocabulary, type Model } from "../../../model/index.ts";
-import { models } from "../../../model/registry.ts";
-import { buildModel, explore } from "../explore.ts";
-import { sampleSteps } from "./equal-values.ts";
+import { disabled, equal, opaque, setOf, vocabulary, type Model } from "../../../model/index.ts";
+import { explore } from "../explore.ts";
+import { Audit } from "./audit.ts";
 
 interface State {
   sent: readonly { readonly n: number }[];
@@ -12,7 +11,14 @@ interface State {
 const { action, invariant, witness, eventually } = vocabulary<State>();
 const state: State = { sent: [{ n: 1 }], last: { n: 1 } };
 const modelWith = (part: Partial<Model<State>>): Model<unknown> =>
-  opaque<State>({ name: "sample", parameters: {}, identities: [], initial: [state], actions: [], ...part });
+  opaque<State>({
+    name: "sample",
+    parameters: {},
+    identities: [],
+    initial: [state],
+    actions: [action("Stay", [[]], () => {})],
+    ...part,
+  });
 
 function partsWith(same: (one: State["last"], other: State["last"]) => boolean): Partial<Model<State>>[] {
   const isLast = ({ sent, last }: State): boolean => same(sent[0]!, last);
@@ -39,51 +45,59 @@ function partsWith(same: (one: State["last"], other: State["last"]) => boolean):
   ];
 }
 
-it("refuses === in every kind of function, and accepts equal", () => {
+it("refuses === in every kind of function, and accepts equal", async () => {
   for (const part of partsWith((one, other) => one === other))
-    expect(() => sampleSteps(modelWith(part))).toThrow("with equal(a, b)");
+    await expect(explore(modelWith(part))).rejects.toThrow("with equal(a, b)");
   const same = vi.fn((one: State["last"], other: State["last"]) => one === other || equal(one, other));
   for (const part of partsWith(same)) {
     same.mockClear();
-    sampleSteps(modelWith(part));
+    await explore(modelWith(part));
     expect(new Set(same.mock.calls.map(([one, other]) => one === other))).toEqual(new Set([true, false]));
   }
 });
 
-it("refuses a comparison with a constant that an action has assigned", () => {
+it("refuses a comparison with a constant that an action has assigned", async () => {
   const none: State["sent"] = [];
   const Clear = action("Clear", [[]], (now, next) =>
     now.sent === none ? disabled : void (next.sent = none),
   );
-  expect(() => sampleSteps(modelWith({ actions: [Clear] }))).toThrow("Clear: compares lists");
+  await expect(explore(modelWith({ actions: [Clear] }))).rejects.toThrow("Clear: compares lists");
 });
 
-it("does not blame === for a function that depends on something else", () => {
+it("refuses a comparison with a constant that the engine has replaced by an equal value, in a state that it had seen", async () => {
+  const first = { n: 1 };
+  const Count = action(
+    "Count",
+    [[]],
+    (now, next) => void (next.last = now.last.n < 70 ? { n: now.last.n + 1 } : first),
+  );
+  const invariants = [invariant("NeverAround", (now) => now.last !== first)];
+  await expect(explore(modelWith({ actions: [Count], invariants }))).rejects.toThrow(
+    "NeverAround: compares lists",
+  );
+});
+
+it("does not blame === for a function that depends on something else", async () => {
   let calls = 0;
   const Count = action("Count", [[]], (_, next) => void (next.last = { n: calls++ }));
-  expect(() => sampleSteps(modelWith({ actions: [Count] }))).toThrow(
+  await expect(explore(modelWith({ actions: [Count] }))).rejects.toThrow(
     "depends on something besides the state",
   );
 });
 
-it.each(models)("accepts $name, on which users build their own models", (definition) => {
-  using _ = vi.spyOn(performance, "now").mockReturnValue(0);
-  const model = buildModel(definition, {});
-  const sampled = new Set<string>();
-  const counts = invariant("Counts", (now) => sampled.add(canonical(now as never)).size > 0);
-  sampleSteps({ ...model, invariants: [counts as never, ...(model.invariants ?? [])] });
-  expect(sampled.size).toBeGreaterThan(1);
-});
-
-it("reports no counterexample that holds when it is repeated", async () => {
+it("reports no counterexample that holds when it is repeated, even if the audit has missed the cause", async () => {
+  using _ = vi.spyOn(Audit.prototype, "check").mockImplementation(function* () {});
   const { action, invariant } = vocabulary<{ one: object; other: object; differ: boolean }>();
   const Compare = action("Compare", [[]], (now, next) => void (next.differ = now.one !== now.other));
   const list = [setOf(1)];
   const model = {
     ...modelWith({}),
-    initial: [{ one: list, other: list, differ: false }],
+    initial: [
+      { one: list, other: [setOf(1)], differ: true },
+      { one: list, other: list, differ: false },
+    ],
     actions: [Compare as never],
-    invariants: [invariant("Same", ({ differ }) => !differ) as never],
+    invariants: [invariant("Same", ({ one, other, differ }) => differ || one === other) as never],
   };
   await expect(explore(model)).rejects.toThrow("Same was broken, but holds when the same steps are repeated");
 });

@@ -1,0 +1,269 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { describe, expect, it, vi } from "vitest";
+import {
+  disabled,
+  each,
+  InputError,
+  opaque,
+  OperationError,
+  servers,
+  setOf,
+  table,
+  vocabulary,
+  type Model,
+  type Now,
+  type PerServer,
+} from "../../../model/index.ts";
+import { models } from "../../../model/registry.ts";
+import { zabModel } from "../../../model/zab/index.ts";
+import { buildModel, explore } from "../explore.ts";
+import { outcome, Outcomes } from "../properties/outcomes.ts";
+import { Projections } from "../properties/judged-projections.ts";
+import { Fingerprints } from "../states/fingerprints.ts";
+import { layoutOf } from "../states/layout.ts";
+import { Effects } from "../steps/effects.ts";
+import { Recorder } from "../steps/read-recorder.ts";
+import { Trie } from "../steps/trie.ts";
+import { AuditBudget } from "./budget.ts";
+
+describe("the audit reports an engine that", () => {
+  const { readId } = Recorder.prototype;
+  const { add } = Effects.prototype;
+  const { insert } = Trie.prototype;
+  const { find } = Outcomes.prototype;
+  const { flip } = Fingerprints.prototype;
+  const unread = layoutOf(buildModel(zabModel, {})).components.findIndex(
+    ({ name }) => name === "proposalMsgsLog",
+  );
+  let calls = 0;
+
+  it.each<[string, () => Disposable]>([
+    [
+      "forgets what an action has read last",
+      () =>
+        vi.spyOn(Trie.prototype, "insert").mockImplementation(function (this: Trie, root, reads, ids, leaf) {
+          const kept = Math.min(reads.length, 6);
+          return insert.call(this, root, reads.slice(0, kept), ids.slice(0, kept), leaf);
+        }),
+    ],
+    [
+      "never notes one component as read",
+      () =>
+        vi.spyOn(Recorder.prototype, "readId").mockImplementation(function (this: Recorder, position) {
+          const id = readId.call(this, position);
+          if (position === unread && this.reads.at(-1) === position)
+            for (const list of [this.reads, this.ids]) list.pop();
+          return id;
+        }),
+    ],
+    [
+      "loses a write of an effect",
+      () =>
+        vi.spyOn(Effects.prototype, "add").mockImplementation(function (
+          this: Effects,
+          instance,
+          { reads, ids, written, writtenIds },
+        ) {
+          const from = this.count > 500 ? 1 : 0;
+          return add.call(this, instance, {
+            reads,
+            ids,
+            written: written.slice(from),
+            writtenIds: writtenIds.slice(from),
+          });
+        }),
+    ],
+    [
+      "remembers some enabled steps as disabled",
+      () =>
+        vi.spyOn(Trie.prototype, "insert").mockImplementation(function (this: Trie, root, reads, ids, leaf) {
+          return insert.call(this, root, reads, ids, leaf < -3 && leaf % 10 === 0 ? -1 : leaf);
+        }),
+    ],
+    [
+      "replays the effect of another step",
+      () =>
+        vi.spyOn(Trie.prototype, "insert").mockImplementation(function (this: Trie, root, reads, ids, leaf) {
+          return insert.call(this, root, reads, ids, leaf < -300 && leaf % 10 === 0 ? leaf + 1 : leaf);
+        }),
+    ],
+    [
+      "remembers a wrong result of a property",
+      () =>
+        vi.spyOn(Outcomes.prototype, "find").mockImplementation(function (this: Outcomes, ids) {
+          const leaf = find.call(this, ids);
+          return leaf === outcome.vacuous ? outcome.true : leaf;
+        }),
+    ],
+    ["skips states that it must judge", () => vi.spyOn(Projections.prototype, "addAll").mockReturnValue(0)],
+    [
+      "computes wrong fingerprints",
+      () =>
+        vi.spyOn(Fingerprints.prototype, "flip").mockImplementation(function (
+          this: Fingerprints,
+          component,
+          id,
+          prints,
+          at,
+        ) {
+          if (at === 0 || ++calls % 50 !== 0) flip.call(this, component, id, prints, at);
+        }),
+    ],
+  ])("%s, on zab with default options", async (_, sabotage) => {
+    using _spy = sabotage();
+    const error: unknown = await explore(zabModel).catch((thrown: unknown) => thrown);
+    expect(error).toBeInstanceOf(OperationError);
+    expect(error).toMatchObject({ code: "AUDIT_FAILED" });
+  });
+});
+
+interface State {
+  clock: number;
+  waiting: { readonly [name: string]: boolean };
+  log: readonly number[];
+  isStale: PerServer<boolean>;
+  result: string;
+}
+
+const { action, invariant, stepProperty } = vocabulary<State>();
+const three = servers(3, { symmetric: true });
+
+/** Runs an odd piece of code once, after 300 ticks. */
+function late(
+  odd: (now: Now<State>, next: State) => unknown,
+  more: Partial<Model<State>> = {},
+): Model<unknown> {
+  const early = <T>(now: Now<State>, change: () => T): typeof disabled | undefined =>
+    now.clock > 0 ? disabled : void change();
+  return opaque<State>({
+    name: "late",
+    parameters: {},
+    identities: [three],
+    initial: [{ clock: 0, waiting: {}, log: [2, 1], isStale: table(three, () => false), result: "" }],
+    actions: [
+      action("Wait", [["a"], ["b"]], (now, next, name) =>
+        early(now, () => (next.waiting = { ...now.waiting, [name]: true })),
+      ),
+      action("Lag", each(three), (now, next, server) => early(now, () => (next.isStale[server] = true))),
+      action("Tick", [[]], (now, next) => (now.clock >= 300 ? disabled : void (next.clock = now.clock + 1))),
+      action("Odd", [[]], (now, next) =>
+        now.clock < 300 ? disabled : void (next.result = String(odd(now, next))),
+      ),
+    ],
+    invariants: [invariant("Bounded", (now) => now.clock <= 300)],
+    ...more,
+  });
+}
+
+/** Leaves no time for whole states. In a large model they are too few to find rare code. */
+function withoutWholeStates(): Disposable {
+  const { spend } = AuditBudget.prototype;
+  return vi.spyOn(AuditBudget.prototype, "spend").mockImplementation(function (
+    this: AuditBudget,
+    account,
+    audit,
+  ) {
+    return account !== "state" && spend.call(this, account, audit);
+  });
+}
+
+function caught(run: () => unknown): unknown {
+  try {
+    return run();
+  } catch {
+    return "aborted";
+  }
+}
+
+const oddities: readonly (readonly [string, (now: Now<State>, next: State) => unknown, RegExp])[] = [
+  ["takes the first field", (now) => Object.keys(now.waiting)[0], /Odd: depends on the order .* in waiting/],
+  [
+    "compares texts of records",
+    (now) => JSON.stringify(now.waiting) === '{"a":true,"b":true}',
+    /Odd: depends on the order/,
+  ],
+  [
+    "catches the error of a push",
+    (_, next) => caught(() => (next.log as number[]).push(1)),
+    /Odd: changes a value of the state in place/,
+  ],
+  [
+    "catches the error of a sort",
+    (now) => caught(() => (now.log as number[]).sort((a, b) => a - b)),
+    /Odd: changes a value/,
+  ],
+  [
+    "catches the error of an unknown variable",
+    (now) => caught(() => (now as never)["logs"]),
+    /no variable 'logs'/,
+  ],
+  [
+    "chooses the least server",
+    (now) => now.isStale[setOf(...three.members).find(() => true)!],
+    /Odd: distinguishes identities/,
+  ],
+  ["prefers the middle server", (now) => now.isStale[three.members[1]!], /Odd: distinguishes identities/],
+  ["draws lots", () => Math.random(), /Odd: depends on something besides the state/],
+];
+
+describe.each(["breadth-first", "depth-first"] as const)(
+  "%s, without whole states, the audit refuses late code that",
+  (mode) => {
+    it.each(oddities)("%s", async (_, odd, message) => {
+      using _time = withoutWholeStates();
+      const error: unknown = await explore(late(odd), { symmetry: true, mode }).catch(
+        (thrown: unknown) => thrown,
+      );
+      expect(error).toBeInstanceOf(InputError);
+      expect((error as Error).message).toMatch(message);
+    });
+  },
+);
+
+it("audits a property when it first reads something new", async () => {
+  using _ = withoutWholeStates();
+  const isOdd = (now: Now<State>): boolean =>
+    now.clock < 290 || Object.keys(now.waiting)[0] !== "b" || !("a" in now.waiting);
+  for (const more of [
+    { invariants: [invariant("First", isOdd)] },
+    { stepProperties: [stepProperty("First", isOdd)] },
+  ])
+    await expect(explore(late(() => "", more))).rejects.toThrow("First: depends on the order");
+});
+
+it("accepts a model that depends on an order of fields that never varies", async () => {
+  const model = late((now) => Object.values(now.isStale).join());
+  expect((await explore(model)).verdicts).toMatchObject([{ verdict: "holds" }]);
+});
+
+it("says how many states it has audited, and audits all on request", async () => {
+  using _ = withoutWholeStates();
+  const model = late(() => "");
+  expect((await explore(model)).verdicts[0]?.detail).toContain("audited 0 of 9,632 states");
+  expect((await explore(model, { audit: "all" })).verdicts[0]?.detail).toContain(
+    "audited 9,632 of 9,632 states",
+  );
+});
+
+it.each(models)("accepts the walks of $name in every state", async (definition) => {
+  const symmetry = definition.exploration?.symmetry === true;
+  const { audited } = await explore(definition, {
+    mode: "simulation",
+    walksMax: 3,
+    depthMax: 30,
+    audit: "all",
+    symmetry,
+  });
+  expect(audited).toBeGreaterThan(1);
+});
+
+it("shares no code with the engine, and does not use its values' hashes, texts or drafts", () => {
+  const files = readdirSync(import.meta.dirname).filter((name) => /^[^.]+\.ts$/.test(name));
+  expect(files).toContain("audit.ts");
+  for (const name of files) {
+    const text = readFileSync(new URL(name, import.meta.url), "utf8");
+    expect(text).not.toMatch(
+      /from "\.\.\/(?!\.\.\/\.\.\/model\/)|\b(?:canonical|hashOf|permute|freeze|successors|take)\(/,
+    );
+  }
+});

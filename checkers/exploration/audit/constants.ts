@@ -1,0 +1,48 @@
+import { FiniteSet, type Value } from "../../../model/specification/index.ts";
+import { ValueTexts, type Fields } from "./plain-values.ts";
+
+/** A cache in the model can make any number of long-lived objects. */
+const constantsMax = 1000;
+
+/**
+ * The long-lived objects that a model's actions put into states, such as `const none = []`. The engine may keep an equal object
+ * instead. Then `now.sent === none` is false in the engine and in every copy, but true in plain JavaScript.
+ */
+export class Constants {
+  readonly #byText: Map<string, Value> = new Map();
+
+  get size(): number {
+    return this.#byText.size;
+  }
+
+  /** Takes the objects in the results of two runs on separate copies. Those that occur in both are constants. */
+  learn(one: ReadonlyMap<object, unknown>, other: ReadonlyMap<object, unknown>): void {
+    for (const object of one.keys()) {
+      if (other.has(object) && this.size < constantsMax)
+        this.#byText.set(new ValueTexts().of(object as Value), object as Value);
+    }
+  }
+
+  /** The state with constants in place of equal objects; the state itself if it has no such objects. */
+  putInto(state: Fields): Fields {
+    if (this.size === 0) return state;
+    const texts = new ValueTexts();
+    const put = (value: Value): Value => {
+      if (typeof value !== "object" || value === null) return value;
+      const constant = this.#byText.get(texts.of(value));
+      // The order of fields is another question.
+      if (
+        constant === value ||
+        (constant !== undefined && JSON.stringify(constant) === JSON.stringify(value))
+      )
+        return constant;
+      const isRecord = !Array.isArray(value) && !(value instanceof FiniteSet);
+      const parts = isRecord ? (Object.values(value) as Value[]) : [...(value as Iterable<Value>)];
+      const others = parts.map(put);
+      if (others.every((part, i) => part === parts[i])) return value;
+      if (isRecord) return Object.fromEntries(Object.keys(value).map((key, i) => [key, others[i] as Value]));
+      return Array.isArray(value) ? others : new FiniteSet(others);
+    };
+    return put(state) as Fields;
+  }
+}

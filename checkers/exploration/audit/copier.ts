@@ -1,0 +1,122 @@
+import { Random } from "../../../model/random.ts";
+import { FiniteSet, type Value } from "../../../model/specification/index.ts";
+import { unchanged, type Fields, type Rename } from "./plain-values.ts";
+
+/** One way to copy a state. The engine treats all such copies as the same state, so the model must, too. */
+export interface Variation {
+  /** True if equal lists, records and sets become one object. Otherwise no two parts are one object. */
+  readonly isShared: boolean;
+  /** Which records get their fields in another order: all, every second one of a kind, or those that a seed draws. */
+  readonly order?: "reversed" | "alternating" | number;
+  /** The variables to which `order` applies, by number. The parameters of actions count as one more. */
+  readonly reorders?: (variable: number) => boolean;
+  /** A renaming of identities, and its inverse. */
+  readonly renames?: readonly [there: Rename, back: Rename];
+  /** Called when the model changes a copy in place. Only for finding the line, because it makes the copies proxies. */
+  readonly onChange?: () => void;
+}
+
+/** Makes unfrozen copies of values as a variation says, and notices if they are changed afterwards. */
+export class Copier {
+  readonly #variation: Variation;
+  /** Each list and record that was made, with its keys and parts at that time. */
+  readonly #made: Map<object, readonly Value[]> = new Map();
+  /** The shared copies by their parts. An object stands there as its number. */
+  readonly #shared: Map<string, Value> = new Map();
+  readonly #numbers: Map<Value, number> = new Map();
+  /** How many records with the same fields were copied. */
+  readonly #alike: Map<string, number> = new Map();
+  readonly #random: Random | undefined;
+
+  constructor(variation: Variation) {
+    this.#variation = variation;
+    this.#random = typeof variation.order === "number" ? new Random(variation.order) : undefined;
+  }
+
+  /** The number of objects that were made. */
+  get size(): number {
+    return this.#made.size;
+  }
+
+  /** True if no copy has been changed. */
+  get isIntact(): boolean {
+    for (const [copy, parts] of this.#made) {
+      const now = partsOf(copy);
+      if (now.length !== parts.length || now.some((part, i) => part !== parts[i])) return false;
+    }
+    return true;
+  }
+
+  state(state: Fields): Fields {
+    const rename = this.#variation.renames?.[0] ?? unchanged;
+    const copy: Fields = {};
+    for (const [variable, name] of Object.keys(state).entries())
+      copy[name] = this.copy(state[name]!, variable, rename);
+    return this.#finish(copy);
+  }
+
+  copy(value: Value, variable: number, rename: Rename): Value {
+    if (typeof value === "string") return rename(value);
+    if (typeof value !== "object" || value === null) return value;
+    const part = (each: Value): Value => this.copy(each, variable, rename);
+    if (value instanceof FiniteSet) return this.#share(value.map(part));
+    if (Array.isArray(value)) return this.#share(this.#finish(Array.from(value, part)));
+    const keys = Object.keys(value);
+    const fields = new Map<string, Value>(keys.map((key) => [rename(key), part((value as Fields)[key]!)]));
+    // A renamed table still lists its identities in their usual order.
+    const usual = keys.every((key) => fields.has(key)) ? keys : [...fields.keys()];
+    const other = this.#otherOrder(usual);
+    // A parameter may come from a copy. Reordering it again could restore its order.
+    const isReordered = this.#variation.reorders?.(variable) === true && !this.#made.has(value);
+    const copy: Fields = {};
+    for (const key of isReordered ? other : usual) copy[key] = fields.get(key) as Value;
+    return this.#share(this.#finish(copy));
+  }
+
+  #otherOrder(keys: readonly string[]): readonly string[] {
+    const { order } = this.#variation;
+    if (order === undefined || keys.length < 2) return keys;
+    if (order === "reversed") return keys.toReversed();
+    if (order === "alternating") {
+      const kind = keys.join();
+      const before = this.#alike.get(kind) ?? 0;
+      this.#alike.set(kind, before + 1);
+      return before % 2 === 0 ? [...keys.slice(1), keys[0]!] : keys;
+    }
+    const rest = [...keys];
+    return keys.map(() => rest.splice(this.#random!.below(rest.length), 1)[0]!);
+  }
+
+  #finish<T extends object>(made: T): T {
+    const { onChange } = this.#variation;
+    const copy = onChange === undefined ? made : watched(made, onChange);
+    this.#made.set(copy, partsOf(made));
+    return copy;
+  }
+
+  #share(copy: Value & object): Value {
+    if (!this.#variation.isShared) return copy;
+    let key = copy instanceof FiniteSet ? "set" : Array.isArray(copy) ? "list" : "record";
+    for (const part of this.#made.get(copy) ?? (copy as FiniteSet<Value>))
+      key +=
+        typeof part === "object" && part !== null
+          ? `#${this.#numbers.get(part)}`
+          : `,${JSON.stringify(part)}`;
+    const known = this.#shared.get(key);
+    if (known !== undefined) return known;
+    this.#shared.set(key, copy);
+    this.#numbers.set(copy, this.#numbers.size);
+    return copy;
+  }
+}
+
+function partsOf(copy: object): readonly Value[] {
+  return Array.isArray(copy) ? copy.slice() : [...Object.keys(copy), ...(Object.values(copy) as Value[])];
+}
+
+function watched<T extends object>(target: T, onChange: () => void): T {
+  return new Proxy(target, {
+    defineProperty: (it, key, descriptor) => (onChange(), Reflect.defineProperty(it, key, descriptor)),
+    deleteProperty: (it, key) => (onChange(), Reflect.deleteProperty(it, key)),
+  });
+}

@@ -1,0 +1,83 @@
+import {
+  isTaken,
+  parameterLists,
+  type Action,
+  type Now,
+  type Value,
+} from "../../../model/specification/index.ts";
+import { Copier, type Variation } from "./copier.ts";
+import { changesOf, drafting, ValueTexts, unchanged, type Fields, type Tables } from "./plain-values.ts";
+
+/** A step from the audited state. */
+export interface PlainStep {
+  readonly parameters: readonly Value[];
+  readonly after: Now<unknown>;
+}
+
+/** Runs a model's functions on one state that consists of plain objects. */
+export class PlainRun {
+  readonly now: Now<unknown>;
+  readonly #tables: Tables;
+  readonly #texts: ValueTexts;
+  readonly #copier: Copier | undefined;
+  readonly #namesParameters: boolean;
+  readonly #steps: Map<Action<unknown>, readonly PlainStep[]> = new Map();
+  #draft: (() => Fields) | undefined;
+  #calls = 0;
+
+  /**
+   * Without a variation, the functions get the state's own, frozen values. `namesParameters` is false under symmetry: a parameter
+   * may stand for an identity in a way that no renaming can follow, such as its position.
+   */
+  constructor(state: Fields, tables: Tables, namesParameters: boolean, variation?: Variation) {
+    this.#tables = tables;
+    this.#namesParameters = namesParameters;
+    this.#texts = new ValueTexts(variation?.renames?.[1]);
+    this.#copier = variation === undefined ? undefined : new Copier(variation);
+    this.now = this.#copier?.state(state) ?? state;
+  }
+
+  /** A measure of the work so far that does not depend on the clock: calls of actions, and objects that were copied or written. */
+  get work(): number {
+    return this.#calls + this.#texts.known.size + (this.#copier?.size ?? 0);
+  }
+
+  /** The objects in the steps that were described. */
+  get described(): ReadonlyMap<object, unknown> {
+    return this.#texts.known;
+  }
+
+  /** True if no function has changed the state in place. */
+  get isIntact(): boolean {
+    return this.#copier?.isIntact ?? true;
+  }
+
+  /** The enabled steps of an action. Throws what the model throws. */
+  steps(action: Action<unknown>): readonly PlainStep[] {
+    const known = this.#steps.get(action);
+    if (known !== undefined) return known;
+    const steps: PlainStep[] = [];
+    const ofParameters = Object.keys(this.now as Fields).length;
+    for (const list of parameterLists(action, this.now)) {
+      const parameters = list.map((each) => this.#copier?.copy(each, ofParameters, unchanged) ?? each);
+      const after = (this.#draft ??= drafting(this.now as Fields, this.#tables))();
+      this.#calls++;
+      if (isTaken(action.effect(this.now, after, ...parameters))) steps.push({ parameters, after });
+    }
+    this.#steps.set(action, steps);
+    return steps;
+  }
+
+  /** Steps as a text that does not depend on their order or on the variation: one line each, with what the step changes. */
+  describe({ name }: Action<unknown>, steps: readonly PlainStep[]): string {
+    const lines = steps.map(({ parameters, after }) => {
+      const call = this.#namesParameters ? `${name}(${this.#texts.of(parameters).slice(1, -1)})` : name;
+      return `${call} sets ${
+        changesOf(this.now as Fields, after as Fields, this.#tables, this.#texts)
+          .sort()
+          .join(", ") || "nothing"
+      }\n`;
+    });
+    return lines.sort().join("");
+  }
+}

@@ -1,0 +1,92 @@
+import { FiniteSet, type Value } from "../../../model/specification/index.ts";
+
+/* The audit handles values with its own code, so that it shares no mistake with the engine's hashes, ids and layouts. */
+
+export type Fields = Record<string, Value>;
+
+/** Replaces the identities in a text. */
+export type Rename = (text: string) => string;
+
+export const unchanged: Rename = (text) => text;
+
+/** Renames identities as a permutation says, given as pairs. */
+export function renaming(pairs: Iterable<readonly [unknown, unknown]>): Rename {
+  const images = new Map(pairs as Iterable<readonly [string, string]>);
+  return (text) =>
+    images.get(text) ??
+    (text.includes("<") ? text.replaceAll(/<[^<>]+>/g, (each) => images.get(each) ?? each) : text);
+}
+
+/** Writes values as texts that two values share exactly when they are equal after a renaming. */
+export class ValueTexts {
+  readonly rename: Rename;
+  /** The objects that were written. States before and after a step have most parts in common. */
+  readonly known: Map<object, string> = new Map();
+
+  constructor(rename: Rename = unchanged) {
+    this.rename = rename;
+  }
+
+  readonly of = (value: Value): string => {
+    if (typeof value === "string") return JSON.stringify(this.rename(value));
+    if (typeof value !== "object" || value === null) return String(value);
+    let text = this.known.get(value);
+    if (text === undefined) this.known.set(value, (text = this.#ofObject(value)));
+    return text;
+  };
+
+  #ofObject(value: Value & object): string {
+    if (Array.isArray(value)) return `[${[...(value as Value[])].map(this.of).join()}]`;
+    if (value instanceof FiniteSet) return `{${[...value].map(this.of).sort().join()}}`;
+    const fields = Object.keys(value).map(
+      (name) => `${this.rename(name)}:${this.of((value as Fields)[name]!)}`,
+    );
+    return `(${fields.sort().join()})`;
+  }
+}
+
+/** Where a state has tables: for each key that holds one, where that has tables. */
+export type Tables = ReadonlyMap<string, Tables>;
+
+/** The tables of a state: variables, and entries of tables, whose keys are all identities. */
+export function tablesOf(state: Fields): Tables {
+  const isTable = (value: Value): boolean => {
+    const keys = typeof value === "object" && value !== null ? Object.keys(value) : [];
+    return keys.length > 0 && keys.every((key) => /^<[^<>]+>$/.test(key));
+  };
+  const inner = Object.entries(state).filter(([, value]) => isTable(value));
+  return new Map(inner.map(([key, table]) => [key, tablesOf(table as Fields)]));
+}
+
+/** Makes what `next` is in plain JavaScript: a copy of a state that has its own tables, and shares all other values. */
+export function drafting(state: Fields, tables: Tables): () => Fields {
+  const inner = [...tables].map(([key, its]) => ({ key, draft: drafting(state[key] as Fields, its) }));
+  // V8 copies an object much faster if it was made in one piece.
+  const original = Object.fromEntries(Object.entries(state));
+  return () => {
+    const draft = { ...original };
+    for (const each of inner) draft[each.key] = each.draft();
+    return draft;
+  };
+}
+
+/** The entries that differ between two states, each as `path=value`, in any order. */
+export function changesOf(
+  before: Fields,
+  after: Fields,
+  tables: Tables,
+  texts: ValueTexts,
+  path = "",
+): string[] {
+  const changes: string[] = [];
+  for (const key in before) {
+    const old: Value = before[key]!;
+    const value: Value = after[key]!;
+    if (old === value) continue;
+    const name = path === "" ? key : `${path}[${texts.rename(key)}]`;
+    const inner = tables.get(key);
+    if (inner !== undefined) changes.push(...changesOf(old as Fields, value as Fields, inner, texts, name));
+    else if (texts.of(old) !== texts.of(value)) changes.push(`${name}=${texts.of(value)}`);
+  }
+  return changes;
+}

@@ -1,0 +1,49 @@
+import type { Kept } from "../graph/promises.ts";
+import type { Recovery } from "../graph/recoverability.ts";
+import type { Path } from "../search/paths.ts";
+import type { Program } from "../search/program.ts";
+import type { SharedMemory } from "../storage/shared-memory.ts";
+import type { Counterexample } from "./counterexample.ts";
+import type { ExplorationResult } from "./result.ts";
+
+/** An exploration that has ended, in any mode. */
+export interface Ended extends GraphResults {
+  readonly program: Program;
+  readonly memory: SharedMemory;
+  readonly mode: ExplorationResult["mode"];
+  /** What was violated, and the path on which it was found. */
+  readonly violation: ViolatingPath | undefined;
+  readonly view: boolean;
+  readonly symmetry: boolean;
+  readonly deadlock: boolean;
+  readonly workers: number;
+  readonly seconds: number;
+  readonly unexpanded: number;
+  readonly visitedBytes: number;
+  readonly frontierBytes: number;
+  readonly walks?: ExplorationResult["walks"];
+}
+
+export interface ViolatingPath {
+  readonly kind: Counterexample["kind"];
+  readonly property: string;
+  readonly path: Path;
+}
+
+/** One result for each `recoverable` and each temporal property, in the order of the model. */
+export interface GraphResults {
+  readonly recoveries: readonly (Recovery | Unjudged)[];
+  readonly promises: readonly (Promised | Unjudged)[];
+}
+
+/** The result for a temporal property. */
+export interface Promised extends Kept {
+  /** The number of states on which it was judged, if they were explored once more, without symmetry or a view. */
+  readonly statesUnmerged: number | undefined;
+}
+
+/** Why a property of the whole graph was not judged. */
+export type Unjudged =
+  | { readonly why: "switched off"; readonly option: string }
+  | { readonly why: "incomplete" }
+  | { readonly why: "impossible"; readonly reason: string };

@@ -1,0 +1,281 @@
+import { OperationError } from "../../../model/errors.ts";
+import { Random } from "../../../model/random.ts";
+import { ModelError, nameOf, type Action, type Model, type Now } from "../../../model/specification/index.ts";
+import { Audit, type Blame, type AuditFinding } from "../audit/audit.ts";
+import { AuditBudget, type Account } from "../audit/budget.ts";
+import {
+  aboutCondition,
+  aboutSteps,
+  type ClaimedStep,
+  type Condition,
+  type AuditQuestion,
+} from "../audit/questions.ts";
+import type { Predicates } from "../properties/predicates.ts";
+import type { Knowledge } from "../properties/property-knowledge.ts";
+import type { StepProperties } from "../properties/step-properties.ts";
+import type { Fingerprints } from "../states/fingerprints.ts";
+import type { Layout } from "../states/layout.ts";
+import type { Ids, Packing } from "../states/packing.ts";
+import { changesInPlace, dependsOnMore, failureOf } from "../steps/attempt.ts";
+import { field } from "../steps/effect-record.ts";
+import type { Urgency } from "../steps/firsts.ts";
+import { placeOfError, placeOfFunction } from "../steps/source-place.ts";
+import type { Rows, Steps } from "../steps/step-finder.ts";
+import type { Transitions } from "../steps/transitions.ts";
+import { Revisits } from "./revisits.ts";
+
+/** Which states are audited as a whole: a sample, all of them, or none, if the result is confirmed in another way. */
+export type AuditScope = "sample" | "all" | "none";
+
+/** The parts of a `Program` whose claims are audited. */
+export interface Audited {
+  readonly model: Model<unknown>;
+  readonly layout: Layout;
+  readonly packing: Packing;
+  readonly fingerprints: Fingerprints;
+  readonly transitions: Transitions;
+  readonly knowledge: Knowledge;
+  readonly predicates: Predicates;
+  readonly stepProperties: StepProperties;
+  stateOf(ids: Ids): unknown;
+}
+
+export const comparesByIdentity =
+  "compares lists, records or sets with ===, includes or indexOf: compare their contents with equal(a, b) from zabcheck/model";
+
+/** The number of flags in `Knowledge` for each variable, and for the parameters of actions. */
+export const orderFlags = 2;
+const orderFlag = { varies: 0, matters: 1 } as const;
+
+/** Looking at this many rows costs about as much as one unit of `PlainRun.work`. */
+const rowsPerWork = 200;
+
+/**
+ * Chooses what to audit, collects what the engine claims about it, and turns a difference into an error: ModelError if the model is
+ * to blame, and OperationError otherwise.
+ */
+export class Auditor {
+  /** The position of the row that is being audited. */
+  row = 0;
+  readonly #program: Audited;
+  readonly #scope: AuditScope;
+  readonly #audit: Audit;
+  readonly #budget: AuditBudget = new AuditBudget();
+  readonly #random: Random = new Random(0);
+  /** Only under symmetry. */
+  readonly #revisits: Revisits<Action<unknown> | Condition> | undefined;
+  readonly #firstFlag: number;
+  /** For each variable whose order of fields matters: the function that showed it. */
+  readonly #orderedFor: Map<number, AuditQuestion> = new Map();
+
+  /** `firstFlag`: where its flags begin in `Knowledge`. */
+  constructor(program: Audited, scope: AuditScope, symmetry: boolean, firstFlag: number) {
+    this.#program = program;
+    this.#scope = scope;
+    this.#audit = new Audit(program.model, symmetry);
+    this.#revisits = symmetry ? new Revisits(program.layout) : undefined;
+    this.#firstFlag = firstFlag;
+  }
+
+  /**
+   * Audits rows that the search has expanded, and returns how many it has audited as a whole. `steps` must find all their steps.
+   * Only states that are expanded for the first time are audited as a whole.
+   */
+  expanded(rows: Rows, steps: () => Steps, areNew: boolean): number {
+    const count = areNew ? this.#states(rows, steps) : 0;
+    this.revisit(rows, steps);
+    // The other audits may run functions for the first time, so the suspects come last.
+    this.#suspects(rows, steps);
+    return count;
+  }
+
+  #suspects(rows: Rows, steps: () => Steps): void {
+    const { model, transitions } = this.#program;
+    const done = new Set<number>();
+    for (const { row, action: index, urgency, reads } of transitions.suspects.drain()) {
+      const [action, key] = [model.actions[index]!, row * model.actions.length + index];
+      if (urgency === "first")
+        this.#revisits?.add(action, reads, this.#idsOf(rows.rows, rows.first + row * rows.stride));
+      if (!done.has(key) && this.#spend(urgency, () => this.#check(rows, row, steps, [action], false)))
+        done.add(key);
+    }
+  }
+
+  #states(rows: Rows, steps: () => Steps): number {
+    const start = this.#random.below(Math.max(1, rows.count));
+    const { actions } = this.#program.model;
+    let count = 0;
+    const audit = (): void => this.#check(rows, (start + count) % rows.count, steps, actions, true);
+    while (count < rows.count && this.#spend("state", audit)) count++;
+    return count;
+  }
+
+  /** Audits a condition that the engine has just evaluated in a state, if that is worth the time. */
+  condition(condition: Condition, ids: Ids, urgency: Urgency, reads: readonly number[]): void {
+    if (urgency === "first") this.#revisits?.add(condition, reads, ids);
+    if (urgency !== "none" || this.#scope === "all")
+      this.#spend(urgency === "none" ? "new" : urgency, () => this.#checkCondition(condition, ids));
+  }
+
+  /** Audits earlier calls in those of these rows that `Revisits` finds. Without steps it audits only conditions. */
+  revisit(rows: Rows, steps?: () => Steps): void {
+    const visit = (target: Action<unknown> | Condition, row: number): void => {
+      this.row = row;
+      if ("test" in target)
+        this.#checkCondition(target, this.#idsOf(rows.rows, rows.first + row * rows.stride));
+      else if (steps !== undefined) this.#check(rows, row, steps, [target], false);
+    };
+    this.#revisits?.search(
+      rows,
+      this.#program.packing,
+      (search) => this.#spend("near", search, rows.count / rowsPerWork),
+      visit,
+    );
+  }
+
+  /** Notes that the engine has merged values of a variable that differ in the order of their fields. */
+  noteReordered(variable: number): void {
+    this.#program.knowledge.setFlag(this.#firstFlag + orderFlags * variable + orderFlag.varies);
+  }
+
+  /**
+   * Throws ModelError if the order of fields both varies and matters in some variable. Either alone is harmless, and the two can be
+   * found at different times and by different workers.
+   */
+  checkOrders(): void {
+    const { knowledge, layout } = this.#program;
+    for (let variable = 0; variable <= layout.variables.length; variable++) {
+      const flag = this.#firstFlag + orderFlags * variable;
+      if (!knowledge.flag(flag + orderFlag.varies) || !knowledge.flag(flag + orderFlag.matters)) continue;
+      const question = this.#orderedFor.get(variable);
+      throw new ModelError(
+        `${question === undefined ? "a function" : `${question.name}:`} depends on the order of a record's fields in ${layout.variables[variable]?.name ?? "its parameters"}, and that order varies: sort the keys, compare with equal(a, b), or keep the order in a list`,
+        { place: placeOfFunction(question?.author) },
+      );
+    }
+  }
+
+  /** The last checks, when the search has ended. */
+  finish(): void {
+    this.#report(this.#audit.finish());
+    this.checkOrders();
+  }
+
+  /** Runs an audit if the scope and the budget allow it. `work` is what it costs besides plain execution. */
+  #spend(account: Account, audit: () => void, work: number = 0): boolean {
+    if (this.#scope === "none") return false;
+    return this.#budget.spend(this.#scope === "all" ? "first" : account, () => {
+      const before = this.#audit.work;
+      audit();
+      return work + this.#audit.work - before;
+    });
+  }
+
+  #checkCondition(condition: Condition, ids: Ids): void {
+    this.#ask(this.#program.stateOf(ids), [aboutCondition(condition)]);
+  }
+
+  #check(
+    { rows, first, stride }: Rows,
+    row: number,
+    findSteps: () => Steps,
+    actions: Model<unknown>["actions"],
+    isWhole: boolean,
+  ): void {
+    const { model, packing, predicates, fingerprints } = this.#program;
+    const steps = findSteps();
+    this.row = this.#program.transitions.suspects.row = row;
+    const at = first + row * stride;
+    const ids = this.#idsOf(rows, at);
+    const claimed: ClaimedStep[] = [];
+    for (let i = 0; i < steps.count; i++)
+      if (steps.offsets[i] === at)
+        claimed.push(...this.#claimed(steps.effects[i]!, rows.slice(at, at + stride), actions));
+    const conditions = isWhole
+      ? predicates.claims(ids).map(([condition, result]) => aboutCondition(condition, result))
+      : [];
+    this.#ask(this.#program.stateOf(ids), [...aboutSteps(model, actions, claimed), ...conditions]);
+    const prints = new Int32Array(fingerprints.width);
+    fingerprints.write(ids, prints, 0);
+    if (prints.some((half, i) => half !== rows[at + packing.words + i]))
+      throw engineError(model, "a state has the wrong fingerprint");
+  }
+
+  /** The step of an effect from a row; nothing if it belongs to none of these actions. */
+  #claimed(record: number, row: Int32Array, actions: Model<unknown>["actions"]): ClaimedStep[] {
+    const { transitions, predicates, stepProperties } = this.#program;
+    const { action, parameters } =
+      transitions.instances[transitions.effects.records[record + field.instance]!]!;
+    if (!actions.includes(action)) return [];
+    const breaks = stepProperties.check(record, row, 0);
+    transitions.effects.replay(record, row, 0);
+    const ids = this.#idsOf(row, 0);
+    const after = this.#program.stateOf(ids) as Now<unknown>;
+    return [{ action, parameters, after, breaks, isWithinBounds: predicates.constraint(ids) }];
+  }
+
+  #idsOf(row: Int32Array, at: number): Ids {
+    const ids = new Int32Array(this.#program.layout.components.length);
+    this.#program.packing.unpack(row, at, ids);
+    return ids;
+  }
+
+  #ask(state: unknown, questions: readonly AuditQuestion[]): void {
+    this.#report(this.#audit.check(state, questions));
+  }
+
+  #report(differences: Iterable<AuditFinding>): void {
+    for (const { question, cause } of differences) {
+      if (cause.kind !== "order") throw errorOf(this.#program.model, question, cause);
+      for (const variable of cause.variables) {
+        this.#orderedFor.set(variable, question);
+        this.#program.knowledge.setFlag(this.#firstFlag + orderFlags * variable + orderFlag.matters);
+      }
+      this.checkOrders();
+    }
+  }
+}
+
+function errorOf(
+  model: Model<unknown>,
+  { name, author }: AuditFinding["question"],
+  cause: Exclude<Blame, { kind: "order" }>,
+): Error {
+  const refusal = (reason: string, place = placeOfFunction(author)): Error =>
+    new ModelError(`${name}: ${reason}`, { place });
+  switch (cause.kind) {
+    case "throws":
+      return failureOf(cause.error, name, author);
+    case "changes":
+      return refusal(changesInPlace, placeOfError(cause.error));
+    case "chance":
+      return refusal(dependsOnMore);
+    case "identity":
+      return refusal(comparesByIdentity);
+    case "successor":
+      return refusal(`depends on the order of a record's fields, or ${comparesByIdentity}`);
+    case "symmetry": {
+      const moved = [...cause.permutation].filter(([from, to]) => from !== to);
+      const renamed = moved.map(([from, to]) => `${nameOf(from)} to ${nameOf(to)}`).join(", ");
+      return refusal(
+        `distinguishes identities that are declared symmetric (renaming ${renamed} changes its result): treat them alike, or use --no-symmetry`,
+      );
+    }
+    case "engine": {
+      const said = (line: string | undefined): string =>
+        line === undefined ? "nothing like it" : `'${line.slice(0, 200)}'`;
+      return engineError(
+        model,
+        `for ${name}, the engine has ${said(cause.claimed)} and plain JavaScript has ${said(cause.plain)}`,
+      );
+    }
+  }
+}
+
+function engineError({ name }: Model<unknown>, what: string): OperationError {
+  return new OperationError(
+    "AUDIT_FAILED",
+    `the audit of ${name} found a difference: ${what}`,
+    "check that the model keeps nothing outside of its state; if so, this is a defect of zabcheck: please report it",
+  );
+}

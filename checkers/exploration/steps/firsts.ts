@@ -1,0 +1,75 @@
+import type { Account } from "../audit/budget.ts";
+
+/** How much a call of a model's function deserves an audit (see `Account`). */
+export type Urgency = Exclude<Account, "state"> | "none";
+
+/** This many calls after a function has done something for the first time are `near`. */
+const nearCalls = 32;
+/** A function's later calls are not `new` any more, so that busy functions leave time for rare ones. */
+const newCallsMax = 10_000;
+
+/** Finds the calls in which one action or property does something for the first time. Rare code shows itself in this way. */
+export class Firsts {
+  /** For each position: 1 if it was read, plus 2 if it was written. */
+  readonly #touched: Uint8Array;
+  /** How often each result has occurred. */
+  readonly #results: Float64Array = new Float64Array(4);
+  #calls = 0;
+  #lastFirst = 0;
+
+  /** `positions`: the number of ids that a call can read. */
+  constructor(positions: number) {
+    this.#touched = new Uint8Array(positions);
+  }
+
+  /** Notes a call and its result, a number from 0 to 3. The 1st, 4th, 16th, ... occurrence of a result count as firsts, too. */
+  note(
+    { reads, written }: { readonly reads: readonly number[]; readonly written: readonly number[] },
+    result: number,
+  ): Urgency {
+    const count = ++this.#results[result]!;
+    const isRare = (count & (count - 1)) === 0 && (count & 0x55555555) !== 0;
+    const fresh = this.#touch(reads, 1) + this.#touch(written, 2);
+    this.#calls++;
+    if (count === 1 || fresh > 0) this.#lastFirst = this.#calls;
+    if (isRare || fresh > 0) return "first";
+    if (this.#calls <= this.#lastFirst + nearCalls) return "near";
+    return this.#calls < newCallsMax ? "new" : "none";
+  }
+
+  #touch(positions: readonly number[], bit: number): number {
+    let fresh = 0;
+    for (let i = 0; i < positions.length; i++) {
+      if ((this.#touched[positions[i]!]! & bit) === 0) fresh++;
+      this.#touched[positions[i]!]! |= bit;
+    }
+    return fresh;
+  }
+}
+
+/** An action whose steps from one row deserve an audit. */
+export interface Suspect {
+  /** The row's position among those that are expanded together. */
+  readonly row: number;
+  readonly action: number;
+  readonly urgency: Exclude<Urgency, "none">;
+  /** For a first: the components that the call has read. */
+  readonly reads: readonly number[];
+}
+
+/** Collects suspects until the audit takes them. */
+export class Suspects {
+  /** The position of the row that is being worked on. */
+  row = 0;
+  readonly #all: Suspect[] = [];
+
+  add(action: number, urgency: Urgency, reads: readonly number[]): void {
+    if (urgency !== "none")
+      this.#all.push({ row: this.row, action, urgency, reads: urgency === "first" ? [...reads] : [] });
+  }
+
+  /** Hands out the suspects, also those that are added meanwhile, and forgets them. */
+  *drain(): Generator<Suspect> {
+    while (this.#all.length > 0) yield* this.#all.splice(0);
+  }
+}

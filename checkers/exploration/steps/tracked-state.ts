@@ -1,0 +1,230 @@
+import { inspect } from "node:util";
+import {
+  FiniteSet,
+  isFrozen,
+  isIdentity,
+  nameOf,
+  updating,
+  type Value,
+} from "../../../model/specification/index.ts";
+import { forEachEntry, isReordered, type Shape, type TableShape } from "../states/layout.ts";
+
+/** Learns what a function of the model does with the states that it was given. */
+export interface Tracker {
+  /** The number of the running call. It changes when the call ends. */
+  readonly call: number;
+  /** True if `structuredClone` must be able to copy tracked states. That makes them ten times slower. */
+  readonly isClonable: boolean;
+  /** `offset` says which of several states is read. */
+  read(component: number, offset: number): Value;
+  write(component: number, value: Value): void;
+  /** Notes that a table of this variable was assigned with its keys in another order. */
+  reordered(variable: number): void;
+  /** Runs the function of an `update`, which may read this variable even if it is a ghost. */
+  permit<T>(variable: number, run: () => T): T;
+  /** Refuses to show the assigned value of a ghost if it was computed from the old one. */
+  checkAssigned(variable: number): void;
+  /** Throws ModelError. The call then fails, even if the model catches the error. */
+  refuse(message: string): never;
+}
+
+/** The key under which a tracked object returns its `Tracked`. */
+const self: unique symbol = Symbol("tracked");
+
+/** Names that JavaScript itself looks up: when it awaits a value, and when it converts one to JSON. */
+const lookedUp: readonly string[] = ["then", "toJSON"];
+
+/**
+ * A state or one of its tables, for one call of a model's function. `object` behaves like a plain object, and reports which entries
+ * are read. Each call gets new objects, so a cache that is keyed by `now` or by a table cannot hide a read.
+ *
+ * A draft (`next` and its tables) keeps what is assigned to it by reference, as any object does. So tables can be swapped, saved, or
+ * filled after they were assigned. `settle` looks at the result only when the action has returned.
+ */
+export class Tracked {
+  readonly object: Record<string, Value>;
+  readonly #shape: TableShape;
+  readonly #tracker: Tracker;
+  readonly #call: number;
+  readonly #offset: number;
+  readonly #isDraft: boolean;
+  /** By position: the tables that were handed out, and the values that were assigned. */
+  #slots: (Value | undefined)[] | undefined;
+
+  constructor(shape: TableShape, tracker: Tracker, offset: number, isDraft: boolean) {
+    this.#shape = shape;
+    this.#tracker = tracker;
+    this.#call = tracker.call;
+    this.#offset = offset;
+    this.#isDraft = isDraft;
+    const proxy = new Proxy(this, Tracked.#handler) as unknown as Record<string, Value>;
+    this.object = tracker.isClonable ? withAccessors(proxy, shape) : proxy;
+  }
+
+  static readonly #handler: ProxyHandler<Tracked> = {
+    get: (it, key) => it.#get(key),
+    set: (it, key, value: Value) => it.#set(key, value),
+    has: (it, key) => it.#has(key),
+    ownKeys: (it) => [...it.#shape.entries.keys()],
+    getOwnPropertyDescriptor: (it, key) =>
+      it.#shape.entries.has(key as string) ? accessorsOf(it.object, key as string) : undefined,
+    getPrototypeOf: () => Object.prototype,
+    defineProperty: (it) => it.#refuseChange(),
+    deleteProperty: (it) => it.#refuseChange(),
+    preventExtensions: (it) => it.#refuseChange(),
+    setPrototypeOf: (it) => it.#refuseChange(),
+  };
+
+  static {
+    // `console.log` bypasses the traps of a proxy. It calls this method with the proxy as `this`.
+    Object.assign(this.prototype, {
+      [inspect.custom](this: object): object {
+        return { ...this };
+      },
+    });
+  }
+
+  /** Reports the entries that the action has assigned to this draft. */
+  settle(): void {
+    const slots = this.#slots;
+    if (slots === undefined) return;
+    for (const shape of this.#shape.entries.values()) {
+      const value = slots[shape.position];
+      if (value === undefined) continue;
+      if (shape.kind === "entry") this.#tracker.write(shape.component, untracked(value));
+      else this.#settleTable(shape, value);
+    }
+  }
+
+  #settleTable(shape: TableShape, table: Value): void {
+    const tracked = trackedOf(table);
+    if (tracked !== undefined && tracked.#shape === shape && tracked.#call === this.#call)
+      return tracked.settle();
+    forEachEntry(shape, table, (component, entry) => this.#tracker.write(component, untracked(entry)));
+    if (isReordered(shape, table)) this.#tracker.reordered(shape.variable);
+    freezeTables(shape, table);
+  }
+
+  #get(key: string | symbol): unknown {
+    if (key === self) return this;
+    this.#checkCall();
+    const shape = this.#shape.entries.get(key as string);
+    if (shape === undefined) return this.#inherited(key);
+    const slot = this.#slots?.[shape.position];
+    if (slot !== undefined) {
+      if (shape.isGhost && trackedOf(slot) === undefined) this.#tracker.checkAssigned(shape.variable);
+      return slot;
+    }
+    if (shape.kind === "entry") return this.#tracker.read(shape.component, this.#offset);
+    return this.#keep(shape, new Tracked(shape, this.#tracker, this.#offset, this.#isDraft).object);
+  }
+
+  #set(key: string | symbol, value: Value): true {
+    this.#checkCall();
+    const shape = this.#shape.entries.get(key as string) ?? this.#refuseName(String(key));
+    if (!this.#isDraft) {
+      const hint =
+        this.#shape.name === ""
+          ? ""
+          : `, and copy a table before you change it: { ...now.${this.#shape.name} }`;
+      this.#tracker.refuse(
+        `changes ${shape.name} in the state that it reads: an action writes only to next${hint}`,
+      );
+    }
+    if (value === undefined) this.#tracker.refuse(`${shape.name}: undefined cannot be part of a state`);
+    this.#keep(shape, value);
+    return true;
+  }
+
+  #keep({ position }: Shape, value: Value): Value {
+    return ((this.#slots ??= Array<Value | undefined>(this.#shape.entries.size))[position] = value);
+  }
+
+  #has(key: string | symbol): boolean {
+    if (this.#shape.entries.has(key as string) || key in Object.prototype) return true;
+    // A table has no entry for the name "s1", but the model's author surely means the identity.
+    const isMistake =
+      typeof key === "string" && this.#shape.name !== "" && !isIdentity(key) && !lookedUp.includes(key);
+    return isMistake && this.#refuseName(key);
+  }
+
+  #inherited(key: string | symbol): unknown {
+    if (key === updating) {
+      return (name: string, run: () => Value): Value =>
+        this.#tracker.permit(this.#shape.entries.get(name)?.variable ?? -1, run);
+    }
+    if (typeof key === "string" && !(key in Object.prototype) && !lookedUp.includes(key))
+      this.#refuseName(key);
+    return Reflect.get(Object.prototype, key, this.object);
+  }
+
+  #checkCall(): void {
+    if (this.#call === this.#tracker.call) return;
+    const { name } = this.#shape;
+    this.#tracker.refuse(
+      `uses ${name === "" ? "the state" : `the table ${name}`} of an earlier call: keep a copy instead`,
+    );
+  }
+
+  #refuseName(key: string): never {
+    const { name, entries } = this.#shape;
+    const names = [...entries.keys()].map((each) => (isIdentity(each) ? nameOf(each) : each)).join(", ");
+    const wanted = isIdentity(key) ? nameOf(key) : `'${key}'`;
+    return this.#tracker.refuse(
+      name === ""
+        ? `the state has no variable ${wanted}; it has: ${names}`
+        : `${name} has no entry for ${wanted}; it has one for each of these identities: ${names}`,
+    );
+  }
+
+  #refuseChange(): never {
+    return this.#tracker.refuse(
+      `changes ${this.#shape.name || "the state"} in place: it must keep all its entries, so only assign to them`,
+    );
+  }
+}
+
+function accessorsOf(object: Record<string, Value>, key: string): PropertyDescriptor {
+  const set = (value: Value): void => void (object[key] = value);
+  return { get: () => object[key], set, enumerable: true, configurable: true };
+}
+
+/** An ordinary object in front of a proxy, because `structuredClone` refuses proxies. */
+function withAccessors(proxy: Record<string, Value>, { entries }: TableShape): Record<string, Value> {
+  const object = Object.create(proxy) as Record<string, Value>;
+  for (const key of entries.keys())
+    Object.defineProperty(object, key, { ...accessorsOf(proxy, key), configurable: false });
+  return object;
+}
+
+function trackedOf(value: Value): Tracked | undefined {
+  return (value as { readonly [self]?: Tracked } | null)?.[self];
+}
+
+/** A table that an action assigns may be a constant. If a later call changes it, that call must fail. */
+function freezeTables(shape: Shape, table: Value): void {
+  if (shape.kind === "entry" || trackedOf(table) !== undefined) return;
+  for (const [key, inner] of shape.entries) freezeTables(inner, (table as Record<string, Value>)[key]!);
+  Object.freeze(table);
+}
+
+/** Replaces the tracked objects in a value by plain records with their contents. Returns the value itself if it has none. */
+export function untracked(value: Value): Value {
+  if (!hasTracked(value)) return value;
+  if (Array.isArray(value) || value instanceof FiniteSet) return (value as readonly Value[]).map(untracked);
+  return Object.fromEntries(
+    Object.entries(value as object).map(([name, entry]) => [name, untracked(entry as Value)]),
+  );
+}
+
+function hasTracked(value: Value): boolean {
+  if (typeof value !== "object" || value === null || isFrozen(value)) return false;
+  if (Array.isArray(value) || value instanceof FiniteSet) return (value as readonly Value[]).some(hasTracked);
+  if (trackedOf(value) !== undefined) return true;
+  // An instance of a class is not a value. The store will refuse it.
+  if (Object.getPrototypeOf(value) !== Object.prototype && Object.getPrototypeOf(value) !== null)
+    return false;
+  const record = value as { readonly [name: string]: Value };
+  for (const name in record) if (hasTracked(record[name]!)) return true;
+  return false;
+}
