@@ -1,0 +1,76 @@
+import fc from "fast-check";
+import { expect } from "vitest";
+import { InputError } from "../../../model/errors.ts";
+import { explore } from "../explore.ts";
+import type { ExplorationResult } from "../findings/result.ts";
+import { searchPlainly, type PlainSearchResult } from "./plain-search.ts";
+import { evaluate, sourceModels, type SourceModel } from "./source-models.ts";
+
+const statesMax = 2000;
+
+type Outcome = "violated" | "holds" | "unknown" | "refused";
+
+/**
+ * Explores this many random models with the engine and with the plain search. Throws, with the model's source, if they
+ * differ or if a clean model is refused. Also throws if the models are too much alike to show anything.
+ */
+export async function compareSourceModels(count: number): Promise<void> {
+  const tally = { clean: 0, violated: 0, holds: 0, unknown: 0, refused: 0 };
+  const printable = sourceModels.map((model) => ({
+    ...model,
+    [fc.toStringMethod]: () => `\n// ${JSON.stringify(model.options)}\n${model.source}\n`,
+  }));
+  await fc.assert(
+    fc.asyncProperty(printable, async (model) => {
+      tally[await compare(model)]++;
+      if (model.isClean) tally.clean++;
+    }),
+    // A bias towards small choices would mostly give models in which nothing happens.
+    { numRuns: count, unbiased: true },
+  );
+  const sharesMin = { clean: 0.35, violated: 0.15, holds: 0.15, refused: 0.05 };
+  for (const [kind, shareMin] of Object.entries(sharesMin))
+    expect(tally[kind as keyof typeof tally] / count, `the share of ${kind}`).toBeGreaterThan(shareMin);
+}
+
+async function compare(model: SourceModel): Promise<Outcome> {
+  const { source, options, isClean } = model;
+  const plain = searchPlainly(evaluate(source), {
+    deadlock: options.deadlock,
+    aliasing: !isClean,
+    statesMax,
+  });
+  fc.pre(plain !== undefined);
+  let result: ExplorationResult;
+  try {
+    result = await explore(evaluate(source), options);
+  } catch (error) {
+    if (error instanceof InputError && !isClean) return "refused";
+    throw error;
+  }
+  expectSameVerdicts(result, plain, model);
+  if (result.counterexample !== null) return "violated";
+  if (isClean && !options.symmetry && !options.view) {
+    const { distinct, generated, depth, witnesses } = result;
+    expect({ distinct, generated, depth }).toEqual(plain.counts);
+    expect(new Set(witnesses.filter(({ seen }) => seen).map(({ name }) => name))).toEqual(plain.seen);
+  }
+  return result.verdicts.every(({ verdict }) => verdict === "holds") ? "holds" : "unknown";
+}
+
+function expectSameVerdicts(
+  { counterexample, verdicts }: ExplorationResult,
+  { shortest }: PlainSearchResult,
+  { options, hidesEvidence }: SourceModel,
+): void {
+  for (const { name, verdict, detail } of verdicts) {
+    const hasReason = options.view || counterexample !== null || detail.startsWith("nothing was tested");
+    if (verdict !== "unknown") expect(verdict, name).toBe(shortest.has(name) ? "violated" : "holds");
+    else expect(hasReason, `a reason why ${name} is unknown`).toBe(true);
+  }
+  const length = counterexample?.length ?? Infinity;
+  const least = counterexample === null ? 0 : (shortest.get(counterexample.property) ?? Infinity);
+  expect(length, "states of the counterexample").toBeGreaterThanOrEqual(least);
+  // A view may hide the shortest counterexample of a property that reads a ghost, or all of them.
+  if (!hidesEvidence) expect(length, "states of the counterexample").toBe(Math.min(...shortest.values()));
+}
