@@ -1,1 +1,2 @@
 export { translate, type Translation } from "./translation.ts";
+export { scheduleNear } from "./performable.ts";

@@ -1,8 +1,9 @@
 import { expect, test } from "vitest";
-import { explore, type Counterexample } from "../../checkers/exploration/index.ts";
+import { explore, withDefects, type Counterexample } from "../../checkers/exploration/index.ts";
 import { defectRows, repairs, zookeeperModel } from "../../model/zookeeper/index.ts";
 import type { DefectId, Parameters } from "../../model/index.ts";
 import { readSchedule } from "../faults/schedule.ts";
+import { scheduleNear } from "./performable.ts";
 import { translate, type Translation } from "./translation.ts";
 
 async function translationOf(id: DefectId): Promise<Translation> {
@@ -45,4 +46,19 @@ test("says what stock servers cannot be made to do", async () => {
   expect(await translationOf(4685)).toEqual({
     obstacle: "nothing makes a stock server take the step AckProposalBeforeNewLeader",
   });
+}, 120_000);
+
+test("finds a schedule for a walk that has used a fault which stock servers cannot be given", async () => {
+  const given = { release: "3.9.3", with: repairs("3.9.3", [4925]), slowLeaderDisk: true, crashes: 2 };
+  const found = await explore(zookeeperModel, {
+    parameters: given,
+    mode: "simulation",
+    seed: 1,
+    walksMax: 20_000,
+  });
+  const { result } = await withDefects(zookeeperModel, found, {});
+  const counterexample = result.counterexample!;
+  expect(translate(result.parameters, counterexample)).toHaveProperty("obstacle");
+  const steps = (await scheduleNear(result, counterexample))!;
+  expect(readSchedule(steps, "4925")).toHaveLength(steps.length);
 }, 120_000);

@@ -1,9 +1,16 @@
 import { writeFileSync } from "node:fs";
-import { dotOf, itfOf, traceOf, walksOf, type Counterexample } from "../../../checkers/exploration/index.ts";
+import {
+  dotOf,
+  itfOf,
+  traceOf,
+  walksOf,
+  type Counterexample,
+  type ExplorationResult,
+} from "../../../checkers/exploration/index.ts";
 import { InputError, ModelError, OperationError, type Model } from "../../../model/index.ts";
 import { zookeeperModel } from "../../../model/zookeeper/index.ts";
 import { quoted } from "../../terminal/command-line.ts";
-import { translate } from "../../translation/index.ts";
+import { scheduleNear, translate } from "../../translation/index.ts";
 import type { Flags } from "./flags.ts";
 import { writeHistories, type ShownExploration, withItsPromises } from "./histories.ts";
 import type { FoundModel } from "./load-model.ts";
@@ -40,7 +47,7 @@ export async function writeFiles(
         : writeTrace(found, await withItsPromises(model), path, flags.trace),
     );
   }
-  if (flags.schedule !== undefined) lines.push(...writeSchedule(model, counterexample, flags.schedule));
+  if (flags.schedule !== undefined) lines.push(...(await writeSchedule(result, flags.schedule)));
   if (flags.dot !== undefined) {
     const { text, states, complete } = dotOf(model, counterexample, dotStatesMax);
     write(flags.dot, text);
@@ -52,21 +59,26 @@ export async function writeFiles(
 }
 
 /** Throws InputError for a model whose steps no real server takes. */
-function writeSchedule(
-  { name, parameters }: Model<unknown>,
-  counterexample: Counterexample | null,
-  path: string,
-): readonly string[] {
+async function writeSchedule(result: ExplorationResult, path: string): Promise<readonly string[]> {
+  const { model: name, parameters, counterexample, mode } = result;
   if (name !== zookeeperModel.name)
     throw new InputError(`--schedule: the model ${name} does not describe stock servers`, "use zookeeper");
   if (counterexample === null) return [`no schedule was written to ${path}: nothing is broken`];
   const translation = translate(parameters, counterexample);
-  if ("obstacle" in translation)
-    return [`no schedule was written to ${path}: stock servers cannot do this, as ${translation.obstacle}`];
-  write(path, JSON.stringify(translation.steps, null, 2));
+  const obstacle =
+    "obstacle" in translation ? `stock servers cannot do this, as ${translation.obstacle}` : undefined;
+  const steps =
+    "steps" in translation
+      ? translation.steps
+      : mode === "simulation"
+        ? await scheduleNear(result, counterexample)
+        : undefined;
+  if (steps === undefined) return [`no schedule was written to ${path}: ${obstacle}`];
+  write(path, JSON.stringify(steps, null, 2));
   const release = String(parameters["release"]);
   return [
-    `schedule: ${path}, ${translation.steps.length} steps`,
+    ...(obstacle === undefined ? [] : [`${obstacle}; the schedule takes another path to the same defect`]),
+    `schedule: ${path}, ${steps.length} steps`,
     `perform it: zabcheck run register --cluster docker --release ${release} --schedule ${quoted(path)} --time 3m`,
   ];
 }
