@@ -71,6 +71,7 @@ export async function judgeWholeGraph(
           };
         }),
   );
+  if (!("why" in states) && states !== explored) states.program.auditor.finish();
   // The signal is still waiting to be heard. If nobody listened any more, it would end the command before it has printed.
   if (isEnding()) await new Promise((resolve) => setImmediate(resolve));
   return { recoveries, promises };

@@ -1,4 +1,7 @@
-import { describe, expect, it } from "vitest";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { replicatedService } from "../../model/examples/index.ts";
 import {
   successors,
@@ -85,6 +88,16 @@ describe("the histories of the replicated service", () => {
 });
 
 describe("what is covered", () => {
+  it("is not every history after a checkpoint, which does not keep what was judged", async () => {
+    const checkpoint = mkdtempSync(join(tmpdir(), "zabcheck-histories-"));
+    onTestFinished(() => rmSync(checkpoint, { recursive: true, force: true }));
+    const model = modelOf({ operations: 2, moves: 0, depositions: 0, servers: 1 });
+    await exploreHistories(model, { checkpoint, depthMax: 3 });
+    const { result } = await exploreHistories(model, { resume: checkpoint });
+    const promised = result.verdicts.filter(({ counts }) => counts !== undefined);
+    expect(new Set(promised.map(({ verdict }) => verdict))).toEqual(new Set(["unknown"]));
+  });
+
   it.each([
     { operations: 2, moves: 0, depositions: 0, servers: 1 },
     { operations: 1, moves: 1, depositions: 1, servers: 2 },

@@ -21,7 +21,9 @@ export type HistoryCoverage =
   /** The histories of the walks that were taken. */
   | "walks"
   /** The histories seen before the exploration ended early. */
-  | "some";
+  | "some"
+  /** The histories seen after the exploration was resumed. A checkpoint does not keep what was found before. */
+  | "since a checkpoint";
 
 /** A history that breaks a promise, or shows a known anomaly, and the steps that lead to it. */
 export interface HistoryExample {
@@ -59,6 +61,7 @@ export interface HistoryExploration {
 export async function exploreHistories(
   model: Model<unknown>,
   options: ExplorationOptions = {},
+  search: (model: Model<unknown>, options: ExplorationOptions) => Promise<ExplorationResult> = explore,
 ): Promise<HistoryExploration> {
   const { history } = model;
   if (history === undefined)
@@ -69,9 +72,9 @@ export async function exploreHistories(
   const see = (events: readonly Event[]): void => {
     for (const tally of tallies) tally.add(events);
   };
-  const explored = await explore(model, { ...options, observe: observer(model, see) });
+  const explored = await search(model, { ...options, observe: observer(model, see) });
   const found = tallies.map((tally) => tally.result);
-  const coverage = coverageOf(explored);
+  const coverage = options.resume === undefined ? coverageOf(explored) : "since a checkpoint";
   const examples: HistoryExample[] = [];
   for (const tally of tallies) {
     const { violated, anomalous } = tally.result;
@@ -184,6 +187,8 @@ function describeCoverage(coverage: HistoryCoverage): string {
       return "one history was judged for each state, that of the way on which it was found first; leave out --view";
     case "walks":
       return "those of random walks were judged";
+    case "since a checkpoint":
+      return "those before the checkpoint were not judged again; leave out --resume";
     case "some":
       return "not all was explored";
   }

@@ -40,7 +40,7 @@ export interface IdentitySet<I extends Identity> {
  */
 export function servers(
   count: number,
-  options: { symmetric: boolean; prefix?: string },
+  options: { symmetric: boolean; prefix?: string } = { symmetric: false },
 ): IdentitySet<Server> {
   return identities<Server>(count, options.prefix ?? "s", options.symmetric);
 }
@@ -48,7 +48,7 @@ export function servers(
 /** Like `servers`, for clients. */
 export function clients(
   count: number,
-  options: { symmetric: boolean; prefix?: string },
+  options: { symmetric: boolean; prefix?: string } = { symmetric: false },
 ): IdentitySet<Client> {
   return identities<Client>(count, options.prefix ?? "c", options.symmetric);
 }

@@ -3,7 +3,7 @@ import type { Model, Now, StepProperty } from "./model.ts";
 import { vacuous, type Judgement } from "./returned.ts";
 import { ModelError } from "./model-error.ts";
 import { freeze } from "./freeze.ts";
-import { canonical, type Value } from "./value.ts";
+import { canonical, fieldOrderOf, type Value } from "./value.ts";
 import { vocabulary, type Named } from "./vocabulary.ts";
 
 /** Successors that a refinement remembers: states of the abstract model. */
@@ -48,7 +48,8 @@ export function refinement<State>(
   const beginsThere = initial.every((state) => starts.has(keyOf(seen(state as Now<State>))));
   const remembered = new Map<string, ReadonlySet<string>>();
   const followers = (state: object): ReadonlySet<string> => {
-    const key = keyOf(state);
+    // The abstract model may depend on the order of fields. The audit can see that only if the order counts here.
+    const key = `${keyOf(state)} ${fieldOrderOf(state as Value)}`;
     const known = remembered.get(key);
     if (known !== undefined) return known;
     if (remembered.size >= rememberedMax) remembered.clear();

@@ -79,9 +79,7 @@ function isPlain(record: object): boolean {
 function canonicalRecord(record: Fields): string {
   if (!isPlain(record)) {
     throw new ModelError(
-      record.constructor === Object
-        ? "a table of the state cannot be a value by itself: copy it, { ...table }"
-        : `an instance of ${record.constructor?.name ?? "a class"} cannot be part of a state: use plain records, arrays and finite sets`,
+      `an instance of ${record.constructor?.name ?? "a class"} cannot be part of a state: use plain records, arrays and finite sets`,
     );
   }
   const fields = Object.keys(record)
@@ -192,8 +190,7 @@ function rankOf(value: Value): number {
   if (value === null) return ranks.null;
   if (Array.isArray(value)) return ranks.list;
   if (value instanceof FiniteSet) return ranks.set;
-  // A table of the state is not plain, but it can be compared.
-  return isPlain(value) || value.constructor === Object ? ranks.record : refuse(value);
+  return isPlain(value) ? ranks.record : refuse(value);
 }
 
 /**

@@ -12,6 +12,7 @@ import type {
   TemporalProperty,
   Witness,
 } from "./model.ts";
+import { ModelError } from "./model-error.ts";
 import type { Judgement } from "./returned.ts";
 import type { Value } from "./value.ts";
 
@@ -109,7 +110,10 @@ export function vocabulary<State>(): Vocabulary<State> {
       quantify(name, quantified) as unknown as Invariant<State>,
     stepProperty: (name: Named, ...quantified: readonly unknown[]) =>
       quantify(name, quantified) as unknown as StepProperty<State>,
-    witness: (name, seen) => ({ ...named(name), seen }),
+    witness: (name, ...given) => {
+      refuseMoreThan(1, name, given);
+      return { ...named(name), seen: given[0] };
+    },
     eventually: promising("eventually"),
     alwaysEventually: promising("always eventually"),
     eventuallyAlways: promising("eventually always"),
@@ -121,6 +125,7 @@ export function vocabulary<State>(): Vocabulary<State> {
 
 /** Builds a property from [holds] or from [parameters, holds]. */
 function quantify(name: Named, quantified: readonly unknown[]): object {
+  refuseMoreThan(2, name, quantified);
   const [parameters, holds] = quantified.length === 1 ? [[[]], quantified[0]] : quantified;
   return { ...named(name), parameters, holds };
 }
@@ -131,11 +136,20 @@ function promising(
 ): <State>(name: Named, ...quantified: readonly unknown[]) => TemporalProperty<State> {
   return <State>(name: Named, ...quantified: readonly unknown[]) => {
     const conditions = promise === "leads to" ? 2 : 1;
+    refuseMoreThan(conditions + 1, name, quantified);
     const [parameters, ...given] = quantified.length > conditions ? quantified : [[[]], ...quantified];
     const [to, from] = given.toReversed();
     const start = promise === "leads to" ? { from } : {};
     return { ...named(name), promise, parameters, ...start, to } as unknown as TemporalProperty<State>;
   };
+}
+
+/** A further condition would be ignored. */
+function refuseMoreThan(count: number, name: Named, given: readonly unknown[]): void {
+  if (given.length > count)
+    throw new ModelError(
+      `${named(name).name} has ${given.length + 1} arguments, and can have at most ${count + 1}: combine its conditions in one function`,
+    );
 }
 
 function fairness(

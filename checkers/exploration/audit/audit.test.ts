@@ -33,7 +33,7 @@ describe("the audit reports an engine that", () => {
   const { find } = Outcomes.prototype;
   const { flip } = Fingerprints.prototype;
   const unread = layoutOf(buildModel(zabModel, {})).components.findIndex(
-    ({ name }) => name === "proposalMsgsLog",
+    ({ name }) => name === "msgs[s1][s2]",
   );
   let calls = 0;
 
@@ -176,7 +176,11 @@ function caught(run: () => unknown): unknown {
 }
 
 const oddities: readonly (readonly [string, (now: Now<State>, next: State) => unknown, RegExp])[] = [
-  ["takes the first field", (now) => Object.keys(now.waiting)[0], /Odd: depends on the order .* in waiting/],
+  [
+    "takes the first field",
+    (now) => Object.keys(now.waiting)[0],
+    /Odd: depends on the order .* of a and b varies/,
+  ],
   [
     "compares texts of records",
     (now) => JSON.stringify(now.waiting) === '{"a":true,"b":true}',
@@ -266,4 +270,115 @@ it("shares no code with the engine, and does not use its values' hashes, texts o
       /from "\.\.\/(?!\.\.\/\.\.\/model\/)|\b(?:canonical|hashOf|permute|freeze|successors|take)\(/,
     );
   }
+});
+
+/** Each of the following models has some of these variables. */
+interface Loose {
+  waiting: object;
+  batch: object;
+  first: string | null;
+  isOdd: boolean;
+  leader: unknown;
+  n: number;
+  log: number[];
+  value: unknown;
+  head: unknown;
+}
+
+describe("the audit also refuses", () => {
+  const small = (
+    initial: object,
+    effects: readonly ((now: Loose, next: Loose) => unknown)[],
+    more: object = {},
+  ): Model<unknown> => ({
+    name: "small",
+    parameters: {},
+    identities: [],
+    initial: [initial],
+    actions: effects.map((effect, at) => ({
+      name: `Act${at}`,
+      parameters: [[]],
+      effect: (now, next) => void effect(now as Loose, next as Loose),
+    })),
+    ...more,
+  });
+  const join = (name: string) => (now: Loose, next: Loose) =>
+    (next.waiting = { ...now.waiting, [name]: true });
+
+  it("an order that varies in one variable and matters in another", async () => {
+    const model = small({ waiting: {}, batch: {}, first: null }, [
+      join("a"),
+      join("b"),
+      (now, next) => (next.batch = now.waiting),
+      (now, next) => (next.first = Object.keys(now.batch)[0] ?? null),
+    ]);
+    await expect(explore(model)).rejects.toThrow("Act3: depends on the order");
+  });
+
+  it("a single order among those of four fields", async () => {
+    const model = small({ waiting: {}, isOdd: false }, [
+      ...["a", "b", "c", "d"].map(join),
+      (now, next) => (next.isOdd = Object.keys(now.waiting).join("") === "cadb"),
+    ]);
+    await expect(explore(model, { audit: "all" })).rejects.toThrow("Act4: depends on the order");
+  });
+
+  it.each([1, 2, 3])("a property that is false only for the server %i of five", async (at) => {
+    const five = servers(5, { symmetric: true });
+    const model = small({ leader: null }, [], {
+      identities: [five],
+      actions: [
+        {
+          name: "Lead",
+          parameters: each(five),
+          effect: (_: unknown, next: Loose, server: unknown) => void (next.leader = server),
+        },
+      ],
+      invariants: [
+        { name: "NotIt", parameters: [[]], holds: (now: Loose) => now.leader !== five.members[at] },
+      ],
+    });
+    await expect(explore(model, { symmetry: true })).rejects.toThrow("NotIt: distinguishes identities");
+  });
+
+  it("a push whose error is caught in one state among many", async () => {
+    using _ = withoutWholeStates();
+    const push = (now: Loose, next: Loose): void => {
+      const { n, log } = now;
+      try {
+        if (n === 14_000) log.push(1);
+      } catch {
+        // The transaction is aborted.
+      }
+      next.n = Math.min(n + 1, 15_000);
+    };
+    const model = small({ n: 0, log: [] }, [], {
+      actions: [{ name: "Push", parameters: [[]], effect: push }],
+    });
+    await expect(explore(model)).rejects.toThrow("Push: changes a value of the state in place");
+  });
+
+  it.each([
+    ["a list with a property", () => Object.assign([], { "-1": 9 }), /the property '-1'/],
+    ["a symbol as a key", () => ({ [Symbol("key")]: 1 }), /a symbol as a key/],
+  ])("%s", async (_, make, message) => {
+    await expect(explore(small({ value: null }, [(_now, next) => (next.value = make())]))).rejects.toThrow(
+      message,
+    );
+  });
+
+  it("nothing in a model that clones a matrix and changes one of its equal rows", async () => {
+    const mark = (row: number) => (now: Loose, next: Loose) => {
+      const matrix = structuredClone(now.value as number[][]);
+      matrix[row]![0] = 1;
+      next.value = matrix;
+    };
+    expect((await explore(small({ value: [[0], [0]] }, [mark(0), mark(1)]))).distinct).toBe(4);
+  });
+
+  it("nothing in values whose parts are shared, and ends", async () => {
+    const grow = (now: Loose, next: Loose): unknown =>
+      now.n < 40 && Object.assign(next, { n: now.n + 1, head: [now.head, now.head] });
+    expect((await explore(small({ n: 0, head: [] }, [grow]))).distinct).toBe(41);
+  });
 });

@@ -1,9 +1,9 @@
 import { Random } from "../../../model/random.ts";
-import type { Identity, Model } from "../../../model/specification/index.ts";
+import { fixedLists, type Identity, type Model, type Value } from "../../../model/specification/index.ts";
 import { Constants } from "./constants.ts";
 import type { Variation } from "./copier.ts";
 import { PlainRun } from "./plain-run.ts";
-import { renaming, tablesOf, type Fields, type Tables } from "./plain-values.ts";
+import { arranged, renaming, tablesOf, type Fields, type Tables } from "./plain-values.ts";
 import type { AuditQuestion } from "./questions.ts";
 
 /** Why the answers to a question differ. */
@@ -16,8 +16,8 @@ export type Blame =
   | { readonly kind: "chance" | "identity" }
   /** It distinguishes the state after a step from an equal one. */
   | { readonly kind: "successor" }
-  /** It depends on the order of fields in these variables. */
-  | { readonly kind: "order"; readonly variables: readonly number[] }
+  /** It depends on the order of fields in records with these keys. */
+  | { readonly kind: "order"; readonly kinds: readonly (readonly string[])[] }
   | { readonly kind: "symmetry"; readonly permutation: Permutation }
   /** The model is not to blame. Each side has a line that the other lacks, or none. */
   | { readonly kind: "engine"; readonly claimed: string | undefined; readonly plain: string | undefined };
@@ -46,6 +46,11 @@ const repetitions = 20;
 /** This many of the first checks are kept, to be repeated with the constants that are found later. */
 const keptMax = 2000;
 
+/** A wide check tries at most this many orders and permutations: all those of five fields or servers. */
+const widthMax = 120;
+/** It tries fewer if they would take more work than this. */
+const wideWorkMax = 2000;
+
 /** The answer of a function that throws. */
 const fails = "an error";
 
@@ -60,18 +65,20 @@ export class Audit {
   /** The sum of `PlainRun.work`. */
   work = 0;
   readonly #tables: Tables;
-  readonly #variables: readonly number[];
-  /** Variables whose order of fields is known to matter. Their order is not varied any more. */
-  readonly #ordered: Set<number> = new Set();
+  /** The kinds of record whose order of fields is known to matter. Their order is not varied any more. */
+  readonly #ordered: Set<string> = new Set();
   /** The sets of identities that are symmetric in this exploration. */
   readonly #symmetric: readonly (readonly Identity[])[];
   readonly #random: Random = new Random(0);
-  readonly #constants: Constants = new Constants();
+  readonly #constants: Constants;
   readonly #kept: Check[] = [];
 
-  constructor({ initial, identities }: Model<unknown>, symmetry: boolean) {
+  constructor({ initial, identities, actions }: Model<unknown>, symmetry: boolean) {
     this.#tables = tablesOf(initial[0] as Fields);
-    this.#variables = [...Array(Object.keys(initial[0] as Fields).length + 1).keys()];
+    this.#constants = new Constants([
+      ...initial.flatMap((state) => Object.values(state as Fields)),
+      ...actions.flatMap(fixedLists).flat(),
+    ] as Value[]);
     this.#symmetric = identities
       .filter((set) => symmetry && set.symmetric && set.members.length > 1)
       .map(({ members }) => members);
@@ -79,28 +86,64 @@ export class Audit {
 
   /** The differences in a state. Those of the kind `order` may be harmless, so the audit continues after them, but not after others. */
   *check(state: unknown, questions: readonly AuditQuestion[]): Generator<AuditFinding> {
+    // A reversal exposes a choice by order, and a rotation exposes a special member.
+    const check = yield* this.#compare(state, questions, [
+      this.#trial(true, "reversed", (members) => members.toReversed()),
+      this.#trial(false, "alternating", (members) => [...members.slice(1), members[0]!]),
+      this.#numberedTrial(this.#random.below(2 ** 20)),
+    ]);
+    if (this.#kept.length < keptMax) this.#kept.push(check);
+    else yield* this.#checkConstants(check);
+  }
+
+  /** The same for all orders of fields and all permutations, as far as there are few. */
+  *checkWidely(state: unknown, questions: readonly AuditQuestion[]): Generator<AuditFinding> {
+    const run = this.#run(state, { isShared: false, order: 0 });
+    const orders = run.kinds.map((kind) => factorial((JSON.parse(kind) as string[]).length));
+    const permutations = this.#symmetric.reduce((product, { length }) => product * factorial(length), 1);
+    for (const question of questions) answerOf(question, run);
+    this.work += run.work;
+    const width = Math.min(Math.floor(wideWorkMax / run.work), widthMax, Math.max(permutations, ...orders));
+    if (width > 2)
+      yield* this.#compare(
+        state,
+        questions,
+        Array.from({ length: width - 1 }, (_, at) => this.#numberedTrial(at + 1)),
+      );
+  }
+
+  *#compare(
+    state: unknown,
+    questions: readonly AuditQuestion[],
+    trials: readonly Trial[],
+  ): Generator<AuditFinding, Check> {
     const own = this.#run(state);
-    const expected = questions.map((question) => question.claim?.(own) ?? answerOf(question, own));
+    const expected = questions.map((question) => answerOf(question, own, question.claim));
+    const check = { state, questions, expected };
     let last: PlainRun | undefined;
-    for (const trial of this.#trials()) {
+    for (const trial of trials) {
       for (;;) {
         const run = this.#run(state, trial);
-        const odd = questions.find((question, i) => answerOf(question, run) !== expected[i]);
+        const odd = questions.find(
+          (question, i) =>
+            answerOf(question, run) !== expected[i] ||
+            (expected[i] === fails && question.claim !== undefined),
+        );
         this.work += run.work + questions.length;
-        const changed = run.isIntact ? undefined : this.#changeIn(state, questions);
-        if (changed !== undefined) return yield changed;
+        if (!run.isIntact) {
+          yield this.#changeIn(state, questions);
+          return check;
+        }
         if (last !== undefined) this.#constants.learn(last.described, run.described);
         last = run;
-        if (odd === undefined) break;
-        const cause = this.#causeOf(state, odd, trial);
-        if (cause === undefined) break;
-        if (cause.kind !== "order") return yield { question: odd, cause };
-        for (const variable of cause.variables) this.#ordered.add(variable);
+        const cause = odd && this.#causeOf(state, odd, trial);
+        if (odd === undefined || cause === undefined) break;
+        if (cause.kind === "order") for (const keys of cause.kinds) this.#ordered.add(JSON.stringify(keys));
         yield { question: odd, cause };
+        if (cause.kind !== "order") return check;
       }
     }
-    if (this.#kept.length < keptMax) this.#kept.push({ state, questions, expected });
-    else yield* this.#checkConstants({ state, questions, expected });
+    return check;
   }
 
   /** Call it when the search has ended. An action may assign a constant long after the state in which it matters was audited. */
@@ -120,29 +163,27 @@ export class Audit {
     return new PlainRun(state as Fields, this.#tables, this.#symmetric.length === 0, variation);
   }
 
-  /** A reversal exposes a choice by order, and a rotation exposes a special member. */
-  #trials(): readonly Trial[] {
-    const random = this.#random;
-    const reorders = (variable: number): boolean => !this.#ordered.has(variable);
-    const trial = (
-      isShared: boolean,
-      order: NonNullable<Variation["order"]>,
-      arrange: (members: Identity[]) => Identity[],
-    ): Trial => {
-      const pairs = this.#symmetric.flatMap((members) =>
-        arrange([...members]).map((image, i) => [members[i]!, image] as const),
-      );
-      if (pairs.length === 0) return { isShared, order, reorders, permutation: undefined };
-      const renames = [renaming(pairs), renaming(pairs.map(([from, to]) => [to, from]))] as const;
-      return { isShared, order, reorders, renames, permutation: new Map(pairs) };
-    };
-    return [
-      trial(true, "reversed", (members) => members.reverse()),
-      trial(false, "alternating", (members) => [...members.slice(1), members[0]!]),
-      trial(false, random.next(), (members) =>
-        [...members].map(() => members.splice(random.below(members.length), 1)[0]!),
-      ),
-    ];
+  #numberedTrial(number: number): Trial {
+    let rest = number;
+    return this.#trial(false, number, (members) => {
+      const images = arranged(members, rest);
+      rest = Math.floor(rest / factorial(members.length));
+      return images;
+    });
+  }
+
+  #trial(
+    isShared: boolean,
+    order: NonNullable<Variation["order"]>,
+    arrange: (members: readonly Identity[]) => Identity[],
+  ): Trial {
+    const reorders = (kind: string): boolean => !this.#ordered.has(kind);
+    const pairs = this.#symmetric.flatMap((members) =>
+      arrange(members).map((image, i) => [members[i]!, image] as const),
+    );
+    if (pairs.length === 0) return { isShared, order, reorders, permutation: undefined };
+    const renames = [renaming(pairs), renaming(pairs.map(([from, to]) => [to, from]))] as const;
+    return { isShared, order, reorders, renames, permutation: new Map(pairs) };
   }
 
   /** Finds the function, and the line, that changes a value in place. The engine cannot see that if the model catches the error. */
@@ -160,17 +201,17 @@ export class Audit {
   #causeOf(state: unknown, question: AuditQuestion, trial: Trial): Blame | undefined {
     const ask = (variation?: Variation): string => answerOf(question, this.#run(state, variation));
     const own = this.#run(state);
-    const claimed = question.claim?.(own);
     let plain: string;
     try {
       plain = question.answer(own);
     } catch (error) {
       return { kind: "throws", error };
     }
+    const claimed = question.claim && answerOf(question, own, question.claim);
     for (let i = 0; i < repetitions; i++) if (ask() !== plain) return { kind: "chance" };
     if (ask({ isShared: true }) !== plain || ask({ isShared: false }) !== plain) return { kind: "identity" };
     const { permutation, renames, ...unrenamed } = trial;
-    if (ask(unrenamed) !== plain) return this.#orderCause(ask, unrenamed, plain);
+    if (ask(unrenamed) !== plain) return this.#orderCause(state, question, unrenamed, plain);
     if (claimed !== undefined && claimed !== plain) {
       if (question.onEngineStates?.(own) === claimed) return { kind: "successor" };
       return { kind: "engine", claimed: lineMissing(claimed, plain), plain: lineMissing(plain, claimed) };
@@ -178,29 +219,42 @@ export class Audit {
     if (permutation === undefined || renames === undefined) return { kind: "chance" };
     const renamed = ask({ isShared: false, renames });
     if (renamed === plain)
-      return ask(trial) === plain ? { kind: "chance" } : this.#orderCause(ask, trial, plain);
+      return ask(trial) === plain ? { kind: "chance" } : this.#orderCause(state, question, trial, plain);
     // A condition stops at its first false case. In another order it may reach a case that makes no sense in such a state.
     return plain === "false" && renamed === fails ? undefined : { kind: "symmetry", permutation };
   }
 
-  #orderCause(ask: (variation: Variation) => string, variation: Variation, plain: string): Blame {
-    const open = this.#variables.filter((variable) => !this.#ordered.has(variable));
-    const alone = open.filter(
-      (variable) => ask({ ...variation, reorders: (each) => each === variable }) !== plain,
-    );
+  #orderCause(state: unknown, question: AuditQuestion, variation: Variation, plain: string): Blame {
+    const run = this.#run(state, variation);
+    answerOf(question, run);
+    const open = run.kinds.filter((kind) => !this.#ordered.has(kind));
     // With nothing left to vary, the cause must be the objects that the copies share.
-    return open.length === 0
-      ? { kind: "identity" }
-      : { kind: "order", variables: alone.length > 0 ? alone : open };
+    if (open.length === 0) return { kind: "identity" };
+    const alone = open.filter(
+      (kind) =>
+        answerOf(question, this.#run(state, { ...variation, reorders: (each) => each === kind })) !== plain,
+    );
+    return {
+      kind: "order",
+      kinds: (alone.length > 0 ? alone : open).map((kind) => JSON.parse(kind) as string[]),
+    };
   }
 }
 
-function answerOf(question: AuditQuestion, run: PlainRun): string {
+function answerOf(
+  question: AuditQuestion,
+  run: PlainRun,
+  answer: AuditQuestion["answer"] = question.answer,
+): string {
   try {
-    return question.answer(run);
+    return run.call(() => answer(run));
   } catch {
     return fails;
   }
+}
+
+function factorial(n: number): number {
+  return n < 2 ? 1 : n * factorial(n - 1);
 }
 
 /** The first line that `text` has more often than `other`. */

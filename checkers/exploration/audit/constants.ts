@@ -15,11 +15,23 @@ export class Constants {
     return this.#byText.size;
   }
 
+  /** `declared`: the initial states and the fixed parameters, whose objects the model may compare with, too. */
+  constructor(declared: readonly Value[]) {
+    const texts = new ValueTexts();
+    try {
+      for (const value of declared.slice(0, constantsMax)) texts.of(value);
+    } catch {
+      // These are not values. The engine will say so.
+    }
+    this.learn(texts.known, texts.known);
+  }
+
   /** Takes the objects in the results of two runs on separate copies. Those that occur in both are constants. */
   learn(one: ReadonlyMap<object, unknown>, other: ReadonlyMap<object, unknown>): void {
+    const texts = new ValueTexts();
     for (const object of one.keys()) {
       if (other.has(object) && this.size < constantsMax)
-        this.#byText.set(new ValueTexts().of(object as Value), object as Value);
+        this.#byText.set(texts.of(object as Value), object as Value);
     }
   }
 
@@ -27,8 +39,13 @@ export class Constants {
   putInto(state: Fields): Fields {
     if (this.size === 0) return state;
     const texts = new ValueTexts();
+    const done = new Map<Value, Value>();
     const put = (value: Value): Value => {
       if (typeof value !== "object" || value === null) return value;
+      if (!done.has(value)) done.set(value, replaced(value));
+      return done.get(value)!;
+    };
+    const replaced = (value: Value & object): Value => {
       const constant = this.#byText.get(texts.of(value));
       // The order of fields is another question.
       if (

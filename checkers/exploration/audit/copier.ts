@@ -1,20 +1,22 @@
-import { Random } from "../../../model/random.ts";
 import { FiniteSet, type Value } from "../../../model/specification/index.ts";
-import { unchanged, type Fields, type Rename } from "./plain-values.ts";
+import { arranged, unchanged, type Fields, type Rename } from "./plain-values.ts";
 
 /** One way to copy a state. The engine treats all such copies as the same state, so the model must, too. */
 export interface Variation {
   /** True if equal lists, records and sets become one object. Otherwise no two parts are one object. */
   readonly isShared: boolean;
-  /** Which records get their fields in another order: all, every second one of a kind, or those that a seed draws. */
+  /** Which records get their fields in another order: all, every second one of a kind, or all in the order with this number. */
   readonly order?: "reversed" | "alternating" | number;
-  /** The variables to which `order` applies, by number. The parameters of actions count as one more. */
-  readonly reorders?: (variable: number) => boolean;
+  /** The kinds of record to which `order` applies. A kind is the JSON of the sorted keys. */
+  readonly reorders?: (kind: string) => boolean;
   /** A renaming of identities, and its inverse. */
   readonly renames?: readonly [there: Rename, back: Rename];
   /** Called when the model changes a copy in place. Only for finding the line, because it makes the copies proxies. */
   readonly onChange?: () => void;
 }
+
+/** Beyond this many objects, parts that were one object stay one. Copying them apart can take exponential time. */
+const unsharedMax = 5000;
 
 /** Makes unfrozen copies of values as a variation says, and notices if they are changed afterwards. */
 export class Copier {
@@ -24,13 +26,13 @@ export class Copier {
   /** The shared copies by their parts. An object stands there as its number. */
   readonly #shared: Map<string, Value> = new Map();
   readonly #numbers: Map<Value, number> = new Map();
-  /** How many records with the same fields were copied. */
-  readonly #alike: Map<string, number> = new Map();
-  readonly #random: Random | undefined;
+  /** The last copy of each object. */
+  readonly #copies: Map<Value, Value> = new Map();
+  /** For each kind of record with several fields: how many were copied. */
+  readonly kinds: Map<string, number> = new Map();
 
   constructor(variation: Variation) {
     this.#variation = variation;
-    this.#random = typeof variation.order === "number" ? new Random(variation.order) : undefined;
   }
 
   /** The number of objects that were made. */
@@ -50,41 +52,47 @@ export class Copier {
   state(state: Fields): Fields {
     const rename = this.#variation.renames?.[0] ?? unchanged;
     const copy: Fields = {};
-    for (const [variable, name] of Object.keys(state).entries())
-      copy[name] = this.copy(state[name]!, variable, rename);
+    for (const name in state) copy[name] = this.copy(state[name]!, rename);
     return this.#finish(copy);
   }
 
-  copy(value: Value, variable: number, rename: Rename): Value {
+  copy(value: Value, rename: Rename): Value {
     if (typeof value === "string") return rename(value);
-    if (typeof value !== "object" || value === null) return value;
-    const part = (each: Value): Value => this.copy(each, variable, rename);
+    // A clone may contain a Map or a Date, which are not values.
+    if (typeof value !== "object" || value === null || Symbol.toStringTag in value || value instanceof Date)
+      return value;
+    if (this.#made.size > unsharedMax && this.#copies.has(value)) return this.#copies.get(value)!;
+    const copy = this.#copyObject(value, rename);
+    this.#copies.set(value, copy);
+    return copy;
+  }
+
+  #copyObject(value: Value & object, rename: Rename): Value {
+    const part = (each: Value): Value => this.copy(each, rename);
     if (value instanceof FiniteSet) return this.#share(value.map(part));
     if (Array.isArray(value)) return this.#share(this.#finish(Array.from(value, part)));
     const keys = Object.keys(value);
     const fields = new Map<string, Value>(keys.map((key) => [rename(key), part((value as Fields)[key]!)]));
     // A renamed table still lists its identities in their usual order.
     const usual = keys.every((key) => fields.has(key)) ? keys : [...fields.keys()];
-    const other = this.#otherOrder(usual);
-    // A parameter may come from a copy. Reordering it again could restore its order.
-    const isReordered = this.#variation.reorders?.(variable) === true && !this.#made.has(value);
     const copy: Fields = {};
-    for (const key of isReordered ? other : usual) copy[key] = fields.get(key) as Value;
+    // A parameter may come from a copy. Reordering it again could restore its order.
+    for (const key of this.#made.has(value) ? usual : this.#reordered(usual))
+      copy[key] = fields.get(key) as Value;
     return this.#share(this.#finish(copy));
   }
 
-  #otherOrder(keys: readonly string[]): readonly string[] {
-    const { order } = this.#variation;
+  #reordered(keys: readonly string[]): readonly string[] {
+    const { order, reorders } = this.#variation;
     if (order === undefined || keys.length < 2) return keys;
+    const kind = JSON.stringify(keys.toSorted());
+    const before = this.kinds.get(kind) ?? 0;
+    this.kinds.set(kind, before + 1);
+    if (reorders?.(kind) !== true) return keys;
     if (order === "reversed") return keys.toReversed();
-    if (order === "alternating") {
-      const kind = keys.join();
-      const before = this.#alike.get(kind) ?? 0;
-      this.#alike.set(kind, before + 1);
-      return before % 2 === 0 ? [...keys.slice(1), keys[0]!] : keys;
-    }
-    const rest = [...keys];
-    return keys.map(() => rest.splice(this.#random!.below(rest.length), 1)[0]!);
+    if (order === "alternating") return before % 2 === 0 ? [...keys.slice(1), keys[0]!] : keys;
+    // Records of one kind do not all get the same order.
+    return arranged(keys, order + before * (order >> 1));
   }
 
   #finish<T extends object>(made: T): T {

@@ -21,6 +21,7 @@ export class PlainRun {
   readonly #texts: ValueTexts;
   readonly #copier: Copier | undefined;
   readonly #namesParameters: boolean;
+  readonly #isShared: boolean;
   readonly #steps: Map<Action<unknown>, readonly PlainStep[]> = new Map();
   #draft: (() => Fields) | undefined;
   #calls = 0;
@@ -31,6 +32,7 @@ export class PlainRun {
    */
   constructor(state: Fields, tables: Tables, namesParameters: boolean, variation?: Variation) {
     this.#tables = tables;
+    this.#isShared = variation?.isShared === true;
     this.#namesParameters = namesParameters;
     this.#texts = new ValueTexts(variation?.renames?.[1]);
     this.#copier = variation === undefined ? undefined : new Copier(variation);
@@ -40,6 +42,11 @@ export class PlainRun {
   /** A measure of the work so far that does not depend on the clock: calls of actions, and objects that were copied or written. */
   get work(): number {
     return this.#calls + this.#texts.known.size + (this.#copier?.size ?? 0);
+  }
+
+  /** The kinds of record that were copied (see `Variation`). */
+  get kinds(): readonly string[] {
+    return [...(this.#copier?.kinds.keys() ?? [])];
   }
 
   /** The objects in the steps that were described. */
@@ -52,14 +59,29 @@ export class PlainRun {
     return this.#copier?.isIntact ?? true;
   }
 
+  /**
+   * Runs a function of the model. `structuredClone` keeps shared parts shared. If a model clones a matrix and changes one row, it does
+   * not mean the equal rows that only this run has made one object. So here the clone shares nothing.
+   */
+  call<T>(run: () => T): T {
+    if (!this.#isShared) return run();
+    const clone = structuredClone;
+    globalThis.structuredClone = <V>(value: V): V =>
+      new Copier({ isShared: false }).copy(clone(value) as Value, unchanged) as V;
+    try {
+      return run();
+    } finally {
+      globalThis.structuredClone = clone;
+    }
+  }
+
   /** The enabled steps of an action. Throws what the model throws. */
   steps(action: Action<unknown>): readonly PlainStep[] {
     const known = this.#steps.get(action);
     if (known !== undefined) return known;
     const steps: PlainStep[] = [];
-    const ofParameters = Object.keys(this.now as Fields).length;
     for (const list of parameterLists(action, this.now)) {
-      const parameters = list.map((each) => this.#copier?.copy(each, ofParameters, unchanged) ?? each);
+      const parameters = list.map((each) => this.#copier?.copy(each, unchanged) ?? each);
       const after = (this.#draft ??= drafting(this.now as Fields, this.#tables))();
       this.#calls++;
       if (isTaken(action.effect(this.now, after, ...parameters))) steps.push({ parameters, after });

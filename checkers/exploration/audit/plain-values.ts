@@ -1,4 +1,5 @@
-import { FiniteSet, type Value } from "../../../model/specification/index.ts";
+import { createHash } from "node:crypto";
+import { FiniteSet, ModelError, type Value } from "../../../model/specification/index.ts";
 
 /* The audit handles values with its own code, so that it shares no mistake with the engine's hashes, ids and layouts. */
 
@@ -17,6 +18,20 @@ export function renaming(pairs: Iterable<readonly [unknown, unknown]>): Rename {
     (text.includes("<") ? text.replaceAll(/<[^<>]+>/g, (each) => images.get(each) ?? each) : text);
 }
 
+/** The items in the order with this number. The numbers below `items.length!` give all orders (Lehmer's code). */
+export function arranged<T>(items: readonly T[], number: number): T[] {
+  const rest = [...items];
+  let digits = number;
+  return items.map(() => {
+    const at = digits % rest.length;
+    digits = Math.floor(digits / rest.length);
+    return rest.splice(at, 1)[0]!;
+  });
+}
+
+/** A longer text is replaced by its digest. Otherwise a value whose parts are shared could have a text of exponential length. */
+const textMax = 4000;
+
 /** Writes values as texts that two values share exactly when they are equal after a renaming. */
 export class ValueTexts {
   readonly rename: Rename;
@@ -31,11 +46,21 @@ export class ValueTexts {
     if (typeof value === "string") return JSON.stringify(this.rename(value));
     if (typeof value !== "object" || value === null) return String(value);
     let text = this.known.get(value);
-    if (text === undefined) this.known.set(value, (text = this.#ofObject(value)));
+    if (text !== undefined) return text;
+    text = this.#ofObject(value);
+    if (text.length > textMax) text = createHash("sha1").update(text).digest("hex");
+    this.known.set(value, text);
     return text;
   };
 
   #ofObject(value: Value & object): string {
+    const extra = Array.isArray(value) ? Object.keys(value)[value.length] : undefined;
+    if (extra !== undefined)
+      throw new ModelError(
+        `makes a list with the property '${extra}', which a state cannot keep: use a record`,
+      );
+    if (Object.getOwnPropertySymbols(value).length > 0)
+      throw new ModelError("uses a symbol as a key, which a state cannot keep: use a text");
     if (Array.isArray(value)) return `[${[...(value as Value[])].map(this.of).join()}]`;
     if (value instanceof FiniteSet) return `{${[...value].map(this.of).sort().join()}}`;
     const fields = Object.keys(value).map(

@@ -167,6 +167,14 @@ it.each([
   expect(verdicts).toMatchObject([{ name: "Small", verdict, detail: expect.stringContaining(detail) }]);
 });
 
+it("a recoverable property is unknown if only the constraint keeps it from its goal", async () => {
+  const { recoverable } = properties;
+  expect(await said(counter({ recoverable, constraint: (now) => now.n < 5 }))).toEqual(["CanEnd unknown"]);
+  expect(await said(counter({ recoverable: [{ name: "CanRestart", to: (now) => now.n === 0 }] }))).toEqual([
+    "CanRestart violated",
+  ]);
+});
+
 describe("a declaration is refused", () => {
   const yes = (): boolean => true;
   const [canEnd] = properties.recoverable as [(typeof properties.recoverable)[0]];
@@ -213,6 +221,17 @@ describe("a declaration is refused", () => {
     ],
   ])("for %s", async (_, parts, message) => {
     await expect(explore(counter(parts))).rejects.toThrow(message);
+  });
+
+  it("for a condition that would be ignored", () => {
+    for (const declare of [invariant, stepProperty, eventually, witness] as ((
+      ...given: unknown[]
+    ) => unknown)[])
+      expect(() => declare("P", [[0]], yes, yes)).toThrow("P has 4 arguments");
+  });
+
+  it("for a model that inherits its properties", async () => {
+    await expect(explore(Object.setPrototypeOf(counter({}), properties))).rejects.toThrow("a plain record");
   });
 
   it.each<[object, RegExp]>([

@@ -128,13 +128,17 @@ class Judge {
     );
   }
 
-  recovery({ name, required, reads, trap }: Recovery): Finding {
+  recovery({ name, required, cutOff, reads, trap }: Recovery): Finding {
     const hidden = this.#ifHidden(reads);
     if (hidden !== undefined) return hidden;
     if (trap !== undefined) {
       const summary = `After ${trap.path.instances.length} steps, ${name} cannot be reached any more: it is false in all ${number(trap.states)} states that can follow`;
       return violated(`not always possible within ${this.#bounds}`, summary);
     }
+    if (cutOff > 0)
+      return unknown(
+        `these bounds are too small to tell: from ${number(cutOff)} of the states it can be reached only outside of them, if at all; widen the model's constraint; ${this.#bounds}`,
+      );
     if (required === 0) return this.#vacuous("never required");
     return holds(
       `always possible, from each of the ${number(required)} states that require it; ${this.#bounds}`,

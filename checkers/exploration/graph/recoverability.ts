@@ -1,12 +1,14 @@
 import type { Recoverable } from "../../../model/index.ts";
 import type { Path } from "../search/paths.ts";
-import type { StateGraph } from "./state-graph.ts";
+import { outside, type StateGraph } from "./state-graph.ts";
 
 /** The result for one `recoverable` property. */
 export interface Recovery {
   readonly name: string;
   /** The number of states from which the goal must be reachable. */
   readonly required: number;
+  /** The number of those from which it can be reached at best through states outside of the constraint. */
+  readonly cutOff: number;
   /** The components that its conditions have read. */
   readonly reads: readonly number[];
   /**
@@ -26,16 +28,26 @@ export function judgeRecoverable(graph: StateGraph, { name, from, to }: Recovera
   const goals: number[] = [];
   for (let state = 0; state < graph.states; state++) if (isGoal(state)) goals.push(state);
   const canReach = graph.closure(goals, true);
+  const leaves = (state: number): boolean =>
+    graph.targets.subarray(graph.first[state], graph.first[state + 1]).includes(outside);
+  const hasConstraint = graph.program.model.constraint !== undefined;
+  const canLeave = graph.closure(
+    hasConstraint ? [...canReach.keys()].filter((state) => canReach[state] === 0 && leaves(state)) : [],
+    true,
+  );
+  let cutOff = 0;
   let required = 0;
   let trapped = -1;
   for (let state = 0; state < graph.states; state++) {
     if (!isRequired(state)) continue;
     required++;
-    if (canReach[state] === 0 && trapped < 0) trapped = state;
+    if (canReach[state] === 1) continue;
+    if (canLeave[state] === 1) cutOff++;
+    else if (trapped < 0) trapped = state;
   }
   graph.audit();
   const reads = [...graph.readBy.get(name)!];
-  if (trapped < 0) return { name, required, reads, trap: undefined };
+  if (trapped < 0) return { name, required, cutOff, reads, trap: undefined };
   const states = graph.closure([trapped], false).reduce((sum, marked) => sum + marked, 0);
-  return { name, required, reads, trap: { path: graph.pathTo(trapped), states } };
+  return { name, required, cutOff, reads, trap: { path: graph.pathTo(trapped), states } };
 }

@@ -190,7 +190,7 @@ export class StateGraph {
     parameters: readonly Value[] = [],
   ): (state: number) => boolean {
     const { recorder, auditor, layout } = this.program;
-    const [outcomes, firsts] = [new Outcomes(this.#trie), new Firsts(layout.components.length)];
+    const [outcomes, firsts] = [new Outcomes(this.#trie), new Firsts(layout.components.length, author)];
     const test = (now: Now<unknown>): boolean => truthOf(author(now, ...parameters));
     const condition: Condition = { name, author, parameters: [[]], test };
     const read = this.readBy.get(name) ?? new Set<number>();
@@ -220,6 +220,7 @@ export class StateGraph {
 
   /** Marks with 1 each state that can be reached from some states along the steps, forwards or backwards. */
   closure(from: readonly number[], backwards: boolean): Uint8Array {
+    if (from.length === 0) return new Uint8Array(this.states);
     const [first, neighbours] = backwards ? this.#reversed() : [this.first, this.targets];
     const marked = new Uint8Array(this.states);
     const todo = from.slice();

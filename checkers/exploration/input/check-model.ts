@@ -153,6 +153,9 @@ export function checkDefinition(definition: ModelDefinition): void {
 /** Throws ModelError if this is not a valid model. */
 export function checkModel(model: Model<unknown>): void {
   if (!isRecord(model)) refuse("its function `build` does not return a model");
+  // What an instance inherits would be lost when the model is copied.
+  if (![Object.prototype, null].includes(Object.getPrototypeOf(model) as object | null))
+    refuse("it must be a plain record, not an instance of a class");
   checkFields("it", model, fields.model);
   const { initial, actions, identities, history } = model;
   if (!Array.isArray(initial) || initial.length === 0) refuse("it has no initial state");
@@ -298,6 +301,6 @@ function checkNames(model: Model<unknown>): void {
     duplicateIn([...judged, ...namesOf(witnesses, model.history?.promises ?? [])]) ??
     duplicateIn(namesOf(model.measures ?? []));
   if (twice !== undefined) refuse(`two of its actions or properties have the name ${twice}`);
-  if (judged.includes(deadlockName))
+  if ([...judged, ...namesOf(model.history?.promises ?? [])].includes(deadlockName))
     refuse(`the name ${deadlockName} belongs to the verdict of --deadlock: rename the property`);
 }

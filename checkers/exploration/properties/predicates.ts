@@ -91,7 +91,9 @@ export class Predicates {
       ...(constraint === undefined ? [] : ofTest("constraint", "the constraint", constraint, -1)),
     ];
     this.#firsts = new Map(
-      this.all.flatMap(({ whole }) => (whole === undefined ? [] : [[whole, new Firsts(this.#components)]])),
+      this.all.flatMap(({ whole }) =>
+        whole === undefined ? [] : [[whole, new Firsts(this.#components, whole.author)]],
+      ),
     );
     this.#outcomes = this.all.map(() => new Outcomes(this.#trie));
     this.notes = new Notes(effects, field.predicates, (list) => list);

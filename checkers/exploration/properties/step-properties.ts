@@ -265,7 +265,7 @@ function partsOf(
   let predicate = firstPredicate;
   return (model.stepProperties ?? []).flatMap((property, index) => {
     const namesAction = isToldTheAction(property);
-    const firsts = new Firsts(positions);
+    const firsts = new Firsts(positions, property.holds);
     const flag = firstFlag + stepFlags * index;
     return property.parameters.map((list): Part => ({
       name: property.name,

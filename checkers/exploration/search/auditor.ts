@@ -13,6 +13,7 @@ import {
 import type { Predicates } from "../properties/predicates.ts";
 import type { Knowledge } from "../properties/property-knowledge.ts";
 import type { StepProperties } from "../properties/step-properties.ts";
+import { numberOfPair, pairNumbers, pairsOf, type FieldPair } from "../states/field-orders.ts";
 import type { Fingerprints } from "../states/fingerprints.ts";
 import type { Layout } from "../states/layout.ts";
 import type { Ids, Packing } from "../states/packing.ts";
@@ -43,9 +44,9 @@ export interface Audited {
 export const comparesByIdentity =
   "compares lists, records or sets with ===, includes or indexOf: compare their contents with equal(a, b) from zabcheck/model";
 
-/** The number of flags in `Knowledge` for each variable, and for the parameters of actions. */
-export const orderFlags = 2;
-const orderFlag = { varies: 0, matters: 1 } as const;
+/** The number of flags in `Knowledge`: for each pair of fields, whether its order varies and whether it matters. */
+export const orderFlags: number = 2 * pairNumbers;
+const orderFlag = { varies: 0, matters: pairNumbers } as const;
 
 /** Looking at this many rows costs about as much as one unit of `PlainRun.work`. */
 const rowsPerWork = 200;
@@ -65,8 +66,10 @@ export class Auditor {
   /** Only under symmetry. */
   readonly #revisits: Revisits<Action<unknown> | Condition> | undefined;
   readonly #firstFlag: number;
-  /** For each variable whose order of fields matters: the function that showed it. */
-  readonly #orderedFor: Map<number, AuditQuestion> = new Map();
+  /** What the running audit has asked. */
+  readonly #asked: (readonly [state: unknown, questions: readonly AuditQuestion[]])[] = [];
+  /** For each number of a pair whose order matters: the pair, and the function that showed it. */
+  readonly #mattering: Map<number, readonly [FieldPair, AuditQuestion]> = new Map();
 
   /** `firstFlag`: where its flags begin in `Knowledge`. */
   constructor(program: Audited, scope: AuditScope, symmetry: boolean, firstFlag: number) {
@@ -133,23 +136,23 @@ export class Auditor {
     );
   }
 
-  /** Notes that the engine has merged values of a variable that differ in the order of their fields. */
-  noteReordered(variable: number): void {
-    this.#program.knowledge.setFlag(this.#firstFlag + orderFlags * variable + orderFlag.varies);
+  /** Notes that the engine has merged values in which these fields have different orders. */
+  noteReordered(pairs: readonly FieldPair[]): void {
+    for (const pair of pairs)
+      this.#program.knowledge.setFlag(this.#firstFlag + orderFlag.varies + numberOfPair(pair));
   }
 
   /**
-   * Throws ModelError if the order of fields both varies and matters in some variable. Either alone is harmless, and the two can be
-   * found at different times and by different workers.
+   * Throws ModelError if the order of two fields both varies and matters. Either alone is harmless. The two can be found at
+   * different times, by different workers, and in different variables, because records are copied.
    */
-  checkOrders(): void {
-    const { knowledge, layout } = this.#program;
-    for (let variable = 0; variable <= layout.variables.length; variable++) {
-      const flag = this.#firstFlag + orderFlags * variable;
-      if (!knowledge.flag(flag + orderFlag.varies) || !knowledge.flag(flag + orderFlag.matters)) continue;
-      const question = this.#orderedFor.get(variable);
+  #checkOrders(numbers: Iterable<number>): void {
+    const isSet = (flag: number): boolean => this.#program.knowledge.flag(this.#firstFlag + flag);
+    for (const number of numbers) {
+      if (!isSet(orderFlag.varies + number) || !isSet(orderFlag.matters + number)) continue;
+      const [pair, question] = this.#mattering.get(number) ?? [];
       throw new ModelError(
-        `${question === undefined ? "a function" : `${question.name}:`} depends on the order of a record's fields in ${layout.variables[variable]?.name ?? "its parameters"}, and that order varies: sort the keys, compare with equal(a, b), or keep the order in a list`,
+        `${question === undefined ? "a function" : `${question.name}:`} depends on the order of a record's fields${pair === undefined ? "" : `, and the order of ${pair.toSorted().join(" and ")} varies`}: sort the keys, compare with equal(a, b), or keep the order in a list`,
         { place: placeOfFunction(question?.author) },
       );
     }
@@ -158,17 +161,24 @@ export class Auditor {
   /** The last checks, when the search has ended. */
   finish(): void {
     this.#report(this.#audit.finish());
-    this.checkOrders();
+    this.#checkOrders([...this.#mattering.keys(), ...Array(pairNumbers).keys()]);
   }
 
   /** Runs an audit if the scope and the budget allow it. `work` is what it costs besides plain execution. */
   #spend(account: Account, audit: () => void, work: number = 0): boolean {
     if (this.#scope === "none") return false;
-    return this.#budget.spend(this.#scope === "all" ? "first" : account, () => {
-      const before = this.#audit.work;
-      audit();
-      return work + this.#audit.work - before;
-    });
+    const pay = (from: Account, run: () => void, more: number): boolean =>
+      this.#budget.spend(this.#scope === "all" && from !== "wide" ? "first" : from, () => {
+        const before = this.#audit.work;
+        run();
+        return more + this.#audit.work - before;
+      });
+    if (!pay(account, audit, work)) return false;
+    const asked = this.#asked.splice(0);
+    if (account === "first" || account === "near" || (account === "new" && this.#scope === "all"))
+      for (const [state, questions] of asked)
+        pay("wide", () => this.#report(this.#audit.checkWidely(state, questions)), 0);
+    return true;
   }
 
   #checkCondition(condition: Condition, ids: Ids): void {
@@ -222,16 +232,17 @@ export class Auditor {
 
   #ask(state: unknown, questions: readonly AuditQuestion[]): void {
     this.#report(this.#audit.check(state, questions));
+    this.#asked.push([state, questions]);
   }
 
   #report(differences: Iterable<AuditFinding>): void {
     for (const { question, cause } of differences) {
       if (cause.kind !== "order") throw errorOf(this.#program.model, question, cause);
-      for (const variable of cause.variables) {
-        this.#orderedFor.set(variable, question);
-        this.#program.knowledge.setFlag(this.#firstFlag + orderFlags * variable + orderFlag.matters);
+      for (const pair of cause.kinds.flatMap(pairsOf)) {
+        this.#mattering.set(numberOfPair(pair), [pair, question]);
+        this.#program.knowledge.setFlag(this.#firstFlag + orderFlag.matters + numberOfPair(pair));
       }
-      this.checkOrders();
+      this.#checkOrders(this.#mattering.keys());
     }
   }
 }
@@ -251,7 +262,11 @@ function errorOf(
     case "chance":
       return refusal(dependsOnMore);
     case "identity":
-      return refusal(comparesByIdentity);
+      return refusal(
+        String(author).includes("structuredClone")
+          ? `changes a clone in which equal parts may be one object, or ${comparesByIdentity}; copy with [...list] and { ...record }`
+          : comparesByIdentity,
+      );
     case "successor":
       return refusal(`depends on the order of a record's fields, or ${comparesByIdentity}`);
     case "symmetry": {
@@ -276,6 +291,6 @@ function engineError({ name }: Model<unknown>, what: string): OperationError {
   return new OperationError(
     "AUDIT_FAILED",
     `the audit of ${name} found a difference: ${what}`,
-    "check that the model keeps nothing outside of its state; if so, this is a defect of zabcheck: please report it",
+    "remove any variable that the model keeps outside of its state; if there is none, please report this as a defect of zabcheck",
   );
 }

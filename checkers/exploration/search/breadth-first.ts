@@ -129,7 +129,6 @@ export class BreadthFirst {
     this.program.catchUp();
     this.#heaps.look();
     if (this.#heaps.isFull || this.program.store.isFull || !this.#expand(chunk)) this.stop(stopReason.memory);
-    this.program.auditor.checkOrders();
     this.#count();
     this.frontier.release(chunk);
   }

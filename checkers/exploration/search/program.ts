@@ -7,10 +7,11 @@ import {
 } from "../../../model/specification/index.ts";
 import { Effects } from "../steps/effects.ts";
 import { Auditor, orderFlags, type AuditScope } from "./auditor.ts";
+import type { FieldPair } from "../states/field-orders.ts";
 import { Fingerprints } from "../states/fingerprints.ts";
 import type { Permutation } from "../states/permuted-hashes.ts";
 import { Knowledge } from "../properties/property-knowledge.ts";
-import { entriesOf, isReordered, layoutOf, stateOf, type Layout } from "../states/layout.ts";
+import { entriesOf, layoutOf, stateOf, swappedEntries, type Layout } from "../states/layout.ts";
 import { shapeMask } from "../steps/effect-record.ts";
 import {
   fieldBitsMax,
@@ -81,7 +82,7 @@ export class Program {
     this.#ids = new Int32Array(components);
     // The kinds of values: one for each variable, one for instances of actions, one for packings.
     this.#packingKind = layout.variables.length + 1;
-    const reordered = (kind: number): void => this.auditor.noteReordered(kind);
+    const reordered = (pairs: readonly FieldPair[]): void => this.auditor.noteReordered(pairs);
     const listener = { added: this.#added.bind(this), reordered };
     const store = (this.store = new ValueStore(
       values,
@@ -90,6 +91,8 @@ export class Program {
       listener,
     ));
     const recorder = (this.recorder = new Recorder(layout, store, reordered));
+    // The recorder would notice this by itself, but not if the model catches the error.
+    recorder.isClonable = model.actions.some(({ effect }) => String(effect).includes("structuredClone"));
     this.fingerprints = new Fingerprints(layout, options.permutations);
     const first = options.unpacked === true ? widestPacking(layout) : new Packing(layout, this.#firstBits());
     const effects = new Effects(this.fingerprints, first);
@@ -102,7 +105,7 @@ export class Program {
     const parts = steps.reduce((sum, { parameters }) => sum + parameters.length, 0);
     const firstStepFlag = (model.invariants ?? []).length + (model.witnesses ?? []).length;
     const firstOrderFlag = firstStepFlag + stepFlags * steps.length;
-    const flags = firstOrderFlag + orderFlags * this.#packingKind;
+    const flags = firstOrderFlag + orderFlags;
     // The constraint needs one more predicate.
     const knowledge = (this.knowledge = new Knowledge(
       ofStates.length + parts + 1,
@@ -214,9 +217,7 @@ export class Program {
     const ids = attempt("an initial state", undefined, () =>
       entriesOf(this.layout, state).map((entry, component) => this.recorder.idOf(component, entry)),
     );
-    for (const [name, shape] of this.layout.shape.entries)
-      if (isReordered(shape, (state as Record<string, Value>)[name]!))
-        this.auditor.noteReordered(shape.variable);
+    this.auditor.noteReordered(swappedEntries(this.layout.shape, state as Value));
     this.#ids.set(ids);
     while (ids.some((id, component) => !this.packing.fits(component, id))) this.repack();
     const row = new Int32Array(this.stride);

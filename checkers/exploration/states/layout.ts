@@ -6,6 +6,7 @@ import {
   type Model,
   type Value,
 } from "../../../model/specification/index.ts";
+import { swappedKeys, type FieldPair } from "./field-orders.ts";
 
 /** What all parts of a state's structure have. */
 interface Part {
@@ -118,13 +119,14 @@ export function forEachEntry(
   for (const [key, inner] of shape.entries) forEachEntry(inner, table[key]!, visit);
 }
 
-/** True if a table, or a table inside it, has its keys in another order than in the first initial state. */
-export function isReordered(shape: Shape, value: Value): boolean {
-  if (shape.kind === "entry") return false;
-  return Object.entries(value as Record<string, Value>).some(([key, entry], at) => {
-    const inner = shape.entries.get(key)!;
-    return inner.position !== at || isReordered(inner, entry);
-  });
+/** The pairs of keys that a table, or a table inside it, has in another order than the first initial state. */
+export function swappedEntries(shape: Shape, value: Value): FieldPair[] {
+  if (shape.kind === "entry") return [];
+  const table = value as Record<string, Value>;
+  const inside = [...shape.entries].flatMap(([key, inner]) =>
+    inner.kind === "table" ? swappedEntries(inner, table[key]!) : [],
+  );
+  return [...swappedKeys(Object.keys(table), [...shape.entries.keys()]), ...inside];
 }
 
 /** The entries of a whole state in the order of components. */

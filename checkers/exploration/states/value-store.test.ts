@@ -80,7 +80,10 @@ it.each(["the same worker", "another worker"])(
     one.id(0, [ba]);
     expect(reordered).not.toHaveBeenCalled();
     one.id(0, [setOf([ba, ab])]);
-    expect(reordered).toHaveBeenCalledWith(0);
+    expect(reordered).toHaveBeenCalledWith([
+      ["b", "a"],
+      ["a", "b"],
+    ]);
   },
 );
 

@@ -1,4 +1,5 @@
 import { fieldOrderOf, freeze, hashOf, type Hash, type Value } from "../../../model/specification/index.ts";
+import { swappedFields, type FieldPair } from "./field-orders.ts";
 import { IdTable } from "./id-table.ts";
 import { readBody, writeBody } from "./value-bodies.ts";
 import { ValueLog } from "./value-log.ts";
@@ -7,8 +8,8 @@ import { ValueLog } from "./value-log.ts";
 export interface StoreListener {
   /** Called with each new id, including those from other workers. */
   added(kind: number, id: number, hash: Hash): void;
-  /** Called if a value is replaced by an equal one whose records have their fields in another order. */
-  reordered(kind: number): void;
+  /** Called if a value is replaced by an equal one whose records have these fields in another order. */
+  reordered(pairs: readonly FieldPair[]): void;
 }
 
 /**
@@ -73,7 +74,8 @@ export class ValueStore {
     const known = this.#ids[kind]!.find(hash);
     const id = known < 0 ? this.#append(kind, hash, freeze(value)) : known;
     const order = fieldOrderOf(value);
-    if (order !== 0 && order !== fieldOrderOf(this.value(kind, id))) this.#listener.reordered(kind);
+    if (order !== 0 && order !== fieldOrderOf(this.value(kind, id)))
+      this.#listener.reordered(swappedFields(value, this.value(kind, id)));
     return id;
   }
 

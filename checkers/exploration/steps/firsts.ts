@@ -1,7 +1,7 @@
 import type { Account } from "../audit/budget.ts";
 
 /** How much a call of a model's function deserves an audit (see `Account`). */
-export type Urgency = Exclude<Account, "state"> | "none";
+export type Urgency = Exclude<Account, "state" | "wide"> | "none";
 
 /** This many calls after a function has done something for the first time are `near`. */
 const nearCalls = 32;
@@ -17,8 +17,12 @@ export class Firsts {
   #calls = 0;
   #lastFirst = 0;
 
-  /** `positions`: the number of ids that a call can read. */
-  constructor(positions: number) {
+  readonly #catches: boolean;
+
+  /** `positions`: the number of ids that a call can read. `author`: the function that the model's author wrote. */
+  constructor(positions: number, author: unknown) {
+    // A function that catches errors may hide that it changes a value in place. Only the audit can see that.
+    this.#catches = /\b(?:catch|finally)\b/.test(String(author));
     this.#touched = new Uint8Array(positions);
   }
 
@@ -33,6 +37,7 @@ export class Firsts {
     this.#calls++;
     if (count === 1 || fresh > 0) this.#lastFirst = this.#calls;
     if (isRare || fresh > 0) return "first";
+    if (this.#catches) return "caught";
     if (this.#calls <= this.#lastFirst + nearCalls) return "near";
     return this.#calls < newCallsMax ? "new" : "none";
   }

@@ -17,7 +17,7 @@ export class Recorder implements Tracker {
   readonly writtenIds: number[] = [];
   call = 0;
   isClonable = false;
-  readonly reordered: (variable: number) => void;
+  readonly reordered: Tracker["reordered"];
   readonly #layout: Layout;
   readonly #store: ValueStore;
   /** For each position: the call that last read it. The number can pass 2^31. */
@@ -29,7 +29,7 @@ export class Recorder implements Tracker {
   #refusal: ModelError | undefined;
 
   /** `reordered`: see `Tracker`. */
-  constructor(layout: Layout, store: ValueStore, reordered: (variable: number) => void) {
+  constructor(layout: Layout, store: ValueStore, reordered: Tracker["reordered"]) {
     this.#layout = layout;
     this.#store = store;
     this.reordered = reordered;

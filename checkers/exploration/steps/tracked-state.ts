@@ -7,7 +7,8 @@ import {
   updating,
   type Value,
 } from "../../../model/specification/index.ts";
-import { forEachEntry, isReordered, type Shape, type TableShape } from "../states/layout.ts";
+import type { FieldPair } from "../states/field-orders.ts";
+import { forEachEntry, swappedEntries, type Shape, type TableShape } from "../states/layout.ts";
 
 /** Learns what a function of the model does with the states that it was given. */
 export interface Tracker {
@@ -18,8 +19,8 @@ export interface Tracker {
   /** `offset` says which of several states is read. */
   read(component: number, offset: number): Value;
   write(component: number, value: Value): void;
-  /** Notes that a table of this variable was assigned with its keys in another order. */
-  reordered(variable: number): void;
+  /** Notes that a table was assigned with these keys in another order. */
+  reordered(pairs: readonly FieldPair[]): void;
   /** Runs the function of an `update`, which may read this variable even if it is a ghost. */
   permit<T>(variable: number, run: () => T): T;
   /** Refuses to show the assigned value of a ghost if it was computed from the old one. */
@@ -86,6 +87,7 @@ export class Tracked {
 
   /** Reports the entries that the action has assigned to this draft. */
   settle(): void {
+    if (this.#tracker.isClonable) this.#checkKeys();
     const slots = this.#slots;
     if (slots === undefined) return;
     for (const shape of this.#shape.entries.values()) {
@@ -96,12 +98,20 @@ export class Tracked {
     }
   }
 
+  /** An ordinary object has no traps that would notice a new or a deleted key. */
+  #checkKeys(): void {
+    const keys = Object.keys(this.object);
+    const unknown = keys.find((key) => !this.#shape.entries.has(key));
+    if (unknown !== undefined) this.#refuseName(unknown);
+    if (keys.length < this.#shape.entries.size) this.#refuseChange();
+  }
+
   #settleTable(shape: TableShape, table: Value): void {
     const tracked = trackedOf(table);
     if (tracked !== undefined && tracked.#shape === shape && tracked.#call === this.#call)
       return tracked.settle();
     forEachEntry(shape, table, (component, entry) => this.#tracker.write(component, untracked(entry)));
-    if (isReordered(shape, table)) this.#tracker.reordered(shape.variable);
+    this.#tracker.reordered(swappedEntries(shape, table));
     freezeTables(shape, table);
   }
 
@@ -179,7 +189,7 @@ export class Tracked {
 
   #refuseChange(): never {
     return this.#tracker.refuse(
-      `changes ${this.#shape.name || "the state"} in place: it must keep all its entries, so only assign to them`,
+      `changes or freezes ${this.#shape.name || "the state"} in place: only assign to its entries, or copy it first`,
     );
   }
 }
@@ -189,11 +199,12 @@ function accessorsOf(object: Record<string, Value>, key: string): PropertyDescri
   return { get: () => object[key], set, enumerable: true, configurable: true };
 }
 
-/** An ordinary object in front of a proxy, because `structuredClone` refuses proxies. */
+/** An ordinary object in front of a proxy, because `structuredClone` refuses proxies. A name that it lacks is `undefined`. */
 function withAccessors(proxy: Record<string, Value>, { entries }: TableShape): Record<string, Value> {
-  const object = Object.create(proxy) as Record<string, Value>;
-  for (const key of entries.keys())
-    Object.defineProperty(object, key, { ...accessorsOf(proxy, key), configurable: false });
+  const object: Record<string, Value> = {};
+  for (const key of entries.keys()) Object.defineProperty(object, key, accessorsOf(proxy, key));
+  for (const key of [self, updating])
+    Object.defineProperty(object, key, { get: () => Reflect.get(proxy, key) as unknown });
   return object;
 }
 

@@ -63,7 +63,7 @@ interface Plan {
 /** The direct actions are chosen after this many states, and again whenever the number of states has doubled. */
 const firstChoice = 2000;
 
-/** The first step of each of this many instances is audited. Parameters that come from the state can make millions. */
+/** The first step of each of this many instances deserves an audit. Parameters that come from the state can make millions. */
 const auditedInstances = 256;
 
 /**
@@ -125,7 +125,7 @@ export class Transitions {
     this.#novelty = model.actions.map(
       (action) => new ActionNovelty(fixedLists(action).length, parameterFunctions(action)?.length ?? 0),
     );
-    this.#firsts = model.actions.map(() => new Firsts(layout.components.length));
+    this.#firsts = model.actions.map(({ effect }) => new Firsts(layout.components.length, effect));
     this.#isDirect = model.actions.map(() => false);
     this.#packing = packing;
     this.effects = effects;
@@ -281,7 +281,7 @@ export class Transitions {
       const urgency = this.#firsts[actionIndex]!.note(recorder, taken ? 1 : 0);
       const isFirstStep = taken && this.#wasEnabled[instance] === 0;
       if (isFirstStep) this.#wasEnabled[instance] = 1;
-      this.suspects.add(actionIndex, isFirstStep ? "first" : urgency, recorder.reads);
+      this.suspects.add(actionIndex, isFirstStep && urgency !== "first" ? "near" : urgency, recorder.reads);
       return leaf;
     } catch (error) {
       throw failureOf(error, action.name, action.effect, parameters);

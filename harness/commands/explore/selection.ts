@@ -64,6 +64,7 @@ async function exploreJudged(
     return exploreHistories(
       { ...model, history: { ...model.history, promises } },
       { ...definition.exploration, ...options },
+      flags.continue === true ? (_, all) => exploreEach(definition, all) : explore,
     );
   }
   const each = definition.defects === undefined ? exploreEach : exploreEachDefect;

@@ -1,0 +1,42 @@
+import {
+  fieldOrderOf,
+  FiniteSet,
+  hashText,
+  partsOf,
+  type Value,
+} from "../../../model/specification/index.ts";
+
+/** Two fields of a record. */
+export type FieldPair = readonly [string, string];
+
+/** Pairs of fields are numbered below this, so that workers can share flags about them. Different pairs may have one number. */
+export const pairNumbers = 4096;
+
+export function numberOfPair(pair: FieldPair): number {
+  return hashText(pair.toSorted().join("\0")).lo & (pairNumbers - 1);
+}
+
+export function pairsOf(keys: readonly string[]): FieldPair[] {
+  return keys.flatMap((key, at) => keys.slice(at + 1).map((later): FieldPair => [key, later]));
+}
+
+/** The pairs of fields that come in different orders in two equal values. */
+export function swappedFields(one: Value, other: Value): FieldPair[] {
+  if (typeof one !== "object" || one === null || fieldOrderOf(one) === fieldOrderOf(other)) return [];
+  if (Array.isArray(one) || one instanceof FiniteSet) {
+    const others = partsOf(other as Value & object);
+    return partsOf(one).flatMap((part, at) => swappedFields(part, others[at]!));
+  }
+  const [fields, others] = [one, other] as Record<string, Value>[];
+  const keys = Object.keys(one);
+  return [
+    ...swappedKeys(keys, Object.keys(others!)),
+    ...keys.flatMap((key) => swappedFields(fields![key]!, others![key]!)),
+  ];
+}
+
+/** The pairs of keys that come in different orders in two lists of the same keys. */
+export function swappedKeys(keys: readonly string[], others: readonly string[]): FieldPair[] {
+  if (keys.every((key, at) => key === others[at])) return [];
+  return pairsOf(keys).filter(([first, second]) => others.indexOf(first) > others.indexOf(second));
+}
