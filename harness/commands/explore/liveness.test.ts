@@ -82,7 +82,9 @@ test.each([
   writeFileSync(join(folder, "slow.js"), slow);
   const child = startProcess(command, ["explore", "./slow.js", "--no-keep", ...words], folder);
   child.process.stderr?.on("data", (text) => {
-    if (words.length === 0 && String(text).includes("judging")) child.process.kill("SIGINT");
+    // The audit evaluates the condition again, and a second Ctrl-C would end the command at once.
+    if (words.length === 0 && !child.process.killed && String(text).includes("judging"))
+      child.process.kill("SIGINT");
   });
   const { code, stdout } = await child.ended;
   expect(stdout).toContain("301 distinct");
