@@ -367,6 +367,20 @@ describe("the audit also refuses", () => {
     );
   });
 
+  const shared = (): object => table(three, () => 0);
+  const row = [0];
+  it.each<[string, object, (next: Loose) => unknown]>([
+    ["a table of the initial state", ((one) => ({ value: one, head: one }))(shared()), () => {}],
+    ["a table after a step", { value: shared(), head: shared() }, (next) => (next.head = next.value)],
+    ["a row of a matrix", { value: [row, row] }, () => {}],
+  ])("structuredClone, if %s is in two places", async (_, initial, share) => {
+    const model = small(initial, [(_now, next) => share(next)]);
+    const clone = { name: "Clone", parameters: [[]], effect: (now: unknown) => void structuredClone(now) };
+    await expect(explore({ ...model, actions: [...model.actions, clone] })).rejects.toThrow(
+      "the same table or row twice",
+    );
+  });
+
   it("nothing in a model that clones a matrix and changes one of its equal rows", async () => {
     const mark = (row: number) => (now: Loose, next: Loose) => {
       const matrix = structuredClone(now.value as number[][]);

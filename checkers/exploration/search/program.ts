@@ -11,7 +11,7 @@ import type { FieldPair } from "../states/field-orders.ts";
 import { Fingerprints } from "../states/fingerprints.ts";
 import type { Permutation } from "../states/permuted-hashes.ts";
 import { Knowledge } from "../properties/property-knowledge.ts";
-import { entriesOf, layoutOf, stateOf, swappedEntries, type Layout } from "../states/layout.ts";
+import { layoutOf, stateOf, swappedEntries, type Layout } from "../states/layout.ts";
 import { shapeMask } from "../steps/effect-record.ts";
 import {
   fieldBitsMax,
@@ -214,9 +214,7 @@ export class Program {
    * The row of an initial state, with its fingerprints. Throws ModelError if the state contains something that is not a value.
    */
   rowOf(state: unknown): Row {
-    const ids = attempt("an initial state", undefined, () =>
-      entriesOf(this.layout, state).map((entry, component) => this.recorder.idOf(component, entry)),
-    );
+    const ids = attempt("an initial state", undefined, () => this.recorder.idsOf(state));
     this.auditor.noteReordered(swappedEntries(this.layout.shape, state as Value));
     this.#ids.set(ids);
     while (ids.some((id, component) => !this.packing.fits(component, id))) this.repack();

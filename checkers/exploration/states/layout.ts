@@ -119,6 +119,14 @@ export function forEachEntry(
   for (const [key, inner] of shape.entries) forEachEntry(inner, table[key]!, visit);
 }
 
+/** Calls `visit` with a state or a table, and with each table inside it. The value must have this shape. */
+export function forEachTable(shape: Shape, value: Value, visit: (table: Value, name: string) => void): void {
+  if (shape.kind === "entry") return;
+  visit(value, shape.name);
+  for (const [key, inner] of shape.entries)
+    if (inner.kind !== "entry") forEachTable(inner, (value as Record<string, Value>)[key]!, visit);
+}
+
 /** The pairs of keys that a table, or a table inside it, has in another order than the first initial state. */
 export function swappedEntries(shape: Shape, value: Value): FieldPair[] {
   if (shape.kind === "entry") return [];

@@ -1,5 +1,11 @@
-import { ModelError, type Action, type Now, type Value } from "../../../model/specification/index.ts";
-import type { Layout } from "../states/layout.ts";
+import {
+  isFrozen,
+  ModelError,
+  type Action,
+  type Now,
+  type Value,
+} from "../../../model/specification/index.ts";
+import { entriesOf, forEachTable, type Layout } from "../states/layout.ts";
 import type { Ids } from "../states/packing.ts";
 import type { ValueStore } from "../states/value-store.ts";
 import { Tracked, type Tracker } from "./tracked-state.ts";
@@ -27,6 +33,10 @@ export class Recorder implements Tracker {
   /** For each variable: the call that last updated it. */
   readonly #updatedIn: Float64Array;
   #refusal: ModelError | undefined;
+  /** The tables of the state that is being made. */
+  readonly #tables: Value[] = [];
+  /** A variable or an entry in which some state has had one table or one row twice. */
+  #shared: string | undefined;
 
   /** `reordered`: see `Tracker`. */
   constructor(layout: Layout, store: ValueStore, reordered: Tracker["reordered"]) {
@@ -67,9 +77,32 @@ export class Recorder implements Tracker {
     return this.evaluate(state, false, (now) => {
       const next = new Tracked(this.#layout.shape, this, 0, true);
       const result: unknown = action.effect(now, next.object, ...parameters);
+      empty(this.#tables);
       if (result === undefined) next.settle();
+      this.#checkSharing();
       return result;
     });
+  }
+
+  /** The ids of an initial state. Throws ModelError if it is not a valid state. */
+  idsOf(state: unknown): number[] {
+    const ids = entriesOf(this.#layout, state).map((entry, component) => this.idOf(component, entry));
+    empty(this.#tables);
+    forEachTable(this.#layout.shape, state as Value, (table, name) => this.placed(table, name));
+    return ids;
+  }
+
+  placed(table: Value, name: string): void {
+    if (this.#tables.includes(table)) this.#shared ??= name;
+    this.#tables.push(table);
+  }
+
+  /** A clone keeps shared parts shared, so a write to one would change the other. A stored state does not know what was shared. */
+  #checkSharing(): void {
+    if (!this.isClonable || this.#shared === undefined) return;
+    this.refuse(
+      `a state has the same table or row twice (in ${this.#shared}), and the model uses structuredClone, which keeps them one object: give each place its own copy`,
+    );
   }
 
   /** One more state for the running call. Its ids begin at `offset`. */
@@ -102,6 +135,7 @@ export class Recorder implements Tracker {
   /** The id of a component's value. Throws ModelError if it is not a valid value. */
   idOf(component: number, value: Value): number {
     const { name, variable } = this.#layout.components[component]!;
+    if (this.isClonable && hasRowTwice(value)) this.#shared ??= name;
     try {
       return this.#store.id(variable.index, value);
     } catch (error) {
@@ -140,4 +174,11 @@ export class Recorder implements Tracker {
 /** Empties a list. Setting its length to 0 would also take away its memory, and the next entry would need new memory. */
 function empty(list: unknown[]): void {
   while (list.length > 0) list.pop();
+}
+
+/** True for a matrix such as `Array(3).fill([0, 0])`. A stored row does not count: the store has made equal rows one object. */
+function hasRowTwice(value: Value): boolean {
+  if (!Array.isArray(value) || isFrozen(value)) return false;
+  const rows = (value as readonly Value[]).filter((row) => Array.isArray(row) && !isFrozen(row));
+  return new Set(rows).size < rows.length;
 }

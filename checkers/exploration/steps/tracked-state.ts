@@ -8,7 +8,7 @@ import {
   type Value,
 } from "../../../model/specification/index.ts";
 import type { FieldPair } from "../states/field-orders.ts";
-import { forEachEntry, swappedEntries, type Shape, type TableShape } from "../states/layout.ts";
+import { forEachEntry, forEachTable, swappedEntries, type Shape, type TableShape } from "../states/layout.ts";
 
 /** Learns what a function of the model does with the states that it was given. */
 export interface Tracker {
@@ -19,6 +19,8 @@ export interface Tracker {
   /** `offset` says which of several states is read. */
   read(component: number, offset: number): Value;
   write(component: number, value: Value): void;
+  /** Notes that the state after the step has this table under this name. */
+  placed(table: Value, name: string): void;
   /** Notes that a table was assigned with these keys in another order. */
   reordered(pairs: readonly FieldPair[]): void;
   /** Runs the function of an `update`, which may read this variable even if it is a ghost. */
@@ -108,11 +110,17 @@ export class Tracked {
 
   #settleTable(shape: TableShape, table: Value): void {
     const tracked = trackedOf(table);
-    if (tracked !== undefined && tracked.#shape === shape && tracked.#call === this.#call)
+    if (tracked !== undefined && tracked.#shape === shape && tracked.#call === this.#call) {
+      this.#tracker.placed(table, shape.name);
       return tracked.settle();
+    }
     forEachEntry(shape, table, (component, entry) => this.#tracker.write(component, untracked(entry)));
     this.#tracker.reordered(swappedEntries(shape, table));
-    freezeTables(shape, table);
+    forEachTable(shape, table, (each, name) => {
+      this.#tracker.placed(each, name);
+      // A table that an action assigns may be a constant. If a later call changes it, that call must fail.
+      if (trackedOf(each) === undefined) Object.freeze(each);
+    });
   }
 
   #get(key: string | symbol): unknown {
@@ -210,13 +218,6 @@ function withAccessors(proxy: Record<string, Value>, { entries }: TableShape): R
 
 function trackedOf(value: Value): Tracked | undefined {
   return (value as { readonly [self]?: Tracked } | null)?.[self];
-}
-
-/** A table that an action assigns may be a constant. If a later call changes it, that call must fail. */
-function freezeTables(shape: Shape, table: Value): void {
-  if (shape.kind === "entry" || trackedOf(table) !== undefined) return;
-  for (const [key, inner] of shape.entries) freezeTables(inner, (table as Record<string, Value>)[key]!);
-  Object.freeze(table);
 }
 
 /** Replaces the tracked objects in a value by plain records with their contents. Returns the value itself if it has none. */

@@ -20,6 +20,8 @@ export interface PlainSearchResult {
   readonly shortest: ReadonlyMap<string, number>;
   /** The witnesses that were seen. */
   readonly seen: ReadonlySet<string>;
+  /** True if some state has one table in two places. */
+  readonly sharesTables: boolean;
   /** Counted as in TLC. States with equal contents count as one. */
   readonly counts: { readonly distinct: number; readonly generated: number; readonly depth: number };
 }
@@ -41,6 +43,7 @@ export function searchPlainly(subject: Model<unknown>, options: PlainOptions): P
   const shortest = new Map<string, number>();
   const seen = new Set<string>();
   const counts = { generated: model.initial.length, depth: 0 };
+  let sharesTables = false;
   const spellings = new Set<string>();
   const contents = new Set<string>();
   const queue: { state: State; length: number; isCounted: boolean }[] = [];
@@ -49,6 +52,8 @@ export function searchPlainly(subject: Model<unknown>, options: PlainOptions): P
     if (!shortest.has(name)) shortest.set(name, length);
   };
   const visit = (reached: State, length: number): void => {
+    const tables = tablesOf(reached);
+    sharesTables ||= new Set(tables).size < tables.length;
     const spelling = spell(reached, Object.keys, options.aliasing ? [] : undefined);
     if (spellings.has(spelling)) return;
     spellings.add(spelling);
@@ -78,7 +83,7 @@ export function searchPlainly(subject: Model<unknown>, options: PlainOptions): P
     if (steps === 0 && options.deadlock) broken("Deadlock", length);
     if (isCounted) counts.generated += steps;
   }
-  return { shortest, seen, counts: { ...counts, distinct: contents.size } };
+  return { shortest, seen, sharesTables, counts: { ...counts, distinct: contents.size } };
 }
 
 function* stepsOf(
@@ -109,6 +114,10 @@ function withOwnTables(record: State): State {
     if (isTable(value)) copy[name] = withOwnTables(value);
   }
   return copy;
+}
+
+function tablesOf(record: State): State[] {
+  return Object.values(record).flatMap((value) => (isTable(value) ? [value, ...tablesOf(value)] : []));
 }
 
 function isTable(value: unknown): value is State {

@@ -45,7 +45,8 @@ async function compare(model: SourceModel): Promise<Outcome> {
   try {
     result = await explore(evaluate(source), options);
   } catch (error) {
-    if (error instanceof InputError && !isClean) return "refused";
+    const clonesSharedTables = plain.sharesTables && source.includes("structuredClone");
+    if (error instanceof InputError && (!isClean || clonesSharedTables)) return "refused";
     throw error;
   }
   expectSameVerdicts(result, plain, model);

@@ -1,4 +1,4 @@
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { definitionsOf, enter, leave, placeOfError, shownPath } from "../../../checkers/exploration/index.ts";
@@ -40,7 +40,7 @@ export async function loadModule(file: string, wanted: string | undefined): Prom
   const { bundleModel } = await import("./bundle-model.ts");
   const { code, sourceText } = await bundleModel(file);
   return {
-    definition: definitionIn(await run(code, path), path, wanted),
+    definition: definitionIn(await run(code, file), path, wanted),
     module: pathToFileURL(file).href,
     code,
     sourceText,
@@ -48,7 +48,8 @@ export async function loadModule(file: string, wanted: string | undefined): Prom
 }
 
 /** Runs a module that was bundled. */
-async function run(code: string, path: string): Promise<unknown> {
+async function run(code: string, file: string): Promise<unknown> {
+  const path = shownPath(file);
   enter("the module");
   try {
     return (await import(code)) as unknown;
@@ -56,8 +57,21 @@ async function run(code: string, path: string): Promise<unknown> {
     const reason = error instanceof Error ? error.message : String(error);
     const [, entry, name] =
       /'[^']*\/(\w+)\/public\.js' does not provide an export named '(.*)'/.exec(reason) ?? [];
-    if (name !== undefined)
-      throw new InputError(`${path}: zabcheck/${entry} has no export '${name}'`, "correct the name", error);
+    if (name !== undefined) {
+      const line = readFileSync(file, "utf8")
+        .split("\n")
+        .findIndex((text) =>
+          text
+            .split(/[{}]/)[1]
+            ?.split(/[\s,]+/)
+            .includes(name),
+        );
+      throw new InputError(
+        `${path}${line < 0 ? "" : `:${line + 1}`}: zabcheck/${entry} has no export '${name}'`,
+        name === "project" ? "it was removed: call the function on the value yourself" : "correct the name",
+        error,
+      );
+    }
     throw new InputError(`${placeOfError(error) ?? path}: ${reason}`, "correct the module", error);
   } finally {
     leave();

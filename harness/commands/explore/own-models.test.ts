@@ -95,7 +95,10 @@ describe("a module with a model can", () => {
     );
     expect(
       await refusal('import { disabledd } from "zabcheck/model"; export const a = disabledd;'),
-    ).toContain("model.js: zabcheck/model has no export 'disabledd'");
+    ).toContain("model.js:1: zabcheck/model has no export 'disabledd'");
+    expect(
+      await refusal('// project\nimport { project } from "zabcheck/model"; export const a = project;'),
+    ).toContain("model.js:2: zabcheck/model has no export 'project' (it was removed: call the function");
     expect(await refusal("const a = null;\nexport const b = a.b;\n")).toMatch(
       /^zabcheck: model\.js:2: Cannot read/,
     );
