@@ -390,6 +390,19 @@ describe("the audit also refuses", () => {
     expect((await explore(small({ value: [[0], [0]] }, [mark(0), mark(1)]))).distinct).toBe(4);
   });
 
+  it("nothing in a model that clones a table whose rows equal one of its constants", async () => {
+    const mark = (s: string) => (now: Loose, next: Loose) => {
+      const rows = structuredClone(now.value as Record<string, Record<string, number>>);
+      rows[s]![s] = 1;
+      next.value = rows;
+    };
+    const model = small(
+      { head: shared(), value: table(three, () => table(three, () => 0)) },
+      three.members.map(String).map(mark),
+    );
+    expect((await explore(model)).distinct).toBe(8);
+  });
+
   it("nothing in values whose parts are shared, and ends", async () => {
     const grow = (now: Loose, next: Loose): unknown =>
       now.n < 40 && Object.assign(next, { n: now.n + 1, head: [now.head, now.head] });

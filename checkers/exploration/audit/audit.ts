@@ -155,6 +155,8 @@ export class Audit {
     const other = this.#constants.putInto(state as Fields);
     if (other === state) return;
     const run = this.#run(other);
+    // One constant may now stand in several places.
+    run.isShared = true;
     const question = questions.find((each, i) => answerOf(each, run) !== expected[i]);
     if (question !== undefined) yield { question, cause: { kind: "identity" } };
   }

@@ -16,12 +16,13 @@ export interface PlainStep {
 
 /** Runs a model's functions on one state that consists of plain objects. */
 export class PlainRun {
+  /** True if the audit has made equal parts of the state one object. */
+  isShared: boolean;
   readonly now: Now<unknown>;
   readonly #tables: Tables;
   readonly #texts: ValueTexts;
   readonly #copier: Copier | undefined;
   readonly #namesParameters: boolean;
-  readonly #isShared: boolean;
   readonly #steps: Map<Action<unknown>, readonly PlainStep[]> = new Map();
   #draft: (() => Fields) | undefined;
   #calls = 0;
@@ -32,7 +33,7 @@ export class PlainRun {
    */
   constructor(state: Fields, tables: Tables, namesParameters: boolean, variation?: Variation) {
     this.#tables = tables;
-    this.#isShared = variation?.isShared === true;
+    this.isShared = variation?.isShared === true;
     this.#namesParameters = namesParameters;
     this.#texts = new ValueTexts(variation?.renames?.[1]);
     this.#copier = variation === undefined ? undefined : new Copier(variation);
@@ -64,7 +65,7 @@ export class PlainRun {
    * not mean the equal rows that only this run has made one object. So here the clone shares nothing.
    */
   call<T>(run: () => T): T {
-    if (!this.#isShared) return run();
+    if (!this.isShared) return run();
     const clone = structuredClone;
     globalThis.structuredClone = <V>(value: V): V =>
       new Copier({ isShared: false }).copy(clone(value) as Value, unchanged) as V;
