@@ -341,6 +341,19 @@ describe("the audit also refuses", () => {
     await expect(explore(model, { symmetry: true })).rejects.toThrow("NotIt: distinguishes identities");
   });
 
+  it.each([2, 3])("a step that depends on the position of a server in a table of %i", async (count) => {
+    const set = servers(count, { symmetric: true });
+    const mark = (s: string) => (now: Loose, next: Loose) =>
+      (next.waiting = { ...now.waiting, [s]: 1 + (Object.keys(now.waiting).indexOf(s) % 2) });
+    const effect = (now: unknown, next: unknown, s: unknown): void =>
+      void mark(String(s))(now as Loose, next as Loose);
+    const model = small({ waiting: table(set, () => 0) }, [], {
+      identities: [set],
+      actions: [{ name: "Mark", parameters: each(set), effect }],
+    });
+    await expect(explore(model, { symmetry: true })).rejects.toThrow("distinguishes identities");
+  });
+
   it("a push whose error is caught in one state among many", async () => {
     using _ = withoutWholeStates();
     const push = (now: Loose, next: Loose): void => {

@@ -58,7 +58,7 @@ const fails = "an error";
  * Executes a model's functions on plain objects, and compares the results with the engine's.
  *
  * The engine treats states as one if they differ only in which equal values are one object, in the order of fields, or by a
- * symmetry. So each state is copied in three ways that differ in all of these. Only if an answer differs, the audit varies one
+ * symmetry. So each state is copied in three or four ways that differ in all of these. Only if an answer differs, the audit varies one
  * thing at a time to find the cause.
  */
 export class Audit {
@@ -86,10 +86,13 @@ export class Audit {
 
   /** The differences in a state. Those of the kind `order` may be harmless, so the audit continues after them, but not after others. */
   *check(state: unknown, questions: readonly AuditQuestion[]): Generator<AuditFinding> {
+    const rotation = this.#trial(false, "alternating", (members) => [...members.slice(1), members[0]!]);
     // A reversal exposes a choice by order, and a rotation exposes a special member.
     const check = yield* this.#compare(state, questions, [
       this.#trial(true, "reversed", (members) => members.toReversed()),
-      this.#trial(false, "alternating", (members) => [...members.slice(1), members[0]!]),
+      rotation,
+      // A table that is renamed and reordered alike keeps each member's position. So one copy is only renamed.
+      ...(rotation.permutation === undefined ? [] : [{ ...rotation, reorders: () => false }]),
       this.#numberedTrial(this.#random.below(2 ** 20)),
     ]);
     if (this.#kept.length < keptMax) this.#kept.push(check);
