@@ -1,7 +1,7 @@
 /// <reference types="node" preserve="true" />
 export * from "./known-issues.ts";
 export * from "./verdict.ts";
-export * from "./meanings.ts";
+export * from "./promise-check.ts";
 export * from "./same-cause.ts";
 export * from "./linearizability/index.ts";
 export * from "./readers/index.ts";

@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
 import { checkLeadership, namedChecks } from "./recipes/index.ts";
-import { withMeaning } from "./meanings.ts";
 import { checkZookeeper } from "./zookeeper/index.ts";
 import { simulatedHistory } from "./zookeeper/testing/simulated-history.ts";
 
@@ -11,6 +10,6 @@ test("every verdict of a named check says what its property promises", () => {
     ...checkLeadership(events),
     ...checkZookeeper(events),
   ]);
-  const without = verdicts.filter((verdict) => withMeaning(verdict).meaning === undefined);
+  const without = verdicts.filter((verdict) => verdict.meaning === undefined);
   expect(without.map(({ name }) => name)).toEqual([]);
 });

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { parse, printParseErrorCode, type ParseError } from "jsonc-parser";
 import { z } from "zod";
-import { InputError } from "../model/index.ts";
+import { InputError, messageOf } from "../model/index.ts";
 import { hintOfNames } from "./terminal/names.ts";
 
 /**
@@ -13,7 +13,7 @@ export function readJsonFile(path: string, hint: string): unknown {
   try {
     text = readFileSync(path, "utf8");
   } catch (error) {
-    throw new InputError(`${path}: cannot be read: ${reasonOf(error)}`, hint, error);
+    throw new InputError(`${path}: cannot be read: ${messageOf(error)}`, hint, error);
   }
   return parseJson(text, path, hint);
 }
@@ -68,8 +68,4 @@ export function pathOf(path: readonly PropertyKey[]): string {
   return path
     .map((key, i) => (typeof key === "number" ? `[${key}]` : `${i === 0 ? "" : "."}${String(key)}`))
     .join("");
-}
-
-function reasonOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

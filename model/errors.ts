@@ -1,9 +1,60 @@
+/** What kind of operation failed. */
+export type OperationErrorCode =
+  /** A fault does not fit the current state of the ensemble, so nothing was done. */
+  | "fault"
+  /** A step of a schedule could not be taken. */
+  | "step"
+  /** The servers are to blame for these two. */
+  | "no-quorum"
+  | "server-died"
+  /** Something outside of the run keeps the servers from working. */
+  | "hindered"
+  // The others name the part that failed.
+  | "audit-failed"
+  | "base-image"
+  | "changed"
+  | "class-path"
+  | "clock"
+  | "confirm"
+  | "connect"
+  | "disk"
+  | "docker"
+  | "image"
+  | "installation"
+  | "internal"
+  | "locked"
+  | "memory"
+  | "messages"
+  | "night-in-use"
+  | "no-docker"
+  | "no-mirror"
+  | "no-tool"
+  | "not-root"
+  | "not-started"
+  | "package"
+  | "packet-filter"
+  | "port-in-use"
+  | "program"
+  | "queue"
+  | "reconfig"
+  | "restart"
+  | "scratch"
+  | "shell"
+  | "slow-links"
+  | "spill"
+  | "state"
+  | "subnet"
+  | "tool"
+  | "unknown-image"
+  | "unwritable"
+  | "workload";
+
 /** An operational failure (no Docker, a full disk): one readable line and a hint, never a stack. Exit code 70. */
 export class OperationError extends Error {
-  readonly code: string;
+  readonly code: OperationErrorCode;
   readonly hint: string;
 
-  constructor(code: string, message: string, hint: string, cause?: unknown) {
+  constructor(code: OperationErrorCode, message: string, hint: string, cause?: unknown) {
     super(message, cause === undefined ? undefined : { cause });
     this.name = "OperationError";
     this.code = code;
@@ -31,4 +82,9 @@ export class InputError extends Error {
 /** Stops the program if the condition is false. Only a bug, or a limit that nobody expects to reach, can cause that. */
 export function assert(condition: boolean, expected: string): asserts condition {
   if (!condition) throw new Error(`assertion failed: expected ${expected}`);
+}
+
+/** The message of anything that was thrown. */
+export function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
 }

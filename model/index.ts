@@ -1,10 +1,4 @@
 export * from "./errors.ts";
-export * from "./history.ts";
-export * from "./history-builder.ts";
-export * from "./history-codec.ts";
-export * from "./history-lines.ts";
-export * from "./history-operations.ts";
-export * from "./long-integers.ts";
 export * from "./random.ts";
 export * from "./server-disk.ts";
 export * from "./startup-defects.ts";
@@ -12,3 +6,8 @@ export * from "./sequential/index.ts";
 export * from "./specification/index.ts";
 export * from "./zookeeper-defects.ts";
 export * from "./quorum/index.ts";
+
+export * from "./history/index.ts";
+export * from "./json.ts";
+export * from "./releases.ts";
+export * from "./zxid.ts";

@@ -38,10 +38,11 @@ export { complete, invoke, type RecordedHistory } from "./specification/recorded
 export { models } from "./registry.ts";
 
 // Histories: the events of a run, and the file format.
-export type { Event, Json } from "./history.ts";
-export { HistoryBuilder } from "./history-builder.ts";
-export { encodeEvent, encodeHeader } from "./history-codec.ts";
-export { HistoryDecoder } from "./history-lines.ts";
+export type { Event } from "./history/events.ts";
+export type { Json } from "./json.ts";
+export { HistoryBuilder } from "./history/builder.ts";
+export { encodeEvent, encodeHeader } from "./history/encode.ts";
+export { HistoryDecoder } from "./history/decode.ts";
 
 // Data types to check a history against, and what one of your own must provide.
 export type { Call, SequentialSpecification } from "./sequential/specification.ts";

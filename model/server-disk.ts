@@ -1,6 +1,6 @@
-import type { Zxid } from "./history.ts";
 import type { Transaction } from "./sequential/znodes/transactions.ts";
 import type { ZnodeTree } from "./sequential/znodes/tree.ts";
+import type { Zxid } from "./zxid.ts";
 
 /**
  * The decoded contents of a server's disk: the format shared by the reader of ZooKeeper's files and the checker that

@@ -1,3 +1,5 @@
+import { includesChange } from "./releases.ts";
+
 /** The number of a defect in ZooKeeper's issue tracker, or a name for one that the tracker does not have. */
 export type DefectId =
   | 1549
@@ -431,19 +433,4 @@ export function isFixedIn(release: string, { fixedIn }: Pick<Defect, "fixedIn">)
 /** True if a release has a defect. */
 export function hasDefect(release: string, { since, fixedIn }: Pick<Defect, "since" | "fixedIn">): boolean {
   return (since === undefined || includesChange(release, since)) && !includesChange(release, fixedIn);
-}
-
-/** True if a release includes a change, given the first release with that change in each line. */
-function includesChange(release: string, firsts: readonly string[]): boolean {
-  const [line, patch] = partsOf(release);
-  const parts = firsts.map(partsOf);
-  const own = parts.find(([each]) => each === line);
-  if (own !== undefined) return patch >= own[1];
-  return parts.length > 0 && line > Math.max(...parts.map(([each]) => each));
-}
-
-/** "3.9.5": its line, as a number that grows from 3.9 to 3.10, and its place in the line. */
-function partsOf(release: string): readonly [line: number, patch: number] {
-  const [major = 0, minor = 0, patch = 0] = release.split(".").map((part) => Number.parseInt(part, 10));
-  return [major * 1000 + minor, patch];
 }

@@ -1,6 +1,6 @@
 /// <reference types="node" preserve="true" />
 export * from "./exploration/index.ts";
-export * from "./report/index.ts";
+export * from "./text/index.ts";
 export * from "./schemas/output.ts";
 export { renderHistory, renderRun } from "./site/index.ts";
 export * from "./schemas/verdict.ts";

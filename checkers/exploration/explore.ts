@@ -1,31 +1,31 @@
 import { rmSync } from "node:fs";
-import { InputError } from "../../model/errors.ts";
+import { InputError, messageOf } from "../../model/errors.ts";
 import { ModelError, type Model, type ModelDefinition } from "../../model/specification/index.ts";
-import { BreadthFirst, frontierShare, type SearchOptions } from "./search/breadth-first.ts";
-import { Checkpoints, readCheckpoint, readCheckpointValues } from "./storage/checkpoint.ts";
-import { engineVersion, identityOf, type ExplorationIdentity } from "./storage/exploration-identity.ts";
-import { runCrew, type ModelReference } from "./search/crew.ts";
-import type { ViolatingStep } from "./search/expansion.ts";
-import { checkOptions, memoryMax, workersOf, type ExplorationOptions } from "./options.ts";
+import { enter, leave } from "../running-calls.ts";
+import type { Ended } from "./findings/ended.ts";
+import type { ExplorationResult } from "./findings/result.ts";
+import { shortened } from "./findings/shorten.ts";
+import { chosenViolation, summarise } from "./findings/summary.ts";
 import { checkDefinition, checkModel } from "./input/check-model.ts";
 import { checkVariant, completeParameters } from "./input/parameters.ts";
 import { propertiesOf, selectProperties } from "./input/select-properties.ts";
-import { chunkIntsFor } from "./storage/frontier.ts";
+import { checkOptions, memoryMax, workersOf, type ExplorationOptions } from "./options.ts";
+import { BreadthFirst, frontierShare, type SearchOptions } from "./search/breadth-first.ts";
+import { runCrew, type ModelReference } from "./search/crew.ts";
+import type { ViolatingStep } from "./search/expansion.ts";
 import { Program } from "./search/program.ts";
-import type { ExplorationResult } from "./findings/result.ts";
-import { makeSharedMemory, stopReason, word, type SharedMemory } from "./storage/shared-memory.ts";
 import { DepthFirst } from "./search/sequential.ts";
 import { Simulation } from "./search/simulation.ts";
-import type { Ended } from "./findings/ended.ts";
-import { shortened } from "./findings/shorten.ts";
-import { makeSpillFolder } from "./storage/spill.ts";
-import { chosenViolation, summarise } from "./findings/summary.ts";
 import { symmetriesOf } from "./states/symmetry.ts";
-import { enter, leave } from "../running-calls.ts";
+import { makeValueLog } from "./states/value-log.ts";
 import { placeOfError, placeOfFunction } from "./steps/source-place.ts";
+import { Checkpoints, readCheckpoint, readCheckpointValues } from "./storage/checkpoint.ts";
+import { engineVersion, identityOf, type ExplorationIdentity } from "./storage/exploration-identity.ts";
+import { chunkIntsFor } from "./storage/frontier.ts";
+import { makeSharedMemory, stopReason, word, type SharedMemory } from "./storage/shared-memory.ts";
+import { makeSpillFolder } from "./storage/spill.ts";
 import { watch } from "./watch-search.ts";
 import { judgeWholeGraph, type Explored } from "./whole-graph.ts";
-import { makeValueLog } from "./states/value-log.ts";
 
 /**
  * Explores every state that a model can reach, breadth-first by default, and judges the model's properties. Throws
@@ -255,7 +255,7 @@ export function buildModel(
     };
   } catch (error) {
     if (error instanceof InputError) throw error;
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = messageOf(error);
     const place = placeOfError(error) ?? placeOfFunction(definition.build);
     throw new InputError(
       `${place === undefined ? "" : `${place}: `}the model ${definition.name} cannot be built: ${reason}`,

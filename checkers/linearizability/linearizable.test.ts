@@ -116,8 +116,7 @@ describe("the slow twin agrees on random histories", () => {
     const { mismatches, violated, decided } = compareSpecialised(4_000, 6, 2_000_000);
     expect(mismatches).toEqual([]);
     expect(violated).toBeGreaterThan(100);
-    for (const type of ["plain register", "queue", "stack", "priority-queue"])
-      expect(decided[type], type).toBeGreaterThan(500);
+    for (const type of ["plain register", "queue"]) expect(decided[type], type).toBeGreaterThan(500);
     expect(decided["register"]).toBeGreaterThan(200);
     expect(decided["set"]).toBeGreaterThan(100);
   });

@@ -285,6 +285,7 @@ function verdictOf<State>(
   const named = (object: ObjectVerdict): string => (object.key === undefined ? "" : `key ${object.key}: `);
   const verdict: LinearizabilityVerdict = {
     name: "linearizable",
+    meaning: "Some order of the operations explains all answers, and respects real time.",
     verdict: outcome,
     detail:
       broken !== undefined

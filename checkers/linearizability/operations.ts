@@ -1,5 +1,6 @@
 import { InputError } from "../../model/errors.ts";
-import { bystanders, type Event, type Json } from "../../model/history.ts";
+import { bystanders, type Event } from "../../model/history/index.ts";
+import type { Json } from "../../model/json.ts";
 
 /**
  * An operation as the checkers of this folder see it: a call with the closed interval in which it took effect.

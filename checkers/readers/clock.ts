@@ -1,4 +1,4 @@
-import { integerOf } from "../../model/long-integers.ts";
+import { integerOf } from "../../model/history/index.ts";
 
 /** A time as a file has it: a number, decimal digits beyond 2^53, or nothing. */
 export type WrittenTime = number | string | undefined;

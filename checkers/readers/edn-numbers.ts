@@ -1,4 +1,4 @@
-import { exactInteger } from "../../model/long-integers.ts";
+import { exactInteger } from "../../model/history/index.ts";
 
 /** The patterns of clojure.lang.EdnReader. */
 const integer =

@@ -1,5 +1,5 @@
 import { InputError } from "../../model/errors.ts";
-import { parseExactJson } from "../../model/long-integers.ts";
+import { parseExactJson } from "../../model/history/index.ts";
 import type { Event, Json } from "../../model/index.ts";
 import { inNanoseconds } from "./clock.ts";
 import type { ParsedHistory, HistoryReader } from "./history-reader.ts";

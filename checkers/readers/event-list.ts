@@ -1,4 +1,4 @@
-import { HistoryRules } from "../../model/history-operations.ts";
+import { HistoryRules } from "../../model/history/index.ts";
 import type { Event, Evidence, EventType, Json } from "../../model/index.ts";
 import { firstAtLeast } from "../ascending.ts";
 import { inNanoseconds, type WrittenTime } from "./clock.ts";

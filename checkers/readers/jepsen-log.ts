@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from "node:util";
 import { InputError } from "../../model/errors.ts";
-import { parseExactJson } from "../../model/long-integers.ts";
+import { parseExactJson } from "../../model/history/index.ts";
 import type { EventType, Json } from "../../model/index.ts";
 import { EdnError, parseFirstEdn } from "./edn.ts";
 import { EventList } from "./event-list.ts";

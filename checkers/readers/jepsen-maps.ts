@@ -1,7 +1,6 @@
 import { InputError } from "../../model/errors.ts";
-import { isStat } from "../../model/history.ts";
-import { parseExactJson } from "../../model/long-integers.ts";
-import type { EventType, Evidence, Json } from "../../model/index.ts";
+import { isStat, parseExactJson } from "../../model/history/index.ts";
+import { type EventType, type Evidence, type Json, isRecord } from "../../model/index.ts";
 import { EdnError, parseEdn } from "./edn.ts";
 import { EventList } from "./event-list.ts";
 import { TopForms, type TopForm } from "./forms.ts";
@@ -68,8 +67,7 @@ export class JepsenMapsReader implements HistoryReader {
 
   #form({ text, line }: TopForm): void {
     const parsed = this.#parse(text, line);
-    if (typeof parsed !== "object" || parsed === null || Array.isArray(parsed))
-      throw this.#broken(line, this.#expected());
+    if (!isRecord(parsed)) throw this.#broken(line, this.#expected());
     const map = withoutNamespace(parsed as Fields);
     const history = map["type"] === undefined ? historyIn(map) : undefined;
     if (history === undefined) return this.#event(map, line);
@@ -165,7 +163,7 @@ function withoutNamespace(map: Fields): Fields {
 /** The events of a map that holds a whole history; undefined if it holds none. */
 function historyIn(map: Fields): readonly Fields[] | undefined {
   const list = [map["history"], map["events"], map["operations"], map["ops"]].find(Array.isArray);
-  const isHistory = list?.every((each) => typeof each === "object" && each !== null && !Array.isArray(each));
+  const isHistory = list?.every((each) => isRecord(each));
   return isHistory === true ? (list as readonly Fields[]) : undefined;
 }
 

@@ -1,5 +1,4 @@
-import { HistoryLines } from "../../model/history-lines.ts";
-import { HistoryRules } from "../../model/history-operations.ts";
+import { HistoryLines, HistoryRules } from "../../model/history/index.ts";
 import type { Event } from "../../model/index.ts";
 import { firstThat } from "../ascending.ts";
 import { EventList } from "./event-list.ts";

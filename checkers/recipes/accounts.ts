@@ -1,6 +1,6 @@
 import { type Event, isFinalRead, type Json, type Operation, pairOperations } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { PromiseCheck } from "../zookeeper/promises/promise-check.ts";
+import { PromiseCheck } from "../promise-check.ts";
 
 export interface AccountOptions {
   /** The prefix of the accounts' paths. */
@@ -15,9 +15,15 @@ export interface AccountOptions {
  * acknowledged transfers, give or take the unanswered ones. O(n).
  */
 export function checkAccounts(events: readonly Event[], { prefix, initial }: AccountOptions): Verdict[] {
-  const audits = new PromiseCheck("audits");
-  const refused = new PromiseCheck("forgeries");
-  const final = new PromiseCheck("final-balances");
+  const audits = new PromiseCheck(
+    "audits",
+    "Transfers between accounts never change the sum of all balances.",
+  );
+  const refused = new PromiseCheck("forgeries", "A multi whose check fails changes nothing.");
+  const final = new PromiseCheck(
+    "final-balances",
+    "Every acknowledged transfer is in the final balances once.",
+  );
   const operations = pairOperations(events);
   const bounds = new Map<string, Bounds>();
   const begin = (path: string): Bounds => {

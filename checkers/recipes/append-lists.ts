@@ -1,6 +1,6 @@
 import { type Event, isFinalRead, type Json, type Operation, pairOperations } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { PromiseCheck } from "../zookeeper/promises/promise-check.ts";
+import { PromiseCheck } from "../promise-check.ts";
 import { groupBy } from "./group.ts";
 
 /** A list as a client saw it. */
@@ -20,8 +20,11 @@ interface Sight {
  * contain every acknowledged element. O(n log n).
  */
 export function checkAppendLists(events: readonly Event[]): Verdict[] {
-  const order = new PromiseCheck("list-order");
-  const kept = new PromiseCheck("list-nothing-lost");
+  const order = new PromiseCheck("list-order", "Everybody sees a list grow in the same order.");
+  const kept = new PromiseCheck(
+    "list-nothing-lost",
+    "Every element whose append was acknowledged stays in its list.",
+  );
   const operations = pairOperations(events);
   const appends = new Map<string, Operation>();
   for (const operation of operations) {

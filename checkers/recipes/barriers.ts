@@ -1,7 +1,7 @@
 import { type Event, isRefusal, type Json, type Operation, pairOperations } from "../../model/index.ts";
-import { LeastHeap } from "../least-heap.ts";
+import { MinHeap } from "../min-heap.ts";
 import type { Verdict } from "../verdict.ts";
-import { PromiseCheck } from "../zookeeper/promises/promise-check.ts";
+import { PromiseCheck } from "../promise-check.ts";
 import { groupBy } from "./group.ts";
 import { lossesOf } from "./losses.ts";
 import { signsOfLife } from "./signs-of-life.ts";
@@ -24,7 +24,10 @@ const lateShown = 20;
  * further sign of life: a client that loses its session loses its place, and cannot know that.
  */
 export function checkBarriers(events: readonly Event[]): Verdict[] {
-  const promise = new PromiseCheck("double-barrier");
+  const promise = new PromiseCheck(
+    "double-barrier",
+    "Nobody enters or leaves a barrier before all others are there.",
+  );
   const operations = pairOperations(events)
     .filter(({ f, completion }) => (f === "enter" || f === "leave") && completion?.type !== "fail")
     .map((operation) =>
@@ -64,7 +67,7 @@ function deal(
   if (returned.length === 0) return;
   promise.checked();
   returned.sort((a, b) => indexOf(a) - indexOf(b));
-  const waiting = new LeastHeap(indexOf);
+  const waiting = new MinHeap(indexOf);
   /** Operations that the others did not wait for. They do not form a round of their own. */
   const excused = new Set<Operation>();
   let [begun, left] = [0, gone];

@@ -8,6 +8,7 @@ import {
   type Event,
   type Json,
   type SequentialSpecification,
+  fieldsOf,
 } from "../../model/index.ts";
 import { linearizable } from "../linearizability/index.ts";
 import type { Verdict } from "../verdict.ts";
@@ -32,7 +33,11 @@ export function checkWritesBySearch(
 ): Verdict {
   const own = asVersionedRegisters(history, isRegister);
   const found = linearizable(own, versionedRegister("absent"), { timeMs: searchMs });
-  return { ...withOriginals(found, byIndex(history)), name: "writes-by-search" };
+  return {
+    ...withOriginals(found, byIndex(history)),
+    name: "writes-by-search",
+    meaning: "Some order of the writes to each znode explains all their answers and the final reads.",
+  };
 }
 
 /**
@@ -46,7 +51,7 @@ function asVersionedRegisters(
   const open = new Set<number | string>();
   return history.flatMap((event): readonly Event[] => {
     if (event.type === "invoke") {
-      const path = field(event.value, "path");
+      const path = fieldsOf(event.value)["path"];
       const taken =
         typeof path === "string" &&
         isRegister(path) &&
@@ -84,16 +89,14 @@ export function withOriginals(verdict: Verdict, history: readonly Event[]): Verd
   };
 }
 
-function field(value: Json, name: string): Json | undefined {
-  return typeof value === "object" && value !== null && !Array.isArray(value)
-    ? (value as { readonly [key: string]: Json })[name]
-    : undefined;
-}
-
 /** Judges compare-and-set operations, `cas {path, old, new}`, together with the final reads. */
 export function checkExchangesBySearch(history: readonly Event[], initial: string): Verdict {
   const found = linearizable(asCasRegisters(history), eachPath(casRegister(initial)), { timeMs: searchMs });
-  return { ...withOriginals(found, byIndex(history)), name: "cas-by-search" };
+  return {
+    ...withOriginals(found, byIndex(history)),
+    name: "cas-by-search",
+    meaning: "Some order of the compare-and-sets explains all their answers and the final reads.",
+  };
 }
 
 /** A `fail` means that the operation found another value. It becomes `ok` with false. */
@@ -105,7 +108,7 @@ function asCasRegisters(history: readonly Event[]): readonly Event[] {
     if (event.f !== "sync+getData") return [];
     if (type === "invoke" && isFinalRead(event)) reading.add(process);
     else if (!reading.delete(process)) return [];
-    return [{ ...event, f: "read", value: type === "ok" ? (field(value, "data") ?? null) : value }];
+    return [{ ...event, f: "read", value: type === "ok" ? (fieldsOf(value)["data"] ?? null) : value }];
   });
 }
 
@@ -113,7 +116,7 @@ function asCasRegisters(history: readonly Event[]): readonly Event[] {
 function eachPath(register: SequentialSpecification<Json>): SequentialSpecification<Json> {
   type OneCall = Parameters<typeof register.step>[1];
   const bare = (call: OneCall): OneCall => {
-    const [old, exchanged] = [field(call.argument, "old"), field(call.argument, "new")];
+    const [old, exchanged] = [fieldsOf(call.argument)["old"], fieldsOf(call.argument)["new"]];
     return { ...call, argument: call.f === "cas" ? [old ?? null, exchanged ?? null] : null };
   };
   return {
@@ -121,7 +124,7 @@ function eachPath(register: SequentialSpecification<Json>): SequentialSpecificat
     initial: register.initial,
     key: register.key,
     step: (state, call) => register.step(state, bare(call)),
-    partition: ({ argument }) => String(field(argument, "path")),
+    partition: ({ argument }) => String(fieldsOf(argument)["path"]),
     readOnly: (call) => register.readOnly?.(bare(call)) ?? false,
     describeState: (state) => register.describeState?.(state) ?? "",
     describeCall: (call) => register.describeCall?.(bare(call)) ?? call.f,
@@ -135,7 +138,11 @@ export function checkSetBySearch(history: readonly Event[], parent: string): Ver
   const events = origins.map(({ call }, index) => ({ ...call, index }));
   const found = linearizable(events, setOfValues(), { timeMs: searchMs });
   const originals = origins.map(({ origin }) => origin);
-  return { ...withOriginals(found, originals), name: "set-by-search" };
+  return {
+    ...withOriginals(found, originals),
+    name: "set-by-search",
+    meaning: "Some order of the additions and removals explains all their answers and the final reads.",
+  };
 }
 
 const setCalls: { readonly [f: string]: string } = { create: "add", delete: "remove" };
@@ -155,7 +162,7 @@ function asSet(history: readonly Event[], parent: string): readonly DerivedCall[
     const kind = kindOfSetCall(event, parent);
     if (kind === undefined) open.delete(event.process);
     else open.set(event.process, kind);
-    if (kind === "change") elements.add(nodeName(String(field(event.value, "path"))));
+    if (kind === "change") elements.add(nodeName(String(fieldsOf(event.value)["path"])));
     return kind !== undefined;
   });
   return own.flatMap((origin): readonly DerivedCall[] => {
@@ -166,7 +173,7 @@ function asSet(history: readonly Event[], parent: string): readonly DerivedCall[
 }
 
 function kindOfSetCall(event: Event, parent: string): "list" | "change" | undefined {
-  const path = field(event.value, "path");
+  const path = fieldsOf(event.value)["path"];
   if (typeof path !== "string") return undefined;
   if (event.f in setCalls) return parentPath(path) === parent ? "change" : undefined;
   return event.f === "sync+getChildren" && path === parent && isFinalRead(event) ? "list" : undefined;
@@ -174,7 +181,7 @@ function kindOfSetCall(event: Event, parent: string): "list" | "change" | undefi
 
 function changeOfSet(event: Event): Event {
   const { type, value, error, zxid } = event;
-  const path = field(value, "path");
+  const path = fieldsOf(value)["path"];
   const call = {
     ...event,
     f: setCalls[event.f] ?? event.f,
@@ -187,7 +194,7 @@ function changeOfSet(event: Event): Event {
 
 /** A list as one `contains` for each element, each by its own process. */
 function eachElement(event: Event, elements: ReadonlySet<string>): readonly Event[] {
-  const listed = field(event.value, "children");
+  const listed = fieldsOf(event.value)["children"];
   const children = new Set(Array.isArray(listed) ? (listed as readonly string[]) : []);
   return [...elements].map((element) => ({
     ...event,

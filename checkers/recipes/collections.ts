@@ -9,7 +9,7 @@ import {
 import { fifoQueue } from "../../model/sequential/index.ts";
 import { linearizableOperations, operationsOf, type TimedOperation } from "../linearizability/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { PromiseCheck } from "../zookeeper/promises/promise-check.ts";
+import { PromiseCheck } from "../promise-check.ts";
 
 const queueFunctions: ReadonlySet<string> = new Set(["enqueue", "dequeue", "drain"]);
 
@@ -19,7 +19,10 @@ const queueFunctions: ReadonlySet<string> = new Set(["enqueue", "dequeue", "drai
  * operation in progress. The linearizability checker verifies FIFO order. O(n log n) if the elements are distinct.
  */
 export function checkQueue(events: readonly Event[]): Verdict[] {
-  const promise = new PromiseCheck("queue-elements");
+  const promise = new PromiseCheck(
+    "queue-elements",
+    "Each element comes out of the queue once, and none is lost.",
+  );
   const queue = fifoQueue();
   const calls = operationsOf(events.filter(({ f }) => queueFunctions.has(f)));
   const operations = queue.interpret?.(calls) ?? calls;
@@ -29,7 +32,12 @@ export function checkQueue(events: readonly Event[]): Verdict[] {
   const order = linearizableOperations(operations, queue);
   return [
     promise.verdict("each element comes out once, and none is lost", "elements"),
-    { ...order, name: "queue-order", detail: order.detail },
+    {
+      ...order,
+      name: "queue-order",
+      meaning: "Elements come out in the order in which they were put in.",
+      detail: order.detail,
+    },
   ];
 }
 
@@ -109,8 +117,8 @@ export interface UniqueIdsOptions {
  * id if the order is checked. O(n log n).
  */
 export function checkUniqueIds(events: readonly Event[], options: UniqueIdsOptions = {}): Verdict[] {
-  const unique = new PromiseCheck("unique-ids");
-  const increasing = new PromiseCheck("increasing-ids");
+  const unique = new PromiseCheck("unique-ids", "No id is given twice.");
+  const increasing = new PromiseCheck("increasing-ids", "An id that is asked for later is greater.");
   const given = new Map<string, Operation>();
   const answered = pairOperations(events).filter(
     ({ f, completion }) => f === "generate" && completion?.type === "ok" && completion.value !== null,

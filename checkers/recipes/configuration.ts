@@ -1,6 +1,6 @@
 import { type Event, type Json, pairOperations } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { PromiseCheck } from "../zookeeper/promises/promise-check.ts";
+import { PromiseCheck } from "../promise-check.ts";
 
 interface Seen {
   readonly version: number;
@@ -15,8 +15,14 @@ interface Seen {
  * happens after all writes and must see every acknowledged one. O(n log n).
  */
 export function checkConfiguration(events: readonly Event[]): Verdict[] {
-  const order = new PromiseCheck("configuration-order");
-  const last = new PromiseCheck("configuration-last");
+  const order = new PromiseCheck(
+    "configuration-order",
+    "Nobody reads an older configuration after a newer one.",
+  );
+  const last = new PromiseCheck(
+    "configuration-last",
+    "In the end everybody has the configuration that was published last.",
+  );
   const written = new Map<number, Event>();
   const acknowledged: Event[] = [];
   const seen: Seen[] = [];

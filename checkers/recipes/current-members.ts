@@ -1,6 +1,6 @@
 import { type Event, type Json, type Operation, pairOperations } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { PromiseCheck } from "../zookeeper/promises/promise-check.ts";
+import { PromiseCheck } from "../promise-check.ts";
 import { withOldestAnswer } from "./current-reads.ts";
 import { completionOf } from "./member.ts";
 
@@ -10,7 +10,10 @@ import { completionOf } from "./member.ts";
  * a time.
  */
 export function checkCurrentMembers(events: readonly Event[], leaseMs: number): Verdict {
-  const promise = new PromiseCheck("current-members");
+  const promise = new PromiseCheck(
+    "current-members",
+    "A list shows every member that joined before it, and whose lease cannot have expired.",
+  );
   const operations = new Map(pairOperations(events).map((operation) => [operation.completion, operation]));
   const joins = new Map<Json, Operation>();
   let oldestNs = 0;

@@ -1,14 +1,17 @@
 import { completionOf } from "./member.ts";
 import { type Event, type Operation, pairOperations } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { PromiseCheck } from "../zookeeper/promises/promise-check.ts";
+import { PromiseCheck } from "../promise-check.ts";
 
 /**
  * A register: `write v` and `cas [old, v]`, each value once, and `read` -> v. A read is stale if another value had replaced
  * its own before it began. Linearizability forbids this; this check shows how old the answers are. O(n log n).
  */
 export function checkCurrentReads(events: readonly Event[]): Verdict {
-  const promise = new PromiseCheck("current-reads");
+  const promise = new PromiseCheck(
+    "current-reads",
+    "A read shows every write that ended before the read began.",
+  );
   const operations = pairOperations(events).filter(({ completion }) => completion?.type === "ok");
   const reads = operations.filter(({ f }) => f === "read");
   const replaced = replacements(operations, reads);

@@ -1,7 +1,7 @@
 import { type Event, type Json, pairOperations } from "../../model/index.ts";
 import { hindranceOf, isSettling } from "../../model/recipes/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { PromiseCheck } from "../zookeeper/promises/promise-check.ts";
+import { PromiseCheck } from "../promise-check.ts";
 
 /** What is known about a member at one time: since which event it has been in the group, or out of it. */
 interface Standing {
@@ -17,7 +17,7 @@ interface Standing {
  * O(n).
  */
 export function checkFinalMembers(events: readonly Event[]): Verdict {
-  const promise = new PromiseCheck("final-members");
+  const promise = new PromiseCheck("final-members", "In the end each list of members shows who is there.");
   const begin = events.find((event) => isSettling(event, "settling"));
   const hindrance = hindranceOf(events);
   const before = new Map<string, Standing>();

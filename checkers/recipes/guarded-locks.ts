@@ -1,6 +1,6 @@
 import type { Event } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { PromiseCheck } from "../zookeeper/promises/promise-check.ts";
+import { PromiseCheck } from "../promise-check.ts";
 import { nameOf } from "../zookeeper/promises/describe.ts";
 import { readEvents } from "../zookeeper/history/read-events.ts";
 import type { Step } from "../zookeeper/history/steps.ts";
@@ -18,7 +18,10 @@ import { certainHolds } from "./locks.ts";
  * nothing but the lock keeps them apart. `isGuard` says which paths are guarded znodes. O(n log n).
  */
 export function checkGuardWriters(events: readonly Event[], isGuard: (path: string) => boolean): Verdict {
-  const promise = new PromiseCheck("guard-writers");
+  const promise = new PromiseCheck(
+    "guard-writers",
+    "Only one holder of a lock at a time writes to what the lock guards.",
+  );
   const writes = readEvents(events).steps.filter(
     (step) => step.op === "setData" && step.outcome === "ok" && isGuard(step.path),
   );
@@ -48,7 +51,10 @@ export function checkGuardReaders(
   events: readonly Event[],
   guardOf: (lock: string) => string | undefined,
 ): Verdict {
-  const promise = new PromiseCheck("guard-readers");
+  const promise = new PromiseCheck(
+    "guard-readers",
+    "Nobody writes to what a lock guards while others hold the lock for reading.",
+  );
   const reads = new Map<string, Step[]>();
   for (const step of readEvents(events).answered) {
     if (step.op !== "getData" || step.stat === undefined) continue;

@@ -1,13 +1,13 @@
 import { type Event, nodeName, parseWatchEvent, sequenceNumber } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { PromiseCheck } from "../zookeeper/promises/promise-check.ts";
+import { PromiseCheck } from "../promise-check.ts";
 
 /**
  * No herd effect: deleting a znode that waits in a queue wakes at most one client. `counts` selects those paths. Only
  * numbered paths count, because no other znode will reuse them. O(n).
  */
 export function checkHerd(events: readonly Event[], counts: (path: string) => boolean): Verdict {
-  const promise = new PromiseCheck("no-herd");
+  const promise = new PromiseCheck("no-herd", "When a client leaves a queue, only the next one is woken.");
   const woken = new Map<string, { readonly first: Event; readonly session: string }>();
   for (const event of events) {
     const watch = parseWatchEvent(event);

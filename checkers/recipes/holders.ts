@@ -1,7 +1,7 @@
 import { clientOfProgram, programOf, type ProgramEvent } from "../../model/recipes/index.ts";
 import type { Event, Json } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { PromiseCheck } from "../zookeeper/promises/promise-check.ts";
+import { PromiseCheck } from "../promise-check.ts";
 
 /** An interval in which a program claimed to lead or to hold the lock. */
 interface Belief {
@@ -37,7 +37,10 @@ export function checkHolders(events: readonly Event[]): Verdict[] {
   const cut = spansOf(events, "cut", "mended");
   const who = system ?? `'${command}'`;
   const endNs = events.at(-1)?.time ?? 0;
-  const promise = new PromiseCheck("one-holder");
+  const promise = new PromiseCheck(
+    "one-holder",
+    "One program at a time leads, or holds the lock, as far as programs can know.",
+  );
   let [unaware, brief, longestMs] = [0, 0, 0];
   let open: Belief[] = [];
   for (const by of beliefsOf(events)) {
@@ -100,7 +103,10 @@ function isTooSoon(olderNs: number, nextNs: number, sessionNs: number, hindered:
  * which tokens are seen proves nothing, because a program may be frozen before it shows its own.
  */
 function checkTokens(events: readonly Event[]): Verdict {
-  const promise = new PromiseCheck("tokens-rise");
+  const promise = new PromiseCheck(
+    "tokens-rise",
+    "A client that asks later for leadership or for the lock gets a greater fencing token.",
+  );
   const seen = new Map<number, Event>();
   let greatest = -Infinity;
   /** The greatest token at the time of each client's last request. */

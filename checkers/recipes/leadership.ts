@@ -1,3 +1,5 @@
+import { formatZxid } from "../../model/index.ts";
+import { type Event, type Json, nodeName, parentPath, sequenceNumber, type Zxid } from "../../model/index.ts";
 import {
   candidatesPath,
   guardPath,
@@ -5,15 +7,14 @@ import {
   parseLeadership,
   parseTokens,
 } from "../../model/recipes/index.ts";
-import { type Event, type Json, nodeName, parentPath, sequenceNumber, type Zxid } from "../../model/index.ts";
-import type { Verdict } from "../verdict.ts";
 import { firstAtLeast } from "../ascending.ts";
-import { PromiseCheck } from "../zookeeper/promises/promise-check.ts";
-import { nameOf, show } from "../zookeeper/promises/describe.ts";
-import { replayHistory } from "../zookeeper/replay/replay.ts";
+import { PromiseCheck } from "../promise-check.ts";
+import type { Verdict } from "../verdict.ts";
 import { readEvents } from "../zookeeper/history/read-events.ts";
 import type { Step } from "../zookeeper/history/steps.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
+import { nameOf } from "../zookeeper/promises/describe.ts";
+import { replayHistory } from "../zookeeper/replay/replay.ts";
 import { candidaciesBelow, type Candidacy, numbersThatFall, type Reign, reignsOf } from "./candidates.ts";
 
 export interface LeadershipOptions {
@@ -48,7 +49,7 @@ export function checkLeadership(events: readonly Event[], options: LeadershipOpt
   const candidacies = candidaciesBelow(parent, changes);
   const reigns = reignsOf(candidacies);
   const beliefs = beliefsOf(events);
-  const lowest = new PromiseCheck("one-lowest-candidate");
+  const lowest = new PromiseCheck("one-lowest-candidate", "At any time one candidate has the lowest number.");
   const born = allBorn(candidacies, history, parent);
   lowest.checked(born.length);
   const endings = (changes.get(parent) ?? []).filter(({ type }) => type === "deleted");
@@ -130,7 +131,10 @@ function checkBeliefs(
   beliefs: readonly Belief[],
   reigns: readonly Reign[],
 ): PromiseCheck {
-  const promise = new PromiseCheck("leader-was-lowest");
+  const promise = new PromiseCheck(
+    "leader-was-lowest",
+    "A client leads only after its candidate had the lowest number.",
+  );
   const byPath = new Map(
     reigns.map((reign) => [`${reign.candidacy.path} ${reign.candidacy.createdAt}`, reign]),
   );
@@ -139,10 +143,10 @@ function checkBeliefs(
     promise.checked();
     const reign = byPath.get(`${candidate} ${token}`);
     const newest = seen.before(session, begin.index);
-    const who = `session ${session} believes that it leads with ${candidate} (token ${show(token)})`;
+    const who = `session ${session} believes that it leads with ${candidate} (token ${formatZxid(token)})`;
     if (reign === undefined) promise.broken(`${who}, which never was the lowest candidate`, begin);
     else if (newest !== undefined && newest.zxid < reign.from) {
-      const why = `it has seen zxid ${show(newest.zxid)}, and is the lowest from ${show(reign.from)} on`;
+      const why = `it has seen zxid ${formatZxid(newest.zxid)}, and is the lowest from ${formatZxid(reign.from)} on`;
       promise.broken(`${who}; ${why}`, begin, [newest.invocation, newest.completion]);
     }
   }
@@ -173,7 +177,10 @@ class NewestSeen {
 
 /** The guarded znode accepts tokens in strictly increasing order, each from a candidate that had begun its reign. */
 function checkTokens(history: ZookeeperHistory, guard: string, reigns: readonly Reign[]): Verdict {
-  const promise = new PromiseCheck("fencing-tokens");
+  const promise = new PromiseCheck(
+    "fencing-tokens",
+    "The guarded znode accepts the tokens of leaders in increasing order only.",
+  );
   const reignByToken = new Map(reigns.map((reign) => [reign.candidacy.createdAt, reign]));
   const steps = history.steps.filter((step) => step.path === guard && step.outcome === "ok" && step.zxid > 0);
   steps.sort((a, b) => a.zxid - b.zxid);
@@ -193,21 +200,23 @@ function checkTokens(history: ZookeeperHistory, guard: string, reigns: readonly 
     }
     const falls = tokens.find((token, i) => i > 0 && token <= (tokens[i - 1] ?? 0));
     if (falls !== undefined) {
-      promise.broken(`${nameOf(step)}: token ${show(falls)} was accepted after a later one`, completion, [
-        step.invocation,
-      ]);
+      promise.broken(
+        `${nameOf(step)}: token ${formatZxid(falls)} was accepted after a later one`,
+        completion,
+        [step.invocation],
+      );
     }
     const last = tokens.at(-1);
     if (last === undefined) continue;
     if (step.op === "setData" && !reignByToken.has(last)) {
       promise.broken(
-        `${nameOf(step)}: token ${show(last)} is of no candidate that was the lowest`,
+        `${nameOf(step)}: token ${formatZxid(last)} is of no candidate that was the lowest`,
         completion,
       );
     }
     if (newest !== undefined && last < newest.token) {
-      const what = `${nameOf(step)} at ${show(step.zxid)} ends in token ${show(last)}`;
-      promise.broken(`${what}, after ${show(newest.token)} had been accepted`, completion, [
+      const what = `${nameOf(step)} at ${formatZxid(step.zxid)} ends in token ${formatZxid(last)}`;
+      promise.broken(`${what}, after ${formatZxid(newest.token)} had been accepted`, completion, [
         newest.step.invocation,
         newest.step.completion,
       ]);
@@ -228,9 +237,12 @@ interface Zombie {
 
 /** Overlapping beliefs: the older one is a zombie from the moment that the newer one begins. */
 function zombies(beliefs: readonly Belief[]): Verdict {
-  const name = "zombie-leaders";
+  const named = {
+    name: "zombie-leaders",
+    meaning: "An older leader may not know yet that it was replaced. This is counted and breaks no promise.",
+  };
   if (beliefs.length === 0)
-    return { name, verdict: "holds", vacuous: true, detail: "nobody believed that it led" };
+    return { ...named, verdict: "holds", vacuous: true, detail: "nobody believed that it led" };
   const { count, longestMs, first } = overlaps(beliefs);
   const counts = { leaderships: beliefs.length, zombies: count, "longest ms": longestMs };
   const told =
@@ -245,7 +257,7 @@ function zombies(beliefs: readonly Belief[]): Verdict {
     until: zombie.end?.index ?? null,
     ms: overlapMs(zombie, by),
   }));
-  return { name, verdict: "holds", detail: `${beliefs.length} leaderships: ${told}`, counts, evidence };
+  return { ...named, verdict: "holds", detail: `${beliefs.length} leaderships: ${told}`, counts, evidence };
 }
 
 /** How long both believed. If neither stepped down before the history ended, this is unknown and counts as 0. */

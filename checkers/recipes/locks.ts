@@ -12,7 +12,7 @@ import {
   withPlainRefusals,
 } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { PromiseCheck } from "../zookeeper/promises/promise-check.ts";
+import { PromiseCheck } from "../promise-check.ts";
 import { groupBy } from "./group.ts";
 import { lossAfter, type Losses, lossesOf } from "./losses.ts";
 import { signsOfLife } from "./signs-of-life.ts";
@@ -64,7 +64,10 @@ export function checkLocks(
   { isExcerpt = false }: LockCheckOptions = {},
 ): Verdict[] {
   const { operations, valuesName, calls } = lockOperations(events);
-  const promise = new PromiseCheck("mutual-exclusion");
+  const promise = new PromiseCheck(
+    "mutual-exclusion",
+    "No two clients hold a lock that excludes each other.",
+  );
   const believed = holdsOf(operations, events);
   const certain = whileAlive(believed, events);
   const note = valuesName === "owner" ? "; the values name the owners, as each belongs to one process" : "";
@@ -157,7 +160,10 @@ function checkFences(operations: readonly LockOperation[]): readonly Verdict[] {
       action === "acquire" && fence !== undefined && !isRefused && completion?.type === "ok",
   );
   if (granted.length === 0) return [];
-  const promise = new PromiseCheck("fencing-tokens");
+  const promise = new PromiseCheck(
+    "fencing-tokens",
+    "The guarded znode accepts the tokens of leaders in increasing order only.",
+  );
   for (const own of groupBy(granted, ({ lock }) => lock).values()) {
     const byAnswer = own.toSorted((a, b) => indexOf(a) - indexOf(b));
     let greatest: LockOperation | undefined;

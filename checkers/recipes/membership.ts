@@ -1,6 +1,6 @@
 import { type Event, InputError, type Json, type Operation, pairOperations } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { PromiseCheck } from "../zookeeper/promises/promise-check.ts";
+import { PromiseCheck } from "../promise-check.ts";
 import { completionOf, Member, MissingMembers } from "./member.ts";
 
 /**
@@ -42,7 +42,10 @@ interface Session {
 }
 
 class MembershipCheck {
-  readonly #promise = new PromiseCheck("membership");
+  readonly #promise = new PromiseCheck(
+    "membership",
+    "A list of members has everybody who has joined, and nobody who has left.",
+  );
   readonly #operations: readonly Operation[];
   readonly #members = new Map<string, Member>();
   readonly #sessions = new Map<string, Session>();

@@ -1,7 +1,7 @@
 import { clientOfProgram, programOf, hindranceOf, isSettling } from "../../model/recipes/index.ts";
 import { type Event, pairOperations } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { PromiseCheck } from "../zookeeper/promises/promise-check.ts";
+import { PromiseCheck } from "../promise-check.ts";
 
 /**
  * Checks that nobody waits forever, as far as a run can show. Operations begun before or after all faults were undone must
@@ -10,7 +10,7 @@ import { PromiseCheck } from "../zookeeper/promises/promise-check.ts";
  * have been cut off, or if the machine was too busy. O(n).
  */
 export function checkProgress(events: readonly Event[]): Verdict {
-  const promise = new PromiseCheck("progress");
+  const promise = new PromiseCheck("progress", "Nobody waits forever once all faults are undone.");
   const begin = events.find((event) => isSettling(event, "settling"));
   const end = events.findLast((event) => isSettling(event, "settled"));
   const what = "once all faults are undone, nobody waits forever";

@@ -1,7 +1,7 @@
 import { elementOf } from "../../model/recipes/index.ts";
 import { type Event, isFinalRead, type Json, pairOperations } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { PromiseCheck } from "../zookeeper/promises/promise-check.ts";
+import { PromiseCheck } from "../promise-check.ts";
 
 /**
  * Checks that a queue ends with exactly the elements that went in and did not come out. Uses the final reads of the children
@@ -9,7 +9,10 @@ import { PromiseCheck } from "../zookeeper/promises/promise-check.ts";
  * element appears that was never enqueued. An element named by a `dequeue` that ended `info` may or may not remain. O(n).
  */
 export function checkQueueRemains(events: readonly Event[], path: string): Verdict {
-  const promise = new PromiseCheck("queue-remains");
+  const promise = new PromiseCheck(
+    "queue-remains",
+    "What is left in the queue was put in and has not come out.",
+  );
   const put = new Map<string, Event>();
   const acknowledged = new Map<string, Event>();
   const out = new Map<string, Event>();

@@ -1,15 +1,7 @@
-import type { Zxid } from "../../model/index.ts";
+import { type Zxid, epochOf, formatZxid } from "../../model/index.ts";
 import { firstAtLeast } from "../ascending.ts";
 import { type LoggedEnsemble, type ZxidHolders, loggedAnywhere } from "./ensemble.ts";
-import {
-  at,
-  describeTransaction,
-  epochOf,
-  type DiskFinding,
-  hexRange,
-  hexZxid,
-  placeOf,
-} from "./findings.ts";
+import { at, describeTransaction, type DiskFinding, hexRange, placeOf } from "./findings.ts";
 import { TransactionRanges } from "./ranges.ts";
 import { absence, reached, type ServerLog } from "./server-log.ts";
 import { counterGaps } from "./single-server.ts";
@@ -54,7 +46,7 @@ function sameTransaction({ zxid, holders, entries }: ZxidHolders, ensemble: Logg
   if (one === undefined || other === undefined) return [];
   const [oneText, otherText] = [one, other].map(({ entry }) => describeTransaction(entry.record));
   const text =
-    `${hexZxid(zxid)} is ${oneText} on ${one.server.name} (${placeOf(one.entry)}), and ` +
+    `${formatZxid(zxid)} is ${oneText} on ${one.server.name} (${placeOf(one.entry)}), and ` +
     `${oneText === otherText ? "with other content " : ""}${otherText} on ${other.server.name} (${placeOf(other.entry)})` +
     (legal ? "; a snapshot took its place" : "");
   return [at("same-transaction", legal ? "warning" : "violation", other.server.name, other.entry, text)];
@@ -164,7 +156,7 @@ function skippedByAll({ servers, logged }: LoggedEnsemble): DiskFinding[] {
         // Transactions that other servers logged are already reported as missing on this one.
         if (nextLogged === zxid || absence(server, zxid) !== "lost") continue;
         const to = Math.min(next, nextLogged) - 1;
-        const text = `${server.name} lacks ${hexRange(zxid, to)}, which nobody logged, though it has ${hexZxid(next)} of the same epoch`;
+        const text = `${server.name} lacks ${hexRange(zxid, to)}, which nobody logged, though it has ${formatZxid(next)} of the same epoch`;
         const found = { check: "nothing-missing", severity: "violation", server: server.name } as const;
         findings.push({ ...found, zxid, to, count: to - zxid + 1, text, issues: [4882] });
         zxid = to;
@@ -202,7 +194,7 @@ function prefixesAgree(
         server: without.name,
         zxid,
         text: (range) =>
-          `${having.name} and ${without.name} both have ${hexZxid(last)}, but only ${having.name} has ${range} before it`,
+          `${having.name} and ${without.name} both have ${formatZxid(last)}, but only ${having.name} has ${range} before it`,
       });
     }
   }

@@ -1,4 +1,11 @@
-import type { Json, LogFile, LoggedTransaction, TransactionBody, Zxid } from "../../model/index.ts";
+import {
+  type Json,
+  type LogFile,
+  type LoggedTransaction,
+  type TransactionBody,
+  type Zxid,
+  formatZxid,
+} from "../../model/index.ts";
 import { knownIssue } from "../known-issues.ts";
 import type { Outcome, Verdict } from "../verdict.ts";
 
@@ -62,21 +69,9 @@ export interface LoggedRecord {
   readonly file: LogFile;
 }
 
-export function hexZxid(zxid: Zxid): string {
-  return `0x${zxid.toString(16)}`;
-}
-
 /** "0x100000003", or "0x100000003 to 0x100000007". */
 export function hexRange(from: Zxid, to: Zxid): string {
-  return from === to ? hexZxid(from) : `${hexZxid(from)} to ${hexZxid(to)}`;
-}
-
-export function epochOf(zxid: Zxid): number {
-  return Math.floor(zxid / 0x1_0000_0000);
-}
-
-export function counterOf(zxid: Zxid): number {
-  return zxid % 0x1_0000_0000;
+  return from === to ? formatZxid(from) : `${formatZxid(from)} to ${formatZxid(to)}`;
 }
 
 /** "log.100000001 at byte 338" needs no path: a server's logs have different names. */
@@ -170,8 +165,8 @@ function jsonOf(finding: DiskFinding): Json {
     severity,
     server,
     text: example === undefined ? text : `${text}; ${example}`,
-    ...(zxid === undefined ? {} : { zxid: hexZxid(zxid) }),
-    ...(to === undefined || to === zxid ? {} : { to: hexZxid(to) }),
+    ...(zxid === undefined ? {} : { zxid: formatZxid(zxid) }),
+    ...(to === undefined || to === zxid ? {} : { to: formatZxid(to) }),
     ...(file === undefined ? {} : { file }),
     ...(offset === undefined ? {} : { offset }),
   };

@@ -7,10 +7,12 @@ import {
   type Operation,
   pairOperations,
   type Zxid,
+  formatZxid,
+  counterOf,
 } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { describeTransaction, hexZxid, type LogCheck, logChecks, type LoggedRecord } from "./findings.ts";
 import type { LoggedEnsemble } from "./ensemble.ts";
+import { describeTransaction, type LogCheck, logChecks, type LoggedRecord } from "./findings.ts";
 import { absence, reached, type ServerLog } from "./server-log.ts";
 import type { RebuiltTree } from "./trees.ts";
 import { whereGone } from "./written-effects.ts";
@@ -153,7 +155,7 @@ function acknowledged(
       counts.withoutZxid += 1;
       continue;
     }
-    const what = `${operation.f} of event ${operation.completion.index}, acknowledged as ${hexZxid(zxid)},`;
+    const what = `${operation.f} of event ${operation.completion.index}, acknowledged as ${formatZxid(zxid)},`;
     const having = servers.filter((server) => holdsZxid(server, zxid));
     const skipping = servers.filter((server) => absence(server, zxid) === "lost");
     const gone = trees.flatMap(({ server, tree }) =>
@@ -224,7 +226,7 @@ function failed(joined: readonly JoinedWrite[]): Verdict {
     if (harmless) continue;
     const summary =
       `${operation.f} of event ${completion.index} was answered ${completion.error ?? "with an error"}, yet logged as ` +
-      `${hexZxid(entry.zxid)} (${describeTransaction(entry.record)}; ${entry.file.path} at byte ${entry.record.offset})`;
+      `${formatZxid(entry.zxid)} (${describeTransaction(entry.record)}; ${entry.file.path} at byte ${entry.record.offset})`;
     broken.push({ operation, summary });
   }
   const held = `none of ${counts.failed} writes that a server refused has an effect in a log`;
@@ -255,7 +257,7 @@ function unanswered(joined: readonly JoinedWrite[], servers: readonly ServerLog[
           : "happened";
     counts[became] += 1;
     if (resolutions.length >= resolvedMax) continue;
-    const zxid = entry === undefined ? {} : { zxid: hexZxid(entry.zxid) };
+    const zxid = entry === undefined ? {} : { zxid: formatZxid(entry.zxid) };
     const holders =
       entry === undefined
         ? {}
@@ -278,7 +280,7 @@ function unanswered(joined: readonly JoinedWrite[], servers: readonly ServerLog[
 /** The log begins after the ensemble's first transaction. Earlier ones are only in snapshots, without their requests. */
 function startsLate(server: ServerLog): boolean {
   const first = server.zxids[0];
-  return first === undefined || first % 0x1_0000_0000 !== 1;
+  return first === undefined || counterOf(first) !== 1;
 }
 
 function isRefusal(entry: LoggedRecord): boolean {

@@ -1,6 +1,6 @@
-import type { ServerDisk, SnapshotFile, Zxid } from "../../model/index.ts";
+import { type ServerDisk, type SnapshotFile, type Zxid, epochOf } from "../../model/index.ts";
 import { firstAtLeast } from "../ascending.ts";
-import { epochOf, type LoggedRecord } from "./findings.ts";
+import type { LoggedRecord } from "./findings.ts";
 
 /** One server's disk, indexed. */
 export interface ServerLog {

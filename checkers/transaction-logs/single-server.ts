@@ -1,13 +1,10 @@
-import type { LogFile, Zxid } from "../../model/index.ts";
+import { type LogFile, type Zxid, counterOf, epochOf, formatZxid } from "../../model/index.ts";
 import {
   at,
-  counterOf,
   describeTransaction,
-  epochOf,
   fileName,
   type DiskFinding,
   hexRange,
-  hexZxid,
   type LoggedRecord,
   placeOf,
 } from "./findings.ts";
@@ -78,7 +75,7 @@ function behindTheEnd(server: ServerLog, file: LogFile): DiskFinding[] {
   const { zxid } = first.transaction.header;
   const text =
     `${place}, which the server will never read again: ` +
-    `the first lost is ${hexZxid(zxid)} at byte ${first.offset} (${describeTransaction(first)})`;
+    `the first lost is ${formatZxid(zxid)} at byte ${first.offset} (${describeTransaction(first)})`;
   return [{ ...found, severity: "violation", zxid, offset: first.offset, text, issues: [4882] }];
 }
 
@@ -94,7 +91,7 @@ export function epochs(server: ServerLog): DiskFinding[] {
   }
   const zxid = reached(server);
   if (current !== undefined && epochOf(zxid) > current.epoch) {
-    const text = `${name}: currentEpoch is ${current.epoch}, below that of its newest transaction, ${hexZxid(zxid)}; the server refuses to start`;
+    const text = `${name}: currentEpoch is ${current.epoch}, below that of its newest transaction, ${formatZxid(zxid)}; the server refuses to start`;
     findings.push({ ...found, file: current.path, zxid, text, issues: [1653] });
   }
   return findings;
@@ -122,10 +119,10 @@ export function order(server: ServerLog, replaced: Zxid): DiskFinding[] {
       highest = entry;
       continue;
     }
-    const label = `${name} logged ${hexZxid(entry.zxid)}`;
+    const label = `${name} logged ${formatZxid(entry.zxid)}`;
     if (first === entry) {
       const text =
-        `${label} (${describeTransaction(entry.record)}; ${placeOf(entry)}) behind ${hexZxid(highest.zxid)} ` +
+        `${label} (${describeTransaction(entry.record)}; ${placeOf(entry)}) behind ${formatZxid(highest.zxid)} ` +
         `(${placeOf(highest)})${epochOf(entry.zxid) < epochOf(highest.zxid) ? ", of a later epoch" : ""}`;
       findings.push({ ...at("zxid-order", "violation", name, entry, text), issues: [4712] });
     } else {

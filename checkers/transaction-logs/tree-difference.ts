@@ -1,5 +1,4 @@
-import { statOf, type Stat, type Znode, type ZnodeTree } from "../../model/index.ts";
-import { hexZxid } from "./findings.ts";
+import { statOf, type Stat, type Znode, type ZnodeTree, formatZxid } from "../../model/index.ts";
 
 /** Where two trees differ. */
 export interface TreeDifference {
@@ -30,7 +29,7 @@ export function* treeDifferences(one: NamedTree, other: NamedTree): Generator<Tr
     if (a === undefined || b === undefined) {
       const [having, without] = b === undefined ? [one, other] : [other, one];
       const node = (a ?? b) as Znode;
-      const text = `${path} (created by ${hexZxid(node.czxid)}) is on ${having.name}, and not on ${without.name}`;
+      const text = `${path} (created by ${formatZxid(node.czxid)}) is on ${having.name}, and not on ${without.name}`;
       yield { path, field: "missing", text };
     } else if (a.data !== b.data) {
       const text = `${path} has the data ${shown(a)} on ${one.name}, and ${shown(b)} on ${other.name}`;
@@ -50,5 +49,5 @@ const shownMax = 40;
 function shown(node: Readonly<Znode>): string {
   const text = JSON.stringify(node.data);
   const cut = text.length > shownMax ? `${text.slice(0, shownMax)}…` : text;
-  return `${cut} (written by ${hexZxid(node.mzxid)})`;
+  return `${cut} (written by ${formatZxid(node.mzxid)})`;
 }

@@ -4,16 +4,16 @@ import {
   type TreeDigest,
   ZnodeTree,
   type Zxid,
+  counterOf,
+  epochOf,
+  formatZxid,
 } from "../../model/index.ts";
 import type { LoggedEnsemble } from "./ensemble.ts";
 import {
   at,
-  counterOf,
   describeTransaction,
-  epochOf,
   fileName,
   type DiskFinding,
-  hexZxid,
   type LoggedRecord,
   placeOf,
 } from "./findings.ts";
@@ -182,7 +182,7 @@ function unexplainedDigest({ server, mismatch }: RebuiltTree, trees: readonly Re
       other.server.byZxid.get(zxid)?.record.digest?.value === record.digest?.value,
   );
   const text =
-    `${server.name}: the digest that the leader logged with ${hexZxid(zxid)} (${describeTransaction(record)}; ` +
+    `${server.name}: the digest that the leader logged with ${formatZxid(zxid)} (${describeTransaction(record)}; ` +
     `${placeOf(mismatch)}) is not that of the znodes that this server's log builds`;
   return witness === undefined
     ? [at("digests", "warning", server.name, mismatch, `${text}; no other server's log explains it either`)]
@@ -225,7 +225,7 @@ function differingTrees(trees: readonly RebuiltTree[], zxid: Zxid): DiskFinding[
     const difference = [most, other].every((each) => reached(each.server) === zxid)
       ? plainestDifference(namedTree(most), namedTree(other))
       : undefined;
-    const text = `${other.server.name} and ${most.server.name} have different znodes behind ${hexZxid(zxid)}${difference === undefined ? "" : `: ${difference.text}`}`;
+    const text = `${other.server.name} and ${most.server.name} have different znodes behind ${formatZxid(zxid)}${difference === undefined ? "" : `: ${difference.text}`}`;
     return [{ check: "digests", severity: "violation", server: other.server.name, zxid, text }];
   });
 }
@@ -253,7 +253,7 @@ function differingNotes(servers: readonly ServerLog[]): DiskFinding[] {
     if (expected.version !== digest.version || BigInt(expected.value) === BigInt(digest.value)) return;
     const otherName = others.find(({ byZxid }) => byZxid.get(zxid) === other)?.name;
     const text =
-      `${hexZxid(zxid)} leaves the tree with digest ${expected.value} on ${otherName} (${placeOf(other)}), ` +
+      `${formatZxid(zxid)} leaves the tree with digest ${expected.value} on ${otherName} (${placeOf(other)}), ` +
       `and ${digest.value} on ${server.name} (${fileName(path)})`;
     findings.push({ check: "digests", severity: "violation", server: server.name, zxid, file: path, text });
   };

@@ -1,5 +1,11 @@
-import type { Json, Operation, TransactionBody, ZnodeTree, Zxid } from "../../model/index.ts";
-import { hexZxid } from "./findings.ts";
+import {
+  type Json,
+  type Operation,
+  type TransactionBody,
+  type ZnodeTree,
+  type Zxid,
+  formatZxid,
+} from "../../model/index.ts";
 
 /** A change that stays visible in the zxids of a znode or of its parent, whatever happens later. */
 interface Effect {
@@ -54,10 +60,10 @@ function goneFrom(tree: ZnodeTree, { kind, path }: Effect, zxid: Zxid): string |
   if (node !== undefined) {
     // If the node was created again, that happened later.
     if (node.czxid > zxid) return undefined;
-    if (kind === "delete") return `${path}, created by ${hexZxid(node.czxid)}, is still there`;
+    if (kind === "delete") return `${path}, created by ${formatZxid(node.czxid)}, is still there`;
     const written = kind === "create" ? node.czxid : node.mzxid;
     if (written >= zxid) return undefined;
-    return `${path} was last written by ${hexZxid(node.mzxid)}`;
+    return `${path} was last written by ${formatZxid(node.mzxid)}`;
   }
   // The deletion of the node left its zxid on the parent, or on the nearest ancestor that still exists.
   let parent = path;
@@ -65,5 +71,5 @@ function goneFrom(tree: ZnodeTree, { kind, path }: Effect, zxid: Zxid): string |
   while (parent !== "" && tree.node(parent) === undefined);
   const changed = tree.node(parent === "" ? "/" : parent)?.pzxid ?? Infinity;
   if (changed >= zxid) return undefined;
-  return `${path} is not there, and the children of ${parent === "" ? "/" : parent} were last changed by ${hexZxid(changed)}`;
+  return `${path} is not there, and the children of ${parent === "" ? "/" : parent} were last changed by ${formatZxid(changed)}`;
 }

@@ -1,30 +1,30 @@
-import type { Event, Zxid } from "../../model/index.ts";
+import { type Event, type Zxid, formatZxid } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
-import type { WritesByZxid } from "./replay/writes-by-zxid.ts";
-import { checkFinalReads } from "./promises/final-agreement.ts";
-import { PromiseCheck } from "./promises/promise-check.ts";
-import { eachSighting } from "./replay/implied-transactions.ts";
-import { showSteps } from "./history/show-steps.ts";
 import { unknownOperation } from "./history/operation-kinds.ts";
 import { readEvents } from "./history/read-events.ts";
-import { EventReference } from "./history/recorded-events.ts";
-import { acknowledgedWrites } from "./promises/acknowledged-writes.ts";
-import { findLostWrites, type LostWrites } from "./promises/lost-writes.ts";
-import { nameOf } from "./promises/describe.ts";
-import { FutureCheck } from "./promises/never-from-the-future.ts";
-import { StatFieldsCheck } from "./promises/stat-fields.ts";
-import { StalenessCheck } from "./promises/staleness.ts";
-import { checkSyncedReads } from "./promises/synced-reads.ts";
-import { writeOrder } from "./promises/write-order.ts";
-import { KnownWrites } from "./replay/known-writes.ts";
-import { replayHistory } from "./replay/replay.ts";
-import type { Contradiction } from "./replay/attempt.ts";
-import { ClientOrderCheck, type Happened } from "./promises/client-order.ts";
-import { SessionOrderCheck, VersionOrderCheck } from "./promises/session-order.ts";
-import { checkSequentialNodes } from "./promises/sequential-nodes.ts";
-import { SessionEndCheck } from "./promises/session-end.ts";
+import { EventReference } from "../recorded-events.ts";
+import { showSteps } from "./history/show-steps.ts";
 import type { Step } from "./history/steps.ts";
 import type { ZookeeperHistory } from "./history/zookeeper-history.ts";
+import { acknowledgedWrites } from "./promises/acknowledged-writes.ts";
+import { ClientOrderCheck, type Happened } from "./promises/client-order.ts";
+import { nameOf } from "./promises/describe.ts";
+import { checkFinalReads } from "./promises/final-agreement.ts";
+import { findLostWrites, type LostWrites } from "./promises/lost-writes.ts";
+import { FutureCheck } from "./promises/never-from-the-future.ts";
+import { PromiseCheck } from "../promise-check.ts";
+import { checkSequentialNodes } from "./promises/sequential-nodes.ts";
+import { SessionEndCheck } from "./promises/session-end.ts";
+import { SessionOrderCheck, VersionOrderCheck } from "./promises/session-order.ts";
+import { StalenessCheck } from "./promises/staleness.ts";
+import { StatFieldsCheck } from "./promises/stat-fields.ts";
+import { checkSyncedReads } from "./promises/synced-reads.ts";
+import { writeOrder } from "./promises/write-order.ts";
+import type { Contradiction } from "./replay/attempt.ts";
+import { eachSighting } from "./replay/implied-transactions.ts";
+import { KnownWrites } from "./replay/known-writes.ts";
+import { replayHistory } from "./replay/replay.ts";
+import type { WritesByZxid } from "./replay/writes-by-zxid.ts";
 import { type MissedChange, missedChanges } from "./watches/changes-while-disconnected.ts";
 import { watchedChanges } from "./watches/watched-changes.ts";
 import { checkWatches } from "./watches/watches.ts";
@@ -54,10 +54,9 @@ export function judgeZookeeper(history: ZookeeperHistory, options: ZookeeperOpti
   if (history.steps.some((step) => step.isAnswered) && history.steps.every((step) => step.zxid <= 0)) {
     return withoutZxids(history);
   }
-  const writes = new PromiseCheck("writes-linearizable");
-  const reads = new PromiseCheck("reads-from-snapshot");
-  const multi = new PromiseCheck("multi");
-  const ephemerals = new PromiseCheck("ephemerals");
+  const { writes, reads } = promisesOfReplay();
+  const multi = new PromiseCheck("multi", "The operations of a multi take effect together or not at all.");
+  const ephemerals = new PromiseCheck("ephemerals", "An ephemeral znode lives as long as its session.");
   const missed = new Map<Step, readonly MissedChange[]>();
   const replay = replayHistory(history, {
     look: (step, tree) => {
@@ -77,7 +76,7 @@ export function judgeZookeeper(history: ZookeeperHistory, options: ZookeeperOpti
   }
   for (const { mention, isDoubtful } of replay.fromNowhere) {
     const { path, zxid, type, seenAt } = mention;
-    const what = `event ${seenAt} shows that at zxid 0x${zxid.toString(16)}`;
+    const what = `event ${seenAt} shows that at zxid ${formatZxid(zxid)}`;
     const doubt = isDoubtful ? doubtAfter(replay.attempts) : undefined;
     reads.broken(
       `${what} ${path} was ${changeNames[type]}, which nobody asked for`,
@@ -233,7 +232,7 @@ function report(promise: PromiseCheck, contradiction: Contradiction, attempts: n
   const at = path === step.path ? "" : ` on ${path}`;
   const why = because === undefined || because === step ? "" : `, given ${nameOf(because)}`;
   promise.broken(
-    `${nameOf(step)} at zxid 0x${step.zxid.toString(16)} answered ${found}${at}; expected ${expected}${why}`,
+    `${nameOf(step)} at zxid ${formatZxid(step.zxid)} answered ${found}${at}; expected ${expected}${why}`,
     step.reply,
     [step.invocation, because?.invocation, because?.completion],
     contradiction.isDoubtful ? doubtAfter(attempts) : undefined,
@@ -246,13 +245,16 @@ function withoutZxids(history: ZookeeperHistory): Verdict[] {
   const sessionEnds = new SessionEndCheck(history);
   showSteps(history.steps, [versionOrder.see, sessionEnds.see]);
   sessionEnds.checkExpiries([], {});
-  const unknown = (name: string): Verdict => ({
+  const { writes, reads } = promisesOfReplay();
+  const { sameServer, acrossServers } = new SessionOrderCheck();
+  const unknown = ({ name, meaning }: PromiseCheck): Verdict => ({
     name,
+    meaning,
     verdict: "unknown",
     detail: "no reply carries a zxid; the search without zxids can judge it",
   });
   return [
-    ...["writes-linearizable", "reads-from-snapshot", "session-order", "single-system-image"].map(unknown),
+    ...[writes, reads, sameServer, acrossServers].map(unknown),
     versionOrder.promise.verdict("the versions that a session sees never decrease", "pairs of answers"),
     checkSequentialNodes(history).verdict(
       "the numbers of sequential nodes are unique and increase",
@@ -261,4 +263,17 @@ function withoutZxids(history: ZookeeperHistory): Verdict[] {
     sessionEnds.promise.verdict("no operation succeeds after the end of its session", "ended sessions"),
     checkFinalReads(history).verdict("all servers show the same at the end", "pairs of final reads"),
   ];
+}
+
+function promisesOfReplay(): { readonly writes: PromiseCheck; readonly reads: PromiseCheck } {
+  return {
+    writes: new PromiseCheck(
+      "writes-linearizable",
+      "All writes take effect one after the other, each between its request and its answer.",
+    ),
+    reads: new PromiseCheck(
+      "reads-from-snapshot",
+      "An answer shows all znodes as they were after the last transaction that its server had applied.",
+    ),
+  };
 }

@@ -3,12 +3,15 @@ import {
   RequestPreparation,
   type TransactionBody,
   type TransactionHeader,
+  counterOf,
+  epochOf,
+  makeZxid,
 } from "../../model/index.ts";
 import type { LearnerLink } from "./learner-link.ts";
 import type { LeaderRequest, ZabMessage } from "./messages.ts";
 import type { Replica } from "./replica.ts";
 import { SessionTracker } from "./session-tracker.ts";
-import { acknowledge, counterOf, epochOf, epochSize, type Logged, type ServerId } from "./zab-state.ts";
+import { acknowledge, type Logged, type ServerId } from "./zab-state.ts";
 
 /** The leader's learners, as its broadcast uses them. */
 export interface Learners {
@@ -174,7 +177,7 @@ export class Broadcast {
     const { zab } = this.#server;
     const { session, xid, origin, server } = request;
     const newEpoch = epochOf(this.#lastZxid) !== zab.currentEpoch;
-    this.#lastZxid = newEpoch ? zab.currentEpoch * epochSize + 1 : this.#lastZxid + 1;
+    this.#lastZxid = newEpoch ? makeZxid(zab.currentEpoch, 1) : this.#lastZxid + 1;
     const zxid = this.#lastZxid;
     const header: TransactionHeader = { session, cxid: xid, zxid, timeMs: this.#server.wallMs() };
     const body = this.#bodyOf(header, request);

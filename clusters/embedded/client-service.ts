@@ -5,6 +5,7 @@ import {
   type LocalRequest,
   type WatchEvent,
   type ZnodeAnswer,
+  formatZxid,
 } from "../../model/index.ts";
 import type { ServerName, SessionCredentials } from "../cluster.ts";
 import type { ClientConnection, PendingRequest, ToServer } from "./client-connection.ts";
@@ -156,7 +157,7 @@ export class ClientService implements Clients {
     const last = tree.tree.lastProcessedZxid;
     if (resume.lastZxidSeen > last) {
       if (defect === "session-from-the-future") return this.#adoptSession(connection, resume);
-      const reason = `the session has seen 0x${resume.lastZxidSeen.toString(16)}, ${this.#server.name} only 0x${last.toString(16)}`;
+      const reason = `the session has seen ${formatZxid(resume.lastZxidSeen)}, ${this.#server.name} only ${formatZxid(last)}`;
       return this.#refuse(connection, "refused", reason);
     }
     if (resume.password !== this.#server.passwordOf(resume.session)) {

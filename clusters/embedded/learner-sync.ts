@@ -1,5 +1,5 @@
-import type { ZnodeTree, Zxid } from "../../model/index.ts";
-import { epochOf, lastZxid, type Captured, type Logged } from "./zab-state.ts";
+import { type ZnodeTree, type Zxid, epochOf } from "../../model/index.ts";
+import { lastZxid, type Captured, type Logged } from "./zab-state.ts";
 
 /**
  * What a learner receives to make its history equal to the leader's (ZooKeeper's LearnerHandler.syncFollower): the

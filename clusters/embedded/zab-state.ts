@@ -25,16 +25,6 @@ export interface Captured {
   readonly length: number;
 }
 
-export const epochSize: number = 2 ** 32;
-
-export function epochOf(zxid: Zxid): number {
-  return Math.floor(zxid / epochSize);
-}
-
-export function counterOf(zxid: Zxid): number {
-  return zxid % epochSize;
-}
-
 export function lastZxid({ log, length }: Captured): Zxid {
   return length === 0 ? 0 : (log[length - 1] as Logged).zxid;
 }

@@ -1,4 +1,10 @@
-import type { CreateMode, ErrorCode, WatchEventType, WatcherKind } from "../../model/index.ts";
+import {
+  type CreateMode,
+  type ErrorCode,
+  type WatchEventType,
+  type WatcherKind,
+  includesChange,
+} from "../../model/index.ts";
 
 /** Request types: ZooDefs.OpCode. */
 export const opCode = {
@@ -136,8 +142,6 @@ export type Dialect = "3.4" | "3.5" | "3.6";
 
 /** The dialect of a release: "3.4.14" gives "3.4", "3.9.5" gives "3.6". Unknown releases count as the newest. */
 export function dialectOf(release: string): Dialect {
-  const [major, minor] = release.split(".").map(Number);
-  if (major !== 3 || minor === undefined || !Number.isInteger(minor)) return "3.6";
-  if (minor <= 4) return "3.4";
-  return minor === 5 ? "3.5" : "3.6";
+  if (includesChange(release, ["3.6.0"])) return "3.6";
+  return includesChange(release, ["3.5.0"]) ? "3.5" : "3.4";
 }

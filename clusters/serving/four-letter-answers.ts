@@ -1,4 +1,4 @@
-import { latestFeatures } from "../../model/index.ts";
+import { latestFeatures, formatZxid } from "../../model/index.ts";
 import type { EmbeddedServer } from "../embedded/server.ts";
 import type { ClientSocket } from "./client-socket.ts";
 
@@ -52,7 +52,7 @@ function status(context: WordContext, clients = ""): string {
     `Sent: ${total(context, "sent")}`,
     `Connections: ${context.clients.size}`,
     `Outstanding: ${total(context, "queued")}`,
-    `Zxid: 0x${server.tree.tree.lastProcessedZxid.toString(16)}`,
+    `Zxid: ${formatZxid(server.tree.tree.lastProcessedZxid)}`,
     `Mode: ${server.role}`,
     `Node count: ${nodeCount(server)}`,
   ];

@@ -1,10 +1,11 @@
 import type { ServerEventKind } from "../../checkers/index.ts";
+import { faultsProcess } from "../../model/history/index.ts";
 import {
   pairOperations,
   parseSessionEvent,
   parseWatchEvent,
   type Event,
-  type Json,
+  fieldsOf,
 } from "../../model/index.ts";
 import {
   faultIntervals,
@@ -14,7 +15,6 @@ import {
   type FaultInterval,
   type FaultOutcome,
 } from "../../results/index.ts";
-import { faultsProcess } from "../../model/processes.ts";
 import { isFault, type Schedule } from "../faults/schedule.ts";
 import { isOwnDeparture } from "../run/session.ts";
 
@@ -241,10 +241,4 @@ class PendingWatches {
     const session = parseSessionEvent(event);
     if (session?.f === "session-expired") this.#bySession.delete(session.session);
   }
-}
-
-function fieldsOf(value: Json): { readonly [name: string]: Json } {
-  return typeof value === "object" && value !== null && !Array.isArray(value)
-    ? (value as { readonly [name: string]: Json })
-    : {};
 }

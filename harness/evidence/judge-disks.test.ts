@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { logFile, logRecord } from "../../clusters/index.ts";
 import type { Event, Transaction } from "../../model/index.ts";
-import { faultsProcess } from "../../model/processes.ts";
+import { faultsProcess } from "../../model/history/index.ts";
 import { writeReadableLogs } from "./readable-log.ts";
 import { judgeDisks } from "./judge-disks.ts";
 

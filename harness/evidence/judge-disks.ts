@@ -1,11 +1,11 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { checkTransactionLogs, type Verdict } from "../../checkers/index.ts";
-import { readServerDisks } from "../../clusters/protocol/index.ts";
-import { serversOf } from "../../clusters/fault.ts";
 import type { Fault, ServerName } from "../../clusters/cluster.ts";
-import type { Event, ServerDisk } from "../../model/index.ts";
-import { faultsProcess } from "../../model/processes.ts";
+import { serversOf } from "../../clusters/fault.ts";
+import { readServerDisks } from "../../clusters/protocol/index.ts";
+import { faultsProcess } from "../../model/history/index.ts";
+import { type Event, type ServerDisk, messageOf } from "../../model/index.ts";
 
 /** The disks of a run's servers, and the clients' history. */
 export interface DiskRemains {
@@ -40,7 +40,7 @@ export function judgeDisks({ folder, events, voters, onRead }: DiskRemains): rea
     return wrong.length === 0 ? [agreement(verdicts, directories.length)] : wrong;
   } catch (error) {
     // An error here must not hide the other verdicts.
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = messageOf(error);
     return [{ ...named, verdict: "unknown", detail: `The disks could not be compared: ${reason}` }];
   }
 }

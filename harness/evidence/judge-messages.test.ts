@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Event } from "../../model/index.ts";
-import { faultsProcess } from "../../model/processes.ts";
+import { faultsProcess } from "../../model/history/index.ts";
 import { judgeMessages } from "./judge-messages.ts";
 
 let folder: string;

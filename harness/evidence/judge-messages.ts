@@ -6,7 +6,7 @@ import { readMessageRecord } from "../../clusters/interposer/index.ts";
 import type { Fault } from "../../clusters/cluster.ts";
 import { InputError, type Event } from "../../model/index.ts";
 import { readManifest, runFiles } from "../../results/store/index.ts";
-import { faultsProcess } from "../../model/processes.ts";
+import { faultsProcess } from "../../model/history/index.ts";
 import { judgeServers } from "./judge-servers.ts";
 
 /** The record of what a run's servers sent each other. */

@@ -11,7 +11,7 @@ import {
 import type { Cluster, Fault, FaultKind, ServerName } from "../../clusters/cluster.ts";
 import { serversOf } from "../../clusters/fault.ts";
 import type { Event, SeenDefect } from "../../model/index.ts";
-import { faultsProcess } from "../../model/processes.ts";
+import { faultsProcess } from "../../model/history/index.ts";
 
 /**
  * The errors that each kind of fault causes. They can appear later, because lost data shows when the server reads its

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import type { ServerDisk, Transaction } from "../../model/index.ts";
+import { type ServerDisk, type Transaction, counterOf, formatZxid } from "../../model/index.ts";
 import { writeAtomically } from "../../results/index.ts";
 
 /** A browser replays them all when the reader opens the tree. */
@@ -10,10 +10,7 @@ export function writeReadableLogs(folder: string, disks: readonly ServerDisk[]):
   for (const disk of disks) {
     const lines = unbrokenLog(disk)
       .slice(0, transactionsMax)
-      .map(
-        ({ header, body }) =>
-          `${JSON.stringify({ ...header, zxid: `0x${header.zxid.toString(16)}`, body })}\n`,
-      );
+      .map(({ header, body }) => `${JSON.stringify({ ...header, zxid: formatZxid(header.zxid), body })}\n`);
     if (lines.length > 0) writeAtomically(join(folder, disk.name, "log.jsonl"), lines.join(""));
   }
 }
@@ -24,7 +21,7 @@ function unbrokenLog({ logs, snapshots }: ServerDisk): readonly Transaction[] {
   const gap = all.findIndex(({ header: { zxid } }, at) => {
     const before = all[at - 1]?.header.zxid ?? 0;
     if (zxid === before + 1) return false;
-    const beginsEpoch = zxid > before && zxid % 2 ** 32 === 1;
+    const beginsEpoch = zxid > before && counterOf(zxid) === 1;
     return !beginsEpoch || snapshots.some(({ newestZxid }) => newestZxid > before && newestZxid < zxid - 1);
   });
   return gap === -1 ? all : all.slice(0, gap);

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { HistoryBuilder, type Event } from "../../model/index.ts";
-import { firstFinalProcess } from "../../model/processes.ts";
+import { firstFinalProcess } from "../../model/history/index.ts";
 import { testedVerdict, type RunToTest } from "./tested.ts";
 
 const clients = 2;

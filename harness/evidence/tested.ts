@@ -1,7 +1,7 @@
 import type { Verdict } from "../../checkers/index.ts";
 import { clientProcess, programOf } from "../../model/recipes/index.ts";
 import type { Event } from "../../model/index.ts";
-import { workerOf } from "../../model/processes.ts";
+import { workerOf } from "../../model/history/index.ts";
 import { isStep, type Schedule, stepOf } from "../faults/schedule.ts";
 import { duration } from "../terminal/progress.ts";
 import { outcomesOf, type FaultResult } from "./fault-effects.ts";

@@ -1,5 +1,5 @@
 import type { Cluster, SeededDefect } from "../../clusters/index.ts";
-import { InputError } from "../../model/index.ts";
+import { InputError, compareReleases, defaultRelease, previousRelease } from "../../model/index.ts";
 import { named } from "../terminal/named.ts";
 import { hintOfNames } from "../terminal/names.ts";
 
@@ -29,12 +29,6 @@ export interface ClusterWish {
   readonly credentials?: string;
   readonly faultCommand?: string;
 }
-
-/** The default release of Docker runs. */
-const defaultRelease = "3.9.5";
-
-/** The default release from which an upgrade begins. */
-const formerRelease = "3.8.6";
 
 /**
  * Creates an ensemble without starting it. Throws InputError for options that do not fit together, and OperationError if
@@ -139,18 +133,14 @@ export async function withUpgrade<Wish extends ClusterWish>(wish: Wish, onlyIfRe
   if (cluster !== "docker" || image !== undefined || system !== undefined) return wish;
   const from =
     release ??
-    (onlyIfReady || (upgradeTo ?? defaultRelease) !== defaultRelease ? defaultRelease : formerRelease);
+    (onlyIfReady || (upgradeTo ?? defaultRelease) !== defaultRelease ? defaultRelease : previousRelease);
   if (upgradeTo !== undefined) return { ...wish, release: from };
-  if (!from.split(",").some((each) => isOlder(each.trim(), defaultRelease))) return wish;
+  if (!from.split(",").some((each) => compareReleases(each.trim(), defaultRelease) < 0)) return wish;
   if (onlyIfReady) {
     const { connectEngine, hasImageOfRelease } = await import("../../clusters/index.ts");
     if (!(await hasImageOfRelease(await connectEngine(), defaultRelease))) return wish;
   }
   return { ...wish, release: from, upgradeTo: defaultRelease };
-}
-
-function isOlder(release: string, other: string): boolean {
-  return release.localeCompare(other, "en", { numeric: true }) < 0;
 }
 
 async function embedded(wish: ClusterWish, seed: number): Promise<Cluster> {

@@ -1,4 +1,4 @@
-import { faultsProcess } from "../../model/processes.ts";
+import { faultsProcess } from "../../model/history/index.ts";
 import { appendFileSync } from "node:fs";
 import type { AppliedFault, Fault, ServerName } from "../../clusters/index.ts";
 import { OperationError, type Json } from "../../model/index.ts";

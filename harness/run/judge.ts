@@ -1,10 +1,11 @@
 import { existsSync } from "node:fs";
-import { withLikelyIssues, withMeaning, withSameCauses, worst, type Verdict } from "../../checkers/index.ts";
+import { withLikelyIssues, withSameCauses, worst, type Verdict } from "../../checkers/index.ts";
+import { messageOf } from "../../model/index.ts";
 import { renderRun, type RunDirectory } from "../../results/index.ts";
-import { writeReadableLogs } from "../evidence/readable-log.ts";
 import { judgeDisks } from "../evidence/judge-disks.ts";
 import { judgeMessages } from "../evidence/judge-messages.ts";
 import { judgeServers } from "../evidence/judge-servers.ts";
+import { writeReadableLogs } from "../evidence/readable-log.ts";
 import { runEvidence } from "../evidence/run-evidence.ts";
 import { testedVerdict } from "../evidence/tested.ts";
 import type { Progress } from "../terminal/progress.ts";
@@ -70,7 +71,7 @@ export async function judge(
     ...{ events, clients, schedule, wanted, wantsFaults, durationMs, interrupted, subject },
   });
   const found = withSameCauses([tested, ...verdicts, ...servers.verdicts]);
-  const all = withLikelyIssues(found, servers.findings).map(withMeaning);
+  const all = withLikelyIssues(found, servers.findings);
   directory.update({
     status: interrupted ? "interrupted" : "complete",
     endedAt: new Date().toISOString(),
@@ -97,7 +98,7 @@ async function outcomeOf(
     const verdicts = await check.run(world.recorder.events);
     return "name" in verdicts ? [verdicts] : verdicts;
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = messageOf(error);
     return [{ name: check.name, verdict: "unknown", detail: `The checker failed: ${reason}` }];
   }
 }

@@ -241,7 +241,7 @@ function resultOf({ path = "", data, stat, children = [] }: ZnodeResult): Recipe
 function refused(request: RecipeRequest, error: string): OperationError {
   const what = request.op === "multi" ? "a multi" : `${request.op} ${request.path}`;
   return new OperationError(
-    "RECIPE",
+    "workload",
     `${what} was refused: ${error}`,
     "see the servers' logs in the run's directory",
   );

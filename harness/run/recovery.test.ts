@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Verdict } from "../../checkers/index.ts";
 import type { Cluster } from "../../clusters/index.ts";
-import { OperationError } from "../../model/index.ts";
-import { noProgress } from "../terminal/progress.ts";
+import { OperationError, type OperationErrorCode } from "../../model/index.ts";
 import { prepareRun } from "../commands/run/run-command.ts";
+import { noProgress } from "../terminal/progress.ts";
 import type { RunRequest } from "./request.ts";
 import { run } from "./run.ts";
 
@@ -44,7 +44,7 @@ async function verdictWith(
   return manifest.verdicts.find(({ name }) => name === property);
 }
 
-const failing = (code: string) => () =>
+const failing = (code: OperationErrorCode) => () =>
   Promise.reject(new OperationError(code, "server-1 is still frozen", ""));
 
 test("does not blame the servers for a fault that cannot be undone", async () => {

@@ -1,7 +1,7 @@
 import type { Verdict } from "../../checkers/index.ts";
 import type { Cluster } from "../../clusters/index.ts";
 import { OperationError } from "../../model/index.ts";
-import { firstFinalProcess } from "../../model/processes.ts";
+import { firstFinalProcess } from "../../model/history/index.ts";
 import { isAnswer } from "../evidence/tested.ts";
 import { duration } from "../terminal/progress.ts";
 import type { Settle } from "../workloads/workload.ts";
@@ -32,7 +32,7 @@ export async function recover(
   settles: readonly (Settle | void)[],
 ): Promise<Verdict> {
   const { cluster, workload } = request;
-  const name = "recovery";
+  const named = { name: "recovery", meaning: "Every server serves again once all faults are undone." };
   const vacuous = faults.applied === 0 ? { vacuous: true } : {};
   const left = await undoAll(cluster);
   const counts = {
@@ -42,7 +42,7 @@ export async function recover(
   };
   if (left !== undefined) {
     const detail = `A fault could not be undone, so it is unknown whether the servers recover: ${left}`;
-    return { name, verdict: "unknown", detail, counts };
+    return { ...named, verdict: "unknown", detail, counts };
   }
   const healedNs = cluster.clock.now();
   try {
@@ -51,10 +51,10 @@ export async function recover(
     if (!(error instanceof OperationError)) throw error;
     if (!failuresOfServers.has(error.code)) {
       const detail = `The ensemble did not recover, and the servers cannot be blamed: ${error.message}`;
-      return { name, verdict: "unknown", detail, counts };
+      return { ...named, verdict: "unknown", detail, counts };
     }
     const summary = `No quorum within ${duration(recoveryMs)} after every fault was undone: ${error.message} (${error.hint})`;
-    return { name, verdict: "violated", detail: summary, violation: { summary, events: [] }, counts };
+    return { ...named, verdict: "violated", detail: summary, violation: { summary, events: [] }, counts };
   }
   const tookMs = (cluster.clock.now() - healedNs) / 1e6;
   await settle(world, settles);
@@ -74,11 +74,11 @@ export async function recover(
   }
   if (silent.length > 0) {
     const detail = `No final read succeeded on ${silent.join(", ")}.`;
-    return { name, verdict: "unknown", detail, counts };
+    return { ...named, verdict: "unknown", detail, counts };
   }
   const done = `${faults.applied} of ${request.schedule.length} faults took effect`;
   const detail = `Every server served ${duration(tookMs)} after the last fault was undone; ${done}.`;
-  return { name, verdict: "holds", detail, ...vacuous, counts };
+  return { ...named, verdict: "holds", detail, ...vacuous, counts };
 }
 
 /** Undoes the remaining faults. Returns the reason if that fails. */

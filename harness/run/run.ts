@@ -1,22 +1,22 @@
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import type { Verdict } from "../../checkers/index.ts";
 import { thisOwner, type Cluster } from "../../clusters/index.ts";
-import type { Json } from "../../model/index.ts";
+import { type Json, messageOf } from "../../model/index.ts";
 import { HistoryRecorder, RunDirectory, type Manifest } from "../../results/index.ts";
-import { Errands } from "./errands.ts";
-import { FaultRunner } from "./fault-runner.ts";
 import { errandClientsIn, needsMessages } from "../faults/schedule.ts";
 import { hostOf } from "../terminal/host.ts";
 import { duration, type Progress } from "../terminal/progress.ts";
+import { version } from "../terminal/version.ts";
+import type { Settle } from "../workloads/workload.ts";
+import { Errands } from "./errands.ts";
+import { FaultRunner } from "./fault-runner.ts";
 import { judge } from "./judge.ts";
 import { recover, recoveryMs } from "./recovery.ts";
 import type { RunRequest } from "./request.ts";
 import { SeenMessages } from "./seen-messages.ts";
 import { Session } from "./session.ts";
 import { writeSteadily } from "./steady-writes.ts";
-import { version } from "../terminal/version.ts";
 import { makeWorker } from "./worker.ts";
-import type { Settle } from "../workloads/workload.ts";
 import { World } from "./world.ts";
 
 export interface RunResult {
@@ -149,7 +149,7 @@ async function record(
     return await recover(request, world, faults, settles);
   } catch (error) {
     world.stop();
-    const message = error instanceof Error ? error.message : String(error);
+    const message = messageOf(error);
     directory.update({ status: "failed", error: message, operations: world.operations });
     throw error;
   } finally {
@@ -197,7 +197,7 @@ async function collect(cluster: Cluster, directory: RunDirectory): Promise<void>
     mkdirSync(folder, { recursive: true });
     await cluster.collect(folder);
   } catch (error) {
-    writeFileSync(`${folder}-missing.txt`, `${error instanceof Error ? error.message : String(error)}\n`);
+    writeFileSync(`${folder}-missing.txt`, `${messageOf(error)}\n`);
   }
 }
 

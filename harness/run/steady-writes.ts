@@ -1,5 +1,5 @@
 import type { ServerName } from "../../clusters/index.ts";
-import { firstFinalProcess } from "../../model/processes.ts";
+import { firstFinalProcess } from "../../model/history/index.ts";
 import { Session } from "./session.ts";
 import type { World } from "./world.ts";
 

@@ -5,7 +5,7 @@ export function unusablePort(port: number, option: string, error: unknown): Oper
   const { code, message } = error as NodeJS.ErrnoException;
   const reason = code === "EADDRINUSE" ? "is in use" : code === "EACCES" ? "is not allowed" : message;
   return new OperationError(
-    "PORT_UNUSABLE",
+    "port-in-use",
     `port ${port} ${reason}`,
     `choose another one with ${option}`,
     error,

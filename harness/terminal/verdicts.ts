@@ -1,12 +1,12 @@
 import type { Outcome, ServerMessage, Verdict, Violation } from "../../checkers/index.ts";
 import { describeEachOnce, type KnownIssue } from "../../checkers/known-issues.ts";
-import { withMeaning } from "../../checkers/meanings.ts";
+import { formatZxid } from "../../model/index.ts";
 import type { LinedEvent } from "../commands/check/event-lines.ts";
 
 /** A verdict that can be stored and printed: without a checker's additional fields, and with the property's meaning. */
 export function plainVerdict(verdict: Verdict): Verdict {
   const { name, meaning, detail, vacuous, violation, sameCauseAs, issues, counts, messages, evidence } =
-    withMeaning(verdict);
+    verdict;
   return {
     name,
     verdict: verdict.verdict,
@@ -79,7 +79,7 @@ export function verdictLines(
   const mark = verdictMarks[verdict.verdict];
   const vacuous = verdict.vacuous === true ? " (vacuous: not tested)" : "";
   const first = `${mark}  ${verdict.name.padEnd(24)} ${verdict.detail}${vacuous}`;
-  const meaning = verdict.verdict === "holds" ? undefined : withMeaning(verdict).meaning;
+  const meaning = verdict.verdict === "holds" ? undefined : verdict.meaning;
   const notes = [
     ...(meaning === undefined ? [] : [`          expected: ${meaning}`]),
     ...(verdict.issues ?? []).map((issue) => `          ${describe(issue)}`),
@@ -91,7 +91,7 @@ export function verdictLines(
     const here = event.index === earliest?.index ? ">" : " ";
     const evidence = [
       event.server,
-      event.zxid === undefined ? undefined : `zxid 0x${event.zxid.toString(16)}`,
+      event.zxid === undefined ? undefined : `zxid ${formatZxid(event.zxid)}`,
       event.error,
     ];
     const value = JSON.stringify(event.value);

@@ -1,12 +1,10 @@
 import { expect, test } from "vitest";
-import { withMeaning } from "../../checkers/index.ts";
 import { workloadChecks } from "./checks.ts";
 
 test("every verdict of every workload says what its property promises", async () => {
   const checks = Object.values(workloadChecks).flat();
   const verdicts = (await Promise.all(checks.map((check) => check.run([])))).flat();
-  const without = verdicts.filter((verdict) => withMeaning(verdict).meaning === undefined);
+  const without = verdicts.filter((verdict) => verdict.meaning === undefined);
   expect(without.map(({ name }) => name)).toEqual([]);
   expect(verdicts.length).toBeGreaterThan(50);
-  expect(withMeaning({ name: "recovery", verdict: "holds", detail: "" }).meaning).toBeDefined();
 });

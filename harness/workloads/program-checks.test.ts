@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { checkProgress, withMeaning } from "../../checkers/index.ts";
+import { checkProgress } from "../../checkers/index.ts";
 import { HistoryBuilder } from "../../model/index.ts";
 import { settlingDraft } from "../../model/recipes/index.ts";
 import { judgesOf, programChecks, type ProgramWorkload } from "./program-checks.ts";
@@ -24,7 +24,7 @@ const builder = (): HistoryBuilder => new HistoryBuilder().add(start);
 test("every verdict says what its property promises", async () => {
   const checks = Object.values(programChecks).flatMap((each) => each.checks);
   const verdicts = (await Promise.all(checks.map((check) => check.run([])))).flat();
-  expect(verdicts.filter((verdict) => withMeaning(verdict).meaning === undefined)).toEqual([]);
+  expect(verdicts.filter((verdict) => verdict.meaning === undefined)).toEqual([]);
 });
 
 test("a queue that gives out an element twice is found", async () => {

@@ -11,7 +11,7 @@ export async function make(session: Session, path: string, data: string): Promis
     if (performed.type === "fail" && performed.error === "NodeExists") return;
   }
   throw new OperationError(
-    "SETUP",
+    "workload",
     `${path} could not be created`,
     "see the servers' logs in the run's directory",
   );

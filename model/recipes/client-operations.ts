@@ -1,4 +1,5 @@
-import type { Event, Evidence, Json } from "../history.ts";
+import type { Event, Evidence } from "../history/events.ts";
+import type { Json } from "../json.ts";
 
 /*
  * How a history records operations built on znodes: what a client does with a lock, a queue or a group. They appear next

@@ -1,4 +1,5 @@
-import type { Event, Json } from "../history.ts";
+import type { Event } from "../history/events.ts";
+import type { Json } from "../json.ts";
 
 /*
  * What a program under test reports, and what happens to it: events of the process "program-N". The requests that it

@@ -1,4 +1,4 @@
-import type { Json } from "../history.ts";
+import type { Json } from "../json.ts";
 
 /** One call as a sequential specification sees it. `result` is undefined when the operation was never answered. */
 export interface Call {

@@ -1,10 +1,12 @@
-import { ModelError } from "./model-error.ts";
+import { messageOf } from "../errors.ts";
+import { isRecord } from "../json.ts";
 import { freeze } from "./freeze.ts";
-import { canonical, type Value } from "./value.ts";
-import { permute } from "./permute.ts";
 import { isIdentity, type Identity } from "./identity.ts";
+import { ModelError } from "./model-error.ts";
 import { parameterLists, type Action, type Model, type Now } from "./model.ts";
+import { permute } from "./permute.ts";
 import { isTaken } from "./returned.ts";
+import { canonical, type Value } from "./value.ts";
 
 /**
  * The meaning of a model, computed in the plainest way: one state and its successors. Engines are compared with it.
@@ -46,10 +48,9 @@ function takeInto<State>(
   try {
     taken = isTaken(action.effect(state as Now<State>, next, ...parameters));
   } catch (error) {
-    throw new ModelError(
-      `${action.name}(${parameters.map(canonical).join(", ")}): ${error instanceof Error ? error.message : String(error)}`,
-      { cause: error },
-    );
+    throw new ModelError(`${action.name}(${parameters.map(canonical).join(", ")}): ${messageOf(error)}`, {
+      cause: error,
+    });
   }
   return taken ? (freeze(next as Value) as State) : undefined;
 }
@@ -76,7 +77,7 @@ function copier(value: Value): () => Value {
 
 /** Whether a value is a table of identities. A variable that is one is split into its entries. */
 export function isTable(value: unknown): value is { readonly [identity: string]: Value } {
-  if (typeof value !== "object" || value === null || Array.isArray(value)) return false;
+  if (!isRecord(value)) return false;
   const keys = Object.keys(value);
   return keys.length > 0 && keys.every(isIdentity);
 }

@@ -1,4 +1,5 @@
-import type { Event, EventType, Json, Stat } from "../history.ts";
+import type { Event, EventType, Stat } from "../history/events.ts";
+import type { Json } from "../json.ts";
 import { isIdentity, nameOf, type Identity } from "./identity.ts";
 import { ModelError } from "./model-error.ts";
 import { FiniteSet, type Value } from "./value.ts";

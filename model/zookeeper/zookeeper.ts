@@ -1,4 +1,5 @@
 import { InputError } from "../errors.ts";
+import { releases, defaultRelease } from "../releases.ts";
 import {
   opaque,
   type Model,
@@ -15,7 +16,7 @@ import { synchronization } from "./learner.ts";
 import { describePacket, type Packet } from "./packets.ts";
 import { invariants, recoverables, witnesses } from "./properties.ts";
 import { election } from "./quorum-peer.ts";
-import { codeOf, releases, type Code } from "./releases.ts";
+import { codeOf, type Code } from "./releases.ts";
 import { snapshots } from "./snapshot-thread.ts";
 import { sources } from "./sources.ts";
 import { init, type ZooKeeper } from "./state.ts";
@@ -40,7 +41,7 @@ export const zookeeperModel: ModelDefinition = {
     release: {
       kind: "choice",
       summary: "the release that the servers run",
-      default: releases.at(-1)!,
+      default: defaultRelease,
       choices: releases,
     },
     upgradeTo: {

@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
-import { HistoryBuilder } from "../../model/history-builder.ts";
-import { encodeEvent, encodeHeader } from "../../model/history-codec.ts";
+import { HistoryBuilder, encodeEvent, encodeHeader } from "../../model/history/index.ts";
 import { decodeColumns, encodeColumns } from "./column-file.ts";
 import { HistoryIntake } from "./history-intake.ts";
 

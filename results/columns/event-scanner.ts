@@ -1,4 +1,4 @@
-import type { EventType } from "../../model/history.ts";
+import type { EventType } from "../../model/history/index.ts";
 import { Names } from "./names.ts";
 
 /**

@@ -1,8 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { Json } from "../../model/history.ts";
-import { HistoryBuilder } from "../../model/history-builder.ts";
-import { encodeEvent, encodeHeader } from "../../model/history-codec.ts";
+import { HistoryBuilder, encodeEvent, encodeHeader } from "../../model/history/index.ts";
+import type { Json } from "../../model/json.ts";
 import { HistoryIntake } from "./history-intake.ts";
 import { NameList } from "./names.ts";
 import type { ReadHistory } from "./operation-table.ts";

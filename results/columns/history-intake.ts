@@ -1,6 +1,12 @@
-import type { Event, EventType, Json } from "../../model/history.ts";
-import { HistoryLines } from "../../model/history-lines.ts";
-import { HistoryRules, type EventHead } from "../../model/history-operations.ts";
+import { messageOf } from "../../model/errors.ts";
+import {
+  type Event,
+  type EventType,
+  HistoryLines,
+  HistoryRules,
+  type EventHead,
+} from "../../model/history/index.ts";
+import type { Json } from "../../model/json.ts";
 import { EventScanner, newVocabulary, watchesProcess, type SharedTexts } from "./event-scanner.ts";
 import { grown, Names } from "./names.ts";
 import { kinds, type Kind, type ReadHistory } from "./operation-table.ts";
@@ -136,7 +142,7 @@ export class HistoryIntake {
     try {
       step();
     } catch (error) {
-      this.#problem = error instanceof Error ? error.message : String(error);
+      this.#problem = messageOf(error);
     }
   }
 

@@ -1,4 +1,4 @@
-import type { Event } from "../../model/history.ts";
+import type { Event } from "../../model/history/index.ts";
 import type { NameData } from "./names.ts";
 
 /** How an operation is coloured: by its kind if it succeeded, otherwise by how it ended. */

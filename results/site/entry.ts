@@ -1,11 +1,12 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { messageOf } from "../../model/errors.ts";
 import { progressFile } from "../exploration/exploration-log.ts";
-import type { Entry, EntryState } from "../page/common/data.ts";
-import { explorationHeadline, headlineOf } from "../report/headline.ts";
-import type { Manifest } from "../store/manifest.ts";
 import { nightFiles } from "../nights/night-directory.ts";
+import type { Entry, EntryState } from "../page/common/data.ts";
+import type { Manifest } from "../store/manifest.ts";
 import { readManifest, runFiles } from "../store/run-directory.ts";
+import { explorationHeadline, headlineOf } from "../text/headline.ts";
 import { describeNight, type IsAlive } from "./night-entry.ts";
 
 /** The files that identify an entry. The first one exists from the start. */
@@ -116,5 +117,5 @@ function problemOf(kind: string, head: string, error: unknown): string {
   } catch {
     return `${head} is not valid JSON. It may be damaged.`;
   }
-  return error instanceof Error ? error.message : String(error);
+  return messageOf(error);
 }

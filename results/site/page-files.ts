@@ -3,8 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { OperationError } from "../../model/index.ts";
 import type { Inlined } from "../page/common/data.ts";
-import { embedded, markup, trusted, type Html } from "../report/html.ts";
-import { styleSheet } from "../report/style.ts";
+import { embedded, markup, trusted, type Html } from "../text/html.ts";
 
 /** The built page: one script and one style sheet, made from `results/page` by `npm run build`. */
 export interface PageFiles {
@@ -17,10 +16,10 @@ export function readPageFiles(folder: string = builtFolder()): PageFiles {
   try {
     return {
       script: readFileSync(`${folder}/app.js`, "utf8"),
-      style: styleSheet + readFileSync(`${folder}/app.css`, "utf8"),
+      style: readFileSync(`${folder}/app.css`, "utf8"),
     };
   } catch (error) {
-    throw new OperationError("PAGE_MISSING", `${folder}: the page is not built`, "npm run build", error);
+    throw new OperationError("installation", `${folder}: the page is not built`, "npm run build", error);
   }
 }
 

@@ -1,6 +1,7 @@
 import { createReadStream, fstatSync, openSync, closeSync, constants } from "node:fs";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
+import { messageOf } from "../../model/errors.ts";
 import { addresses, type Changed } from "../page/common/data.ts";
 import { readPageFiles, servedDocument, servedPolicy, type PageFiles } from "./page-files.ts";
 import type { StoreReader } from "./store-reader.ts";
@@ -28,7 +29,7 @@ export async function servePage(
     try {
       answer({ reader, page, server }, request, response);
     } catch (error) {
-      if (!response.headersSent) say(response, 500, error instanceof Error ? error.message : String(error));
+      if (!response.headersSent) say(response, 500, messageOf(error));
       else response.destroy();
     }
   });

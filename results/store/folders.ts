@@ -1,6 +1,6 @@
 import { mkdirSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { OperationError } from "../../model/index.ts";
+import { OperationError, messageOf } from "../../model/index.ts";
 
 /** Converts a moment in ISO 8601 to "20260101T120000Z". */
 export function stampOf(iso: string): string {
@@ -36,7 +36,7 @@ export function pointTo(link: string, target: string): void {
 export function unwritable(folder: string, error: unknown): OperationError {
   const reason = error instanceof Error ? error.message.replace(/, \w+ '.*$/, "") : String(error);
   return new OperationError(
-    "RESULTS_UNWRITABLE",
+    "unwritable",
     `${folder}: cannot be written: ${reason}`,
     "choose another folder with --results DIR",
     error,
@@ -48,7 +48,7 @@ export function whileWriting<T>(path: string, hint: string, step: () => T): T {
   try {
     return step();
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    throw new OperationError("FILE_UNWRITABLE", `${path}: ${reason}`, hint, error);
+    const reason = messageOf(error);
+    throw new OperationError("unwritable", `${path}: ${reason}`, hint, error);
   }
 }

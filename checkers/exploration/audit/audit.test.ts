@@ -113,7 +113,7 @@ describe("the audit reports an engine that", () => {
     using _spy = sabotage();
     const error: unknown = await explore(zabModel).catch((thrown: unknown) => thrown);
     expect(error).toBeInstanceOf(OperationError);
-    expect(error).toMatchObject({ code: "AUDIT_FAILED" });
+    expect(error).toMatchObject({ code: "audit-failed" });
   });
 });
 

@@ -1,3 +1,4 @@
+import { isRecord } from "../../../model/json.ts";
 import { canonical } from "../../../model/specification/index.ts";
 import { showValue } from "../states/show-value.ts";
 import { decodeValue, type EncodedValue } from "../states/value-codec.ts";
@@ -83,8 +84,4 @@ function list(values: readonly unknown[]): string {
 
 function shown(value: Encoded): string {
   return value === undefined ? "(nothing)" : showValue(value);
-}
-
-function isRecord(value: Encoded): value is { readonly [name: string]: NonNullable<Encoded> } {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

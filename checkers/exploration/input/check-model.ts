@@ -1,4 +1,5 @@
 import { InputError } from "../../../model/errors.ts";
+import { isRecord } from "../../../model/json.ts";
 import {
   isIdentity,
   listsOf,
@@ -181,10 +182,6 @@ export function checkModel(model: Model<unknown>): void {
 
 function refuse(what: string): never {
   throw new ModelError(what);
-}
-
-function isRecord(value: unknown): boolean {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 function duplicateIn(names: readonly string[]): string | undefined {

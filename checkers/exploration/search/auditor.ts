@@ -289,7 +289,7 @@ function errorOf(
 
 function engineError({ name }: Model<unknown>, what: string): OperationError {
   return new OperationError(
-    "AUDIT_FAILED",
+    "audit-failed",
     `the audit of ${name} found a difference: ${what}`,
     "remove any variable that the model keeps outside of its state; if there is none, please report this as a defect of zabcheck",
   );

@@ -1,12 +1,12 @@
-import { Worker } from "node:worker_threads";
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { Worker } from "node:worker_threads";
+import { OperationError, type OperationErrorCode } from "../../../model/errors.ts";
 import { ModelError, type Parameters } from "../../../model/specification/index.ts";
-import { OperationError } from "../../../model/errors.ts";
 import type { ExplorationIdentity } from "../storage/exploration-identity.ts";
+import type { SharedMemory } from "../storage/shared-memory.ts";
 import type { AuditScope } from "./auditor.ts";
 import type { ViolatingStep } from "./expansion.ts";
-import type { SharedMemory } from "../storage/shared-memory.ts";
 
 /** How a worker finds the model, because functions cannot be sent to it. */
 export interface ModelReference {
@@ -54,7 +54,7 @@ export type WorkerReport =
   | {
       readonly type: "failed";
       readonly kind: "operation";
-      readonly code: string;
+      readonly code: OperationErrorCode;
       readonly message: string;
       readonly hint: string;
     };
@@ -94,7 +94,7 @@ function workerFile(): URL {
     : here;
   if (!existsSync(fileURLToPath(file))) {
     throw new OperationError(
-      "NOT_BUILT",
+      "installation",
       "several workers need compiled code, and there is none",
       "run npm run build, or use one worker",
     );

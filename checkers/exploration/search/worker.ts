@@ -1,21 +1,21 @@
 import { parentPort, workerData } from "node:worker_threads";
+import { OperationError, messageOf } from "../../../model/errors.ts";
 import { ModelError, type Model, type ModelDefinition } from "../../../model/specification/index.ts";
-import { OperationError } from "../../../model/errors.ts";
-import { Checkpoints } from "../storage/checkpoint.ts";
-import { engineVersion } from "../storage/exploration-identity.ts";
-import { BreadthFirst } from "./breadth-first.ts";
-import { type ModelReference, type WorkerOrder, type WorkerReport } from "./crew.ts";
-import type { Frontier } from "../storage/frontier.ts";
 import { definitionsOf } from "../input/definitions.ts";
 import { selectProperties } from "../input/select-properties.ts";
-import { Program } from "./program.ts";
 import { symmetriesOf } from "../states/symmetry.ts";
+import { Checkpoints } from "../storage/checkpoint.ts";
+import { engineVersion } from "../storage/exploration-identity.ts";
+import type { Frontier } from "../storage/frontier.ts";
+import { BreadthFirst } from "./breadth-first.ts";
+import type { ModelReference, WorkerOrder, WorkerReport } from "./crew.ts";
+import { Program } from "./program.ts";
 
 /** A worker thread. `runCrew` starts it with its order and waits for its report. */
 try {
   report(await work(workerData as WorkerOrder));
 } catch (error) {
-  const message = error instanceof Error ? error.message : String(error);
+  const message = messageOf(error);
   if (error instanceof OperationError) {
     report({ type: "failed", kind: "operation", code: error.code, message, hint: error.hint });
   } else if (error instanceof ModelError) {

@@ -15,13 +15,13 @@ import {
   writeSync,
 } from "node:fs";
 import { join } from "node:path";
-import { InputError, OperationError } from "../../../model/errors.ts";
+import { InputError, OperationError, messageOf } from "../../../model/errors.ts";
+import { growTo } from "../states/growable-memory.ts";
+import { logBytes } from "../states/value-log.ts";
 import { checkIdentity, type ExplorationIdentity } from "./exploration-identity.ts";
 import { chunkField, type Frontier } from "./frontier.ts";
-import { growTo } from "../states/growable-memory.ts";
 import { word, type SharedMemory } from "./shared-memory.ts";
 import { chunkFile, runFile } from "./spill.ts";
-import { logBytes } from "../states/value-log.ts";
 
 const format = "zabcheck-checkpoint";
 const formatVersion = 2;
@@ -85,9 +85,9 @@ function writeCheckpoint(
     renameSync(draft, join(directory, "checkpoint.json"));
   } catch (error) {
     rmSync(target, { recursive: true, force: true });
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = messageOf(error);
     throw new OperationError(
-      "CHECKPOINT_UNWRITABLE",
+      "unwritable",
       `${directory}: the checkpoint of level ${control[word.level]} could not be written: ${reason}`,
       "the previous checkpoint is intact: free disk space, then continue with --resume",
       error,
@@ -264,7 +264,7 @@ function readHeader(directory: string): Header {
   try {
     header = JSON.parse(readFileSync(path, "utf8"));
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = messageOf(error);
     throw new InputError(
       `${path}: is not a checkpoint: ${reason}`,
       "expected a folder from --checkpoint",
@@ -289,7 +289,7 @@ function readHeader(directory: string): Header {
 function readWhole(path: string, buffer: SharedArrayBuffer, bytes: number): void {
   if (buffer.byteLength < bytes && !growTo(buffer, 2 ** 16 * Math.ceil(bytes / 2 ** 16))) {
     throw new OperationError(
-      "OUT_OF_MEMORY",
+      "memory",
       `${path}: there is no memory for ${bytes} bytes`,
       "free memory, or use a larger machine",
     );

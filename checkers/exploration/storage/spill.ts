@@ -1,6 +1,6 @@
 import { closeSync, fsyncSync, mkdirSync, openSync, readdirSync, readSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import { OperationError } from "../../../model/errors.ts";
+import { OperationError, messageOf } from "../../../model/errors.ts";
 
 const bufferBytes = 2 ** 20;
 /** The buffers of all runs that are read at the same time. */
@@ -133,11 +133,7 @@ export class ChunkFile {
     for (let at = 0; at < into.length;) {
       const read = readSync(this.#file, into, at, into.length - at, slot * into.length + at);
       if (read === 0)
-        throw new OperationError(
-          "SPILL_DAMAGED",
-          `${this.#path}: is incomplete`,
-          "start over without --resume",
-        );
+        throw new OperationError("spill", `${this.#path}: is incomplete`, "start over without --resume");
       at += read;
     }
   }
@@ -160,9 +156,9 @@ function guarded<T>(path: string, step: () => T): T {
     return step();
   } catch (error) {
     if (error instanceof OperationError) throw error;
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = messageOf(error);
     throw new OperationError(
-      "SPILL_FAILED",
+      "spill",
       `${path}: could not spill states to disk: ${reason}`,
       "free disk space or choose another folder with --spill; the last checkpoint, if there is one, is intact",
       error,

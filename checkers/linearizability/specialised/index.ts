@@ -1,18 +1,14 @@
-import type { AnySpecification, SpecialisedAlgorithm } from "./algorithm.ts";
-import { distinctPriorityQueue } from "./priority-queue.ts";
-import { distinctQueue } from "./queue.ts";
+import type { Json } from "../../../model/index.ts";
+import type { TimedOperation } from "../operations.ts";
+import type { AnySpecification, SpecialisedAlgorithm, SpecialisedDecision } from "./algorithm.ts";
 import { growingList } from "./growing-list.ts";
 import { growingSet } from "./growing-set.ts";
 import { queueByDequeues } from "./queue-by-dequeues.ts";
-import { distinctRegister } from "./registers.ts";
+import { distinctQueue } from "./queue.ts";
 import { registerByCompletions } from "./register-by-completions.ts";
+import { distinctRegister } from "./registers.ts";
 import { distinctSet } from "./set.ts";
-import { distinctStack } from "./stack.ts";
-import { stackByPops } from "./stack-by-pops.ts";
 import { unwrittenValue } from "./unwritten.ts";
-import type { SpecialisedDecision } from "./algorithm.ts";
-import type { TimedOperation } from "../operations.ts";
-import type { Json } from "../../../model/index.ts";
 
 export type { Algorithm, SpecialisedDecision, SpecialisedAlgorithm } from "./algorithm.ts";
 
@@ -21,8 +17,6 @@ const algorithms: { readonly [dataType: string]: readonly SpecialisedAlgorithm[]
   "cas-register": [distinctRegister, unwrittenValue, registerByCompletions],
   set: [growingSet, distinctSet],
   queue: [distinctQueue, queueByDequeues],
-  stack: [distinctStack, stackByPops],
-  "priority-queue": [distinctPriorityQueue],
   "append-list": [growingList],
 };
 

@@ -12,13 +12,8 @@ import { isLinearizableSlowly } from "../testing/slow-twin.ts";
 import { decideSpecialised } from "./index.ts";
 import { LeastFrom } from "./open-takes.ts";
 
-const containers = [
-  ["queue", "enqueue", "dequeue"],
-  ["stack", "push", "pop"],
-  ["priority-queue", "insert", "delete-min"],
-] as const;
-
-describe.each(containers)("of a %s", (name, put, take) => {
+describe("a queue", () => {
+  const [name, put, take] = ["queue", "enqueue", "dequeue"];
   const type = simulatedTypes[name] as SimulatedType;
 
   function history(...rows: readonly (readonly [number, EventType, string, Json])[]): Event[] {
@@ -74,7 +69,7 @@ describe.each(containers)("of a %s", (name, put, take) => {
   });
 
   test("a missing value is explained by a take that was called in time, not by a later one", () => {
-    // 1 disappears too early: each of the three containers would have returned 1 where it reports being empty.
+    // 1 disappears too early: the queue would have returned 1 where it reports being empty.
     const before = history(
       [0, "invoke", put, 1],
       [0, "ok", put, 1],

@@ -6,7 +6,7 @@ import { isLinearizableSlowly } from "../testing/slow-twin.ts";
 import { refuteOrder } from "../verify.ts";
 import { decideSpecialised } from "./index.ts";
 
-test.each(["queue", "stack", "growing set", "append-list"])(
+test.each(["queue", "growing set", "append-list"])(
   "a %s whose values repeat is decided without the general search, as the slow twin decides it",
   (name) => {
     const found = { holds: 0, violated: 0 };

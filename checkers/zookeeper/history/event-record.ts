@@ -1,3 +1,5 @@
+import type { Event, EventType, Stat, EventHead } from "../../../model/history/index.ts";
+import { type Json, type JsonObject, fieldsOf } from "../../../model/json.ts";
 import {
   type CreateMode,
   type ErrorCode,
@@ -8,8 +10,7 @@ import {
   type SubResult,
   type ZnodeRequest,
 } from "../../../model/sequential/znodes/index.ts";
-import type { Event, EventType, Json, JsonObject, Stat, Zxid } from "../../../model/history.ts";
-import type { EventHead } from "../../../model/history-operations.ts";
+import type { Zxid } from "../../../model/zxid.ts";
 import { kindNamed, type OperationKind } from "./operation-kinds.ts";
 
 type Op = ZnodeRequest["op"];
@@ -147,11 +148,3 @@ export class EventRecord implements EventHead {
 }
 
 type ParsedWatchEvent = NonNullable<ReturnType<typeof parseWatchEvent>>;
-
-const noFields: JsonObject = {};
-
-function fieldsOf(value: Json): JsonObject {
-  return typeof value === "object" && value !== null && !Array.isArray(value)
-    ? (value as JsonObject)
-    : noFields;
-}

@@ -1,9 +1,8 @@
 import { closeSync, openSync, readSync } from "node:fs";
-import type { Event } from "../../../model/history.ts";
 import { OperationError } from "../../../model/errors.ts";
-import { parseExactJson } from "../../../model/long-integers.ts";
+import { type Event, parseExactJson } from "../../../model/history/index.ts";
 import { firstThat } from "../../ascending.ts";
-import type { RecordedEvents } from "./recorded-events.ts";
+import type { RecordedEvents } from "../../recorded-events.ts";
 
 /** The longest line that is read in one piece, in bytes. Longer lines take several reads. */
 const readBytes = 4096;

@@ -1,3 +1,4 @@
+import { byIndex, type EventHead, HistoryRules, type Event } from "../../../model/history/index.ts";
 import {
   authenticate,
   type AuthId,
@@ -8,11 +9,9 @@ import {
   type WatchEventType,
   type ZnodeRequest,
 } from "../../../model/sequential/znodes/index.ts";
-import { byIndex, type EventHead, HistoryRules } from "../../../model/history-operations.ts";
-import type { Event } from "../../../model/history.ts";
 import { EventRecord } from "./event-record.ts";
 import { isUnjudgedRead, kindNamed, type OperationKind } from "./operation-kinds.ts";
-import { ListedEvents, type RecordedEvents } from "./recorded-events.ts";
+import { ListedEvents, type RecordedEvents } from "../../recorded-events.ts";
 import { SeenPaths } from "./seen-paths.ts";
 import { Lists } from "./step-lists.ts";
 import { anybody, isUnknownSession, Step } from "./steps.ts";

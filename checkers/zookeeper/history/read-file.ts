@@ -1,5 +1,5 @@
 import { InputError } from "../../../model/errors.ts";
-import { HistoryLines, type TornLine } from "../../../model/history-lines.ts";
+import { HistoryLines, type TornLine } from "../../../model/history/index.ts";
 import { chunksOf } from "../../readers/read-file.ts";
 import { tornWarnings } from "../../readers/history-reader.ts";
 import { EventLines } from "./frequent-lines/event-lines.ts";

@@ -1,3 +1,5 @@
+import type { Stat } from "../../../model/history/index.ts";
+import type { JsonObject } from "../../../model/json.ts";
 import {
   type AuthId,
   type CreateMode,
@@ -8,10 +10,10 @@ import {
   type WriteRequest,
   type ZnodeRequest,
 } from "../../../model/sequential/znodes/index.ts";
-import type { JsonObject, Stat, Zxid } from "../../../model/history.ts";
+import type { Zxid } from "../../../model/zxid.ts";
 import { type EventRecord, leaderErrors } from "./event-record.ts";
 import type { OperationKind } from "./operation-kinds.ts";
-import { EventReference, type RecordedEvents } from "./recorded-events.ts";
+import { EventReference, type RecordedEvents } from "../../recorded-events.ts";
 import type { SeenPath, SeenPaths } from "./seen-paths.ts";
 
 /** Above every index of an event, and small enough for V8 to store without an object. */

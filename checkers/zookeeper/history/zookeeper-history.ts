@@ -1,5 +1,5 @@
 import type { SessionEvent, WatchEventType, Zxid } from "../../../model/index.ts";
-import type { RecordedEvents } from "./recorded-events.ts";
+import type { RecordedEvents } from "../../recorded-events.ts";
 import type { StepLists } from "./step-lists.ts";
 import type { Step } from "./steps.ts";
 

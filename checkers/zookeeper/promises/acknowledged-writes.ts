@@ -1,6 +1,6 @@
-import type { Event, Json } from "../../../model/index.ts";
+import { type Event, type Json, formatZxid } from "../../../model/index.ts";
 import type { Verdict } from "../../verdict.ts";
-import { EventReference, type RecordedEvents } from "../history/recorded-events.ts";
+import { EventReference, type RecordedEvents } from "../../recorded-events.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import type { KnownWrite } from "../replay/known-writes.ts";
@@ -12,30 +12,33 @@ const evidenceMax = 1000;
 
 /** Every acknowledged write is visible in all later answers. */
 export function acknowledgedWrites(history: ZookeeperHistory, { lost }: LostWrites): Verdict {
-  const name = "acknowledged-writes";
+  const named = {
+    name: "acknowledged-writes",
+    meaning: "A write that was acknowledged, or that somebody has read, is never lost.",
+  };
   const writes = history.positioned.filter(({ outcome }) => outcome === "ok").length;
   const everywhere = lost.filter((each) => isEverywhere(each, history));
   const counts = { checked: writes, violations: lost.length, "lost everywhere": everywhere.length };
   if (writes === 0)
-    return { name, verdict: "holds", vacuous: true, detail: "no write was acknowledged", counts };
+    return { ...named, verdict: "holds", vacuous: true, detail: "no write was acknowledged", counts };
   const [first] = everywhere.length > 0 ? everywhere : lost;
   if (first === undefined) {
     const detail = `no answer lacks an acknowledged write: ${writes} writes`;
-    return { name, verdict: "holds", detail, counts };
+    return { ...named, verdict: "holds", detail, counts };
   }
   const detail = sentence(first, lost, everywhere, history);
   const events = eventsOf(first, history.events);
   const earliest = first.first.reply.read();
   const evidence: Json = lost.slice(0, evidenceMax).map((each) => ({
     write: whatOf(each.write),
-    zxid: each.write.exact ? `0x${each.write.zxid.toString(16)}` : null,
+    zxid: each.write.exact ? formatZxid(each.write.zxid) : null,
     events: [each.write.step.invokedAt, each.write.knownAt],
     missingFrom: each.first.completedAt,
     missingOn: [...each.missing.keys()],
     shownBy: each.showing,
   }));
   return {
-    name,
+    ...named,
     verdict: "violated",
     detail,
     counts,

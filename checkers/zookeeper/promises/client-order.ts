@@ -1,10 +1,10 @@
-import type { Zxid } from "../../../model/index.ts";
+import { type Zxid, formatZxid } from "../../../model/index.ts";
 import { firstAtLeast } from "../../ascending.ts";
+import { PromiseCheck } from "../../promise-check.ts";
 import type { See } from "../history/show-steps.ts";
 import { isUnknownSession, type Step } from "../history/steps.ts";
 import type { UnansweredWrite } from "../replay/unanswered-writes.ts";
-import { nameOf, show } from "./describe.ts";
-import { PromiseCheck } from "./promise-check.ts";
+import { nameOf } from "./describe.ts";
 
 /** An unanswered write that took effect, with its zxid. */
 export interface Happened {
@@ -17,7 +17,10 @@ export interface Happened {
  * took effect, it did so before every later write of its session.
  */
 export class ClientOrderCheck {
-  readonly promise: PromiseCheck = new PromiseCheck("client-order");
+  readonly promise: PromiseCheck = new PromiseCheck(
+    "client-order",
+    "The writes of one client take effect in the order in which it sent them.",
+  );
   readonly #last = new Map<string, Step>();
   /** The acknowledged writes of sessions in which an unanswered write took effect. */
   readonly #bySession: ReadonlyMap<string, Step[]>;
@@ -37,7 +40,7 @@ export class ClientOrderCheck {
     if (before !== undefined && before.zxid >= step.zxid) {
       const what = `session ${step.session} sent ${nameOf(before)} before ${nameOf(step)}`;
       this.promise.broken(
-        `${what}, and got zxid ${show(before.zxid)} before ${show(step.zxid)}`,
+        `${what}, and got zxid ${formatZxid(before.zxid)} before ${formatZxid(step.zxid)}`,
         step.reply,
         [before.invocation, before.completion, step.invocation],
       );
@@ -57,7 +60,7 @@ export class ClientOrderCheck {
       if (early === undefined) continue;
       const what = `${nameOf(candidate.step)} was sent before ${nameOf(early)} by session ${session}`;
       this.promise.broken(
-        `${what} and took effect at ${show(zxid)}, after it (${show(early.zxid)})`,
+        `${what} and took effect at ${formatZxid(zxid)}, after it (${formatZxid(early.zxid)})`,
         early.reply,
         [candidate.step.invocation, early.invocation],
       );

@@ -1,14 +1,8 @@
-import type { Zxid } from "../../../model/index.ts";
 import type { Step } from "../history/steps.ts";
 
 /** An operation in a few words: "setData /a (event 12)". */
 export function nameOf(step: Step): string {
   return `${step.kind.f}${step.path === "" ? "" : ` ${step.path}`} (event ${step.invokedAt})`;
-}
-
-/** A zxid as ZooKeeper logs it. */
-export function show(zxid: Zxid): string {
-  return `0x${zxid.toString(16)}`;
 }
 
 const listedMax = 20;

@@ -3,14 +3,17 @@ import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { showField } from "../replay/differences.ts";
 import { listed, nameOf } from "./describe.ts";
-import { PromiseCheck } from "./promise-check.ts";
+import { PromiseCheck } from "../../promise-check.ts";
 
 /**
  * When faults are undone and nobody writes, all servers show the same. For each path, the last final reads of all
  * servers must have the same answer. Does not use zxids.
  */
 export function checkFinalReads(history: ZookeeperHistory): PromiseCheck {
-  const promise = new PromiseCheck("final-agreement");
+  const promise = new PromiseCheck(
+    "final-agreement",
+    "When all faults are undone and nobody writes, all servers show the same.",
+  );
   const last = new Map<string, Map<string, Step>>();
   const lastWrite = history.steps.findLastIndex((step) => step.isWrite && step.op !== "closeSession");
   for (const step of history.steps.slice(Math.max(0, lastWrite))) {

@@ -1,7 +1,8 @@
+import type { Stat } from "../../../model/history/index.ts";
 import { childPath, countFrom } from "../../../model/sequential/znodes/index.ts";
-import type { Stat, Zxid } from "../../../model/history.ts";
-import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
+import type { Zxid } from "../../../model/zxid.ts";
 import type { Step } from "../history/steps.ts";
+import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { eachSighting } from "../replay/implied-transactions.ts";
 import type { KnownWrite, KnownWrites } from "../replay/known-writes.ts";
 import type { ReplayResult } from "../replay/replay.ts";

@@ -1,15 +1,19 @@
+import { formatZxid } from "../../../model/zxid.ts";
+import { PromiseCheck } from "../../promise-check.ts";
 import type { See } from "../history/show-steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { eachSighting, type SeeStat } from "../replay/implied-transactions.ts";
-import { nameOf, show } from "./describe.ts";
-import { PromiseCheck } from "./promise-check.ts";
+import { nameOf } from "./describe.ts";
 
 /**
  * Nothing is read before it is written: no reply shows a zxid above its own, and no write gets a zxid that a reply
  * had reached before the write began.
  */
 export class FutureCheck {
-  readonly promise: PromiseCheck = new PromiseCheck("never-from-the-future");
+  readonly promise: PromiseCheck = new PromiseCheck(
+    "never-from-the-future",
+    "No answer shows a write that had not happened yet.",
+  );
   /** Receives all steps in the order of their invocations. */
   readonly see: See;
 
@@ -18,8 +22,8 @@ export class FutureCheck {
     const see: SeeStat = (path, { czxid, mzxid, pzxid }, step) => {
       promise.checked();
       if (mzxid <= step.zxid && pzxid <= step.zxid && czxid <= step.zxid) return;
-      const what = `${nameOf(step)} was answered at zxid ${show(step.zxid)}`;
-      const shown = `${what} and shows zxid ${show(Math.max(czxid, mzxid, pzxid))} on ${path}`;
+      const what = `${nameOf(step)} was answered at zxid ${formatZxid(step.zxid)}`;
+      const shown = `${what} and shows zxid ${formatZxid(Math.max(czxid, mzxid, pzxid))} on ${path}`;
       promise.broken(shown, step.reply, [step.invocation]);
     };
     const newestBefore = knowledge.reads.along();
@@ -29,8 +33,8 @@ export class FutureCheck {
         const reader = newestBefore(step.invokedAt);
         promise.checked();
         if (reader !== undefined && reader.zxid >= step.zxid) {
-          const what = `${nameOf(reader)} was answered at zxid ${show(reader.zxid)} before ${nameOf(step)} began`;
-          promise.broken(`${what}, which got zxid ${show(step.zxid)}`, step.reply, [
+          const what = `${nameOf(reader)} was answered at zxid ${formatZxid(reader.zxid)} before ${nameOf(step)} began`;
+          promise.broken(`${what}, which got zxid ${formatZxid(step.zxid)}`, step.reply, [
             reader.invocation,
             reader.completion,
             step.invocation,

@@ -5,10 +5,11 @@ import {
   parentPath,
   sequenceNumber,
 } from "../../../model/sequential/znodes/index.ts";
+import { formatZxid } from "../../../model/zxid.ts";
+import { PromiseCheck } from "../../promise-check.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
-import { nameOf, show } from "./describe.ts";
-import { PromiseCheck } from "./promise-check.ts";
+import { nameOf } from "./describe.ts";
 
 /** A sequential node with its number. */
 interface Numbered {
@@ -21,7 +22,10 @@ interface Numbered {
  * one create was acknowledged before the other began. Numbers are 32-bit integers: -2147483648 follows 2147483647.
  */
 export function checkSequentialNodes(history: ZookeeperHistory): PromiseCheck {
-  const promise = new PromiseCheck("sequential-nodes");
+  const promise = new PromiseCheck(
+    "sequential-nodes",
+    "Each sequential znode gets a greater number than its siblings before it.",
+  );
   const byParent = new Map<string, Numbered[]>();
   const created = (step: Step, requested: string, path: string): void => {
     const parent = parentPath(path);
@@ -77,8 +81,8 @@ function checkGrowing(siblings: readonly Numbered[], promise: PromiseCheck): voi
     const before = known[i - 1];
     if (before === undefined || countFrom(before.number, number) >= 0 || before.step.zxid === step.zxid)
       return;
-    const what = `${nameOf(before.step)} was given ${before.number} at zxid ${show(before.step.zxid)}`;
-    promise.broken(`${what}, ${nameOf(step)} ${number} at the later ${show(step.zxid)}`, step.reply, [
+    const what = `${nameOf(before.step)} was given ${before.number} at zxid ${formatZxid(before.step.zxid)}`;
+    promise.broken(`${what}, ${nameOf(step)} ${number} at the later ${formatZxid(step.zxid)}`, step.reply, [
       before.step.invocation,
       before.step.completion,
       step.invocation,

@@ -1,8 +1,8 @@
 import type { Zxid } from "../../../model/index.ts";
-import { PromiseCheck } from "./promise-check.ts";
+import { PromiseCheck } from "../../promise-check.ts";
 import type { See } from "../history/show-steps.ts";
 import { isUnknownSession } from "../history/steps.ts";
-import { EventReference, type RecordedEvents } from "../history/recorded-events.ts";
+import { EventReference, type RecordedEvents } from "../../recorded-events.ts";
 import { nameOf } from "./describe.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 
@@ -32,7 +32,10 @@ export interface ExpiryOptions {
  * it (seen on 3.9.5).
  */
 export class SessionEndCheck {
-  readonly promise: PromiseCheck = new PromiseCheck("session-end");
+  readonly promise: PromiseCheck = new PromiseCheck(
+    "session-end",
+    "A session that has ended does nothing any more, and it does not end before its timeout.",
+  );
   /** By session: the index of the event that reported its end. */
   readonly #ended = new Map<string, number>();
   readonly #closed = new Set<string>();

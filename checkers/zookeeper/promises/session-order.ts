@@ -1,9 +1,10 @@
 import { countFrom } from "../../../model/sequential/znodes/index.ts";
+import { formatZxid } from "../../../model/zxid.ts";
+import { PromiseCheck } from "../../promise-check.ts";
 import type { See } from "../history/show-steps.ts";
 import { isUnknownSession, type Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
-import { nameOf, show } from "./describe.ts";
-import { PromiseCheck } from "./promise-check.ts";
+import { nameOf } from "./describe.ts";
 
 /**
  * A session never sees older data than before: the zxids of its replies never decrease, and each of its writes has a
@@ -11,8 +12,14 @@ import { PromiseCheck } from "./promise-check.ts";
  * image.
  */
 export class SessionOrderCheck {
-  readonly sameServer: PromiseCheck = new PromiseCheck("session-order");
-  readonly acrossServers: PromiseCheck = new PromiseCheck("single-system-image");
+  readonly sameServer: PromiseCheck = new PromiseCheck(
+    "session-order",
+    "A session never sees older data than before.",
+  );
+  readonly acrossServers: PromiseCheck = new PromiseCheck(
+    "single-system-image",
+    "A session never sees older data than before, even after it moves to another server.",
+  );
   readonly #newest = new Map<string, Step>();
 
   /** Receives all steps in the order of their invocations. */
@@ -29,12 +36,12 @@ export class SessionOrderCheck {
       const back = step.hasPosition ? step.zxid <= last.zxid : step.zxid < last.zxid;
       if (back) {
         const where = moved ? `, having moved from ${last.server} to ${step.server}` : "";
-        const what = `session ${step.session} was at zxid ${show(last.zxid)} with ${nameOf(last)}`;
-        promise.broken(`${what}; ${nameOf(step)} was answered at ${show(step.zxid)}${where}`, step.reply, [
-          last.invocation,
-          last.completion,
-          step.invocation,
-        ]);
+        const what = `session ${step.session} was at zxid ${formatZxid(last.zxid)} with ${nameOf(last)}`;
+        promise.broken(
+          `${what}; ${nameOf(step)} was answered at ${formatZxid(step.zxid)}${where}`,
+          step.reply,
+          [last.invocation, last.completion, step.invocation],
+        );
         // The older state is the session's current one. The next reply is still compared with the newest.
         return;
       }
@@ -48,7 +55,10 @@ export class SessionOrderCheck {
  * decrease. After its own setData, they are at least the version that it made.
  */
 export class VersionOrderCheck {
-  readonly promise: PromiseCheck = new PromiseCheck("session-order-by-version");
+  readonly promise: PromiseCheck = new PromiseCheck(
+    "session-order-by-version",
+    "The version of a znode never falls while one session looks at it.",
+  );
   readonly #mortalPaths: ReadonlySet<string>;
   /** By session and path. */
   readonly #newest = new Map<string, Map<string, Step>>();

@@ -1,7 +1,7 @@
 import type { Verdict } from "../../verdict.ts";
 import { firstAtLeast } from "../../ascending.ts";
 import type { NewestReplies } from "../history/newest-replies.ts";
-import type { RecordedEvents } from "../history/recorded-events.ts";
+import type { RecordedEvents } from "../../recorded-events.ts";
 import type { See } from "../history/show-steps.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
@@ -44,10 +44,13 @@ export class StalenessCheck {
   }
 
   verdict(options: StalenessOptions): Verdict {
-    const name = "staleness";
+    const named = {
+      name: "staleness",
+      meaning: "A plain read may be stale, but not by more than the given bound.",
+    };
     const [ages, oldest] = [this.#ages, this.#oldest];
     if (ages.length === 0)
-      return { name, verdict: "holds", vacuous: true, detail: "no plain read was answered" };
+      return { ...named, verdict: "holds", vacuous: true, detail: "no plain read was answered" };
     const sorted = Float64Array.from(ages).sort();
     const at = (percent: number): number =>
       sorted[Math.min(sorted.length - 1, Math.floor((sorted.length * percent) / 100))] ?? 0;
@@ -57,7 +60,7 @@ export class StalenessCheck {
     const share = ((100 * stale) / ages.length).toFixed(1);
     const told = `${share} % of ${ages.length} plain reads are stale, at most by ${at(100).toFixed(1)} ms`;
     if (oldest === undefined || options.staleMsMax === undefined || oldest.ms <= options.staleMsMax) {
-      return { name, verdict: "holds", detail: told, counts };
+      return { ...named, verdict: "holds", detail: told, counts };
     }
     const { step, missed } = oldest;
     const summary =
@@ -66,6 +69,6 @@ export class StalenessCheck {
     const earliest = step.reply.read();
     const events = [missed.reply.read(), step.invocation.read(), earliest];
     const violation = { summary, events, earliest };
-    return { name, verdict: "violated", detail: `${told}: above the bound`, counts, violation };
+    return { ...named, verdict: "violated", detail: `${told}: above the bound`, counts, violation };
   }
 }

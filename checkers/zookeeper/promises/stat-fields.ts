@@ -1,10 +1,10 @@
 import { byteLength, noOwner } from "../../../model/sequential/znodes/index.ts";
-import type { Stat } from "../../../model/history.ts";
+import type { Stat } from "../../../model/history/index.ts";
 import type { See } from "../history/show-steps.ts";
 import type { Step } from "../history/steps.ts";
 import { eachSighting } from "../replay/implied-transactions.ts";
 import { nameOf } from "./describe.ts";
-import type { PromiseCheck } from "./promise-check.ts";
+import type { PromiseCheck } from "../../promise-check.ts";
 
 /**
  * Checks Stats without the tree: a Stat fits the data and children in the same answer, its counts fit each other, and

@@ -25,18 +25,21 @@ export function checkSyncedReads({
     first ??= { step, missed };
   }
   const counts = { synced, "stale-sync": stale };
-  const name = "synced-reads";
+  const named = {
+    name: "synced-reads",
+    meaning: "A read after a sync shows all that was written before. ZooKeeper does not promise this.",
+  };
   if (synced === 0) {
-    return { name, verdict: "holds", vacuous: true, detail: "no read followed a sync", counts };
+    return { ...named, verdict: "holds", vacuous: true, detail: "no read followed a sync", counts };
   }
   if (first === undefined) {
     const detail = `each of ${synced} reads after a sync shows every write acknowledged before the sync began`;
-    return { name, verdict: "holds", detail, counts };
+    return { ...named, verdict: "holds", detail, counts };
   }
   const { step, missed } = first;
   const detail =
     `${stale} of ${synced} reads after a sync are stale (class stale-sync, which ZooKeeper does not rule out); ` +
     `the first is event ${step.invokedAt}, which misses the write of event ${missed.invokedAt}`;
   const evidence: Json = { read: step.invokedAt, missed: missed.invokedAt };
-  return { name, verdict: "holds", detail, counts, evidence, issues: [knownIssue(1675)] };
+  return { ...named, verdict: "holds", detail, counts, evidence, issues: [knownIssue(1675)] };
 }

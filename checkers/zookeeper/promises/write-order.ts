@@ -1,9 +1,10 @@
+import { formatZxid } from "../../../model/zxid.ts";
+import type { PromiseCheck } from "../../promise-check.ts";
+import type { EventReference } from "../../recorded-events.ts";
 import type { See } from "../history/show-steps.ts";
-import type { EventReference } from "../history/recorded-events.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import type { WritesByZxid } from "../replay/writes-by-zxid.ts";
-import { nameOf, show } from "./describe.ts";
-import type { PromiseCheck } from "./promise-check.ts";
+import { nameOf } from "./describe.ts";
 
 /**
  * Writes take effect in real-time order: a write that began after another was acknowledged has a greater zxid, and no
@@ -20,7 +21,7 @@ export function writeOrder(
     const before = newestBefore(step.invokedAt);
     if (before !== undefined && before.zxid >= step.zxid) {
       promise.broken(
-        `${nameOf(step)} got zxid ${show(step.zxid)}, not above ${show(before.zxid)} of ${nameOf(before)}, ` +
+        `${nameOf(step)} got zxid ${formatZxid(step.zxid)}, not above ${formatZxid(before.zxid)} of ${nameOf(before)}, ` +
           "which was acknowledged before it began",
         step.reply,
         [before.invocation, before.completion, step.invocation],
@@ -30,7 +31,7 @@ export function writeOrder(
     if (other !== undefined && other !== step) {
       const completion = step.reply;
       promise.broken(
-        `${nameOf(step)} and ${nameOf(other)} were both acknowledged at zxid ${show(step.zxid)}`,
+        `${nameOf(step)} and ${nameOf(other)} were both acknowledged at zxid ${formatZxid(step.zxid)}`,
         later(completion, other.reply),
         [step.invocation, other.invocation, completion, other.completion],
       );

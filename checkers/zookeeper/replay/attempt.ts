@@ -1,3 +1,4 @@
+import type { Stat } from "../../../model/history/index.ts";
 import {
   countFrom,
   isPermitted,
@@ -8,10 +9,9 @@ import {
   type Znode,
   type ZnodeTree,
 } from "../../../model/sequential/znodes/index.ts";
-import type { Stat, Zxid } from "../../../model/history.ts";
-import type { WritesByZxid } from "./writes-by-zxid.ts";
+import type { Zxid } from "../../../model/zxid.ts";
+import { anybody, isUnknownSession, type Step } from "../history/steps.ts";
 import { Choices } from "./choices.ts";
-import { eachSighting, type ImpliedChange, type ImpliedTransaction } from "./implied-transactions.ts";
 import {
   childrenDifference,
   countsDifference,
@@ -26,6 +26,8 @@ import {
   unknownData,
   unknownStat,
 } from "./differences.ts";
+import { eachSighting, type ImpliedChange, type ImpliedTransaction } from "./implied-transactions.ts";
+import { headerOf, type TransactionPlace, type InferenceSources } from "./inference.ts";
 import { adoptRead, adoptWrite, repairRead, repairWrite } from "./repairs.ts";
 import {
   type ZnodeChange,
@@ -35,8 +37,7 @@ import {
   type SavedState,
   type WantsChange,
 } from "./state.ts";
-import { anybody, isUnknownSession, type Step } from "../history/steps.ts";
-import { headerOf, type TransactionPlace, type InferenceSources } from "./inference.ts";
+import type { WritesByZxid } from "./writes-by-zxid.ts";
 
 /** An answer that does not agree with the replayed tree. */
 export interface Contradiction {

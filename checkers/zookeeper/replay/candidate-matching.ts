@@ -1,5 +1,5 @@
 import { byteLength, noOwner, parentPath, type SubRequest } from "../../../model/sequential/znodes/index.ts";
-import type { Zxid } from "../../../model/history.ts";
+import type { Zxid } from "../../../model/zxid.ts";
 import { isUnknownSession } from "../history/steps.ts";
 import type { ImpliedChange, ImpliedTransaction } from "./implied-transactions.ts";
 import { type UnansweredWrite, createsPath, type UnansweredWrites } from "./unanswered-writes.ts";

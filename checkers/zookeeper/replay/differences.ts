@@ -1,3 +1,4 @@
+import type { Stat } from "../../../model/history/index.ts";
 import {
   childPath,
   clientOwner,
@@ -8,7 +9,7 @@ import {
   type WriteRequest,
   type Znode,
 } from "../../../model/sequential/znodes/index.ts";
-import type { Stat } from "../../../model/history.ts";
+import { formatZxid } from "../../../model/zxid.ts";
 import type { Step } from "../history/steps.ts";
 
 /** How the answer to a write differs from the transaction that the replay prepares. */
@@ -212,7 +213,7 @@ function listsInOrder(children: ReadonlySet<string>, names: readonly string[]): 
 /** "mzxid 0x100000003", with zxids as ZooKeeper logs them. */
 export function showField(field: keyof Stat, value: number | string): string {
   const isZxid = field.endsWith("zxid") && typeof value === "number" && value >= 2 ** 32;
-  return `${field} ${isZxid ? `0x${value.toString(16)}` : value}`;
+  return `${field} ${isZxid ? formatZxid(value) : value}`;
 }
 
 export function describe(step: Step): string {

@@ -9,13 +9,11 @@ import {
   type TransactionBody,
   type Znode,
 } from "../../../model/sequential/znodes/index.ts";
-import type { Zxid } from "../../../model/history.ts";
+import type { Zxid } from "../../../model/zxid.ts";
 import { isUnknownSession } from "../history/steps.ts";
-import { bodyFor } from "./prepared-writes.ts";
-import type { Choices } from "./choices.ts";
 import { explains, mayCreate, rank } from "./candidate-matching.ts";
+import type { Choices } from "./choices.ts";
 import type { ImpliedChange } from "./implied-transactions.ts";
-import { type UnansweredWrite, type CandidateKind, createsPath } from "./unanswered-writes.ts";
 import {
   type InferenceSources,
   type TransactionPlace,
@@ -23,6 +21,8 @@ import {
   type InferenceHost,
   headerOf,
 } from "./inference.ts";
+import { bodyFor } from "./prepared-writes.ts";
+import { type UnansweredWrite, type CandidateKind, createsPath } from "./unanswered-writes.ts";
 
 /** The limit of unanswered writes that are inserted before each other to make one of them possible. */
 const depthMax = 3;

@@ -4,7 +4,7 @@ import {
   type SubRequest,
   type SubResult,
 } from "../../../model/sequential/znodes/index.ts";
-import type { Zxid } from "../../../model/history.ts";
+import type { Zxid } from "../../../model/zxid.ts";
 import { firstThat } from "../../ascending.ts";
 import type { Step } from "../history/steps.ts";
 import type { Happening } from "./state.ts";

@@ -1,3 +1,4 @@
+import type { Stat } from "../../../model/history/index.ts";
 import {
   countFrom,
   nodeName,
@@ -5,13 +6,13 @@ import {
   parentPath,
   sequenceNumber,
 } from "../../../model/sequential/znodes/index.ts";
-import type { Stat, Zxid } from "../../../model/history.ts";
+import type { Zxid } from "../../../model/zxid.ts";
 import { firstAtLeast } from "../../ascending.ts";
-import { eachSighting, type SeeStat } from "./implied-transactions.ts";
 import type { See } from "../history/show-steps.ts";
-import type { SessionLives } from "./session-lives.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
+import { eachSighting, type SeeStat } from "./implied-transactions.ts";
+import type { SessionLives } from "./session-lives.ts";
 import type { UnansweredWrite } from "./unanswered-writes.ts";
 
 /** The versions of one path's data that answers show, in the order of the zxids that made them. */

@@ -6,7 +6,7 @@ import {
   type TransactionBody,
   type WriteRequest,
 } from "../../../model/sequential/znodes/index.ts";
-import type { Zxid } from "../../../model/history.ts";
+import type { Zxid } from "../../../model/zxid.ts";
 import { headerOf, type InferenceHost, type TransactionPlace } from "./inference.ts";
 import type { UnansweredWrite } from "./unanswered-writes.ts";
 

@@ -7,12 +7,12 @@ import {
   sequenceSuffix,
   statOf,
 } from "../../../model/sequential/znodes/index.ts";
-import type { Zxid } from "../../../model/history.ts";
-import { eachSighting } from "./implied-transactions.ts";
-import { type Difference, type ReadDifference, unknownStat } from "./differences.ts";
-import type { ReplayState } from "./state.ts";
+import type { Zxid } from "../../../model/zxid.ts";
 import { isUnknownSession, type Step } from "../history/steps.ts";
+import { type Difference, type ReadDifference, unknownStat } from "./differences.ts";
+import { eachSighting } from "./implied-transactions.ts";
 import type { TransactionPlace } from "./inference.ts";
+import type { ReplayState } from "./state.ts";
 
 /*
  * What a replay does if an answer does not fit its tree. It inserts an unseen transaction that explains the answer.

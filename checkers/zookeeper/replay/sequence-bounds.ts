@@ -1,5 +1,5 @@
 import { countFrom, parentPath, sequenceNumber } from "../../../model/sequential/znodes/index.ts";
-import type { Zxid } from "../../../model/history.ts";
+import type { Zxid } from "../../../model/zxid.ts";
 import { firstThat } from "../../ascending.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 

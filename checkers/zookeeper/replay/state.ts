@@ -1,3 +1,4 @@
+import type { Stat } from "../../../model/history/index.ts";
 import {
   childPath,
   latestFeatures,
@@ -12,15 +13,15 @@ import {
   type TreeListener,
   ZnodeTree,
 } from "../../../model/sequential/znodes/index.ts";
-import type { Stat, Zxid } from "../../../model/history.ts";
-import type { Choices } from "./choices.ts";
-import type { ChangeType } from "./implied-transactions.ts";
+import type { Zxid } from "../../../model/zxid.ts";
 import { type Step, unknownOwner } from "../history/steps.ts";
+import type { Choices } from "./choices.ts";
 import { unknownData, unknownStat } from "./differences.ts";
-import { UndoLog } from "./undo-log.ts";
-import type { UnansweredWrite } from "./unanswered-writes.ts";
+import type { ChangeType } from "./implied-transactions.ts";
 import type { TransactionPlace, InferenceSources } from "./inference.ts";
 import { InferredWrites } from "./inferred-writes.ts";
+import type { UnansweredWrite } from "./unanswered-writes.ts";
+import { UndoLog } from "./undo-log.ts";
 
 /** A change of the replayed tree that can trigger a watch. If `exact` is false, only its order is known. */
 export interface ZnodeChange {

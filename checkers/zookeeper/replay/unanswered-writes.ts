@@ -4,7 +4,7 @@ import {
   sequenceNumber,
   type SubRequest,
 } from "../../../model/sequential/znodes/index.ts";
-import type { Zxid } from "../../../model/history.ts";
+import type { Zxid } from "../../../model/zxid.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { WritesByZxid } from "./writes-by-zxid.ts";
 import { EventRecord } from "../history/event-record.ts";
-import { ListedEvents } from "../history/recorded-events.ts";
+import { ListedEvents } from "../../recorded-events.ts";
 import { SeenPaths } from "../history/seen-paths.ts";
 import { Step } from "../history/steps.ts";
 

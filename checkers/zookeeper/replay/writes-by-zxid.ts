@@ -1,4 +1,4 @@
-import type { Zxid } from "../../../model/index.ts";
+import { type Zxid, epochOf } from "../../../model/index.ts";
 import type { Step } from "../history/steps.ts";
 
 const countersOfEpoch = 2 ** 32;
@@ -49,8 +49,4 @@ export class WritesByZxid {
     if (known !== undefined) this.#last = known;
     return known;
   }
-}
-
-function epochOf(zxid: Zxid): number {
-  return Math.floor(zxid / countersOfEpoch);
 }

@@ -1,5 +1,5 @@
 import type { Zxid } from "../../../model/index.ts";
-import { LeastHeap } from "../../least-heap.ts";
+import { MinHeap } from "../../min-heap.ts";
 import type { ZnodeChange } from "../replay/state.ts";
 import type { WatchStep } from "../history/zookeeper-history.ts";
 import type { WatchViolations } from "./violations.ts";
@@ -13,7 +13,7 @@ import { type Registration, WatchTable } from "./watch-table.ts";
  */
 export class ServerWatches extends WatchTable {
   readonly #findings: WatchViolations;
-  readonly #due = new LeastHeap<Registration>(({ due }) => due);
+  readonly #due = new MinHeap<Registration>(({ due }) => due);
   /** Events that must be delivered before anything with a later zxid, each with a watch that sends it. In order. */
   readonly #fired = new Map<ZnodeChange, Registration>();
   /** All events of the transaction at `#firedAt`, the last one that triggered a watch, whether delivered or not. */

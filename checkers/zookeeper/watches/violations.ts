@@ -1,10 +1,10 @@
-import type { Zxid } from "../../../model/index.ts";
-import type { PromiseCheck } from "../promises/promise-check.ts";
-import { nameOf, show } from "../promises/describe.ts";
-import { EventReference, type RecordedEvents } from "../history/recorded-events.ts";
-import type { ZnodeChange } from "../replay/state.ts";
+import { type Zxid, formatZxid } from "../../../model/index.ts";
+import type { PromiseCheck } from "../../promise-check.ts";
+import { EventReference, type RecordedEvents } from "../../recorded-events.ts";
 import type { Step } from "../history/steps.ts";
 import type { WatchStep } from "../history/zookeeper-history.ts";
+import { nameOf } from "../promises/describe.ts";
+import type { ZnodeChange } from "../replay/state.ts";
 import { eventOf, type WatchList } from "./watch-kinds.ts";
 import type { Registration } from "./watch-table.ts";
 
@@ -39,9 +39,9 @@ export class WatchViolations {
 
   /** An event of the history proves that a watch should have reported a change before it. */
   left(change: ZnodeChange, { kind, path, step, zxid }: Registration, seenAt: number): void {
-    const what = `the ${kind} watch on ${path}, set by ${nameOf(step)} at zxid ${show(zxid)}`;
+    const what = `the ${kind} watch on ${path}, set by ${nameOf(step)} at zxid ${formatZxid(zxid)}`;
     const of = change.path === path ? "" : ` of ${change.path}`;
-    const missing = `did not tell the change at zxid ${show(change.zxid)}${of} before event ${seenAt} showed it`;
+    const missing = `did not tell the change at zxid ${formatZxid(change.zxid)}${of} before event ${seenAt} showed it`;
     const which = `${eventOf[change.type]} is missing`;
     const others = [step.invocation, step.completion];
     this.#promise.broken(`${what}, ${missing}: ${which}`, this.#event(seenAt), others, this.#doubt);
@@ -49,19 +49,19 @@ export class WatchViolations {
 
   afterReply(watch: WatchStep, reply: Step): void {
     const what = `the event ${nameOfEvent(watch)} came after the reply to ${nameOf(reply)}`;
-    const shown = `${what}, which shows zxid ${show(reply.zxid)}`;
+    const shown = `${what}, which shows zxid ${formatZxid(reply.zxid)}`;
     this.#promise.broken(shown, this.#event(watch.index), [reply.completion], this.#doubt);
   }
 
   outOfOrder(watch: WatchStep, before: DeliveredEvent): void {
     const { session, index } = watch;
-    const what = `session ${session} was told of zxid ${show(before.zxid)} at event ${before.index}`;
+    const what = `session ${session} was told of zxid ${formatZxid(before.zxid)} at event ${before.index}`;
     this.#promise.broken(`${what}, then of ${nameOfEvent(watch)}`, this.#event(index), [], this.#doubt);
   }
 
   answerAfterEvent(step: Step, told: DeliveredEvent): void {
-    const what = `${nameOf(step)} was answered at zxid ${show(step.zxid)}`;
-    const after = `after an event of zxid ${show(told.zxid)} (event ${told.index})`;
+    const what = `${nameOf(step)} was answered at zxid ${formatZxid(step.zxid)}`;
+    const after = `after an event of zxid ${formatZxid(told.zxid)} (event ${told.index})`;
     this.#promise.broken(`${what}, ${after}`, step.reply, [], this.#doubt);
   }
 
@@ -87,7 +87,7 @@ export class WatchViolations {
 
   missedUntold(step: Step, list: WatchList, path: string, seenAt: number): void {
     const what = `${nameOf(step)} set the ${list === "children" ? "children" : "data"} watch on ${path} again`;
-    const since = `what had changed since zxid ${show(step.request["relativeZxid"] as number)} was not told`;
+    const since = `what had changed since zxid ${formatZxid(step.request["relativeZxid"] as number)} was not told`;
     const others = [step.invocation, step.completion];
     this.#promise.broken(`${what}, and ${since}`, this.#event(seenAt), others, this.#doubt);
   }
@@ -103,5 +103,5 @@ export class WatchViolations {
 }
 
 function nameOfEvent({ type, path, zxid }: WatchStep): string {
-  return zxid > 0 ? `${type} ${path} of zxid ${show(zxid)}` : `${type} ${path} without a zxid`;
+  return zxid > 0 ? `${type} ${path} of zxid ${formatZxid(zxid)}` : `${type} ${path} without a zxid`;
 }

@@ -1,12 +1,12 @@
 import { parentPath, type WatchEventType } from "../../../model/sequential/znodes/index.ts";
-import type { Zxid } from "../../../model/history.ts";
+import type { Zxid } from "../../../model/zxid.ts";
 import { firstThat } from "../../ascending.ts";
-import type { WritesByZxid } from "../replay/writes-by-zxid.ts";
-import type { ChangeType } from "../replay/implied-transactions.ts";
-import type { MissedChange } from "./changes-while-disconnected.ts";
-import type { ZnodeChange, SessionEnding, WantsChange } from "../replay/state.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
+import type { ChangeType } from "../replay/implied-transactions.ts";
+import type { ZnodeChange, SessionEnding, WantsChange } from "../replay/state.ts";
+import type { WritesByZxid } from "../replay/writes-by-zxid.ts";
+import type { MissedChange } from "./changes-while-disconnected.ts";
 import { UnansweredChanges } from "./unanswered-changes.ts";
 import { ByKind, changeOf, kinds, pathsUpwards, type WatchKind, watchesOf } from "./watch-kinds.ts";
 

@@ -1,6 +1,6 @@
 import { firstAtLeast } from "../../ascending.ts";
 import { nameOf } from "../promises/describe.ts";
-import { PromiseCheck } from "../promises/promise-check.ts";
+import { PromiseCheck } from "../../promise-check.ts";
 import { isUnknownSession, type Step } from "../history/steps.ts";
 import type { SessionStep, WatchStep, ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { WatchedChanges, type WatchedReplay } from "./watched-changes.ts";
@@ -51,7 +51,10 @@ export function checkWatches(history: ZookeeperHistory, replay: WatchedReplay): 
 }
 
 class WatchCheck {
-  readonly #promise = new PromiseCheck("watches");
+  readonly #promise = new PromiseCheck(
+    "watches",
+    "A watch reports every change once, in order, and before its client can read the change.",
+  );
   readonly #history: ZookeeperHistory;
   readonly #facts: ConnectionContext;
   readonly #connections = new Map<string, Connection>();

@@ -1,7 +1,5 @@
-import type { Zxid } from "../../../model/index.ts";
+import { type Zxid, epochOf, formatZxid, makeZxid } from "../../../model/index.ts";
 import { bufferSource, ProtocolError, readLog } from "../../protocol/index.ts";
-
-const epochSize = 2 ** 32;
 
 /**
  * Finds transactions that a server has logged but will not read again: complete records after an incomplete one, and gaps
@@ -22,11 +20,11 @@ export function lostRecords(
   }
   const unread = [...behind].filter((zxid) => !readable.has(zxid));
   if (unread.length > 0) {
-    return `${unread.length} records stand behind one that was not written to its end, from ${show(Math.min(...unread))} on`;
+    return `${unread.length} records stand behind one that was not written to its end, from ${formatZxid(Math.min(...unread))} on`;
   }
   let before = newest;
   for (const zxid of [...readable].toSorted((a, b) => a - b)) {
-    if (zxid !== successor(before, zxid)) return `${show(zxid)} follows ${show(before)}`;
+    if (zxid !== successor(before, zxid)) return `${formatZxid(zxid)} follows ${formatZxid(before)}`;
     before = zxid;
   }
   return undefined;
@@ -53,10 +51,6 @@ function* recordsOf(log: Buffer): Generator<readonly [zxid: Zxid, isBehind: bool
  * The zxid that must follow `before` in a log that later reaches `zxid`. The transactions of each epoch are numbered from 1.
  */
 function successor(before: Zxid, zxid: Zxid): Zxid {
-  const epoch = Math.floor(zxid / epochSize);
-  return Math.floor(before / epochSize) === epoch ? before + 1 : epoch * epochSize + 1;
-}
-
-function show(zxid: Zxid): string {
-  return `0x${zxid.toString(16)}`;
+  const epoch = epochOf(zxid);
+  return epochOf(before) === epoch ? before + 1 : makeZxid(epoch, 1);
 }

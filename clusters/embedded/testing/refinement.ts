@@ -10,6 +10,8 @@ import {
   type Now,
   type Server,
   type Value,
+  counterOf,
+  epochOf,
 } from "../../../model/index.ts";
 import { oneSided, zabModel, type Zab } from "../../../model/zab/index.ts";
 import type { EmbeddedEnsemble } from "../ensemble.ts";
@@ -17,7 +19,7 @@ import type { LearnerLink } from "../learner-link.ts";
 import type { LinkMessage } from "../messages.ts";
 import type { EmbeddedServer } from "../server.ts";
 import type { TracedAction } from "../trace.ts";
-import { counterOf, epochOf, lastZxid, type Captured, type Logged } from "../zab-state.ts";
+import { lastZxid, type Captured, type Logged } from "../zab-state.ts";
 
 /** The maximum number of epochs. The model keeps the leaders of each. */
 const epochsMax = 400;

@@ -1,7 +1,6 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { gunzipSync } from "node:zlib";
-
 import {
   type EpochFile,
   InputError,
@@ -11,12 +10,13 @@ import {
   type SnapshotFile,
   type StrangeFile,
   type Zxid,
+  messageOf,
 } from "../../../model/index.ts";
 import { ProtocolError } from "../errors.ts";
 import { bufferSource, type ByteSource, FileSource } from "./byte-source.ts";
 import { type KnownRecords, type LogReaderOptions, readLog } from "./log-reader.ts";
-import { readSnapshot, readSnapshotTree } from "./snapshot-reader.ts";
 import { unpackSnappyStream } from "./snappy.ts";
+import { readSnapshot, readSnapshotTree } from "./snapshot-reader.ts";
 
 export interface ServerDiskOptions extends LogReaderOptions {
   /** The size limit for an uncompressed file or snapshot. Larger ones count as unread. 1 GiB by default. */
@@ -161,7 +161,7 @@ function isDirectory(path: string): boolean {
 }
 
 function reasonOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  return messageOf(error);
 }
 
 /** The shortest ending of each path that distinguishes it: "server-1", or "a/data" and "b/data". */

@@ -1,4 +1,4 @@
-import { bystanders, type Event } from "../../../model/history.ts";
+import { bystanders, type Event } from "../../../model/history/index.ts";
 
 /** How many times each operation that no check covers was invoked, by name. */
 export function leftOut(

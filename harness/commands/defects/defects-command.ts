@@ -1,8 +1,7 @@
-import { InputError } from "../../../model/index.ts";
-import { releases } from "../../../model/zookeeper/index.ts";
+import { InputError, releases, newestOfEachLine } from "../../../model/index.ts";
 import { print, printJson } from "../../terminal/command-line.ts";
 import { hintOfNames } from "../../terminal/names.ts";
-import { columns, defectsOf, newestOfEachLine } from "./table.ts";
+import { columns, defectsOf } from "./table.ts";
 
 /** Throws InputError for a release that the table does not have. */
 export function defectsCommand(
@@ -11,7 +10,7 @@ export function defectsCommand(
 ): void {
   if (release !== undefined && !releases.includes(release))
     throw new InputError(`unknown release '${release}'`, hintOfNames(release, releases));
-  const shown = release === undefined ? newestOfEachLine(releases) : [release];
+  const shown = release === undefined ? newestOfEachLine : [release];
   if (json) {
     printJson({ releases: shown.map((each) => ({ release: each, defects: defectsOf(each) })) });
     return;

@@ -1,5 +1,12 @@
-import { defects, hasDefect, nameOfDefect, type Defect, type DefectId } from "../../../model/index.ts";
-import { releases as allReleases } from "../../../model/zookeeper/index.ts";
+import {
+  defects,
+  hasDefect,
+  nameOfDefect,
+  type Defect,
+  type DefectId,
+  releases as allReleases,
+  releaseLine,
+} from "../../../model/index.ts";
 import { confirmations } from "../confirm/confirmations.ts";
 import { exhibits } from "../museum/index.ts";
 
@@ -60,14 +67,6 @@ function confirmationOf({ isConfirmed, confirmed }: DefectInRelease): string {
   return `${shown} of ${runs} runs on ${release}`;
 }
 
-export function newestOfEachLine(releases: readonly string[]): readonly string[] {
-  return [...new Map(releases.map((release) => [lineOf(release), release])).values()].toReversed();
-}
-
-function lineOf(release: string): string {
-  return release.split(".").slice(0, 2).join(".");
-}
-
 /** `docs/defects.md`: for people who are deciding whether to upgrade. */
 export function defectsPage(): string {
   const groups: { readonly releases: string[]; readonly rows: readonly DefectInRelease[] }[] = [];
@@ -75,7 +74,9 @@ export function defectsPage(): string {
     const rows = defectsOf(release);
     const last = groups.at(-1);
     const isSame =
-      last !== undefined && lineOf(last.releases[0]!) === lineOf(release) && sameIssues(last.rows, rows);
+      last !== undefined &&
+      releaseLine(last.releases[0]!) === releaseLine(release) &&
+      sameIssues(last.rows, rows);
     if (isSame) last.releases.push(release);
     else groups.push({ releases: [release], rows });
   }

@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ExplorationResult } from "../../../checkers/exploration/index.ts";
 import type { HistoryExample, HistoryExploration } from "../../../checkers/model-histories/index.ts";
-import { OperationError, encodeEvent, encodeHeader, type Model } from "../../../model/index.ts";
+import { OperationError, encodeEvent, encodeHeader, type Model, messageOf } from "../../../model/index.ts";
 import type { KeptExploration } from "../../../results/index.ts";
 
 /** An exploration, with the histories that are worth showing, if the model records any. */
@@ -45,8 +45,8 @@ export function writeHistories(files: readonly HistoryFile[]): void {
     try {
       writeFileSync(path, encodeHeader() + example.events.map(encodeEvent).join(""));
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
-      throw new OperationError("UNWRITABLE", `${path}: ${reason}`, "choose another file", error);
+      const reason = messageOf(error);
+      throw new OperationError("unwritable", `${path}: ${reason}`, "choose another file", error);
     }
   }
 }

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { definitionsOf, enter, leave, placeOfError, shownPath } from "../../../checkers/exploration/index.ts";
-import { InputError, type ModelDefinition } from "../../../model/index.ts";
+import { InputError, type ModelDefinition, messageOf } from "../../../model/index.ts";
 import { models } from "../../../model/registry.ts";
 import { hintOfNames } from "../../terminal/names.ts";
 import { isModule } from "./options.ts";
@@ -54,7 +54,7 @@ async function run(code: string, file: string): Promise<unknown> {
   try {
     return (await import(code)) as unknown;
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = messageOf(error);
     const [, entry, name] =
       /'[^']*\/(\w+)\/public\.js' does not provide an export named '(.*)'/.exec(reason) ?? [];
     if (name !== undefined) {

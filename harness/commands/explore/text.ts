@@ -9,7 +9,7 @@ import {
   type StepDetails,
 } from "../../../checkers/exploration/index.ts";
 import type { Verdict } from "../../../checkers/verdict.ts";
-import { isMeasuring, type Event } from "../../../model/index.ts";
+import { isMeasuring, type Event, formatZxid } from "../../../model/index.ts";
 import { allVerdictLines } from "../../terminal/verdicts.ts";
 import { checkCommand, historyFiles, type ShownExploration } from "./histories.ts";
 import type { Telling } from "./telling.ts";
@@ -172,7 +172,7 @@ function exampleLines(
 function eventLine({ process, type, f, value, zxid, server }: Event): string {
   const fields = Object.entries(typeof value === "object" && value !== null ? value : { value });
   const plain = fields.filter(([, field]) => typeof field !== "object" || field === null);
-  const seen = zxid === undefined ? "" : `  zxid 0x${zxid.toString(16)}`;
+  const seen = zxid === undefined ? "" : `  zxid ${formatZxid(zxid)}`;
   const where = server === undefined ? "" : ` of ${server}`;
   return `       ${process}  ${type.padEnd(6)}  ${f}  ${JSON.stringify(Object.fromEntries(plain))}${seen}${where}`;
 }

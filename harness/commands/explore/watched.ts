@@ -5,7 +5,7 @@ import {
   showValue,
   type ShownExpressions,
 } from "../../../checkers/exploration/index.ts";
-import { equal, InputError, nameOf, type Model, type Value } from "../../../model/index.ts";
+import { equal, InputError, nameOf, type Model, type Value, messageOf } from "../../../model/index.ts";
 
 /**
  * Expressions over `now`, in which identities are available by name: `now.history[s1].length`. Throws InputError for one
@@ -27,7 +27,7 @@ export function watchOf(model: Model<unknown>, expressions: readonly string[]): 
         ...given: unknown[]
       ) => Value;
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = messageOf(error);
       throw new InputError(
         `--watch '${expression}': ${reason}`,
         "expected an expression of now, such as now.history[s1].length",
@@ -46,6 +46,6 @@ function result(evaluate: () => Value): string {
   try {
     return showValue(encodeValue(evaluate()));
   } catch (error) {
-    return `(${error instanceof Error ? error.message : String(error)})`;
+    return `(${messageOf(error)})`;
   }
 }

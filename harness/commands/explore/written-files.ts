@@ -7,7 +7,7 @@ import {
   type Counterexample,
   type ExplorationResult,
 } from "../../../checkers/exploration/index.ts";
-import { InputError, ModelError, OperationError, type Model } from "../../../model/index.ts";
+import { InputError, ModelError, OperationError, type Model, messageOf } from "../../../model/index.ts";
 import { zookeeperModel } from "../../../model/zookeeper/index.ts";
 import { quoted } from "../../terminal/command-line.ts";
 import { scheduleNear, translate } from "../../translation/index.ts";
@@ -134,7 +134,7 @@ function write(path: string, text: string): void {
   try {
     writeFileSync(path, `${text}\n`);
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    throw new OperationError("UNWRITABLE", `${path}: ${reason}`, "choose another file", error);
+    const reason = messageOf(error);
+    throw new OperationError("unwritable", `${path}: ${reason}`, "choose another file", error);
   }
 }

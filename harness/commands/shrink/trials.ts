@@ -1,12 +1,12 @@
 import { mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { Verdict } from "../../../checkers/index.ts";
-import { OperationError } from "../../../model/index.ts";
+import { OperationError, messageOf } from "../../../model/index.ts";
 import { RunDirectory, type Manifest } from "../../../results/index.ts";
+import { run } from "../../run/run.ts";
 import { noProgress } from "../../terminal/progress.ts";
 import type { RepeatableRun } from "../replay/recorded-flags.ts";
 import { prepareRun } from "../run/run-command.ts";
-import { run } from "../../run/run.ts";
 import { effective, sizeOf, type Candidate } from "./candidate.ts";
 
 export interface TrialOptions {
@@ -151,9 +151,9 @@ function makeScratch(results: string): string {
     }
     return mkdtempSync(join(results, `.shrinking-${process.pid}-`));
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = messageOf(error);
     throw new OperationError(
-      "RESULTS_UNWRITABLE",
+      "unwritable",
       `${results}: cannot be written: ${reason}`,
       "choose another folder with --results DIR",
       error,

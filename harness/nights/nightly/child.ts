@@ -73,7 +73,7 @@ async function start({ command, log, onStart }: ChildOrder): Promise<ChildProces
       child.once("error", (error) =>
         reject(
           new OperationError(
-            "CHILD",
+            "no-tool",
             `${program} cannot be started: ${error.message}`,
             "is it there?",
             error,

@@ -1,3 +1,4 @@
+import { messageOf } from "../../../model/index.ts";
 import { nightsOf, readSummary, type NightSummary } from "../summary/index.ts";
 
 /** The summaries of the earlier nights, the oldest first. Nights without a readable summary are left out. */
@@ -13,9 +14,7 @@ export function earlierSummaries(
         const summary = readSummary(directory);
         return summary === undefined || summary.startedAt >= night.startedAt ? [] : [summary];
       } catch (error) {
-        note(
-          `${directory} is left out of the comparison: ${error instanceof Error ? error.message : String(error)}`,
-        );
+        note(`${directory} is left out of the comparison: ${messageOf(error)}`);
         return [];
       }
     });

@@ -1,14 +1,14 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { livenessOf, thisOwner, type Owner } from "../../../clusters/index.ts";
-import { OperationError } from "../../../model/index.ts";
+import { OperationError, messageOf } from "../../../model/index.ts";
 import { nightFiles, type NightEnding, type JobResult } from "../summary/index.ts";
-import { nextJob, type Capacity } from "./next-job.ts";
 import { killGroup } from "./child.ts";
 import { freeBytes, freeBytesMin, Reserve } from "./disk-space.ts";
-import type { Job } from "./job.ts";
 import { notRun, resultLeft, type Disposition } from "./job-result.ts";
+import type { Job } from "./job.ts";
 import { Journal, type OwnedJournalLine, type OwnedNightState } from "./journal.ts";
+import { nextJob, type Capacity } from "./next-job.ts";
 import type { Night } from "./night.ts";
 import type { Workforce } from "./workforce.ts";
 
@@ -240,7 +240,7 @@ class JobScheduler {
 
 /** An error while handling a job counts as the job's failure. */
 function failed(job: Job, error: unknown): Disposition {
-  const reason = error instanceof Error ? error.message : String(error);
+  const reason = messageOf(error);
   return { kind: "ended", result: { ...notRun(job, reason), status: "crashed" } };
 }
 

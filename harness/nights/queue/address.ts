@@ -30,7 +30,7 @@ export function requireQueuePackages(): void {
   } catch (error) {
     const names = packages.join(" and ");
     const hint = `install them beside zabcheck: npm install ${packages.join(" ")}`;
-    throw new OperationError("QUEUE_PACKAGES", `--queue needs the packages ${names}`, hint, error);
+    throw new OperationError("package", `--queue needs the packages ${names}`, hint, error);
   }
 }
 
@@ -71,7 +71,7 @@ export async function connectRedis(address: QueueAddress, tell: (line: string) =
     redis.disconnect();
     const said = reason === "" && error instanceof Error ? error.message : reason;
     throw new OperationError(
-      "REDIS",
+      "queue",
       `no Redis server answers at ${address.shown}: ${said}`,
       "start one there, or correct --queue",
       error,

@@ -212,7 +212,7 @@ class Host {
   /** Two versions may interpret the same arguments differently. */
   #refuse({ zabcheck, night }: Order): void {
     this.#refusal ??= new OperationError(
-      "VERSION",
+      "queue",
       `the plan ${night} needs zabcheck ${zabcheck}, this worker runs ${version()}`,
       "install the same version on both sides",
     );

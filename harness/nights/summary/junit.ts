@@ -1,4 +1,4 @@
-import { markup, type Html } from "../../../results/report/index.ts";
+import { markup, type Html } from "../../../results/text/index.ts";
 import { headline, type JobSummary, type NightSummary } from "../../../results/nights/index.ts";
 
 /** An alias, so that the formatter does not treat the XML as HTML. */

@@ -1,5 +1,5 @@
-import type { Zxid } from "../../history.ts";
 import { childPath, nodeName } from "../../sequential/index.ts";
+import type { Zxid } from "../../zxid.ts";
 import { inSequence, rest, send, type Decision, type Decisions, type RecipeEvent } from "../decisions.ts";
 import type { RecipeAnswer } from "../service/index.ts";
 

@@ -1,4 +1,6 @@
-import type { Event, Json, Zxid } from "../../history.ts";
+import type { Event } from "../../history/events.ts";
+import type { Json } from "../../json.ts";
+import type { Zxid } from "../../zxid.ts";
 
 /*
  * How a history records leadership, next to the znode operations that win it.

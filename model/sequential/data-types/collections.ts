@@ -1,5 +1,5 @@
-import type { Json } from "../../history.ts";
-import { compareNumbers, isLongInteger } from "../../long-integers.ts";
+import { compareNumbers, isLongInteger } from "../../history/long-integers.ts";
+import type { Json } from "../../json.ts";
 import type { Call, SequentialSpecification } from "../specification.ts";
 import { refusal, refuseNoList, withoutRefused } from "./refusal.ts";
 
@@ -56,7 +56,6 @@ function stepOfSet(state: Values, call: Call): readonly Values[] {
 export function stack(initial: Values = []): SequentialSpecification<Values> {
   return {
     name: "stack",
-    dataType: "stack",
     interpret: (recorded) => withoutRefused(recorded, "push"),
     refuse: (call) => refusal(call, calls.stack),
     initial,
@@ -76,7 +75,6 @@ export function stack(initial: Values = []): SequentialSpecification<Values> {
 export function priorityQueue(initial: Values = []): SequentialSpecification<Values> {
   return {
     name: "priority-queue",
-    dataType: "priority-queue",
     interpret: (recorded) => withoutRefused(recorded, "insert"),
     refuse: (call) => refusal(call, calls.priorityQueue),
     initial: sorted(initial),

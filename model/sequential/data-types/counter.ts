@@ -1,4 +1,4 @@
-import { isLongInteger, sumOf } from "../../long-integers.ts";
+import { isLongInteger, sumOf } from "../../history/long-integers.ts";
 import type { Call, SequentialSpecification } from "../specification.ts";
 import { refusal } from "./refusal.ts";
 

@@ -1,5 +1,5 @@
-import type { Json } from "../../history.ts";
-import { compareNumbers, isLongInteger } from "../../long-integers.ts";
+import { compareNumbers, isLongInteger } from "../../history/long-integers.ts";
+import type { Json } from "../../json.ts";
 import type { Call, SequentialSpecification } from "../specification.ts";
 import { refusal } from "./refusal.ts";
 

@@ -1,4 +1,4 @@
-import type { Json } from "../../history.ts";
+import type { Json } from "../../json.ts";
 import type { Call, SequentialSpecification } from "../specification.ts";
 import { readsOnly } from "./key-value-reads.ts";
 import { refusal } from "./refusal.ts";

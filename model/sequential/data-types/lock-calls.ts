@@ -1,4 +1,4 @@
-import type { Json } from "../../history.ts";
+import { type Json, isRecord } from "../../json.ts";
 import type { Call, RecordedCall } from "../specification.ts";
 
 /** What a call on a lock means. */
@@ -163,7 +163,7 @@ function isPlain(value: Json): boolean {
 
 /** An object's fields by name, in lower case and without separators. */
 function fieldsOf(value: Json | undefined): { readonly [name: string]: Json } {
-  if (typeof value !== "object" || value === null || Array.isArray(value)) return {};
+  if (!isRecord(value)) return {};
   const fields = Object.entries(value as { readonly [name: string]: Json });
   return Object.fromEntries(
     fields.map(([name, each]) => [name.replaceAll(/[^a-z]/gi, "").toLowerCase(), each]),

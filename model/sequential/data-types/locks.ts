@@ -1,5 +1,5 @@
-import type { Json } from "../../history.ts";
-import { compareNumbers } from "../../long-integers.ts";
+import { compareNumbers } from "../../history/long-integers.ts";
+import type { Json } from "../../json.ts";
 import type { Call, RecordedCall, SequentialSpecification } from "../specification.ts";
 import {
   lockFunction,

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import type { Json } from "../../history.ts";
-import { namedSpecifications, specificationNamed } from "./named.ts";
+import type { Json } from "../../json.ts";
 import type { SequentialSpecification } from "../specification.ts";
+import { namedSpecifications, specificationNamed } from "./named.ts";
 
 type Line = readonly [f: string, argument: Json, result: Json | undefined];
 

@@ -1,6 +1,6 @@
 import { InputError } from "../../errors.ts";
-import type { Json } from "../../history.ts";
-import { isLongInteger } from "../../long-integers.ts";
+import { isLongInteger } from "../../history/long-integers.ts";
+import { type Json, isRecord } from "../../json.ts";
 import type { SequentialSpecification } from "../specification.ts";
 import { priorityQueue, setOfValues, stack } from "./collections.ts";
 import { counter } from "./counter.ts";
@@ -156,8 +156,7 @@ function list(initial: Json, name: string): readonly Json[] {
 }
 
 function fieldsOf(value: Json): { readonly [name: string]: Json } | undefined {
-  const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
-  return isObject ? (value as { readonly [name: string]: Json }) : undefined;
+  return isRecord(value) ? value : undefined;
 }
 
 function textsByKey(initial: Json): { readonly [key: string]: string } {

@@ -1,4 +1,4 @@
-import type { Json } from "../../history.ts";
+import type { Json } from "../../json.ts";
 import type { Call, RecordedCall, SequentialSpecification } from "../specification.ts";
 import { refusal, withoutRefused } from "./refusal.ts";
 

@@ -1,4 +1,4 @@
-import type { Json } from "../../history.ts";
+import type { Json } from "../../json.ts";
 import type { Call, RecordedCall } from "../specification.ts";
 
 /** Refuses a call whose name is not one of these, or whose answer or argument has the wrong form for its name. */

@@ -1,4 +1,4 @@
-import type { Json } from "../../history.ts";
+import type { Json } from "../../json.ts";
 import type { Call, SequentialSpecification, TimedCall } from "../specification.ts";
 import { casRegister, register as plainRegister } from "./registers.ts";
 

@@ -1,4 +1,5 @@
-import type { Json, Stat } from "../../history.ts";
+import type { Stat } from "../../history/events.ts";
+import { type Json, fieldsOf } from "../../json.ts";
 import type { Call, SequentialSpecification } from "../specification.ts";
 import { refusal } from "./refusal.ts";
 
@@ -86,11 +87,6 @@ function fits(state: VersionedState, call: Call): boolean {
 function errorOf(result: Json | undefined): string | undefined {
   const error = fieldsOf(result ?? null)["error"];
   return typeof error === "string" ? error : undefined;
-}
-
-function fieldsOf(value: Json): { readonly [key: string]: Json } {
-  const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
-  return isObject ? (value as { readonly [key: string]: Json }) : {};
 }
 
 function describeCall(call: Call): string {

@@ -1,5 +1,6 @@
 import { InputError } from "../../errors.ts";
-import { type Event, isStat, type Json, type JsonObject } from "../../history.ts";
+import { type Event, isStat } from "../../history/events.ts";
+import { type Json, type JsonObject, isRecord } from "../../json.ts";
 import type { ZnodeRequest } from "./operations.ts";
 
 /*
@@ -76,7 +77,7 @@ const kinds: { readonly [kind in FieldKind]: (value: Json | undefined) => boolea
 };
 
 function isAclEntry(value: Json): boolean {
-  if (!isObject(value)) return false;
+  if (!isRecord(value)) return false;
   const { permissions, scheme, id } = value;
   return Number.isSafeInteger(permissions) && typeof scheme === "string" && typeof id === "string";
 }
@@ -92,7 +93,7 @@ export function checkedOperation(event: Event): ZnodeRequest["op"] | undefined {
   checkRequest(event, op, fields);
   if (op !== "multi") return op;
   for (const operation of fields["operations"] as readonly Json[]) {
-    const sub = isObject(operation) ? operation : {};
+    const sub = isRecord(operation) ? operation : {};
     const subOp = sub["op"];
     if (typeof subOp !== "string" || !partsOfMulti.has(subOp))
       throw unusable(event, "every sub-operation of a multi to be a create, delete, setData or check");
@@ -129,7 +130,7 @@ function checkResults(event: Event, results: Json | undefined, needed: boolean):
   if (results === undefined && !needed) return;
   if (!Array.isArray(results)) throw unusable(event, "results to be a list");
   for (const result of results as readonly Json[]) {
-    const fields = isObject(result) ? result : {};
+    const fields = isRecord(result) ? result : {};
     if (typeof fields["op"] !== "string") throw unusable(event, "every result of a multi to have its op");
     if (fields["op"] === "create") checkField(event, fields, "path", "text");
     else if (fields["op"] === "error") checkField(event, fields, "error", "text");
@@ -139,13 +140,9 @@ function checkResults(event: Event, results: Json | undefined, needed: boolean):
   }
 }
 
-function isObject(value: Json | undefined): value is JsonObject {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
 /** An event's value as an object. Throws InputError if it is not one. */
 export function objectOf(event: Event): JsonObject {
-  if (!isObject(event.value)) throw unusable(event, "its value to be an object with the request's fields");
+  if (!isRecord(event.value)) throw unusable(event, "its value to be an object with the request's fields");
   return event.value;
 }
 

@@ -1,4 +1,6 @@
-import type { Event, Evidence, Json, JsonObject, Zxid } from "../../history.ts";
+import type { Event, Evidence } from "../../history/events.ts";
+import type { Json, JsonObject } from "../../json.ts";
+import type { Zxid } from "../../zxid.ts";
 import { integer, objectOf, synced, text } from "./history-fields.ts";
 import type { WatchEvent, WatchEventType, ZnodeAnswer, ZnodeRequest } from "./operations.ts";
 

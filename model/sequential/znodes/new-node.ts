@@ -1,4 +1,4 @@
-import type { Zxid } from "../../history.ts";
+import type { Zxid } from "../../zxid.ts";
 import { openAcl } from "./acl.ts";
 import { byteLength } from "./digest.ts";
 import type { CreateBody } from "./transactions.ts";

@@ -1,4 +1,5 @@
-import type { Stat, Zxid } from "../../history.ts";
+import type { Stat } from "../../history/events.ts";
+import type { Zxid } from "../../zxid.ts";
 
 /** The operations of a ZooKeeper client, named as in its API. Every world (model, embedded, docker) speaks them. */
 

@@ -1,4 +1,4 @@
-import type { Zxid } from "../../history.ts";
+import type { Zxid } from "../../zxid.ts";
 import { isPermitted, permission, resolveAcl } from "./acl.ts";
 import type {
   Acl,

@@ -1,4 +1,5 @@
 import { InputError } from "../../errors.ts";
+import { defaultRelease, includesChange, parseRelease } from "../../releases.ts";
 
 /** How ZooKeeper's releases answer differently (taken from the sources at the release tags). */
 export interface ServerFeatures {
@@ -27,27 +28,24 @@ export interface ServerFeatures {
 
 /** What a release does. Throws InputError if `version` is not a release number like "3.9.5". */
 export function serverFeatures(version: string): ServerFeatures {
-  const match = /^(\d{1,4})\.(\d{1,4})(?:\.(\d{1,4}))?/.exec(version);
-  if (match === null) {
+  if (parseRelease(version) === undefined) {
     throw new InputError(
       `"${version}" is not a ZooKeeper release`,
       "give it as three numbers with dots, such as 3.9.5",
     );
   }
-  const [major, minor, patch] = [Number(match[1]), Number(match[2]), Number(match[3] ?? 0)];
-  const since = (m: number, p = 0): boolean =>
-    major > 3 || (major === 3 && (minor > m || (minor === m && patch >= p)));
+  const since = (...firsts: readonly string[]): boolean => includesChange(version, firsts);
   return {
     version,
-    extendedOperations: since(5),
-    persistentWatches: since(6),
-    closeSessionListsPaths: since(6),
-    deleteChecksAclFirst: since(6),
-    eventZxids: since(9),
-    watchModesCoexist: since(9),
-    eventsNeedRead: since(9, 2) || (major === 3 && minor === 8 && patch >= 4),
-    versionSkipsMinusOne: since(10),
+    extendedOperations: since("3.5.0"),
+    persistentWatches: since("3.6.0"),
+    closeSessionListsPaths: since("3.6.0"),
+    deleteChecksAclFirst: since("3.6.0"),
+    eventZxids: since("3.9.0"),
+    watchModesCoexist: since("3.9.0"),
+    eventsNeedRead: since("3.8.4", "3.9.2"),
+    versionSkipsMinusOne: since("3.10.0"),
   };
 }
 
-export const latestFeatures: ServerFeatures = serverFeatures("3.9.5");
+export const latestFeatures: ServerFeatures = serverFeatures(defaultRelease);

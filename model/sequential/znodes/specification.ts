@@ -1,4 +1,5 @@
-import type { Json, Stat } from "../../history.ts";
+import type { Stat } from "../../history/events.ts";
+import { type Json, fieldsOf } from "../../json.ts";
 import type { Call, SequentialSpecification } from "../specification.ts";
 import type { ZnodeAnswer, ZnodeRequest } from "./operations.ts";
 import { RequestPreparation } from "./prepare.ts";
@@ -133,9 +134,4 @@ function requestOf(call: Call): ZnodeRequest {
 function errorOf(call: Call): string | undefined {
   const error = fieldsOf(call.result ?? null)["error"];
   return typeof error === "string" ? error : undefined;
-}
-
-function fieldsOf(value: Json): { readonly [key: string]: Json } {
-  const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
-  return isObject ? (value as { readonly [key: string]: Json }) : {};
 }

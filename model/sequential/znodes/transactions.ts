@@ -1,4 +1,4 @@
-import type { Zxid } from "../../history.ts";
+import type { Zxid } from "../../zxid.ts";
 import type { Acl, ErrorCode, ZnodeAnswer } from "./operations.ts";
 
 /**

@@ -1,4 +1,5 @@
-import type { Stat, Zxid } from "../../history.ts";
+import type { Stat } from "../../history/events.ts";
+import type { Zxid } from "../../zxid.ts";
 import { openAcl, readAcl } from "./acl.ts";
 import { countFrom } from "./counters.ts";
 import { byteLength, nodeDigest } from "./digest.ts";

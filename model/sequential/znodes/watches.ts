@@ -1,4 +1,4 @@
-import type { Zxid } from "../../history.ts";
+import type { Zxid } from "../../zxid.ts";
 import type { Acl, WatchEvent, WatchEventType } from "./operations.ts";
 import { latestFeatures, type ServerFeatures } from "./server-version.ts";
 

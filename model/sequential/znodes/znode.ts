@@ -1,4 +1,5 @@
-import type { Stat, Zxid } from "../../history.ts";
+import type { Stat } from "../../history/events.ts";
+import type { Zxid } from "../../zxid.ts";
 import type { Acl } from "./operations.ts";
 
 /** The ephemeralOwner of ordinary nodes. */

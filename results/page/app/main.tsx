@@ -1,11 +1,11 @@
-import { render } from "preact";
+import { render, type ComponentChild } from "preact";
 import { useEffect, useErrorBoundary, useState } from "preact/hooks";
-import type { ComponentChild } from "preact";
-import "../common/theme.css";
 import { Problem } from "../common/problem.tsx";
 import { hrefOf, hrefOfEntry, parseRoute, useRoute } from "../common/route.ts";
 import { store } from "../common/store.ts";
 import { views } from "./views.ts";
+import "../common/base.css";
+import "../common/theme.css";
 
 /** A self-contained file begins with its own entry. */
 const ownRoute = store.own === undefined ? undefined : parseRoute(hrefOfEntry(store.own));

@@ -1,4 +1,4 @@
-export { count } from "../../report/html.ts";
+export { count } from "../../text/html.ts";
 
 /** "2026-01-01 12:00:00 UTC"; "" stays "". */
 export function moment(iso: string): string {

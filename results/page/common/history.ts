@@ -1,6 +1,5 @@
 import { useEffect, useState } from "preact/hooks";
-import type { Event } from "../../../model/history.ts";
-import { HistoryDecoder } from "../../../model/history-lines.ts";
+import { type Event, HistoryDecoder } from "../../../model/history/index.ts";
 import { store } from "./store.ts";
 
 /**

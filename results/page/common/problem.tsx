@@ -1,4 +1,5 @@
 import type { ComponentChild } from "preact";
+import { messageOf } from "../../../model/errors.ts";
 
 /** Something that cannot be shown, with the reason and what can be done. */
 export function Problem({
@@ -13,7 +14,7 @@ export function Problem({
   return (
     <section class="problem" role="alert">
       <p class="says">{title}</p>
-      {error === undefined ? null : <p>{error instanceof Error ? error.message : String(error)}</p>}
+      {error === undefined ? null : <p>{messageOf(error)}</p>}
       {children}
     </section>
   );

@@ -1,7 +1,7 @@
 import type { ComponentChild } from "preact";
 import { describeEachOnce, type KnownIssue } from "../../../checkers/known-issues.ts";
 import type { Verdict } from "../../../checkers/verdict.ts";
-import { fromTheWorst } from "../../report/headline.ts";
+import { fromTheWorst } from "../../text/headline.ts";
 import { Badge } from "./entry.tsx";
 import { count } from "./format.ts";
 import { setParameters } from "./route.ts";

@@ -8,7 +8,7 @@ import {
   showValue,
   type EncodedValue,
 } from "../../../checkers/exploration/index.ts";
-import type { Value } from "../../../model/index.ts";
+import { type Value, messageOf } from "../../../model/index.ts";
 import { setParameters } from "../common/route.ts";
 import { Data } from "../common/text.tsx";
 import type { ShownPath } from "./path.ts";
@@ -81,7 +81,7 @@ export function valuesOf({ path, spaceTime }: ShownPath, text: string): readonly
   try {
     node = parseExpression(text);
   } catch (error) {
-    return [`This is not an expression: ${reasonOf(error)}`];
+    return [`This is not an expression: ${messageOf(error)}`];
   }
   const names = identitiesIn([path.initial, ...path.steps.flatMap(({ parameters }) => parameters)]);
   for (const lane of spaceTime.lanes) if (lane !== "") names.add(lane);
@@ -91,13 +91,9 @@ export function valuesOf({ path, spaceTime }: ShownPath, text: string): readonly
       const scope = new Map<string, unknown>([["now", decodeValue(state)], ...identities]);
       return showValue(encodeValue(evaluate(node, scope) as Value));
     } catch (error) {
-      return `(${reasonOf(error)})`;
+      return `(${messageOf(error)})`;
     }
   });
-}
-
-function reasonOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }
 
 /** The names of the identities that values contain: "s1". */

@@ -1,4 +1,5 @@
 import type { ComponentChild } from "preact";
+import { formatZxid } from "../../../model/zxid.ts";
 import type { KeptHistory } from "../../exploration/kept-exploration.ts";
 import { Data } from "../common/text.tsx";
 
@@ -32,7 +33,7 @@ export function Histories({ histories }: { readonly histories: readonly KeptHist
                 <td>
                   <Data text={plainFields(value)} />
                 </td>
-                <td>{zxid === undefined ? "" : `0x${zxid.toString(16)}`}</td>
+                <td>{zxid === undefined ? "" : formatZxid(zxid)}</td>
                 <td>{server ?? ""}</td>
               </tr>
             ))}

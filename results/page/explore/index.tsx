@@ -1,5 +1,6 @@
 import type { ComponentChild } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
+import { messageOf } from "../../../model/errors.ts";
 import { CommandLine } from "../common/command.tsx";
 import { Show, useLoaded } from "../common/loading.tsx";
 import { Problem } from "../common/problem.tsx";
@@ -112,7 +113,7 @@ function PathTools({
       else if (steps.length === walk.steps.length) say("Nothing more can happen here.");
       else go(steps);
     } catch (error) {
-      say(error instanceof Error ? error.message : String(error));
+      say(messageOf(error));
     }
   };
   return (

@@ -1,4 +1,4 @@
-import { InputError } from "../../../model/index.ts";
+import { InputError, messageOf } from "../../../model/index.ts";
 import { offered, seek, walk, wander } from "./walk.ts";
 
 /** Runs models in a worker, so that the page stays responsive. */
@@ -30,5 +30,5 @@ addEventListener("message", ({ data }: MessageEvent<Asked>) => {
 
 function problemOf(error: unknown): string {
   if (error instanceof InputError) return `${error.message}; ${error.hint}`;
-  return error instanceof Error ? error.message : String(error);
+  return messageOf(error);
 }

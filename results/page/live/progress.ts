@@ -1,5 +1,5 @@
 import type { Event } from "../../../model/index.ts";
-import { faultIntervals } from "../../report/fault-intervals.ts";
+import { faultIntervals } from "../../text/fault-intervals.ts";
 
 /** Answers within one second of the run. */
 export interface Second {

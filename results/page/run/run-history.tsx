@@ -4,7 +4,7 @@ import type { Verdict } from "../../../checkers/verdict.ts";
 import { count, size } from "../common/format.ts";
 import { Problem } from "../common/problem.tsx";
 import { setParameters } from "../common/route.ts";
-import { fromTheWorst } from "../../report/headline.ts";
+import { fromTheWorst } from "../../text/headline.ts";
 import { Charts } from "./charts/charts.tsx";
 import { LatencyTable } from "./charts/latency-table.tsx";
 import { Evidence } from "./evidence/evidence.tsx";

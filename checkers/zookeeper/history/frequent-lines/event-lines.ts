@@ -1,3 +1,5 @@
+import type { EventType } from "../../../../model/history/index.ts";
+import type { JsonObject } from "../../../../model/json.ts";
 import {
   type CreateMode,
   createModes,
@@ -5,11 +7,10 @@ import {
   watchesProcess,
   type ZnodeRequest,
 } from "../../../../model/sequential/znodes/index.ts";
-import type { EventType, JsonObject } from "../../../../model/history.ts";
 import type { EventRecord } from "../event-record.ts";
+import { kindNamed } from "../operation-kinds.ts";
 import { FieldNames, LineScanner, type ReadField } from "./line-scanner.ts";
 import { MultiFields } from "./multi-fields.ts";
-import { kindNamed } from "../operation-kinds.ts";
 import { StatFields } from "./stat-fields.ts";
 import { WatchFields } from "./watch-fields.ts";
 

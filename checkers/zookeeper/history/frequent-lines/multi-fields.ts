@@ -5,7 +5,7 @@ import {
   type SubRequest,
   type SubResult,
 } from "../../../../model/sequential/znodes/index.ts";
-import type { Stat } from "../../../../model/history.ts";
+import type { Stat } from "../../../../model/history/index.ts";
 import { FieldNames, type LineScanner, type ReadField } from "./line-scanner.ts";
 import type { StatFields } from "./stat-fields.ts";
 

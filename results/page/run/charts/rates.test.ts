@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { HistoryBuilder } from "../../../../model/history-builder.ts";
+import { HistoryBuilder } from "../../../../model/history/index.ts";
 import { historyOf } from "../testing/history-of.ts";
 import { quantiles, ratesOf } from "./rates.ts";
 

@@ -1,5 +1,5 @@
 import type { Verdict } from "../../../../checkers/verdict.ts";
-import { fromTheWorst } from "../../../report/headline.ts";
+import { fromTheWorst } from "../../../text/headline.ts";
 import type { History } from "../history/history.ts";
 
 /** The violation that is in focus: the one that was chosen by name, or the worst. */

@@ -1,8 +1,9 @@
 import type { ComponentChild } from "preact";
 import { describeIssue } from "../../../../checkers/known-issues.ts";
 import type { Verdict } from "../../../../checkers/verdict.ts";
-import type { Event } from "../../../../model/history.ts";
-import { brief, result } from "../../../report/event-text.ts";
+import type { Event } from "../../../../model/history/index.ts";
+import { formatZxid } from "../../../../model/zxid.ts";
+import { brief, result } from "../../../text/event-text.ts";
 import { setParameters } from "../../common/route.ts";
 import { Data } from "../../common/text.tsx";
 import type { History } from "../history/history.ts";
@@ -121,7 +122,7 @@ function EventRow({
       <td class="short">
         <Data text={server} />
       </td>
-      <td class="number mono">{zxid === undefined ? "" : `0x${zxid.toString(16)}`}</td>
+      <td class="number mono">{zxid === undefined ? "" : formatZxid(zxid)}</td>
       <td class="number">{index}</td>
     </tr>
   );

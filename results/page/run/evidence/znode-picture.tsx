@@ -4,7 +4,7 @@ import { setParameters } from "../../common/route.ts";
 import { Data, visible } from "../../common/text.tsx";
 import { OperationTexts } from "../history/operation-texts.ts";
 import type { History } from "../history/history.ts";
-import { cut } from "../../../report/event-text.ts";
+import { cut } from "../../../text/event-text.ts";
 import { kindOf } from "../../../columns/history-intake.ts";
 import { kinds } from "../../../columns/operation-table.ts";
 

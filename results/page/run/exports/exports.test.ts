@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { HistoryBuilder } from "../../../../model/history-builder.ts";
+import { HistoryBuilder } from "../../../../model/history/index.ts";
 import { historyOf } from "../testing/history-of.ts";
 import { arrangeLanes } from "../timeline/lanes.ts";
 import { TimeWindow } from "../timeline/time-window.ts";

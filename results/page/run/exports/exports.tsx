@@ -1,5 +1,6 @@
 import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
+import { messageOf } from "../../../../model/errors.ts";
 import { count } from "../../common/format.ts";
 import type { Scene } from "../timeline/timeline.tsx";
 import { perfettoTrace } from "./perfetto.ts";
@@ -29,7 +30,7 @@ export function Exports({ history, window, lanes, bands }: Scene): ComponentChil
         say(`Open shiviz.log in ShiViz: ${count(seen.length)} operations. These are the ones in view.`);
       }
     } catch (error) {
-      say(`The operations cannot be read: ${error instanceof Error ? error.message : String(error)}`);
+      say(`The operations cannot be read: ${messageOf(error)}`);
     }
   };
   return (

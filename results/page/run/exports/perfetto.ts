@@ -1,3 +1,4 @@
+import { formatZxid } from "../../../../model/zxid.ts";
 import { kinds } from "../../../columns/operation-table.ts";
 import type { Band } from "../timeline/bands.ts";
 import type { SeenOperation } from "./seen-operations.ts";
@@ -27,7 +28,7 @@ export function perfettoTrace(
     const args = {
       ...(text === undefined ? {} : { text }),
       ...{ key, process, server, event: index },
-      ...(zxid === -1 ? {} : { zxid: `0x${zxid.toString(16)}` }),
+      ...(zxid === -1 ? {} : { zxid: formatZxid(zxid) }),
     };
     const times = { ts: start / 1e3, dur: (end - start) / 1e3 };
     add({ ph: "X", name: f, cat: kinds[kind], pid: 1, tid: lane + 1, ...times, args });

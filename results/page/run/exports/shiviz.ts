@@ -1,3 +1,4 @@
+import { formatZxid } from "../../../../model/zxid.ts";
 import type { SeenOperation } from "./seen-operations.ts";
 
 type Clock = Map<string, number>;
@@ -38,7 +39,7 @@ export function shivizLog(operations: readonly SeenOperation[]): string {
       continue;
     }
     const seen = writes.findLast((write) => write.zxid <= zxid)?.clock;
-    const answered = happen(hostOf(server), `answers at zxid 0x${zxid.toString(16)}: ${f} ${key}`, [
+    const answered = happen(hostOf(server), `answers at zxid ${formatZxid(zxid)}: ${f} ${key}`, [
       asked.get(operation),
       seen,
     ]);

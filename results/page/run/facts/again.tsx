@@ -1,7 +1,7 @@
 import type { ComponentChild } from "preact";
-import type { Json } from "../../../../model/history.ts";
-import { ticketOf } from "../../../report/ticket.ts";
+import type { Json } from "../../../../model/json.ts";
 import type { Manifest } from "../../../store/manifest.ts";
+import { ticketOf } from "../../../text/ticket.ts";
 import { CommandLine, CopyButton } from "../../common/command.tsx";
 import { count } from "../../common/format.ts";
 import { Pairs } from "../../common/pairs.tsx";

@@ -1,4 +1,4 @@
-import type { Event } from "../../../../model/history.ts";
+import type { Event } from "../../../../model/history/index.ts";
 // oxlint-disable-next-line import/default -- Vite makes the default export.
 import Worker from "./history.worker.ts?worker&inline";
 import type { OperationTable } from "../../../columns/operation-table.ts";

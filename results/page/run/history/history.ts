@@ -1,4 +1,4 @@
-import type { Event } from "../../../../model/history.ts";
+import type { Event } from "../../../../model/history/index.ts";
 import { firstAtLeast } from "../../../../checkers/ascending.ts";
 import type { TreeHistory } from "../tree/changes.ts";
 import { NameList } from "../../../columns/names.ts";

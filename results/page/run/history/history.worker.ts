@@ -1,9 +1,10 @@
-import type { Event } from "../../../../model/history.ts";
-import { HistoryLines } from "../../../../model/history-lines.ts";
+import { messageOf } from "../../../../model/errors.ts";
+import { type Event, HistoryLines } from "../../../../model/history/index.ts";
+import { isRecord } from "../../../../model/json.ts";
+import { HistoryIntake } from "../../../columns/history-intake.ts";
 import { ObservedTree } from "../tree/from-history.ts";
 import { FileParts } from "./file-parts.ts";
 import { findText } from "./find-text.ts";
-import { HistoryIntake } from "../../../columns/history-intake.ts";
 import type { Answer, Question } from "./questions.ts";
 
 /** Reads a history in a worker, so that the page stays responsive. */
@@ -121,7 +122,7 @@ async function answerAfter(before: Promise<void>, question: Question): Promise<v
     const answer = await answerTo(question);
     postMessage({ ...answer, number }, { transfer: "history" in answer ? buffersOf(answer.history) : [] });
   } catch (error) {
-    const failure = error instanceof Error ? error.message : String(error);
+    const failure = messageOf(error);
     postMessage({ number, failure } satisfies Answer);
   }
 }
@@ -129,6 +130,6 @@ async function answerAfter(before: Promise<void>, question: Question): Promise<v
 function buffersOf(part: object): ArrayBuffer[] {
   return Object.values(part).flatMap((value: unknown) => {
     if (ArrayBuffer.isView(value)) return [value.buffer as ArrayBuffer];
-    return typeof value === "object" && value !== null && !Array.isArray(value) ? buffersOf(value) : [];
+    return isRecord(value) ? buffersOf(value) : [];
   });
 }

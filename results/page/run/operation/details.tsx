@@ -1,14 +1,15 @@
 import type { ComponentChild } from "preact";
 import { useEffect, useRef } from "preact/hooks";
-import type { Event } from "../../../../model/history.ts";
+import type { Event } from "../../../../model/history/index.ts";
+import { formatZxid } from "../../../../model/zxid.ts";
 import { CopyButton } from "../../common/command.tsx";
 import { useKeys } from "../../common/keyboard.ts";
 import { Show, useLoaded } from "../../common/loading.tsx";
-import { setParameters } from "../../common/route.ts";
 import { Pairs } from "../../common/pairs.tsx";
+import { setParameters } from "../../common/route.ts";
 import { Data } from "../../common/text.tsx";
-import { readPairs, type EventPair } from "../history/operation-texts.ts";
 import type { History } from "../history/history.ts";
+import { readPairs, type EventPair } from "../history/operation-texts.ts";
 import { lengthText, timeText, type TimeWindow } from "../timeline/time-window.ts";
 
 /** Everything that the history says about one operation: its request and its answer. */
@@ -95,7 +96,7 @@ export function OperationDetails({
 }
 
 function showTree(zxid: number): void {
-  setParameters({ zxid: `0x${zxid.toString(16)}` }, { asNewPage: true });
+  setParameters({ zxid: formatZxid(zxid) }, { asNewPage: true });
   document.querySelector("#tree")?.scrollIntoView();
 }
 
@@ -133,7 +134,7 @@ function OneEvent({
     );
   }
   const { index, time, type, f: _, value, zxid, ...rest } = event;
-  const facts = { ...rest, ...(zxid === undefined ? {} : { zxid: `0x${zxid.toString(16)}` }) };
+  const facts = { ...rest, ...(zxid === undefined ? {} : { zxid: formatZxid(zxid) }) };
   return (
     <div>
       <h4>

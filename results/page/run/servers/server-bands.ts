@@ -1,6 +1,8 @@
 import { readServerLines, type ServerEvent } from "../../../../checkers/server-logs/index.ts";
-import type { Event, Json } from "../../../../model/history.ts";
-import { faultIntervals } from "../../../report/fault-intervals.ts";
+import type { Event } from "../../../../model/history/index.ts";
+import { type Json, isRecord } from "../../../../model/json.ts";
+import { epochOf } from "../../../../model/zxid.ts";
+import { faultIntervals } from "../../../text/fault-intervals.ts";
 import type { Arrow, Band, Span } from "../timeline/bands.ts";
 
 /** A server's log, and how its clock relates to the run's. */
@@ -120,7 +122,7 @@ const stops: { readonly [kind: string]: Hit["state"] } = {
 function hitsOf(server: string, events: readonly Event[], originNs: number, spanNs: number): readonly Hit[] {
   const stopping = new Map<number, Hit["state"]>();
   for (const { process, value } of events) {
-    if (process !== "faults" || typeof value !== "object" || value === null || Array.isArray(value)) continue;
+    if (process !== "faults" || !isRecord(value)) continue;
     const { id, fault } = value as {
       readonly id?: Json;
       readonly fault?: { readonly kind?: Json; readonly servers?: Json };
@@ -147,7 +149,7 @@ export function withLeaders(bands: readonly Band[], messages: readonly Arrow[]):
     const last = greetings.findLast(
       ({ to, at }) => to === server && at < span.to && Math.max(0, at) >= span.from,
     );
-    return last && `${last.from}, epoch ${Math.floor(Number(last.label.split(" ")[1]) / 2 ** 32)}`;
+    return last && `${last.from}, epoch ${epochOf(Number(last.label.split(" ")[1]))}`;
   };
   const named = (server: string, span: Span): Span => {
     const [role, epoch] = span.label.split(", ");

@@ -1,4 +1,5 @@
 import { useEffect, useState } from "preact/hooks";
+import { messageOf } from "../../../../model/errors.ts";
 import type { Manifest } from "../../../store/manifest.ts";
 import type { Listing } from "../../common/data.ts";
 import { store } from "../../common/store.ts";
@@ -46,7 +47,7 @@ async function readServers({ listing, manifest }: RunFiles, history: History): P
     try {
       return await read(await store.text(id, path));
     } catch (error) {
-      problems.push(`${path}: ${error instanceof Error ? error.message : String(error)}`);
+      problems.push(`${path}: ${messageOf(error)}`);
       return undefined;
     }
   };

@@ -1,5 +1,4 @@
-import type { Event } from "../../../../model/history.ts";
-import { encodeEvent, encodeHeader } from "../../../../model/history-codec.ts";
+import { type Event, encodeEvent, encodeHeader } from "../../../../model/history/index.ts";
 import { HistoryIntake } from "../../../columns/history-intake.ts";
 import { History } from "../history/history.ts";
 

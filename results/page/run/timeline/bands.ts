@@ -1,6 +1,6 @@
-import type { Event } from "../../../../model/history.ts";
-import { faultIntervals } from "../../../report/fault-intervals.ts";
-import { faultColour } from "../../../report/style.ts";
+import type { Event } from "../../../../model/history/index.ts";
+import { isRecord } from "../../../../model/json.ts";
+import { faultIntervals } from "../../../text/fault-intervals.ts";
 
 /**
  * A row above the operations: faults, what servers did, which clients believed that they led. Times are ns since the
@@ -34,7 +34,8 @@ export interface Span {
 /** The faults of a run. */
 export function faultBands(events: readonly Event[], originNs: number, spanNs: number): readonly Band[] {
   const spans = faultIntervals(events, originNs + spanNs).map(({ family, label, startNs, endNs }): Span => {
-    const colour = /--[a-z-]+/.exec(faultColour(family))?.[0] ?? "--fault";
+    // The name comes from a history, so it may be anything.
+    const colour = /^[a-z][a-z-]{0,30}$/.test(family) ? `--${family}` : "--fault";
     return { from: startNs - originNs, to: endNs - originNs, label, colour, isShading: true };
   });
   return inRows("faults", spans);
@@ -52,8 +53,7 @@ export function leadershipBands(events: readonly Event[], originNs: number, span
   };
   const processes = new Map<string, unknown>();
   for (const { process, f, time, value } of events) {
-    if (process !== "leaders" || typeof value !== "object" || value === null || Array.isArray(value))
-      continue;
+    if (process !== "leaders" || !isRecord(value)) continue;
     const belief = value as { readonly candidate?: unknown; readonly process?: unknown };
     const candidate = String(belief.candidate);
     processes.set(candidate, belief.process);

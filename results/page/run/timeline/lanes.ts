@@ -1,4 +1,4 @@
-import { workerOf } from "../../../../model/processes.ts";
+import { workerOf } from "../../../../model/history/index.ts";
 import type { History } from "../history/history.ts";
 import { kinds, type Kind } from "../../../columns/operation-table.ts";
 

@@ -1,10 +1,11 @@
 import type { ComponentChild } from "preact";
 import { useEffect, useMemo, useReducer, useRef, useState } from "preact/hooks";
+import { formatZxid } from "../../../../model/zxid.ts";
 import { count } from "../../common/format.ts";
 import { setParameters } from "../../common/route.ts";
 import { visible } from "../../common/text.tsx";
-import { OperationTexts } from "../history/operation-texts.ts";
 import type { History } from "../history/history.ts";
+import { OperationTexts } from "../history/operation-texts.ts";
 import type { Arrow, Band, Span } from "./bands.ts";
 import { drawArrows, seenArrows } from "./draw-arrows.ts";
 import { axisHeight, bandHeight, drawBands, drawGrid } from "./draw-bands.ts";
@@ -222,6 +223,6 @@ function operationText(operation: number, history: History, texts: OperationText
   return [
     texts.of(operation),
     `${timeText(start[operation]!, 1e3)}, took ${lengthText(lanes.end[at]! - start[operation]!)}${end[operation] === history.read.spanNs ? " or longer" : ""}`,
-    `process ${visible(history.processes.at(process[operation]!))}${where === "" ? "" : `, ${visible(where)}`}${zxid[operation] === -1 ? "" : `, zxid 0x${zxid[operation]!.toString(16)}`}`,
+    `process ${visible(history.processes.at(process[operation]!))}${where === "" ? "" : `, ${visible(where)}`}${zxid[operation] === -1 ? "" : `, zxid ${formatZxid(zxid[operation]!)}`}`,
   ].join("\n");
 }

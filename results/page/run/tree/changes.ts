@@ -1,4 +1,5 @@
-import type { Stat, Zxid } from "../../../../model/history.ts";
+import type { Stat } from "../../../../model/history/index.ts";
+import type { Zxid } from "../../../../model/zxid.ts";
 
 /** How one transaction changed a znode. */
 export interface Change {

@@ -1,4 +1,6 @@
-import { isStat, type Event, type Json, type Zxid } from "../../../../model/history.ts";
+import { isStat, type Event } from "../../../../model/history/index.ts";
+import { type Json, isRecord } from "../../../../model/json.ts";
+import type { Zxid } from "../../../../model/zxid.ts";
 import type { Change, TimedWatch } from "./changes.ts";
 import { deletion, impliedChanges, type Observation } from "./implied-changes.ts";
 
@@ -17,7 +19,7 @@ export class ObservedTree {
 
   take(event: Event): void {
     const { process, type, f, zxid, session, value, error } = event;
-    if (!isFields(value)) return;
+    if (!isRecord(value)) return;
     this.#latest = Math.max(this.#latest, zxid ?? 0);
     const op = f.replace("sync+", "");
     if (process === "watches") this.#fire(f, value, session, zxid ?? this.#latest);
@@ -91,11 +93,7 @@ function partsOf({
   if (!Array.isArray(operations) || !Array.isArray(results)) return [];
   return (operations as readonly Json[]).flatMap((operation, at) => {
     const result = (results as readonly Json[])[at];
-    if (!isFields(operation) || !isFields(result)) return [];
+    if (!isRecord(operation) || !isRecord(result)) return [];
     return [{ op: String(operation["op"]), fields: { ...operation, ...result } }];
   });
-}
-
-function isFields(value: Json | undefined): value is { readonly [name: string]: Json } {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

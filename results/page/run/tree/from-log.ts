@@ -1,4 +1,3 @@
-import type { Zxid } from "../../../../model/history.ts";
 import {
   parentPath,
   statOf,
@@ -7,6 +6,7 @@ import {
   type TransactionBody,
   type TransactionHeader,
 } from "../../../../model/sequential/index.ts";
+import type { Zxid } from "../../../../model/zxid.ts";
 import type { Change, TreeHistory } from "./changes.ts";
 
 /** A line of `log.jsonl`. */

@@ -1,5 +1,6 @@
-import type { Stat, Zxid } from "../../../../model/history.ts";
+import type { Stat } from "../../../../model/history/index.ts";
 import { nodeName, parentPath } from "../../../../model/sequential/index.ts";
+import type { Zxid } from "../../../../model/zxid.ts";
 import type { Change } from "./changes.ts";
 
 /** What a client learned: a change of one znode, the children of one, or the end of a session. */

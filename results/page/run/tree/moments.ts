@@ -1,6 +1,6 @@
-import type { Zxid } from "../../../../model/history.ts";
-import type { History } from "../history/history.ts";
+import type { Zxid } from "../../../../model/zxid.ts";
 import type { OperationTable } from "../../../columns/operation-table.ts";
+import type { History } from "../history/history.ts";
 
 /** When a client first got an answer with this zxid or a later one, in ns since the run's start. */
 export function momentOf({ count, zxid, end }: OperationTable, wanted: Zxid): number | undefined {

@@ -1,6 +1,7 @@
 import type { ComponentChild } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { firstThat } from "../../../../checkers/ascending.ts";
+import { formatZxid } from "../../../../model/zxid.ts";
 import { count } from "../../common/format.ts";
 import { Show, useLoaded } from "../../common/loading.tsx";
 import { setParameters } from "../../common/route.ts";
@@ -119,10 +120,6 @@ function zxidIn(text: string | null): number {
   return /^0x[0-9a-f]{1,14}$/i.test(text ?? "") ? Number(text) : Number.NaN;
 }
 
-function hex(zxid: number): string {
-  return `0x${zxid.toString(16)}`;
-}
-
 function TreeAt({
   tree: { changes, watches, source, zxids },
   history,
@@ -140,7 +137,7 @@ function TreeAt({
   const place = Math.max(0, firstThat(zxids.length, (at) => zxids[at]! > zxid) - 1);
   const go = (to: number): void => {
     const wanted = zxids[Math.max(0, Math.min(zxids.length - 1, to))]!;
-    setParameters({ zxid: hex(wanted) });
+    setParameters({ zxid: formatZxid(wanted) });
   };
   const znodes = useMemo(() => [...treeAt(changes, zxid).values()], [changes, zxid]);
   return (
@@ -161,7 +158,7 @@ function TreeAt({
           min="0"
           max={zxids.length - 1}
           value={place}
-          aria-valuetext={hex(zxid)}
+          aria-valuetext={formatZxid(zxid)}
           onInput={({ currentTarget }) => go(Number(currentTarget.value))}
         />
         <button type="button" aria-label="next zxid" onClick={() => go(place + 1)}>
@@ -178,7 +175,9 @@ function TreeAt({
         ) : (
           <button
             type="button"
-            onClick={() => setParameters({ zxid: hex(zxid), since: hex(zxids[Math.max(0, place - 1)]!) })}
+            onClick={() =>
+              setParameters({ zxid: formatZxid(zxid), since: formatZxid(zxids[Math.max(0, place - 1)]!) })
+            }
           >
             Compare
           </button>
@@ -192,14 +191,14 @@ function TreeAt({
           ? null
           : [...appliedBy(history, moment)].map(([server, applied]) => (
               <span key={server} class={`badge plain ${applied < zxid ? "behind" : ""}`}>
-                <Data text={server} /> had applied at least {hex(applied)}
+                <Data text={server} /> had applied at least {formatZxid(applied)}
               </span>
             ))}
       </p>
       {zxids[place] === zxid || source === answers ? null : (
         <p class="issue">
-          This source has no transaction {hex(zxid)}, so this is the state before it. A lost write shows only
-          in the clients' answers.
+          This source has no transaction {formatZxid(zxid)}, so this is the state before it. A lost write
+          shows only in the clients' answers.
         </p>
       )}
       {isComparing ? (
@@ -233,7 +232,7 @@ function ZxidField({
       <input
         type="text"
         class="mono"
-        value={hex(zxid)}
+        value={formatZxid(zxid)}
         pattern="0x[0-9a-fA-F]+"
         onChange={({ currentTarget }) =>
           currentTarget.checkValidity() && setParameters({ [name]: currentTarget.value })

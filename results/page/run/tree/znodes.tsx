@@ -1,6 +1,7 @@
 import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
-import type { Stat } from "../../../../model/history.ts";
+import type { Stat } from "../../../../model/history/index.ts";
+import { formatZxid } from "../../../../model/zxid.ts";
 import { count } from "../../common/format.ts";
 import { Data } from "../../common/text.tsx";
 import type { ZnodeDifference, TimedWatch, ZnodeThen } from "./changes.ts";
@@ -53,7 +54,7 @@ export function Znodes({
                 <td class="value mono">{data === null ? <i>null</i> : <Data text={data} />}</td>
                 <td class="number">{stat.version}</td>
                 <td class="number">{stat.numChildren}</td>
-                <td class="number mono">0x{stat.mzxid.toString(16)}</td>
+                <td class="number mono">{formatZxid(stat.mzxid)}</td>
                 <td class="mono">{written?.session ?? "not known"}</td>
               </tr>
             ))}
@@ -67,7 +68,7 @@ export function Znodes({
 const zxidFields: ReadonlySet<string> = new Set(["czxid", "mzxid", "pzxid"]);
 
 function shown(name: string, value: number | string): string {
-  if (zxidFields.has(name)) return `0x${value.toString(16)}`;
+  if (zxidFields.has(name)) return formatZxid(Number(value));
   return name.endsWith("time") ? new Date(value).toISOString() : String(value);
 }
 

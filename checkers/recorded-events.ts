@@ -1,5 +1,5 @@
-import type { Event } from "../../../model/index.ts";
-import { firstThat } from "../../ascending.ts";
+import type { Event } from "../model/index.ts";
+import { firstThat } from "./ascending.ts";
 
 /** A history's events by index. They may be in memory or in a file. */
 export interface RecordedEvents {

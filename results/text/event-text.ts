@@ -1,4 +1,4 @@
-import type { Json } from "../../model/history.ts";
+import { type Json, isRecord } from "../../model/json.ts";
 
 /** The value of an invocation without braces and quotes. */
 export function brief(value: Json): string {
@@ -30,9 +30,4 @@ function show(value: Json): string {
 /** Shortens a text to this length, and marks the cut with "…". */
 export function cut(text: string, charactersMax: number): string {
   return text.length <= charactersMax ? text : `${text.slice(0, charactersMax - 1)}…`;
-}
-
-/** True for a JSON object that is not an array. */
-export function isRecord(value: Json | undefined): value is { readonly [name: string]: Json } {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

@@ -1,5 +1,5 @@
 /** A min-heap. An item's key must not change while the item is in the heap. */
-export class LeastHeap<Item> {
+export class MinHeap<Item> {
   readonly #items: Item[] = [];
   readonly #by: (item: Item) => number;
 

@@ -1,5 +1,5 @@
-import type { Event, Json } from "../../model/history.ts";
-import { isRecord } from "./event-text.ts";
+import type { Event } from "../../model/history/index.ts";
+import { type Json, isRecord } from "../../model/json.ts";
 
 export interface FaultInterval {
   /** The position in the schedule. */

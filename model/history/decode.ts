@@ -1,8 +1,9 @@
-import { InputError } from "./errors.ts";
-import { isStat, type Event, type EventType } from "./history.ts";
-import { encodeHeader, historyFormat, historyLineBytesMax, historyVersion } from "./history-codec.ts";
-import { HistoryRules } from "./history-operations.ts";
+import { InputError } from "../errors.ts";
+import { isRecord } from "../json.ts";
+import { encodeHeader, historyFormat, historyLineBytesMax, historyVersion } from "./encode.ts";
+import { isStat, type Event, type EventType } from "./events.ts";
 import { integerOf, parseExactJson } from "./long-integers.ts";
+import { HistoryRules } from "./operations.ts";
 
 /** A last line that was cut off before its line feed. The history is read without it; warn the user. */
 export interface TornLine {
@@ -270,10 +271,6 @@ function parseOrUndefined(text: string): unknown {
   } catch {
     return undefined;
   }
-}
-
-function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 /** Says why a value is not an event, and what was expected; undefined if it is one. */

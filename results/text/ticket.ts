@@ -1,9 +1,9 @@
 import { describeIssue } from "../../checkers/known-issues.ts";
 import type { Verdict } from "../../checkers/verdict.ts";
-import type { Event } from "../../model/index.ts";
+import { type Event, formatZxid } from "../../model/index.ts";
 import type { Manifest } from "../store/manifest.ts";
-import { gravest, headlineOf } from "./headline.ts";
 import { brief, result } from "./event-text.ts";
+import { gravest, headlineOf } from "./headline.ts";
 
 /** The number of a violation's events in a ticket. */
 const quotedMax = 8;
@@ -37,7 +37,7 @@ export function evidenceOf(verdict: Verdict | undefined): readonly string[] {
 
 function lineOf(event: Event): string {
   const { index, time, process, type, f, value, server, zxid, error } = event;
-  const more = [error, server, zxid === undefined ? undefined : `zxid 0x${zxid.toString(16)}`].filter(
+  const more = [error, server, zxid === undefined ? undefined : `zxid ${formatZxid(zxid)}`].filter(
     (part) => part !== undefined,
   );
   const what = type === "ok" ? result(value) : brief(value);

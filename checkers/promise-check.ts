@@ -1,6 +1,6 @@
-import type { Event, Json } from "../../../model/index.ts";
-import type { Verdict } from "../../verdict.ts";
-import { EventReference } from "../history/recorded-events.ts";
+import type { Event, Json } from "../model/index.ts";
+import type { Verdict } from "./verdict.ts";
+import { EventReference } from "./recorded-events.ts";
 
 /** An event, or a reference to it. */
 export type EventOrReference = Event | EventReference;
@@ -20,6 +20,8 @@ const findingsMax = 1000;
 /** Collects the observations that break one promise, and makes the verdict. */
 export class PromiseCheck {
   readonly name: string;
+  /** What the promise says, in one sentence. */
+  readonly meaning: string;
   #checked = 0;
   #broken = 0;
   #doubtful = 0;
@@ -27,7 +29,8 @@ export class PromiseCheck {
   readonly #counts: { [name: string]: number } = {};
   readonly #notJudged = { count: 0, why: "" };
 
-  constructor(name: string) {
+  constructor(name: string, meaning: string) {
+    this.meaning = meaning;
     this.name = name;
   }
 
@@ -77,6 +80,7 @@ export class PromiseCheck {
       ...(this.#doubtful === 0 ? {} : { undecided: this.#doubtful }),
       ...this.#counts,
     };
+    const { name, meaning } = this;
     const more = evidence === undefined ? {} : { evidence };
     const first = this.#first();
     if (first !== undefined) {
@@ -85,11 +89,12 @@ export class PromiseCheck {
       const rest = found > 1 ? ` (and ${found - 1} more)` : "";
       if (doubt !== undefined) {
         const detail = `${summary}${rest}; ${doubt}`;
-        return { name: this.name, verdict: "unknown", detail, counts, ...more };
+        return { name, meaning, verdict: "unknown", detail, counts, ...more };
       }
       const violation = { summary, events: events.map(eventOf), earliest: eventOf(earliest) };
       return {
-        name: this.name,
+        name,
+        meaning,
         verdict: "violated",
         detail: `${summary}${rest}`,
         counts,
@@ -101,13 +106,14 @@ export class PromiseCheck {
     const leftOut = `${left} ${unit} could not be judged: ${why}`;
     if (left > 0) counts["not judged"] = left;
     if (this.#checked === 0 && left > 0)
-      return { name: this.name, verdict: "unknown", detail: leftOut, counts, ...more };
+      return { name, meaning, verdict: "unknown", detail: leftOut, counts, ...more };
     if (this.#checked === 0) {
       const detail = `no case: the history holds nothing to which "${what}" applies`;
-      return { name: this.name, verdict: "holds", vacuous: true, detail, counts, ...more };
+      return { name, meaning, verdict: "holds", vacuous: true, detail, counts, ...more };
     }
     return {
-      name: this.name,
+      name,
+      meaning,
       verdict: "holds",
       detail: `${what}: ${this.#checked} ${unit}${left > 0 ? `; ${leftOut}` : ""}`,
       counts,

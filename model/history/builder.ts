@@ -1,5 +1,6 @@
-import type { Event, EventType, Evidence, Json } from "./history.ts";
-import { HistoryRules } from "./history-operations.ts";
+import type { Json } from "../json.ts";
+import type { Event, EventType, Evidence } from "./events.ts";
+import { HistoryRules } from "./operations.ts";
 
 /**
  * Builds a history event by event. It numbers and timestamps the events, by default one nanosecond apart. Throws

@@ -1,3 +1,6 @@
+import type { Json } from "../json.ts";
+import type { Zxid } from "../zxid.ts";
+
 /**
  * Histories: the language that models, clusters and checkers share.
  *
@@ -5,14 +8,7 @@
  * (it certainly did not happen) or as `info` (it may have happened, or may happen later).
  */
 
-/** A value that JSON can carry. */
-export type Json = null | boolean | number | string | readonly Json[] | JsonObject;
-export type JsonObject = { readonly [key: string]: Json };
-
 export type EventType = "invoke" | "ok" | "fail" | "info";
-
-/** A transaction id: epoch * 2^32 + counter, a safe integer (epochs below 2^21). */
-export type Zxid = number;
 
 /** The state of a znode as ZooKeeper reports it; times in ms since 1970, `ephemeralOwner` in hex ("0x0" for none). */
 export interface Stat {

@@ -1,11 +1,12 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { InputError } from "./errors.ts";
-import type { Event, Json } from "./history.ts";
-import { HistoryBuilder } from "./history-builder.ts";
-import { encodeEvent, encodeHeader } from "./history-codec.ts";
-import { HistoryDecoder } from "./history-lines.ts";
-import { pairOperations } from "./history-operations.ts";
+import { InputError } from "../errors.ts";
+import type { Json } from "../json.ts";
+import { HistoryBuilder } from "./builder.ts";
+import { HistoryDecoder } from "./decode.ts";
+import { encodeEvent, encodeHeader } from "./encode.ts";
+import type { Event } from "./events.ts";
+import { pairOperations } from "./operations.ts";
 
 const encoder = new TextEncoder();
 

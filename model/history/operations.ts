@@ -1,5 +1,5 @@
-import { InputError } from "./errors.ts";
-import type { Event, Operation } from "./history.ts";
+import { InputError } from "../errors.ts";
+import type { Event, Operation } from "./events.ts";
 
 /** How messages name an event. File readers give the file and line. */
 export type LocateEvent = (event: Event) => string;

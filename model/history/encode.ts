@@ -1,4 +1,4 @@
-import type { Event } from "./history.ts";
+import type { Event } from "./events.ts";
 
 /*
  * Histories as text: JSON lines. The first line is the header, every other line an event; a line ends with a line

@@ -1,0 +1,7 @@
+export * from "./builder.ts";
+export * from "./decode.ts";
+export * from "./encode.ts";
+export * from "./events.ts";
+export * from "./long-integers.ts";
+export * from "./operations.ts";
+export * from "./processes.ts";

@@ -1,0 +1,47 @@
+/** ZooKeeper's releases from 3.4.10 on, without alphas, the oldest first. To add a release, add it here. */
+export const releases: readonly string[] = [
+  ...["3.4.10", "3.4.11", "3.4.12", "3.4.13", "3.4.14"],
+  ...["3.5.3", "3.5.4", "3.5.5", "3.5.6", "3.5.7", "3.5.8", "3.5.9", "3.5.10"],
+  ...["3.6.0", "3.6.1", "3.6.2", "3.6.3", "3.6.4"],
+  ...["3.7.0", "3.7.1", "3.7.2"],
+  ...["3.8.0", "3.8.1", "3.8.2", "3.8.3", "3.8.4", "3.8.5", "3.8.6"],
+  ...["3.9.0", "3.9.1", "3.9.2", "3.9.3", "3.9.4", "3.9.5"],
+];
+
+/** The newest release of each line, the newest line first. */
+export const newestOfEachLine: readonly string[] = [
+  ...new Map(releases.map((release) => [releaseLine(release), release])).values(),
+].toReversed();
+
+/** The release that runs, models and hunts use by default: the newest one. */
+export const defaultRelease: string = newestOfEachLine[0]!;
+
+/** The release from which an upgrade begins by default: the newest one of the previous line. */
+export const previousRelease: string = newestOfEachLine[1]!;
+
+/** The numbers of "3.9.5", "3.9" or "3.10.0-SNAPSHOT"; undefined for any other text. */
+export function parseRelease(
+  text: string,
+): readonly [major: number, minor: number, patch: number] | undefined {
+  const match = /^(\d{1,4})\.(\d{1,4})(?:\.(\d{1,4}))?/.exec(text);
+  return match === null ? undefined : [Number(match[1]), Number(match[2]), Number(match[3] ?? 0)];
+}
+
+/** "3.9" for "3.9.5". */
+export function releaseLine(release: string): string {
+  return parseRelease(release)?.slice(0, 2).join(".") ?? release;
+}
+
+/** Negative if the first release is older, positive if it is newer. A text that is not a release counts as the newest. */
+export function compareReleases(one: string, other: string): number {
+  const rank = (release: string): number =>
+    (parseRelease(release) ?? [10_000]).reduce((sum, part, i) => sum + part * 10_000 ** (2 - i), 0);
+  return rank(one) - rank(other);
+}
+
+/** True if a release includes a change, given the first release with that change in each line. Later lines inherit it. */
+export function includesChange(release: string, firsts: readonly string[]): boolean {
+  const inLine = firsts.filter((first) => releaseLine(first) === releaseLine(release));
+  const deciding = inLine.length > 0 ? inLine : firsts;
+  return deciding.length > 0 && deciding.every((first) => compareReleases(release, first) >= 0);
+}
