@@ -1,5 +1,4 @@
 import { expect, test } from "vitest";
-import { knownIssue } from "./known-issues.ts";
 import { withLikelyIssues, type Findings } from "./likely-issues.ts";
 import type { Verdict } from "./verdict.ts";
 

@@ -1,4 +1,15 @@
-import { hasIssue, issueNamed, knownIssue, type KnownIssue } from "./known-issues.ts";
+import {
+  type KnownIssue,
+  type Circumstance,
+  type ServerDefect,
+  asIssue,
+  hasDefect,
+  issuesWith,
+  likeliestFirst,
+  serverDefect,
+  serverDefects,
+} from "../model/defects/index.ts";
+import { isPossibleIn } from "./known-issues.ts";
 import type { ServerEvent } from "./server-logs/server-events.ts";
 import type { Verdict } from "./verdict.ts";
 
@@ -6,7 +17,7 @@ import type { Verdict } from "./verdict.ts";
 export interface Findings {
   /** Releases that its servers ran, such as "3.9.3"; empty if unknown. */
   readonly releases: readonly string[];
-  /** Defects that were seen directly, such as "ZOOKEEPER-4394". */
+  /** The ids of defects that were seen directly. */
   readonly seen: readonly string[];
   /** What happened to each server, according to its log. */
   readonly servers: ReadonlyMap<string, readonly ServerEvent[]>;
@@ -14,83 +25,53 @@ export interface Findings {
   readonly disksFailed: boolean;
 }
 
-/** What went wrong: writes are lost or servers differ, or an ephemeral znode outlives its session. */
-export type Loss = "data" | "ephemerals";
-
-interface Cause {
-  readonly number: number;
-  readonly loss: Loss;
-  /** The evidence for the defect, as a clause; undefined if there is none. */
-  reason(findings: Findings): string | undefined;
-}
-
-/** The most specific reason comes first. Defects that no log shows come after those that were seen. */
-const possible: readonly Cause[] = [
-  {
-    number: 4925,
-    loss: "data",
-    reason: ({ servers }) =>
-      clause(servers, ledAfterDiff, "led after it had been synchronized by DIFF, without a restart between"),
-  },
-  {
-    number: 4882,
-    loss: "data",
-    reason: ({ disksFailed }) => (disksFailed ? "a disk was full or failed" : undefined),
-  },
-  {
-    number: 2845,
-    loss: "data",
-    reason: ({ servers }) => clause(servers, wasDeposed, "was deposed as leader"),
-  },
-  ...[3911, 4646, 4643].map((number): Cause => ({
-    number,
-    loss: "data",
-    reason: ({ servers }) => clause(servers, endedAfterDiff, "died after it had been synchronized by DIFF"),
-  })),
-  {
-    // Before the fix, a follower keeps synchronized transactions only in its log until it serves. If it loses its leader
-    // before then, it requests and logs them a second time.
-    number: 4394,
-    loss: "data",
-    reason: ({ servers }) =>
-      clause(servers, lookedAfterDiff, "lost its leader after it had been synchronized by DIFF"),
-  },
-  {
-    number: 2355,
-    loss: "ephemerals",
-    reason: ({ servers }) => clause(servers, lookedAgain, "lost its leader"),
-  },
-];
-
-/** The defects that show in a log and that lose data or make servers differ. */
-const losesData: ReadonlySet<string> = new Set(
-  [1549, 4394, 4712, 4882].map((number) => knownIssue(number).issue),
-);
+/** The evidence for each circumstance, as a clause; undefined if there is none. The most specific one comes first. */
+const evidence: {
+  readonly [name in Exclude<Circumstance, "a server showed it">]: (findings: Findings) => string | undefined;
+} = {
+  "a server led after DIFF": ({ servers }) =>
+    clause(servers, ledAfterDiff, "led after it had been synchronized by DIFF, without a restart between"),
+  "a disk failed": ({ disksFailed }) => (disksFailed ? "a disk was full or failed" : undefined),
+  "a leader was deposed": ({ servers }) => clause(servers, wasDeposed, "was deposed as leader"),
+  "a server died after DIFF": ({ servers }) =>
+    clause(servers, endedAfterDiff, "died after it had been synchronized by DIFF"),
+  "a server lost its leader after DIFF": ({ servers }) =>
+    clause(servers, lookedAfterDiff, "lost its leader after it had been synchronized by DIFF"),
+  "a server lost its leader": ({ servers }) => clause(servers, lookedAgain, "lost its leader"),
+};
 
 /**
- * Defects that explain a loss, the likeliest first: those that were seen, then those that one of the releases has and whose
- * condition was met. Empty if nothing points to a known defect.
+ * Defects that explain lost or differing data, or ephemeral znodes that outlive their session. The likeliest come first:
+ * those that were seen, then those that one of the releases has and whose circumstance occurred. Empty if nothing points to
+ * a known defect.
  */
-export function likelyIssues(loss: Loss, findings: Findings): readonly KnownIssue[] {
+export function likelyIssues(about: "data" | "ephemerals", findings: Findings): readonly KnownIssue[] {
   const { releases, seen } = findings;
-  const shown = loss === "data" ? seen.filter((issue) => losesData.has(issue)) : [];
-  return [
-    ...shown.flatMap((name) => {
-      const issue = issueNamed(name);
-      return issue === undefined ? [] : [{ ...issue, because: "a server showed it" }];
-    }),
-    ...possible.flatMap(({ number, loss: explains, reason }) => {
-      const issue = knownIssue(number);
-      const release = releases.find((each) => hasIssue(each, issue));
-      if (explains !== loss || release === undefined || shown.includes(issue.issue)) return [];
-      const because = reason(findings);
-      return because === undefined ? [] : [{ ...issue, because: `${release} has it, and ${because}` }];
-    }),
-  ];
+  const suspects = (circumstance: string): readonly ServerDefect[] =>
+    serverDefects.filter(
+      ({ suspectIf = [], symptoms = [] }) =>
+        suspectIf.some((each) => each === circumstance) &&
+        symptoms.includes("keeps an ephemeral znode") === (about === "ephemerals"),
+    );
+  const shown = seen.flatMap((id) => suspects("a server showed it").filter((defect) => defect.id === id));
+  const inferred = Object.entries(evidence).flatMap(([circumstance, reason]) => {
+    const because = reason(findings);
+    if (because === undefined) return [];
+    return likeliestFirst(suspects(circumstance)).flatMap((defect) => {
+      const release = releases.find((each) => hasDefect(each, defect));
+      if (release === undefined || shown.includes(defect)) return [];
+      return [{ ...asIssue(defect), because: `${release} has it, and ${because}` }];
+    });
+  });
+  return [...shown.map((defect) => ({ ...asIssue(defect), because: "a server showed it" })), ...inferred];
 }
 
 /** Defects that the messages between the servers show directly. */
-const shownByMessages: ReadonlySet<string> = new Set(["ZOOKEEPER-4685", "ZOOKEEPER-2307"]);
+const shownByMessages: ReadonlySet<string> = new Set(
+  issuesWith("acknowledges a proposal before NEWLEADER", "forgets its accepted epoch").map(
+    ({ issue }) => issue,
+  ),
+);
 
 /** Violations that no lost write explains. */
 const unrelated: ReadonlySet<string> = new Set(["recovery", "server-logs"]);
@@ -112,9 +93,7 @@ export function withLikelyIssues(verdicts: readonly Verdict[], findings: Finding
     if (verdict.verdict !== "violated" || unrelated.has(verdict.name)) return verdict;
     if (consequences.has(verdict.name) && !isLossShown) return verdict;
     const possible = named.filter(
-      (issue) =>
-        (releases.length === 0 || releases.some((release) => hasIssue(release, issue))) &&
-        !isWithoutCause(issue, findings),
+      (issue) => isPossibleIn(releases, issue.issue) && !isWithoutCause(issue, findings),
     );
     const isOfEphemerals = ofEphemerals.has(verdict.name) && !isLossShown;
     const likely = likelyIssues(isOfEphemerals ? "ephemerals" : "data", findings);
@@ -132,7 +111,8 @@ export function withLikelyIssues(verdicts: readonly Verdict[], findings: Finding
 
 /** True if only disk errors cause the defect and the servers' logs show none. */
 function isWithoutCause({ issue }: KnownIssue, { disksFailed, servers, seen }: Findings): boolean {
-  return issue === knownIssue(4882).issue && !disksFailed && servers.size > 0 && !seen.includes(issue);
+  const needsDiskError = serverDefect(issue)?.suspectIf?.includes("a disk failed") === true;
+  return needsDiskError && !disksFailed && servers.size > 0 && !seen.includes(issue);
 }
 
 /** A server that deviates from the protocol because of a known defect has not broken a promise to its clients yet. */

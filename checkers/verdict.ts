@@ -1,5 +1,4 @@
-import type { Event, Json } from "../model/index.ts";
-import type { KnownIssue } from "./known-issues.ts";
+import type { Event, Json, KnownIssue } from "../model/index.ts";
 
 /**
  * Neither `unknown` nor `known-defect` is a pass. `unknown` says what was not tested or not decided. `known-defect` says
@@ -59,4 +58,42 @@ export const byWeight: readonly Outcome[] = ["violated", "known-defect", "unknow
 export function worst(outcomes: Iterable<Outcome>): Outcome {
   const present = new Set(outcomes);
   return byWeight.find((outcome) => present.has(outcome)) ?? "holds";
+}
+
+/** A verdict that can be stored and printed: without a checker's additional fields, and with few events. */
+export function plainVerdict(verdict: Verdict): Verdict {
+  const { name, meaning, detail, vacuous, violation, sameCauseAs, issues, counts, messages, evidence } =
+    verdict;
+  return {
+    name,
+    verdict: verdict.verdict,
+    ...(meaning === undefined ? {} : { meaning }),
+    detail,
+    ...(vacuous === undefined ? {} : { vacuous }),
+    ...(violation === undefined ? {} : { violation: bounded(violation) }),
+    ...(sameCauseAs === undefined ? {} : { sameCauseAs }),
+    ...(issues === undefined ? {} : { issues }),
+    ...(counts === undefined ? {} : { counts }),
+    ...(messages === undefined ? {} : { messages }),
+    ...(evidence === undefined ? {} : { evidence }),
+  };
+}
+
+/** The maximum number of events that a violation keeps. The history has all of them. */
+const eventsMax = 60;
+
+/** Keeps only the events nearest to the earliest unexplained one if there are too many. */
+function bounded(violation: Violation): Violation {
+  const { events, earliest, summary } = violation;
+  if (events.length <= eventsMax) return violation;
+  const centre = earliest?.index ?? events.at(-1)?.index ?? 0;
+  const kept = events
+    .toSorted((a, b) => Math.abs(a.index - centre) - Math.abs(b.index - centre))
+    .slice(0, eventsMax)
+    .toSorted((a, b) => a.index - b.index);
+  return {
+    ...violation,
+    summary: `${summary} (${kept.length} of ${events.length} events are shown)`,
+    events: kept,
+  };
 }

@@ -6,9 +6,7 @@ import type {
   ZnodeRequest,
   Zxid,
 } from "../model/index.ts";
-import type { Fault, FaultKind, Link, ServerName } from "./fault.ts";
-
-export type { Fault, FaultKind, ServerName } from "./fault.ts";
+import type { Fault, FaultKind, Link, ServerName } from "../model/fault.ts";
 
 /**
  * The clock of a cluster: real time for Docker, virtual time for the embedded ensemble.

@@ -1,5 +1,5 @@
 import type { ServerRole } from "./cluster.ts";
-import { type Fault, type FaultKind, type FaultOf, serversOf, type ServerName } from "./fault.ts";
+import { type Fault, type FaultKind, type FaultOf, serversOf, type ServerName } from "../model/fault.ts";
 
 /**
  * The reason why logs may not be damaged now; undefined if they may. What one server loses must be safe on the

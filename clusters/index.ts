@@ -1,6 +1,5 @@
 /// <reference types="node" preserve="true" />
 export * from "./cluster.ts";
-export * from "./fault.ts";
 export * from "./connected/index.ts";
 export * from "./docker/index.ts";
 export * from "./embedded/index.ts";

@@ -1,73 +1,156 @@
-import { Command, CommanderError } from "commander";
-import { InputError, OperationError } from "../model/errors.ts";
-import { complain, throwsWrongUsage } from "./terminal/command-line.ts";
-import { nightCommands } from "./nights/index.ts";
-import { commands, type Commands } from "./commands/index.ts";
-import { exitCodes } from "./terminal/exit-codes.ts";
+import { Command } from "commander";
+import { InputError } from "../model/errors.ts";
+import { throwsWrongUsage } from "./terminal/command-line.ts";
 import { hintOfNames } from "./terminal/names.ts";
+import { exitCodeOfCommand } from "./terminal/run-command.ts";
 import { version } from "./terminal/version.ts";
 
-/**
- * Runs the command line and resolves to the exit code: 0 all hold, 1 violated, 2 unknown, 3 a known defect of the
- * servers, 64 wrong usage or unreadable input, 70 an internal error, or the cluster could not start.
- */
-export async function main(argv: readonly string[]): Promise<number> {
-  process.exitCode = 0;
-  try {
-    await run(argv);
-    return Number(process.exitCode);
-  } catch (error) {
-    return report(error);
-  }
+/** Adds a command's arguments, options and action. `isHelp` says that only its help will be shown. */
+type Define = (command: Command, isHelp: boolean) => void | Promise<void>;
+
+type Row = readonly [name: string, summary: string, load: () => Promise<Define>];
+
+/** The commands by purpose, as `--help` lists them. Only the one that was called is loaded, so that it starts at once. */
+const commands: { readonly [heading: string]: readonly Row[] } = {
+  "Start here:": [
+    [
+      "demo",
+      "explore a model, break an ensemble, and check every history",
+      async () => (await import("./commands/demo.ts")).defineDemo,
+    ],
+  ],
+  "Test servers and programs under faults:": [
+    [
+      "run",
+      "run a workload against an ensemble under faults, and judge it",
+      async () => (await import("./commands/run/run.ts")).defineRun,
+    ],
+    [
+      "nightly",
+      "run a plan of runs and explorations, and write a summary",
+      async () => (await import("./nights/commands/nightly.ts")).defineNightly,
+    ],
+    [
+      "worker",
+      "take the jobs of plans from a queue, on any number of hosts",
+      async () => (await import("./nights/commands/worker.ts")).defineWorker,
+    ],
+    [
+      "embedded",
+      "serve a simulated ensemble to the tests of an application",
+      async () => (await import("./commands/embedded/embedded.ts")).defineEmbedded,
+    ],
+  ],
+  "Judge what you already have:": [
+    [
+      "check",
+      "judge a stored run, or histories from anywhere",
+      async () => (await import("./commands/check/options.ts")).defineCheck,
+    ],
+    [
+      "diagnose",
+      "judge the disks and logs of an ensemble: was anything lost?",
+      async () => (await import("./commands/diagnose/diagnose.ts")).defineDiagnose,
+    ],
+  ],
+  "Study models and known defects:": [
+    [
+      "explore",
+      "explore every state of a model; without one, list the models",
+      async () => (await import("./commands/explore/options.ts")).defineExplore,
+    ],
+    [
+      "defects",
+      "list what a release of ZooKeeper can lose, and what fixes it",
+      async () => (await import("./commands/defects.ts")).defineDefects,
+    ],
+    [
+      "reproduce",
+      "show a known defect on unmodified servers",
+      async () => (await import("./commands/reproduce.ts")).defineReproduce,
+    ],
+  ],
+  "Understand a failure:": [
+    [
+      "replay",
+      "repeat a run, or a counterexample step by step, and compare",
+      async () => (await import("./commands/replay/replay.ts")).defineReplay,
+    ],
+    [
+      "shrink",
+      "look for a shorter run that still fails",
+      async () => (await import("./commands/shrink.ts")).defineShrink,
+    ],
+    [
+      "serve",
+      "show the results in the browser, or write a run's report",
+      async () => (await import("./commands/serve.ts")).defineServe,
+    ],
+  ],
+  "Look after this machine:": [
+    [
+      "docker",
+      "see which faults work, build an image, or clean up",
+      async () => (await import("./commands/docker/docker.ts")).defineDocker,
+    ],
+  ],
+};
+
+/** Former commands, and what has replaced them. */
+const replacements: ReadonlyMap<string, string> = new Map([
+  ["check-logs", "diagnose"],
+  ["validate", "check RUN"],
+  ["models", "explore"],
+  ["museum", "reproduce"],
+  ["confirm", "reproduce"],
+  ["hunt", "nightly hunt"],
+  ["report", "serve --report RUN"],
+  ["faults", "docker faults"],
+  ["image", "docker image"],
+  ["clean", "docker clean"],
+]);
+
+const names = Object.values(commands).flatMap((rows) => rows.map(([name]) => name));
+
+/** Runs the command line and resolves to the exit code. */
+export function main(argv: readonly string[]): Promise<number> {
+  return exitCodeOfCommand(() => run(argv));
 }
 
 async function run(argv: readonly string[]): Promise<void> {
   const [first, ...rest] = argv;
   if (first === "help") return run([...rest, "--help"]);
-  if (first === undefined) return (await makeProgram()).outputHelp();
-  if (!first.startsWith("-") && !commandNames.includes(first))
-    throw new InputError(`unknown command '${first}'`, hintOfNames(first, commandNames));
-  const needed = asksForVersion.has(first) ? [] : first.startsWith("-") ? commandNames : [first];
-  await (await makeProgram(needed)).parseAsync(argv, { from: "user" });
+  if (first === undefined) return (await makeProgram([])).outputHelp();
+  if (replacements.has(first))
+    throw new InputError(`the command '${first}' was replaced`, `use: zabcheck ${replacements.get(first)}`);
+  if (!first.startsWith("-") && !names.includes(first))
+    throw new InputError(`unknown command '${first}'`, hintOfNames(first, names));
+  const isHelp = rest.includes("--help") || rest.includes("-h");
+  await (await makeProgram([first], isHelp)).parseAsync(argv, { from: "user" });
 }
 
-const asksForVersion: ReadonlySet<string> = new Set(["--version", "-V"]);
-
-const allCommands: Commands = { ...commands, ...nightCommands };
-const commandNames: readonly string[] = Object.keys(allCommands);
-
-/** The command line with these commands; all by default. */
-export async function makeProgram(names: readonly string[] = commandNames): Promise<Command> {
+/** The command line. The commands that are not `loaded` have only their name and summary. */
+export async function makeProgram(
+  loaded: readonly string[] = names,
+  isHelp: boolean = true,
+): Promise<Command> {
   const program = new Command("zabcheck")
     .description("Checks that ZooKeeper and its protocol ZAB keep their promises.")
     .version(version(), "-V, --version")
-    .helpCommand("help [command]", "show a command's description and options")
+    .helpCommand(false)
     .addHelpText(
       "after",
-      "\nExit codes: 0 all hold, 1 violated, 2 unknown, 3 a known defect of the servers,\n64 wrong usage or unreadable input, 70 internal error or no cluster.",
-    );
-  for (const name of names) (await allCommands[name]?.())?.(program);
-  for (const command of [program, ...program.commands]) throwsWrongUsage(command);
-  return program;
-}
+      `
+The options of a command: zabcheck COMMAND --help
 
-function report(error: unknown): number {
-  // Help and the version have been printed.
-  if (error instanceof CommanderError && error.exitCode === 0) return exitCodes.holds;
-  if (error instanceof InputError) {
-    complain(error.message, error.hint);
-    for (const line of error.details) process.stderr.write(`${line}\n`);
-    return exitCodes.usage;
+Exit codes: 0 all hold, 1 violated, 2 unknown, 3 a known defect of the servers,
+64 wrong usage or unreadable input, 70 internal error or no cluster.`,
+    );
+  for (const [heading, rows] of Object.entries(commands)) {
+    for (const [name, summary, load] of rows) {
+      const command = throwsWrongUsage(program.command(name).description(summary).helpGroup(heading));
+      if (loaded.includes(name)) await (await load())(command, isHelp);
+    }
   }
-  if (error instanceof OperationError) {
-    complain(error.message, error.hint);
-    return exitCodes.internal;
-  }
-  if (error instanceof Error && "syscall" in error) {
-    complain(error.message, "check that path or address, and its permissions");
-    return exitCodes.internal;
-  }
-  const stack = error instanceof Error ? (error.stack ?? error.message) : String(error);
-  process.stderr.write(`zabcheck: internal error, please report it: ${stack}\n`);
-  return exitCodes.internal;
+  return throwsWrongUsage(program);
 }

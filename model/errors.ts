@@ -88,3 +88,13 @@ export function assert(condition: boolean, expected: string): asserts condition 
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
+
+/** Runs `work`. An InputError that it throws gets `where` in front of its message: a file, or a place in one. */
+export function locatingErrors<T>(where: string, work: () => T): T {
+  try {
+    return work();
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    throw new InputError(`${where}: ${error.message}`, error.hint, error, error.details);
+  }
+}

@@ -1,13 +1,14 @@
 export * from "./errors.ts";
 export * from "./random.ts";
 export * from "./server-disk.ts";
-export * from "./startup-defects.ts";
 export * from "./sequential/index.ts";
 export * from "./specification/index.ts";
-export * from "./zookeeper-defects.ts";
+export * from "./defects/index.ts";
 export * from "./quorum/index.ts";
 
 export * from "./history/index.ts";
 export * from "./json.ts";
 export * from "./releases.ts";
 export * from "./zxid.ts";
+
+export * from "./fault.ts";

@@ -1,5 +1,4 @@
-import type { MessageEvent } from "../../model/index.ts";
-import { knownIssue } from "../known-issues.ts";
+import { type MessageEvent, issuesWith } from "../../model/index.ts";
 import type { ServerMessage, Verdict } from "../verdict.ts";
 import type { Deviation } from "./deviation.ts";
 import { walk } from "./walk.ts";
@@ -45,7 +44,7 @@ export function checkConformance(events: readonly MessageEvent[], options: Confo
   const { steps, deviation, tolerated } = walk(judged, options.voters);
   const counts = { messages: judged.length, steps, ...Object.fromEntries(tolerated) };
   if (deviation !== undefined) {
-    const { server, text, event, issues } = deviation;
+    const { server, text, event, symptom } = deviation;
     const summary = `At ${when(event.timeMs)} server ${server} ${text}`;
     return {
       name,
@@ -53,7 +52,7 @@ export function checkConformance(events: readonly MessageEvent[], options: Confo
       meaning,
       detail: summary,
       violation: { summary, events: [] },
-      issues: issues.map(knownIssue),
+      issues: symptom === undefined ? [] : issuesWith(symptom),
       counts,
       messages: messagesAround(judged, deviation, zeroMs),
     };

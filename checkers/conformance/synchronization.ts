@@ -1,5 +1,5 @@
 import type { ZabZxid } from "../../model/zab/index.ts";
-import { defectsThat, Impossible } from "./deviation.ts";
+import { Impossible } from "./deviation.ts";
 import type { LearnerConnection } from "./links.ts";
 import type { ModelServers } from "./model-servers.ts";
 import { later, same, showZxid } from "./zxids.ts";
@@ -15,7 +15,7 @@ export function refuseWrongSync(servers: ModelServers, link: LearnerConnection, 
     throw new Impossible(
       i,
       `leaves ${showZxid(kept)} in the history of server ${j} by ${mode}; its own history lacks it`,
-      defectsThat.keepTooMuch,
+      "keeps transactions through a synchronization",
     );
   }
   const given = proposals.filter((each) => later(each, kept));
@@ -24,14 +24,14 @@ export function refuseWrongSync(servers: ModelServers, link: LearnerConnection, 
     throw new Impossible(
       i,
       `synchronizes server ${j} by ${mode} without ${showZxid(lacking)}, which is in its own history`,
-      defectsThat.leaveOut,
+      "leaves transactions out of a synchronization",
     );
   }
   if (given.length > wanted.length) {
     throw new Impossible(
       i,
       `gives ${showZxid(given[wanted.length]!)} to server ${j}; its own history lacks it`,
-      defectsThat.keepTooMuch,
+      "keeps transactions through a synchronization",
     );
   }
 }

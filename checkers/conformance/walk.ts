@@ -1,6 +1,6 @@
 import type { MessageEvent } from "../../model/index.ts";
 import type { ZabZxid } from "../../model/zab/index.ts";
-import { defectsThat, type Deviation, Impossible } from "./deviation.ts";
+import { type Deviation, Impossible } from "./deviation.ts";
 import { endOf, type LearnerConnection, linksOf } from "./links.ts";
 import { ModelServers } from "./model-servers.ts";
 import { RecordedMoments } from "./recorded-moments.ts";
@@ -70,7 +70,7 @@ class Walker {
         this.#follow(event);
       } catch (error) {
         if (!(error instanceof Impossible)) throw error;
-        deviation = { at, event, server: error.server, text: error.message, issues: error.issues };
+        deviation = { at, event, server: error.server, text: error.message, symptom: error.symptom };
         break;
       }
     }
@@ -157,7 +157,7 @@ class Walker {
       throw new Impossible(
         j,
         `says that it has accepted epoch ${accepted}; by its own answers it has accepted ${known}`,
-        accepted < known ? defectsThat.forgetEpoch : [],
+        accepted < known ? "forgets its accepted epoch" : undefined,
       );
     }
   }
@@ -189,7 +189,7 @@ class Walker {
       throw new Impossible(
         j,
         `says that its history ends with ${showZxid(zxid)}; by its own answers it ends with ${showZxid(known)}`,
-        defectsThat.changeHistories,
+        "changes its history",
       );
     }
   }
@@ -247,7 +247,7 @@ class Walker {
         throw new Impossible(
           i,
           `names ${showZxid(zxid)}; its own history ends with ${showZxid(this.#servers.last(i))}`,
-          defectsThat.keepTooMuch,
+          "keeps transactions through a synchronization",
         );
       }
       for (const link of this.#learnersOf(i)) {
@@ -275,7 +275,7 @@ class Walker {
   #acknowledge({ leader: i, learner: j, order, acknowledged }: LearnerConnection, zxid: ZabZxid): void {
     if (!acknowledged) {
       const text = `acknowledges ${showZxid(zxid)} before the new leader, which takes it for the acknowledgement of NEWLEADER`;
-      throw new Impossible(j, text, defectsThat.hurry);
+      throw new Impossible(j, text, "acknowledges a proposal before NEWLEADER");
     }
     this.#refuse(j, order.acknowledged(zxid));
     this.#servers.process(j, i, () => !later(zxid, this.#servers.last(j)));
@@ -407,7 +407,7 @@ class Walker {
       throw new Impossible(
         s,
         `has lost ${showZxid(committed.zxid)}, which was committed by its own acknowledgement`,
-        defectsThat.changeHistories,
+        "changes its history",
       );
     }
     this.#tolerate("a leader had not logged its last proposals when it ended");

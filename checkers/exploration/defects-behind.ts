@@ -2,7 +2,7 @@ import {
   judgeState,
   judgeStep,
   take,
-  type KnownDefect,
+  type RepairableIssue,
   type Model,
   type ModelDefinition,
   type Parameters,
@@ -23,14 +23,14 @@ export async function defectsBehind(
   parameters: Parameters,
   counterexample: Counterexample,
   options: Pick<ExplorationOptions, "symmetry" | "signal" | "timeMs">,
-): Promise<readonly KnownDefect[] | undefined> {
+): Promise<readonly RepairableIssue[] | undefined> {
   const { kind, property, length } = counterexample;
   if (definition.defects === undefined || (kind !== "invariant" && kind !== "step")) return undefined;
   const possible = definition
     .defects(parameters)
     .filter(({ repaired }) => !isBrokenAgain(definition.build(repaired), counterexample));
   if (possible.length < 2) return possible;
-  const decisive: KnownDefect[] = [];
+  const decisive: RepairableIssue[] = [];
   for (const defect of possible) {
     const { verdicts, ending } = await explore(definition, {
       ...options,
@@ -50,7 +50,7 @@ export async function withDefects(
   definition: ModelDefinition,
   result: ExplorationResult,
   options: Pick<ExplorationOptions, "signal" | "timeMs">,
-): Promise<{ readonly result: ExplorationResult; readonly defects: readonly KnownDefect[] }> {
+): Promise<{ readonly result: ExplorationResult; readonly defects: readonly RepairableIssue[] }> {
   const { counterexample, parameters, symmetry } = result;
   const defects =
     counterexample === null

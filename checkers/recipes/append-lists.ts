@@ -1,7 +1,7 @@
 import { type Event, isFinalRead, type Json, type Operation, pairOperations } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../promise-check.ts";
-import { groupBy } from "./group.ts";
+import { groupBy } from "../group-by.ts";
 
 /** A list as a client saw it. */
 interface Sight {

@@ -2,7 +2,7 @@ import { type Event, isRefusal, type Json, type Operation, pairOperations } from
 import { MinHeap } from "../min-heap.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../promise-check.ts";
-import { groupBy } from "./group.ts";
+import { groupBy } from "../group-by.ts";
 import { lossesOf } from "./losses.ts";
 import { signsOfLife } from "./signs-of-life.ts";
 

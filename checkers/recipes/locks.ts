@@ -13,7 +13,7 @@ import {
 } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../promise-check.ts";
-import { groupBy } from "./group.ts";
+import { groupBy } from "../group-by.ts";
 import { lossAfter, type Losses, lossesOf } from "./losses.ts";
 import { signsOfLife } from "./signs-of-life.ts";
 

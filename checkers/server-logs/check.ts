@@ -1,5 +1,12 @@
-import type { SeenDefect } from "../../model/index.ts";
-import { hasIssue, issueNamed, knownIssue, type KnownIssue } from "../known-issues.ts";
+import {
+  type SeenDefect,
+  type KnownIssue,
+  type Symptom,
+  asIssue,
+  issuesWith,
+  serverDefect,
+} from "../../model/index.ts";
+import { isPossibleIn } from "../known-issues.ts";
 import { likelyIssues, type Findings } from "../likely-issues.ts";
 import { worst, type Verdict } from "../verdict.ts";
 import type { Complaint } from "./complaints.ts";
@@ -75,39 +82,37 @@ export function judgeServerLogs(
 /** Ignore a defect that the server's release does not have, even if the symptoms match. */
 function foundIn({ server, complaints, releases }: ReadServerLog): readonly Found[] {
   return complaints.map((complaint) => {
-    const issue = issueNamed(complaint.issue ?? "");
-    const isPossible =
-      issue === undefined || releases.length === 0 || releases.some((each) => hasIssue(each, issue));
-    if (isPossible) return { ...complaint, server };
-    const summary = `${complaint.text} (known from ${issue.issue}, which ${releases.join(", ")} does not have)`;
+    const { issue } = complaint;
+    if (issue === undefined || isPossibleIn(releases, issue)) return { ...complaint, server };
+    const summary = `${complaint.text} (known from ${issue}, which ${releases.join(", ")} does not have)`;
     return { ...complaint, server, verdict: "unknown", issue: undefined, summary };
   });
 }
 
-/** Defects that two entries show together, although neither is an error. */
-const eventsOfDefects: readonly (KnownIssue & { readonly kind: ServerEventKind })[] = [
-  {
-    ...knownIssue(1549),
-    kind: "keeps what it should give up",
-    summary:
-      "Its leader had it truncate its log, and it went on with a snapshot that holds what it was to give up.",
-  },
-  {
-    ...knownIssue(3023),
-    kind: "serves before it has caught up",
-    summary:
-      "It refused a client that had seen a transaction of the synchronization before which it must not serve.",
-  },
+/** Symptoms that two entries show together, although neither is an error. */
+const symptomEvents: readonly (readonly [symptom: Symptom & ServerEventKind, summary: string])[] = [
+  [
+    "keeps truncated transactions in its snapshot",
+    "Its leader had it truncate its log, and it continued with a snapshot that holds the truncated transactions.",
+  ],
+  [
+    "serves before it has caught up",
+    "It refused a client that had seen a transaction of the synchronization before which it must not serve.",
+  ],
 ];
 
 function shownByEvents({ server, events, releases }: ReadServerLog): readonly SeenDefect[] {
-  return eventsOfDefects.flatMap(({ kind, summary, ...known }) => {
-    const shown = events.filter((event) => event.kind === kind);
-    const isPossible =
-      releases.length === 0 || releases.some((release) => hasIssue(release, { ...known, summary }));
-    if (shown.length === 0 || !isPossible) return [];
-    return [{ server, issue: known.issue, summary, count: shown.length, timeMs: shown[0]?.timeMs }];
+  return symptomEvents.flatMap(([symptom, summary]) => {
+    const shown = events.filter(({ kind }) => kind === symptom);
+    const likeliest = issuesWith(symptom).find(({ issue }) => isPossibleIn(releases, issue));
+    if (shown.length === 0 || likeliest === undefined) return [];
+    return [{ server, issue: likeliest.issue, summary, count: shown.length, timeMs: shown[0]?.timeMs }];
   });
+}
+
+function issueNamed(id: string): KnownIssue | undefined {
+  const defect = serverDefect(id);
+  return defect && asIssue(defect);
 }
 
 function seenDefect({ server, issue, summary, count, timeMs }: Found): readonly SeenDefect[] {

@@ -8,7 +8,7 @@ import { signatures } from "./signatures.ts";
 export interface Complaint {
   /** `undefined` for a consequence that several known defects have: the verdict depends on the release and on what else is known. */
   readonly verdict: Exclude<Outcome, "holds"> | undefined;
-  /** "ZOOKEEPER-4394"; undefined if the complaint alone does not identify a defect. */
+  /** A defect's id; undefined if the complaint alone does not identify a defect. */
   readonly issue: string | undefined;
   /** What the server did, in one sentence. For an error without a description, the error's text. */
   readonly summary: string;
@@ -114,12 +114,7 @@ export class Complaints {
     this.#reasonLine = entry.line;
     const { issue, summary, followsDiskErrors = false } = found;
     if (followsDiskErrors && this.#ordinary.has("disk")) return true;
-    const known = issue === undefined ? undefined : `ZOOKEEPER-${issue}`;
-    this.#add(
-      { verdict: known === undefined ? undefined : "known-defect", issue: known, summary },
-      text,
-      entry,
-    );
+    this.#add({ verdict: issue === undefined ? undefined : "known-defect", issue, summary }, text, entry);
     return true;
   }
 

@@ -8,6 +8,6 @@ export interface LogPattern {
   readonly verdict: Outcome;
   /** One sentence for people. */
   readonly summary?: string;
-  /** For `known-defect`: "ZOOKEEPER-4882", or a name in your own tracker. */
+  /** For `known-defect`: a defect's id, or a name in your own tracker. */
   readonly issue?: string;
 }

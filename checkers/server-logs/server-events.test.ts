@@ -83,7 +83,7 @@ test("a server that reads a snapshot of what its leader had it truncate keeps it
   const order = "Truncating log to get in sync with the leader 0x1000018d0";
   const read = (zxid: string): string => `Reading snapshot /data/version-2/snapshot.${zxid}`;
   const kinds = (...texts: readonly string[]): Promise<unknown> => kindsIn(texts.map(line).join("\n"));
-  const keeps = "keeps what it should give up";
+  const keeps = "keeps truncated transactions in its snapshot";
   expect(await kinds(order, read("1000018d4"))).toEqual(["TRUNC", keeps]);
   expect(await kinds(order, read("1000018d0"))).toEqual(["TRUNC"]);
   expect(await kinds(order, read("100000000"), read("1000018d4"))).toEqual(["TRUNC"]);

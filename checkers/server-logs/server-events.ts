@@ -11,9 +11,9 @@ export type ServerEventKind =
   | "DIFF"
   | "TRUNC"
   | "SNAP"
-  /** It was told to drop transactions, but continued with a snapshot that contains them (ZOOKEEPER-1549). */
-  | "keeps what it should give up"
-  /** It refused a client because of a transaction that it had received during synchronization (ZOOKEEPER-3023). */
+  /** It was told to drop transactions, but continued with a snapshot that contains them. */
+  | "keeps truncated transactions in its snapshot"
+  /** It refused a client because of a transaction that it had received during synchronization. */
   | "serves before it has caught up";
 
 export interface ServerEvent {
@@ -136,7 +136,7 @@ export class ZookeeperEvents {
     const [, snapshot] = /^Reading snapshot \S*\bsnapshot\.([0-9a-f]+)/.exec(message) ?? [];
     if (snapshot === undefined || this.#truncatedTo === undefined) return;
     if (Number.parseInt(snapshot, 16) > this.#truncatedTo)
-      this.#events.add("keeps what it should give up", timeMs);
+      this.#events.add("keeps truncated transactions in its snapshot", timeMs);
     this.#truncatedTo = undefined;
   }
 

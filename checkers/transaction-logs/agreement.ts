@@ -83,7 +83,7 @@ function missingOrKept(
       example,
       text: (range) => `${server.name} lacks ${range}, ${why}`,
       fate: fateOf(server, zxid),
-      issues: hasLater(server) ? [4882] : [4925, 4394, 4882],
+      symptom: hasLater(server) ? "has a hole in its log" : "lacks the end of an epoch",
     });
   for (const server of undecided) {
     if (!byQuorum && !hasLater(server)) continue;
@@ -128,7 +128,7 @@ function missingOrKept(
       example: server.byZxid.get(zxid) ?? example,
       text: (range) =>
         `${server.name} keeps ${range}, which no quorum logged and ${others} went past in a later epoch`,
-      issues: [2845, 4712],
+      symptom: "keeps an uncommitted transaction",
     });
   }
 }
@@ -158,7 +158,7 @@ function skippedByAll({ servers, logged }: LoggedEnsemble): DiskFinding[] {
         const to = Math.min(next, nextLogged) - 1;
         const text = `${server.name} lacks ${hexRange(zxid, to)}, which nobody logged, though it has ${formatZxid(next)} of the same epoch`;
         const found = { check: "nothing-missing", severity: "violation", server: server.name } as const;
-        findings.push({ ...found, zxid, to, count: to - zxid + 1, text, issues: [4882] });
+        findings.push({ ...found, zxid, to, count: to - zxid + 1, text, symptom: "has a hole in its log" });
         zxid = to;
       }
     }

@@ -5,8 +5,9 @@ import {
   type TransactionBody,
   type Zxid,
   formatZxid,
+  type Symptom,
+  issuesWith,
 } from "../../model/index.ts";
-import { knownIssue } from "../known-issues.ts";
 import type { Outcome, Verdict } from "../verdict.ts";
 
 /** The properties in the order in which they are reported, each with its promise. */
@@ -58,8 +59,8 @@ export interface DiskFinding {
   readonly count?: number;
   readonly file?: string;
   readonly offset?: number;
-  /** Numbers of the known issues that explain it, the likeliest first. */
-  readonly issues?: readonly number[];
+  /** Known defects with this symptom may explain it. */
+  readonly symptom?: Symptom;
 }
 
 /** A record with the file that contains it. */
@@ -136,7 +137,7 @@ export function verdictOf(
   const example = found[0]?.example === undefined ? "" : `; ${found[0].example}`;
   const warned = warnings.length === 0 ? "" : `; warning: ${listed(warnings, 1)}`;
   const outcome = worst === undefined ? "holds" : outcomes[worst];
-  const issues = [...new Set(found.flatMap((finding) => finding.issues ?? []))];
+  const issues = issuesWith(...new Set(found.flatMap(({ symptom }) => symptom ?? [])));
   const sorted = (Object.keys(outcomes) as Severity[]).flatMap(of);
   return {
     name,
@@ -145,7 +146,7 @@ export function verdictOf(
     detail: `${summary}${example}${warned}`,
     ...(vacuous && worst === undefined ? { vacuous } : {}),
     ...(outcome === "violated" ? { violation: { summary, events: [] } } : {}),
-    ...(issues.length === 0 ? {} : { issues: issues.map(knownIssue) }),
+    ...(issues.length === 0 ? {} : { issues }),
     counts: { ...counts, violations: of("violation").length, warnings: warnings.length },
     ...(own.length === 0 ? {} : { evidence: { findings: sorted.slice(0, listedMax).map(jsonOf) } }),
   };

@@ -1,4 +1,4 @@
-import type { Zxid } from "../../model/index.ts";
+import type { Zxid, Symptom } from "../../model/index.ts";
 import {
   describeTransaction,
   type DiskFinding,
@@ -20,7 +20,7 @@ export interface Lapse {
   readonly text: (range: string) => string;
   /** Further facts about this transaction; begins with a semicolon. */
   readonly fate?: string;
-  readonly issues?: readonly number[];
+  readonly symptom?: Symptom;
 }
 
 interface Range {
@@ -58,7 +58,7 @@ export class TransactionRanges {
 
   findings(): DiskFinding[] {
     return this.#ranges.map(({ first, to, count }) => {
-      const { check, severity, server, zxid, example, fate = "", issues = [] } = first;
+      const { check, severity, server, zxid, example, fate = "", symptom } = first;
       const found = {
         check,
         severity,
@@ -67,7 +67,7 @@ export class TransactionRanges {
         zxid,
         to,
         count,
-        issues,
+        ...(symptom === undefined ? {} : { symptom }),
       };
       if (example === undefined) return found;
       const which = count === 1 ? "it is" : `the first of these ${count} is`;

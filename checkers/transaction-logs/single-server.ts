@@ -45,7 +45,7 @@ function endOf(server: ServerLog, file: LogFile, next: LogFile | undefined): Dis
   }
   if (end.kind === "torn") {
     if (end.offset === 0) {
-      const text = `${place} has no whole header, as after a full disk or a power cut: ${end.reason}; some releases do not start until it is deleted (ZOOKEEPER-1621)`;
+      const text = `${place} has no whole header, as after a full disk or a power cut: ${end.reason}; some releases do not start until it is deleted`;
       return [{ ...found, severity: "warning", text }];
     }
     const text = `${place} ends in a torn record at byte ${end.offset}: ${end.reason}`;
@@ -76,7 +76,9 @@ function behindTheEnd(server: ServerLog, file: LogFile): DiskFinding[] {
   const text =
     `${place}, which the server will never read again: ` +
     `the first lost is ${formatZxid(zxid)} at byte ${first.offset} (${describeTransaction(first)})`;
-  return [{ ...found, severity: "violation", zxid, offset: first.offset, text, issues: [4882] }];
+  return [
+    { ...found, severity: "violation", zxid, offset: first.offset, text, symptom: "has a hole in its log" },
+  ];
 }
 
 /** acceptedEpoch >= currentEpoch >= the epoch of everything logged (Zab: FollowerInfo, NEWLEADER; QuorumPeer.loadDataBase). */
@@ -92,7 +94,7 @@ export function epochs(server: ServerLog): DiskFinding[] {
   const zxid = reached(server);
   if (current !== undefined && epochOf(zxid) > current.epoch) {
     const text = `${name}: currentEpoch is ${current.epoch}, below that of its newest transaction, ${formatZxid(zxid)}; the server refuses to start`;
-    findings.push({ ...found, file: current.path, zxid, text, issues: [1653] });
+    findings.push({ ...found, file: current.path, zxid, text, symptom: "has an epoch below its last zxid" });
   }
   return findings;
 }
@@ -124,7 +126,7 @@ export function order(server: ServerLog, replaced: Zxid): DiskFinding[] {
       const text =
         `${label} (${describeTransaction(entry.record)}; ${placeOf(entry)}) behind ${formatZxid(highest.zxid)} ` +
         `(${placeOf(highest)})${epochOf(entry.zxid) < epochOf(highest.zxid) ? ", of a later epoch" : ""}`;
-      findings.push({ ...at("zxid-order", "violation", name, entry, text), issues: [4712] });
+      findings.push({ ...at("zxid-order", "violation", name, entry, text), symptom: "logs out of order" });
     } else {
       const legal = entry.zxid <= replaced;
       const text =
@@ -152,7 +154,13 @@ function loggedAgain(server: ServerLog, again: readonly LoggedRecord[]): DiskFin
   const text =
     `${server.name} went back in its log, and logged ${again.length} transactions a second time, ${range} ` +
     `${places}: had it stopped in the middle it would have gone back to older data`;
-  return [{ ...at("zxid-order", "defect", server.name, first, text), to: last.zxid, issues: [4712, 4394] }];
+  return [
+    {
+      ...at("zxid-order", "defect", server.name, first, text),
+      to: last.zxid,
+      symptom: "logs transactions twice",
+    },
+  ];
 }
 
 /**

@@ -209,7 +209,15 @@ function differingSnapshot({ server, tree, differing }: RebuiltTree): DiskFindin
   if (difference === undefined) return [];
   const text = `${server.name}: ${file} does not hold the znodes that the log builds: ${difference.text}`;
   return [
-    { check: "digests", severity: "violation", server: server.name, file: path, zxid, text, issues: [1549] },
+    {
+      check: "digests",
+      severity: "violation",
+      server: server.name,
+      file: path,
+      zxid,
+      text,
+      symptom: "has a snapshot that differs from its log",
+    },
   ];
 }
 

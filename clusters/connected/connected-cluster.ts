@@ -1,6 +1,13 @@
 import { randomBytes } from "node:crypto";
 import type { ConnectionOptions as TlsOptions } from "node:tls";
-import { OperationError, type ZnodeAnswer, type ZnodeRequest } from "../../model/index.ts";
+import {
+  OperationError,
+  type ZnodeAnswer,
+  type ZnodeRequest,
+  type Fault,
+  type FaultKind,
+  type ServerName,
+} from "../../model/index.ts";
 import type {
   AppliedFault,
   Clock,
@@ -9,9 +16,6 @@ import type {
   ConnectOptions,
   ConnectResult,
   Endpoint,
-  Fault,
-  FaultKind,
-  ServerName,
   ServerRole,
   SessionCredentials,
   Support,

@@ -1,5 +1,5 @@
-import { OperationError } from "../../model/index.ts";
-import type { ClusterClient, ConnectResult, ServerName, SessionCredentials } from "../cluster.ts";
+import { OperationError, type ServerName } from "../../model/index.ts";
+import type { ClusterClient, ConnectResult, SessionCredentials } from "../cluster.ts";
 
 const pauseMs = 500;
 

@@ -1,6 +1,6 @@
 import type { ZnodeAnswer, ZnodeRequest } from "../../model/index.ts";
 import type { Cluster } from "../cluster.ts";
-import type { ServerName } from "../fault.ts";
+import type { ServerName } from "../../model/fault.ts";
 
 /** Sends a request from a separate session to a server other than `except`; undefined if none answers in time. */
 export async function askAnother(

@@ -1,5 +1,5 @@
 import type { ContainerCreateOptions, HostConfig } from "dockerode";
-import type { ServerName } from "../fault.ts";
+import type { ServerName } from "../../model/fault.ts";
 import { jvmFlags } from "./configuration.ts";
 
 /** The parts of a member. */
@@ -30,7 +30,7 @@ export interface MemberPlan {
   readonly disk?: string;
   /** True if slow-links.pl runs in the side container. */
   readonly slowLinks: boolean;
-  /** True if quorum-messages.pl runs there. */
+  /** True if the interposer's relay runs there. */
   readonly messages: boolean;
 }
 

@@ -1,5 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Fault, FaultKind, Link, ServerName } from "../../model/fault.ts";
 import { InputError, type MessageEvent, OperationError, type SeenDefect } from "../../model/index.ts";
 import type {
   AppliedFault,
@@ -12,13 +13,16 @@ import type {
   ServerRole,
   Support,
 } from "../cluster.ts";
-import type { Fault, FaultKind, Link, ServerName } from "../fault.ts";
-import { realClock } from "../real-clock.ts";
+import type { ProgressListener } from "../host-tools/tool.ts";
+import { type Interposed, Interposer } from "../interposer/interposer.ts";
 import { connectToServer, dialectOf, type ServerStatus } from "../protocol/index.ts";
+import { realClock } from "../real-clock.ts";
 import { faultsOfSystems } from "../systems/index.ts";
 import { askAnother } from "./administrator.ts";
 import { all } from "./all.ts";
+import { DiskWatch } from "./disk-watch.ts";
 import { Disks } from "./disks.ts";
+import { DockerServer } from "./docker-server.ts";
 import { connectEngine, type Engine } from "./engine.ts";
 import { ensembleVersion } from "./ensemble-version.ts";
 import { FaultControl } from "./fault-control.ts";
@@ -30,22 +34,19 @@ import {
   type TrialEnvironment,
   type Preparation,
 } from "./faults/index.ts";
+import { repairAll } from "./faults/repair.ts";
 import { labelsOfImage } from "./images/base-image.ts";
 import { releaseLabel, releaseOfTag } from "./images/names.ts";
 import { type Images, imagesOf } from "./images/of-ensemble.ts";
-import type { ProgressListener } from "./images/tool.ts";
-import { repairAll } from "./faults/repair.ts";
-import { DiskWatch } from "../interposer/disk-watch.ts";
-import { type Interposed, Interposer } from "../interposer/interposer.ts";
-import { UndoJournal } from "./undo-journal.ts";
-import { DockerServer } from "./docker-server.ts";
 import { type DockerClusterOptions, validate } from "./options.ts";
 import { labelsOf, thisOwner } from "./owner.ts";
 import { planMembers } from "./plans.ts";
 import { awaitQuorum, statusesOf, statusOf, type Watched } from "./quorum.ts";
 import { removeNetwork } from "./removal.ts";
 import { makeScratch, removeScratch } from "./scratch.ts";
+import { attachTo } from "./shell.ts";
 import { addressIn, createNetwork } from "./subnet.ts";
+import { UndoJournal } from "./undo-journal.ts";
 import { runLabel, sweep } from "./undo-killed-runs.ts";
 
 const startTimeoutDefaultMs = 60_000;
@@ -209,7 +210,7 @@ export class DockerCluster implements Cluster {
       } else {
         // A connection that is made before the interposer exists would bypass it.
         await all(this.#members, (member) => member.openSide());
-        await this.#interposer.start(this.#engine, this.#interposed());
+        await this.#interposer.start(this.#interposed());
         await all(this.#members, (member) => Promise.resolve(startServer(member)));
       }
       this.#progress(`servers started after ${seconds()} s`);
@@ -274,7 +275,7 @@ export class DockerCluster implements Cluster {
       name: member.name,
       number: member.plan.number,
       address: member.plan.address,
-      sideContainer: member.sideContainer,
+      execute: (command) => attachTo(this.#engine, member.sideContainer, command),
       redirect: () => member.redirectMessages(),
     }));
   }

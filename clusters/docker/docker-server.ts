@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Container } from "dockerode";
 import { OperationError } from "../../model/index.ts";
-import type { ServerName } from "../fault.ts";
+import type { ServerName } from "../../model/fault.ts";
 import { all } from "./all.ts";
 import { archiveOf, extractFiles, filesOf } from "./archive.ts";
 import { logOf } from "./container-log.ts";
@@ -27,7 +27,7 @@ import {
   setPacketFilter,
   tableOf,
 } from "./packet-filter.ts";
-import type { DiskWatch } from "../interposer/disk-watch.ts";
+import type { DiskWatch } from "./disk-watch.ts";
 import { redirection } from "../interposer/redirection.ts";
 import { removeContainer, removeVolume } from "./removal.ts";
 import { Shell } from "./shell.ts";
@@ -221,7 +221,7 @@ export class DockerServer {
     return this.#filterProgram !== undefined;
   }
 
-  /** Redirects connections to the server's quorum ports to quorum-messages.pl. */
+  /** Redirects connections to the server's quorum ports to the interposer's relay. */
   async redirectMessages(): Promise<void> {
     const failed =
       this.#filterProgram === undefined

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import type { Link, ServerName } from "../fault.ts";
+import type { Link, ServerName } from "../../model/fault.ts";
 import { createDockerCluster, type DockerCluster } from "./docker-cluster.ts";
 import { dockerForTests } from "../testing/docker.ts";
 import {

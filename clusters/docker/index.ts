@@ -2,7 +2,7 @@ export { extractFiles } from "./archive.ts";
 export { packagePath } from "./data-files.ts";
 export { createDockerCluster, type DockerCluster } from "./docker-cluster.ts";
 export { connectEngine, type Engine } from "./engine.ts";
-export { officialImageTag, ownImageTag, parseRelease } from "./images/names.ts";
+export { officialImageTag, ownImageTag, requireRelease } from "./images/names.ts";
 export {
   hasImageOfRelease,
   imageOfRelease,
@@ -12,7 +12,7 @@ export {
 } from "./images/server-image.ts";
 export type { DockerClusterOptions } from "./options.ts";
 export { livenessOf, type Owner, ownerSchema, thisOwner } from "./owner.ts";
-export { copyJars } from "./images/maven.ts";
-export { lastErrors, type ProgressListener, runTool } from "./images/tool.ts";
+export { copyJars } from "../host-tools/maven.ts";
+export { lastErrors, type ProgressListener, runTool } from "../host-tools/tool.ts";
 export { type ProgramContainer, startProgramContainer } from "./program-container.ts";
 export { sweep, type SweepOptions, type Swept } from "./undo-killed-runs.ts";

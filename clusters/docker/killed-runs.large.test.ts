@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
-import type { Fault, FaultKind } from "../fault.ts";
+import type { Fault, FaultKind } from "../../model/fault.ts";
 import { connectEngine } from "./engine.ts";
 import { dockerForTests } from "../testing/docker.ts";
 import { startOtherRun } from "../testing/killed-run.ts";

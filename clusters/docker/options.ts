@@ -1,7 +1,7 @@
 import { InputError } from "../../model/index.ts";
 import type { Settings } from "./configuration.ts";
 import type { System } from "../systems/index.ts";
-import type { ProgressListener } from "./images/tool.ts";
+import type { ProgressListener } from "../host-tools/tool.ts";
 
 export interface DockerClusterOptions {
   /**

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { Fault, Link } from "../fault.ts";
+import type { Fault, Link } from "../../model/fault.ts";
 import { filterOf, openFilter, tableOf } from "./packet-filter.ts";
 
 const addressOf = (server: string): string => `10.0.0.${Number(server.slice("server-".length)) + 1}`;

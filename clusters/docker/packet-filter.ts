@@ -1,5 +1,5 @@
 import { OperationError } from "../../model/index.ts";
-import type { Fault, ServerName } from "../fault.ts";
+import type { Fault, ServerName } from "../../model/fault.ts";
 import type { Shell } from "./shell.ts";
 
 /** The packet filter of one server, by address: what happens to packets that it receives and that it sends. */

@@ -1,4 +1,5 @@
-import type { ServerName } from "../fault.ts";
+import type { ServerName } from "../../model/fault.ts";
+import { bundleRelay, relayPath } from "../interposer/bundle-relay.ts";
 import { all } from "./all.ts";
 import { archiveOf } from "./archive.ts";
 import {
@@ -11,6 +12,7 @@ import {
 } from "./configuration.ts";
 import { toolText } from "./data-files.ts";
 import type { Disks } from "./disks.ts";
+import { DockerServer } from "./docker-server.ts";
 import type { Engine } from "./engine.ts";
 import {
   falseClockEnvironment,
@@ -20,7 +22,6 @@ import {
   type TrialEnvironment,
   type Preparation,
 } from "./faults/index.ts";
-import { DockerServer } from "./docker-server.ts";
 import type { DockerClusterOptions } from "./options.ts";
 
 const memoryBytesDefault = 768 * 2 ** 20;
@@ -85,7 +86,7 @@ export async function planMembers(wanted: MembersWanted): Promise<PlannedMembers
   });
   const tools = {
     ...(prepared.has("slow-links") ? { "zabcheck/slow-links.pl": toolText("slow-links.pl") } : {}),
-    ...(wanted.messages ? { "zabcheck/quorum-messages.pl": toolText("quorum-messages.pl") } : {}),
+    ...(wanted.messages ? { [relayPath.slice(1)]: await bundleRelay() } : {}),
   };
   const archive = await archiveOf(tools);
   return {

@@ -1,9 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { OperationError } from "../../model/index.ts";
-import type { ServerName } from "../fault.ts";
+import type { ServerName } from "../../model/fault.ts";
+import { OperationError, startupDefect } from "../../model/index.ts";
 import { askServer, parseServerStatus, type ServerStatus } from "../protocol/index.ts";
 import { all } from "./all.ts";
-import { knownDefect } from "./known-defects.ts";
 import type { DockerServer } from "./docker-server.ts";
 
 const pollMs = 50;
@@ -90,7 +89,7 @@ async function assertAlive(watched: Watched, starting: boolean): Promise<void> {
     if (running) continue;
     const why = outOfMemory ? "out of memory" : `exit code ${exitCode}`;
     const lines = await member.lastLogLines();
-    const defect = knownDefect(lines);
+    const defect = startupDefect(lines);
     throw new OperationError(
       "server-died",
       `${member.name} (${member.image}) ended by itself${starting ? " at its start" : ""}, ${why}; its log ends: ${lines}`,

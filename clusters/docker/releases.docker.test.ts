@@ -5,7 +5,7 @@ import { Readable } from "node:stream";
 import { describe, expect, test } from "vitest";
 import { OperationError } from "../../model/index.ts";
 import type { ClusterClient, Cluster } from "../cluster.ts";
-import { type FaultKind, faultKinds, type ServerName } from "../fault.ts";
+import { type FaultKind, faultKinds, type ServerName } from "../../model/fault.ts";
 import { archiveOf } from "./archive.ts";
 import { createDockerCluster } from "./docker-cluster.ts";
 import { connectEngine, type Engine } from "./engine.ts";

@@ -40,21 +40,8 @@ export class Shell {
 
   /** Opens a shell as root. Throws OperationError "docker" if the container is not running. */
   static async open(engine: Engine, container: string): Promise<Shell> {
-    try {
-      const exec = await engine.getContainer(container).exec({
-        Cmd: ["sh"],
-        User: "0",
-        AttachStdin: true,
-        AttachStdout: true,
-        AttachStderr: true,
-      });
-      const stream = await exec.start({ hijack: true, stdin: true });
-      const output = new PassThrough();
-      engine.modem.demuxStream(stream, output, output);
-      return new Shell(stream, output);
-    } catch (error) {
-      throw engineFailure(`open a shell in ${container}`, error);
-    }
+    const { stream, output } = await attachTo(engine, container, ["sh"]);
+    return new Shell(stream, output);
   }
 
   /**
@@ -106,5 +93,27 @@ export class Shell {
 
   close(): void {
     this.#stream.destroy();
+  }
+}
+
+/**
+ * Starts a command as root in a container. `stream` is its input, and closes when it ends. Throws OperationError "docker" if
+ * the container is not running.
+ */
+export async function attachTo(
+  engine: Engine,
+  container: string,
+  command: readonly string[],
+): Promise<{ readonly stream: Duplex; readonly output: PassThrough }> {
+  try {
+    const exec = await engine
+      .getContainer(container)
+      .exec({ Cmd: [...command], User: "0", AttachStdin: true, AttachStdout: true, AttachStderr: true });
+    const stream = await exec.start({ hijack: true, stdin: true });
+    const output = new PassThrough();
+    engine.modem.demuxStream(stream, output, output);
+    return { stream, output };
+  } catch (error) {
+    throw engineFailure(`start ${command[0]} in ${container}`, error);
   }
 }

@@ -201,7 +201,7 @@ export class Broadcast {
   #logged(): void {
     const batch = this.#logging;
     this.#logWhatIsWritten(batch.length);
-    if (this.#server.defect === "commit-without-quorum") this.#commitUnproposed(batch);
+    if (this.#server.variant === "commit-without-quorum") this.#commitUnproposed(batch);
     else {
       this.#propose(batch);
       // An ensemble with one server is its own quorum.

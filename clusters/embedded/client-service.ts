@@ -6,11 +6,12 @@ import {
   type WatchEvent,
   type ZnodeAnswer,
   formatZxid,
+  type ServerName,
 } from "../../model/index.ts";
-import type { ServerName, SessionCredentials } from "../cluster.ts";
+import type { SessionCredentials } from "../cluster.ts";
 import type { ClientConnection, PendingRequest, ToServer } from "./client-connection.ts";
 import type { LeaderRequest } from "./messages.ts";
-import type { SeededDefect, Timing } from "./options.ts";
+import type { ServerVariant, Timing } from "./options.ts";
 import type { Clients } from "./replica.ts";
 import type { ServerId } from "./zab-state.ts";
 
@@ -20,7 +21,7 @@ export interface ServingProcess {
   readonly name: ServerName;
   readonly tree: ZnodeServer<ClientConnection>;
   readonly timing: Timing;
-  readonly defect: SeededDefect | undefined;
+  readonly variant: ServerVariant | undefined;
   wallMs(): number;
   passwordOf(session: string): string;
   /** Sends a request to the leader, which has to answer it. */
@@ -139,7 +140,7 @@ export class ClientService implements Clients {
     connection: ClientConnection,
     { timeoutMs, resume }: Extract<ToServer, { type: "connect" }>,
   ): void {
-    const { defect, tree } = this.#server;
+    const { variant, tree } = this.#server;
     if (!this.#serving) return this.#refuse(connection, "closed", `${this.#server.name} is not serving`);
     if (resume === undefined) {
       connection.session = this.#newSession();
@@ -156,7 +157,7 @@ export class ClientService implements Clients {
     }
     const last = tree.tree.lastProcessedZxid;
     if (resume.lastZxidSeen > last) {
-      if (defect === "session-from-the-future") return this.#adoptSession(connection, resume);
+      if (variant === "session-from-the-future") return this.#adoptSession(connection, resume);
       const reason = `the session has seen ${formatZxid(resume.lastZxidSeen)}, ${this.#server.name} only ${formatZxid(last)}`;
       return this.#refuse(connection, "refused", reason);
     }

@@ -1,10 +1,9 @@
-import type { ZnodeRequest } from "../../model/index.ts";
+import type { ZnodeRequest, ServerName } from "../../model/index.ts";
 import type {
   ClusterClient,
   ConnectOptions,
   ConnectResult,
   RequestOutcome,
-  ServerName,
   SessionCredentials,
 } from "../cluster.ts";
 import type { ClientConnection, ToClient, ToServer } from "./client-connection.ts";

@@ -1,5 +1,5 @@
 import { clusterContract } from "../testing/contract.ts";
-import { type FaultKind, faultKinds } from "../fault.ts";
+import { type FaultKind, faultKinds } from "../../model/fault.ts";
 import { EmbeddedCluster } from "./embedded-cluster.ts";
 
 const refused: readonly FaultKind[] = ["upgrade", "reconfig", "hold-thread", "command"];

@@ -1,19 +1,24 @@
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
-import { InputError, type MessageEvent, OperationError, type SeenDefect } from "../../model/index.ts";
+import { serversOf } from "../../model/fault.ts";
+import {
+  InputError,
+  type MessageEvent,
+  OperationError,
+  type SeenDefect,
+  type Fault,
+  type FaultKind,
+  type ServerName,
+} from "../../model/index.ts";
 import type {
   AppliedFault,
   Clock,
   Cluster,
   ConnectOptions,
   ConnectResult,
-  Fault,
-  FaultKind,
   ServerRole,
-  ServerName,
   Support,
 } from "../cluster.ts";
-import { serversOf } from "../fault.ts";
 import { connectEmbedded } from "./client.ts";
 import { collectServer } from "./collect.ts";
 import { EmbeddedEnsemble } from "./ensemble.ts";
@@ -49,7 +54,7 @@ export class EmbeddedCluster implements Cluster {
     this.#faults = new EmbeddedFaults(this.ensemble);
     this.servers = this.ensemble.servers.map(({ name }) => name);
     this.voters = this.servers.slice(0, settings.voters);
-    this.version = settings.defect === undefined ? "embedded" : `embedded with ${settings.defect}`;
+    this.version = settings.variant === undefined ? "embedded" : `embedded with ${settings.variant}`;
   }
 
   get clock(): Clock {

@@ -1,16 +1,16 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { InputError, type ZnodeRequest } from "../../model/index.ts";
-import type { ClusterClient, ConnectOptions, ServerName } from "../cluster.ts";
-import { readServerDisks } from "../protocol/disk/index.ts";
-import { EmbeddedCluster } from "./embedded-cluster.ts";
-import type { SeededDefect, EmbeddedOptions } from "./options.ts";
+import { InputError, type ZnodeRequest, type ServerName } from "../../model/index.ts";
 import { Random } from "../../model/random.ts";
-import type { EmbeddedServer } from "./server.ts";
+import type { ClusterClient, ConnectOptions } from "../cluster.ts";
+import { readServerDisks } from "../protocol/disk/index.ts";
 import { drawFaults, drive } from "../testing/embedded-driver.ts";
+import { EmbeddedCluster } from "./embedded-cluster.ts";
+import type { ServerVariant, EmbeddedOptions } from "./options.ts";
+import type { EmbeddedServer } from "./server.ts";
+import fc from "fast-check";
 
 const durationMs = 12_000;
 
@@ -207,21 +207,21 @@ describe("the embedded ensemble", () => {
   it("refuses invalid options", () => {
     expect(() => new EmbeddedCluster({ seed: 1, servers: 0 })).toThrow(InputError);
     expect(() => new EmbeddedCluster({ seed: 1, observers: -1 })).toThrow(InputError);
-    expect(() => new EmbeddedCluster({ seed: 1, defect: "none" as SeededDefect })).toThrow(InputError);
+    expect(() => new EmbeddedCluster({ seed: 1, variant: "none" as ServerVariant })).toThrow(InputError);
   });
 });
 
 describe("seeded defects", () => {
   for (const defect of [undefined, "commit-without-quorum"] as const) {
-    it(`${defect ?? "no defect"}: a leader alone answers writes: ${defect !== undefined}`, async () => {
-      const cluster = await started({ seed: 1, ...(defect === undefined ? {} : { defect }) });
+    it(`${defect ?? "no defect"}: a leader alone answers writes: ${variant !== undefined}`, async () => {
+      const cluster = await started({ seed: 1, ...(variant === undefined ? {} : { variant }) });
       const leader = await leaderOf(cluster);
       const client = await connect(cluster, leader, { requestTimeoutMs: 1000 });
       await client.request(create("/a", "before"));
       await cluster.clock.sleep(100);
       await cluster.apply({ kind: "partition", cuts: isolate(cluster, leader) });
       const outcome = await client.request({ op: "setData", path: "/a", data: "alone", version: -1 });
-      expect(outcome.outcome).toBe(defect === undefined ? "unknown" : "answered");
+      expect(outcome.outcome).toBe(variant === undefined ? "unknown" : "answered");
       await cluster.clock.sleep(10_000);
       await cluster.heal();
       await cluster.awaitQuorum(20_000);
@@ -230,8 +230,8 @@ describe("seeded defects", () => {
   }
 
   for (const defect of [undefined, "ack-before-log"] as const) {
-    it(`${defect ?? "no defect"}: a crash of all loses an acknowledged write: ${defect !== undefined}`, async () => {
-      const cluster = await started({ seed: 1, ...(defect === undefined ? {} : { defect }) });
+    it(`${defect ?? "no defect"}: a crash of all loses an acknowledged write: ${variant !== undefined}`, async () => {
+      const cluster = await started({ seed: 1, ...(variant === undefined ? {} : { variant }) });
       const client = await connect(cluster, "server-1");
       await client.request(create("/a", "before"));
       await cluster.clock.sleep(3_000);
@@ -240,13 +240,13 @@ describe("seeded defects", () => {
       const kill = await cluster.apply({ kind: "kill", servers: cluster.servers });
       await kill.undo();
       await cluster.awaitQuorum(20_000);
-      expect(await read(cluster, "server-1", "/a")).toBe(defect === undefined ? "after" : "before");
+      expect(await read(cluster, "server-1", "/a")).toBe(variant === undefined ? "after" : "before");
     });
   }
 
   for (const defect of [undefined, "session-from-the-future"] as const) {
-    it(`${defect ?? "no defect"}: a session moves into the past: ${defect !== undefined}`, async () => {
-      const cluster = await started({ seed: 1, ...(defect === undefined ? {} : { defect }) });
+    it(`${defect ?? "no defect"}: a session moves into the past: ${variant !== undefined}`, async () => {
+      const cluster = await started({ seed: 1, ...(variant === undefined ? {} : { variant }) });
       const leader = await leaderOf(cluster);
       const follower = cluster.servers.find((server) => server !== leader) as ServerName;
       const client = await connect(cluster, leader);
@@ -257,7 +257,7 @@ describe("seeded defects", () => {
       client.disconnect();
       const resume = client.credentials;
       const moved = await cluster.connect({ server: follower, sessionTimeoutMs: 4000, resume });
-      if (defect === undefined) {
+      if (variant === undefined) {
         expect(moved).toMatchObject({ connected: false, failure: "refused" });
         return;
       }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { OperationError } from "../../model/index.ts";
 import type { ClusterClient } from "../cluster.ts";
-import type { Fault, Link, ServerName } from "../fault.ts";
+import type { Fault, Link, ServerName } from "../../model/fault.ts";
 import { EmbeddedCluster } from "./embedded-cluster.ts";
 import { fairWeather, Route } from "./network.ts";
 import type { EmbeddedOptions } from "./options.ts";
@@ -135,13 +135,13 @@ describe("faults of the embedded ensemble", () => {
     expect(await writeMs(cluster, client)).toBeLessThan(20);
   });
 
-  for (const [defect, kind, kept] of [
+  for (const [variant, kind, kept] of [
     [undefined, "power-cut", true],
     ["unsynced-log", "kill", true],
     ["unsynced-log", "power-cut", false],
   ] as const) {
     it(`${kind}, ${defect ?? "no defect"}: an acknowledged write is kept: ${kept}`, async () => {
-      const cluster = await started(defect === undefined ? {} : { defect });
+      const cluster = await started(variant === undefined ? {} : { variant });
       await write(cluster, "/a", "before");
       await cluster.clock.sleep(3_000);
       await write(cluster, "/a", "after");

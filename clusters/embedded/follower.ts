@@ -104,9 +104,9 @@ export class Follower extends Learner {
 
   /** Adopts the leader's epoch and history. Both reach the disk at once. */
   #followerProcessNEWLEADER({ sync }: NewLeader): void {
-    const { zab, defect } = this.server;
+    const { zab, variant } = this.server;
     zab.currentEpoch = zab.acceptedEpoch;
-    if (defect !== "unadopted-history") {
+    if (variant !== "unadopted-history") {
       this.server.adopt(synchronized(zab.history, sync));
       if (sync.kind === "SNAP") this.server.restore(sync);
     }
@@ -150,7 +150,7 @@ export class Follower extends Learner {
     const { zab, id } = this.server;
     for (const { zxid } of transactions) {
       if (zab.history[zab.lastCommitted]?.zxid !== zxid) {
-        if (this.server.defect === undefined) throw new Error(`${this.server.name}: commit out of order`);
+        if (this.server.variant === undefined) throw new Error(`${this.server.name}: commit out of order`);
         return this.shutdown("a commit out of order");
       }
       zab.lastCommitted++;

@@ -1,2 +1,8 @@
 export { EmbeddedCluster } from "./embedded-cluster.ts";
-export { defaultTiming, defects, type SeededDefect, type EmbeddedOptions, type Timing } from "./options.ts";
+export {
+  defaultTiming,
+  serverVariants,
+  type ServerVariant,
+  type EmbeddedOptions,
+  type Timing,
+} from "./options.ts";

@@ -184,13 +184,13 @@ export class Leader {
 
   /** When the epochs of a quorum are known, the new one is greater than all of them. */
   #leaderProcessCEPOCH(link: LearnerLink, epoch: number): void {
-    const { zab, id, defect } = this.#server;
+    const { zab, id, variant } = this.#server;
     const formed = this.#server.isQuorum(zab.cepochRecv.size);
     zab.cepochRecv.set(link.learner.id, { connected: true, epoch });
     if (formed) link.toLearner.send({ type: "NEWEPOCH", epoch: zab.acceptedEpoch });
     else if (this.#server.isQuorum(zab.cepochRecv.size)) {
       const highest = Math.max(...[...zab.cepochRecv.values()].map((entry) => entry.epoch));
-      zab.acceptedEpoch = defect === "reused-epoch" ? Math.max(1, highest) : highest + 1;
+      zab.acceptedEpoch = variant === "reused-epoch" ? Math.max(1, highest) : highest + 1;
       this.send(zab.cepochRecv, { type: "NEWEPOCH", epoch: zab.acceptedEpoch });
     }
     this.#server.took("LeaderProcessCEPOCH", id, link.learner.id);

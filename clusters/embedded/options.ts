@@ -13,7 +13,7 @@ import { InputError } from "../../model/index.ts";
  * - `unadopted-history`: a follower acknowledges NEWLEADER but keeps its own history.
  * - `reused-epoch`: a new leader takes the highest epoch that it received, without adding one.
  */
-export const defects = {
+export const serverVariants = {
   "commit-without-quorum": "the leader answers before a majority has logged",
   "ack-before-log": "a server acknowledges what it has not logged; a crash loses it",
   "unsynced-log": "a server acknowledges what it has not synced; a power cut loses it",
@@ -22,7 +22,7 @@ export const defects = {
   "reused-epoch": "a new leader takes the highest epoch that it received, without adding one",
 } as const;
 
-export type SeededDefect = keyof typeof defects;
+export type ServerVariant = keyof typeof serverVariants;
 
 export interface EmbeddedOptions {
   /**
@@ -34,7 +34,7 @@ export interface EmbeddedOptions {
   readonly servers?: number;
   /** The number of observers, which are named after the voters; 0 by default. */
   readonly observers?: number;
-  readonly defect?: SeededDefect;
+  readonly variant?: ServerVariant;
   readonly timing?: Partial<Timing>;
   /** A learner that lacks more transactions than this gets the whole tree (SNAP); 500 by default, as in ZooKeeper. */
   readonly snapshotBeyond?: number;
@@ -91,7 +91,7 @@ export const defaultTiming: Timing = {
 export interface EnsembleSettings {
   readonly voters: number;
   readonly observers: number;
-  readonly defect: SeededDefect | undefined;
+  readonly variant: ServerVariant | undefined;
   readonly timing: Timing;
   readonly snapshotBeyond: number;
   readonly epochMs: number;
@@ -107,16 +107,16 @@ export function settingsOf(options: EmbeddedOptions): EnsembleSettings {
   if (!Number.isInteger(observers) || observers < 0 || observers > 63) {
     throw new InputError(`${observers} observers`, "take 0 to 63");
   }
-  if (options.defect !== undefined && !Object.hasOwn(defects, options.defect)) {
+  if (options.variant !== undefined && !Object.hasOwn(serverVariants, options.variant)) {
     throw new InputError(
-      `unknown defect '${String(options.defect)}'`,
-      `there are: ${Object.keys(defects).join(", ")}`,
+      `unknown variant '${String(options.variant)}'`,
+      `there are: ${Object.keys(serverVariants).join(", ")}`,
     );
   }
   return {
     voters,
     observers,
-    defect: options.defect,
+    variant: options.variant,
     timing: { ...defaultTiming, ...options.timing },
     snapshotBeyond: options.snapshotBeyond ?? 500,
     epochMs: options.epochMs ?? Date.UTC(2026, 0, 1),

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { EmbeddedCluster } from "./embedded-cluster.ts";
-import type { SeededDefect } from "./options.ts";
+import type { ServerVariant } from "./options.ts";
 import { Random } from "../../model/random.ts";
 import { Refinement } from "./testing/refinement.ts";
 import { drawFaults, drive } from "../testing/embedded-driver.ts";
@@ -15,7 +15,7 @@ interface Walked {
 
 interface WalkOptions {
   readonly servers?: number;
-  readonly defect?: SeededDefect;
+  readonly variant?: ServerVariant;
   readonly durationMs?: number;
   /** Replaces the random workload and faults. */
   readonly story?: (cluster: EmbeddedCluster) => Promise<void>;
@@ -23,8 +23,8 @@ interface WalkOptions {
 
 /** Runs the ensemble beside the model. The model's invariants are evaluated at regular intervals. */
 async function walk(seed: number, options: WalkOptions = {}): Promise<Walked> {
-  const { defect, servers = 3, durationMs = 15_000, story } = options;
-  const seeded = defect === undefined ? {} : { defect };
+  const { variant, servers = 3, durationMs = 15_000, story } = options;
+  const seeded = variant === undefined ? {} : { variant };
   const cluster = new EmbeddedCluster({ seed, servers, snapshotBeyond: 8, ...seeded });
   const refinement = new Refinement(cluster.ensemble);
   let events = 0;
@@ -37,7 +37,7 @@ async function walk(seed: number, options: WalkOptions = {}): Promise<Walked> {
     const faults = drawFaults(new Random(seed), cluster.servers, durationMs);
     const driven = drive(cluster, { seed, clients: 3, durationMs, pauseMs: [100, 500], keys: 2, faults });
     // An ensemble with a defect need not recover.
-    await (defect === undefined ? driven : driven.catch(() => undefined));
+    await (variant === undefined ? driven : driven.catch(() => undefined));
   } else await story(cluster);
   refinement.compare();
   refinement.checkInvariants();
@@ -100,7 +100,7 @@ describe("the embedded ensemble refines the model of Zab", () => {
     expect(walked.counts["TRUNC"]).toBe(1);
   });
 
-  // With each of these defects, the ensemble does not follow Zab. The comparison must notice it.
+  // With each of these variants, the ensemble does not follow Zab. The comparison must notice it.
   for (const defect of [
     "commit-without-quorum",
     "ack-before-log",
@@ -110,7 +110,7 @@ describe("the embedded ensemble refines the model of Zab", () => {
     it(`notices ${defect}`, { timeout: 60_000 }, async () => {
       const failures: string[] = [];
       for (let seed = 1; seed <= 6 && failures.length === 0; seed++) {
-        const { failure } = await walk(seed, { defect });
+        const { failure } = await walk(seed, { variant });
         if (failure !== undefined) failures.push(failure);
       }
       expect(failures).toHaveLength(1);

@@ -1,8 +1,8 @@
 import type { ZnodeServer } from "../../model/index.ts";
-import type { ServerName } from "../fault.ts";
+import type { ServerName } from "../../model/fault.ts";
 import type { ClientConnection, PendingRequest } from "./client-connection.ts";
 import type { Synchronization } from "./learner-sync.ts";
-import type { SeededDefect, EnsembleSettings, Timing } from "./options.ts";
+import type { ServerVariant, EnsembleSettings, Timing } from "./options.ts";
 import type { TracedName } from "./trace.ts";
 import type { Logged, ServerId, ZabState } from "./zab-state.ts";
 
@@ -16,7 +16,7 @@ export interface Replica {
   readonly zab: ZabState;
   readonly settings: EnsembleSettings;
   readonly timing: Timing;
-  readonly defect: SeededDefect | undefined;
+  readonly variant: ServerVariant | undefined;
   readonly tree: ZnodeServer<ClientConnection>;
   /** The number of transactions from the history that are in the tree. */
   readonly appliedCount: number;

@@ -1,6 +1,6 @@
 import type { ZnodeServer } from "../../model/index.ts";
 import type { ServerRole } from "../cluster.ts";
-import type { LogDamage, ServerName } from "../fault.ts";
+import type { LogDamage, ServerName } from "../../model/fault.ts";
 import { ClientConnection, type ToClient, type ToServer } from "./client-connection.ts";
 import { ClientService, type ServingProcess } from "./client-service.ts";
 import { type ElectingServer, FastLeaderElection } from "./election.ts";
@@ -13,7 +13,7 @@ import type { Synchronization } from "./learner-sync.ts";
 import type { LeaderRequest, LinkMessage, Notification } from "./messages.ts";
 import { durations, type Pipe } from "./network.ts";
 import { Observer } from "./observer.ts";
-import type { SeededDefect, EnsembleSettings, Timing } from "./options.ts";
+import type { ServerVariant, EnsembleSettings, Timing } from "./options.ts";
 import type { Counted } from "./replica.ts";
 import type { Random } from "../../model/random.ts";
 import type { TracedAction, TracedName } from "./trace.ts";
@@ -112,8 +112,8 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
     return this.settings.timing;
   }
 
-  get defect(): SeededDefect | undefined {
-    return this.settings.defect;
+  get variant(): ServerVariant | undefined {
+    return this.settings.variant;
   }
 
   get tree(): ZnodeServer<ClientConnection> {
@@ -215,9 +215,9 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
     this.#ensemble.clock.schedule(this.#fsyncTime() + slowNs, this.host, { fire });
   }
 
-  /** Only with a defect: the server does not wait for the disk. */
+  /** Only with a variant: the server does not wait for the disk. */
   get skipsSync(): boolean {
-    return this.defect === "ack-before-log" || this.defect === "unsynced-log";
+    return this.variant === "ack-before-log" || this.variant === "unsynced-log";
   }
 
   /** Reports a step of the specification by its name. */
@@ -267,7 +267,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
     this.host.held = [];
     this.#election.forget();
     this.service.stop("the server was killed");
-    if (this.defect === "ack-before-log" || how === "power") this.#dropUnwritten();
+    if (this.variant === "ack-before-log" || how === "power") this.#dropUnwritten();
     this.#lookingState();
     this.zab.lastCommitted = 0;
     this.#applied = 0;
@@ -300,7 +300,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
     this.service.stop(`${this.name} has no leader`);
     this.#leader = undefined;
     this.#learner = undefined;
-    if (this.defect === "ack-before-log") this.#dropUnwritten();
+    if (this.variant === "ack-before-log") this.#dropUnwritten();
     this.#lookingState();
     if (this.settings.voters === 1 && this.isVoter(this.id)) this.lead();
     else this.#election.start();
@@ -447,16 +447,16 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
     this.#applied = this.#snapshot.applied;
   }
 
-  /** Reached only with a seeded defect: the applied transactions are no longer a prefix of the history. */
+  /** Reached only with a variant: the applied transactions are no longer a prefix of the history. */
   #rebuild(): void {
-    if (this.defect === undefined) throw new Error(`${this.name}: a committed transaction is gone`);
+    if (this.variant === undefined) throw new Error(`${this.name}: a committed transaction is gone`);
     this.#snapshot = undefined;
     this.#tree = this.service.makeTree();
     this.#applied = 0;
     this.zab.lastCommitted = 0;
   }
 
-  /** Only with a defect: transactions that are not on disk yet are lost. */
+  /** Only with a variant: transactions that are not on disk yet are lost. */
   #dropUnwritten(): void {
     const { zab } = this;
     if (!this.skipsSync || this.#onDisk >= zab.history.length) return;

@@ -1,9 +1,10 @@
 import { closeSync, openSync, writeSync } from "node:fs";
+import type { ServerName } from "../../model/fault.ts";
 import { OperationError, parseMessageLine, type MessageEvent } from "../../model/index.ts";
-import type { ServerName } from "../fault.ts";
-import type { Engine } from "../docker/engine.ts";
-import { type MessageRule, tableOfRules } from "./rules.ts";
-import { Tap } from "./tap.ts";
+import { relayPath } from "./bundle-relay.ts";
+import type { RelayOptions } from "./relay.ts";
+import { type MessageRule, checkRules } from "./rules.ts";
+import { Tap, type AttachedProcess } from "./tap.ts";
 
 /** A server as the interposer needs it. */
 export interface Interposed {
@@ -11,10 +12,14 @@ export interface Interposed {
   /** As in `server.N` of zoo.cfg. */
   readonly number: number;
   readonly address: string;
-  readonly sideContainer: string;
-  /** Makes the kernel redirect the peers' connections to the tap. */
+  /** Starts a command in the server's network namespace. */
+  execute(command: readonly string[]): Promise<AttachedProcess>;
+  /** Makes the kernel redirect the peers' connections to the relay. */
   redirect(): Promise<void>;
 }
+
+/** The servers share the processors with their relays, so each relay keeps to one thread. */
+const relayFlags = ["--single-threaded"];
 
 const answerTimeoutMs = 10_000;
 
@@ -22,7 +27,7 @@ const answerTimeoutMs = 10_000;
  * Shows every message between the servers of an ensemble, and holds, steps, drops or cuts individual ones.
  *
  * Servers run unmodified and share one configuration. In each server's network namespace, iptables redirects traffic for
- * ports 2888 and 3888 to a process that decodes, records and forwards it.
+ * ports 2888 and 3888 to a relay that decodes, records and forwards it (relay.ts).
  */
 export class Interposer {
   readonly #taps = new Map<number, Tap>();
@@ -43,12 +48,17 @@ export class Interposer {
   }
 
   /** Starts beside every server, before any of them is started. */
-  async start(engine: Engine, servers: readonly Interposed[]): Promise<void> {
-    const peers = servers.map(({ address, number }) => `${address}=${number}`);
+  async start(servers: readonly Interposed[]): Promise<void> {
+    const peers = Object.fromEntries(servers.map(({ address, number }) => [address, number]));
     await Promise.all(
-      servers.map(async ({ number, address, sideContainer, redirect }) => {
-        const words = [String(number), address, ...peers];
-        this.#taps.set(number, await Tap.open(engine, sideContainer, words, (lines) => this.#lines(lines)));
+      servers.map(async ({ name, number, address, execute, redirect }) => {
+        const relay = await execute([
+          "node",
+          ...relayFlags,
+          relayPath,
+          JSON.stringify({ own: number, address, peers } satisfies RelayOptions),
+        ]);
+        this.#taps.set(number, await Tap.open(name, relay, (lines) => this.#lines(lines)));
         await redirect();
       }),
     );
@@ -57,7 +67,7 @@ export class Interposer {
   /** Replaces the rules on all servers. Resolves when every server has applied them. */
   async setRules(rules: readonly MessageRule[]): Promise<void> {
     const id = ++this.#table;
-    const text = tableOfRules(id, rules);
+    checkRules(rules);
     const taps = [...this.#taps.values()].filter(({ open }) => open);
     if (taps.length === 0) return;
     await new Promise<void>((resolve, reject) => {
@@ -78,13 +88,13 @@ export class Interposer {
           resolve();
         },
       });
-      for (const tap of taps) tap.send(text);
+      for (const tap of taps) tap.send({ do: "set rules", id, rules });
     });
   }
 
   /** Releases the next held message between a follower and its leader, in the given direction. */
   step(from: number, to: number): void {
-    for (const tap of this.#taps.values()) tap.send(`step ${from} ${to} 2888 1\n`);
+    for (const tap of this.#taps.values()) tap.send({ do: "step", from, to });
   }
 
   #lines(lines: string): void {

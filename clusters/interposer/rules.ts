@@ -17,17 +17,31 @@ export interface MessageRule {
   readonly zxid?: string | undefined;
 }
 
-/** The table as `tools/quorum-messages.pl` reads it: the first rule that matches wins. Throws InputError for an unknown type. */
-export function tableOfRules(id: number, rules: readonly MessageRule[]): string {
-  const lines = rules.map(({ action, from, to, types, zxid }) => {
-    const unknown = types?.find((type) => !messageTypes.includes(type));
-    if (unknown !== undefined) {
-      throw new InputError(
-        `unknown message type '${String(unknown)}'`,
-        `expected one of ${messageTypes.join(", ")}`,
-      );
-    }
-    return [from ?? "*", to ?? "*", "*", types?.join(",") ?? "*", zxid ?? "*", action].join(" ");
-  });
-  return [`rules ${id}`, ...lines, "end", ""].join("\n");
+/** Throws InputError for an unknown type of message. */
+export function checkRules(rules: readonly MessageRule[]): void {
+  const unknown = rules.flatMap(({ types = [] }) => types).find((type) => !messageTypes.includes(type));
+  if (unknown !== undefined)
+    throw new InputError(
+      `unknown message type '${String(unknown)}'`,
+      `expected one of ${messageTypes.join(", ")}`,
+    );
+}
+
+/** The action of the first rule that matches. Without a message, only a rule for every message of the direction matches. */
+export function actionFor(
+  rules: readonly MessageRule[],
+  direction: { readonly from: number; readonly to: number },
+  message?: { readonly type: MessageType; readonly zxid: string },
+): MessageRule["action"] {
+  const matches = ({
+    from = direction.from,
+    to = direction.to,
+    types,
+    zxid = message?.zxid,
+  }: MessageRule): boolean =>
+    from === direction.from &&
+    to === direction.to &&
+    zxid === message?.zxid &&
+    (types === undefined || types.some((type) => type === message?.type));
+  return rules.find(matches)?.action ?? "pass";
 }

@@ -1,18 +1,24 @@
-import { type Duplex, PassThrough } from "node:stream";
+import type { Duplex, Readable } from "node:stream";
 import { OperationError } from "../../model/index.ts";
-import { type Engine, engineFailure } from "../docker/engine.ts";
 import { LineBuffer } from "./lines.ts";
+import type { RelayCommand } from "./relay.ts";
 
 const readyTimeoutMs = 20_000;
 
-/** The process of `tools/quorum-messages.pl` beside one server. */
+/** A process in a container. `stream` is its input, and closes when it ends. */
+export interface AttachedProcess {
+  readonly stream: Duplex;
+  readonly output: Readable;
+}
+
+/** The connection to the relay beside one server. */
 export class Tap {
   readonly #stream: Duplex;
   /** Called with whole lines. */
   readonly #onLines: (lines: string) => void;
   #closed = false;
 
-  private constructor(stream: Duplex, output: PassThrough, onLines: (lines: string) => void) {
+  private constructor(stream: Duplex, output: Readable, onLines: (lines: string) => void) {
     this.#stream = stream;
     this.#onLines = onLines;
     const buffer = new LineBuffer();
@@ -30,30 +36,14 @@ export class Tap {
   }
 
   /**
-   * Starts it in a side container, and resolves when it accepts connections. Throws OperationError "messages" if it does not
+   * Resolves when the relay accepts connections. Throws OperationError "messages" if it does not
    * start.
    */
   static async open(
-    engine: Engine,
-    container: string,
-    words: readonly string[],
+    server: string,
+    { stream, output }: AttachedProcess,
     onLines: (lines: string) => void,
   ): Promise<Tap> {
-    let stream: Duplex;
-    const output = new PassThrough();
-    try {
-      const exec = await engine.getContainer(container).exec({
-        Cmd: ["perl", "/zabcheck/quorum-messages.pl", ...words],
-        User: "0",
-        AttachStdin: true,
-        AttachStdout: true,
-        AttachStderr: true,
-      });
-      stream = await exec.start({ hijack: true, stdin: true });
-      engine.modem.demuxStream(stream, output, output);
-    } catch (error) {
-      throw engineFailure(`watch the messages of ${container}`, error);
-    }
     return await new Promise((resolve, reject) => {
       let said = "";
       const fail = (): void => {
@@ -61,7 +51,7 @@ export class Tap {
         reject(
           new OperationError(
             "messages",
-            `the messages between servers cannot be watched in ${container}: ${said.trim()}`,
+            `the messages between servers cannot be watched beside ${server}: ${said.trim()}`,
             "leave them out with --no-messages",
           ),
         );
@@ -89,8 +79,8 @@ export class Tap {
     return !this.#closed;
   }
 
-  send(text: string): void {
-    this.#stream.write(text);
+  send(command: RelayCommand): void {
+    this.#stream.write(`${JSON.stringify(command)}\n`);
   }
 
   /** The process keeps running and lets everything pass. It is removed with its container. */

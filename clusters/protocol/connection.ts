@@ -1,14 +1,13 @@
 import type { Socket } from "node:net";
 import type { ConnectionOptions as TlsOptions } from "node:tls";
-
-import { InputError, type WatchEvent, type ZnodeAnswer, type ZnodeRequest } from "../../model/index.ts";
-import type {
-  ClusterClient,
-  ConnectOptions,
-  RequestOutcome,
-  ServerName,
-  SessionCredentials,
-} from "../cluster.ts";
+import {
+  InputError,
+  type WatchEvent,
+  type ZnodeAnswer,
+  type ZnodeRequest,
+  type ServerName,
+} from "../../model/index.ts";
+import type { ClusterClient, ConnectOptions, RequestOutcome, SessionCredentials } from "../cluster.ts";
 import { type Dialect, opCode, specialXid } from "./codes.ts";
 import { ProtocolError } from "./errors.ts";
 import type { FrameReader } from "./frames.ts";
@@ -16,8 +15,8 @@ import { JuteReader } from "./jute-reader.ts";
 import { JuteWriter } from "./jute-writer.ts";
 import { type ConnectResponse, readReplyHeader, readWatchEvent } from "./records.ts";
 import { readAnswer } from "./replies.ts";
-import { fixedXid, requestType, unsupported, writeRequest } from "./requests.ts";
 import { RequestQueue } from "./request-queue.ts";
+import { fixedXid, requestType, unsupported, writeRequest } from "./requests.ts";
 
 export interface ConnectionOptions extends ConnectOptions {
   readonly host: string;

@@ -43,6 +43,11 @@ export class JuteReader {
     return value;
   }
 
+  /** Any i64. */
+  bigint(field: string): bigint {
+    return this.bytes.readBigInt64BE(this.#take(8, field));
+  }
+
   /** -1 (unknown) or a transaction id with an epoch below 2^21. */
   zxid(field: string): Zxid {
     const at = this.#take(8, field);

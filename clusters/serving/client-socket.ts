@@ -17,6 +17,7 @@ import {
 } from "../protocol/records.ts";
 import { writeAnswer } from "../protocol/replies.ts";
 import { type ReceivedRequest, readRequest } from "../protocol/requests.ts";
+import { ConnectionRecord } from "./connection-record.ts";
 
 /** ZooKeeper's default for jute.maxbuffer. A server hangs up on a longer request. */
 const requestBytesMax = 0xfffff;
@@ -40,15 +41,21 @@ export class ClientSocket {
   readonly #connection: ClientConnection;
   /** Unanswered requests, keyed by our own number because clients may reuse an xid. */
   readonly #open = new Map<number, ReceivedRequest>();
-  /** Requests that arrived before the session was established. */
+  /** Requests that wait: until the session is established, or for their turn. */
   #early: Buffer[] = [];
+  readonly #record: ConnectionRecord | undefined;
   #state: "new" | "connecting" | "connected" | "ended" = "new";
   #count = 0;
   /** Packet counts, as four-letter words report them. */
   received = 0;
   sent = 0;
 
-  constructor(socket: Socket, server: EmbeddedServer, clock: VirtualClock) {
+  /**
+   * With `record`, a request reaches the server only when the one before it is answered, because a process of a history has
+   * one operation at a time. To the client, this is a server that reads slowly.
+   */
+  constructor(socket: Socket, server: EmbeddedServer, clock: VirtualClock, record?: ConnectionRecord) {
+    this.#record = record;
     this.#socket = socket;
     this.#server = server;
     // The network between a client and its server is the real one.
@@ -104,7 +111,7 @@ export class ClientSocket {
     this.#state = "ended";
     this.#early = [];
     this.#open.clear();
-    this.#toServer.send({ type: "bye" });
+    this.#forward({ type: "bye" });
     this.#socket.end();
     this.#socket.destroySoon();
   }
@@ -112,34 +119,45 @@ export class ClientSocket {
   #take(frame: Buffer): void {
     this.received++;
     if (this.#state === "new") return this.#connect(frame);
-    if (this.#state === "connecting") this.#early.push(frame);
-    else if (this.#state === "connected") this.#request(frame);
+    if (this.#early.length === 0 && this.#isReady) this.#request(frame);
+    else if (this.#state !== "ended") this.#early.push(frame);
     if (this.#open.size + this.#early.length >= openMax) this.#socket.pause();
+  }
+
+  /** True if the next request may go to the server. */
+  get #isReady(): boolean {
+    return this.#state === "connected" && (this.#record === undefined || this.#open.size === 0);
+  }
+
+  #forward(message: ToServer): void {
+    this.#record?.toServer(message);
+    this.#toServer.send(message);
   }
 
   #connect(frame: Buffer): void {
     const { session, password, timeoutMs, lastZxidSeen } = readConnectRequest(new JuteReader(frame));
     this.#state = "connecting";
     const resume = session === "0x0" ? undefined : { session, password, timeoutMs, lastZxidSeen };
-    this.#toServer.send({ type: "connect", timeoutMs, resume });
+    this.#forward({ type: "connect", timeoutMs, resume });
   }
 
   #request(frame: Buffer): void {
     const received = readRequest(new JuteReader(frame));
-    if (received.request === undefined) return this.#toServer.send({ type: "ping" });
+    if (received.request === undefined) return this.#forward({ type: "ping" });
     const xid = ++this.#count;
     this.#open.set(xid, received);
-    this.#toServer.send({ type: "request", xid, request: received.request });
+    this.#forward({ type: "request", xid, request: received.request });
   }
 
   #send(message: ToClient): void {
     if (this.#state === "ended") return;
     this.sent++;
+    this.#record?.toClient(message);
     switch (message.type) {
       case "connected":
         this.#greet(message);
         this.#state = "connected";
-        for (const frame of this.#early.splice(0)) this.#takeEarly(frame);
+        this.#takeEarly();
         break;
       case "refused":
         // A client whose session is gone must be notified. Other clients try another server.
@@ -154,7 +172,9 @@ export class ClientSocket {
         this.#writer.frame((writer) =>
           writeAnswer(writer, received.xid, received.type, message.answer, received.partTypes),
         );
-        if (this.#socket.isPaused() && this.#open.size < openMax / 2) this.#socket.resume();
+        this.#takeEarly();
+        if (this.#socket.isPaused() && this.#open.size + this.#early.length < openMax / 2)
+          this.#socket.resume();
         break;
       }
       case "event":
@@ -179,9 +199,9 @@ export class ClientSocket {
     return this.#server.tree.tree.lastProcessedZxid;
   }
 
-  #takeEarly(frame: Buffer): void {
+  #takeEarly(): void {
     try {
-      if (this.#state === "connected") this.#request(frame);
+      while (this.#early.length > 0 && this.#isReady) this.#request(this.#early.shift()!);
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
       this.end();

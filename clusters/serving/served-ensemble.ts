@@ -1,10 +1,11 @@
 import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
+import type { ServerName } from "../../model/fault.ts";
 import type { Endpoint } from "../cluster.ts";
-import { EmbeddedCluster, type SeededDefect, type Timing } from "../embedded/index.ts";
+import { EmbeddedCluster, type ServerVariant, type Timing } from "../embedded/index.ts";
 import type { EmbeddedServer } from "../embedded/server.ts";
-import type { ServerName } from "../fault.ts";
 import type { VirtualClock } from "../embedded/virtual-clock.ts";
 import { ClientSocket } from "./client-socket.ts";
+import { ConnectionRecord, type RecordEvent } from "./connection-record.ts";
 import { answerWord, isWord, wordBytes } from "./four-letter-answers.ts";
 
 export interface ServingOptions {
@@ -12,9 +13,11 @@ export interface ServingOptions {
   /** 3 by default. */
   readonly servers?: number;
   readonly observers?: number;
-  readonly defect?: SeededDefect;
+  readonly variant?: ServerVariant;
   /** The first server's port; the other servers use the following ports. 0 picks free ports. */
   readonly port: number;
+  /** Receives the history of all clients. Each connection is one process. */
+  readonly record?: RecordEvent;
 }
 
 /** A client in another program. */
@@ -51,11 +54,17 @@ export class ServedCluster extends EmbeddedCluster {
   readonly #listeners: Server[] = [];
   readonly #receptions: readonly Reception[];
 
-  constructor({ port, ...options }: ServingOptions) {
+  constructor({ port, record, ...options }: ServingOptions) {
     super({ ...options, timing, epochMs: Date.now() });
     this.#port = port;
     const { servers, clock } = this.ensemble;
-    this.#receptions = servers.map((server) => new Reception(server, clock));
+    let processes = 0;
+    const recordOf = ({ name }: EmbeddedServer): ConnectionRecord | undefined =>
+      record && new ConnectionRecord(record, processes++, name);
+    this.#receptions = servers.map(
+      (server) =>
+        new Reception(server, (socket) => new ClientSocket(socket, server, clock, recordOf(server)), clock),
+    );
   }
 
   /** Throws the error of `listen` if a port cannot be used. */
@@ -123,7 +132,10 @@ class Reception {
   readonly #clock: VirtualClock;
   readonly #clients = new Set<ClientSocket>();
 
-  constructor(server: EmbeddedServer, clock: VirtualClock) {
+  readonly #open: (socket: Socket) => ClientSocket;
+
+  constructor(server: EmbeddedServer, open: (socket: Socket) => ClientSocket, clock: VirtualClock) {
+    this.#open = open;
     this.#server = server;
     this.#clock = clock;
   }
@@ -144,7 +156,7 @@ class Reception {
       socket.resetAndDestroy();
       return;
     }
-    const client = new ClientSocket(socket, this.#server, this.#clock);
+    const client = this.#open(socket);
     this.#clients.add(client);
     socket.on("close", () => {
       this.#clients.delete(client);

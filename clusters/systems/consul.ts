@@ -1,7 +1,7 @@
 import { copyFileSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { OperationError } from "../../model/index.ts";
-import { hasTool, lastErrors, runTool } from "../docker/images/tool.ts";
+import { hasTool, lastErrors, runTool } from "../host-tools/tool.ts";
 import { askJson } from "./ask-json.ts";
 import type { System } from "./system.ts";
 

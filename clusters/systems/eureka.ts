@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { copyJars } from "../docker/images/maven.ts";
+import { copyJars } from "../host-tools/maven.ts";
 import { askJson } from "./ask-json.ts";
 import type { System } from "./system.ts";
 

@@ -1,5 +1,5 @@
 import type { Endpoint, ServerRole } from "../cluster.ts";
-import type { FaultKind, ServerName } from "../fault.ts";
+import type { FaultKind, ServerName } from "../../model/fault.ts";
 
 /** The faults that work without knowing which system they hit. */
 export const faultsOfSystems: ReadonlySet<FaultKind> = new Set([

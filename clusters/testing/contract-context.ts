@@ -1,6 +1,6 @@
 import type { ZnodeAnswer, ZnodeRequest } from "../../model/index.ts";
 import type { AppliedFault, ClusterClient, Cluster, ConnectOptions, RequestOutcome } from "../cluster.ts";
-import type { Fault, FaultKind, ServerName } from "../fault.ts";
+import type { Fault, FaultKind, ServerName } from "../../model/fault.ts";
 
 /** Time limits, in the cluster's own time (Cluster.clock) unless noted otherwise. */
 export interface ContractOptions {

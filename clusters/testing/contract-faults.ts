@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect } from "vitest";
 import { OperationError } from "../../model/index.ts";
 import type { Cluster } from "../cluster.ts";
-import { type Fault, type FaultKind, faultKinds, type ServerName } from "../fault.ts";
+import { type Fault, type FaultKind, faultKinds, type ServerName } from "../../model/fault.ts";
 import { type Declare, create, getData, setData, ok } from "./contract-context.ts";
 
 export function declarePartitions(test: Declare): void {

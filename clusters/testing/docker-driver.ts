@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ZnodeAnswer, ZnodeRequest } from "../../model/index.ts";
 import type { ClusterClient } from "../cluster.ts";
-import type { ServerName } from "../fault.ts";
+import type { ServerName } from "../../model/fault.ts";
 import type { DockerCluster } from "../docker/docker-cluster.ts";
 import { connectEngine } from "../docker/engine.ts";
 import { Shell } from "../docker/shell.ts";

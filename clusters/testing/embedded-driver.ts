@@ -1,6 +1,6 @@
-import type { ZnodeRequest } from "../../model/index.ts";
-import type { ClusterClient, Cluster, Fault, ServerName, SessionCredentials } from "../cluster.ts";
+import type { ZnodeRequest, Fault, ServerName } from "../../model/index.ts";
 import { Random } from "../../model/random.ts";
+import type { ClusterClient, Cluster, SessionCredentials } from "../cluster.ts";
 
 /** A fault with its time, in ms since the workload began. */
 export interface TimedFault {

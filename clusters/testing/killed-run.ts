@@ -1,6 +1,6 @@
 import { spawn, type ChildProcess } from "node:child_process";
 import { existsSync } from "node:fs";
-import type { Fault, FaultKind } from "../fault.ts";
+import type { Fault, FaultKind } from "../../model/fault.ts";
 
 /** Another process with an ensemble, which tests can kill. */
 export interface OtherRun {

@@ -1,8 +1,9 @@
 import { Random } from "../../model/random.ts";
-import type { Family } from "./fault-family.ts";
-import { kill } from "./kill.ts";
-import { reset } from "./reset.ts";
-import { drawSchedule, type Schedule, type ScheduleBounds } from "./schedule.ts";
+import { drawSchedule, type ScheduleBounds } from "./draw-schedule.ts";
+import type { Family } from "./families/fault-family.ts";
+import { kill } from "./families/kill.ts";
+import { reset } from "./families/reset.ts";
+import type { Schedule } from "./schedule.ts";
 
 type Pace = Pick<ScheduleBounds, "holdMs" | "gapMs">;
 
@@ -29,26 +30,26 @@ export function drawAimedSchedule(
 ): Schedule {
   const random = new Random(seed).fork("aimed");
   const streams = besides.filter(() => random.chance(share));
-  return [{ families: chosen, ...usual }, ...streams]
-    .flatMap(({ families, holdMs, gapMs }) =>
-      drawSchedule(random.below(2 ** 31), families, { ...bounds, holdMs, gapMs }),
+  const faults = [{ families: chosen, ...usual }, ...streams]
+    .flatMap(
+      ({ families, holdMs, gapMs }) =>
+        drawSchedule(random.below(2 ** 31), families, { ...bounds, holdMs, gapMs }).faults,
     )
     .toSorted((one, other) => one.startMs - other.startMs);
+  return { faults, steps: [] };
 }
-
-/** Workloads that are just as effective with many keys: a lost write stays visible because it is not overwritten soon. */
-const manyKeys: ReadonlySet<string> = new Set(["register", "append-list", "compare-and-set"]);
 
 /** The other settings that are drawn for a run with aimed faults, unless the user sets them. */
 export interface AimedPace {
   /** Operations per second. The rate is low enough that a server that was briefly away is synchronized by DIFF. */
   readonly rate: number;
-  readonly option: Readonly<Record<string, string>>;
+  /** For workloads with `hasManyKeys`. */
+  readonly keys: number;
 }
 
-export function drawAimedPace(seed: number, workload: string): AimedPace {
+export function drawAimedPace(seed: number): AimedPace {
   const random = new Random(seed).fork("aimed pace");
   const rate = random.pick([40, 80, 150, 300]);
   const keys = random.pick([5, 20, 100]);
-  return { rate, option: manyKeys.has(workload) ? { keys: String(keys) } : {} };
+  return { rate, keys };
 }

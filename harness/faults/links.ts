@@ -1,6 +1,4 @@
-import fc, { type Arbitrary } from "fast-check";
-import type { Link, ServerName } from "../../clusters/index.ts";
-import { numberOf, rotated, type EnsembleView, type FaultPlan } from "./fault-family.ts";
+import type { Link, ServerName } from "../../model/index.ts";
 
 /** Both directions between some servers and all others. */
 export function between(side: readonly ServerName[], servers: readonly ServerName[]): readonly Link[] {
@@ -13,33 +11,9 @@ export function between(side: readonly ServerName[], servers: readonly ServerNam
   );
 }
 
-/**
- * The links that a network fault affects: those of the leader or of one server, in one or both directions, or all
- * links.
- */
-export function linkPlans(
-  servers: number,
-): Arbitrary<{ readonly around: string; readonly first: number; readonly direction: string }> {
-  return fc.record({
-    around: fc.constantFrom("leader", "leader", "one", "all"),
-    first: fc.nat(servers - 1),
-    direction: fc.constantFrom("both", "both", "from", "to"),
-  });
-}
-
-/** The links that such a plan means now; none if the plan needs a leader and nobody leads. */
-export function linksOfPlan(plan: FaultPlan, view: EnsembleView): readonly Link[] {
-  const { servers, leader } = view;
-  if (plan["around"] === "all") return servers.flatMap((from) => to(from, servers));
-  const first = numberOf(plan, "first", 0, [0, Number.MAX_SAFE_INTEGER]);
-  const middle = plan["around"] === "leader" ? leader : rotated(servers, first)[0];
-  if (middle === undefined) return [];
-  return between([middle], servers).filter(([from, to]) => {
-    if (plan["direction"] === "from") return from === middle;
-    return plan["direction"] === "to" ? to === middle : true;
-  });
-}
-
-function to(from: ServerName, servers: readonly ServerName[]): readonly Link[] {
-  return servers.filter((server) => server !== from).map((server): Link => [from, server]);
+/** Every link from one of the first servers to one of the others. */
+export function linksBetween(from: readonly ServerName[], to: readonly ServerName[]): readonly Link[] {
+  return from.flatMap((sender) =>
+    to.filter((receiver) => receiver !== sender).map((receiver): Link => [sender, receiver]),
+  );
 }

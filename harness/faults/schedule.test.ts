@@ -1,13 +1,12 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { InputError } from "../../model/index.ts";
-import { serversOf } from "../../clusters/index.ts";
-import { majorityOf, type EnsembleView, type FaultFamily, type FaultPlan } from "./fault-family.ts";
-import { families } from "./index.ts";
-import { kill } from "./kill.ts";
-import { partition } from "./partition.ts";
-import { upgrade } from "./upgrade.ts";
-import { drawSchedule, readSchedule, schedules, type ScheduledFault } from "./schedule.ts";
+import { InputError, serversOf } from "../../model/index.ts";
+import { drawSchedule, schedules } from "./draw-schedule.ts";
+import { majorityOf, type EnsembleView, type FaultFamily, type FaultPlan } from "./families/fault-family.ts";
+import { families } from "./families/index.ts";
+import { kill } from "./families/kill.ts";
+import { partition } from "./families/partition.ts";
+import { upgrade } from "./families/upgrade.ts";
 
 const bounds = (servers: number, durationMs = 60_000) =>
   ({ durationMs, servers, holdMs: [1000, 5000], gapMs: [0, 4000] }) as const;

@@ -4,7 +4,7 @@ import { createInterface } from "node:readline/promises";
 import { z } from "zod";
 import type { ConnectedOptions, Endpoint } from "../../clusters/index.ts";
 import { InputError } from "../../model/index.ts";
-import { fields, firstIssue, readJsonFile } from "../json-file.ts";
+import { fields, firstIssue, readJsonFile } from "../input/json-file.ts";
 
 const serversMax = 9;
 const expected = `expected HOST:PORT,HOST:PORT,..., for ${serversMax} servers at most`;

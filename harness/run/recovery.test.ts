@@ -5,10 +5,9 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Verdict } from "../../checkers/index.ts";
 import type { Cluster } from "../../clusters/index.ts";
 import { OperationError, type OperationErrorCode } from "../../model/index.ts";
-import { prepareRun } from "../commands/run/run-command.ts";
 import { noProgress } from "../terminal/progress.ts";
-import type { RunRequest } from "./request.ts";
-import { run } from "./run.ts";
+import { type RunRequest, run } from "./library.ts";
+import { prepareRun } from "./prepare.ts";
 
 let results = "";
 beforeEach(() => {

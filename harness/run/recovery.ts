@@ -1,14 +1,14 @@
 import type { Verdict } from "../../checkers/index.ts";
 import type { Cluster } from "../../clusters/index.ts";
-import { OperationError } from "../../model/index.ts";
 import { firstFinalProcess } from "../../model/history/index.ts";
-import { isAnswer } from "../evidence/tested.ts";
+import { OperationError, isAnswer } from "../../model/index.ts";
+import type { RunContext } from "../clients/run-context.ts";
+import { Session } from "../clients/session.ts";
+import type { FaultRunner } from "../faults/fault-runner.ts";
+import { faultsIn } from "../faults/schedule.ts";
 import { duration } from "../terminal/progress.ts";
 import type { Settle } from "../workloads/workload.ts";
-import type { FaultRunner } from "./fault-runner.ts";
-import type { RunRequest } from "./request.ts";
-import { Session } from "./session.ts";
-import type { World } from "./world.ts";
+import type { PreparedRun } from "./prepare.ts";
 
 /** How long the ensemble may take to serve again after every fault was undone. */
 export const recoveryMs = 60_000;
@@ -26,17 +26,17 @@ const settleTimeouts = 3;
 
 /** Undoes the remaining faults, waits for a quorum, lets the workers finish, and reads through every server. */
 export async function recover(
-  request: RunRequest,
-  world: World,
+  request: PreparedRun,
+  context: RunContext,
   faults: FaultRunner,
   settles: readonly (Settle | void)[],
 ): Promise<Verdict> {
-  const { cluster, workload } = request;
+  const { cluster, clients: workload, spec } = request;
   const named = { name: "recovery", meaning: "Every server serves again once all faults are undone." };
   const vacuous = faults.applied === 0 ? { vacuous: true } : {};
   const left = await undoAll(cluster);
   const counts = {
-    planned: request.schedule.length,
+    planned: faultsIn(request.schedule).length,
     applied: faults.applied,
     failed: faults.failed,
   };
@@ -57,26 +57,26 @@ export async function recover(
     return { ...named, verdict: "violated", detail: summary, violation: { summary, events: [] }, counts };
   }
   const tookMs = (cluster.clock.now() - healedNs) / 1e6;
-  await settle(world, settles);
+  await settle(context, settles);
   const silent: string[] = [];
   const readable = cluster.kind === "system" ? [] : cluster.servers;
   for (const [i, server] of readable.entries()) {
-    const session = new Session(world, {
-      process: firstFinalProcess(request.clients) + i,
-      random: world.random(`read/${server}`),
+    const session = new Session(context, {
+      process: firstFinalProcess(spec.clients) + i,
+      random: context.random(`read/${server}`),
       only: server,
       untilNs: cluster.clock.now() + recoveryMs * 1e6,
     });
-    const before = world.recorder.events.length;
+    const before = context.recorder.events.length;
     await workload.read(session, server);
-    if (!world.recorder.events.slice(before).some(isAnswer)) silent.push(server);
+    if (!context.recorder.events.slice(before).some(isAnswer)) silent.push(server);
     await session.close();
   }
   if (silent.length > 0) {
     const detail = `No final read succeeded on ${silent.join(", ")}.`;
     return { ...named, verdict: "unknown", detail, counts };
   }
-  const done = `${faults.applied} of ${request.schedule.length} faults took effect`;
+  const done = `${faults.applied} of ${counts.planned} faults took effect`;
   const detail = `Every server served ${duration(tookMs)} after the last fault was undone; ${done}.`;
   return { ...named, verdict: "holds", detail, ...vacuous, counts };
 }
@@ -92,11 +92,11 @@ async function undoAll(cluster: Cluster): Promise<string | undefined> {
   }
 }
 
-async function settle(world: World, settles: readonly (Settle | void)[]): Promise<void> {
+async function settle(context: RunContext, settles: readonly (Settle | void)[]): Promise<void> {
   const some = settles.filter((each) => each !== undefined);
   if (some.length === 0) return;
-  world.settle(settleMs + settleTimeouts * world.options.sessionTimeoutMs);
+  context.settle(settleMs + settleTimeouts * context.options.sessionTimeoutMs);
   await Promise.all(some.map((each) => each()));
-  // If the world is stopping again, the time was up.
-  world.settled(world.stopping ? await world.cluster.hindrance() : undefined);
+  // If the context is stopping again, the time was up.
+  context.settled(context.stopping ? await context.cluster.hindrance() : undefined);
 }

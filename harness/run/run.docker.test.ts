@@ -4,10 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { checkZookeeper } from "../../checkers/index.ts";
+import { checkZookeeper, readHistory } from "../../checkers/index.ts";
 import { connectEngine, sweep } from "../../clusters/index.ts";
 import { dockerForTests } from "../../clusters/testing/index.ts";
-import { readRunHistory, readManifest, renderRun, runFiles } from "../../results/index.ts";
+import { readManifest, renderRun, runFiles } from "../../results/index.ts";
 import { startProcess, type EndedProcess } from "../../results/testing/index.ts";
 import { installed } from "../testing/index.ts";
 
@@ -79,7 +79,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("runs against real ser
       child.process.kill("SIGKILL");
       expect((await child.ended).signal).toBe("SIGKILL");
 
-      const { events } = await readRunHistory(join(directory, runFiles.history));
+      const { events } = await readHistory(join(directory, runFiles.history));
       expect(events.length).toBeGreaterThan(100);
       const verdicts = checkZookeeper(events);
       expect(verdicts.filter(({ verdict }) => verdict === "violated")).toEqual([]);

@@ -10,7 +10,8 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
-import { findRun, readRunHistory, readManifest, runOutput } from "../../results/index.ts";
+import { readHistory } from "../../checkers/index.ts";
+import { findRun, readManifest, runOutput } from "../../results/index.ts";
 import { main } from "../main.ts";
 import { catchPrinted, stderr, stdout } from "../testing/printed.ts";
 
@@ -59,7 +60,7 @@ test("stores a run's manifest, history, faults, servers' data, report, and the l
     seed: 3,
     operations: output.operations,
   });
-  const { events, torn } = await readRunHistory(output.history);
+  const { events, torn } = await readHistory(output.history);
   expect(torn).toBe(false);
   expect(events.filter(({ process, type }) => typeof process === "number" && type === "invoke")).toHaveLength(
     output.operations,
@@ -82,7 +83,7 @@ test("a seed repeats a run byte for byte", async () => {
 test("elects leaders under faults, and fencing tokens never decrease", async () => {
   expect(await zabcheck("run", "leader-election", ...short, "--json")).toBe(0);
   const { history } = JSON.parse(stdout) as { history: string };
-  const { events } = await readRunHistory(history);
+  const { events } = await readHistory(history);
   const led = events.filter(({ process, f }) => process === "leaders" && f === "lead");
   expect(led.length).toBeGreaterThan(5);
   expect(new Set(led.map(({ value }) => (value as { candidate: string }).candidate)).size).toBeGreaterThan(5);

@@ -1,87 +1,127 @@
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
-import type { Verdict } from "../../checkers/index.ts";
+import { resolve } from "node:path";
 import { thisOwner, type Cluster } from "../../clusters/index.ts";
-import { type Json, messageOf } from "../../model/index.ts";
-import { HistoryRecorder, RunDirectory, type Manifest } from "../../results/index.ts";
-import { errandClientsIn, needsMessages } from "../faults/schedule.ts";
+import { messageOf, type ServerDisk } from "../../model/index.ts";
+import { HistoryRecorder, RunDirectory, type RunManifest, renderRun } from "../../results/index.ts";
+import { RunContext } from "../clients/run-context.ts";
+import { ScriptedOperations } from "../clients/scripted-operations.ts";
+import { Session } from "../clients/session.ts";
+import { writeSteadily } from "../clients/steady-writes.ts";
+import { makeWorker } from "../clients/worker.ts";
+import { FaultRunner } from "../faults/fault-runner.ts";
+import { needsMessages, formatSchedule, scriptedClientsIn } from "../faults/schedule.ts";
+import { SeenMessages } from "../faults/seen-messages.ts";
+import { formatStep } from "../faults/step-text.ts";
+import { judgeRun, saveJudgement } from "../judge/judge-run.ts";
+import { writeReadableLogs } from "../judge/readable-log.ts";
+import { quoted } from "../terminal/command-line.ts";
 import { hostOf } from "../terminal/host.ts";
+import { isModule } from "../terminal/names.ts";
 import { duration, type Progress } from "../terminal/progress.ts";
 import { version } from "../terminal/version.ts";
+import { workloadNames } from "../workloads/index.ts";
 import type { Settle } from "../workloads/workload.ts";
-import { Errands } from "./errands.ts";
-import { FaultRunner } from "./fault-runner.ts";
-import { judge } from "./judge.ts";
+import { formatRunSpec, wordsOfRun } from "./parse-spec.ts";
+import type { PreparedRun } from "./prepare.ts";
 import { recover, recoveryMs } from "./recovery.ts";
-import type { RunRequest } from "./request.ts";
-import { SeenMessages } from "./seen-messages.ts";
-import { Session } from "./session.ts";
-import { writeSteadily } from "./steady-writes.ts";
-import { makeWorker } from "./worker.ts";
-import { World } from "./world.ts";
+import type { RunSpec } from "./spec.ts";
 
 export interface RunResult {
   readonly directory: string;
   readonly history: string;
-  readonly manifest: Manifest;
+  readonly manifest: RunManifest;
+}
+
+/** Where a run is stored, and who watches it. */
+export interface RunEnvironment {
+  /** The parent folder of all runs. */
+  readonly results: string;
+  readonly progress: Progress;
+  /** Ends the run early. It still heals the ensemble, makes the final reads, and collects, checks and keeps its results. */
+  readonly signal: AbortSignal;
+  readonly origin?: RunManifest["origin"];
+  /** False if nobody will look at the run, as for the trials of a search. */
+  readonly report?: boolean;
 }
 
 /**
- * Runs a workload against an ensemble under faults, and judges its history.
- *
- * When `interruption` is aborted, the run ends early: it heals the ensemble, makes the final reads, and collects,
- * checks and keeps its results. Throws OperationError if the cluster could not start (then nothing is left behind),
- * or if the results could not be written. The cluster is always stopped.
+ * Runs a workload against an ensemble under faults, and judges it. Throws OperationError if the cluster could not start (then
+ * nothing is left behind), or if the results could not be written. The cluster is always stopped.
  */
-export async function run(
-  request: RunRequest,
-  progress: Progress,
-  interruption: AbortSignal,
+export async function performRun(
+  request: PreparedRun,
+  { results, progress, signal, origin, report = true }: RunEnvironment,
 ): Promise<RunResult> {
-  const { cluster } = request;
-  const directory = RunDirectory.create(request.results, manifestOf(request));
+  const { cluster, workload } = request;
   try {
+    const directory = RunDirectory.create(results, {
+      ...manifestOf(request),
+      ...(origin === undefined ? {} : { origin }),
+    });
+    directory.update({ command: repeatingCommand(request.spec, directory) });
     const seen = needsMessages(request.schedule) ? new SeenMessages(cluster) : undefined;
-    const world = await begin(request, directory, progress);
-    const recovery = await record(request, directory, progress, interruption, world, seen);
-    await judge(request, directory, progress, interruption, world, recovery);
+    const context = await begin(request, directory, progress);
+    await record(request, directory, progress, signal, context, seen);
+    const { events } = context.recorder;
+    // Embedded servers write a readable log themselves.
+    const onDisks = (disks: readonly ServerDisk[]): void => {
+      if (cluster.kind === "docker") writeReadableLogs(directory.file("servers"), disks);
+    };
+    saveJudgement(directory, await judgeRun(directory.path, { events, workload, progress, onDisks }));
+    if (report) {
+      progress.stage("writing the report");
+      await renderRun(directory.path);
+    }
+    directory.link();
+    return { directory: directory.path, history: directory.file("history"), manifest: directory.manifest };
   } finally {
     await cluster.stop();
+    progress.done();
   }
-  directory.link();
-  progress.done();
-  return { directory: directory.path, history: directory.file("history"), manifest: directory.manifest };
+}
+
+/** A longer command has a schedule or patterns in it, and nobody would read it. */
+const commandCharactersMax = 400;
+
+function repeatingCommand(spec: RunSpec, { path, manifest: { origin } }: RunDirectory): string | null {
+  if (!workloadNames.includes(spec.workload) && !isModule(spec.workload)) return null;
+  const command = ["zabcheck", ...wordsOfRun(spec)].map(quoted).join(" ");
+  const isReplaced =
+    origin?.kind === "replay" || origin?.kind === "shrink" || command.length > commandCharactersMax;
+  return isReplaced ? `zabcheck replay ${quoted(path)}` : command;
 }
 
 /** Starts the ensemble. If that fails, nothing is left behind. */
-async function begin(request: RunRequest, directory: RunDirectory, progress: Progress): Promise<World> {
-  const { cluster } = request;
+async function begin(request: PreparedRun, directory: RunDirectory, progress: Progress): Promise<RunContext> {
+  const { cluster, spec } = request;
   const many = `${cluster.servers.length} servers`;
   progress.stage(cluster.kind === "connected" ? `connecting to ${many}` : `starting ${many}`);
   try {
-    if (request.messages !== false) cluster.recordMessages?.(directory.file("messages"));
-    if (request.diskEvents === true) cluster.recordDisks?.(directory.file("disks"));
+    if (request.recordsMessages) cluster.recordMessages?.(directory.file("messages"));
+    if (spec.diskEvents) cluster.recordDisks?.(directory.file("disks"));
     await cluster.start();
     // For a cluster with a given image, the release is only known now.
     directory.update({ cluster: { ...directory.manifest.cluster, version: cluster.version } });
     const recorder = new HistoryRecorder(directory.file("history"), cluster.kind !== "embedded");
-    const errandClients = errandClientsIn(request.schedule);
-    const world = new World({
+    const scriptedClients = scriptedClientsIn(request.schedule);
+    const context = new RunContext({
       cluster,
       recorder,
-      seed: request.seed,
-      workers: request.clients,
-      rate: request.rate,
-      sessionTimeoutMs: request.sessionTimeoutMs,
+      seed: spec.seed,
+      workers: spec.clients,
+      rate: spec.rate,
+      sessionTimeoutMs: spec.sessionTimeout,
       // ZooKeeper's own client gives up on a server after two thirds of its session timeout.
-      requestTimeoutMs: Math.round((request.sessionTimeoutMs * 2) / 3),
-      hasPrograms: request.workload.hasPrograms === true,
-      ...(errandClients === 0 ? {} : { errands: new Errands(errandClients) }),
+      requestTimeoutMs: Math.round((spec.sessionTimeout * 2) / 3),
+      hasPrograms: request.clients.hasPrograms === true,
+      ...(scriptedClients === 0 ? {} : { scripted: new ScriptedOperations(scriptedClients) }),
     });
-    // Written now, so that the messages of a killed run can also be judged.
-    if (existsSync(directory.file("messages"))) {
-      directory.update({ messagesZeroMs: world.startedMonotonicMs });
-    }
-    return world;
+    // Written now, so that a killed run can also be judged.
+    directory.update({
+      logsZeroMs: cluster.kind === "embedded" ? context.startNs / 1e6 : context.startedAtMs,
+      ...(existsSync(directory.file("messages")) ? { messagesZeroMs: context.startedMonotonicMs } : {}),
+    });
+    return context;
   } catch (error) {
     directory.discard();
     throw error;
@@ -89,56 +129,49 @@ async function begin(request: RunRequest, directory: RunDirectory, progress: Pro
 }
 
 /**
- * Runs the workload and the faults, then heals the ensemble and makes the final reads. Returns whether it recovered.
+ * Runs the workload and the faults, then heals the ensemble and makes the final reads. Stores whether it recovered.
  * Whatever fails, the history is complete on disk afterwards.
  */
 async function record(
-  request: RunRequest,
+  request: PreparedRun,
   directory: RunDirectory,
   progress: Progress,
   interruption: AbortSignal,
-  world: World,
+  context: RunContext,
   seen: SeenMessages | undefined,
-): Promise<Verdict> {
-  const { cluster, workload } = request;
-  const faults = new FaultRunner(
-    world,
-    request.schedule,
-    directory.file("faults"),
-    seen,
-    world.options.errands,
-  );
-  const interrupted = (): void => world.stop();
+): Promise<void> {
+  const { cluster, spec, clients: workload } = request;
+  const faults = new FaultRunner(context, request.schedule, seen, context.options.scripted);
+  const interrupted = (): void => context.stop();
   interruption.addEventListener("abort", interrupted);
-  if (interruption.aborted) world.stop();
+  if (interruption.aborted) context.stop();
   try {
-    await setUp(request, world);
-    progress.stage(`running ${workload.name} for ${duration(request.durationMs)}`);
+    await setUp(request, context);
+    progress.stage(`running ${workload.name} for ${duration(spec.time)}`);
     let startNs = cluster.clock.now();
     let settles: readonly (Settle | void)[] = [];
     const telling = setInterval(() => {
       const elapsedMs = (cluster.clock.now() - startNs) / 1e6;
-      progress.update(
-        elapsedMs / request.durationMs,
-        `${world.operations} operations, ${faults.applied} faults`,
-      );
+      progress.update(elapsedMs / spec.time, `${context.operations} operations, ${faults.applied} faults`);
     }, 250);
     try {
-      const workers = Array.from({ length: request.clients }, (_, i) => workload.work(makeWorker(world, i)));
+      const workers = Array.from({ length: spec.clients }, (_, i) =>
+        workload.work(makeWorker(context, i, workload.variant)),
+      );
       if (workload.begun !== undefined) {
-        await Promise.race([workload.begun(world), firstFailure(workers)]);
+        await Promise.race([workload.begun(context), firstFailure(workers)]);
         startNs = cluster.clock.now();
       }
       const faulting = faults.run();
       // In virtual time, every workload writes often enough. A user's own ensemble gets only the requested load, and a
       // schedule may ask for silence.
-      const isSteady = cluster.kind === "docker" && world.options.errands === undefined;
-      const besides = isSteady ? [writeSteadily(world)] : [];
+      const isSteady = cluster.kind === "docker" && context.options.scripted === undefined;
+      const besides = isSteady ? [writeSteadily(context)] : [];
       await Promise.race([
-        timeUp(world, startNs + request.durationMs * 1e6),
+        timeUp(context, startNs + spec.time * 1e6),
         firstFailure([...workers, ...besides, faulting]),
       ]);
-      world.stop();
+      context.stop();
       await faulting;
       settles = await Promise.all(workers);
       await Promise.all(besides);
@@ -146,40 +179,46 @@ async function record(
       clearInterval(telling);
     }
     progress.stage("healing, and reading from every server");
-    return await recover(request, world, faults, settles);
+    const recovery = await recover(request, context, faults, settles);
+    const { stoppedAt } = faults;
+    directory.update({
+      ...{ recovery, stoppedNs: context.stoppedNs, seenDefects: cluster.seenDefects },
+      ...(stoppedAt === undefined ? {} : { stoppedAt: formatStep(stoppedAt) }),
+    });
   } catch (error) {
-    world.stop();
+    context.stop();
     const message = messageOf(error);
-    directory.update({ status: "failed", error: message, operations: world.operations });
+    directory.update({ status: "failed", error: message, operations: context.operations });
     throw error;
   } finally {
     interruption.removeEventListener("abort", interrupted);
     await workload.end?.();
-    world.recorder.close();
+    context.recorder.close();
     // A fault may have changed the servers' release.
     const ran = { ...directory.manifest.cluster, version: cluster.version };
-    directory.update({ operations: world.operations, cluster: ran });
+    directory.update({ operations: context.operations, cluster: ran });
     await collect(cluster, directory);
   }
+  directory.update({ status: interruption.aborted ? "interrupted" : "checking" });
 }
 
-async function setUp(request: RunRequest, world: World): Promise<void> {
-  const session = new Session(world, {
-    process: request.clients,
-    random: world.random("setup"),
-    untilNs: world.cluster.clock.now() + recoveryMs * 1e6,
+async function setUp(request: PreparedRun, context: RunContext): Promise<void> {
+  const session = new Session(context, {
+    process: request.spec.clients,
+    random: context.random("setup"),
+    untilNs: context.cluster.clock.now() + recoveryMs * 1e6,
   });
-  await request.workload.setup(session);
+  await request.clients.setup(session);
   await session.close();
 }
 
 const sliceMs = 100;
 
-async function timeUp(world: World, atNs: number): Promise<void> {
-  while (!world.stopping) {
-    const leftMs = (atNs - world.cluster.clock.now()) / 1e6;
+async function timeUp(context: RunContext, atNs: number): Promise<void> {
+  while (!context.stopping) {
+    const leftMs = (atNs - context.cluster.clock.now()) / 1e6;
     if (leftMs <= 0) return;
-    await world.sleep(Math.min(sliceMs, leftMs));
+    await context.sleep(Math.min(sliceMs, leftMs));
   }
 }
 
@@ -201,31 +240,24 @@ async function collect(cluster: Cluster, directory: RunDirectory): Promise<void>
   }
 }
 
-function manifestOf(request: RunRequest): Manifest {
-  const { cluster, workload } = request;
-  const { durationMs, clients, rate, sessionTimeoutMs } = request;
+function manifestOf({ spec, workload, cluster, schedule, requestedFaults }: PreparedRun): RunManifest {
+  const { kind, version: release, servers, voters } = cluster;
+  // `zabcheck check` may be called from another folder.
+  const path = isModule(spec.workload) ? resolve(spec.workload) : spec.workload;
   return {
     format: "zabcheck-run",
-    formatVersion: 1,
+    formatVersion: 2,
+    kind: "run",
     zabcheck: version(),
     scenario: workload.name,
-    seed: request.seed,
-    cluster: {
-      kind: cluster.kind,
-      version: cluster.version,
-      servers: cluster.servers,
-      voters: cluster.voters,
-      defect: request.defect,
-    },
-    parameters: {
-      durationMs,
-      clients,
-      rate,
-      sessionTimeoutMs,
-      workload: workload.options as Json,
-      ...request.parameters,
-    },
-    schedule: request.schedule as unknown as readonly Json[],
+    command: null,
+    seed: spec.seed,
+    spec: formatRunSpec({ ...spec, workload: path }),
+    durationMs: spec.time,
+    clients: spec.clients,
+    cluster: { kind, version: release, servers, voters },
+    schedule: formatSchedule(schedule),
+    requestedFaults,
     host: hostOf(),
     startedAt: new Date().toISOString(),
     endedAt: null,

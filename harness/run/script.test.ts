@@ -2,13 +2,12 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import { readHistory } from "../../checkers/index.ts";
 import { EmbeddedCluster } from "../../clusters/index.ts";
 import type { Event } from "../../model/index.ts";
 import { readManifest } from "../../results/index.ts";
-import { readScheduleFile, type ScheduledFault } from "../faults/schedule.ts";
-import { workloads } from "../workloads/index.ts";
-import { run, type RunResult } from "./run.ts";
-import { readHistory } from "../../checkers/index.ts";
+import { run } from "./library.ts";
+import type { RunResult } from "./run.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "zabcheck-script-"));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { EmbeddedCluster } from "../../clusters/index.ts";
 import { HistoryRecorder } from "../../results/index.ts";
-import { writeSteadily } from "./steady-writes.ts";
-import { World } from "./world.ts";
+import { writeSteadily } from "../clients/steady-writes.ts";
+import { RunContext } from "../clients/run-context.ts";
 
 /** The time in which a leader of the Docker ensembles notices that it has lost its quorum. */
 const noticeMs = 100;
@@ -17,10 +17,10 @@ test("whenever a follower dies, something is written at every server before the 
     await cluster.start();
     const recorder = new HistoryRecorder(join(folder, "history.jsonl"), false);
     const times = { sessionTimeoutMs: 2000, requestTimeoutMs: 1300 };
-    const world = new World({ cluster, recorder, seed: 7, workers: 2, rate: 1, ...times });
-    const writing = writeSteadily(world);
-    await world.sleep(3000);
-    world.stop();
+    const context = new RunContext({ cluster, recorder, seed: 7, workers: 2, rate: 1, ...times });
+    const writing = writeSteadily(context);
+    await context.sleep(3000);
+    context.stop();
     await writing;
     recorder.close();
     for (const server of cluster.servers) {

@@ -2,16 +2,13 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { readHistory } from "../../checkers/index.ts";
 import { readServerDisks } from "../../clusters/index.ts";
-import { readRunHistory, readManifest } from "../../results/index.ts";
-import type { RunFlags } from "../commands/run/flags.ts";
-import { readScheduleFile } from "../faults/schedule.ts";
+import { readManifest } from "../../results/index.ts";
 import { noProgress } from "../terminal/progress.ts";
-import { repeatable } from "../commands/replay/recorded-flags.ts";
-import { prepareRun, type Given } from "../commands/run/run-command.ts";
-import type { RunRequest } from "./request.ts";
-import { run, type RunResult } from "./run.ts";
-import { workloads } from "../workloads/index.ts";
+import { type RunRequest, run } from "./library.ts";
+import { prepareRun } from "./prepare.ts";
+import type { RunResult } from "./run.ts";
 
 const seeds = [1, 2, 3];
 
@@ -51,7 +48,7 @@ describe("everything that a run writes can be read again", { timeout: 180_000 },
     test(`${name}: history, faults, manifest, schedule and the servers' disks`, async () => {
       for (const seed of seeds) {
         const { directory, history, request } = await written(name, { seed });
-        const { events, torn } = await readRunHistory(history);
+        const { events, torn } = await readHistory(history);
         expect(torn).toBe(false);
         expect(events.length).toBeGreaterThan(100);
 

@@ -1,5 +1,6 @@
 import { createServer, connect, type Server, type Socket } from "node:net";
-import type { Endpoint, ServerName } from "../../clusters/index.ts";
+import type { Endpoint } from "../../clusters/index.ts";
+import type { ServerName } from "../../model/index.ts";
 
 /** A client's connection, and the connection that forwards it to the server. */
 type Pair = readonly [client: Socket, server: Socket];

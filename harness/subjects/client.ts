@@ -1,13 +1,13 @@
 import { dirname, join } from "node:path";
-import type { Endpoint, ServerName } from "../../clusters/index.ts";
-import { OperationError, type Json } from "../../model/index.ts";
-import { type ProgramEvent, programProcess } from "../../model/recipes/index.ts";
+import type { Endpoint } from "../../clusters/index.ts";
+import { OperationError, type Json, type ServerName } from "../../model/index.ts";
 import type { Random } from "../../model/random.ts";
-import { ClientOperations } from "../run/client-operations.ts";
-import type { Worker } from "../workloads/workload.ts";
+import { type ProgramEvent, programProcess } from "../../model/recipes/index.ts";
+import { ClientOperations } from "../clients/client-operations.ts";
+import type { Worker } from "../clients/worker.ts";
+import { drawClientFault, type ClientFault } from "../faults/client-faults.ts";
 import { ClientNetwork } from "./client-network.ts";
-import { type AnswerShape, type SubjectAnswer } from "./lines.ts";
-import { drawMishap, type Mishap } from "./mishaps.ts";
+import type { AnswerShape, SubjectAnswer } from "./lines.ts";
 import { SubjectProgram } from "./program.ts";
 
 export interface SubjectOptions {
@@ -20,7 +20,7 @@ export interface SubjectOptions {
   /** The znode below which the program keeps everything. */
   readonly path: string;
   readonly endpoints: ReadonlyMap<ServerName, Endpoint>;
-  readonly mishaps: readonly Mishap[];
+  readonly clientFaults: readonly ClientFault[];
   /** How long a client holds an exclusive resource, or stays a candidate; 0 for a random time. */
   readonly keepMs: number;
 }
@@ -160,9 +160,9 @@ export class SubjectClient {
    * shows one operation `catch-up` with the last answer.
    */
   async catchUp(op: string, shape: AnswerShape, isRight: (value: Json) => boolean): Promise<void> {
-    const { world } = this.#worker;
-    const untilNs = world.cluster.clock.now() + catchUpTimeouts * world.options.sessionTimeoutMs * 1e6;
-    while (!world.stopping) {
+    const { context } = this.#worker;
+    const untilNs = context.cluster.clock.now() + catchUpTimeouts * context.options.sessionTimeoutMs * 1e6;
+    while (!context.stopping) {
       const program = await this.#running();
       if (program === undefined) {
         await this.pause(catchUpPauseMs);
@@ -174,7 +174,7 @@ export class SubjectClient {
       if (answer === undefined) this.#operations.info("the program died");
       if (answer?.ok === true) {
         const value = this.#shaped(op, answer, shape);
-        if (isRight(value ?? null) || world.cluster.clock.now() > untilNs)
+        if (isRight(value ?? null) || context.cluster.clock.now() > untilNs)
           return this.#operations.ok(this.#nextSession(), value);
       }
       await this.pause(catchUpPauseMs);
@@ -183,10 +183,14 @@ export class SubjectClient {
 
   /** Sleeps, but not beyond the end of the run. */
   async pause(ms: number): Promise<void> {
-    const { world } = this.#worker;
-    const untilNs = world.cluster.clock.now() + ms * 1e6;
-    for (let leftMs = ms; leftMs > 0 && !world.stopping; leftMs = (untilNs - world.cluster.clock.now()) / 1e6)
-      await world.sleep(Math.min(leftMs, 100));
+    const { context } = this.#worker;
+    const untilNs = context.cluster.clock.now() + ms * 1e6;
+    for (
+      let leftMs = ms;
+      leftMs > 0 && !context.stopping;
+      leftMs = (untilNs - context.cluster.clock.now()) / 1e6
+    )
+      await context.sleep(Math.min(leftMs, 100));
   }
 
   /** From now on, nothing relies on what the program believes it holds. Call it before the release request. */
@@ -201,31 +205,32 @@ export class SubjectClient {
     await program?.kill();
   }
 
-  /** Injects mishaps into this client at random moments, until the run ends. */
-  async suffer(): Promise<void> {
-    const { random, world } = this.#worker;
-    const { mishaps } = this.#options;
-    const common = mishaps.filter((mishap) => mishap === "freeze-clients");
+  /** Injects faults into this client at random moments, until the run ends. */
+  async injectFaults(): Promise<void> {
+    const { random, context } = this.#worker;
+    const { clientFaults } = this.#options;
+    const common = clientFaults.filter((fault) => fault === "freeze-clients");
+    // A seed gives other faults if these two streams get other names.
     await Promise.all([
-      this.#suffer(
-        mishaps.filter((mishap) => mishap !== "freeze-clients"),
+      this.#inject(
+        clientFaults.filter((fault) => fault !== "freeze-clients"),
         random.fork("mishaps"),
       ),
       // The same draws for every client.
-      this.#suffer(common, world.random("mishaps of all")),
+      this.#inject(common, context.random("mishaps of all")),
     ]);
   }
 
-  async #suffer(mishaps: readonly Mishap[], random: Random): Promise<void> {
-    const { world } = this.#worker;
-    while (!world.stopping) {
-      const drawn = drawMishap(random, mishaps, world.options.sessionTimeoutMs);
+  async #inject(clientFaults: readonly ClientFault[], random: Random): Promise<void> {
+    const { context } = this.#worker;
+    while (!context.stopping) {
+      const drawn = drawClientFault(random, clientFaults, context.options.sessionTimeoutMs);
       if (drawn === undefined) return;
       await this.pause(drawn.afterMs);
-      if (world.stopping) return;
+      if (context.stopping) return;
       if (!this.#hasStarted) continue;
-      if (drawn.mishap === "kill-client") await this.restart();
-      else await this.#suspend(drawn.mishap, drawn.forMs);
+      if (drawn.fault === "kill-client") await this.restart();
+      else await this.#suspend(drawn.fault, drawn.forMs);
     }
   }
 
@@ -243,9 +248,9 @@ export class SubjectClient {
     await this.#network.close();
   }
 
-  async #suspend(mishap: Exclude<Mishap, "kill-client">, forMs: number): Promise<void> {
+  async #suspend(fault: Exclude<ClientFault, "kill-client">, forMs: number): Promise<void> {
     const program = this.#program;
-    if (mishap === "cut-client") {
+    if (fault === "cut-client") {
       this.#network.cut();
       this.#tell("cut");
       await this.pause(forMs);
@@ -277,11 +282,11 @@ export class SubjectClient {
     if (this.#failure !== undefined) throw this.#failure;
     if (this.#operations.open === "start" && (await this.finish()) === undefined) return this.#notStarted();
     if (this.#program !== undefined) return this.#program;
-    const { world, number } = this.#worker;
+    const { context, number } = this.#worker;
     const { command, image, path, system, endpoints } = this.#options;
     const addresses = [...endpoints.values()].map(({ host }) => host);
     const own = system === undefined ? {} : { ZABCHECK_SYSTEM: JSON.stringify({ ...system, addresses }) };
-    const sessionMs = world.options.sessionTimeoutMs;
+    const sessionMs = context.options.sessionTimeoutMs;
     const copy = this.#copy;
     const program = await SubjectProgram.start({
       command,
@@ -293,7 +298,7 @@ export class SubjectClient {
         ZABCHECK_SESSION_MS: String(sessionMs),
         ...own,
       },
-      transcript: join(dirname(world.recorder.path), `client-${number}.txt`),
+      transcript: join(dirname(context.recorder.path), `client-${number}.txt`),
       onEvent: ({ value, token }) => this.#believe(value, token),
       onFailure: (error, hasEnded) => {
         // A program may end when it has lost its session. It is started again, as a supervisor would.
@@ -318,7 +323,7 @@ export class SubjectClient {
     let isOver = false;
     const first = program.request("start").finally(() => (isOver = true));
     for (; !isOver && this.#startingMs < startMs; this.#startingMs += sliceMs)
-      await this.#worker.world.sleep(sliceMs);
+      await this.#worker.context.sleep(sliceMs);
     const answer = isOver ? await first : undefined;
     if (answer?.ok === true) this.#hasStarted = true;
     else if (this.#startingMs >= startMs) {
@@ -346,11 +351,11 @@ export class SubjectClient {
   async #lead(program: SubjectProgram, patienceMs: number): Promise<SubjectAnswer | undefined> {
     const joined = this.#isCandidate ? { id: 0, ok: true } : await program.request("join");
     if (joined?.ok !== true) return joined;
-    const { cluster } = this.#worker.world;
+    const { cluster } = this.#worker.context;
     const untilNs = cluster.clock.now() + patienceMs * 1e6;
     while (!this.#believes && this.#program === program) {
-      await this.#worker.world.sleep(sliceMs);
-      if (this.#believes || cluster.clock.now() < untilNs || this.#worker.world.stopping) continue;
+      await this.#worker.context.sleep(sliceMs);
+      if (this.#believes || cluster.clock.now() < untilNs || this.#worker.context.stopping) continue;
       const left = await program.request("leave");
       this.#believe(false);
       return left?.ok === true ? { id: 0, ok: false, error: "did not wait any longer" } : left;
@@ -365,15 +370,15 @@ export class SubjectClient {
   }
 
   #tell(f: ProgramEvent, value: Json = null): void {
-    const { number, world } = this.#worker;
-    world.record({ process: programProcess(number), type: "info", f, value });
+    const { number, context } = this.#worker;
+    context.record({ process: programProcess(number), type: "info", f, value });
   }
 
   /** Resolves to "over" if the run ends first. Throws if the program broke its contract. */
   async #unlessOver<Result>(promise: Promise<Result>): Promise<Result | "over"> {
     let isOver = false;
     const over = async (): Promise<"over"> => {
-      while (!isOver && !this.#worker.world.stopping) await this.pause(sliceMs);
+      while (!isOver && !this.#worker.context.stopping) await this.pause(sliceMs);
       return "over";
     };
     const result = await Promise.race([promise, over()]);

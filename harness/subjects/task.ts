@@ -1,4 +1,4 @@
-import type { Worker } from "../workloads/workload.ts";
+import type { Worker } from "../clients/worker.ts";
 import type { SubjectClient } from "./client.ts";
 
 /** What each client does in one workload. */
@@ -8,3 +8,6 @@ export interface SubjectTask {
   /** Called after all faults are undone. Finishes what the client has begun, and shows that it can still do its work. */
   settle(client: SubjectClient, worker: Worker): Promise<void>;
 }
+
+/** The longest pause between two turns, in ms. */
+export const turnRestMs = 100;

@@ -4,6 +4,14 @@ import { InputError } from "../../model/errors.ts";
 import { exitCodeOf } from "./exit-codes.ts";
 import { hintOfNames } from "./names.ts";
 
+/** Options that had another name, or that people look for under one. */
+const renamedOptions: ReadonlyMap<string, string> = new Map([
+  ["--defect", "--variant"],
+  ["--mistake", "--variant"],
+  ["--workers", "--processors"],
+  ["--schedule", "--write-schedule"],
+]);
+
 /**
  * Makes a command throw InputError for wrong usage instead of printing it and ending the process. `words` is what a
  * user types for the command: "explore zab". `--help` still ends with a CommanderError with exit code 0.
@@ -18,6 +26,9 @@ export function throwsWrongUsage(command: Command, words: string = command.name(
     if (value !== undefined && expected !== undefined) throw new InputError(value, expected, error);
     // "unknown option '--serverz'\n(Did you mean --servers?)"
     const [, what = text, suggestion] = /^([^]*)\n\(Did ([^]*)\)$/.exec(text) ?? [];
+    const renamed = renamedOptions.get(/^unknown option '(--[\w-]+)/.exec(what)?.[1] ?? "");
+    if (renamed !== undefined && command.options.some(({ long }) => long === renamed))
+      throw new InputError(what, `use ${renamed}`, error);
     throw new InputError(what, suggestion === undefined ? see : `did ${suggestion} ${see}`, error);
   });
 }
@@ -32,9 +43,11 @@ export function optionWithDefault<T>(
   return new Option(flags, description).argParser(parse).default(parse(defaultText), defaultText);
 }
 
+export const defaultResults = "results/runs";
+
 /** `--results`, for every command that reads or writes results. */
 export function resultsOption(description = "folder with the results"): Option {
-  return new Option("--results <folder>", description).default("results/runs");
+  return new Option("--results <folder>", description).default(defaultResults);
 }
 
 /**
@@ -134,4 +147,9 @@ export function printJson(output: object): void {
 /** Sets the exit code. Each command calls it once, with its verdict. */
 export function exitWith(outcome: Outcome): void {
   process.exitCode = exitCodeOf(outcome);
+}
+
+/** The option for a key: "--upgrade-to" for `upgradeTo`. */
+export function flagOf(key: string): string {
+  return `--${key.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 }

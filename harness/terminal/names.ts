@@ -29,3 +29,8 @@ function editDistance(a: string, b: string): number {
   }
   return row[b.length]!;
 }
+
+/** Whether a word names a module, such as `./my-model.js`, rather than something built in. */
+export function isModule(word: string): boolean {
+  return /[./\\]/.test(word) && !word.startsWith("-");
+}

@@ -1,5 +1,4 @@
 import { expect, test } from "vitest";
-import { knownIssue } from "../../checkers/known-issues.ts";
 import { allVerdictLines } from "./verdicts.ts";
 
 test("a known issue is described once, with each new reason", () => {

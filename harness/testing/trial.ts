@@ -1,13 +1,13 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Verdict } from "../../checkers/index.ts";
+import { type Verdict, readHistory } from "../../checkers/index.ts";
 import type { Event } from "../../model/index.ts";
-import { readRunHistory } from "../../results/index.ts";
-import type { RunFlags } from "../commands/run/flags.ts";
+import { parseRunSpec } from "../run/parse-spec.ts";
+import { prepareRun } from "../run/prepare.ts";
+import { performRun } from "../run/run.ts";
+import type { RunOptions } from "../run/spec.ts";
 import { noProgress } from "../terminal/progress.ts";
-import { prepareRun } from "../commands/run/run-command.ts";
-import { run } from "../run/run.ts";
 
 /** The result of a run in virtual time. */
 export interface TrialRun {
@@ -20,29 +20,18 @@ export interface TrialRun {
 }
 
 /** Runs a workload on the embedded ensemble, as the command line does. */
-export async function trial(name: string, flags: Partial<RunFlags> = {}): Promise<TrialRun> {
+export async function trial(name: string, options: RunOptions = {}): Promise<TrialRun> {
   const results = mkdtempSync(join(tmpdir(), "zabcheck-trial-"));
   try {
-    const whole: RunFlags = {
-      cluster: "embedded",
-      servers: 3,
-      faults: "none",
-      time: 8000,
-      seed: 1,
-      clients: 6,
-      rate: 500,
-      sessionTimeout: 2000,
-      option: {},
+    const spec = parseRunSpec(name, { time: "8s", seed: 1, clients: 6, rate: 500, ...options });
+    const environment = {
       results,
-      ...flags,
+      progress: noProgress,
+      signal: new AbortController().signal,
+      report: false,
     };
-    const request = await prepareRun(name, whole, noProgress);
-    const { history, manifest } = await run(
-      { ...request, report: false },
-      noProgress,
-      new AbortController().signal,
-    );
-    const { events } = await readRunHistory(history);
+    const { history, manifest } = await performRun(await prepareRun(spec, noProgress), environment);
+    const { events } = await readHistory(history, "zabcheck");
     const { verdicts } = manifest;
     return {
       verdicts,

@@ -1,12 +1,13 @@
-import { z } from "zod";
-import { ClientOperations } from "../run/client-operations.ts";
-import type { Session } from "../run/session.ts";
-import { workloadChecks } from "./checks.ts";
-import { titled } from "./names.ts";
-import { count, mistake, weight } from "./options.ts";
-import { listPrefix, root } from "./paths.ts";
-import { make } from "./setup.ts";
-import type { Worker, Workload } from "./workload.ts";
+import { checkAppendLists } from "../../checkers/index.ts";
+import { ClientOperations } from "../clients/client-operations.ts";
+import { createIfAbsent } from "../clients/create-if-absent.ts";
+import type { Session } from "../clients/session.ts";
+import type { Worker } from "../clients/worker.ts";
+import { writesLinearizable, zookeeperPromises } from "./checks.ts";
+import { count, weight } from "./options.ts";
+import { type Workload, root, type Check } from "./workload.ts";
+
+const listPrefix = `${root}/list-`;
 
 export interface AppendListOptions {
   /** The number of lists in use at a time. */
@@ -15,29 +16,31 @@ export interface AppendListOptions {
   readonly length: number;
   readonly append: number;
   readonly read: number;
-  readonly mistake: string;
 }
 
 /** How many times an append reads the list again because another client was faster. */
 const attemptsMax = 20;
 
+const appendedLists: Check = { name: "append-list", run: (history) => checkAppendLists(history) };
+
 /**
  * Append-only lists. A client reads a list and writes it with one more element, by a setData on the version that it
- * has read. The mistake `unversioned` writes regardless of the version.
+ * has read. The variant `unversioned` writes regardless of the version.
  */
 export const appendList: Workload<AppendListOptions> = {
-  ...titled("append-list"),
-  options: z.strictObject({
+  name: "append-list",
+  summary: "lists that are read and written with one element more, by setData on the version read",
+  options: {
     keys: count(5, 1, 1000),
     length: count(100, 1, 10_000),
     append: weight(60),
     read: weight(40),
-    mistake: mistake("unversioned"),
-  }),
+  },
+  variants: ["unversioned"],
 
   async setup(session, { keys }) {
-    await make(session, root, "");
-    for (let key = 0; key < keys; key++) await make(session, pathOf(key, 0), "");
+    await createIfAbsent(session, root, "");
+    for (let key = 0; key < keys; key++) await createIfAbsent(session, pathOf(key, 0), "");
   },
 
   async work(worker, { keys, append, read, ...options }) {
@@ -60,7 +63,9 @@ export const appendList: Workload<AppendListOptions> = {
     }
   },
 
-  checks: workloadChecks["append-list"],
+  functions: ["append", "read"],
+  checks: [appendedLists, zookeeperPromises, writesLinearizable((path) => path.startsWith(listPrefix))],
+  hasManyKeys: true,
 };
 
 function pathOf(key: number, generation: number): string {
@@ -76,13 +81,13 @@ interface List {
 class Appender {
   readonly session: Session;
   readonly #worker: Worker;
-  readonly #options: Pick<AppendListOptions, "length" | "mistake">;
+  readonly #options: Pick<AppendListOptions, "length">;
   readonly #operations: ClientOperations;
   /** For each key: the newest list that is not known to be full. */
   readonly #generations = new Map<number, number>();
   #appends = 0;
 
-  constructor(worker: Worker, options: Pick<AppendListOptions, "length" | "mistake">) {
+  constructor(worker: Worker, options: Pick<AppendListOptions, "length">) {
     this.#worker = worker;
     this.#options = options;
     this.session = worker.session();
@@ -110,7 +115,7 @@ class Appender {
         return;
       }
       const data = [...list.elements, element].join(" ");
-      const version = this.#options.mistake === "" ? list.version : -1;
+      const version = this.#worker.variant === undefined ? list.version : -1;
       const written = await this.session.perform({ op: "setData", path, data, version });
       if (written.type === "ok") return this.#operations.ok(this.session.id);
       if (written.type === "info") return this.#operations.info(written.reason);

@@ -1,5 +1,4 @@
 import { expect, test } from "vitest";
-import { workloadChecks } from "./checks.ts";
 
 test("every verdict of every workload says what its property promises", async () => {
   const checks = Object.values(workloadChecks).flat();

@@ -1,12 +1,15 @@
-import { z } from "zod";
-import { ClientOperations } from "../run/client-operations.ts";
-import type { Session } from "../run/session.ts";
-import { workloadChecks } from "./checks.ts";
-import { titled } from "./names.ts";
-import { count, dataBytes, filled, weight } from "./options.ts";
-import { casPrefix, initialValue, root } from "./paths.ts";
-import { make } from "./setup.ts";
-import type { Workload } from "./workload.ts";
+import { checkExchangesBySearch } from "../../checkers/index.ts";
+import { ClientOperations } from "../clients/client-operations.ts";
+import { createIfAbsent } from "../clients/create-if-absent.ts";
+import type { Session } from "../clients/session.ts";
+import type { AnswerShape } from "../subjects/lines.ts";
+import type { SubjectTask } from "../subjects/task.ts";
+import { writesLinearizable, zookeeperPromises } from "./checks.ts";
+import { count, dataBytes, weight } from "./options.ts";
+import { checkRegister, registerTask, writtenValue } from "./register.ts";
+import { type Workload, filled, initialValue, root, type Check } from "./workload.ts";
+
+const casPrefix = `${root}/cas-`;
 
 export interface CompareAndSetOptions {
   /** The number of znodes. */
@@ -27,24 +30,49 @@ interface Known {
 
 const pathOf = (key: number): string => `${casPrefix}${key}`;
 
+const exchangesLinearizable: Check = {
+  name: "cas-by-search",
+  run: (history) => checkExchangesBySearch(history, initialValue),
+};
+
+const isExchanged: AnswerShape = {
+  expected: '{"value": true}, or {"value": false} if it had another value',
+  accepts: (given) => typeof given === "boolean",
+};
+
+/** The longest pause between two operations, in ms. */
+const restMs = 20;
+
+/** All clients replace what they have read, unless somebody else was faster. */
+const task: SubjectTask = {
+  async turn(client, { random, context }) {
+    await context.sleep(random.between(0, restMs));
+    const read = await client.perform("read", null, writtenValue);
+    if (read === undefined || context.stopping) return;
+    await client.perform("cas", [read.value, client.uniqueName()], isExchanged);
+  },
+  settle: registerTask.settle,
+};
+
 /**
  * Compare-and-set on znodes. A client replaces the last value that it knows, by a setData on its version. Every value is
  * written only once, so that equal versions mean equal values. A refusal therefore means that the znode had a different
  * value.
  */
 export const compareAndSet: Workload<CompareAndSetOptions> = {
-  ...titled("compare-and-set"),
-  options: z.strictObject({
+  name: "compare-and-set",
+  summary: "several znodes: a client exchanges the value that it last read, by setData on its version",
+  options: {
     keys: count(5, 1, 1000),
     size: dataBytes,
     getData: weight(30),
     syncGetData: weight(20),
     cas: weight(50),
-  }),
+  },
 
   async setup(session, { keys }) {
-    await make(session, root, "");
-    for (let key = 0; key < keys; key++) await make(session, pathOf(key), initialValue);
+    await createIfAbsent(session, root, "");
+    for (let key = 0; key < keys; key++) await createIfAbsent(session, pathOf(key), initialValue);
   },
 
   async work(worker, { keys, size, ...weights }) {
@@ -76,7 +104,14 @@ export const compareAndSet: Workload<CompareAndSetOptions> = {
       await session.perform({ op: "getData", path: pathOf(key) }, { synced: true, final: true });
   },
 
-  checks: workloadChecks["compare-and-set"],
+  functions: ["cas"],
+  checks: [
+    zookeeperPromises,
+    writesLinearizable((path) => path.startsWith(casPrefix)),
+    exchangesLinearizable,
+  ],
+  programs: { task: task, functions: ["read", "cas"], check: { name: "linearizable", run: checkRegister } },
+  hasManyKeys: true,
 };
 
 /** Returns the new state of the znode; undefined if it has to be read again. */

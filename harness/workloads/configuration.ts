@@ -1,4 +1,4 @@
-import { z } from "zod";
+import { checkConfiguration } from "../../checkers/index.ts";
 import {
   configurationMistakes,
   readerDecisions,
@@ -7,50 +7,96 @@ import {
   type ReaderState,
   type WriterState,
 } from "../../model/recipes/index.ts";
-import { ClientOperations } from "../run/client-operations.ts";
-import { RecipeClient } from "../run/recipe-client.ts";
-import { workloadChecks } from "./checks.ts";
-import { titled } from "./names.ts";
-import { dataBytes, filled, milliseconds, mistake } from "./options.ts";
-import { configurationParent, configurationPath, root } from "./paths.ts";
-import { make } from "./setup.ts";
-import { shared } from "./shared.ts";
-import type { Settle, Worker, Workload } from "./workload.ts";
+import { ClientOperations } from "../clients/client-operations.ts";
+import { createIfAbsent } from "../clients/create-if-absent.ts";
+import { RecipeClient } from "../clients/recipe-client.ts";
+import type { Worker } from "../clients/worker.ts";
+import type { AnswerShape } from "../subjects/lines.ts";
+import { type SubjectTask, turnRestMs } from "../subjects/task.ts";
+import { progress, zookeeperPromises } from "./checks.ts";
+import { dataBytes, milliseconds } from "./options.ts";
+import { type Settle, type Workload, filled, root, type Check } from "./workload.ts";
+
+const configurationParent = `${root}/configuration`;
+
+const configurationPath = `${configurationParent}/current`;
 
 export interface ConfigurationOptions {
   /** The longest pause between two updates, in ms. */
   readonly restMs: number;
   /** The size of a configuration in bytes. */
   readonly size: number;
-  readonly mistake: string;
 }
+
+const configurationSeen: Check = {
+  name: "configuration",
+  run: (history) => checkConfiguration(history),
+};
+
+const pollMs = 50;
+
+/** The value that was written, in the form that `checkConfiguration` expects. Programs need not show the znode's version. */
+const written: AnswerShape = {
+  expected: 'the number that was written last, such as {"value": 7}, or null if there is none',
+  accepts: (value) => value === null || typeof value === "number",
+  read: (value) => ({ version: Number(value ?? -1), number: Number(value ?? -1) }),
+};
+
+/** The first client writes increasing numbers, and all others follow. */
+const task: SubjectTask = {
+  async turn(client, { number, random, context }) {
+    await context.sleep(random.between(0, turnRestMs));
+    if (number === 0) await client.perform("write", client.count());
+    else await client.perform("read", null, written);
+  },
+  async settle(client, { number, context }) {
+    const last = context.shared("configuration", () => ({ number: -1 }));
+    await client.finish();
+    if (number === 0) {
+      while (last.number === -1 && !context.stopping) {
+        const next = client.count();
+        if ((await client.perform("write", next)) !== undefined) last.number = next;
+      }
+      return;
+    }
+    while (last.number === -1 && !context.stopping) await context.sleep(pollMs);
+    await client.catchUp("read", written, (value) => (value as { number: number }).number === last.number);
+  },
+};
 
 /**
  * A configuration in a znode. The first client updates it, and all others follow it with a watch. At the end, when
  * nobody writes, every reader must have the last version.
  */
 export const configuration: Workload<ConfigurationOptions> = {
-  ...titled("configuration"),
-  options: z.strictObject({
+  name: "configuration",
+  summary: "a znode that one client writes and all others keep with a watch: no update is missed forever",
+  options: {
     restMs: milliseconds(40),
     size: dataBytes,
-    mistake: mistake("watch-after-read", "watch-lost-with-session"),
-  }),
+  },
+  variants: ["watch-after-read", "watch-lost-with-session"],
 
   async setup(session) {
-    for (const path of [root, configurationParent]) await make(session, path, "");
+    for (const path of [root, configurationParent]) await createIfAbsent(session, path, "");
   },
 
   work(worker, options) {
-    const writing = shared(worker.world, "configuration", () => ({ isOver: false }));
-    return worker.number === 0 ? write(worker, options, writing) : read(worker, options, writing);
+    const writing = worker.context.shared("configuration", () => ({ isOver: false }));
+    return worker.number === 0 ? write(worker, options, writing) : read(worker, writing);
   },
 
   async read(session) {
     await session.perform({ op: "getData", path: configurationPath }, { synced: true, final: true });
   },
 
-  checks: workloadChecks.configuration,
+  functions: ["write", "read", "catch-up"],
+  checks: [configurationSeen, progress, zookeeperPromises],
+  programs: {
+    task: task,
+    functions: ["write", "read", "catch-up"],
+    check: { name: "configuration", run: checkConfiguration },
+  },
 };
 
 interface Writing {
@@ -58,7 +104,7 @@ interface Writing {
 }
 
 async function write(worker: Worker, options: ConfigurationOptions, writing: Writing): Promise<Settle> {
-  const { random, world } = worker;
+  const { random, context } = worker;
   const operations = new ClientOperations(worker);
   const client = new RecipeClient(worker, {
     decisions: writerDecisions(configurationPath),
@@ -77,7 +123,7 @@ async function write(worker: Worker, options: ConfigurationOptions, writing: Wri
   };
   while (await worker.pace()) {
     await update();
-    await world.sleep(random.between(0, options.restMs));
+    await context.sleep(random.between(0, options.restMs));
   }
   return async () => {
     await update();
@@ -87,17 +133,17 @@ async function write(worker: Worker, options: ConfigurationOptions, writing: Wri
   };
 }
 
-function mistaken(recipe: ReaderDecisions, name: string): ReaderDecisions {
+function mistaken(recipe: ReaderDecisions, name: string | undefined): ReaderDecisions {
   if (name === "watch-after-read") return configurationMistakes.watchesLate(recipe, configurationPath);
   return name === "watch-lost-with-session" ? configurationMistakes.forgetsWatch(recipe) : recipe;
 }
 
-async function read(worker: Worker, options: ConfigurationOptions, writing: Writing): Promise<Settle> {
-  const { world } = worker;
+async function read(worker: Worker, writing: Writing): Promise<Settle> {
+  const { context } = worker;
   const operations = new ClientOperations(worker);
   let isCatchingUp = false;
   const client = new RecipeClient(worker, {
-    decisions: mistaken(readerDecisions(configurationPath), options.mistake),
+    decisions: mistaken(readerDecisions(configurationPath), worker.variant),
     onDecision: (state: ReaderState) => {
       if (isCatchingUp) return;
       if (state.phase === "reading" && operations.open === undefined) operations.invoke("read");
@@ -106,16 +152,16 @@ async function read(worker: Worker, options: ConfigurationOptions, writing: Writ
     },
   });
   client.command("read", "");
-  while (!world.stopping) await client.run(() => false);
+  while (!context.stopping) await client.run(() => false);
   return async () => {
-    while (!writing.isOver && !world.stopping) await client.run(() => false, 100);
+    while (!writing.isOver && !context.stopping) await client.run(() => false, 100);
     await client.run(({ phase }) => phase === "settled");
     if (operations.open !== undefined) operations.info("time is up");
     isCatchingUp = true;
     operations.invoke("catch-up");
-    while (!world.stopping && !(await isLast(client))) await client.run(() => false, 100);
+    while (!context.stopping && !(await isLast(client))) await client.run(() => false, 100);
     const { state } = client;
-    if (!world.stopping && state.phase === "settled") operations.ok(client.session.id, valueOf(state));
+    if (!context.stopping && state.phase === "settled") operations.ok(client.session.id, valueOf(state));
     await client.close();
   };
 }

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import { checkBarriers } from "../../checkers/index.ts";
 import {
   barrierMistakes,
   participantDecisions,
@@ -6,16 +6,20 @@ import {
   type ParticipantDecisions,
   type ParticipantState,
   type RecipeEvent,
+  byCopy,
 } from "../../model/recipes/index.ts";
-import { ClientOperations } from "../run/client-operations.ts";
-import { RecipeClient } from "../run/recipe-client.ts";
-import { workloadChecks } from "./checks.ts";
-import { titled } from "./names.ts";
-import { count, milliseconds, mistake, probability } from "./options.ts";
-import { barrierPrefix, root } from "./paths.ts";
-import { make } from "./setup.ts";
-import { shared } from "./shared.ts";
-import type { Worker, Workload } from "./workload.ts";
+import { ClientOperations } from "../clients/client-operations.ts";
+import { createIfAbsent } from "../clients/create-if-absent.ts";
+import { RecipeClient } from "../clients/recipe-client.ts";
+import { RunContext } from "../clients/run-context.ts";
+import type { Worker } from "../clients/worker.ts";
+import { SubjectClient } from "../subjects/client.ts";
+import { type SubjectTask, turnRestMs } from "../subjects/task.ts";
+import { progress, zookeeperPromises } from "./checks.ts";
+import { count, milliseconds, probability } from "./options.ts";
+import { type Workload, root, type Check } from "./workload.ts";
+
+const barrierPrefix = `${root}/barrier-`;
 
 export interface DoubleBarrierOptions {
   /** The number of groups. Each has its own barriers. */
@@ -24,7 +28,6 @@ export interface DoubleBarrierOptions {
   readonly workMs: number;
   /** The probability that a participant crashes while it works. */
   readonly crash: number;
-  readonly mistake: string;
 }
 
 const mistakes: { readonly [name: string]: (recipe: ParticipantDecisions) => ParticipantDecisions } = {
@@ -35,29 +38,97 @@ const mistakes: { readonly [name: string]: (recipe: ParticipantDecisions) => Par
   "works-on": barrierMistakes.worksOn,
 };
 
+const barriers: Check = { name: "double-barrier", run: (history) => checkBarriers(history) };
+
+const pollMs = 50;
+
+interface Rounds {
+  /** The round that each client is in. */
+  readonly current: Map<SubjectClient, number>;
+  /** The rounds that a client left early. Nobody can count on getting through them. */
+  readonly spoilt: Set<number>;
+  /** The last round that all clients go through once the run ends. */
+  last: number | undefined;
+}
+
+function roundsOf(context: RunContext): Rounds {
+  return context.shared("rounds", () => ({ current: new Map(), spoilt: new Set(), last: undefined }));
+}
+
+/** How long clients may wait at a spoilt barrier before they are terminated, in session timeouts. */
+const patienceTimeouts = 2;
+
+/** Goes through the barrier of its current round, and moves to the next round. */
+async function meet(client: SubjectClient, context: RunContext, workMs: number): Promise<void> {
+  const { current, spoilt } = roundsOf(context);
+  const round = current.get(client) ?? 0;
+  current.set(client, round);
+  const barrier = { barrier: `${round}`, size: context.options.workers };
+  const waiting = { isOver: false };
+  const supervised = endIfSpoilt(client, context, round, waiting);
+  let isThrough = false;
+  if (client.operation === undefined) isThrough = (await client.perform("enter", barrier)) !== undefined;
+  else if (client.operation === "enter") isThrough = (await client.finish()) !== undefined;
+  if (isThrough) {
+    await client.pause(workMs);
+    isThrough = (await client.perform("leave", barrier)) !== undefined;
+  } else if (client.operation === "leave") isThrough = (await client.finish()) !== undefined;
+  waiting.isOver = true;
+  await supervised;
+  if (client.operation !== undefined) return;
+  if (!isThrough) spoilt.add(round);
+  current.set(client, round + 1);
+}
+
+async function endIfSpoilt(
+  client: SubjectClient,
+  context: RunContext,
+  round: number,
+  waiting: { isOver: boolean },
+): Promise<void> {
+  const { spoilt } = roundsOf(context);
+  const patience = patienceTimeouts * context.options.sessionTimeoutMs;
+  for (let waitedMs = 0; !waiting.isOver && !context.stopping; await context.sleep(pollMs)) {
+    if (spoilt.has(round)) waitedMs += pollMs;
+    if (waitedMs > patience) return client.restart();
+  }
+}
+
+/** All clients meet at one barrier after the other. */
+const task: SubjectTask = {
+  turn: (client, { random, context }) => meet(client, context, random.between(0, turnRestMs)),
+  async settle(client, { context }) {
+    const rounds = roundsOf(context);
+    rounds.last ??= Math.max(...rounds.current.values()) + 1;
+    while ((rounds.current.get(client) ?? 0) <= rounds.last && !context.stopping)
+      await meet(client, context, 1);
+  },
+};
+
 /**
  * Double barriers, one after the other: all clients of a group enter, work and leave. A client that loses its session
  * after others have begun, or that crashes while it works, continues with the next barrier. The others do not wait
  * for it.
  */
 export const doubleBarrier: Workload<DoubleBarrierOptions> = {
-  ...titled("double-barrier"),
-  options: z.strictObject({
+  name: "double-barrier",
+  summary: "the recipe's double barriers, one after the other: all enter, work, and leave together",
+  options: {
     keys: count(2, 1, 1000),
     workMs: milliseconds(30),
     crash: probability(0.01),
-    mistake: mistake(...Object.keys(mistakes)),
-  }),
+  },
+  variants: Object.keys(mistakes),
 
   async setup(session) {
-    await make(session, root, "");
+    await createIfAbsent(session, root, "");
   },
 
   async work(worker, options) {
-    const { workers } = worker.world.options;
+    const { workers } = worker.context.options;
     const group = worker.number % options.keys;
     const size = Math.floor((workers - 1 - group) / options.keys) + 1;
-    const rounds = shared(worker.world, `rounds ${group}`, () => new Map<number, number>());
+    const rounds = worker.context.shared(`rounds ${group}`, () => new Map<number, number>());
     const participant = new Participant(worker, options, { name: `${barrierPrefix}${group}`, size, rounds });
     while (await worker.pace()) await participant.meet();
     return () => participant.settle();
@@ -71,7 +142,13 @@ export const doubleBarrier: Workload<DoubleBarrierOptions> = {
       );
   },
 
-  checks: workloadChecks["double-barrier"],
+  functions: ["enter", "leave"],
+  checks: [barriers, progress, zookeeperPromises],
+  programs: {
+    task: task,
+    functions: ["enter", "leave"],
+    check: { name: "double-barrier", run: (history) => checkBarriers(byCopy(history)) },
+  },
 };
 
 interface Group {
@@ -109,7 +186,7 @@ class Participant {
 
   /** Continues with its current barrier, or with the next one if it has passed this one. */
   async meet(crash: number = this.#options.crash): Promise<void> {
-    const { random, world } = this.#worker;
+    const { random, context } = this.#worker;
     const client = (this.#client ??= this.#begin());
     if (client.state.phase === "outside") {
       if (!(await this.#makeBarrier(client))) return;
@@ -117,9 +194,9 @@ class Participant {
     }
     while (await client.run(isAtRest)) {
       if (isOver(client.state)) break;
-      await world.sleep(random.between(0, this.#options.workMs));
+      await context.sleep(random.between(0, this.#options.workMs));
       if (client.state.phase !== "working") continue;
-      if (!world.stopping && random.chance(crash)) {
+      if (!context.stopping && random.chance(crash)) {
         this.#operations.tell("lost", this.#path);
         client.crash();
         return this.#next(client);
@@ -134,7 +211,7 @@ class Participant {
   /** Continues until everyone in its group has passed the last barrier that anyone has reached, and one more. */
   async settle(): Promise<void> {
     const last = Math.max(...this.#group.rounds.values()) + 1;
-    while (this.#round <= last && !this.#worker.world.stopping) await this.meet(0);
+    while (this.#round <= last && !this.#worker.context.stopping) await this.meet(0);
     await this.#client?.close();
   }
 
@@ -151,7 +228,7 @@ class Participant {
 
   /** Creates the barrier, unless another client has. Returns false if the run ends first. */
   async #makeBarrier({ session }: RecipeClient<ParticipantState, ParticipantCommand>): Promise<boolean> {
-    while (!this.#worker.world.stopping) {
+    while (!this.#worker.context.stopping) {
       const made = await session.perform({ op: "create", path: this.#path, data: "", mode: "persistent" });
       if (made.type === "ok" || (made.type === "fail" && made.error === "NodeExists")) return true;
     }
@@ -161,7 +238,7 @@ class Participant {
   #begin(): RecipeClient<ParticipantState, ParticipantCommand> {
     const recipe = participantDecisions(this.#path, `${this.#worker.number}`, this.#group.size);
     const client = new RecipeClient<ParticipantState, ParticipantCommand>(this.#worker, {
-      decisions: mistakes[this.#options.mistake]?.(recipe) ?? recipe,
+      decisions: mistakes[this.#worker.variant ?? ""]?.(recipe) ?? recipe,
       onDecision: (state, before, event) => this.#note(client.session.id, state, before, event),
       process: this.#process,
     });

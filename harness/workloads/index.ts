@@ -1,39 +1,35 @@
-import { appendList } from "./append-list.ts";
-import { compareAndSet } from "./compare-and-set.ts";
-import { configuration } from "./configuration.ts";
-import { doubleBarrier } from "./double-barrier.ts";
-import { entry } from "./entry.ts";
-import { leaderElection } from "./leader-election.ts";
-import { lock, readWriteLock } from "./lock.ts";
-import { membership } from "./membership.ts";
-import { multi } from "./multi.ts";
-import type { WorkloadName } from "./names.ts";
-import { queue } from "./queue.ts";
-import { register } from "./register.ts";
-import { sequentialIdsWorkload } from "./sequential-ids.ts";
-import { sessions } from "./sessions.ts";
-import { set } from "./set.ts";
-import type { WorkloadEntry } from "./workload.ts";
+import { InputError } from "../../model/errors.ts";
+import { hintOfNames, isModule } from "../terminal/names.ts";
+import type { Workload } from "./workload.ts";
 
-const byName: { readonly [name in WorkloadName]: WorkloadEntry } = {
-  register: entry(register),
-  "compare-and-set": entry(compareAndSet),
-  "leader-election": entry(leaderElection),
-  lock: entry(lock),
-  "read-write-lock": entry(readWriteLock),
-  queue: entry(queue),
-  "sequential-ids": entry(sequentialIdsWorkload),
-  set: entry(set),
-  "append-list": entry(appendList),
-  membership: entry(membership),
-  configuration: entry(configuration),
-  "double-barrier": entry(doubleBarrier),
-  multi: entry(multi),
-  sessions: entry(sessions),
+/** The built-in workloads. To add one, create a file in this folder and add its row here. */
+const builtIn: { readonly [name: string]: () => Promise<Workload> } = {
+  register: async () => (await import("./register.ts")).register,
+  "compare-and-set": async () => (await import("./compare-and-set.ts")).compareAndSet,
+  "leader-election": async () => (await import("./leader-election.ts")).leaderElection,
+  lock: async () => (await import("./lock.ts")).lock,
+  "read-write-lock": async () => (await import("./lock.ts")).readWriteLock,
+  queue: async () => (await import("./queue.ts")).queue,
+  "sequential-ids": async () => (await import("./sequential-ids.ts")).sequentialIdsWorkload,
+  set: async () => (await import("./set.ts")).set,
+  "append-list": async () => (await import("./append-list.ts")).appendList,
+  membership: async () => (await import("./membership.ts")).membership,
+  configuration: async () => (await import("./configuration.ts")).configuration,
+  "double-barrier": async () => (await import("./double-barrier.ts")).doubleBarrier,
+  multi: async () => (await import("./multi.ts")).multi,
+  sessions: async () => (await import("./sessions.ts")).sessions,
 };
 
-/**
- * The workloads of `zabcheck run`. To add one, create a file in this folder, put its name in `names.ts` and its checks in
- * `checks.ts`, and list it here.
- */
-export const workloads: readonly WorkloadEntry[] = Object.values(byName);
+export const workloadNames: readonly string[] = Object.keys(builtIn);
+
+export function allWorkloads(): Promise<readonly Workload[]> {
+  return Promise.all(Object.values(builtIn).map((load) => load()));
+}
+
+/** The built-in workload with this name, or the one that a module exports: `./my-workload.ts`. Throws InputError. */
+export async function loadWorkload(name: string): Promise<Workload> {
+  if (workloadNames.includes(name)) return builtIn[name]!();
+  if (isModule(name)) return (await import("./from-module.ts")).importWorkload(name);
+  const hint = `${hintOfNames(name, workloadNames)}; or a file: ./my-workload.ts`;
+  throw new InputError(`unknown workload '${name}'`, hint);
+}

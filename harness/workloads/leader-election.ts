@@ -1,4 +1,5 @@
-import { z } from "zod";
+import { checkHolders, checkLeadership } from "../../checkers/index.ts";
+import type { Zxid } from "../../model/index.ts";
 import {
   acceptToken,
   candidateDecisions,
@@ -13,12 +14,13 @@ import {
   type RecipeEvent,
   type StepReason,
 } from "../../model/recipes/index.ts";
-import type { Zxid } from "../../model/index.ts";
-import { RecipeClient } from "../run/recipe-client.ts";
-import { workloadChecks } from "./checks.ts";
-import { titled } from "./names.ts";
-import { make } from "./setup.ts";
-import type { Worker, Workload } from "./workload.ts";
+import { createIfAbsent } from "../clients/create-if-absent.ts";
+import { RecipeClient } from "../clients/recipe-client.ts";
+import type { Worker } from "../clients/worker.ts";
+import { oneAtATime } from "../subjects/one-at-a-time.ts";
+import { writesLinearizable, zookeeperPromises } from "./checks.ts";
+import { count, milliseconds, probability } from "./options.ts";
+import { type Workload, type Check, root } from "./workload.ts";
 
 export interface LeaderElectionOptions {
   /** The longest time that a leader leads before it resigns or crashes, in ms. */
@@ -29,6 +31,12 @@ export interface LeaderElectionOptions {
   readonly crash: number;
 }
 
+/** There is one lowest candidate at each zxid, and fencing tokens increase. Overlapping leaderships are classified. */
+const leadership: Check = {
+  name: "leadership",
+  run: (history) => checkLeadership(history),
+};
+
 /**
  * The leader election recipe, in which each candidate watches the one before it. Clients join, lead, resign and
  * crash. The recipe's pure functions, which the model also explores, decide what to do on each event
@@ -36,15 +44,18 @@ export interface LeaderElectionOptions {
  * it guards. It appends the token to a znode, by a versioned write.
  */
 export const leaderElection: Workload<LeaderElectionOptions> = {
-  ...titled("leader-election"),
-  options: z.strictObject({
-    leadMs: z.coerce.number().min(1).max(3_600_000).default(150),
-    restMs: z.coerce.number().min(0).max(3_600_000).default(100),
-    crash: z.coerce.number().min(0).max(1).default(0.05),
-  }),
+  name: "leader-election",
+  summary:
+    "the predecessor-watch recipe: join, lead, resign, crash; leaders append fencing tokens to a guarded znode",
+  options: {
+    leadMs: count(150, 1, 3_600_000),
+    restMs: milliseconds(100),
+    crash: probability(0.05),
+  },
 
   async setup(session) {
-    for (const path of ["/zabcheck", electionRoot, candidatesPath, guardPath]) await make(session, path, "");
+    for (const path of [root, electionRoot, candidatesPath, guardPath])
+      await createIfAbsent(session, path, "");
   },
 
   async work(worker, options) {
@@ -59,7 +70,12 @@ export const leaderElection: Workload<LeaderElectionOptions> = {
     await session.perform({ op: "getChildren", path: candidatesPath }, { synced: true });
   },
 
-  checks: workloadChecks["leader-election"],
+  checks: [leadership, zookeeperPromises, writesLinearizable((path) => path === guardPath)],
+  programs: {
+    task: oneAtATime("lead", "leave"),
+    functions: ["lead", "leave"],
+    check: { name: "one-holder", run: checkHolders },
+  },
 };
 
 /** The longest delay before a leader notices that it has lost the leadership. */
@@ -95,8 +111,8 @@ class Candidate {
 
   /** One candidacy, from joining to leaving. */
   async standOnce(): Promise<void> {
-    const { random, world } = this.#worker;
-    await world.sleep(random.between(0, this.#options.restMs));
+    const { random, context } = this.#worker;
+    await context.sleep(random.between(0, this.#options.restMs));
     if (this.#client.commands.includes("join")) this.#client.command("join", random.hex(16));
     while (await this.#client.run(({ phase }) => phase === "leading" || phase === "out")) {
       const { state } = this.#client;
@@ -112,16 +128,16 @@ class Candidate {
 
   /** Leads until it resigns, crashes, is deposed, or no longer believes that it leads. */
   async #lead(leading: Leading): Promise<void> {
-    const { random, world } = this.#worker;
+    const { random, context } = this.#worker;
     const isAccepted = await this.#append(leading);
     if (this.#client.state !== leading) return;
     if (isAccepted) {
       this.#believe(leading);
-      const untilNs = world.cluster.clock.now() + 1e6 * random.between(1, this.#options.leadMs);
-      while (this.#believing && !world.stopping && world.cluster.clock.now() < untilNs)
-        await world.sleep(sliceMs);
+      const untilNs = context.cluster.clock.now() + 1e6 * random.between(1, this.#options.leadMs);
+      while (this.#believing && !context.stopping && context.cluster.clock.now() < untilNs)
+        await context.sleep(sliceMs);
       if (this.#client.state !== leading) return;
-      if (!world.stopping && random.chance(this.#options.crash)) {
+      if (!context.stopping && random.chance(this.#options.crash)) {
         this.#stopBelieving("crashed");
         this.#client.crash();
         return;
@@ -160,14 +176,14 @@ class Candidate {
     const { session } = this.#client;
     if (session.id === undefined) return;
     this.#belief = { candidate: `${candidatesPath}/${node}`, token, session: session.id };
-    this.#worker.world.record(leadershipDraft({ f: "lead", process: session.process, ...this.#belief }));
+    this.#worker.context.record(leadershipDraft({ f: "lead", process: session.process, ...this.#belief }));
   }
 
   #stopBelieving(reason: StepReason): void {
     const belief = this.#belief;
     if (belief === undefined) return;
     this.#belief = undefined;
-    this.#worker.world.record(
+    this.#worker.context.record(
       leadershipDraft({ f: "step", process: this.#client.session.process, ...belief, reason }),
     );
   }

@@ -1,4 +1,11 @@
-import { z } from "zod";
+import {
+  checkGuardReaders,
+  checkGuardWriters,
+  checkHerd,
+  checkHolders,
+  checkLocks,
+} from "../../checkers/index.ts";
+import { nodeName } from "../../model/index.ts";
 import {
   lockVariants,
   readWriteLockVariants,
@@ -6,15 +13,31 @@ import {
   type LockChange,
   type LockState,
   type RecipeEvent,
+  modeOfLock,
 } from "../../model/recipes/index.ts";
-import { ClientOperations } from "../run/client-operations.ts";
-import { RecipeClient } from "../run/recipe-client.ts";
-import { workloadChecks } from "./checks.ts";
-import { titled } from "./names.ts";
-import { count, milliseconds, mistake, probability } from "./options.ts";
-import { guardOfLock, lockPath, root } from "./paths.ts";
-import { make } from "./setup.ts";
-import type { Worker, Workload } from "./workload.ts";
+import { ClientOperations } from "../clients/client-operations.ts";
+import { createIfAbsent } from "../clients/create-if-absent.ts";
+import { RecipeClient } from "../clients/recipe-client.ts";
+import type { Worker } from "../clients/worker.ts";
+import { oneAtATime } from "../subjects/one-at-a-time.ts";
+import { progress, zookeeperPromises } from "./checks.ts";
+import { count, milliseconds, probability } from "./options.ts";
+import { type Workload, root, type Check } from "./workload.ts";
+
+/** The queue of a lock, and the znode that it guards. */
+function lockPath(name: string): string {
+  return `${root}/${name}`;
+}
+
+const guardSuffix = "-guard";
+
+function guardOfLock(name: string): string {
+  return `${root}/${name}${guardSuffix}`;
+}
+
+function isGuardOfLock(path: string): boolean {
+  return path.startsWith(root) && path.endsWith(guardSuffix);
+}
 
 export interface LockOptions {
   /** The number of locks. Each client uses one of them. */
@@ -25,9 +48,7 @@ export interface LockOptions {
   /** The probability that a client crashes while it holds the lock. */
   readonly crash: number;
   /** The share of requests that only need to read, for locks that readers can share. */
-  readonly reads: number;
-  /** A variant of the model to run instead of the recipe. */
-  readonly mistake: string;
+  readonly reads?: number;
 }
 
 type Kind = "lock" | "read-write-lock";
@@ -45,51 +66,77 @@ const common = {
  * while it believes that it holds the lock; here, it learns about the disconnection first. These clients also do release the
  * lock.
  */
-function mistakesOf(variants: Variants): z.ZodType<string> {
+function mistakesOf(variants: Variants): readonly string[] {
   const others = ["recipe", "fixed-path", "never-released"];
-  return mistake(...Object.keys(variants).filter((name) => !others.includes(name)));
+  return Object.keys(variants).filter((name) => !others.includes(name));
 }
 
-const lockOptions = z.strictObject({ ...common, mistake: mistakesOf(lockVariants) });
-const readWriteOptions = z.strictObject({
-  ...common,
-  reads: probability(0.7),
-  mistake: mistakesOf(readWriteLockVariants),
-});
+const exclusion: Check = { name: "mutual-exclusion", run: (history) => checkLocks(history) };
+
+const guardWriters: Check = {
+  name: "guard-writers",
+  run: (history) => checkGuardWriters(history, isGuardOfLock),
+};
+
+const guardReaders: Check = {
+  name: "guard-readers",
+  run: (history) => checkGuardReaders(history, guardOfLock),
+};
+
+/** A client that leaves wakes only one other. After a writer, several readers may follow. */
+const noHerd: Check = {
+  name: "no-herd",
+  run: (history) =>
+    checkHerd(history, (path) => !path.includes("read-write-lock") || modeOfLock(nodeName(path)) === "read"),
+};
 
 /**
  * The lock recipe: acquire, write the guarded znode, release or crash. Holders write their fencing token without a
  * condition, so only the lock keeps them apart.
  */
 export const lock: Workload<LockOptions> = {
-  ...titled("lock"),
-  options: lockOptions.transform((options) => ({ ...options, reads: 0 })),
+  name: "lock",
+  summary: "the recipe's lock: acquire, write a guarded znode without a condition, release or crash",
+  options: common,
   ...workOf("lock", lockVariants),
-  checks: workloadChecks.lock,
+  functions: ["acquire-write", "release-write"],
+  checks: [exclusion, guardWriters, noHerd, progress, zookeeperPromises],
+  programs: {
+    task: oneAtATime("acquire", "release"),
+    functions: ["acquire", "release"],
+    check: { name: "one-holder", run: checkHolders },
+  },
 };
 
 /** A lock that readers share. They read the guarded znode several times and must not see a change. */
 export const readWriteLock: Workload<LockOptions> = {
-  ...titled("read-write-lock"),
-  options: readWriteOptions,
+  name: "read-write-lock",
+  summary: "the same with readers, who share the lock and see no change while they hold it",
+  options: { ...common, reads: probability(0.7) },
   ...workOf("read-write-lock", readWriteLockVariants),
-  checks: workloadChecks["read-write-lock"],
+  functions: ["acquire-read", "acquire-write", "release-read", "release-write"],
+  checks: [exclusion, guardWriters, guardReaders, noHerd, progress, zookeeperPromises],
 };
 
-function workOf(kind: Kind, variants: Variants): Pick<Workload<LockOptions>, "setup" | "work" | "read"> {
+function workOf(
+  kind: Kind,
+  variants: Variants,
+): Pick<Workload<LockOptions>, "variants" | "setup" | "work" | "read"> {
   return {
+    variants: mistakesOf(variants),
+
     async setup(session, { keys }) {
-      await make(session, root, "");
+      await createIfAbsent(session, root, "");
       for (let key = 0; key < keys; key++) {
-        await make(session, lockPath(`${kind}-${key}`), "");
-        await make(session, guardOfLock(`${kind}-${key}`), "0");
+        await createIfAbsent(session, lockPath(`${kind}-${key}`), "");
+        await createIfAbsent(session, guardOfLock(`${kind}-${key}`), "0");
       }
     },
 
     async work(worker, options) {
       const name = `${kind}-${worker.number % options.keys}`;
-      const change = variants[options.mistake === "" ? "recipe" : options.mistake]?.change;
-      if (change === undefined) throw new RangeError(`there is no variant ${options.mistake}`);
+      const change = variants[worker.variant ?? "recipe"]?.change;
+      if (change === undefined) throw new RangeError(`there is no variant ${worker.variant}`);
       const locker = new Locker(worker, options, name, change(lockPath(name)));
       while (await worker.pace()) await locker.holdOnce();
       return () => locker.settle();
@@ -136,8 +183,8 @@ class Locker {
 
   /** Acquires the lock, uses it and releases it. */
   async holdOnce(): Promise<void> {
-    const { random, world } = this.#worker;
-    await world.sleep(random.between(0, this.#options.restMs));
+    const { random, context } = this.#worker;
+    await context.sleep(random.between(0, this.#options.restMs));
     await this.#acquireAndRelease(this.#options.crash);
   }
 
@@ -149,9 +196,9 @@ class Locker {
   }
 
   async #acquireAndRelease(crash: number): Promise<void> {
-    const { random, world } = this.#worker;
+    const { random, context } = this.#worker;
     if (this.#client.state.phase === "free") {
-      const mode = random.chance(this.#options.reads) ? "acquire-read" : "acquire-write";
+      const mode = random.chance(this.#options.reads ?? 0) ? "acquire-read" : "acquire-write";
       this.#client.command(mode, random.hex(16));
     }
     while (await this.#untilSettled()) {
@@ -159,7 +206,7 @@ class Locker {
       if (state.phase !== "holding") return;
       await this.#use(state as Holding);
       if (this.#client.state !== state) continue;
-      if (!world.stopping && random.chance(crash)) {
+      if (!context.stopping && random.chance(crash)) {
         this.#operations.tell("lost", this.#name);
         this.#client.crash();
         return;
@@ -171,7 +218,7 @@ class Locker {
   /** Returns false if the run ends first. */
   async #untilSettled(): Promise<boolean> {
     while (!(await this.#client.run(isSettled, patienceMs))) {
-      if (this.#worker.world.stopping) return false;
+      if (this.#worker.context.stopping) return false;
       if (this.#client.commands.includes("give-up")) this.#client.command("give-up", "");
     }
     return true;
@@ -179,7 +226,7 @@ class Locker {
 
   /** Uses the guarded znode for as long as it holds the lock. */
   async #use(holding: Holding): Promise<void> {
-    const { random, world } = this.#worker;
+    const { random, context } = this.#worker;
     const { session } = this.#client;
     const path = guardOfLock(this.#name);
     const own = await session.perform({ op: "exists", path: `${lockPath(this.#name)}/${holding.node}` });
@@ -188,7 +235,7 @@ class Locker {
       if (holding.mode === "read") await session.perform({ op: "getData", path });
       else if (token !== undefined)
         await session.perform({ op: "setData", path, data: String(token), version: -1 });
-      await world.sleep(random.between(0, this.#options.holdMs) / usesPerHold);
+      await context.sleep(random.between(0, this.#options.holdMs) / usesPerHold);
     }
   }
 

@@ -1,4 +1,10 @@
-import { z } from "zod";
+import {
+  type Verdict,
+  checkCurrentMembers,
+  checkFinalMembers,
+  checkMembership,
+} from "../../checkers/index.ts";
+import type { Json, Event } from "../../model/index.ts";
 import {
   memberDecisions,
   membersDecisions,
@@ -7,16 +13,22 @@ import {
   type MembersState,
   type MemberState,
   type RecipeEvent,
+  clientOfProgram,
+  programOf,
 } from "../../model/recipes/index.ts";
-import { ClientOperations } from "../run/client-operations.ts";
-import { RecipeClient } from "../run/recipe-client.ts";
-import { workloadChecks } from "./checks.ts";
-import { titled } from "./names.ts";
-import { count, milliseconds, mistake, probability } from "./options.ts";
-import { groupPath, root } from "./paths.ts";
-import { make } from "./setup.ts";
-import { shared } from "./shared.ts";
-import type { Settle, Worker, Workload } from "./workload.ts";
+import { ClientOperations } from "../clients/client-operations.ts";
+import { createIfAbsent } from "../clients/create-if-absent.ts";
+import { RecipeClient } from "../clients/recipe-client.ts";
+import { RunContext } from "../clients/run-context.ts";
+import type { Worker } from "../clients/worker.ts";
+import { SubjectClient } from "../subjects/client.ts";
+import type { AnswerShape } from "../subjects/lines.ts";
+import { type SubjectTask, turnRestMs } from "../subjects/task.ts";
+import { progress, zookeeperPromises } from "./checks.ts";
+import { count, milliseconds, probability } from "./options.ts";
+import { type Settle, type Workload, root, type Check } from "./workload.ts";
+
+const groupPath = `${root}/members`;
 
 export interface MembershipOptions {
   /** The number of clients that follow the list. All others are members. */
@@ -26,7 +38,94 @@ export interface MembershipOptions {
   readonly awayMs: number;
   /** The probability that a member crashes instead of leaving. */
   readonly crash: number;
-  readonly mistake: string;
+}
+
+/** The lists that consumers saw, and the final one. */
+const members: Check = {
+  name: "membership",
+  run: (history) => [...checkMembership(history), checkFinalMembers(history)],
+};
+
+/** The longest stay of a program in the group, and how often it checks on the others, in ms. */
+const stayMs = 500;
+const pollMs = 50;
+
+const names: AnswerShape = {
+  expected: 'a list of names, such as {"value": ["1.0", "2.0"]}',
+  accepts: (value) => Array.isArray(value) && value.every((each) => typeof each === "string"),
+};
+
+interface ProgramMember {
+  readonly name: string;
+  readonly client: SubjectClient;
+  /** It belongs to the group for as long as this copy of its program lives. */
+  readonly copy: number;
+}
+
+/** The member that each client is, if any. */
+function groupOf(context: RunContext): Map<SubjectClient, ProgramMember> {
+  return context.shared("group", () => new Map());
+}
+
+function isRight(listed: Json, group: ReadonlyMap<SubjectClient, ProgramMember>): boolean {
+  const members = [...group.values()]
+    .filter(({ client, copy }) => client.copy === copy)
+    .map(({ name }) => name);
+  return members.toSorted().join() === (listed as readonly string[]).toSorted().join();
+}
+
+/** Members come and go, and ask for the member list. A member that cannot be sure that it has left is terminated. */
+const task: SubjectTask = {
+  async turn(client, { random, context }) {
+    const group = groupOf(context);
+    await context.sleep(random.between(0, turnRestMs));
+    await client.perform("members", null, names);
+    if (context.stopping) return;
+    const name = client.uniqueName();
+    const hasJoined = await client.perform("join", name);
+    if (context.stopping && client.operation !== undefined) return;
+    if (hasJoined !== undefined) {
+      group.set(client, { name, client, copy: client.copy });
+      let leftMs = client.keepMs;
+      do {
+        const pauseMs = random.between(1, stayMs);
+        await client.pause(pauseMs);
+        if (context.stopping) return;
+        await client.perform("members", null, names);
+        if (context.stopping) return;
+        leftMs -= pauseMs;
+      } while (leftMs > 0);
+      group.delete(client);
+      if ((await client.perform("leave", name)) !== undefined || client.operation !== undefined) return;
+    }
+    await client.restart();
+  },
+  async settle(client, { context }) {
+    await client.finish();
+    const settled = context.shared("settled members", () => new Set<SubjectClient>());
+    settled.add(client);
+    while (settled.size < context.options.workers && !context.stopping) await context.sleep(pollMs);
+    await client.catchUp("members", names, (listed) => isRight(listed, groupOf(context)));
+  },
+};
+
+function checkGroup(events: readonly Event[]): readonly Verdict[] {
+  const { system, sessionMs = 0 } = programOf(events) ?? {};
+  // Our clients ask a server for each list. Other programs may keep a copy, which can be stale.
+  const current = system === undefined ? [] : [checkCurrentMembers(events, sessionMs)];
+  return [...current, ...checkMembership(events), checkFinalMembers(membersGone(events))];
+}
+
+/** Records which member disappeared with a killed program, in the form that `checkFinalMembers` expects. */
+function membersGone(events: readonly Event[]): readonly Event[] {
+  const members = new Map<Event["process"], Json>();
+  return events.map((event) => {
+    const { process, type, f, value } = event;
+    if (type === "invoke" && f === "join") members.set(process, value);
+    const client = clientOfProgram(process);
+    if (client === undefined || f !== "killed" || !members.has(client)) return event;
+    return { ...event, f: "gone", value: members.get(client) ?? null };
+  });
 }
 
 /**
@@ -34,23 +133,24 @@ export interface MembershipOptions {
  * every consumer has a correct list. For that, all ended sessions must have expired.
  */
 export const membership: Workload<MembershipOptions> = {
-  ...titled("membership"),
-  options: z.strictObject({
+  name: "membership",
+  summary: "the recipe's group: members join, leave and crash, consumers keep the list with a watch",
+  options: {
     consumers: count(2, 1, 1000),
     stayMs: milliseconds(100),
     awayMs: milliseconds(100),
     crash: probability(0.02),
-    mistake: mistake("watch-after-read", "persistent-members"),
-  }),
+  },
+  variants: ["watch-after-read", "persistent-members"],
 
   async setup(session) {
-    for (const path of [root, groupPath]) await make(session, path, "");
+    for (const path of [root, groupPath]) await createIfAbsent(session, path, "");
   },
 
   async work(worker, options) {
-    const behind = shared(worker.world, "consumers behind", () => new Set<number>());
-    const crashed = shared(worker.world, "crashed members", () => new Set<string>());
-    if (worker.number < options.consumers) return consume(worker, options, behind, crashed);
+    const behind = worker.context.shared("consumers behind", () => new Set<number>());
+    const crashed = worker.context.shared("crashed members", () => new Set<string>());
+    if (worker.number < options.consumers) return consume(worker, behind, crashed);
     const member = new Member(worker, options, crashed);
     while (await worker.pace()) await member.comeAndGo();
     return () => member.settle(() => behind.size > 0);
@@ -60,7 +160,13 @@ export const membership: Workload<MembershipOptions> = {
     await session.perform({ op: "getChildren", path: groupPath }, { synced: true });
   },
 
-  checks: workloadChecks.membership,
+  functions: ["join", "leave", "members", "catch-up"],
+  checks: [members, progress, zookeeperPromises],
+  programs: {
+    task: task,
+    functions: ["join", "leave", "members", "catch-up"],
+    check: { name: "membership", run: checkGroup },
+  },
 };
 
 /** One client that joins and leaves. After a crash, it uses another name. */
@@ -84,12 +190,12 @@ class Member {
   }
 
   async comeAndGo(): Promise<void> {
-    const { random, world } = this.#worker;
-    await world.sleep(random.between(0, this.#options.awayMs));
+    const { random, context } = this.#worker;
+    await context.sleep(random.between(0, this.#options.awayMs));
     if (this.#client.commands.includes("join")) this.#client.command("join", "");
     if (!(await this.#untilSettled()) || this.#client.state.phase !== "member") return;
-    await world.sleep(random.between(0, this.#options.stayMs));
-    if (world.stopping || this.#client.state.phase !== "member") return;
+    await context.sleep(random.between(0, this.#options.stayMs));
+    if (context.stopping || this.#client.state.phase !== "member") return;
     if (random.chance(this.#options.crash)) {
       this.#operations.tell("gone", this.#name);
       this.#crashed.add(this.#name);
@@ -105,7 +211,7 @@ class Member {
   /** Does not change while a consumer has an old list. */
   async settle(isSomebodyBehind: () => boolean): Promise<void> {
     await this.#untilSettled();
-    while (isSomebodyBehind() && !this.#worker.world.stopping) await this.#client.run(() => false, 100);
+    while (isSomebodyBehind() && !this.#worker.context.stopping) await this.#client.run(() => false, 100);
     this.#operations.tell("gone", this.#name);
     await this.#client.close();
   }
@@ -120,7 +226,7 @@ class Member {
 
   #begin(process: number): RecipeClient<MemberState, MemberCommand> {
     const client = new RecipeClient<MemberState, MemberCommand>(this.#worker, {
-      decisions: memberDecisions(groupPath, this.#name, this.#options.mistake !== "persistent-members"),
+      decisions: memberDecisions(groupPath, this.#name, this.#worker.variant !== "persistent-members"),
       onDecision: (state, before, event) => this.#note(client.session.id, state, before, event),
       process,
     });
@@ -141,17 +247,12 @@ class Member {
 }
 
 /** One client that follows the list of members. */
-async function consume(
-  worker: Worker,
-  options: MembershipOptions,
-  behind: Set<number>,
-  crashed: ReadonlySet<string>,
-): Promise<Settle> {
+async function consume(worker: Worker, behind: Set<number>, crashed: ReadonlySet<string>): Promise<Settle> {
   const operations = new ClientOperations(worker);
   const recipe = membersDecisions(groupPath);
   let isCatchingUp = false;
   const client = new RecipeClient(worker, {
-    decisions: options.mistake === "watch-after-read" ? membershipMistakes.watchesLate(recipe) : recipe,
+    decisions: worker.variant === "watch-after-read" ? membershipMistakes.watchesLate(recipe) : recipe,
     onDecision: (state: MembersState) => {
       if (isCatchingUp) return;
       if (state.phase === "reading" && operations.open === undefined) operations.invoke("members");
@@ -160,10 +261,10 @@ async function consume(
     },
   });
   client.command("read", "");
-  while (!worker.world.stopping) await client.run(() => false);
+  while (!worker.context.stopping) await client.run(() => false);
   behind.add(worker.number);
   return async () => {
-    const { world } = worker;
+    const { context } = worker;
     await client.run(({ phase }) => phase === "settled");
     if (operations.open !== undefined) operations.info("time is up");
     isCatchingUp = true;
@@ -171,7 +272,7 @@ async function consume(
     // The servers decide how long a session takes to expire. If time runs out, a list with expired members is
     // accepted.
     let known: readonly string[] | undefined;
-    while (!world.stopping) {
+    while (!context.stopping) {
       known = await rightList(client);
       if (known?.some((member) => crashed.has(member)) === false) break;
       await client.run(() => false, 100);

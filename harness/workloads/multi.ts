@@ -1,13 +1,16 @@
-import { z } from "zod";
+import { checkAccounts } from "../../checkers/index.ts";
 import type { SubRequest } from "../../model/index.ts";
-import { ClientOperations } from "../run/client-operations.ts";
-import type { Performed, Session } from "../run/session.ts";
-import { workloadChecks } from "./checks.ts";
-import { titled } from "./names.ts";
-import { count, mistake, weight } from "./options.ts";
-import { accountPrefix, balanceAtFirst, root } from "./paths.ts";
-import { make } from "./setup.ts";
-import type { Worker, Workload } from "./workload.ts";
+import { ClientOperations } from "../clients/client-operations.ts";
+import { createIfAbsent } from "../clients/create-if-absent.ts";
+import type { Performed, Session } from "../clients/session.ts";
+import type { Worker } from "../clients/worker.ts";
+import { zookeeperPromises } from "./checks.ts";
+import { count, weight } from "./options.ts";
+import { type Workload, root, type Check } from "./workload.ts";
+
+const accountPrefix = `${root}/account-`;
+
+const balanceAtFirst = 100;
 
 export interface MultiOptions {
   /** The number of accounts. */
@@ -16,7 +19,6 @@ export interface MultiOptions {
   readonly transfer: number;
   readonly audit: number;
   readonly forge: number;
-  readonly mistake: string;
 }
 
 interface Account {
@@ -32,29 +34,36 @@ const neverVersion = 1 << 30;
 
 const pathOf = (key: number): string => `${accountPrefix}${key}`;
 
+const accounts: Check = {
+  name: "accounts",
+  run: (history) => checkAccounts(history, { prefix: accountPrefix, initial: balanceAtFirst }),
+};
+
 /**
  * Accounts, each in a znode. A transfer is one multi, which writes two of them on the versions that were read and
  * checks a third. ZooKeeper cannot read several znodes at once. So an audit reads all accounts, and then checks with
  * a multi that none has changed since. A forgery adds money to an account in a multi whose check fails.
  */
 export const multi: Workload<MultiOptions> = {
-  ...titled("multi"),
-  options: z.strictObject({
+  name: "multi",
+  summary:
+    "transfers between accounts, each one multi with a check; audits of one snapshot, and multis that must fail",
+  options: {
     keys: count(4, 3, 100),
     transfer: weight(60),
     audit: weight(30),
     forge: weight(10),
-    mistake: mistake("two-writes"),
-  }),
+  },
+  variants: ["two-writes"],
 
   async setup(session, { keys }) {
-    await make(session, root, "");
-    for (let key = 0; key < keys; key++) await make(session, pathOf(key), `${balanceAtFirst}`);
+    await createIfAbsent(session, root, "");
+    for (let key = 0; key < keys; key++) await createIfAbsent(session, pathOf(key), `${balanceAtFirst}`);
   },
 
   async work(worker, options) {
-    const { keys, mistake: name, ...weights } = options;
-    const teller = new Teller(worker, keys, name === "two-writes");
+    const { keys, ...weights } = options;
+    const teller = new Teller(worker, keys, worker.variant === "two-writes");
     while (await worker.pace()) {
       switch (worker.random.weighted(weights)) {
         case "transfer":
@@ -76,7 +85,8 @@ export const multi: Workload<MultiOptions> = {
       await session.perform({ op: "getData", path: pathOf(key) }, { synced: true, final: true });
   },
 
-  checks: workloadChecks.multi,
+  functions: ["transfer", "audit", "forge"],
+  checks: [accounts, zookeeperPromises],
 };
 
 /** One client that transfers, audits and forges. */

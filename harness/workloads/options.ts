@@ -1,10 +1,11 @@
 import { z } from "zod";
 
-/** Options that several workloads share. */
+/* The kinds of options that a workload can declare. The first argument is the default. */
 
 /** The weight of one kind of operation, relative to the others. */
 export const weight = (usual: number): z.ZodType<number> => z.coerce.number().min(0).max(1000).default(usual);
 
+/** A whole number. */
 export const count = (usual: number, min: number, max: number): z.ZodType<number> =>
   z.coerce.number().int().min(min).max(max).default(usual);
 
@@ -19,11 +20,6 @@ export const probability = (usual: number): z.ZodType<number> =>
 /** The size in bytes to which data is padded. */
 export const dataBytes: z.ZodType<number> = z.coerce.number().int().min(0).max(500_000).default(0);
 
-/** The name of a mistake that clients make on purpose, for the checks to find. Empty for none. */
-export const mistake = (...names: readonly string[]): z.ZodType<string> =>
-  z.enum(["", ...names], { error: `expected one of: ${names.join(", ")}` }).default("");
-
-/** Pads an ASCII text to a number of bytes. */
-export function filled(text: string, bytes: number): string {
-  return text.padEnd(bytes, ".");
-}
+/** One of these words; the first by default. */
+export const choice = <const Word extends string>(usual: Word, ...others: readonly Word[]): z.ZodType<Word> =>
+  z.enum([usual, ...others]).default(usual);

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { checkProgress } from "../../checkers/index.ts";
 import { HistoryBuilder } from "../../model/index.ts";
 import { settlingDraft } from "../../model/recipes/index.ts";
-import { judgesOf, programChecks, type ProgramWorkload } from "./program-checks.ts";
+import { judgesOf } from "./checks.ts";
 
 const start = {
   process: "program-0",

@@ -1,4 +1,10 @@
-import { z } from "zod";
+import {
+  checkQueue,
+  checkQueueRemains,
+  plainVerdict,
+  resolvedQueue,
+  withOriginals,
+} from "../../checkers/index.ts";
 import {
   consumerDecisions,
   elementOf,
@@ -8,14 +14,17 @@ import {
   type Delivery,
   type RecipeEvent,
 } from "../../model/recipes/index.ts";
-import { ClientOperations } from "../run/client-operations.ts";
-import { RecipeClient } from "../run/recipe-client.ts";
-import { workloadChecks } from "./checks.ts";
-import { titled } from "./names.ts";
-import { count, mistake, weight } from "./options.ts";
-import { queuePaths, root } from "./paths.ts";
-import { make } from "./setup.ts";
-import type { Worker, Workload } from "./workload.ts";
+import { ClientOperations } from "../clients/client-operations.ts";
+import { createIfAbsent } from "../clients/create-if-absent.ts";
+import { RecipeClient } from "../clients/recipe-client.ts";
+import type { Worker } from "../clients/worker.ts";
+import type { AnswerShape } from "../subjects/lines.ts";
+import { type SubjectTask, turnRestMs } from "../subjects/task.ts";
+import { progress, zookeeperPromises } from "./checks.ts";
+import { count, weight, choice } from "./options.ts";
+import { type Workload, root, type Check } from "./workload.ts";
+
+const queuePaths = { queue: `${root}/queue`, done: `${root}/queue-done` };
 
 export interface QueueOptions {
   /** When an element is deleted: before it is processed, after that, or in one multi that also records the result. */
@@ -25,29 +34,69 @@ export interface QueueOptions {
   readonly take: number;
   /** A client that sees this many elements adds none. */
   readonly length: number;
-  readonly mistake: string;
 }
+
+/** Elements and their order. The final lists show the outcome of unanswered operations. */
+const queueElements: Check = {
+  name: "queue",
+  run(history) {
+    const resolved = resolvedQueue(history, queuePaths.queue);
+    const events = resolved.map(({ event }, index) => ({ ...event, index }));
+    const originals = resolved.map(({ origin }) => origin);
+    return checkQueue(events).map((verdict) => withOriginals(plainVerdict(verdict), originals));
+  },
+};
+
+const queueRemains: Check = {
+  name: "queue-remains",
+  run: (history) => checkQueueRemains(history, queuePaths.queue),
+};
+
+/** The most elements that a client removes in its final phase, so that the run ends even if the queue is broken. */
+const remainsMax = 10_000;
+
+const element: AnswerShape = {
+  expected: 'an element, such as {"value": "1.7"}, or null if the queue is empty',
+  accepts: (value) => value === null || typeof value === "string",
+};
+
+const task: SubjectTask = {
+  async turn(client, { random, context }) {
+    await context.sleep(random.between(0, turnRestMs));
+    if (random.chance(0.5)) await client.perform("enqueue", client.uniqueName());
+    else await client.perform("dequeue", null, element);
+  },
+  async settle(client) {
+    await client.finish();
+    await client.perform("enqueue", client.uniqueName());
+    for (let count = 0; count < remainsMax; count++) {
+      const taken = await client.perform("dequeue", null, element);
+      if (taken === undefined || taken.value === null) return;
+    }
+  },
+};
 
 /**
  * The queue recipe. Every client adds and takes elements. If a client finds nothing, or if another one was faster,
  * the attempt has no effect, because lists of children may be stale.
  */
 export const queue: Workload<QueueOptions> = {
-  ...titled("queue"),
-  options: z.strictObject({
-    delivery: z.enum(["at-most-once", "at-least-once", "multi"]).default("at-most-once"),
+  name: "queue",
+  summary: "the recipe's queue: elements are put in and taken out, each once and in order",
+  options: {
+    delivery: choice("at-most-once", "at-least-once", "multi"),
     put: weight(40),
     take: weight(60),
     length: count(50, 1, 10_000),
-    mistake: mistake("careless"),
-  }),
+  },
+  variants: ["careless"],
 
   async setup(session) {
-    for (const path of [root, queuePaths.queue, queuePaths.done]) await make(session, path, "");
+    for (const path of [root, queuePaths.queue, queuePaths.done]) await createIfAbsent(session, path, "");
   },
 
   async work(worker, { put, take, ...options }) {
-    const consumer = new Consumer(worker, options);
+    const consumer = new Consumer(worker, options.delivery);
     while (await worker.pace()) {
       if (worker.random.weighted({ put, take }) === "put" && consumer.seen < options.length)
         await consumer.put();
@@ -60,7 +109,9 @@ export const queue: Workload<QueueOptions> = {
     await session.perform({ op: "getChildren", path: queuePaths.queue }, { synced: true, final: true });
   },
 
-  checks: workloadChecks.queue,
+  functions: ["enqueue", "dequeue"],
+  checks: [queueElements, queueRemains, progress, zookeeperPromises],
+  programs: { task: task, functions: ["enqueue", "dequeue"], check: { name: "queue", run: checkQueue } },
 };
 
 /** One client of the queue. */
@@ -72,12 +123,12 @@ class Consumer {
   /** The number of elements in the last list. */
   seen = 0;
 
-  constructor(worker: Worker, { delivery, mistake: name }: Pick<QueueOptions, "delivery" | "mistake">) {
+  constructor(worker: Worker, delivery: Delivery) {
     this.#worker = worker;
     this.#operations = new ClientOperations(worker);
     const recipe = consumerDecisions(queuePaths, delivery);
     this.#client = new RecipeClient(worker, {
-      decisions: name === "" ? recipe : queueMistakes.takesAny(recipe, queuePaths.queue),
+      decisions: worker.variant === undefined ? recipe : queueMistakes.takesAny(recipe, queuePaths.queue),
       onDecision: (state, before, event) => this.#note(state, before, event),
     });
   }
@@ -100,7 +151,7 @@ class Consumer {
     await this.#untilIdle();
     if (this.#client.commands.includes("put")) await this.put();
     do await this.take();
-    while (this.seen > 0 && !this.#worker.world.stopping);
+    while (this.seen > 0 && !this.#worker.context.stopping);
     await this.#client.close();
   }
 

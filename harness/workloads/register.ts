@@ -1,12 +1,15 @@
-import { z } from "zod";
-import type { Session } from "../run/session.ts";
-import { workloadChecks } from "./checks.ts";
-import { runErrand } from "./errand.ts";
-import { titled } from "./names.ts";
-import { count, dataBytes, filled, weight } from "./options.ts";
-import { initialValue, registerPrefix, root } from "./paths.ts";
-import { make } from "./setup.ts";
-import type { Workload } from "./workload.ts";
+import { type Verdict, checkCurrentReads, linearizable } from "../../checkers/index.ts";
+import { casRegister, type Event } from "../../model/index.ts";
+import { createIfAbsent } from "../clients/create-if-absent.ts";
+import { performScripted } from "../clients/scripted-client.ts";
+import type { Session } from "../clients/session.ts";
+import type { AnswerShape } from "../subjects/lines.ts";
+import type { SubjectTask } from "../subjects/task.ts";
+import { writesLinearizable, zookeeperPromises } from "./checks.ts";
+import { count, dataBytes, weight } from "./options.ts";
+import { type Workload, filled, initialValue, root } from "./workload.ts";
+
+const registerPrefix = `${root}/register-`;
 
 export interface RegisterOptions {
   /** The number of znodes. */
@@ -24,6 +27,38 @@ export interface RegisterOptions {
 
 const pathOf = (key: number): string => `${registerPrefix}${key}`;
 
+/** The longest pause between two operations, in ms. */
+const restMs = 20;
+
+export const writtenValue: AnswerShape = {
+  expected: 'what was written last, such as {"value": "1.7"}, or {"value": null} if nothing was',
+  accepts: (given) => given !== undefined,
+};
+
+/** All clients read and write one register. Each value is written once, so that a read identifies its write. */
+export const registerTask: SubjectTask = {
+  async turn(client, { random, context }) {
+    await context.sleep(random.between(0, restMs));
+    if (random.chance(0.5)) await client.perform("read", null, writtenValue);
+    else await client.perform("write", client.uniqueName());
+  },
+  async settle(client) {
+    await client.finish();
+    await client.perform("read", null, writtenValue);
+  },
+};
+
+/** The time limit of a search. Beyond it the verdict is `unknown`. */
+const searchMs = 60_000;
+
+const registerFunctions: ReadonlySet<string> = new Set(["read", "write", "cas"]);
+
+/** Judges the reads, writes and exchanges of programs. */
+export function checkRegister(events: readonly Event[]): readonly Verdict[] {
+  const own = events.filter(({ f }) => registerFunctions.has(f));
+  return [linearizable(own, casRegister(), { timeMs: searchMs }), checkCurrentReads(own)];
+}
+
 /**
  * Several registers, each in a znode that every worker reads and writes: setData with and without an expected
  * version, getData, sync followed by getData, and reads that set a watch. Sessions sometimes move to another server
@@ -31,8 +66,10 @@ const pathOf = (key: number): string => `${registerPrefix}${key}`;
  * its write.
  */
 export const register: Workload<RegisterOptions> = {
-  ...titled("register"),
-  options: z.strictObject({
+  name: "register",
+  summary:
+    "several znodes: setData with and without version, getData, sync+getData, watches, sessions that move",
+  options: {
     keys: count(5, 1, 1000),
     size: dataBytes,
     getData: weight(40),
@@ -41,16 +78,16 @@ export const register: Workload<RegisterOptions> = {
     syncGetData: weight(10),
     watch: weight(10),
     move: weight(2),
-  }),
+  },
 
   async setup(session, { keys }) {
-    await make(session, root, "");
-    for (let key = 0; key < keys; key++) await make(session, pathOf(key), initialValue);
+    await createIfAbsent(session, root, "");
+    for (let key = 0; key < keys; key++) await createIfAbsent(session, pathOf(key), initialValue);
   },
 
   async work(worker, options) {
-    const { errands } = worker.world.options;
-    if (errands !== undefined) return runErrand(worker, errands, pathOf);
+    const { scripted } = worker.context.options;
+    if (scripted !== undefined) return performScripted(worker, scripted, pathOf);
     const session = worker.session();
     const versions = new Map<string, number>();
     let writes = 0;
@@ -90,7 +127,13 @@ export const register: Workload<RegisterOptions> = {
     }
   },
 
-  checks: workloadChecks.register,
+  checks: [zookeeperPromises, writesLinearizable((path) => path.startsWith(registerPrefix))],
+  programs: {
+    task: registerTask,
+    functions: ["read", "write"],
+    check: { name: "linearizable", run: checkRegister },
+  },
+  hasManyKeys: true,
 };
 
 async function read(

@@ -1,4 +1,5 @@
-import { z } from "zod";
+import { checkUniqueIds } from "../../checkers/index.ts";
+import type { Json } from "../../model/index.ts";
 import {
   sequentialIds,
   uniqueIdsMistakes,
@@ -7,14 +8,17 @@ import {
   type TakerDecisions,
   type TakerState,
 } from "../../model/recipes/index.ts";
-import { ClientOperations } from "../run/client-operations.ts";
-import { RecipeClient } from "../run/recipe-client.ts";
-import { workloadChecks } from "./checks.ts";
-import { titled } from "./names.ts";
-import { mistake } from "./options.ts";
-import { idsCounter, idsParent, root } from "./paths.ts";
-import { make } from "./setup.ts";
-import type { Worker, Workload } from "./workload.ts";
+import { ClientOperations } from "../clients/client-operations.ts";
+import { createIfAbsent } from "../clients/create-if-absent.ts";
+import { RecipeClient } from "../clients/recipe-client.ts";
+import type { Worker } from "../clients/worker.ts";
+import { progress, zookeeperPromises } from "./checks.ts";
+import { choice } from "./options.ts";
+import { type Workload, root, type Check } from "./workload.ts";
+
+const idsParent = `${root}/ids`;
+
+const idsCounter = `${root}/ids-counter`;
 
 export interface SequentialIdsOptions {
   /**
@@ -22,33 +26,49 @@ export interface SequentialIdsOptions {
    * use each.
    */
   readonly source: "both" | IdSource;
-  readonly mistake: string;
 }
 
 type IdSource = "names" | "versions";
+
+/** Judges each source of ids separately. The invocation names it. */
+const uniqueIds: Check = {
+  name: "unique-ids",
+  run(history) {
+    const source = new Map<number | string, Json>();
+    const own = history.filter(({ f }) => f === "generate");
+    for (const { process, type, value } of own) if (type === "invoke") source.set(process, value);
+    return ["names", "versions"].flatMap((name) =>
+      checkUniqueIds(
+        own.filter(({ process }) => source.get(process) === name),
+        { increasing: true, wraps: true },
+      ).map((verdict) => ({ ...verdict, name: `${verdict.name}-by-${name}` })),
+    );
+  },
+};
 
 /**
  * Ids from the numbers of sequential znodes, and from the versions of a znode. An id without an answer belongs to
  * nobody.
  */
 export const sequentialIdsWorkload: Workload<SequentialIdsOptions> = {
-  ...titled("sequential-ids"),
-  options: z.strictObject({
-    source: z.enum(["both", "names", "versions"]).default("both"),
-    mistake: mistake("read-then-write"),
-  }),
+  name: "sequential-ids",
+  summary: "unique ids from the numbers of sequential znodes, and from the versions of a znode",
+  options: {
+    source: choice("both", "names", "versions"),
+  },
+  variants: ["read-then-write"],
 
   async setup(session) {
-    await make(session, root, "");
-    await make(session, idsParent, "");
-    await make(session, idsCounter, "0");
+    await createIfAbsent(session, root, "");
+    await createIfAbsent(session, idsParent, "");
+    await createIfAbsent(session, idsCounter, "0");
   },
 
   async work(worker, options) {
     const source = sourceOf(worker, options);
     const operations = new ClientOperations(worker);
     const client = new RecipeClient(worker, {
-      decisions: decisionsOf(source, options),
+      decisions: decisionsOf(source, worker),
       onDecision: (state, before, event) => note(operations, client.session.id, state, before, event),
     });
     const generate = async (): Promise<void> => {
@@ -71,7 +91,8 @@ export const sequentialIdsWorkload: Workload<SequentialIdsOptions> = {
       await session.perform({ op: "getData", path }, { synced: true, final: true });
   },
 
-  checks: workloadChecks["sequential-ids"],
+  functions: ["generate"],
+  checks: [uniqueIds, progress, zookeeperPromises],
 };
 
 function sourceOf(worker: Worker, { source }: SequentialIdsOptions): IdSource {
@@ -79,9 +100,9 @@ function sourceOf(worker: Worker, { source }: SequentialIdsOptions): IdSource {
   return worker.number % 2 === 0 ? "names" : "versions";
 }
 
-function decisionsOf(source: IdSource, options: SequentialIdsOptions): TakerDecisions {
+function decisionsOf(source: IdSource, { variant }: Worker): TakerDecisions {
   if (source === "names") return sequentialIds(idsParent);
-  return options.mistake === "" ? versionIds(idsCounter) : uniqueIdsMistakes.readThenWrite(idsCounter);
+  return variant === undefined ? versionIds(idsCounter) : uniqueIdsMistakes.readThenWrite(idsCounter);
 }
 
 function note(

@@ -1,12 +1,13 @@
-import { z } from "zod";
-import { ClientOperations } from "../run/client-operations.ts";
-import type { Session } from "../run/session.ts";
-import { workloadChecks } from "./checks.ts";
-import { titled } from "./names.ts";
-import { count, mistake, weight } from "./options.ts";
-import { root, sessionsPath } from "./paths.ts";
-import { make } from "./setup.ts";
-import type { Worker, Workload } from "./workload.ts";
+import { checkOwnEphemerals } from "../../checkers/index.ts";
+import { ClientOperations } from "../clients/client-operations.ts";
+import { createIfAbsent } from "../clients/create-if-absent.ts";
+import type { Session } from "../clients/session.ts";
+import type { Worker } from "../clients/worker.ts";
+import { progress, zookeeperPromises } from "./checks.ts";
+import { count, weight } from "./options.ts";
+import { type Workload, root, type Check } from "./workload.ts";
+
+const sessionsPath = `${root}/sessions`;
 
 export interface SessionsOptions {
   /** The maximum number of ephemeral znodes per session. */
@@ -20,16 +21,22 @@ export interface SessionsOptions {
   readonly move: number;
   readonly crash: number;
   readonly close: number;
-  readonly mistake: string;
 }
+
+const ownEphemerals: Check = {
+  name: "own-ephemerals",
+  run: (history) => checkOwnEphemerals(history, sessionsPath),
+};
 
 /**
  * The session lifecycle. They create ephemeral znodes and watch those of others, move between servers, expire, and are
  * closed. Their znodes must exist as long as they do, and be gone at the end.
  */
 export const sessions: Workload<SessionsOptions> = {
-  ...titled("sessions"),
-  options: z.strictObject({
+  name: "sessions",
+  summary:
+    "sessions that make ephemeral znodes, watch those of others, move, are left to expire, and are closed",
+  options: {
     keys: count(5, 1, 100),
     create: weight(20),
     remove: weight(5),
@@ -38,15 +45,15 @@ export const sessions: Workload<SessionsOptions> = {
     move: weight(10),
     crash: weight(1),
     close: weight(2),
-    mistake: mistake("persistent"),
-  }),
+  },
+  variants: ["persistent"],
 
   async setup(session) {
-    for (const path of [root, sessionsPath]) await make(session, path, "");
+    for (const path of [root, sessionsPath]) await createIfAbsent(session, path, "");
   },
 
-  async work(worker, { keys, mistake: name, ...weights }) {
-    const owner = new Owner(worker, keys, name !== "persistent");
+  async work(worker, { keys, ...weights }) {
+    const owner = new Owner(worker, keys, worker.variant !== "persistent");
     while (await worker.pace()) await owner.act(worker.random.weighted(weights));
     return () => owner.settle();
   },
@@ -55,7 +62,8 @@ export const sessions: Workload<SessionsOptions> = {
     await session.perform({ op: "getChildren", path: sessionsPath }, { synced: true, final: true });
   },
 
-  checks: workloadChecks.sessions,
+  functions: ["catch-up"],
+  checks: [ownEphemerals, progress, zookeeperPromises],
 };
 
 type Act = "create" | "remove" | "look" | "watch" | "move" | "crash" | "close";
@@ -109,17 +117,17 @@ class Owner {
 
   /** Ends its session. Then it waits with another one until all ephemeral znodes are gone. */
   async settle(): Promise<void> {
-    const { world } = this.#worker;
+    const { context } = this.#worker;
     const operations = new ClientOperations(this.#worker);
     await this.act("close");
     operations.invoke("catch-up");
-    while (!world.stopping) {
+    while (!context.stopping) {
       const list = await this.#session.perform({ op: "getChildren", path: sessionsPath }, { synced: true });
       if (list.type === "ok" && list.answer.result.children?.length === 0) {
         operations.ok(this.#session.id);
         break;
       }
-      await world.sleep(lookAgainMs);
+      await context.sleep(lookAgainMs);
     }
     await this.#session.close();
   }

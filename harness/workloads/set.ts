@@ -1,10 +1,10 @@
-import { z } from "zod";
-import { workloadChecks } from "./checks.ts";
-import { titled } from "./names.ts";
-import { count, dataBytes, filled, weight } from "./options.ts";
-import { root, setPath } from "./paths.ts";
-import { make } from "./setup.ts";
-import type { Workload } from "./workload.ts";
+import { checkSetBySearch } from "../../checkers/index.ts";
+import { createIfAbsent } from "../clients/create-if-absent.ts";
+import { zookeeperPromises } from "./checks.ts";
+import { count, dataBytes, weight } from "./options.ts";
+import { type Workload, filled, root, type Check } from "./workload.ts";
+
+const setPath = `${root}/set`;
 
 export interface SetOptions {
   /** The number of possible elements. */
@@ -18,13 +18,19 @@ export interface SetOptions {
   readonly syncList: number;
 }
 
+const setLinearizable: Check = {
+  name: "set-by-search",
+  run: (history) => checkSetBySearch(history, setPath),
+};
+
 /**
  * A set, whose elements are the children of a znode. A client that adds or removes an element learns whether it was
  * there.
  */
 export const set: Workload<SetOptions> = {
-  ...titled("set"),
-  options: z.strictObject({
+  name: "set",
+  summary: "a set of children: create, delete, exists, getChildren, sync+getChildren",
+  options: {
     keys: count(20, 1, 5000),
     size: dataBytes,
     add: weight(30),
@@ -32,10 +38,10 @@ export const set: Workload<SetOptions> = {
     contains: weight(15),
     list: weight(15),
     syncList: weight(10),
-  }),
+  },
 
   async setup(session) {
-    for (const path of [root, setPath]) await make(session, path, "");
+    for (const path of [root, setPath]) await createIfAbsent(session, path, "");
   },
 
   async work(worker, { keys, size, ...weights }) {
@@ -69,5 +75,5 @@ export const set: Workload<SetOptions> = {
     await session.perform({ op: "getChildren", path: setPath }, { synced: true, final: true });
   },
 
-  checks: workloadChecks.set,
+  checks: [setLinearizable, zookeeperPromises],
 };

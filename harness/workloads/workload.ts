@@ -1,75 +1,69 @@
 import type { z } from "zod";
-import type { ServerName } from "../../clusters/index.ts";
 import type { Verdict } from "../../checkers/index.ts";
-import type { Event } from "../../model/index.ts";
-import type { Random } from "../../model/random.ts";
-import type { Session, SessionOptions } from "../run/session.ts";
-import type { World } from "../run/world.ts";
+import type { ServerName, Event } from "../../model/index.ts";
+import { Session } from "../clients/session.ts";
+import type { Worker } from "../clients/worker.ts";
+import type { SubjectTask } from "../subjects/task.ts";
 
-/** A worker: its number, its own random numbers, its sessions and its pace. */
-export interface Worker {
-  readonly number: number;
-  readonly world: World;
-  readonly random: Random;
-  /** Creates a session. It connects with its first operation. */
-  session(options?: Partial<SessionOptions>): Session;
-  /** Waits between operations to keep the rate. Returns false when it is time to stop. */
-  pace(): Promise<boolean>;
-}
+/** The parent of all znodes of workloads. Their checks look there. */
+export const root = "/zabcheck";
 
-/** Judges a history. Returns several verdicts if one pass answers several questions. */
+/** The first value of registers. */
+export const initialValue = "initial";
+
+/** Judges a history. */
 export interface Check {
-  /** The verdict's name, even if the check fails with an error. */
+  /** The verdict's name if the check fails with an error. */
   readonly name: string;
-  run(history: readonly Event[]): Promise<Verdict | readonly Verdict[]>;
+  /** Returns one verdict for each property. `file` is a file with exactly these events, if there is one. */
+  run(history: readonly Event[], file?: string): Verdicts | Promise<Verdicts>;
 }
+
+type Verdicts = Verdict | readonly Verdict[];
 
 /**
  * The final phase of a worker, after its work, when all faults are undone and before the final reads. It finishes
- * what it has begun, shows once more that it can make progress, and closes its session. `world.stopping` becomes true
+ * what it has begun, shows once more that it can make progress, and closes its session. `context.stopping` becomes true
  * when time is up.
  */
 export type Settle = () => Promise<void>;
 
 /**
- * What clients do with an ensemble, and how the history is judged. A workload runs on every kind of cluster. To add one,
- * create a file in this folder and list it in `index.ts`.
+ * What clients do with an ensemble, and how the history is judged. A workload runs on every kind of cluster.
+ *
+ * The embedded ensemble runs in virtual time. A run repeats exactly only if the workload awaits nothing but its sessions,
+ * `worker.pace` and `worker.context.sleep`, and draws only from `worker.random`.
  */
-export interface Workload<Options> {
-  /** The name in `zabcheck run NAME`. */
+export interface Workload<Options extends object = object> {
+  /** Letters, digits and hyphens. It names the folder of its runs. */
   readonly name: string;
   /** One line for `--help`. */
-  readonly summary: string;
-  /** Converts the texts of `--option name=value` to values, and adds defaults. */
-  readonly options: z.ZodType<Options>;
+  readonly summary?: string;
+  /** The options that `-o name=value` sets, with their defaults: `{ keys: option.count(5, 1, 1000) }`. */
+  readonly options?: { readonly [name in keyof Options]: z.ZodType<Options[name]> };
+  /** Bugs that `--variant` can seed into the clients, so that the checks are seen to fail. See `worker.variant`. */
+  readonly variants?: readonly string[];
   /** Creates what the workers need, before the first fault. */
-  setup(session: Session, options: Options): Promise<void>;
+  setup?(session: Session, options: Options): Promise<void>;
   /** The work of one worker, until `pace` says stop. Returns its final phase, if any. */
   work(worker: Worker, options: Options): Promise<Settle | void>;
   /** Makes the final reads through a session on one server. Called for each server after all faults are undone. */
-  read(session: Session, server: ServerName, options: Options): Promise<void>;
-  readonly checks: readonly Check[];
+  read?(session: Session, server: ServerName, options: Options): Promise<void>;
+  /** The operations that it records with `ClientOperations`. `zabcheck check` warns about any others. */
+  readonly functions?: readonly string[];
+  /** Its own checks. ZooKeeper's promises are always checked as well. */
+  readonly checks?: readonly Check[];
+  /** How copies of a third-party program take part (docs/programs.md). Their requests to the servers are not visible. */
+  readonly programs?: {
+    readonly task: SubjectTask;
+    readonly functions: readonly string[];
+    readonly check: Check;
+  };
+  /** True if it works just as well with a large option `keys`. A lost write then stays visible for longer. */
+  readonly hasManyKeys?: true;
 }
 
-/** A workload with its options. The table of workloads does not know the type of the options. */
-export interface PreparedWorkload {
-  readonly name: string;
-  readonly options: object;
-  setup(session: Session): Promise<void>;
-  work(worker: Worker): Promise<Settle | void>;
-  read(session: Session, server: ServerName): Promise<void>;
-  /** True if the clients are third-party programs. */
-  readonly hasPrograms?: true;
-  /** Resolves when all workers have begun, if that takes time. Faults wait for it. */
-  begun?(world: World): Promise<void>;
-  /** Ends what the workload has started besides sessions. Called no matter how the run ends. */
-  end?(): Promise<void>;
-  readonly checks: readonly Check[];
-}
-
-export interface WorkloadEntry {
-  readonly name: string;
-  readonly summary: string;
-  /** Throws InputError for an unknown option or an invalid value. */
-  prepare(options: Readonly<Record<string, string>>): PreparedWorkload;
+/** Pads an ASCII text to a number of bytes. */
+export function filled(text: string, bytes: number): string {
+  return text.padEnd(bytes, ".");
 }

@@ -5,7 +5,6 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { dockerForTests } from "../../clusters/testing/index.ts";
 import { readManifest } from "../../results/index.ts";
 import { startProcess } from "../../results/testing/index.ts";
-import { workloads } from "./index.ts";
 import { installed } from "../testing/index.ts";
 
 const { zabcheck: zabcheckPath } = await installed();

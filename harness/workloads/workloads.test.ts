@@ -1,7 +1,5 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { workloads } from "./index.ts";
-import { workloadSummaries } from "./names.ts";
 
 test("every workload is in the table, with checks and with defaults for its options", () => {
   expect(workloads.map(({ name, summary }) => [name, summary])).toEqual(Object.entries(workloadSummaries));

@@ -5,3 +5,5 @@ export * from "./events.ts";
 export * from "./long-integers.ts";
 export * from "./operations.ts";
 export * from "./processes.ts";
+
+export * from "./fault-events.ts";

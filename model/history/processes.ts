@@ -11,6 +11,3 @@ export function workerOf(process: number, clients: number): number | undefined {
   const worker = process % (clients + 1);
   return worker < clients && process < firstFinalProcess(clients) ? worker : undefined;
 }
-
-/** The process whose events are the faults of a run. */
-export const faultsProcess = "faults";

@@ -54,13 +54,32 @@ export interface MessageEvent {
   /** Hexadecimal, without 0x. */
   readonly zxid?: string;
   /** What else is known: `session`, `cxid` and `op` of a transaction; `epoch`; a notification's `state`, `leader`, `round`. */
-  readonly details?: Readonly<Record<string, string>>;
+  readonly details?: Readonly<Record<string, string>> | undefined;
 }
 
 const form =
   /^(\d+\.\d+) ([a-z]+) (\d+)>(\d+) (2888|3888) (\d+\.\d+)(?: (\d+) ([A-Z]+) ([0-9a-f]+)((?: [a-z]+=\S+)*)| .*)?$/;
 
-/** Reads a line as `tools/quorum-messages.pl` writes it. Throws InputError for any other. */
+/** Writes an event as one line, such as "1520.250 pass 1>2 2888 2.1 7 COMMIT 100000003". */
+export function formatMessageLine({
+  timeMs,
+  action,
+  from,
+  to,
+  port,
+  link,
+  position,
+  type,
+  zxid,
+  details,
+}: MessageEvent): string {
+  let line = `${timeMs.toFixed(3)} ${action} ${from}>${to} ${port} ${link}`;
+  if (position !== undefined) line += ` ${position} ${type} ${zxid}`;
+  for (const name in details) line += ` ${name}=${details[name]}`;
+  return line;
+}
+
+/** The inverse of `formatMessageLine`. Throws InputError for any other. */
 export function parseMessageLine(line: string): MessageEvent {
   const match = form.exec(line);
   if (match === null) {

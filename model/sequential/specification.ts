@@ -18,14 +18,7 @@ export interface TimedCall extends Call {
   readonly return: number;
 }
 
-export type DataType =
-  | "register"
-  | "cas-register"
-  | "set"
-  | "queue"
-  | "stack"
-  | "priority-queue"
-  | "append-list";
+export type DataType = "register" | "cas-register" | "set" | "queue" | "append-list";
 
 /**
  * A sequential specification: what an object does when operations come one at a time.

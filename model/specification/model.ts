@@ -1,3 +1,4 @@
+import type { KnownIssue } from "../defects/index.ts";
 import type { Identity, IdentitySet } from "./identity.ts";
 import type { HistoryDeclaration } from "./recorded-history.ts";
 import { judgementOf, listsOf, vacuous, type disabled, type Judgement } from "./returned.ts";
@@ -238,13 +239,7 @@ export interface VariantDeclaration {
 }
 
 /** A defect of the modelled system that its developers know, or that this model has found. */
-export interface KnownDefect {
-  /** "ZOOKEEPER-4925" */
-  readonly issue: string;
-  /** What goes wrong, in one sentence. */
-  readonly summary: string;
-  /** The releases with the fix; empty while there is none. */
-  readonly fixedIn: readonly string[];
+export interface RepairableIssue extends KnownIssue {
   /** The model's parameters with which this defect is repaired, and nothing else is different. */
   readonly repaired: Parameters;
 }
@@ -265,7 +260,7 @@ export interface ModelDefinition {
     readonly liveness?: boolean;
   };
   /** The known defects that the model has with these parameters. A violation names those without which it does not happen. */
-  readonly defects?: (parameters: Parameters) => readonly KnownDefect[];
+  readonly defects?: (parameters: Parameters) => readonly RepairableIssue[];
   // The state's type is hidden here: explorations treat states as opaque.
   build(parameters: Parameters, variant?: string): Model<unknown>;
 }

@@ -6,7 +6,7 @@ import {
   type PerServer,
   type Server,
 } from "../specification/index.ts";
-import type { Code } from "./releases.ts";
+import type { Code } from "./code.ts";
 
 /** What limits an exploration. */
 export interface Bounds {

@@ -1,4 +1,4 @@
 export { zookeeperModel } from "./zookeeper.ts";
-export { defectRows, repairs, type DefectRow } from "./demonstrations.ts";
+export { modelledDefects, parametersOfExploration, repairs } from "./code.ts";
 export type { Packet } from "./packets.ts";
 export type { Peer, Read as ZooKeeperState } from "./state.ts";

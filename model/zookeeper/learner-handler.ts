@@ -28,7 +28,7 @@ export function syncFollower(
   };
   if (lastProcessedZxid === peerLastZxid) return diff(peerLastZxid, peerLastZxid);
   // Since the fix of ZOOKEEPER-2832 an empty committedLog counts as one that ends with the leader's last transaction.
-  if (code.is34 && !(committedLog.length === 0 && code.fixed(2832)))
+  if (code.is34 && !(committedLog.length === 0 && code.fixed("ZOOKEEPER-2832")))
     return syncFollower34(committedLog, peerLastZxid) ?? snap;
   const minCommittedLog = committedLog[0] ?? lastProcessedZxid;
   const maxCommittedLog = committedLog.at(-1) ?? lastProcessedZxid;
@@ -36,7 +36,7 @@ export function syncFollower(
     return { packets: [{ type: "TRUNC", zxid: maxCommittedLog }], currentZxid: maxCommittedLog };
   if (minCommittedLog <= peerLastZxid && peerLastZxid <= maxCommittedLog)
     return queueCommittedProposals(committedLog, peerLastZxid, maxCommittedLog) ?? snap;
-  if (code.fixed(2846) || peerLastZxid > minCommittedLog) return snap;
+  if (code.fixed("ZOOKEEPER-2846") || peerLastZxid > minCommittedLog) return snap;
   const edits = getProposalsFromTxnLog(log, peerLastZxid, minCommittedLog, bounds.logSync);
   // There must be no gap between the end of the log files and the start of committedLog.
   if (!edits.some((zxid) => zxid >= minCommittedLog)) return snap;

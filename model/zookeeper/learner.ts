@@ -75,7 +75,12 @@ export function synchronization(constants: Constants): Action<ZooKeeper>[] {
     eachPair,
     (now, next, i, j) => {
       const own = ownConstants(constants, now.isUpgraded, i);
-      if (own.code.fixed(4685) || own.code.fixed(4646) || !own.code.fixed(3911)) return disabled;
+      if (
+        own.code.fixed("ZOOKEEPER-4685") ||
+        own.code.fixed("ZOOKEEPER-4646") ||
+        !own.code.fixed("ZOOKEEPER-3911")
+      )
+        return disabled;
       const peer = now.peer[i];
       if (peer.state !== "FOLLOWING" || peer.leader !== j || peer.phase !== "SYNCHRONIZATION")
         return disabled;
@@ -156,7 +161,7 @@ function syncWithLeader(constants: Constants, learner: Learner, packet: Packet):
   const { zxid } = packet;
   switch (packet.type) {
     case "DIFF": {
-      const lastProcessedZxid = code.fixed(2355) ? database.lastProcessedZxid : zxid;
+      const lastProcessedZxid = code.fixed("ZOOKEEPER-2355") ? database.lastProcessedZxid : zxid;
       return { disk, database: { ...database, lastProcessedZxid }, peer: { ...peer, syncMode: "DIFF" } };
     }
     case "SNAP": {
@@ -192,7 +197,7 @@ function syncWithLeader(constants: Constants, learner: Learner, packet: Packet):
 /** `Learner.enforceContinuousProposal`, from 3.9.4 on. */
 function enforceContinuousProposal({ code }: Constants, { packetsNotLogged }: Following, zxid: Zxid): void {
   const lastQueued = packetsNotLogged.at(-1);
-  if (!code.fixed(4925) || lastQueued === undefined || zxid === lastQueued + 1) return;
+  if (!code.fixed("ZOOKEEPER-4925") || lastQueued === undefined || zxid === lastQueued + 1) return;
   if (epochOf(zxid) <= epochOf(lastQueued))
     throw new JavaException(
       `Exception in Learner.enforceContinuousProposal: ${describeZxid(zxid)} does not follow ${describeZxid(lastQueued)}`,
@@ -215,7 +220,7 @@ function commitInSync(constants: Constants, { disk, database, peer }: Learner, z
 /** `ZooKeeperServer.processTxn` as `syncWithLeader` calls it. */
 function apply(constants: Constants, database: Database, zxid: Zxid): Database {
   const applied = processTxn(database, zxid);
-  return constants.code.fixed(4925) ? addCommittedProposal(constants, applied, zxid) : applied;
+  return constants.code.fixed("ZOOKEEPER-4925") ? addCommittedProposal(constants, applied, zxid) : applied;
 }
 
 /** `case Leader.NEWLEADER`: the follower saves what it has received, and the new epoch, and acknowledges the leader. */
@@ -229,28 +234,31 @@ function newLeader(constants: Constants, { isObserver, disk, database, peer }: L
 
   if (peer.syncMode !== "DIFF") {
     // Only a snapshot that the leader sent is synced to the disk, since the fix of ZOOKEEPER-2872.
-    const isSynced = code.fixed(2310) || (peer.syncMode === "SNAP" && code.fixed(2872));
+    const isSynced =
+      code.fixed("ZOOKEEPER-2310") || (peer.syncMode === "SNAP" && code.fixed("ZOOKEEPER-2872"));
     const during = isSynced ? undefined : duringSnapshot(constants, disk, database);
     if (during !== undefined) write(during);
     write(takeSnapshot(constants, disk, database, isSynced));
   }
-  if (!code.fixed(4643)) setCurrentEpoch();
+  if (!code.fixed("ZOOKEEPER-4643")) setCurrentEpoch();
   // Before the fix of ZOOKEEPER-3911 everything waits for UPTODATE. Before the fix of 4394, this includes what is not
   // committed.
   const isCommitted = (zxid: Zxid): boolean => peer.packetsCommitted.includes(zxid);
-  const waits = !code.fixed(3911) || (isObserver && !code.fixed("observer-sync"));
-  const history = waits ? [] : peer.packetsNotLogged.filter((z) => !code.fixed(4394) || isCommitted(z));
-  if (code.fixed(4646)) for (const zxid of history) write(append(current(), database, zxid));
-  if (code.fixed(4643)) setCurrentEpoch();
+  const waits = !code.fixed("ZOOKEEPER-3911") || (isObserver && !code.fixed("observer-sync"));
+  const history = waits
+    ? []
+    : peer.packetsNotLogged.filter((z) => !code.fixed("ZOOKEEPER-4394") || isCommitted(z));
+  if (code.fixed("ZOOKEEPER-4646")) for (const zxid of history) write(append(current(), database, zxid));
+  if (code.fixed("ZOOKEEPER-4643")) setCurrentEpoch();
 
-  const applied = code.fixed(4785) ? history.filter(isCommitted) : [];
-  const isSlow = bounds.slowCommits && !code.fixed(3023);
+  const applied = code.fixed("ZOOKEEPER-4785") ? history.filter(isCommitted) : [];
+  const isSlow = bounds.slowCommits && !code.fixed("ZOOKEEPER-3023");
   const after: Following = {
     ...peer,
     phase: "ACKNOWLEDGED",
     packetsNotLogged: peer.packetsNotLogged.filter((zxid) => !history.includes(zxid)),
     packetsCommitted: peer.packetsCommitted.filter((zxid) => !applied.includes(zxid)),
-    queuedRequests: code.fixed(4646) ? [] : history,
+    queuedRequests: code.fixed("ZOOKEEPER-4646") ? [] : history,
     pendingTxns: history.filter((zxid) => !applied.includes(zxid)),
     committedRequests: isSlow ? applied : [],
     synchronizedZxid: bounds.slowCommits ? (peer.packetsCommitted.at(-1) ?? 0) : 0,
@@ -281,5 +289,5 @@ function upToDate(constants: Constants, learner: Learner): Result {
   );
   // What was logged at NEWLEADER without the log thread is acknowledged only now.
   const acks = pendingTxns.filter((zxid) => !queuedRequests.includes(zxid));
-  return { disk: learner.disk, ...result, ...(constants.code.fixed(4646) ? { acks } : {}) };
+  return { disk: learner.disk, ...result, ...(constants.code.fixed("ZOOKEEPER-4646") ? { acks } : {}) };
 }

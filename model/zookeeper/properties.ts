@@ -73,7 +73,7 @@ export function invariants({ eachServer, eachPair, bounds, code }: Constants): I
     eachServer,
     (now, i) => {
       const peer = now.peer[i];
-      if (peer.state !== "LEADING" || !peer.isDeposed || code.fixed(1675)) return vacuous;
+      if (peer.state !== "LEADING" || !peer.isDeposed || code.fixed("ZOOKEEPER-1675")) return vacuous;
       return now.acknowledged.every((zxid) => now.database[i].dataTree.includes(zxid));
     },
   );

@@ -270,7 +270,7 @@ function start(constants: Constants, next: Draft, i: Server, disk: Disk, excepti
   const epochOfZxid = epochOf(database.lastProcessedZxid);
   const isBehind = epochOfZxid > disk.currentEpoch;
   // In 3.4, a file says that the server was about to write the epoch.
-  const isRepaired = constants.code.is34 || constants.code.fixed(1653);
+  const isRepaired = constants.code.is34 || constants.code.fixed("ZOOKEEPER-1653");
   next.disk[i] = isBehind && isRepaired ? { ...disk, currentEpoch: epochOfZxid } : disk;
   next.database[i] = database;
   next.peer[i] =

@@ -13,7 +13,7 @@ export function loadDataBase(constants: Constants, disk: Disk, openLog: OpenLog 
 /** `ZKDatabase.fastForwardDataBase`: applies what the log has beyond the database. */
 export function fastForwardDataBase(constants: Constants, disk: Disk, database: Database): Database {
   const lastLoggedZxid = Math.max(disk.snapshot.zxid, disk.log.at(-1) ?? 0);
-  if (constants.code.fixed(4882) && lastLoggedZxid < database.lastProcessedZxid)
+  if (constants.code.fixed("ZOOKEEPER-4882") && lastLoggedZxid < database.lastProcessedZxid)
     return loadDataBase(constants, disk, database.openLog);
   return fastForwardFromEdits(constants, disk, database);
 }
@@ -41,7 +41,7 @@ export function processTxn(database: Database, zxid: Zxid): Database {
 /** `ZKDatabase.addCommittedProposal`. Throws JavaException for a hole, from 3.9.4 on. */
 export function addCommittedProposal({ code, bounds }: Constants, database: Database, zxid: Zxid): Database {
   const maxCommittedLog = database.committedLog.at(-1);
-  if (code.fixed(4925) && maxCommittedLog !== undefined) {
+  if (code.fixed("ZOOKEEPER-4925") && maxCommittedLog !== undefined) {
     if (zxid <= maxCommittedLog) return database;
     if (zxid !== maxCommittedLog + 1 && epochOf(zxid) <= epochOf(maxCommittedLog))
       throw new JavaException(
@@ -73,7 +73,7 @@ export function truncateLog({ code }: Constants, disk: Disk, zxid: Zxid): Disk {
     );
   const keepsFirst = log[first] === zxid || !code.fixed("truncation");
   const truncated = { ...disk, log: log.slice(0, keepsFirst ? first + 1 : first) };
-  if (snapshot.zxid <= zxid || !code.fixed(1549)) return truncated;
+  if (snapshot.zxid <= zxid || !code.fixed("ZOOKEEPER-1549")) return truncated;
   // An older snapshot, and the log after it, hold the same transactions up to this one.
   const older = { zxid, transactions: snapshot.transactions.filter((each) => each <= zxid) };
   return { ...truncated, snapshot: older };
@@ -87,7 +87,7 @@ export function takeSnapshot(
   { code, bounds }: Constants,
   disk: Disk,
   { dataTree, lastProcessedZxid }: Database,
-  isSynced: boolean = code.fixed(2310),
+  isSynced: boolean = code.fixed("ZOOKEEPER-2310"),
 ): Disk {
   const { snapshot, olderSnapshot, log } = disk;
   if (lastProcessedZxid < snapshot.zxid) return disk;

@@ -26,7 +26,7 @@ export function shutdown(constants: Constants, process: Process, peer: Peer): Pr
 
 /** Since the fix of ZOOKEEPER-2845 the database gets what was logged and not committed. */
 function upToTheLog(constants: Constants, process: Process): Process {
-  if (!constants.code.fixed(2845)) return process;
+  if (!constants.code.fixed("ZOOKEEPER-2845")) return process;
   return { ...process, database: fastForwardDataBase(constants, process.disk, process.database) };
 }
 
@@ -34,14 +34,14 @@ function shutdownRunning(constants: Constants, before: Process, peer: Following)
   const { code } = constants;
   const { queuedRequests, committedRequests } = peer;
   // Nobody waits for the CommitProcessor to finish what it has begun.
-  const orphanedCommit = code.fixed(3598)
+  const orphanedCommit = code.fixed("ZOOKEEPER-3598")
     ? before.orphanedCommit
     : (committedRequests[0] ?? before.orphanedCommit);
   const process = { ...before, orphanedCommit };
-  if (code.fixed(4712)) return upToTheLog(constants, written(process, queuedRequests));
+  if (code.fixed("ZOOKEEPER-4712")) return upToTheLog(constants, written(process, queuedRequests));
   const ready = upToTheLog(constants, process);
   // The fix of ZOOKEEPER-3642 calls a method that LearnerZooKeeperServer does not override, so nobody stops the thread.
-  return code.fixed(3642) ? orphaned(ready, queuedRequests) : written(ready, queuedRequests);
+  return code.fixed("ZOOKEEPER-3642") ? orphaned(ready, queuedRequests) : written(ready, queuedRequests);
 }
 
 /** `canShutdown()` is false for a server that has not started to serve: its database stays as it is. */
@@ -49,8 +49,12 @@ function shutdownInitial(constants: Constants, process: Process, peer: Following
   const { code } = constants;
   const { phase, syncMode, queuedRequests } = peer;
   if (phase === "ACKNOWLEDGED")
-    return code.fixed(4712) ? written(process, queuedRequests) : orphaned(process, queuedRequests);
-  const isForgotten = (syncMode === "SNAP" && code.fixed(3642)) || (syncMode === "TRUNC" && code.fixed(5094));
+    return code.fixed("ZOOKEEPER-4712")
+      ? written(process, queuedRequests)
+      : orphaned(process, queuedRequests);
+  const isForgotten =
+    (syncMode === "SNAP" && code.fixed("ZOOKEEPER-3642")) ||
+    (syncMode === "TRUNC" && code.fixed("ZOOKEEPER-5094"));
   if (!isForgotten) return process;
   return { ...process, database: loadDataBase(constants, process.disk, process.database.openLog) };
 }

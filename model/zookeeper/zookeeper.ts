@@ -1,3 +1,4 @@
+import { asIssue, shortId } from "../defects/index.ts";
 import { InputError } from "../errors.ts";
 import { releases, defaultRelease } from "../releases.ts";
 import {
@@ -7,7 +8,7 @@ import {
   type Parameters,
   type Value,
 } from "../specification/index.ts";
-import { defects, nameOfDefect, type DefectId } from "../zookeeper-defects.ts";
+import { codeOf, type Code, modelledDefects } from "./code.ts";
 import { constantsOf, type Bounds } from "./constants.ts";
 import { faults } from "./faults.ts";
 import { broadcast } from "./follower.ts";
@@ -16,14 +17,13 @@ import { synchronization } from "./learner.ts";
 import { describePacket, type Packet } from "./packets.ts";
 import { invariants, recoverables, witnesses } from "./properties.ts";
 import { election } from "./quorum-peer.ts";
-import { codeOf, type Code } from "./releases.ts";
 import { snapshots } from "./snapshot-thread.ts";
 import { sources } from "./sources.ts";
 import { init, type ZooKeeper } from "./state.ts";
 import { voting, withInitialVotes, withinRounds } from "./votes.ts";
 import { words } from "./words.ts";
 
-const ids = defects.map(({ id }) => String(id));
+const ids = modelledDefects.map(({ id }) => shortId(id));
 
 /**
  * ZooKeeper's servers as their Java code implements them, by release. Files and functions are named after the classes and
@@ -147,13 +147,20 @@ export const zookeeperModel: ModelDefinition = {
   exploration: { symmetry: true },
   defects(parameters) {
     const { codes, added, removed } = choiceOf(parameters);
-    return defects
+    return modelledDefects
       .filter(({ id }) => codes.some((code) => !code.fixed(id)))
-      .map(({ id, summary, fixedIn }) => {
+      .map((defect) => {
+        const { id } = defect;
         const repaired = removed.includes(id)
-          ? { ...parameters, without: removed.filter((each) => each !== id).join(",") }
-          : { ...parameters, with: [...added, id].join(",") };
-        return { issue: nameOfDefect(id), summary, fixedIn, repaired };
+          ? {
+              ...parameters,
+              without: removed
+                .filter((each) => each !== id)
+                .map(shortId)
+                .join(","),
+            }
+          : { ...parameters, with: [...added, id].map(shortId).join(",") };
+        return { ...asIssue(defect), repaired };
       });
   },
   build(parameters) {
@@ -195,19 +202,19 @@ export const zookeeperModel: ModelDefinition = {
 interface Choice {
   /** What the servers run, and what they are upgraded to. */
   readonly codes: readonly [Code] | readonly [Code, Code];
-  readonly added: readonly DefectId[];
-  readonly removed: readonly DefectId[];
+  readonly added: readonly string[];
+  readonly removed: readonly string[];
 }
 
 /** Throws InputError for fixes that do not fit the release. */
 function choiceOf(parameters: Parameters): Choice {
-  const idsIn = (list: unknown): readonly DefectId[] =>
-    defects.map(({ id }) => id).filter((id) => String(list).split(",").includes(String(id)));
+  const idsIn = (list: unknown): readonly string[] =>
+    modelledDefects.map(({ id }) => id).filter((id) => String(list).split(",").includes(shortId(id)));
   const { release, upgradeTo } = parameters;
   const [added, removed] = [idsIn(parameters["with"]), idsIn(parameters["without"])];
   const code = codeOf(String(release), added, removed);
   if (upgradeTo === "none") return { codes: [code], added, removed };
-  const has = (id: DefectId): boolean => codeOf(String(upgradeTo)).fixed(id);
+  const has = (id: string): boolean => codeOf(String(upgradeTo)).fixed(id);
   const next = codeOf(
     String(upgradeTo),
     added.filter((id) => !has(id)),

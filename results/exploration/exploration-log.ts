@@ -1,7 +1,7 @@
 import { appendFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ExplorationProgress } from "../../checkers/exploration/index.ts";
-import type { Manifest } from "../store/manifest.ts";
+import type { Manifest, ExplorationManifest } from "../store/manifest.ts";
 import { RunDirectory } from "../store/run-directory.ts";
 
 /** The file that grows while an exploration is running: JSON lines of `ProgressLine`. */
@@ -20,6 +20,7 @@ export interface BegunExploration {
   readonly zabcheck: string;
   readonly host: Manifest["host"];
   readonly seed: number;
+  readonly command: string;
 }
 
 /** Lines become less frequent over time, but one is written at least every 30 s as a heartbeat. */
@@ -33,7 +34,7 @@ const intervalShare = 1 / 200;
 export class ExplorationLog {
   readonly #root: string;
   readonly #begun: BegunExploration;
-  #run: RunDirectory | undefined;
+  #run: RunDirectory<ExplorationManifest> | undefined;
   #nextMs = intervalMsMin;
 
   constructor(root: string, begun: BegunExploration) {
@@ -42,7 +43,7 @@ export class ExplorationLog {
   }
 
   /** The directory, for the result; undefined if nothing was written. */
-  get run(): RunDirectory | undefined {
+  get run(): RunDirectory<ExplorationManifest> | undefined {
     return this.#run;
   }
 
@@ -66,19 +67,18 @@ export class ExplorationLog {
   }
 }
 
-function manifestOf({ model, variant, ...common }: BegunExploration): Manifest {
+/** The manifest of an exploration that is still running. */
+export function manifestOf(begun: BegunExploration): ExplorationManifest {
   return {
-    ...common,
     format: "zabcheck-run",
-    formatVersion: 1,
-    scenario: `explore-${model}`,
-    cluster: { kind: "model", version: `the model ${model}`, servers: [], defect: variant },
-    parameters: {},
-    schedule: [],
+    formatVersion: 2,
+    kind: "exploration",
+    scenario: `explore-${begun.model}`,
+    ...begun,
+    showsWitness: false,
     endedAt: null,
     status: "running",
     error: null,
-    operations: 0,
     outcome: null,
     verdicts: [],
   };

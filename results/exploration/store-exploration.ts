@@ -1,10 +1,11 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { worst } from "../../checkers/verdict.ts";
 import type { Trace } from "../../checkers/exploration/index.ts";
+import { worst } from "../../checkers/verdict.ts";
 import { InputError } from "../../model/index.ts";
-import type { Manifest } from "../store/manifest.ts";
+import type { Manifest, ExplorationManifest } from "../store/manifest.ts";
 import { RunDirectory, writeAtomically } from "../store/run-directory.ts";
+import { manifestOf } from "./exploration-log.ts";
 import type { KeptExploration } from "./kept-exploration.ts";
 
 /** The files besides manifest.json and report.html. */
@@ -26,35 +27,14 @@ export function storeExploration(
   kept: KeptExploration,
   trace: Trace | null,
   { zabcheck, host, seed }: ExplorationHost,
-  begun?: RunDirectory,
+  begun?: RunDirectory<ExplorationManifest>,
 ): string {
-  const { result, startedAt } = kept;
-  const manifest: Manifest = {
-    format: "zabcheck-run",
-    formatVersion: 1,
-    zabcheck,
-    scenario: `explore-${result.model}`,
-    seed,
-    cluster: {
-      kind: "model",
-      version: `the model ${result.model}`,
-      servers: kept.spaceTime?.lanes.filter((lane) => lane !== "") ?? [],
-      defect: result.variant,
-    },
-    parameters: {
-      ...result.parameters,
-      mode: result.mode,
-      symmetry: result.symmetry,
-      view: [...result.view],
-      ...(result.counterexample?.kind === "witness" ? { showsWitness: true } : {}),
-    },
-    schedule: [],
-    host,
-    startedAt,
+  const { result, startedAt, command } = kept;
+  const manifest: ExplorationManifest = {
+    ...manifestOf({ model: result.model, variant: result.variant, startedAt, zabcheck, host, seed, command }),
+    showsWitness: result.counterexample?.kind === "witness",
     endedAt: new Date(Date.parse(startedAt) + Math.round(1000 * result.seconds)).toISOString(),
     status: result.ending === "interrupted" ? "interrupted" : "complete",
-    error: null,
-    operations: 0,
     outcome: worst(result.verdicts.map(({ verdict }) => verdict)),
     verdicts: result.verdicts,
   };

@@ -51,14 +51,14 @@ function failuresOfJob(job: PlannedJob, result: JobResult, isCutShort: boolean):
 }
 
 /** Without seeds and faults, because the same defect shows with several of them. */
-function whereOf({ subject }: PlannedJob): string {
-  switch (subject.kind) {
+function whereOf({ topic }: PlannedJob): string {
+  switch (topic.kind) {
     case "run":
-      return `${subject.name} on ${subject.where}`;
+      return `${topic.name} on ${topic.where}`;
     case "exploration":
-      return `the model ${subject.name}`;
-    case "exhibit":
-      return `the museum's ${subject.name}`;
+      return `the model ${topic.name}`;
+    case "reproduction":
+      return `reproducing ${topic.name}`;
   }
 }
 
@@ -86,8 +86,8 @@ function groupOf(
     isNew: known === undefined,
     jobs: failures.map(({ job, result }) => ({
       id: job.id,
-      faults: job.subject.faults,
-      seed: job.subject.seed,
+      faults: job.topic.faults,
+      seed: job.topic.seed,
       directory: result.directory,
       command: result.command,
     })),

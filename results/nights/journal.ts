@@ -1,19 +1,19 @@
 import type { Json } from "../../model/index.ts";
 import type { RunEvidence } from "../store/index.ts";
-import type { JobSubject, JobSummary } from "./summary.ts";
+import type { JobTopic, JobSummary } from "./summary.ts";
 
 /** A job as the plan defines it. */
 export interface PlannedJob {
   /** Unique within its night, the same in every session, and valid as a file name. */
   readonly id: string;
-  readonly subject: JobSubject;
+  readonly topic: JobTopic;
   /** The expected duration. */
   readonly expectedMs: number;
 }
 
 /** The parts of `night.json` that readers of results need. */
 export interface PlannedNight {
-  readonly formatVersion: 1;
+  readonly formatVersion: 2;
   readonly zabcheck: string;
   /** The plan's name. */
   readonly name: string;
@@ -23,7 +23,7 @@ export interface PlannedNight {
 }
 
 /** The outcome of a job: its entry in the summary, and what its run has exercised. */
-export interface JobResult extends Omit<JobSummary, "subject" | "id" | "starts"> {
+export interface JobResult extends Omit<JobSummary, "topic" | "id" | "starts"> {
   readonly evidence: RunEvidence | null;
 }
 

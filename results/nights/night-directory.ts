@@ -4,11 +4,11 @@ import { z } from "zod";
 import { InputError } from "../../model/index.ts";
 import { makeNew, pointTo, stampOf, unwritable } from "../store/index.ts";
 import type { PlannedNight } from "./journal.ts";
-import { nightSummarySchema, subjectSchema, type NightSummary } from "./summary.ts";
+import { nightSummarySchema, topicSchema, type NightSummary } from "./summary.ts";
 
 /** The files and folders in a night's directory. */
 export const nightFiles = {
-  /** The plan, its jobs and the night's seed. Written before anything else, and never changed. */
+  /** The plan, its jobs and the night's seed. Written before anything else. Only a hunt adds jobs later. */
   night: "night.json",
   /** The journal: JSON lines. */
   journal: "journal.jsonl",
@@ -16,6 +16,8 @@ export const nightFiles = {
   runs: "runs",
   /** The output of each job. */
   logs: "logs",
+  /** What a hunt has found: a folder with a report for each release and defect. */
+  finds: "finds",
   summary: "summary.json",
   page: "summary.html",
   markdown: "summary.md",
@@ -53,12 +55,12 @@ export function nightsOf(root: string, plan: string): readonly string[] {
 
 /** What readers of results need from `night.json`. */
 const plannedNightSchema: z.ZodType<PlannedNight> = z.object({
-  formatVersion: z.literal(1),
+  formatVersion: z.literal(2),
   zabcheck: z.string(),
   name: z.string(),
   seed: z.int().nonnegative(),
   startedAt: z.iso.datetime(),
-  jobs: z.array(z.object({ id: z.string(), subject: subjectSchema, expectedMs: z.number() })),
+  jobs: z.array(z.object({ id: z.string(), topic: topicSchema, expectedMs: z.number() })),
 });
 
 /** Reads a night's plan. Throws InputError if it is not valid. */

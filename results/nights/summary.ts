@@ -5,11 +5,11 @@ import type { SynchronizationCounts } from "../store/index.ts";
 
 /**
  * The results of a night: the content of `summary.json`, from which all other forms are made. A night is one
- * execution of a plan. Its jobs are the plan's runs, explorations and exhibits.
+ * execution of a plan. Its jobs are the plan's runs, explorations and reproductions.
  */
 export interface NightSummary {
   readonly format: "zabcheck-night-summary";
-  readonly formatVersion: 1;
+  readonly formatVersion: 2;
   readonly zabcheck: string;
   /** The plan's name. */
   readonly plan: string;
@@ -62,7 +62,7 @@ export type JobStatus = (typeof jobStatuses)[number];
 
 export interface JobSummary {
   readonly id: string;
-  readonly subject: JobSubject;
+  readonly topic: JobTopic;
   readonly status: JobStatus;
   /** `unknown` for jobs that are not `done`, unless they found a violation. */
   readonly verdict: Outcome;
@@ -81,14 +81,14 @@ export interface JobSummary {
   readonly starts: number;
 }
 
-/** The subject of a job. */
-export interface JobSubject {
-  readonly kind: "run" | "exploration" | "exhibit";
-  /** The workload, the model with its variant, or the exhibit's name. */
+/** What a job tests. */
+export interface JobTopic {
+  readonly kind: "run" | "exploration" | "reproduction";
+  /** The workload, the model with its variant, or the reproduction's name. */
   readonly name: string;
-  /** "embedded", "zookeeper 3.9.5", "model", "museum". */
+  /** "embedded", "zookeeper 3.9.5", "model", "stock servers". */
   readonly where: string;
-  /** As the plan names them; "" for explorations and exhibits. */
+  /** As the plan names them; "" for explorations and reproductions. */
   readonly faults: string;
   readonly seed: number | null;
 }
@@ -172,8 +172,8 @@ export interface CoverageFigures {
   readonly vacuous: readonly string[];
 }
 
-export const subjectSchema: z.ZodType<JobSubject> = z.object({
-  kind: z.enum(["run", "exploration", "exhibit"]),
+export const topicSchema: z.ZodType<JobTopic> = z.object({
+  kind: z.enum(["run", "exploration", "reproduction"]),
   name: z.string(),
   where: z.string(),
   faults: z.string(),
@@ -193,7 +193,7 @@ const failedJobSchema = z.object({
 
 export const nightSummarySchema: z.ZodType<NightSummary> = z.object({
   format: z.literal("zabcheck-night-summary"),
-  formatVersion: z.literal(1),
+  formatVersion: z.literal(2),
   zabcheck: z.string(),
   plan: z.string(),
   seed: z.int().nonnegative(),
@@ -224,7 +224,7 @@ export const nightSummarySchema: z.ZodType<NightSummary> = z.object({
   jobs: z.array(
     z.object({
       id: z.string(),
-      subject: subjectSchema,
+      topic: topicSchema,
       status: z.enum(jobStatuses),
       verdict: outcomeSchema,
       detail: z.string(),

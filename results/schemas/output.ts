@@ -1,17 +1,16 @@
 import { z } from "zod";
-import { runEvidenceSchema } from "../store/run-evidence.ts";
+import { runEvidenceSchema } from "./run-evidence.ts";
 import { outcomeSchema, verdictSchema } from "./verdict.ts";
 
 /** The objects that `--json` prints, one for each command. They are stable: fields may be added, but not changed. */
 
 const common = { verdict: outcomeSchema, checks: z.array(verdictSchema) };
 
-/** `zabcheck check --json`, `zabcheck check-logs --json` and `zabcheck validate --json`. */
+/** `zabcheck check --json` and `zabcheck diagnose --json`. */
 const checkOutput: z.ZodType = z.object({
   ...common,
-  summary: z.string().optional().describe("check-logs: what was lost, in one sentence"),
-  servers: z.array(z.string()).optional().describe("check-logs: the servers whose disks were read"),
-  directory: z.string().optional().describe("validate: the run"),
+  summary: z.string().optional().describe("diagnose: what was lost, in one sentence"),
+  servers: z.array(z.string()).optional().describe("diagnose: the servers whose disks were read"),
   file: z.string().optional(),
   format: z.string().optional(),
   operations: z.int().nonnegative().optional(),
@@ -138,7 +137,7 @@ export const exploreOutput: z.ZodType = z.object({
     .optional(),
 });
 
-/** `zabcheck faults --json`. */
+/** `zabcheck docker faults --json`. */
 const faultsOutput: z.ZodType = z.object({
   cluster: z.string(),
   faults: z.array(
@@ -152,7 +151,7 @@ const faultsOutput: z.ZodType = z.object({
   ),
 });
 
-/** `zabcheck models --json`. */
+/** `zabcheck explore --json`, without a model. */
 export const modelsOutput: z.ZodType = z.object({
   models: z.array(
     z.looseObject({
@@ -179,8 +178,7 @@ const demoOutput: z.ZodType = z.object({
 
 export const outputs: { readonly [command: string]: z.ZodType } = {
   check: checkOutput,
-  "check-logs": checkOutput,
-  validate: checkOutput,
+  diagnose: checkOutput,
   run: runOutput,
   replay: replayOutput,
   shrink: shrinkOutput,

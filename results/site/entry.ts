@@ -4,7 +4,7 @@ import { messageOf } from "../../model/errors.ts";
 import { progressFile } from "../exploration/exploration-log.ts";
 import { nightFiles } from "../nights/night-directory.ts";
 import type { Entry, EntryState } from "../page/common/data.ts";
-import type { Manifest } from "../store/manifest.ts";
+import { type Manifest, titleOf } from "../store/manifest.ts";
 import { readManifest, runFiles } from "../store/run-directory.ts";
 import { explorationHeadline, headlineOf } from "../text/headline.ts";
 import { describeNight, type IsAlive } from "./night-entry.ts";
@@ -38,14 +38,12 @@ export function describeEntry(directory: string, id: string, isAlive: IsAlive): 
 function describeRun(directory: string, id: string, isAlive: IsAlive): Entry {
   const manifest = readManifest(directory);
   const state = stateOf(manifest, directory, isAlive);
-  const isModel = manifest.cluster.kind === "model";
-  const { cluster, scenario, outcome, startedAt, endedAt } = manifest;
-  const variant = isModel && cluster.defect !== null ? `, variant ${cluster.defect}` : "";
+  const { kind, outcome, startedAt, endedAt } = manifest;
   return {
     id,
-    kind: isModel ? "exploration" : "run",
+    kind: kind === "exploration" ? "exploration" : "run",
     state,
-    title: `${isModel ? "" : `${scenario} on `}${cluster.version}${variant}`,
+    title: titleOf(manifest),
     headline: sentence(manifest, state),
     // The search for a witness judges no property.
     outcome: showsWitness(manifest) ? null : outcome,
@@ -54,8 +52,8 @@ function describeRun(directory: string, id: string, isAlive: IsAlive): Entry {
   };
 }
 
-function showsWitness({ parameters }: Manifest): boolean {
-  return parameters["showsWitness"] === true;
+function showsWitness(manifest: Manifest): boolean {
+  return manifest.kind === "exploration" && manifest.showsWitness;
 }
 
 function stateOf({ status, writer }: Manifest, directory: string, isAlive: IsAlive): EntryState {
@@ -66,8 +64,7 @@ function stateOf({ status, writer }: Manifest, directory: string, isAlive: IsAli
 }
 
 function sentence(manifest: Manifest, state: EntryState): string {
-  const { status, verdicts, cluster, error } = manifest;
-  const what = cluster.kind === "model" ? "exploration" : "run";
+  const { status, verdicts, kind: what, error } = manifest;
   switch (state) {
     case "going on":
       return status === "checking"
@@ -78,6 +75,7 @@ function sentence(manifest: Manifest, state: EntryState): string {
     case "failed":
       return `The ${what} failed: ${error ?? "unknown reason"}`;
     default:
+      if (what === "reproduction") return verdicts.map(({ detail }) => detail).join(" ");
       return what === "run" ? headlineOf(verdicts) : explorationHeadline(verdicts, showsWitness(manifest));
   }
 }
@@ -111,8 +109,8 @@ function problemOf(kind: string, head: string, error: unknown): string {
       readonly formatVersion?: unknown;
       readonly zabcheck?: unknown;
     };
-    if (typeof formatVersion === "number" && formatVersion !== 1) {
-      return `This ${kind} has format version ${formatVersion}, and this zabcheck reads version 1. Use zabcheck ${String(zabcheck)}, which wrote it.`;
+    if (typeof formatVersion === "number" && formatVersion !== 2) {
+      return `This ${kind} has format version ${formatVersion}, and this zabcheck reads version 2. Use zabcheck ${String(zabcheck)}, which wrote it.`;
     }
   } catch {
     return `${head} is not valid JSON. It may be damaged.`;

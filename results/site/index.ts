@@ -5,3 +5,5 @@ export { StoreReader } from "./store-reader.ts";
 export { inlineEntry } from "./one-file.ts";
 export { writeSite } from "./static-site.ts";
 export { renderHistory, renderRun, type CheckedHistory } from "./reports.ts";
+
+export { hrefOfEntry } from "../page/common/data.ts";

@@ -9,7 +9,7 @@ import { columnFile, encodeColumns } from "../columns/column-file.ts";
 import { HistoryIntake } from "../columns/history-intake.ts";
 import { isExploration, readExploration } from "../exploration/store-exploration.ts";
 import type { CheckedFile, Entry } from "../page/common/data.ts";
-import type { Manifest } from "../store/manifest.ts";
+import { type Manifest, titleOf } from "../store/manifest.ts";
 import { readManifest, runFiles, writeAtomically } from "../store/run-directory.ts";
 import { explorationHeadline, gravest, headlineOf } from "../text/headline.ts";
 import { evidenceOf, ticketOf } from "../text/ticket.ts";
@@ -44,10 +44,9 @@ function columnsOf(history: Iterable<Uint8Array>): Uint8Array {
 }
 
 function textOfRun(manifest: Manifest): string {
-  const title = `${manifest.scenario} on ${manifest.cluster.version}`;
-  const { runs } = manifest.parameters;
-  const others = Array.isArray(runs) ? runs.map((run) => `${String(run)}/${runFiles.report}`) : [];
-  return [ticketOf(title, manifest), ...others].join("\n");
+  const others =
+    manifest.kind === "reproduction" ? manifest.runs.map((run) => `${run}/${runFiles.report}`) : [];
+  return [ticketOf(titleOf(manifest), manifest), ...others].join("\n");
 }
 
 function textOfExploration(directory: string): string {

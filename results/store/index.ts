@@ -1,6 +1,7 @@
 export { makeNew, pointTo, stampOf, unwritable, whileWriting } from "./folders.ts";
 export * from "./manifest.ts";
-export * from "./read-history.ts";
+export * from "./manifest-schema.ts";
 export * from "./recorder.ts";
 export * from "./run-directory.ts";
-export * from "./run-evidence.ts";
+export * from "../schemas/run-evidence.ts";
+export * from "./version-1.ts";

@@ -1,8 +1,9 @@
-import { z } from "zod";
 import type { Outcome, Verdict } from "../../checkers/index.ts";
-import type { Json } from "../../model/index.ts";
-import { outcomeSchema, verdictSchema } from "../schemas/verdict.ts";
-import { runEvidenceSchema, type RunEvidence } from "./run-evidence.ts";
+import type { Json, JsonObject, SeenDefect } from "../../model/index.ts";
+import type { RunEvidence } from "../schemas/run-evidence.ts";
+
+/** What a directory of results holds and how it ended: `manifest.json`. It is written first, and replaced at each step. */
+export type Manifest = RunManifest | ExplorationManifest | ReproductionManifest;
 
 /**
  * How far a run got. "running" and "checking" remain if the run was killed. "interrupted" means that its user ended
@@ -10,32 +11,16 @@ import { runEvidenceSchema, type RunEvidence } from "./run-evidence.ts";
  */
 export type RunStatus = "running" | "checking" | "complete" | "interrupted" | "failed";
 
-/** What a run is and how it ended: `manifest.json`. It is written before anything else and replaced at each step. */
-export interface Manifest {
+/** What all kinds of manifests have. */
+export interface ManifestBase {
   readonly format: "zabcheck-run";
-  readonly formatVersion: 1;
+  readonly formatVersion: 2;
   /** zabcheck's version. */
   readonly zabcheck: string;
-  /** The name of the parent folder: "register", "leader-election". */
+  /** The name of the parent folder: "register", "explore-zab". */
   readonly scenario: string;
-  readonly seed: number;
-  readonly cluster: {
-    readonly kind: string;
-    readonly version: string;
-    readonly servers: readonly string[];
-    /** The voting servers; absent in older runs. */
-    readonly voters?: readonly string[] | undefined;
-    /** The seeded defect of an embedded ensemble. */
-    readonly defect: string | null;
-  };
-  /** Everything besides the seed that determines the run. Together they reproduce it. */
-  readonly parameters: { readonly [name: string]: Json };
-  /** The history's time 0 on the clock of the servers' logs, in ms; absent if unknown. */
-  readonly logsZeroMs?: number;
-  /** The history's time 0 on the clock of the recorded messages, in ms; absent if none were recorded. */
-  readonly messagesZeroMs?: number;
-  /** The fault schedule, as plain data. */
-  readonly schedule: readonly Json[];
+  /** The command that repeats it; null if there is none, as for a workload that a program has passed to `run`. */
+  readonly command: string | null;
   readonly host: {
     readonly platform: string;
     readonly release: string;
@@ -47,49 +32,81 @@ export interface Manifest {
   /** ISO 8601. */
   readonly startedAt: string;
   readonly endedAt: string | null;
-  /** The process that writes the run, so that readers can check whether it is still alive. Absent in older runs. */
+  /** The process that writes it, so that readers can check whether it is still alive. */
   readonly writer?: Json;
   readonly status: RunStatus;
   readonly error: string | null;
-  readonly operations: number;
   readonly outcome: Outcome | null;
   readonly verdicts: readonly Verdict[];
-  /** What the run has exercised. Absent before it is judged, and for explorations. */
+}
+
+/** A workload on an ensemble. Together with the other files of its directory, it holds all that judging it needs. */
+export interface RunManifest extends ManifestBase {
+  readonly kind: "run";
+  readonly seed: number;
+  /** Every option that determines the run, as a plan would give it (harness/run/spec.ts). */
+  readonly spec: JsonObject & { readonly workload: string };
+  /** Two of those options, for readers that do not parse the spec. */
+  readonly durationMs: number;
+  readonly clients: number;
+  readonly cluster: {
+    readonly kind: "embedded" | "docker" | "connected" | "system";
+    readonly version: string;
+    readonly servers: readonly string[];
+    readonly voters: readonly string[];
+  };
+  /** As `--schedule` reads it. */
+  readonly schedule: readonly Json[];
+  /** The families of faults that must take effect for the run to count. With "any", one fault of any family must. */
+  readonly requestedFaults: readonly string[] | "any";
+  /** The directory of the run that this one repeats or shrinks, or the defect that it reproduces. */
+  readonly origin?: { readonly kind: "replay" | "shrink" | "reproduction"; readonly of: string };
+  readonly operations: number;
+
+  // What only the run itself could see. Each is stored as soon as it is known.
+  /** The history's time 0 on the clock of the servers' logs, and on that of the recorded messages, in ms. */
+  readonly logsZeroMs?: number;
+  readonly messagesZeroMs?: number;
+  /** The end of the workload, in ns of the history's time. */
+  readonly stoppedNs?: number;
+  /** The first step of the schedule that was not taken. */
+  readonly stoppedAt?: string;
+  /** Whether the servers served again at the end. */
+  readonly recovery?: Verdict;
+  /** Known defects that showed when servers were repaired. */
+  readonly seenDefects?: readonly SeenDefect[];
+
+  /** What the run has exercised; absent before it is judged. */
   readonly evidence?: RunEvidence;
 }
 
-export const manifestSchema: z.ZodType<Manifest> = z.object({
-  format: z.literal("zabcheck-run"),
-  formatVersion: z.literal(1),
-  zabcheck: z.string(),
-  scenario: z.string(),
-  seed: z.int().nonnegative(),
-  cluster: z.object({
-    kind: z.string(),
-    version: z.string(),
-    servers: z.array(z.string()),
-    voters: z.array(z.string()).optional(),
-    defect: z.string().nullable(),
-  }),
-  parameters: z.record(z.string(), z.json()),
-  logsZeroMs: z.number().exactOptional(),
-  messagesZeroMs: z.number().exactOptional(),
-  schedule: z.array(z.json()),
-  host: z.object({
-    platform: z.string(),
-    release: z.string(),
-    architecture: z.string(),
-    processors: z.int(),
-    memoryBytes: z.int(),
-    node: z.string(),
-  }),
-  startedAt: z.iso.datetime(),
-  endedAt: z.iso.datetime().nullable(),
-  writer: z.json().exactOptional(),
-  status: z.enum(["running", "checking", "complete", "interrupted", "failed"]),
-  error: z.string().nullable(),
-  operations: z.int().nonnegative(),
-  outcome: outcomeSchema.nullable(),
-  verdicts: z.array(verdictSchema),
-  evidence: runEvidenceSchema.exactOptional(),
-});
+/** An exploration of a model. `exploration.json` has its bounds and its result. */
+export interface ExplorationManifest extends ManifestBase {
+  readonly kind: "exploration";
+  readonly seed: number;
+  readonly model: string;
+  readonly variant: string | null;
+  /** True if it looked for a witness, and so judged no property. */
+  readonly showsWitness: boolean;
+}
+
+/** The attempt to reproduce a known defect. Its verdicts are about its runs. */
+export interface ReproductionManifest extends ManifestBase {
+  readonly kind: "reproduction";
+  /** The defect's id. */
+  readonly defect: string;
+  /** Their directories, relative to this one. */
+  readonly runs: readonly string[];
+}
+
+/** "register on zookeeper 3.9.5", "the model zab, variant half-quorum". */
+export function titleOf(manifest: Manifest): string {
+  switch (manifest.kind) {
+    case "run":
+      return `${manifest.scenario} on ${manifest.cluster.version}`;
+    case "exploration":
+      return `the model ${manifest.model}${manifest.variant === null ? "" : `, variant ${manifest.variant}`}`;
+    case "reproduction":
+      return `reproducing ${manifest.defect}`;
+  }
+}

@@ -10,15 +10,16 @@ import {
   writeFileSync,
 } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { InputError } from "../../model/index.ts";
+import { InputError, type Json } from "../../model/index.ts";
 import { makeNew, pointTo, stampOf, unwritable } from "./folders.ts";
-import { manifestSchema, type Manifest } from "./manifest.ts";
+import { manifestSchema } from "./manifest-schema.ts";
+import type { Manifest, RunManifest } from "./manifest.ts";
+import { upgradeManifest } from "./version-1.ts";
 
 /** The files and folders in a run's directory. */
 export const runFiles = {
   manifest: "manifest.json",
   history: "history.jsonl",
-  faults: "faults.jsonl",
   messages: "messages.log",
   disks: "disks.log",
   servers: "servers",
@@ -28,25 +29,25 @@ export const runFiles = {
 /**
  * A run's directory while it is written. Every change is on disk when a method returns. All methods are synchronous.
  */
-export class RunDirectory {
+export class RunDirectory<Kind extends Manifest = RunManifest> {
   #path: string;
-  #manifest: Manifest;
+  #manifest: Kind;
 
-  private constructor(path: string, manifest: Manifest) {
+  private constructor(path: string, manifest: Kind) {
     this.#path = path;
     this.#manifest = manifest;
   }
 
   /** Opens a stored run. Throws InputError if it does not exist. */
   static open(path: string): RunDirectory {
-    return new RunDirectory(resolve(path), readManifest(path));
+    return new RunDirectory(resolve(path), readRunManifest(path));
   }
 
   /**
    * Creates `<root>/<scenario>/<time>-<seed>/` and writes the manifest. Throws OperationError if the folder cannot be
    * created or written.
    */
-  static create(root: string, manifest: Manifest): RunDirectory {
+  static create<Kind extends Manifest>(root: string, manifest: Kind): RunDirectory<Kind> {
     const folder = join(resolve(root), fileName(manifest.scenario));
     try {
       mkdirSync(folder, { recursive: true });
@@ -62,7 +63,7 @@ export class RunDirectory {
     return this.#path;
   }
 
-  get manifest(): Manifest {
+  get manifest(): Kind {
     return this.#manifest;
   }
 
@@ -71,7 +72,7 @@ export class RunDirectory {
   }
 
   /** Replaces fields of the manifest atomically. */
-  update(change: Partial<Manifest>): void {
+  update(change: Partial<Kind>): void {
     this.#manifest = { ...this.#manifest, ...change };
     try {
       this.#write();
@@ -137,9 +138,9 @@ export function readManifest(directory: string): Manifest {
   } catch (error) {
     throw new InputError(`${directory}: no run is kept here (${path} cannot be read)`, hint, error);
   }
-  let parsed: unknown;
+  let parsed: Json;
   try {
-    parsed = JSON.parse(text);
+    parsed = upgradeManifest(JSON.parse(text) as Json);
   } catch (error) {
     throw new InputError(`${path}: expected JSON`, hint, error);
   }
@@ -148,6 +149,20 @@ export function readManifest(directory: string): Manifest {
   const issue = manifest.error.issues[0];
   throw new InputError(
     `${path}: ${issue?.path.join(".") ?? ""}: ${issue?.message ?? "not a manifest"}`,
+    hint,
+  );
+}
+
+/** Like `readManifest`. Also throws InputError if the directory holds an exploration or a reproduction. */
+export function readRunManifest(directory: string): RunManifest {
+  const manifest = readManifest(directory);
+  if (manifest.kind === "run") return manifest;
+  const hint =
+    manifest.command === null
+      ? "give the directory of a run"
+      : `give the directory of a run, or repeat this with: ${manifest.command}`;
+  throw new InputError(
+    `${directory}: holds ${manifest.kind === "exploration" ? "an" : "a"} ${manifest.kind}, not a run`,
     hint,
   );
 }
@@ -182,8 +197,8 @@ function holdsRun(directory: string): boolean {
 }
 
 /** "20260101T120000Z-7": the beginning of the run, and its seed. */
-function nameOf({ startedAt, seed }: Manifest): string {
-  return `${stampOf(startedAt)}-${seed}`;
+function nameOf(manifest: Manifest): string {
+  return `${stampOf(manifest.startedAt)}-${manifest.kind === "reproduction" ? fileName(manifest.defect) : manifest.seed}`;
 }
 
 /** Scenario names come from tables, but a name must never be a path. */

@@ -1,4 +1,6 @@
+import type { Event } from "../../model/history/index.ts";
 import { type Json, isRecord } from "../../model/json.ts";
+import { formatZxid } from "../../model/zxid.ts";
 
 /** The value of an invocation without braces and quotes. */
 export function brief(value: Json): string {
@@ -30,4 +32,15 @@ function show(value: Json): string {
 /** Shortens a text to this length, and marks the cut with "…". */
 export function cut(text: string, charactersMax: number): string {
   return text.length <= charactersMax ? text : `${text.slice(0, charactersMax - 1)}…`;
+}
+
+/** An event on one line, for terminals and tickets. An event of a file without indexes is named by its `line`. */
+export function formatEvent(event: Event & { readonly line?: number }): string {
+  const { index, line, time, process, type, f, value, server, zxid, error } = event;
+  const evidence = [server, zxid === undefined ? undefined : `zxid ${formatZxid(zxid)}`, error].filter(
+    (part) => part !== undefined,
+  );
+  const name = line === undefined ? `event ${index}` : `line ${line}`;
+  const what = `${process} ${type} ${f} ${cut(JSON.stringify(value), 120)}`;
+  return `${name} at ${(time / 1e9).toFixed(3)} s: ${what} ${evidence.join(", ")}`.trimEnd();
 }

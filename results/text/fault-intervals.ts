@@ -1,5 +1,5 @@
-import type { Event } from "../../model/history/index.ts";
-import { type Json, isRecord } from "../../model/json.ts";
+import { linksOf, serversOf } from "../../model/fault.ts";
+import { type Event, type FaultEvent, faultEvents } from "../../model/history/index.ts";
 
 export interface FaultInterval {
   /** The position in the schedule. */
@@ -20,34 +20,34 @@ export function faultIntervals(
   endNs: number = events.at(-1)?.time ?? 0,
 ): readonly FaultInterval[] {
   const open = new Map<number, FaultInterval & { endNs: number }>();
-  for (const { process, f, value, time } of events) {
-    if (process !== "faults" || !isRecord(value) || typeof value["id"] !== "number") continue;
-    const { id } = value;
-    if (value["action"] === "apply") {
-      open.set(id, { id, family: f, label: faultLabel(f, value), startNs: time, endNs });
-    } else if (value["action"] === "undone" || value["action"] === "failed") {
+  for (const event of faultEvents(events)) {
+    const { id, family, action, time } = event;
+    if (action === "apply") {
+      open.set(id, { id, family, label: faultLabel(event), startNs: time, endNs });
+    } else if (action === "undone" || action === "failed") {
       const fault = open.get(id);
       if (fault !== undefined) fault.endNs = time;
-    } else if (value["action"] === "skipped") {
+    } else if (action === "skipped") {
       // The fault did not fit the state of the ensemble, so nothing was done.
-      open.delete(value["id"]);
+      open.delete(id);
     }
   }
   return [...open.values()];
 }
 
 /** A short description of a fault: its plan and, if known, the servers that it hit. */
-export function faultLabel(family: string, value: { readonly [name: string]: Json }): string {
-  const plan = isRecord(value["plan"]) ? value["plan"] : {};
+export function faultLabel({
+  family,
+  plan = {},
+  fault,
+  leader: leading,
+}: Pick<FaultEvent, "family" | "plan" | "fault" | "leader">): string {
   if (typeof plan["step"] === "string") return plan["step"];
   const what = plan["shape"] ?? plan["around"] ?? plan["change"] ?? plan["target"];
-  const fault = isRecord(value["fault"]) ? value["fault"] : {};
-  const names = ["servers", "leaving", "joining"].flatMap((part) =>
-    Array.isArray(fault[part]) ? (fault[part] as readonly Json[]) : [],
-  );
+  const names = fault === undefined || linksOf(fault).length > 0 ? [] : serversOf(fault);
   const servers = names.length > 0 ? `: ${names.join(", ")}` : "";
   const aimed = what === "leader-alone" || plan["around"] === "leader";
-  const leader = aimed && typeof value["leader"] === "string" ? `: ${value["leader"]}` : "";
+  const leader = aimed && typeof leading === "string" ? `: ${leading}` : "";
   const words = typeof what === "string" && what !== "one" ? ` ${what}` : "";
   return `${family}${words}${servers}${leader}`.replace(/^([\w-]+): /, "$1 ");
 }

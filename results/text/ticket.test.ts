@@ -1,5 +1,4 @@
 import { expect, it } from "vitest";
-import { knownIssue } from "../../checkers/index.ts";
 import type { Manifest } from "../store/manifest.ts";
 import { ticketOf } from "./ticket.ts";
 

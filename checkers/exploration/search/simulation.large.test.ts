@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { Parameters } from "../../../model/index.ts";
-import { defectRows, repairs, zookeeperModel, type DefectRow } from "../../../model/zookeeper/index.ts";
+import { repairs, zookeeperModel } from "../../../model/zookeeper/index.ts";
 import { explore } from "../explore.ts";
 import { allFaults } from "../testing/all-faults.ts";
 

@@ -1,12 +1,11 @@
-import type { Json } from "../../../model/index.ts";
-import { knownIssue } from "../../known-issues.ts";
+import { type Json, issuesWith } from "../../../model/index.ts";
 import type { Verdict } from "../../verdict.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 
 /**
  * Counts reads after a sync that miss writes acknowledged before the sync began. They should not exist, but ZooKeeper
- * does not promise that (ZOOKEEPER-1675: sync does not ask a quorum). So they are reported and violate nothing.
+ * does not promise that, because sync does not ask a quorum. So they are reported and violate nothing.
  */
 export function checkSyncedReads({
   synced: reads,
@@ -41,5 +40,12 @@ export function checkSyncedReads({
     `${stale} of ${synced} reads after a sync are stale (class stale-sync, which ZooKeeper does not rule out); ` +
     `the first is event ${step.invokedAt}, which misses the write of event ${missed.invokedAt}`;
   const evidence: Json = { read: step.invokedAt, missed: missed.invokedAt };
-  return { ...named, verdict: "holds", detail, counts, evidence, issues: [knownIssue(1675)] };
+  return {
+    ...named,
+    verdict: "holds",
+    detail,
+    counts,
+    evidence,
+    issues: issuesWith("answers sync with old data"),
+  };
 }

@@ -1,5 +1,5 @@
 import { refuseDiskFault } from "../../disk-rules.ts";
-import type { Fault } from "../../fault.ts";
+import type { Fault } from "../../../model/fault.ts";
 import { toolText } from "../data-files.ts";
 import { diskHost, makeDisk } from "../disks.ts";
 import { tryOut } from "../try-out.ts";

@@ -1,12 +1,11 @@
-import type { FaultKind, Fault, ServerName } from "../../fault.ts";
+import type { FaultKind, Fault, ServerName } from "../../../model/fault.ts";
+import type { SeenDefect, ZnodeAnswer, ZnodeRequest } from "../../../model/index.ts";
 import type { ServerRole } from "../../cluster.ts";
-import type { SeenDefect } from "../../../model/index.ts";
-import type { ZnodeAnswer, ZnodeRequest } from "../../../model/index.ts";
 import type { MessageRule } from "../../interposer/rules.ts";
 import type { Disks } from "../disks.ts";
+import type { DockerServer } from "../docker-server.ts";
 import type { Engine } from "../engine.ts";
 import type { UndoStep } from "../undo-journal.ts";
-import type { DockerServer } from "../docker-server.ts";
 
 /** The ensemble, as faults use it. */
 export interface DockerEnsemble {

@@ -1,5 +1,5 @@
 import { OperationError } from "../../../model/index.ts";
-import { serversOf, type ServerName } from "../../fault.ts";
+import { serversOf, type ServerName } from "../../../model/fault.ts";
 import type { DockerEnsemble } from "./effect.ts";
 import { mechanismsInOrder } from "./index.ts";
 

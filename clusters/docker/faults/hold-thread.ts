@@ -1,4 +1,4 @@
-import { type Fault, type FaultOf, serversOf } from "../../fault.ts";
+import { type Fault, type FaultOf, serversOf } from "../../../model/fault.ts";
 import { traceContainerOf } from "../containers.ts";
 import type { DockerServer } from "../docker-server.ts";
 import { type FaultEntry, heldDead, hits, type Mechanism } from "./effect.ts";

@@ -1,4 +1,4 @@
-import type { FaultKind } from "../../fault.ts";
+import type { FaultKind } from "../../../model/fault.ts";
 import { clock, clockRate, wallClock } from "./clock.ts";
 import { command } from "./command.ts";
 import { damage } from "./damage.ts";

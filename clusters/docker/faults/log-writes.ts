@@ -1,4 +1,4 @@
-import type { DiskOperation, Fault, ServerName } from "../../fault.ts";
+import type { DiskOperation, Fault, ServerName } from "../../../model/fault.ts";
 import { traceContainerOf, traceHost } from "../containers.ts";
 import type { DockerServer } from "../docker-server.ts";
 import { tryOut } from "../try-out.ts";

@@ -1,4 +1,4 @@
-import { type Fault, linksOf, type ServerName } from "../../fault.ts";
+import { type Fault, linksOf, type ServerName } from "../../../model/fault.ts";
 import type { MessageRule } from "../../interposer/rules.ts";
 import type { DockerEnsemble, Mechanism } from "./effect.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { SeenDefect } from "../../../model/index.ts";
-import type { Fault } from "../../fault.ts";
+import type { Fault } from "../../../model/fault.ts";
 import type { DockerServer } from "../docker-server.ts";
 import type { DockerEnsemble } from "./effect.ts";
 import { repairWhereRefused } from "./repair.ts";

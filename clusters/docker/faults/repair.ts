@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { OperationError, type Zxid } from "../../../model/index.ts";
-import { type Fault, serversOf, type ServerName } from "../../fault.ts";
-import { holeInLog, knownDefect } from "../known-defects.ts";
+import { type Fault, serversOf, type ServerName } from "../../../model/fault.ts";
+import { OperationError, type Zxid, startupDefect, issuesWith } from "../../../model/index.ts";
 import type { DockerServer } from "../docker-server.ts";
 import { type DockerEnsemble, heldDead, isRemoved } from "./effect.ts";
 import { hasForgottenItself, start } from "./lifecycle.ts";
@@ -148,7 +147,9 @@ async function repairLog(member: DockerServer, ensemble: DockerEnsemble): Promis
   const emptied = await othersServe(member.name, ensemble);
   if (emptied) await member.emptyData();
   const summary = `After an error of its disk it logged on behind what it could not write: ${lost}. ${outcome(emptied)}`;
-  ensemble.found({ server: member.name, issue: holeInLog, summary });
+  // A disk error leaves the hole even if the server has not noticed it yet.
+  for (const { issue } of issuesWith("has a hole in its log"))
+    ensemble.found({ server: member.name, issue, summary });
 }
 
 function outcome(emptied: boolean): string {
@@ -187,7 +188,7 @@ export async function repairWhereRefused(server: ServerName, ensemble: DockerEns
     await ensemble.awaitServing(server, servingMsMax);
     return;
   }
-  const defect = knownDefect(await member.log(logTailLines));
+  const defect = startupDefect(await member.log(logTailLines));
   if (defect === undefined) return;
   const serve = await othersServe(server, ensemble);
   const emptied = serve && (await ensemble.inTurn(() => beginAnew(member, ensemble)));

@@ -1,5 +1,5 @@
 import { OperationError } from "../../../model/index.ts";
-import type { Fault, ServerName } from "../../fault.ts";
+import type { Fault, ServerName } from "../../../model/fault.ts";
 import { sideHost } from "../containers.ts";
 import { toolText } from "../data-files.ts";
 import type { DockerServer } from "../docker-server.ts";

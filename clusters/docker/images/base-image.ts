@@ -2,16 +2,24 @@ import { spawn } from "node:child_process";
 import { join } from "node:path";
 import type { Readable } from "node:stream";
 import { OperationError } from "../../../model/index.ts";
+import { hasTool, lastErrors, needTool, type ProgressListener, runTool } from "../../host-tools/tool.ts";
 import { type Engine, engineFailure, isMissing, streamingEngine } from "../engine.ts";
 import { makeScratch, removeScratch, whileLocked } from "../scratch.ts";
-import { baseImageTag, madeByLabel, toolsLabel } from "./names.ts";
+import { baseImageTag, madeByLabel, toolsLabel, toolsVersion } from "./names.ts";
 import { packageMirror, packageProxy } from "./package-mirror.ts";
-import { hasTool, lastErrors, needTool, type ProgressListener, runTool } from "./tool.ts";
 
 const suite = "bookworm";
 
-/** Java for the servers, and the tools that faults and tests use in containers. */
-const packages = ["openjdk-17-jre-headless", "iptables", "iproute2", "procps", "strace", "libfaketime"];
+/** Java for the servers, Node for the interposer, and the tools that faults and tests use in containers. */
+const packages = [
+  "openjdk-17-jre-headless",
+  "nodejs",
+  "iptables",
+  "iproute2",
+  "procps",
+  "strace",
+  "libfaketime",
+];
 
 /** Files that no container needs. */
 const leftOut = [
@@ -24,9 +32,9 @@ const leftOut = [
 
 const waitMsMax = 10 * 60_000;
 
-/** True if the base image exists. */
+/** True if the base image exists, with the tools that this version needs. */
 export async function hasBaseImage(engine: Engine): Promise<boolean> {
-  return (await labelsOfImage(engine, baseImageTag)) !== undefined;
+  return (await labelsOfImage(engine, baseImageTag))?.[toolsLabel] === toolsVersion;
 }
 
 /** True if this process can make the base image now. */
@@ -114,7 +122,7 @@ async function importFolder(root: string): Promise<void> {
     tar.on("close", (code) => resolve(code ?? 128));
   });
   const engine = await streamingEngine();
-  const labels = [`LABEL ${madeByLabel}=base ${toolsLabel}=1`];
+  const labels = [`LABEL ${madeByLabel}=base ${toolsLabel}=${toolsVersion}`];
   try {
     const answer = await engine.importImage(tar.stdout, { changes: labels });
     const id = /sha256:[0-9a-f]{64}/.exec(await textOf(answer))?.[0];

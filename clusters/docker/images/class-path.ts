@@ -1,8 +1,8 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { InputError } from "../../../model/index.ts";
-import { copyJars } from "./maven.ts";
-import type { ProgressListener } from "./tool.ts";
+import { copyJars } from "../../host-tools/maven.ts";
+import type { ProgressListener } from "../../host-tools/tool.ts";
 
 /**
  * Copies the jars of a release's server into `directory`, with Maven and the machine's repository. Throws

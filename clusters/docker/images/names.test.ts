@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
 import { InputError } from "../../../model/index.ts";
 import { releaseOfJars } from "./class-path.ts";
-import { parseRelease, releaseOfTag } from "./names.ts";
+import { requireRelease, releaseOfTag } from "./names.ts";
 
 test("a release has three numbers and possibly a suffix", () => {
   for (const release of ["3.9.4", "3.4.14", "3.5.3-beta", "3.10.0-SNAPSHOT"])
-    expect(parseRelease(release)).toBe(release);
+    expect(requireRelease(release)).toBe(release);
   for (const text of ["", "3.9", "latest", "3.9.4; rm -rf /", "../3.9.4", "4.0.0", "3.9.4\n"]) {
-    expect(() => parseRelease(text)).toThrow(InputError);
+    expect(() => requireRelease(text)).toThrow(InputError);
   }
 });
 

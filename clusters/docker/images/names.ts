@@ -9,6 +9,9 @@ export const baseImageTag = "zabcheck/base:bookworm";
  */
 export const toolsLabel = "zabcheck.tools";
 
+/** The value of that label. Increase it when the base image gets another tool, so that it is built again. */
+export const toolsVersion = "2";
+
 /** A label of every image that is built here. */
 export const madeByLabel = "zabcheck.image";
 
@@ -29,7 +32,7 @@ export function releaseOfTag(image: string): string | undefined {
 }
 
 /** Returns the release. Throws InputError if it does not look like one of ZooKeeper's ("3.9.4", "3.5.3-beta"). */
-export function parseRelease(text: string): string {
+export function requireRelease(text: string): string {
   if (/^3\.\d{1,2}\.\d{1,2}(-[a-zA-Z0-9][a-zA-Z0-9.-]{0,40})?$/.test(text)) return text;
   throw new InputError(`'${text}' is not a release of ZooKeeper`, "expected three numbers, such as 3.9.4");
 }

@@ -1,10 +1,10 @@
+import type { ProgressListener } from "../../host-tools/tool.ts";
 import type { Engine } from "../engine.ts";
 import type { DockerClusterOptions } from "../options.ts";
 import { canMakeBaseImage, ensureBaseImage, hasBaseImage, labelsOfImage } from "./base-image.ts";
-import { baseImageTag, toolsLabel } from "./names.ts";
+import { baseImageTag, toolsLabel, toolsVersion } from "./names.ts";
 import { imageOfRelease, unknownImage } from "./server-image.ts";
 import { imageOfSystem } from "./system-image.ts";
-import type { ProgressListener } from "./tool.ts";
 
 /** The images for an ensemble's containers. */
 export interface Images {
@@ -66,10 +66,13 @@ async function sideImageOf(
   }
   if (await hasBaseImage(engine)) return { image: baseImageTag, lacks: undefined };
   const image = images[0]!;
-  if ((await labelsOfImage(engine, image))?.[toolsLabel] !== undefined) return { image, lacks: undefined };
-  if (canMakeBaseImage()) return { image: await ensureBaseImage(engine, progress), lacks: undefined };
+  // An image inherits the labels of its base.
+  const tools = (await labelsOfImage(engine, image))?.[toolsLabel];
+  if (tools !== toolsVersion && canMakeBaseImage())
+    return { image: await ensureBaseImage(engine, progress), lacks: undefined };
+  if (tools !== undefined) return { image, lacks: undefined };
   return {
     image,
-    lacks: `no local image has iptables: \`zabcheck image\` as root makes one`,
+    lacks: `no local image has iptables: \`zabcheck docker image\` as root makes one`,
   };
 }

@@ -1,6 +1,6 @@
 import { reasonOf, streamingEngine } from "../engine.ts";
 import { officialImageTag } from "./names.ts";
-import type { ProgressListener } from "./tool.ts";
+import type { ProgressListener } from "../../host-tools/tool.ts";
 
 /** How long a registry may take to answer, and how long a download may pause, in ms. */
 export interface Patience {

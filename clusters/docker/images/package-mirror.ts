@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { OperationError } from "../../../model/index.ts";
-import { runTool } from "./tool.ts";
+import { runTool } from "../../host-tools/tool.ts";
 
 /** A source of Debian packages in apt's configuration. */
 export interface PackageSource {

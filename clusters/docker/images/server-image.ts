@@ -3,21 +3,14 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { pack, type Pack } from "tar-stream";
 import { InputError, OperationError } from "../../../model/index.ts";
+import type { ProgressListener } from "../../host-tools/tool.ts";
 import { packagePath } from "../data-files.ts";
 import { type Engine, engineFailure, isConflict, isMissing, streamingEngine } from "../engine.ts";
 import { makeScratch, removeScratch, whileLocked } from "../scratch.ts";
 import { ensureBaseImage, labelsOfImage } from "./base-image.ts";
 import { jarsIn, releaseOfJars, resolveClassPath } from "./class-path.ts";
-import {
-  madeByLabel,
-  officialImageTag,
-  ownImageTag,
-  parseRelease,
-  releaseLabel,
-  toolsLabel,
-} from "./names.ts";
+import { madeByLabel, officialImageTag, ownImageTag, requireRelease, releaseLabel } from "./names.ts";
 import { pullOfficialImage } from "./official-image.ts";
-import type { ProgressListener } from "./tool.ts";
 
 export interface ImageOptions {
   /** The release, such as "3.9.4"; by default, that of `jars`. */
@@ -66,7 +59,7 @@ export async function makeServerImage(engine: Engine, options: ImageOptions): Pr
     try {
       await gatherJars(options.jars, release, scratch, progress);
       progress(`building ${tag} on ${base}`);
-      const dockerfile = dockerfileOf(base, release, baseLabels[toolsLabel] !== undefined);
+      const dockerfile = dockerfileOf(base, release);
       const before = await idOfImage(engine, tag);
       const folders = { root: packagePath("clusters/docker/images/root"), lib: join(scratch, "lib") };
       const hint = "a base image needs Java, a shell, getent and a way to add users";
@@ -111,7 +104,7 @@ export function unknownImage(image: string): OperationError {
 
 /** True if there is an image of a release, official or built here. */
 export async function hasImageOfRelease(engine: Engine, release: string): Promise<boolean> {
-  return (await localImageOf(engine, parseRelease(release))) !== undefined;
+  return (await localImageOf(engine, requireRelease(release))) !== undefined;
 }
 
 async function localImageOf(engine: Engine, release: string): Promise<string | undefined> {
@@ -130,7 +123,7 @@ export async function imageOfRelease(
   text: string,
   progress: ProgressListener,
 ): Promise<string> {
-  const release = parseRelease(text);
+  const release = requireRelease(text);
   const found = await localImageOf(engine, release);
   if (found !== undefined) return found;
   progress(`there is no image of ZooKeeper ${release} yet`);
@@ -140,7 +133,7 @@ export async function imageOfRelease(
 }
 
 function releaseWanted(options: ImageOptions): string {
-  if (options.release !== undefined) return parseRelease(options.release);
+  if (options.release !== undefined) return requireRelease(options.release);
   const found = options.jars === undefined ? undefined : releaseOfJars(jarsIn(options.jars));
   if (found !== undefined) return found;
   throw new InputError("an image of which release?", "give --release 3.9.4, or --jars DIR");
@@ -158,12 +151,8 @@ async function gatherJars(
   for (const jar of jarsIn(given)) copyFileSync(join(given, jar), join(lib, jar));
 }
 
-function dockerfileOf(base: string, release: string, tools: boolean): string {
-  const labels = [
-    `${madeByLabel}=server`,
-    `${releaseLabel}=${release}`,
-    ...(tools ? [`${toolsLabel}=1`] : []),
-  ];
+function dockerfileOf(base: string, release: string): string {
+  const labels = [`${madeByLabel}=server`, `${releaseLabel}=${release}`];
   return `FROM ${base}
 RUN (getent group 1000 || groupadd --gid 1000 zookeeper || addgroup -g 1000 zookeeper) >/dev/null \\
  && (id -u zookeeper || useradd --uid 1000 --gid 1000 --home-dir /data zookeeper || adduser -D -u 1000 -h /data -G zookeeper zookeeper) >/dev/null \\

@@ -1,12 +1,12 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
+import type { ProgressListener } from "../../host-tools/tool.ts";
 import type { System } from "../../systems/index.ts";
 import type { Engine } from "../engine.ts";
 import { makeScratch, removeScratch, whileLocked } from "../scratch.ts";
 import { ensureBaseImage, labelsOfImage } from "./base-image.ts";
-import { madeByLabel, releaseLabel, toolsLabel } from "./names.ts";
+import { madeByLabel, releaseLabel } from "./names.ts";
 import { buildImage } from "./server-image.ts";
-import type { ProgressListener } from "./tool.ts";
 
 const waitMsMax = 15 * 60_000;
 
@@ -58,6 +58,6 @@ function dockerfileOf(base: string, { version, installation }: System): string {
   return `FROM ${base}
 ${installation.gather === undefined ? "" : "COPY files/ /"}
 RUN ${steps.join(" && ")}
-LABEL ${madeByLabel}=system ${releaseLabel}=${version} ${toolsLabel}=1
+LABEL ${madeByLabel}=system ${releaseLabel}=${version}
 `;
 }

@@ -27,18 +27,25 @@ const digestBytes = 12;
 /** Every release since 3.6 writes this version. It distinguishes a digest from the paths of a closeSession. */
 const digestVersion = 2;
 
+/** Reads a TxnHeader, with which logged records and proposals begin. `type` is the operation's code. Throws ProtocolError. */
+export function readTransactionHeader(reader: JuteReader): Transaction["header"] & { readonly type: number } {
+  return {
+    session: reader.hex64("clientId"),
+    cxid: reader.i32("cxid"),
+    zxid: reader.zxid("zxid"),
+    timeMs: reader.i64("time"),
+    type: reader.i32("type"),
+  };
+}
+
 /** Decodes one logged payload. Throws ProtocolError. */
 export function readTransaction(bytes: Buffer): DecodedTransaction {
   const reader = new JuteReader(bytes);
-  const session = reader.hex64("clientId");
-  const cxid = reader.i32("cxid");
-  const zxid = reader.zxid("zxid");
-  const timeMs = reader.i64("time");
-  const type = reader.i32("type");
+  const { type, ...header } = readTransactionHeader(reader);
   const decoder = new BodyReader(reader);
   const body = decoder.body(type);
   const contentEnd = reader.offset;
-  const transaction = { header: { session, cxid, zxid, timeMs }, body };
+  const transaction = { header, body };
   const decoded = { transaction, contentEnd, binary: decoder.binary };
   if (reader.remaining === 0) return decoded;
   const version = reader.i32("digest version");

@@ -1,24 +1,27 @@
-import type { Format } from "../../../checkers/index.ts";
+import { existsSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { type Format } from "../../../checkers/index.ts";
 import { isWholeHistory } from "../../../checkers/readers/index.ts";
-import { worst } from "../../../checkers/verdict.ts";
+import { plainVerdict, worst } from "../../../checkers/verdict.ts";
 import { InputError, OperationError } from "../../../model/errors.ts";
+import { complain, print, printJson } from "../../terminal/command-line.ts";
+import { exitCodeOf, exitCodes } from "../../terminal/exit-codes.ts";
+import { counted } from "../../terminal/known-defects.ts";
+import { withLargerHeap } from "../../terminal/larger-heap.ts";
+import { allVerdictLines } from "../../terminal/verdicts.ts";
 import { outcomeOf, type FileOutcome } from "./file-outcome.ts";
+import type { CheckFlags } from "./flags.ts";
 import { initialLine } from "./initial-value.ts";
 import { notJudged } from "./not-judged.ts";
-import { runWithServers } from "./run-beside.ts";
-import { counted } from "../../terminal/known-defects.ts";
-import { complain, print, printJson } from "../../terminal/command-line.ts";
-import type { CheckFlags } from "./flags.ts";
-import { exitCodeOf, exitCodes } from "../../terminal/exit-codes.ts";
-import { withLargerHeap } from "../../terminal/larger-heap.ts";
-import { allVerdictLines, plainVerdict } from "../../terminal/verdicts.ts";
+import { workloadOfRun } from "./run-beside.ts";
 
 /**
  * Judges each file and prints the verdicts. A file that cannot be judged does not stop the others. The exit code is 1
  * after any violation; otherwise that of a file that cannot be judged, if there is one; otherwise that of the worst
  * verdict.
  */
-export async function checkFiles(files: readonly string[], flags: CheckFlags): Promise<void> {
+export async function checkFiles(names: readonly string[], flags: CheckFlags): Promise<void> {
+  const files = await Promise.all(names.map((name) => pathOf(name, flags.results)));
   const code = await withLargerHeap(files);
   if (code !== undefined) {
     process.exitCode = code;
@@ -55,10 +58,28 @@ export async function checkFiles(files: readonly string[], flags: CheckFlags): P
   process.exitCode = verdict === "violated" ? exitCodes.violated : (failure ?? exitCodeOf(deciding));
 }
 
+/** A name that is not a path may be that of a run: "latest", "register/latest". */
+async function pathOf(name: string, results: string): Promise<string> {
+  if (existsSync(name)) return name;
+  const { findRun, isRun } = await import("../../../results/store/index.ts");
+  return isRun(name, results) ? findRun(name, results) : name;
+}
+
 const zookeeperNames: ReadonlySet<string | undefined> = new Set(["zookeeper", "znodes"]);
 
 /** ZooKeeper's promises are judged without loading the events into memory, unless a report needs them. */
 async function checkFile(file: string, flags: CheckFlags): Promise<FileOutcome> {
+  // A damaged manifest must not turn a run into a history that holds.
+  const isRun =
+    workloadOfRun(file) !== undefined ||
+    ["manifest.json", "servers"].every((name) => existsSync(join(file, name)));
+  if (isRun && flags.as === undefined && flags.initial === undefined)
+    return (await import("./check-run.ts")).checkRun(file, flags);
+  if (flags.save === true)
+    throw new InputError(
+      `--save: ${file} is not judged as a run`,
+      "give the directory of a run, without --as",
+    );
   const isInPlace = zookeeperNames.has(flags.as) && flags.report === undefined && flags.initial === undefined;
   return isInPlace && isWholeHistory(file, flags.format as Format | "auto")
     ? checkInPlace(file)
@@ -90,9 +111,8 @@ function printChecked(checked: FileOutcome, isOneOfMany: boolean): void {
   if (isOneOfMany) print(`${file}: ${error === undefined ? checked.verdict : "not judged"}`);
   if (error !== undefined) return;
   if (read !== undefined) print(`read ${read}`);
-  const run = read === undefined ? runWithServers(file) : undefined;
-  if (run !== undefined)
-    print(`the disks and logs of this run's servers are not judged here, but by: zabcheck check ${run}`);
+  if (read === undefined && workloadOfRun(dirname(file)) !== undefined)
+    print(`this judges only the history; for the whole run: zabcheck check ${dirname(file)}`);
   print(`${String(operations)} operations, judged in ${seconds.toFixed(3)} s`);
   if (initial !== undefined && format !== undefined) print(initialLine(initial, format));
   for (const warning of checked.warnings) print(`warning   ${warning}`);

@@ -11,4 +11,6 @@ export interface CheckFlags {
   readonly knownDefects?: KnownDefects;
   readonly json?: boolean;
   readonly report?: string;
+  readonly results: string;
+  readonly save?: boolean;
 }

@@ -1,13 +1,14 @@
+import { dirname } from "node:path";
 import type { FileHistory, NamedCheck, Verdict } from "../../../checkers/index.ts";
 import { InputError } from "../../../model/errors.ts";
 import type { Event } from "../../../model/index.ts";
+import { hintOfNames, isModule } from "../../terminal/names.ts";
+import { loadWorkload, workloadNames } from "../../workloads/index.ts";
 import type { CheckFlags } from "./flags.ts";
-import { hintOfNames } from "../../terminal/names.ts";
-import { workloadSummaries, type WorkloadName } from "../../workloads/names.ts";
 import { historyTypes } from "./history-types.ts";
 import type { HistoryJudgement } from "./judge-object.ts";
 import { leftOut, notJudged } from "./not-judged.ts";
-import { workloadOf } from "./run-beside.ts";
+import { workloadOfRun } from "./run-beside.ts";
 import { doubted } from "./uncertain.ts";
 
 /**
@@ -19,7 +20,7 @@ export async function judge(history: FileHistory, flags: CheckFlags): Promise<Hi
     const { initial: _, ...others } = flags;
     return judge({ ...history, isExcerpt: true }, others);
   }
-  const name = flags.as ?? (history.format === "etcd-report" ? "etcd" : workloadOf(history.file));
+  const name = flags.as ?? (history.format === "etcd-report" ? "etcd" : workloadOfRun(dirname(history.file)));
   if (name === undefined) {
     throw new InputError(
       `${history.file}: the type of this history is unknown`,
@@ -53,16 +54,16 @@ interface Checks extends Pick<NamedCheck, "judges"> {
 /** The checks of a workload, or of a recipe; undefined for an object, which is judged by its specification. */
 async function checkNamed(name: string, events: readonly Event[]): Promise<Checks | undefined> {
   if (name === "election") return checksOf("leader-election", events);
-  if (Object.hasOwn(workloadSummaries, name) && events.some(({ f }) => calls.has(f) || f === "program"))
-    return checksOf(name as WorkloadName, events);
+  if (workloadNames.includes(name) && events.some(({ f }) => calls.has(f) || f === "program"))
+    return checksOf(name, events);
   const { namedSpecifications } = await import("../../../model/sequential/data-types/index.ts");
   const isObject = namedSpecifications.some((each) => each.name === name);
   if (isObject) return undefined;
   const { namedChecks } = await import("../../../checkers/index.ts");
   const found = namedChecks.find((each) => each.name === (name === "znodes" ? "zookeeper" : name));
   if (found !== undefined) return found;
-  if (Object.hasOwn(workloadSummaries, name)) return checksOf(name as WorkloadName, events);
-  const names = [...new Set([...historyTypes.map((type) => type.name), ...Object.keys(workloadSummaries)])];
+  if (workloadNames.includes(name) || isModule(name)) return checksOf(name, events);
+  const names = [...new Set([...historyTypes.map((type) => type.name), ...workloadNames])];
   throw new InputError(`unknown type '${name}' for --as`, hintOfNames(name, names));
 }
 
@@ -75,16 +76,13 @@ const calls: ReadonlySet<string> = new Set([
   ...["sync+getData", "sync+exists", "sync+getChildren"],
 ]);
 
-async function checksOf(workload: WorkloadName, all: readonly Event[]): Promise<Checks> {
-  const { judgesOf } = await import("../../workloads/program-checks.ts");
+async function checksOf(workload: string, all: readonly Event[]): Promise<Checks> {
+  const { judgesOf, runCheck } = await import("../../workloads/checks.ts");
   const { judgesRequest } = await import("../../../checkers/index.ts");
-  const { functions, checks } = judgesOf(workload, all);
+  const { functions, checks } = judgesOf(await loadWorkload(workload), all);
   const check = async (events: readonly Event[]): Promise<readonly Verdict[]> => {
     const verdicts: Verdict[] = [];
-    for (const each of checks) {
-      const found = await each.run(events);
-      verdicts.push(...("name" in found ? [found] : found));
-    }
+    for (const each of checks) verdicts.push(...(await runCheck(each, events)));
     return verdicts;
   };
   return { check, judges: (f) => judgesRequest(f) || functions.includes(f) };

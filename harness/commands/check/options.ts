@@ -1,10 +1,16 @@
 import type { Command } from "commander";
 import type { Format } from "../../../checkers/index.ts";
-import { historyTypes } from "./history-types.ts";
-import { oneOf, optionWithDefault, parseDurationMs, parseSizeBytes } from "../../terminal/command-line.ts";
+import {
+  resultsOption,
+  oneOf,
+  optionWithDefault,
+  parseDurationMs,
+  parseSizeBytes,
+} from "../../terminal/command-line.ts";
 import { knownDefectsOption } from "../../terminal/known-defects.ts";
-import { workloadSummaries } from "../../workloads/names.ts";
+import { workloadNames } from "../../workloads/index.ts";
 import type { CheckFlags } from "./flags.ts";
+import { historyTypes } from "./history-types.ts";
 
 const formats: readonly (Format | "auto")[] = [
   "auto",
@@ -16,15 +22,11 @@ const formats: readonly (Format | "auto")[] = [
 ];
 
 /** `zabcheck check FILE...`: judges recorded histories. */
-export function addCheck(program: Command): void {
-  program
-    .command("check")
-    .description(
-      "check recorded histories for linearizability, or for the promises of ZooKeeper and its recipes",
-    )
+export function defineCheck(command: Command): void {
+  command
     .argument(
       "<file...>",
-      "histories, may be compressed with gzip, or the directory of a run; - is the standard input",
+      "histories, may be compressed with gzip, or a run: its directory, or latest; - is the standard input",
     )
     .option("--as <type>", "the type of the history: one of the types below")
     .option(
@@ -44,7 +46,9 @@ export function addCheck(program: Command): void {
     )
     .addOption(optionWithDefault("--memory <size>", "memory for the search", parseSizeBytes, "2g"))
     .option("--all-keys", "judge every key, even after a violation")
+    .option("--save", "store the verdicts in the run's manifest and report, as for a run that was killed")
     .addOption(knownDefectsOption())
+    .addOption(resultsOption())
     .option("--json", "print one JSON object")
     .option("--report <file>", "write an HTML report about the (last) history")
     .addHelpText("after", () => `\n${help()}`)
@@ -72,14 +76,14 @@ happened at any later time, or never.
 Types for --as, each with the two events of an operation. A file of any format can contain any type.
 ${types.join("")}
 Without --as, a run's history is judged by the checks of its workload. With --as, you can name a workload:
-  ${Object.keys(workloadSummaries).join(", ")}
-Given a run's directory, zabcheck also checks the servers' disks and logs.
+  ${workloadNames.join(", ")}
+Given a run's directory, zabcheck judges it as the run itself did: history, disks, messages and logs.
 
 Exit codes: 1 if any history is violated; else 64 if a file can't be read, which does not keep the others
 from being judged; else 3 for a known defect, 2 if a verdict is unknown, 0 if all hold.
 
 Examples:
-  zabcheck check results/runs/register/latest
+  zabcheck check latest
   zabcheck check store/etcd/latest --as cas-register
   zabcheck check c50-bad.txt --as kv --all-keys --json`;
 }

@@ -1,22 +1,18 @@
 import { existsSync, readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { workloadSummaries, type WorkloadName } from "../../workloads/names.ts";
+import { join } from "node:path";
+import { fieldsOf, type Json } from "../../../model/json.ts";
 
-/** The directory of the run that a history belongs to, if it also contains the servers' disks and logs. */
-export function runWithServers(history: string): string | undefined {
-  const directory = dirname(history);
-  const isWhole = ["manifest.json", "servers"].every((name) => existsSync(join(directory, name)));
-  return isWhole ? directory : undefined;
-}
-
-/** The workload that the manifest beside a run's history names. */
-export function workloadOf(file: string): WorkloadName | undefined {
-  const manifest = join(dirname(file), "manifest.json");
-  if (!existsSync(manifest)) return undefined;
+/**
+ * The workload of the run that a directory holds; undefined if it holds something else. This reads the manifest without its
+ * schema, which takes longer to load than a small history takes to judge.
+ */
+export function workloadOfRun(directory: string): string | undefined {
+  const path = join(directory, "manifest.json");
+  if (!existsSync(path)) return undefined;
   try {
-    const { scenario } = JSON.parse(readFileSync(manifest, "utf8")) as { readonly scenario?: unknown };
-    const isWorkload = typeof scenario === "string" && Object.hasOwn(workloadSummaries, scenario);
-    return isWorkload ? (scenario as WorkloadName) : undefined;
+    const { format, kind = "run", scenario, spec } = fieldsOf(JSON.parse(readFileSync(path, "utf8")) as Json);
+    const workload = fieldsOf(spec)["workload"] ?? scenario;
+    return format === "zabcheck-run" && kind === "run" && typeof workload === "string" ? workload : undefined;
   } catch {
     return undefined;
   }

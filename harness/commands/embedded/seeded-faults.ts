@@ -1,11 +1,11 @@
-import { linksOf, type Cluster, type Fault } from "../../../clusters/index.ts";
-import { InputError, type Json } from "../../../model/index.ts";
-import { families } from "../../faults/index.ts";
-import { drawSchedule } from "../../faults/schedule.ts";
-import { FaultRunner } from "../../run/fault-runner.ts";
-import type { Scene } from "../../run/world.ts";
+import type { Cluster } from "../../../clusters/index.ts";
+import { InputError, linksOf, type Fault, type FaultEvent, parseFaultEvent } from "../../../model/index.ts";
+import type { FaultContext } from "../../clients/run-context.ts";
+import { tryFamilies } from "../../faults/choose-faults.ts";
+import { drawSchedule } from "../../faults/draw-schedule.ts";
+import { families } from "../../faults/families/index.ts";
+import { FaultRunner } from "../../faults/fault-runner.ts";
 import { named } from "../../terminal/named.ts";
-import { tryFamilies } from "../faults/faults-command.ts";
 
 /** A new schedule is drawn after this time, from the next seed. */
 const roundMs = 600_000;
@@ -31,11 +31,14 @@ export async function seededFaults(options: SeededFaults): Promise<() => Promise
   const chosen = options.list.split(",").map((name) => named("fault", name.trim(), families));
   for (const { family, support } of await tryFamilies(cluster, chosen)) {
     if (!support.supported)
-      throw new InputError(`no ${family.name} here: ${support.reason}`, "see: zabcheck faults");
+      throw new InputError(
+        `no ${family.name} here: ${support.reason}`,
+        "see: zabcheck docker faults --cluster embedded",
+      );
   }
   const startNs = cluster.clock.now();
   const now = (): number => cluster.clock.now() - startNs;
-  const scene: Scene = {
+  const context: FaultContext = {
     cluster,
     get stopping() {
       return options.isStopping();
@@ -43,8 +46,8 @@ export async function seededFaults(options: SeededFaults): Promise<() => Promise
     stop: () => undefined,
     sleep: (ms) => cluster.clock.sleep(ms),
     now,
-    record: ({ value }) => {
-      const text = textOf(value);
+    record: (event) => {
+      const text = describeEvent(parseFaultEvent(event));
       if (text !== undefined) tell(`${(now() / 1e9).toFixed(1)} s: ${text}`);
     },
   };
@@ -56,22 +59,18 @@ export async function seededFaults(options: SeededFaults): Promise<() => Promise
     ...pace,
   };
   return async () => {
-    for (let round = 0; !scene.stopping; round++) {
-      await new FaultRunner(scene, drawSchedule(seed + round, chosen, bounds), undefined).run();
+    for (let round = 0; !context.stopping; round++) {
+      await new FaultRunner(context, drawSchedule(seed + round, chosen, bounds)).run();
       const restMs = (round + 1) * roundMs - now() / 1e6;
-      if (!scene.stopping) await scene.sleep(Math.max(1, restMs));
+      if (!context.stopping) await context.sleep(Math.max(1, restMs));
     }
   };
 }
 
 /** Describes a fault event; undefined for events that need not be shown. */
-function textOf(value: Json): string | undefined {
-  const { id, action, fault } = value as {
-    readonly id: number;
-    readonly action: string;
-    readonly fault?: Json;
-  };
-  if (action === "apply") return `fault ${id}: ${describe(fault as unknown as Fault)}`;
+function describeEvent(event: FaultEvent | undefined): string | undefined {
+  const { id, action, fault } = event ?? {};
+  if (fault !== undefined) return `fault ${id}: ${describe(fault)}`;
   return action === "undone" || action === "skipped" || action === "failed"
     ? `fault ${id} is ${action}`
     : undefined;

@@ -14,14 +14,15 @@ import { makeProgress } from "../../terminal/progress.ts";
 import { commandFor, type Flags } from "./flags.ts";
 import type { ShownExploration } from "./histories.ts";
 import { withKnownDefects } from "./known-defects.ts";
+import { listModels } from "./list-models.ts";
 import { loadModel, type FoundModel } from "./load-model.ts";
 import { memoryLeft } from "./memory-left.ts";
 import { outputOf } from "./output.ts";
 import { parametersFrom } from "./parameter-options.ts";
 import { progressOf } from "./progress-text.ts";
 import { exploreSelected } from "./selection.ts";
-import { linesOf } from "./text.ts";
 import { tellingOf } from "./telling.ts";
+import { linesOf } from "./text.ts";
 import { watchOf } from "./watched.ts";
 import type { Why } from "./why-broken.ts";
 import { writeFiles, writeTests } from "./written-files.ts";
@@ -29,8 +30,7 @@ import { writeFiles, writeTests } from "./written-files.ts";
 /** Runs `zabcheck explore` with its own arguments. Throws InputError. */
 export async function exploreCommand(words: readonly string[]): Promise<void> {
   const [name, ...rest] = words;
-  if (name === undefined)
-    throw new InputError("missing required argument 'model'", "see: zabcheck explore --help");
+  if (name === undefined || words.join() === "--json") return listModels(name !== undefined);
   if (name.startsWith("-")) {
     generalCommand().parse(words, { from: "user" });
     throw new InputError(`expected a model before '${name}'`, "such as: zabcheck explore zab --servers 3");
@@ -103,7 +103,7 @@ async function exploreWithProgress(
     symmetry: flags.symmetry ?? definition.exploration?.symmetry ?? false,
     view: flags.view === true,
     deadlock: flags.deadlock === true,
-    workers: flags.workers,
+    workers: flags.processors,
     seed: flags.seed,
     audit: flags.audit,
     ...(flags.memory === undefined ? {} : { memoryBytesMax: memoryLeft(flags.memory) }),
@@ -172,6 +172,6 @@ function generalCommand(): Command {
     )
     .addHelpText(
       "after",
-      "\nThe models: zabcheck models. A model of your own: zabcheck explore ./my-model.js",
+      "\nWithout a model, it lists the built-in ones. A model of your own: zabcheck explore ./my-model.js",
     );
 }

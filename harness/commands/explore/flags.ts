@@ -18,7 +18,7 @@ export interface Flags {
   readonly view?: boolean;
   readonly deadlock?: boolean;
   readonly audit: "sample" | "all";
-  readonly workers: number;
+  readonly processors: number;
   readonly memory?: number;
   readonly time?: number;
   readonly checkpoint?: string;
@@ -33,7 +33,7 @@ export interface Flags {
   readonly liveness?: boolean;
   readonly trace?: string;
   readonly history?: string;
-  readonly schedule?: string;
+  readonly writeSchedule?: string;
   readonly changes?: boolean;
   readonly property?: readonly string[];
   readonly continue?: boolean;
@@ -112,7 +112,7 @@ function addOptions(command: Command, definition: ModelDefinition): Command {
         .choices(["sample", "all"])
         .default("sample"),
     )
-    .option("--workers <n>", "threads", integerBetween(1, 64), 1)
+    .option("--processors <n>", "number of threads that search", integerBetween(1, 64), 1)
     .option("--memory <size>", "memory limit: 8g; the answer is 'unknown' when it is reached", parseSizeBytes)
     .option(
       "--spill <folder>",
@@ -152,7 +152,7 @@ function addOptions(command: Command, definition: ModelDefinition): Command {
     )
     .option("--history <file>", "write the history of a counterexample to this file, for zabcheck check")
     .option(
-      "--schedule <file>",
+      "--write-schedule <file>",
       "model zookeeper only: write a counterexample as a schedule for zabcheck run on unmodified servers",
     )
     .option("--dot <file>", "write the graph of states to this file, for Graphviz")

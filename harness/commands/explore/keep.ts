@@ -1,6 +1,7 @@
 import { describePath, traceOf } from "../../../checkers/exploration/index.ts";
 import type { Model } from "../../../model/index.ts";
 import { ExplorationLog, renderRun, storeExploration, type KeptExploration } from "../../../results/index.ts";
+import { quoted } from "../../terminal/command-line.ts";
 import { hostOf } from "../../terminal/host.ts";
 import { version } from "../../terminal/version.ts";
 import type { Flags } from "./flags.ts";
@@ -30,11 +31,11 @@ export function startKeeping(
   words: readonly string[],
 ): Keeping {
   const startedAt = new Date().toISOString();
+  const command = ["zabcheck", "explore", ...words].map(quoted).join(" ");
   const log = new ExplorationLog(flags.results, {
-    ...{ model: found.definition.name, variant: flags.variant ?? null, startedAt },
+    ...{ model: found.definition.name, variant: flags.variant ?? null, startedAt, command },
     ...{ zabcheck: version(), host: hostOf(), seed: flags.seed },
   });
-  const command = ["zabcheck explore", ...words].join(" ");
   return { log, finish: (explored) => keep(found, model, explored, flags, { startedAt, command, log }) };
 }
 

@@ -1,11 +1,10 @@
-import { existsSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
-import { definitionsOf, enter, leave, placeOfError, shownPath } from "../../../checkers/exploration/index.ts";
-import { InputError, type ModelDefinition, messageOf } from "../../../model/index.ts";
+import { definitionsOf, shownPath } from "../../../checkers/exploration/index.ts";
+import { InputError, type ModelDefinition } from "../../../model/index.ts";
 import { models } from "../../../model/registry.ts";
-import { hintOfNames } from "../../terminal/names.ts";
-import { isModule } from "./options.ts";
+import { importModule } from "../../input/import-module.ts";
+import { hintOfNames, isModule } from "../../terminal/names.ts";
 
 /** A definition, and where to load it from again. */
 export interface FoundModel {
@@ -36,46 +35,13 @@ export async function loadModel(name: string): Promise<FoundModel> {
 /** The definition of that name in a file; the only one if no name is given. Throws InputError if there is none. */
 export async function loadModule(file: string, wanted: string | undefined): Promise<FoundModel> {
   const path = shownPath(file);
-  if (!existsSync(file)) throw new InputError(`${path}: no such file`, "give a module that exports a model");
-  const { bundleModel } = await import("./bundle-model.ts");
-  const { code, sourceText } = await bundleModel(file);
+  const { exported, code, sourceText } = await importModule(file, "a model");
   return {
-    definition: definitionIn(await run(code, file), path, wanted),
+    definition: definitionIn(exported, path, wanted),
     module: pathToFileURL(file).href,
     code,
     sourceText,
   };
-}
-
-/** Runs a module that was bundled. */
-async function run(code: string, file: string): Promise<unknown> {
-  const path = shownPath(file);
-  enter("the module");
-  try {
-    return (await import(code)) as unknown;
-  } catch (error) {
-    const reason = messageOf(error);
-    const [, entry, name] =
-      /'[^']*\/(\w+)\/public\.js' does not provide an export named '(.*)'/.exec(reason) ?? [];
-    if (name !== undefined) {
-      const line = readFileSync(file, "utf8")
-        .split("\n")
-        .findIndex((text) =>
-          text
-            .split(/[{}]/)[1]
-            ?.split(/[\s,]+/)
-            .includes(name),
-        );
-      throw new InputError(
-        `${path}${line < 0 ? "" : `:${line + 1}`}: zabcheck/${entry} has no export '${name}'`,
-        name === "project" ? "it was removed: call the function on the value yourself" : "correct the name",
-        error,
-      );
-    }
-    throw new InputError(`${placeOfError(error) ?? path}: ${reason}`, "correct the module", error);
-  } finally {
-    leave();
-  }
 }
 
 const example = 'export const myModel = { kind: "model", name: "my-model", summary, parameters, build }';

@@ -1,6 +1,11 @@
 import { InvalidArgumentError, Option, type Command } from "commander";
-import { type ModelDefinition, type ParameterDeclaration, type Parameters } from "../../../model/index.ts";
 import { checkDefinition, optionName } from "../../../checkers/exploration/index.ts";
+import {
+  type ModelDefinition,
+  type ParameterDeclaration,
+  type Parameters,
+  shortId,
+} from "../../../model/index.ts";
 import { integerBetween } from "../../terminal/command-line.ts";
 import { hintOfNames } from "../../terminal/names.ts";
 
@@ -57,7 +62,7 @@ function optionsOf(name: string, declaration: ParameterDeclaration): readonly Op
 /** Reads "4712,4925". A repeated option adds to the list. */
 function listOf(choices: readonly string[]): (text: string, before?: string) => string {
   return (text, before = "") => {
-    const names = text.split(",").map((name) => name.trim());
+    const names = text.split(",").map((name) => shortId(name.trim()));
     const unknown = names.find((name) => !choices.includes(name));
     if (unknown !== undefined)
       throw new InvalidArgumentError(`unknown: '${unknown}'; ${hintOfNames(unknown, choices)}`);

@@ -9,8 +9,9 @@ import {
 } from "../../../checkers/exploration/index.ts";
 import { InputError, ModelError, OperationError, type Model, messageOf } from "../../../model/index.ts";
 import { zookeeperModel } from "../../../model/zookeeper/index.ts";
+import { scheduleNear, translate } from "../../defects/translation/index.ts";
+import { formatStep } from "../../faults/step-text.ts";
 import { quoted } from "../../terminal/command-line.ts";
-import { scheduleNear, translate } from "../../translation/index.ts";
 import type { Flags } from "./flags.ts";
 import { writeHistories, type ShownExploration, withItsPromises } from "./histories.ts";
 import type { FoundModel } from "./load-model.ts";
@@ -47,7 +48,7 @@ export async function writeFiles(
         : writeTrace(found, await withItsPromises(model), path, flags.trace),
     );
   }
-  if (flags.schedule !== undefined) lines.push(...(await writeSchedule(result, flags.schedule)));
+  if (flags.writeSchedule !== undefined) lines.push(...(await writeSchedule(result, flags.writeSchedule)));
   if (flags.dot !== undefined) {
     const { text, states, complete } = dotOf(model, counterexample, dotStatesMax);
     write(flags.dot, text);
@@ -62,7 +63,10 @@ export async function writeFiles(
 async function writeSchedule(result: ExplorationResult, path: string): Promise<readonly string[]> {
   const { model: name, parameters, counterexample, mode } = result;
   if (name !== zookeeperModel.name)
-    throw new InputError(`--schedule: the model ${name} does not describe stock servers`, "use zookeeper");
+    throw new InputError(
+      `--write-schedule: the model ${name} does not describe stock servers`,
+      "use zookeeper",
+    );
   if (counterexample === null) return [`no schedule was written to ${path}: nothing is broken`];
   const translation = translate(parameters, counterexample);
   const obstacle =
@@ -74,7 +78,7 @@ async function writeSchedule(result: ExplorationResult, path: string): Promise<r
         ? await scheduleNear(result, counterexample)
         : undefined;
   if (steps === undefined) return [`no schedule was written to ${path}: ${obstacle}`];
-  write(path, JSON.stringify(steps, null, 2));
+  write(path, JSON.stringify(steps.map(formatStep), null, 2));
   const release = String(parameters["release"]);
   return [
     ...(obstacle === undefined ? [] : [`${obstacle}; the schedule takes another path to the same defect`]),

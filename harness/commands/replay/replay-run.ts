@@ -1,14 +1,25 @@
 import { join } from "node:path";
 import { worst, type Outcome, type Verdict } from "../../../checkers/index.ts";
-import { readManifest, runFiles, type Manifest } from "../../../results/index.ts";
+import { runFiles, type RunManifest, readRunManifest } from "../../../results/index.ts";
+import { scheduleOfRun } from "../../faults/schedule.ts";
+import { runOutputOf } from "../../run/library.ts";
+import { specOfRun } from "../../run/parse-spec.ts";
+import { prepareRun } from "../../run/prepare.ts";
+import { type RunResult, performRun } from "../../run/run.ts";
 import { exitWith, print, printJson } from "../../terminal/command-line.ts";
-import type { ReplayFlags } from "./flags.ts";
 import { withInterruption } from "../../terminal/interruption.ts";
+import type { KnownDefects } from "../../terminal/known-defects.ts";
 import { makeProgress } from "../../terminal/progress.ts";
-import { exitOutcome, prepareRun, runLines, runOutputOf } from "../run/run-command.ts";
-import { run, type RunResult } from "../../run/run.ts";
+import { exitOutcome, runLines } from "../run/text.ts";
 import { compareHistories, type HistoryComparison } from "./compare-histories.ts";
-import { repeatable } from "./recorded-flags.ts";
+
+/** The options of `zabcheck replay`. */
+export interface ReplayFlags {
+  readonly results: string;
+  readonly changes?: boolean;
+  readonly knownDefects?: KnownDefects;
+  readonly json?: boolean;
+}
 
 /** The result of repeating a run. */
 export interface Repetition {
@@ -29,13 +40,14 @@ export async function replayRun(
   directory: string,
   { results, json, knownDefects }: ReplayFlags,
 ): Promise<void> {
-  const before = readManifest(directory);
-  const { workload, flags, seed, schedule } = repeatable(before, directory);
+  const before = readRunManifest(directory);
   const progress = await makeProgress();
-  const parameters = { replayOf: directory, command: `zabcheck replay ${directory}` };
-  const request = await prepareRun(workload, { ...flags, seed, results }, progress, { schedule, parameters });
+  const prepared = await prepareRun(specOfRun(before, directory), progress, {
+    schedule: scheduleOfRun(before, directory),
+  });
+  const origin = { kind: "replay", of: directory } as const;
   const result = await withInterruption(
-    (interruption) => run(request, progress, interruption),
+    (signal) => performRun(prepared, { results, progress, signal, origin }),
     progress.note,
   );
   const repetition = repetitionOf(directory, before, result);
@@ -60,7 +72,7 @@ export async function replayRun(
   );
 }
 
-function repetitionOf(directory: string, before: Manifest, result: RunResult): Repetition {
+function repetitionOf(directory: string, before: RunManifest, result: RunResult): Repetition {
   const now = result.manifest.verdicts;
   const embedded = before.cluster.kind === "embedded";
   return {
@@ -80,26 +92,26 @@ export function changedVerdicts(before: readonly Verdict[], now: readonly Verdic
 }
 
 /** A killed run left only the beginning of its history. One that ended early differs after that point. */
-function isExpected(history: HistoryComparison, before: Manifest, now: Manifest): boolean {
+function isExpected(history: HistoryComparison, before: RunManifest, now: RunManifest): boolean {
   if (history.same) return true;
   const cutOff = before.status === "running" || before.status === "checking";
   return (cutOff && history.ended === "first") || isEndedEarly(before) || isEndedEarly(now);
 }
 
-function isEndedEarly({ status }: Manifest): boolean {
+function isEndedEarly({ status }: RunManifest): boolean {
   return status === "interrupted" || status === "failed";
 }
 
-function outcomeOf(repetition: Repetition, before: Manifest, now: Manifest): Outcome {
+function outcomeOf(repetition: Repetition, before: RunManifest, now: RunManifest): Outcome {
   return worst([now.outcome ?? "unknown", ...strayed(repetition, before, now)]);
 }
 
 /** An embedded run with a different history is not a repetition. */
-function strayed({ history }: Repetition, before: Manifest, now: Manifest): readonly Outcome[] {
+function strayed({ history }: Repetition, before: RunManifest, now: RunManifest): readonly Outcome[] {
   return history !== null && !isExpected(history, before, now) ? ["unknown"] : [];
 }
 
-function linesOf(repetition: Repetition, before: Manifest, now: Manifest): readonly string[] {
+function linesOf(repetition: Repetition, before: RunManifest, now: RunManifest): readonly string[] {
   const { history, changed } = repetition;
   return [
     ...(history === null ? [] : [historyLine(history, before, now)]),
@@ -109,7 +121,7 @@ function linesOf(repetition: Repetition, before: Manifest, now: Manifest): reado
   ];
 }
 
-function historyLine(history: HistoryComparison, before: Manifest, now: Manifest): string {
+function historyLine(history: HistoryComparison, before: RunManifest, now: RunManifest): string {
   const { events } = history;
   if (history.same) return `the same history, byte for byte: ${events} events`;
   if (before.status === "running" && history.ended === "first")

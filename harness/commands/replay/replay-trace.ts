@@ -12,7 +12,7 @@ import { withPromises } from "../../../checkers/model-histories/index.ts";
 import { InputError, type ModelDefinition } from "../../../model/index.ts";
 import { models } from "../../../model/registry.ts";
 import { exitWith, print, printJson } from "../../terminal/command-line.ts";
-import { readJsonFile } from "../../json-file.ts";
+import { readJsonFile } from "../../input/json-file.ts";
 import { named } from "../../terminal/named.ts";
 import { loadModule } from "../explore/load-model.ts";
 

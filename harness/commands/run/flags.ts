@@ -1,42 +1,49 @@
-import type { KnownDefects } from "../../terminal/known-defects.ts";
+import { type Command, InvalidArgumentError, Option } from "commander";
+import { type AnyRunOption, flagOfOption, isDerived, runOptions } from "../../run/parse-spec.ts";
+import type { RunOptionName, RunOptions } from "../../run/spec.ts";
 
-/** The options of `zabcheck run`, in commander's form. */
-export interface RunFlags {
-  readonly cluster: string;
-  readonly servers: number;
-  readonly observers?: number;
-  readonly faults: string;
-  /** A file. By default, the seed determines the faults. */
-  readonly schedule?: string;
-  readonly printSchedule?: boolean;
-  readonly time: number;
-  readonly seed?: number;
-  readonly clients: number;
-  readonly rate?: number;
-  readonly sessionTimeout: number;
-  /** A system other than ZooKeeper: "etcd". */
-  readonly system?: string;
-  /** The command line of a third-party program, whose copies are the clients. */
-  readonly subject?: string;
-  /** The image of the containers that they run in. */
-  readonly subjectImage?: string;
-  readonly option: { readonly [name: string]: string };
-  readonly defect?: string;
-  readonly image?: string;
-  readonly release?: string;
-  readonly upgradeTo?: string;
-  readonly publish?: number;
-  /** The servers of an ensemble that is already running: "zk1:2181,zk2:2181". */
-  readonly connect?: string;
-  readonly yes?: boolean;
-  readonly credentials?: string;
-  readonly faultCommand?: string;
-  /** A file, or the list itself. */
-  readonly logPatterns?: string;
-  readonly knownDefects?: KnownDefects;
-  /** False with --no-messages. */
-  readonly messages?: boolean;
-  readonly diskEvents?: boolean;
-  readonly results: string;
-  readonly json?: boolean;
+/** Adds the flags for these options of a run; by default for all. Returns a function that gives the options that were set. */
+export function addRunFlags(command: Command, only?: readonly RunOptionName[]): () => RunOptions {
+  const flags = runOptions
+    .filter(([name]) => only?.includes(name) ?? true)
+    .map(([name, option]) => [name, flagFor(name, option)] as const);
+  for (const [name, flag] of flags) {
+    const { group } = runOptions.find(([each]) => each === name)![1];
+    command.addOption(only === undefined ? flag.helpGroup(`${group}:`) : flag);
+  }
+  return () =>
+    Object.fromEntries(
+      flags.flatMap(([name, flag]) =>
+        command.getOptionValueSource(flag.attributeName()) === "cli"
+          ? [[name, command.getOptionValue(flag.attributeName())]]
+          : [],
+      ),
+    );
 }
+
+function flagFor(name: RunOptionName, option: AnyRunOption): Option {
+  const { placeholder, help, default: usual, schema } = option;
+  const flag = flagOfOption(name);
+  if (placeholder === undefined) return new Option(usual === true ? flag.replace("--", "--no-") : flag, help);
+  const described = isDerived(usual) ? usual.described : typeof usual === "object" ? undefined : usual;
+  const description = described === undefined ? help : `${help} (default: ${String(described)})`;
+  return new Option(`${name === "options" ? "-o, " : ""}${flag} <${placeholder}>`, description).argParser(
+    (given, before) => {
+      const written = option.fromText?.(given, before) ?? given;
+      // Files are read later, and their errors name the place in the file.
+      const [issue] = placeholder === "file" ? [] : (schema.safeParse(written).error?.issues ?? []);
+      if (issue !== undefined) throw new InvalidArgumentError(issue.message);
+      return written;
+    },
+  );
+}
+
+/** The options with which a command that is not `run` chooses its servers. */
+export const serverOptions: readonly RunOptionName[] = [
+  "cluster",
+  "servers",
+  "observers",
+  "release",
+  "image",
+  "publish",
+];

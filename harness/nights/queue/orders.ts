@@ -2,10 +2,10 @@ import { hostname } from "node:os";
 import { basename } from "node:path";
 import { z } from "zod";
 import { InputError } from "../../../model/index.ts";
-import type { Job } from "../nightly/job.ts";
-import type { Disposition } from "../nightly/job-result.ts";
-import { resultSchema } from "../nightly/journal.ts";
-import { jobSchema, type Night } from "../nightly/night.ts";
+import type { Job } from "../plan/job.ts";
+import type { Disposition } from "../scheduler/job-result.ts";
+import { resultSchema } from "../scheduler/journal.ts";
+import { jobSchema, type Night } from "../scheduler/night.ts";
 
 /** The messages between a plan and its workers in Redis, and their keys. */
 
@@ -23,7 +23,7 @@ export interface Order {
 }
 
 /** Describes the files of a job that are in Redis. */
-export interface Parcel {
+export interface Archive {
   readonly key: string;
   readonly chunks: number;
 }
@@ -33,20 +33,20 @@ export interface JobDelivery {
   readonly disposition: Disposition;
   readonly host: string;
   /** Null if the files are too large to send. Then the result says where they are. */
-  readonly parcel: Parcel | null;
+  readonly archive: Archive | null;
 }
 
 const orderSchema = z.object({
   zabcheck: z.string(),
   night: z.string().regex(/^[\w.+~-]+$/),
-  job: jobSchema.refine(({ words: [first] }) => first === "run" || first === "explore"),
+  job: jobSchema.refine(({ words: [first] }) => ["run", "explore", "reproduce"].includes(first ?? "")),
 });
 
 const deliverySchema: z.ZodType<JobDelivery> = z.object({
   disposition: z.object({ kind: z.enum(["ended", "could not start"]), result: resultSchema }),
   host: z.string(),
-  parcel: z
-    .object({ key: z.string().regex(/^zabcheck:parcel:[\w.+~/-]+$/), chunks: z.int().nonnegative() })
+  archive: z
+    .object({ key: z.string().regex(/^zabcheck:archive:[\w.+~/-]+$/), chunks: z.int().nonnegative() })
     .nullable(),
 });
 
@@ -81,8 +81,8 @@ export function stopKey(night: string): string {
 }
 
 /** Two workers with the same job use different keys, so that nothing is accepted from an abandoned worker. */
-export function parcelKey(entry: string, unique: string): string {
-  return `zabcheck:parcel:${entry}/${unique}`;
+export function archiveKey(entry: string, unique: string): string {
+  return `zabcheck:archive:${entry}/${unique}`;
 }
 
 /** This host's name, for messages. */

@@ -14,7 +14,7 @@ export function junitOf(summary: NightSummary): string {
   const jobs = summary.jobs.map((job): Case => ({ job, result: resultOf(job, knownDefects) }));
   const suites = new Map<string, Case[]>();
   for (const each of jobs) {
-    const suite = `${each.job.subject.name} on ${each.job.subject.where}`;
+    const suite = `${each.job.topic.name} on ${each.job.topic.where}`;
     suites.set(suite, [...(suites.get(suite) ?? []), each]);
   }
   const document = xml`<testsuites name="zabcheck nightly ${plan}" ${totals(jobs)} time="${total(jobs)}">

@@ -22,7 +22,7 @@ const hostile = `</script><script>document.title="owned"</script><img src=x oner
 function job(id: string, change: Partial<JobSummary> = {}): JobSummary {
   return {
     id,
-    subject: { kind: "run", name: "register", where: "zookeeper 3.9.5", faults: "kill,pause", seed: 7 },
+    topic: { kind: "run", name: "register", where: "zookeeper 3.9.5", faults: "kill,pause", seed: 7 },
     ...{ status: "done", verdict: "holds", detail: "", directory: `runs/${id}/register/20260101T000000Z-7` },
     ...{ command: `zabcheck run register --seed 7`, failed: [], held: ["order"], vacuous: [] },
     ...{ operations: 1200, seconds: 61.5, starts: 1 },
@@ -55,7 +55,7 @@ const figures = {
 };
 
 const summary: NightSummary = {
-  ...{ format: "zabcheck-night-summary", formatVersion: 1, zabcheck: "0.1.0", plan: "docker", seed: 3 },
+  ...{ format: "zabcheck-night-summary", formatVersion: 2, zabcheck: "0.1.0", plan: "docker", seed: 3 },
   ...{ startedAt: "2026-01-02T22:00:00.000Z", endedAt: "2026-01-03T06:00:00.000Z", ending: "out of time" },
   verdict: "violated",
   failures: [
@@ -90,7 +90,7 @@ const summary: NightSummary = {
       directory: null,
     }),
     job("model", {
-      subject: { kind: "exploration", name: "zab", where: "model", faults: "", seed: null },
+      topic: { kind: "exploration", name: "zab", where: "model", faults: "", seed: null },
       operations: 0,
     }),
   ],
@@ -170,7 +170,7 @@ test("reads back summaries, sorts nights by time, and refuses invalid ones", () 
     expect(nightsOf(results, "other")).toEqual([]);
     expect(readSummary(first!)).toBeUndefined();
     const { zabcheck, startedAt, seed, plan: name } = summary;
-    const night = { format: "zabcheck-night", formatVersion: 1, zabcheck, name, seed, startedAt, jobs: [] };
+    const night = { format: "zabcheck-night", formatVersion: 2, zabcheck, name, seed, startedAt, jobs: [] };
     writeFileSync(join(first!, nightFiles.night), JSON.stringify(night));
     writeSummary(first!, summary);
     expect(readSummary(first!)).toEqual(summary);

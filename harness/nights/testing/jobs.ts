@@ -1,14 +1,14 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Manifest } from "../../../results/index.ts";
-import type { Job } from "../nightly/job.ts";
+import type { RunManifest } from "../../../results/index.ts";
+import type { Job } from "../plan/job.ts";
 
 /** Jobs for a stand-in for zabcheck, so that a hundred of them take seconds. */
 
 export function job(id: string, words: readonly string[], more: Partial<Job> = {}): Job {
   return {
     id,
-    subject: { kind: "run", name: "register", where: "embedded", faults: "kill", seed: 7 },
+    topic: { kind: "run", name: "register", where: "embedded", faults: "kill", seed: 7 },
     words,
     expectedMs: 100,
     limitMs: 20_000,
@@ -21,15 +21,20 @@ export function job(id: string, words: readonly string[], more: Partial<Job> = {
   };
 }
 
-export function manifest(change: Partial<Manifest> = {}): Manifest {
+export function manifest(change: Partial<RunManifest> = {}): RunManifest {
   return {
     format: "zabcheck-run",
-    formatVersion: 1,
+    formatVersion: 2,
+    kind: "run",
     zabcheck: "0",
     scenario: "register",
     seed: 7,
-    cluster: { kind: "embedded", version: "embedded", servers: ["server-1"], defect: null },
-    parameters: {},
+    cluster: { kind: "embedded", version: "embedded", servers: ["server-1"], voters: ["server-1"] },
+    command: null,
+    spec: { workload: "register" },
+    durationMs: 5000,
+    clients: 1,
+    requestedFaults: [],
     schedule: [],
     host: { platform: "", release: "", architecture: "", processors: 1, memoryBytes: 1, node: "" },
     startedAt: "2026-01-01T00:00:00.000Z",
@@ -65,8 +70,6 @@ export function standIn(folder: string): { readonly command: readonly string[]; 
   const calls = join(folder, "calls");
   const program = join(folder, "stand-in.mjs");
   const source = `
-import { appendFileSync, mkdirSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
 const words = process.argv.slice(2);
 const [what, argument = ""] = words;
 const at = words.indexOf("--results");

@@ -2,10 +2,11 @@ import { spawn, type ChildProcess } from "node:child_process";
 import { existsSync, readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { readHistory } from "../../../checkers/index.ts";
 import { livenessOf, type Owner } from "../../../clusters/index.ts";
-import { readRunHistory, readManifest } from "../../../results/index.ts";
-import { nightFiles, nightsOf } from "../summary/index.ts";
 import type { Random } from "../../../model/random.ts";
+import { readManifest } from "../../../results/index.ts";
+import { nightFiles, nightsOf } from "../../../results/nights/index.ts";
 
 /** Kills a plan or one of its runs repeatedly, and checks the files each time. */
 
@@ -124,7 +125,7 @@ export async function checkNight(night: string): Promise<number> {
     readManifest(directory);
     const history = join(directory, "history.jsonl");
     if (!existsSync(history) || readFileSync(history).length === 0) continue;
-    await readRunHistory(history);
+    await readHistory(history);
     histories++;
   }
   return histories;

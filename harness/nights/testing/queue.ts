@@ -7,7 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Queue } from "bullmq";
 import { Redis } from "ioredis";
 import { afterAll, afterEach, beforeAll, beforeEach } from "vitest";
-import { nightFiles, nightsOf, type NightSummary } from "../summary/index.ts";
+import { nightFiles, nightsOf, type NightSummary } from "../../../results/nights/index.ts";
 import { installedCommand } from "../../testing/index.ts";
 import { queueName } from "../queue/orders.ts";
 

@@ -1,7 +1,8 @@
 import { render, type ComponentChild } from "preact";
 import { useEffect, useErrorBoundary, useState } from "preact/hooks";
+import { hrefOf, hrefOfEntry } from "../common/data.ts";
 import { Problem } from "../common/problem.tsx";
-import { hrefOf, hrefOfEntry, parseRoute, useRoute } from "../common/route.ts";
+import { parseRoute, useRoute } from "../common/route.ts";
 import { store } from "../common/store.ts";
 import { views } from "./views.ts";
 import "../common/base.css";

@@ -103,3 +103,25 @@ export function nightsBefore({ entries }: StoreIndex, { id, startedAt }: Entry):
 export function encodePath(path: string): string {
   return path.split("/").map(encodeURIComponent).join("/");
 }
+
+/** The address of a view, for links. Parameters that are undefined are left out. */
+export function hrefOf(
+  view: string,
+  path = "",
+  parameters: { readonly [name: string]: string | number | undefined } = {},
+): string {
+  const query = new URLSearchParams(
+    Object.entries(parameters).flatMap(([name, value]) =>
+      value === undefined ? [] : [[name, String(value)]],
+    ),
+  ).toString();
+  return `#/${view}${path === "" ? "" : `/${encodePath(path)}`}${query === "" ? "" : `?${query}`}`;
+}
+
+/** The address of an entry's own view. */
+export function hrefOfEntry(
+  { kind, id }: Pick<Entry, "kind" | "id">,
+  parameters: { readonly [name: string]: string } = {},
+): string {
+  return hrefOf(kind, id, parameters);
+}

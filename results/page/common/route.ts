@@ -1,5 +1,5 @@
 import { useEffect, useState } from "preact/hooks";
-import { encodePath, type Entry } from "./data.ts";
+import { hrefOf } from "./data.ts";
 
 /** Where the reader is: `#/<view>/<path>?<parameters>`. A link to it shows the same view. */
 export interface Address {
@@ -14,28 +14,6 @@ export function parseRoute(hash: string): Address {
   const [, where = "", query = ""] = /^#?\/?([^?]*)(?:\?([^]*))?$/.exec(hash) ?? [];
   const [view = "", ...path] = where.split("/").map(decode);
   return { view, path: path.join("/"), parameters: new URLSearchParams(query) };
-}
-
-/** The address of a view, for links. Parameters that are undefined are left out. */
-export function hrefOf(
-  view: string,
-  path = "",
-  parameters: { readonly [name: string]: string | number | undefined } = {},
-): string {
-  const query = new URLSearchParams(
-    Object.entries(parameters).flatMap(([name, value]) =>
-      value === undefined ? [] : [[name, String(value)]],
-    ),
-  ).toString();
-  return `#/${view}${path === "" ? "" : `/${encodePath(path)}`}${query === "" ? "" : `?${query}`}`;
-}
-
-/** The address of an entry's own view. */
-export function hrefOfEntry(
-  { kind, id }: Pick<Entry, "kind" | "id">,
-  parameters: { readonly [name: string]: string } = {},
-): string {
-  return hrefOf(kind, id, parameters);
 }
 
 /** The route, which changes with the address. */

@@ -6,8 +6,8 @@ import {
   type Inlined,
   type Listing,
   type StoreIndex,
+  hrefOfEntry,
 } from "./data.ts";
-import { hrefOfEntry } from "./route.ts";
 
 /** Access to the results, from any source (see `data.ts`). */
 export interface Store {

@@ -1,5 +1,7 @@
 import type { ComponentChild } from "preact";
-import { describeEachOnce, type KnownIssue } from "../../../checkers/known-issues.ts";
+import type { KnownIssue } from "../../../model/defects/index.ts";
+import { describeEachOnce } from "../../../checkers/known-issues.ts";
+import { groupByCause } from "../../../checkers/same-cause.ts";
 import type { Verdict } from "../../../checkers/verdict.ts";
 import { fromTheWorst } from "../../text/headline.ts";
 import { Badge } from "./entry.tsx";
@@ -16,10 +18,9 @@ const alikeMin = 3;
  * properties share one line at the end.
  */
 export function VerdictSection({ verdicts }: { readonly verdicts: readonly Verdict[] }): ComponentChild {
-  const told = verdicts.filter(({ vacuous, verdict }) => vacuous !== true || verdict !== "holds");
-  const idle = verdicts.filter((verdict) => !told.includes(verdict));
-  const isCaused = ({ sameCauseAs }: Verdict): boolean => told.some(({ name }) => name === sameCauseAs);
-  const open = told.filter(({ verdict }) => verdict === "unknown");
+  const { groups, untested: idle } = groupByCause(verdicts);
+  const roots = groups.map(({ root }) => root);
+  const open = roots.filter(({ verdict }) => verdict === "unknown");
   const reason = open[0]?.detail ?? "";
   const areAlike = open.length >= alikeMin && open.every(({ detail }) => detail === reason);
   const describe = describeEachOnce();
@@ -27,14 +28,11 @@ export function VerdictSection({ verdicts }: { readonly verdicts: readonly Verdi
     <section id="verdicts">
       <h2>Verdicts</h2>
       <Verdicts
-        verdicts={told.filter((verdict) => !isCaused(verdict) && !(areAlike && open.includes(verdict)))}
+        verdicts={roots.filter((verdict) => !(areAlike && open.includes(verdict)))}
         more={(root) => (
           <>
             <More verdict={root} describe={describe} />
-            <Caused
-              caused={told.filter(({ sameCauseAs }) => sameCauseAs === root.name)}
-              describe={describe}
-            />
+            <Caused caused={groups.find((group) => group.root === root)?.caused ?? []} describe={describe} />
           </>
         )}
       />

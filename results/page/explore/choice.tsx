@@ -1,8 +1,8 @@
 import type { ComponentChild } from "preact";
 import { setParameters } from "../common/route.ts";
 import { Data } from "../common/text.tsx";
-import { hrefOfWalk } from "./address.ts";
-import type { Offered, ChosenPath } from "./walk.ts";
+import { hrefOfWalk } from "../walk/address.ts";
+import type { Offered, ChosenPath } from "../walk/walk.ts";
 
 /** The models that can be explored by hand. */
 export function ModelList({ offered }: { readonly offered: readonly Offered[] }): ComponentChild {

@@ -9,11 +9,11 @@ import { Data } from "../common/text.tsx";
 import type { ViewProps } from "../common/view.ts";
 import { PathView } from "../exploration/path-view.tsx";
 import { Save } from "../exploration/save.tsx";
-import { commandOf, hrefOfWalk, walkOf } from "./address.ts";
-import { askModel } from "./ask-model.ts";
+import { commandOf, hrefOfWalk, walkOf } from "../walk/address.ts";
+import { askModel } from "../walk/ask-model.ts";
 import { Choice, ModelList } from "./choice.tsx";
-import { NextSteps } from "./next.tsx";
-import type { Offered, ChosenPath, Walked } from "./walk.ts";
+import { NextSteps } from "../walk/next.tsx";
+import type { Offered, ChosenPath, Walked } from "../walk/walk.ts";
 import "./explore.css";
 
 /** Walks through a model by hand. The address is the path: the model's name, its parameters and the steps. */

@@ -1,4 +1,4 @@
-import type { Event } from "../../../model/index.ts";
+import { type Event, faultsProcess } from "../../../model/index.ts";
 import { faultIntervals } from "../../text/fault-intervals.ts";
 
 /** Answers within one second of the run. */
@@ -31,7 +31,7 @@ export class ProgressCounter {
     for (const event of events) {
       this.#firstNs ??= event.time;
       this.#lastNs = event.time;
-      if (event.process === "faults") this.#faultEvents.push(event);
+      if (event.process === faultsProcess) this.#faultEvents.push(event);
       if (typeof event.process !== "number") continue;
       if (event.type === "invoke") this.#begun++;
       else this.#count(Math.floor(this.#secondsAt(event.time)), event.type);

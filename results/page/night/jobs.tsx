@@ -44,7 +44,7 @@ export function Jobs({
 }
 
 function Row({ job, listing }: { readonly job: ShownJob; readonly listing: Listing }): ComponentChild {
-  const { id, subject, state, result } = job;
+  const { id, topic, state, result } = job;
   const { status = "done", detail = "" } = result ?? {};
   const how = status === "done" ? "" : detail === "" || detail === status ? status : `${status}: ${detail}`;
   return (
@@ -53,17 +53,17 @@ function Row({ job, listing }: { readonly job: ShownJob; readonly listing: Listi
         {result === null ? <span class="badge plain">{state}</span> : <Badge outcome={result.verdict} />}
       </td>
       <td>
-        {subject.name}
+        {topic.name}
         {how === "" ? null : (
           <div class="note">
             <Data text={how} />
           </div>
         )}
       </td>
-      <td class="short">{subject.where}</td>
-      <td>{subject.faults}</td>
-      <td class="number">{subject.seed}</td>
-      <td class="number">{subject.kind === "run" && result !== null ? count(result.operations) : ""}</td>
+      <td class="short">{topic.where}</td>
+      <td>{topic.faults}</td>
+      <td class="number">{topic.seed}</td>
+      <td class="number">{topic.kind === "run" && result !== null ? count(result.operations) : ""}</td>
       <td class="number">{result?.seconds.toFixed(1)}</td>
       <td class="short">
         <JobLinks

@@ -1,12 +1,12 @@
 import { worst, type Outcome } from "../../../checkers/verdict.ts";
-import type { JobSubject, JobSummary } from "../../nights/summary.ts";
+import type { JobTopic, JobSummary } from "../../nights/summary.ts";
 import type { EarlierNight, ShownJob } from "./night.ts";
 
-/** All jobs with the same subject, apart from their seeds. */
+/** All jobs with the same topic, apart from their seeds. */
 export interface Cell {
   /** Identifies the cell in all nights and in the page's address. */
   readonly key: string;
-  readonly subject: JobSubject;
+  readonly topic: JobTopic;
   readonly jobs: readonly ShownJob[];
   /** The worst of its jobs; null if none has ended. */
   readonly outcome: Outcome | null;
@@ -22,7 +22,7 @@ export interface PastCell {
 
 /** Cells of one kind: a column for each release, a row for each workload with its faults. */
 export interface Matrix {
-  readonly kind: JobSubject["kind"];
+  readonly kind: JobTopic["kind"];
   readonly columns: readonly string[];
   readonly rows: readonly {
     readonly name: string;
@@ -31,45 +31,45 @@ export interface Matrix {
   }[];
 }
 
-/** Arranges a night's jobs: first runs, then explorations, then exhibits. */
+/** Arranges a night's jobs: first runs, then explorations, then reproductions. */
 export function matricesOf(jobs: readonly ShownJob[], earlier: readonly EarlierNight[]): readonly Matrix[] {
   const past = earlier.map(({ entry, summary }) => ({
     night: entry,
-    cells: Map.groupBy(summary.jobs, ({ subject }) => keyOf(subject)),
+    cells: Map.groupBy(summary.jobs, ({ topic }) => keyOf(topic)),
   }));
   const cells = new Map(
-    [...Map.groupBy(jobs, ({ subject }) => keyOf(subject))].map(([key, same]): [string, Cell] => [
+    [...Map.groupBy(jobs, ({ topic }) => keyOf(topic))].map(([key, same]): [string, Cell] => [
       key,
       {
         key,
-        subject: same[0]!.subject,
+        topic: same[0]!.topic,
         jobs: same,
         outcome: outcomeOf(same.flatMap(({ result }) => result ?? [])),
         history: past.map(({ night, cells }) => ({ night, outcome: outcomeOf(cells.get(key) ?? []) })),
       },
     ]),
   );
-  const kinds = ["run", "exploration", "exhibit"] as const;
+  const kinds = ["run", "exploration", "reproduction"] as const;
   return kinds.flatMap((kind) => {
-    const subjects = [...cells.values()].map(({ subject }) => subject).filter((each) => each.kind === kind);
-    if (subjects.length === 0) return [];
-    const columns = [...new Set(subjects.map(({ where }) => where))].toSorted(byNumbers);
-    const rows = new Map(subjects.map((subject) => [keyOf({ ...subject, where: "" }), subject]));
+    const topics = [...cells.values()].map(({ topic }) => topic).filter((each) => each.kind === kind);
+    if (topics.length === 0) return [];
+    const columns = [...new Set(topics.map(({ where }) => where))].toSorted(byNumbers);
+    const rows = new Map(topics.map((topic) => [keyOf({ ...topic, where: "" }), topic]));
     return {
       kind,
       columns,
       rows: [...rows.values()]
         .toSorted((a, b) => byNumbers(a.name, b.name) || byNumbers(a.faults, b.faults))
-        .map((subject) => ({
-          name: subject.name,
-          faults: subject.faults,
-          cells: columns.map((where) => cells.get(keyOf({ ...subject, where }))),
+        .map((topic) => ({
+          name: topic.name,
+          faults: topic.faults,
+          cells: columns.map((where) => cells.get(keyOf({ ...topic, where }))),
         })),
     };
   });
 }
 
-export function keyOf({ kind, name, where, faults }: JobSubject): string {
+export function keyOf({ kind, name, where, faults }: JobTopic): string {
   return [kind, name, where, faults].join(" | ");
 }
 

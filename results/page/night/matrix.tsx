@@ -12,7 +12,7 @@ import type { ShownNight } from "./night.ts";
 const titles: { readonly [kind in Matrix["kind"]]: string } = {
   run: "Releases, workloads and faults",
   exploration: "Models",
-  exhibit: "The museum's exhibits",
+  reproduction: "Known defects",
 };
 
 /** The night at a glance: every release with every workload and its faults. */
@@ -146,7 +146,7 @@ function History({ history }: { readonly history: Cell["history"] }): ComponentC
 
 /** The jobs of a cell, and its outcome in each earlier night. */
 function CellDetails({ cell, listing }: { readonly cell: Cell; readonly listing: Listing }): ComponentChild {
-  const { name, faults, where } = cell.subject;
+  const { name, faults, where } = cell.topic;
   return (
     <div class="cell-details">
       <h3>

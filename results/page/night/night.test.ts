@@ -2,7 +2,7 @@ import { readdirSync, utimesSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { expect } from "vitest";
 import type { NightSummary } from "../../nights/index.ts";
-import { beginNight, subjects, type WrittenNight } from "../testing/night.ts";
+import { beginNight, topics, type WrittenNight } from "../testing/night.ts";
 import { pageTests } from "../testing/index.ts";
 
 const { store, served, inlined, test } = pageTests();
@@ -20,12 +20,12 @@ function writeNights(): WrittenNight {
   let last: WrittenNight | undefined;
   for (let day = 1; day <= 5; day++) {
     const night = beginNight(store, `2026-01-0${day}T22:00:00.000Z`);
-    for (const { id, subject } of night.plan.jobs) {
-      const isOld = subject.name === "lock" && subject.where === "zookeeper 3.6.4" && day % 2 === 1;
-      const isNew = subject.name === "register" && subject.faults === "aimed" && day === 5;
+    for (const { id, topic } of night.plan.jobs) {
+      const isOld = topic.name === "lock" && topic.where === "zookeeper 3.6.4" && day % 2 === 1;
+      const isNew = topic.name === "register" && topic.faults === "aimed" && day === 5;
       if (isOld) night.end(id, "known-defect", "ZOOKEEPER-4685: an acknowledgement came too early");
       else if (isNew) night.end(id, "violated", `what a session saw ran back ${hostile}`);
-      else night.end(id, subject.name === "queue" && day === 3 ? "unknown" : "holds");
+      else night.end(id, topic.name === "queue" && day === 3 ? "unknown" : "holds");
     }
     before = night.finish(before);
     last = night;
@@ -52,7 +52,7 @@ test("a night shows its matrix, what broke, what is new, and each cell's history
     expect(await page.locator(".badge.new").count()).toBe(4);
     await picture("night");
     const cells = page.locator("#matrix-run button.cell");
-    expect(await cells.count()).toBe(subjects.length - 1);
+    expect(await cells.count()).toBe(topics.length - 1);
     await page
       .getByRole("button", { name: /known-defect 1\/1/ })
       .first()

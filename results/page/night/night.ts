@@ -1,13 +1,13 @@
 import { failuresOf, nightBefore } from "../../nights/failures.ts";
 import { journalLines, stateOfNight, type PlannedNight } from "../../nights/journal.ts";
-import type { JobSubject, JobSummary, NightSummary } from "../../nights/summary.ts";
+import type { JobTopic, JobSummary, NightSummary } from "../../nights/summary.ts";
 import { nightsBefore, type Entry, type Listing } from "../common/data.ts";
 import { store } from "../common/store.ts";
 
 /** A job of a night, with its result if it has one. */
 export interface ShownJob {
   readonly id: string;
-  readonly subject: JobSubject;
+  readonly topic: JobTopic;
   readonly state: "done" | "running" | "waiting";
   readonly result: JobSummary | null;
 }
@@ -38,7 +38,7 @@ export async function loadNight({ entry }: Listing): Promise<ShownNight> {
   const { failures, gone, comparedWith, seed, zabcheck } = summary;
   const jobs = summary.jobs.map((result): ShownJob => ({
     id: result.id,
-    subject: result.subject,
+    topic: result.topic,
     state: "done",
     result,
   }));
@@ -53,12 +53,12 @@ async function loadJournal({ id, startedAt }: Entry, earlier: readonly EarlierNi
   ]);
   const { results, underWay, starts } = stateOfNight(journalLines(journal));
   const before = nightBefore(earlier.map(({ summary }) => summary));
-  const jobs = planned.jobs.map(({ id, subject }): ShownJob => {
+  const jobs = planned.jobs.map(({ id, topic }): ShownJob => {
     const result = results.get(id);
     if (result === undefined) {
-      return { id, subject, state: underWay.has(id) ? "running" : "waiting", result: null };
+      return { id, topic, state: underWay.has(id) ? "running" : "waiting", result: null };
     }
-    return { id, subject, state: "done", result: { id, subject, ...result, starts: starts.get(id) ?? 0 } };
+    return { id, topic, state: "done", result: { id, topic, ...result, starts: starts.get(id) ?? 0 } };
   });
   return {
     failures: failuresOf(planned.jobs, results, startedAt, before, "ended early"),

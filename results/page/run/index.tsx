@@ -1,5 +1,7 @@
 import type { ComponentChild } from "preact";
+import type { Json } from "../../../model/json.ts";
 import type { Manifest } from "../../store/manifest.ts";
+import { upgradeManifest } from "../../store/version-1.ts";
 import type { CheckedFile, Listing } from "../common/data.ts";
 import { EntryPage, Files } from "../common/entry.tsx";
 import { Show, useLoaded } from "../common/loading.tsx";
@@ -27,7 +29,7 @@ function Details({
   readonly parameters: URLSearchParams;
 }): ComponentChild {
   const { id, state, title } = listing.entry;
-  const facts = useLoaded(() => store.json<Manifest | CheckedFile>(id, "manifest.json"), [id], id);
+  const facts = useLoaded(() => readFacts(id), [id], id);
   const hasHistory = listing.files.some(({ path }) => path === "history.jsonl");
   const isLive = state === "going on" && hasHistory;
   if (state === "unreadable") return <Files listing={listing} />;
@@ -41,7 +43,7 @@ function Details({
             <RunHistory
               verdicts={found.verdicts}
               parameters={parameters}
-              files={{ listing, manifest: "notes" in found ? undefined : found }}
+              files={{ listing, manifest: "notes" in found || found.kind !== "run" ? undefined : found }}
             />
           ) : null}
           <VerdictSection verdicts={found.verdicts} />
@@ -62,11 +64,12 @@ function RunFacts({
   readonly title: string;
   readonly manifest: Manifest;
 }): ComponentChild {
-  const { evidence, parameters } = manifest;
   return (
     <>
-      {evidence === undefined ? null : <Exercised evidence={evidence} />}
-      {Array.isArray(parameters["runs"]) ? <OtherRuns id={id} runs={parameters["runs"].map(String)} /> : null}
+      {manifest.kind === "run" && manifest.evidence !== undefined ? (
+        <Exercised evidence={manifest.evidence} />
+      ) : null}
+      {manifest.kind === "reproduction" ? <OtherRuns id={id} runs={manifest.runs} /> : null}
       <Again manifest={manifest} title={title} />
     </>
   );
@@ -74,6 +77,10 @@ function RunFacts({
 
 /** An entry judged from several runs has no operations of its own. */
 function leadOf(manifest: Manifest): string {
-  if (manifest.parameters["runs"] !== undefined) return "The verdicts are about the runs below.";
+  if (manifest.kind !== "run") return "The verdicts are about the runs below.";
   return manifest.outcome === null ? "" : boundsOf(manifest);
+}
+
+async function readFacts(id: string): Promise<Manifest | CheckedFile> {
+  return upgradeManifest(await store.json<Json>(id, "manifest.json")) as unknown as Manifest | CheckedFile;
 }

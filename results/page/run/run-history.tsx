@@ -15,7 +15,7 @@ import { OperationDetails } from "./operation/details.tsx";
 import { useServers, type RunFiles } from "./servers/use-servers.ts";
 import { BandList } from "./timeline/band-list.tsx";
 import { faultBands, leadershipBands } from "./timeline/bands.ts";
-import { Controls } from "./timeline/controls.tsx";
+import { Controls } from "./controls.tsx";
 import { useFound } from "./timeline/search.tsx";
 import { arrangeLanes, groupings, outcomes, type Filter } from "./timeline/lanes.ts";
 import { TimeWindow } from "./timeline/time-window.ts";
@@ -68,7 +68,7 @@ function OpenHistory({
   const window = useTimeWindow(history, parameters, marked);
   const grouping = groupings.find((each) => each === parameters.get("by")) ?? "process";
   const filter = filterOf(parameters);
-  const clients = files.manifest?.parameters["clients"];
+  const clients = files.manifest?.clients;
   const lanes = useMemo(
     () => arrangeLanes(history, grouping, filter, typeof clients === "number" ? clients : undefined),
     [history, clients, grouping, filter.process, filter.key, filter.server, filter.outcome],

@@ -7,7 +7,7 @@ import {
   makeNightDirectory,
   nightFiles,
   type JobResult,
-  type JobSubject,
+  type JobTopic,
   type JournalLine,
   type NightSummary,
   type PlannedNight,
@@ -19,10 +19,10 @@ const workloads = ["register", "lock", "leader-election", "queue"];
 const faultLists = ["aimed", "kill,partition"];
 
 /** Every release with every workload and every list of faults, and a model. */
-export const subjects: readonly JobSubject[] = [
+export const topics: readonly JobTopic[] = [
   ...releases.flatMap((release) =>
     workloads.flatMap((name) =>
-      faultLists.map((faults): JobSubject => ({
+      faultLists.map((faults): JobTopic => ({
         kind: "run",
         name,
         where: `zookeeper ${release}`,
@@ -48,13 +48,13 @@ export interface WrittenNight {
 /** Begins a night in the store, for tests. */
 export function beginNight(store: string, startedAt: string): WrittenNight {
   const directory = makeNightDirectory(store, "release", startedAt, 3);
-  const jobs = subjects.map((subject) => ({
-    id: `${subject.name}-${subject.where}-${subject.faults}`.replaceAll(/[^\w.-]+/g, "+"),
-    subject,
+  const jobs = topics.map((topic) => ({
+    id: `${topic.name}-${topic.where}-${topic.faults}`.replaceAll(/[^\w.-]+/g, "+"),
+    topic,
     expectedMs: 60_000,
   }));
   const plan: PlannedNight = {
-    formatVersion: 1,
+    formatVersion: 2,
     zabcheck: "0.1.0",
     name: "release",
     seed: 3,
@@ -87,12 +87,12 @@ export function beginNight(store: string, startedAt: string): WrittenNight {
       note({ event: "finished", at: startedAt });
       const failures = failuresOf(jobs, results, startedAt, before, "finished");
       const summary: NightSummary = {
-        ...{ format: "zabcheck-night-summary", formatVersion: 1, zabcheck: "0.1.0", plan: "release" },
+        ...{ format: "zabcheck-night-summary", formatVersion: 2, zabcheck: "0.1.0", plan: "release" },
         ...{ seed: 3, startedAt, endedAt: startedAt, ending: "finished", failures },
         verdict: worst([...results.values()].map(({ verdict }) => verdict)),
         gone: goneSince(before, failures, jobs, results),
         comparedWith: before?.startedAt ?? null,
-        jobs: jobs.map(({ id, subject }) => ({ id, subject, ...results.get(id)!, starts: 1 })),
+        jobs: jobs.map(({ id, topic }) => ({ id, topic, ...results.get(id)!, starts: 1 })),
         coverage: {
           cells: [
             { workload: "register", fault: "kill", runs: 3, applied: 9, effective: 7 },

@@ -1,15 +1,20 @@
-import type { Manifest } from "../../store/manifest.ts";
+import type { RunManifest } from "../../store/manifest.ts";
 
 /** The manifest of a small run, for tests that fill a store. */
-export function manifestFor(change: Partial<Manifest> = {}): Manifest {
+export function manifestFor(change: Partial<RunManifest> = {}): RunManifest {
   return {
     format: "zabcheck-run",
-    formatVersion: 1,
+    formatVersion: 2,
+    kind: "run",
     zabcheck: "0.1.0",
     scenario: "register",
     seed: 1,
-    cluster: { kind: "embedded", version: "embedded", servers: ["server-1"], defect: null },
-    parameters: { command: "zabcheck run register --seed 1" },
+    cluster: { kind: "embedded", version: "embedded", servers: ["server-1"], voters: ["server-1"] },
+    command: "zabcheck run register --seed 1",
+    spec: { workload: "register" },
+    durationMs: 5000,
+    clients: 1,
+    requestedFaults: [],
     schedule: [],
     host: { platform: "linux", release: "", architecture: "", processors: 1, memoryBytes: 1, node: "" },
     startedAt: "2026-01-02T00:00:00.000Z",

@@ -1,6 +1,6 @@
 import type { ComponentChild } from "preact";
 import type { Json } from "../../../../model/json.ts";
-import type { Manifest } from "../../../store/manifest.ts";
+import type { Manifest, RunManifest } from "../../../store/manifest.ts";
 import { ticketOf } from "../../../text/ticket.ts";
 import { CommandLine, CopyButton } from "../../common/command.tsx";
 import { count } from "../../common/format.ts";
@@ -8,13 +8,11 @@ import { Pairs } from "../../common/pairs.tsx";
 import { Data } from "../../common/text.tsx";
 
 /** One sentence on what was done, and within which bounds the verdicts hold. */
-export function boundsOf({ parameters, operations, schedule, cluster }: Manifest): string {
-  const { durationMs, clients } = parameters;
-  const time = typeof durationMs === "number" ? ` in ${durationMs / 1000} s` : "";
-  const virtual = cluster.kind === "embedded" ? " of virtual time" : "";
-  const by = typeof clients === "number" ? ` by ${clients} clients` : "";
-  const defect = cluster.defect === null ? "" : `, with the seeded defect ${cluster.defect}`;
-  return `${count(operations)} operations${time}${virtual}${by}, ${schedule.length} faults scheduled${defect}. The verdicts are about this history only.`;
+export function boundsOf({ durationMs, clients, operations, spec, cluster, evidence }: RunManifest): string {
+  const virtual = cluster.kind === "embedded" && evidence?.hasPrograms !== true ? " of virtual time" : "";
+  const faults = evidence === undefined ? "" : `, ${evidence.faults.length} faults scheduled`;
+  const variant = typeof spec["variant"] === "string" ? `, with the seeded bug ${spec["variant"]}` : "";
+  return `${count(operations)} operations in ${durationMs / 1000} s${virtual} by ${clients} clients${faults}${variant}. The verdicts are about this history only.`;
 }
 
 /** How to repeat the run, and its result as text. */
@@ -25,17 +23,17 @@ export function Again({
   readonly manifest: Manifest;
   readonly title: string;
 }): ComponentChild {
-  const { parameters, schedule, host, seed, zabcheck } = manifest;
-  const { command } = parameters;
+  const { command, host, zabcheck } = manifest;
+  const { spec, schedule } = manifest.kind === "run" ? manifest : { spec: {}, schedule: [] };
   const machine = `${host.platform} ${host.release} ${host.architecture}, ${host.processors} processors, ${(host.memoryBytes / 2 ** 30).toFixed(0)} GiB, Node ${host.node}`;
-  const facts: { readonly [name: string]: Json } = { seed, ...parameters, zabcheck, host: machine };
+  const facts: { readonly [name: string]: Json } = { ...spec, zabcheck, host: machine };
   const ticket = ticketOf(title, manifest);
   return (
     <section id="again">
       <h2>How to run it again</h2>
-      {typeof command === "string" ? <CommandLine command={command} /> : null}
+      {command !== null ? <CommandLine command={command} /> : null}
       <details>
-        <summary>parameters, schedule and host</summary>
+        <summary>options, schedule and host</summary>
         <Pairs facts={facts} />
         <pre>
           <Data text={JSON.stringify(schedule, null, 1)} max={4000} />

@@ -1,5 +1,5 @@
 import type { ComponentChild } from "preact";
-import { effectNames, type FaultEvidence, type RunEvidence } from "../../../store/run-evidence.ts";
+import { effectNames, type FaultEvidence, type RunEvidence } from "../../../schemas/run-evidence.ts";
 import { count, duration } from "../../common/format.ts";
 import { Data } from "../../common/text.tsx";
 

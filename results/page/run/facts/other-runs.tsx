@@ -1,5 +1,5 @@
 import type { ComponentChild } from "preact";
-import { hrefOf } from "../../common/route.ts";
+import { hrefOf } from "../../common/data.ts";
 import { store } from "../../common/store.ts";
 import { Data } from "../../common/text.tsx";
 

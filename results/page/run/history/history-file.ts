@@ -2,7 +2,7 @@ import type { Event } from "../../../../model/history/index.ts";
 // oxlint-disable-next-line import/default -- Vite makes the default export.
 import Worker from "./history.worker.ts?worker&inline";
 import type { OperationTable } from "../../../columns/operation-table.ts";
-import type { TreeHistory } from "../tree/changes.ts";
+import type { TreeHistory } from "./changes.ts";
 import { History, type HistoryDetails } from "./history.ts";
 import type { Answer, Question } from "./questions.ts";
 

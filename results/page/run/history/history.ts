@@ -1,6 +1,6 @@
 import type { Event } from "../../../../model/history/index.ts";
 import { firstAtLeast } from "../../../../checkers/ascending.ts";
-import type { TreeHistory } from "../tree/changes.ts";
+import type { TreeHistory } from "./changes.ts";
 import { NameList } from "../../../columns/names.ts";
 import type { OperationTable, ReadHistory } from "../../../columns/operation-table.ts";
 

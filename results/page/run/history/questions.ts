@@ -1,5 +1,5 @@
 import type { Event } from "../../../../model/history/index.ts";
-import type { TreeHistory } from "../tree/changes.ts";
+import type { TreeHistory } from "./changes.ts";
 import type { LinePlaces } from "./find-text.ts";
 import type { ReadHistory } from "../../../columns/operation-table.ts";
 

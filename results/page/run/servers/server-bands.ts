@@ -1,6 +1,6 @@
 import { readServerLines, type ServerEvent } from "../../../../checkers/server-logs/index.ts";
-import type { Event } from "../../../../model/history/index.ts";
-import { type Json, isRecord } from "../../../../model/json.ts";
+import { serversOf } from "../../../../model/fault.ts";
+import { type Event, faultEvents } from "../../../../model/history/index.ts";
 import { epochOf } from "../../../../model/zxid.ts";
 import { faultIntervals } from "../../../text/fault-intervals.ts";
 import type { Arrow, Band, Span } from "../timeline/bands.ts";
@@ -40,7 +40,7 @@ const momentOf: { readonly [kind in ServerEvent["kind"]]?: string } = {
   TRUNC: "synchronized by TRUNC",
   SNAP: "synchronized by SNAP",
   "is deposed": "deposed as leader",
-  "keeps what it should give up": "kept transactions that its leader had it truncate",
+  "keeps truncated transactions in its snapshot": "kept transactions that its leader had it truncate",
   "serves before it has caught up": "served before it had applied its synchronization",
 };
 
@@ -121,15 +121,10 @@ const stops: { readonly [kind: string]: Hit["state"] } = {
 /** The faults that stopped a server, according to the history. */
 function hitsOf(server: string, events: readonly Event[], originNs: number, spanNs: number): readonly Hit[] {
   const stopping = new Map<number, Hit["state"]>();
-  for (const { process, value } of events) {
-    if (process !== "faults" || !isRecord(value)) continue;
-    const { id, fault } = value as {
-      readonly id?: Json;
-      readonly fault?: { readonly kind?: Json; readonly servers?: Json };
-    };
-    const state = stops[String(fault?.kind)];
-    if (typeof id !== "number" || state === undefined || !Array.isArray(fault?.servers)) continue;
-    if (fault.servers.includes(server)) stopping.set(id, state);
+  for (const { id, fault } of faultEvents(events)) {
+    if (fault === undefined) continue;
+    const state = stops[fault.kind];
+    if (state !== undefined && serversOf(fault).includes(server)) stopping.set(id, state);
   }
   return faultIntervals(events, originNs + spanNs).flatMap(({ id, startNs, endNs }) => {
     const state = stopping.get(id);

@@ -1,6 +1,6 @@
 import { useEffect, useState } from "preact/hooks";
 import { messageOf } from "../../../../model/errors.ts";
-import type { Manifest } from "../../../store/manifest.ts";
+import type { RunManifest } from "../../../store/manifest.ts";
 import type { Listing } from "../../common/data.ts";
 import { store } from "../../common/store.ts";
 import type { History } from "../history/history.ts";
@@ -12,7 +12,7 @@ import { serverBand, withLeaders, withPausesApart } from "./server-bands.ts";
 export interface RunFiles {
   readonly listing: Listing;
   /** Undefined for a history that was judged without a run. */
-  readonly manifest: Manifest | undefined;
+  readonly manifest: RunManifest | undefined;
 }
 
 /** The ensemble's side of the run. Times are ns since the run's start. */

@@ -1,7 +1,7 @@
 import { isStat, type Event } from "../../../../model/history/index.ts";
 import { type Json, isRecord } from "../../../../model/json.ts";
 import type { Zxid } from "../../../../model/zxid.ts";
-import type { Change, TimedWatch } from "./changes.ts";
+import type { Change, TimedWatch } from "../history/changes.ts";
 import { deletion, impliedChanges, type Observation } from "./implied-changes.ts";
 
 type Fields = { readonly [name: string]: Json | undefined };

@@ -7,7 +7,7 @@ import {
   type TransactionHeader,
 } from "../../../../model/sequential/index.ts";
 import type { Zxid } from "../../../../model/zxid.ts";
-import type { Change, TreeHistory } from "./changes.ts";
+import type { Change, TreeHistory } from "../history/changes.ts";
 
 /** A line of `log.jsonl`. */
 type Line = Omit<TransactionHeader, "zxid"> & {

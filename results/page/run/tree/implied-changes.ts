@@ -1,7 +1,7 @@
 import type { Stat } from "../../../../model/history/index.ts";
 import { nodeName, parentPath } from "../../../../model/sequential/index.ts";
 import type { Zxid } from "../../../../model/zxid.ts";
-import type { Change } from "./changes.ts";
+import type { Change } from "../history/changes.ts";
 
 /** What a client learned: a change of one znode, the children of one, or the end of a session. */
 export type Observation =

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Event } from "../../../../model/history/index.ts";
-import { differenceOf, treeAt, watchesAt } from "./changes.ts";
+import { differenceOf, treeAt, watchesAt } from "../history/changes.ts";
 import { ObservedTree } from "./from-history.ts";
 import { replayLog } from "./from-log.ts";
 

@@ -10,7 +10,7 @@ import { Data } from "../../common/text.tsx";
 import type { History } from "../history/history.ts";
 import type { RunFiles } from "../servers/use-servers.ts";
 import { timeText } from "../timeline/time-window.ts";
-import { differenceOf, treeAt, watchesAt, type TreeHistory } from "./changes.ts";
+import { differenceOf, treeAt, watchesAt, type TreeHistory } from "../history/changes.ts";
 import { replayLog } from "./from-log.ts";
 import { appliedBy, momentOf } from "./moments.ts";
 import { Differences, Sessions, Znodes } from "./znodes.tsx";

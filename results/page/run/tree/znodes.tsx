@@ -4,7 +4,7 @@ import type { Stat } from "../../../../model/history/index.ts";
 import { formatZxid } from "../../../../model/zxid.ts";
 import { count } from "../../common/format.ts";
 import { Data } from "../../common/text.tsx";
-import type { ZnodeDifference, TimedWatch, ZnodeThen } from "./changes.ts";
+import type { ZnodeDifference, TimedWatch, ZnodeThen } from "../history/changes.ts";
 
 /** The reader must filter to see further rows. */
 const rowsMax = 300;

@@ -1,0 +1,231 @@
+import { connect, createServer, type Server, type Socket } from "node:net";
+import type { MessageAction, MessageEvent } from "../../model/quorum/index.ts";
+import { ProtocolError } from "../protocol/errors.ts";
+import {
+  readGreeting,
+  readNotification,
+  readPacket,
+  type PartReader,
+  type QuorumMessage,
+} from "../protocol/quorum-messages.ts";
+import { actionFor, type MessageRule } from "./rules.ts";
+
+/** Where a relay stands. */
+export interface RelayOptions {
+  /** The number and the address of its own server. */
+  readonly own: number;
+  readonly address: string;
+  /** The number of the server at each address. */
+  readonly peers: { readonly [address: string]: number };
+}
+
+/** What a relay is told. A table of rules replaces the previous one. A step lets one held packet of port 2888 pass. */
+export type RelayCommand =
+  | { readonly do: "set rules"; readonly id: number; readonly rules: readonly MessageRule[] }
+  | { readonly do: "step"; readonly from: number; readonly to: number };
+
+/** Receives each event before its message is forwarded. `isUrgent` says that somebody may be waiting for it. */
+export type RelayListener = (event: MessageEvent, isUrgent: boolean) => void;
+
+type Port = MessageEvent["port"];
+
+/** One direction of a connection. */
+interface Flow extends Pick<MessageEvent, "from" | "to" | "port" | "link"> {
+  readonly source: Socket;
+  readonly target: Socket;
+  /** Received, and not forwarded yet. */
+  buffer: Buffer;
+  /** Undefined if the stream is not understood. Then it passes undecoded. */
+  read: PartReader | undefined;
+  /** The number of messages that have passed or were dropped. */
+  count: number;
+  isHeld: boolean;
+  /** How many messages may pass although a rule holds them. */
+  steps: number;
+  hasEnded: boolean;
+}
+
+/** The relay stops reading from a connection that has this much waiting. */
+const waitingBytesMax = 4 * 2 ** 20;
+const nothing: Buffer = Buffer.alloc(0);
+
+/**
+ * Stands between one server and the peers that connect to it, and shows and controls every message. A connection carries both
+ * directions, so each message is seen once: where its connection was accepted.
+ */
+export class Relay {
+  readonly #options: RelayOptions;
+  readonly #listener: RelayListener;
+  readonly #flows = new Set<Flow>();
+  #rules: readonly MessageRule[] = [];
+  #links = 0;
+  #nowMs = 0;
+
+  constructor(options: RelayOptions, listener: RelayListener) {
+    this.#options = options;
+    this.#listener = listener;
+  }
+
+  /** Accepts the connections for a port of the protocol at `ownPort`, and forwards them to the server's `serverPort`. */
+  listen(port: Port, ownPort: number, serverPort: number = port): Promise<Server> {
+    const options = { allowHalfOpen: true, noDelay: true };
+    const listening = createServer({ ...options, pauseOnConnect: true }, (peer) => {
+      const from = this.#options.peers[peer.remoteAddress ?? ""] ?? 0;
+      // This goes from the server's own address to itself, so iptables does not redirect it.
+      const server = connect({ ...options, host: this.#options.address, port: serverPort });
+      const refuse = (): void => void peer.resetAndDestroy();
+      for (const socket of [peer, server]) socket.on("error", () => {});
+      server
+        .once("close", refuse)
+        .once("connect", () => this.#open(port, from, peer, server.off("close", refuse)));
+    });
+    return new Promise((resolve, reject) =>
+      listening.once("error", reject).listen(ownPort, "0.0.0.0", () => resolve(listening)),
+    );
+  }
+
+  obey(command: RelayCommand): void {
+    this.#readClock();
+    if (command.do === "set rules") this.#rules = command.rules;
+    for (const flow of this.#flows) {
+      if (
+        command.do === "step" &&
+        flow.isHeld &&
+        flow.port === 2888 &&
+        flow.from === command.from &&
+        flow.to === command.to
+      )
+        flow.steps++;
+      // A connection on which every message is cut ends at once.
+      if (actionFor(this.#rules, flow) === "cut") this.#end(flow, "cut");
+    }
+    for (const flow of this.#flows) this.#forward(flow);
+  }
+
+  #open(port: Port, from: number, peer: Socket, server: Socket): void {
+    const { own } = this.#options;
+    const common = {
+      port,
+      link: `${own}.${++this.#links}`,
+      buffer: nothing,
+      count: 0,
+      isHeld: false,
+      steps: 0,
+      hasEnded: false,
+    };
+    const there: Flow = {
+      ...common,
+      from,
+      to: own,
+      source: peer,
+      target: server,
+      read: port === 3888 ? readGreeting : readPacket,
+    };
+    const back: Flow = {
+      ...common,
+      from: own,
+      to: from,
+      source: server,
+      target: peer,
+      read: port === 3888 ? readNotification : readPacket,
+    };
+    this.#readClock();
+    this.#tell(there, "open");
+    for (const flow of [there, back]) {
+      const received = (bytes: Buffer | undefined): void => {
+        // After the message arrives and before it is forwarded, so that times follow causal order across all servers.
+        this.#readClock();
+        if (bytes === undefined) flow.hasEnded = true;
+        else flow.buffer = flow.buffer.length === 0 ? bytes : Buffer.concat([flow.buffer, bytes]);
+        this.#forward(flow);
+      };
+      this.#flows.add(flow);
+      flow.source.on("data", received).resume();
+      for (const ending of ["end", "close"]) flow.source.on(ending, () => received(undefined));
+      flow.target.on("drain", () => received(nothing));
+    }
+  }
+
+  /** Forwards every message that may pass. */
+  #forward(flow: Flow): void {
+    if (!this.#flows.has(flow)) return;
+    const { source, target } = flow;
+    const passing = this.#take(flow);
+    if (passing === undefined) return;
+    if (passing.length > 0) target.write(passing.length === 1 ? passing[0]! : Buffer.concat(passing));
+    if (flow.hasEnded) {
+      // Data in transit arrives before the close. Held data is lost, as when a machine dies along with its network.
+      if (flow.isHeld || target.writableLength === 0) this.#end(flow, "close");
+      else target.write(nothing, () => this.#end(flow, "close"));
+    } else if (Math.max(target.writableLength, flow.isHeld ? flow.buffer.length : 0) >= waitingBytesMax)
+      source.pause();
+    else if (source.isPaused()) source.resume();
+  }
+
+  /** Takes what may pass from the buffer. Undefined if a rule has cut the connection. */
+  #take(flow: Flow): readonly Buffer[] | undefined {
+    const passing: Buffer[] = [];
+    while (flow.buffer.length > 0) {
+      const part = this.#nextPart(flow);
+      if (part === undefined) break;
+      const action = part.message === undefined ? "pass" : this.#decide(flow, part.message);
+      if (action === "hold") break;
+      if (action === "cut") return void this.#end(flow, "cut");
+      const isLast = part.length === flow.buffer.length;
+      if (action === "pass") passing.push(isLast ? flow.buffer : flow.buffer.subarray(0, part.length));
+      flow.buffer = isLast ? nothing : flow.buffer.subarray(part.length);
+      flow.read = part.next;
+    }
+    return passing;
+  }
+
+  #nextPart(
+    flow: Flow,
+  ): { readonly length: number; readonly message?: QuorumMessage; readonly next?: PartReader } | undefined {
+    try {
+      if (flow.read !== undefined) return flow.read(flow.buffer);
+    } catch (error) {
+      if (!(error instanceof ProtocolError)) throw error;
+      this.#tell(flow, "undecoded");
+    }
+    return { length: flow.buffer.length };
+  }
+
+  /** Applies the rules to the first message in the buffer, and reports it. A held message is reported once. */
+  #decide(flow: Flow, { type, zxid, details }: QuorumMessage): MessageRule["action"] {
+    let action = actionFor(this.#rules, flow, { type, zxid });
+    if (action === "hold" && flow.steps > 0) {
+      flow.steps--;
+      action = "pass";
+    }
+    if (action === "hold" && flow.isHeld) return action;
+    const { from, to, port, link } = flow;
+    this.#listener(
+      { timeMs: this.#nowMs, action, from, to, port, link, position: flow.count + 1, type, zxid, details },
+      this.#rules.length > 0,
+    );
+    flow.isHeld = action === "hold";
+    if (!flow.isHeld) flow.count++;
+    return action;
+  }
+
+  /** Ends a connection. A reset reaches both ends even if a packet filter swallows an orderly close. */
+  #end(flow: Flow, reason: "close" | "cut"): void {
+    if (!this.#flows.has(flow)) return;
+    for (const each of this.#flows) if (each.link === flow.link) this.#flows.delete(each);
+    this.#tell(flow, reason);
+    for (const socket of [flow.source, flow.target]) socket.resetAndDestroy();
+  }
+
+  #tell({ from, to, port, link }: Flow, action: MessageAction): void {
+    this.#listener(
+      { timeMs: this.#nowMs, action, from, to, port, link },
+      action === "close" || action === "cut",
+    );
+  }
+
+  /** The monotonic clock, which all containers of a host share. */
+  #readClock(): void {
+    this.#nowMs = Number(process.hrtime.bigint()) / 1e6;
+  }
+}

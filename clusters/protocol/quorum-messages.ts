@@ -1,0 +1,125 @@
+import { messageTypes, type MessageEvent, type MessageType } from "../../model/quorum/index.ts";
+import { readTransactionHeader } from "./disk/transactions.ts";
+import { ProtocolError } from "./errors.ts";
+import { JuteReader } from "./jute-reader.ts";
+
+/** The next part of a stream between two servers: a message, or bytes of a snapshot. */
+export interface StreamPart {
+  /** In bytes. */
+  readonly length: number;
+  readonly message?: QuorumMessage;
+  /** Reads the part after it. */
+  readonly next: PartReader;
+}
+
+/** What a message says, in the form of `MessageEvent`. */
+export interface QuorumMessage {
+  readonly type: MessageType;
+  readonly zxid: string;
+  readonly details?: MessageEvent["details"];
+}
+
+/** Reads the part with which these bytes begin; undefined if it is not complete yet. Throws ProtocolError. */
+export type PartReader = (bytes: Buffer) => StreamPart | undefined;
+
+const packetBytesMax = 64 * 2 ** 20;
+/** QuorumCnxManager.PACKETMAXSIZE. */
+const notificationBytesMax = 512 * 2 ** 10;
+/** The signature after a snapshot, with its length. */
+const snapshotEnd = Buffer.from("\0\0\0\nBenWasHere");
+const packetTypes = new Map(
+  messageTypes.slice(0, messageTypes.indexOf("GREETING")).map((type, index) => [index + 1, type]),
+);
+const states = ["LOOKING", "FOLLOWING", "LEADING", "OBSERVING"];
+
+/** Port 2888, in both directions: QuorumPacket {int type; long zxid; buffer data; vector<Id> authinfo}. */
+export function readPacket(bytes: Buffer): StreamPart | undefined {
+  if (bytes.length < 20) return undefined;
+  const reader = new JuteReader(bytes);
+  const type = reader.named("type", packetTypes, "a type of packet");
+  const zxid = reader.hex64("zxid").slice(2);
+  const data = readField(reader, "data", packetBytesMax);
+  if (data === undefined || reader.remaining < 4) return undefined;
+  for (let texts = 2 * reader.i32("authinfo"); texts > 0; texts--) {
+    if (readField(reader, "authinfo", packetBytesMax - reader.offset) === undefined) return undefined;
+  }
+  return {
+    length: reader.offset,
+    message: { type, zxid, details: readDetails(type, data) },
+    next: type === "SNAP" ? readSnapshotBytes : readPacket,
+  };
+}
+
+/** The part of a packet's data that is needed to follow the protocol. */
+function readDetails(type: MessageType, data: JuteReader): QuorumMessage["details"] {
+  const request = (session: string, cxid: number, op: number): QuorumMessage["details"] => ({
+    session: session.slice(2).padStart(16, "0"),
+    cxid: String(cxid),
+    op: String(op),
+  });
+  if ((type === "PROPOSAL" || type === "INFORM") && data.remaining >= 32) {
+    const header = readTransactionHeader(data);
+    return request(header.session, header.cxid, header.type);
+  }
+  if (type === "REQUEST" && data.remaining >= 16)
+    return request(data.hex64("session"), data.i32("cxid"), data.i32("type"));
+  if (type === "ACKEPOCH" && data.remaining >= 4) return { epoch: String(data.i32("epoch")) };
+  if ((type === "FOLLOWERINFO" || type === "OBSERVERINFO") && data.remaining >= 8)
+    return { server: String(data.bigint("sid")) };
+  return undefined;
+}
+
+/** A snapshot has no length. Bytes that may be the beginning of its signature stay unread. */
+function readSnapshotBytes(bytes: Buffer): StreamPart | undefined {
+  const end = bytes.indexOf(snapshotEnd);
+  if (end >= 0) return { length: end + snapshotEnd.length, next: readPacket };
+  const length = bytes.length - snapshotEnd.length + 1;
+  return length > 0 ? { length, next: readSnapshotBytes } : undefined;
+}
+
+/** Port 3888: what the caller sends first. Since 3.5, a negative version precedes its number, and its address follows. */
+export function readGreeting(bytes: Buffer): StreamPart | undefined {
+  if (bytes.length < 8) return undefined;
+  const reader = new JuteReader(bytes);
+  let server = reader.bigint("version");
+  if (server < 0) {
+    if (reader.remaining < 8) return undefined;
+    server = reader.bigint("sid");
+    if (readField(reader, "address", 65_536) === undefined) return undefined;
+  }
+  return {
+    length: reader.offset,
+    message: { type: "GREETING", zxid: "0", details: { server: String(server) } },
+    next: readNotification,
+  };
+}
+
+/** Port 3888, after the greeting and in the other direction: FastLeaderElection.buildMsg, with its length. */
+export function readNotification(bytes: Buffer): StreamPart | undefined {
+  const reader = new JuteReader(bytes);
+  const vote = readField(reader, "notification", notificationBytesMax);
+  if (vote === undefined) return undefined;
+  if (vote.remaining === 0) throw new ProtocolError("notification: expected a vote, found nothing");
+  const part = { length: reader.offset, next: readNotification };
+  if (vote.remaining < 36) return { ...part, message: { type: "NOTIFICATION", zxid: "0" } };
+  const [state, leader, zxid] = [vote.i32("state"), vote.bigint("leader"), vote.hex64("zxid").slice(2)];
+  const details = {
+    state: states[state] ?? String(state),
+    leader: String(leader),
+    round: String(vote.bigint("electionEpoch")),
+    epoch: String(vote.bigint("peerEpoch")),
+  };
+  return { ...part, message: { type: "NOTIFICATION", zxid, details } };
+}
+
+/** Passes over a field that begins with its length, and returns a reader for it; undefined if it has not all arrived. */
+function readField(reader: JuteReader, field: string, bytesMax: number): JuteReader | undefined {
+  if (reader.remaining < 4) return undefined;
+  const length = reader.i32(field);
+  if (length < -1 || length > bytesMax)
+    throw new ProtocolError(`${field}: expected at most ${bytesMax} bytes, found ${length}`);
+  if (length > reader.remaining) return undefined;
+  const start = reader.offset;
+  reader.offset += Math.max(0, length);
+  return new JuteReader(reader.bytes, start, reader.offset);
+}

@@ -1,0 +1,116 @@
+import type { Cluster } from "../../clusters/index.ts";
+import { settlingDraft } from "../../model/recipes/index.ts";
+import type { HistoryRecorder, Recorded } from "../../results/index.ts";
+import type { ScriptedOperations } from "./scripted-operations.ts";
+import { Random } from "../../model/random.ts";
+
+export interface RunContextOptions {
+  readonly cluster: Cluster;
+  readonly recorder: HistoryRecorder;
+  readonly seed: number;
+  /** The number of workers. One more process sets things up. */
+  readonly workers: number;
+  /** Operations per second of all workers together; 0 for as many as possible. */
+  readonly rate: number;
+  readonly sessionTimeoutMs: number;
+  readonly requestTimeoutMs: number;
+  /** True if the clients are programs. Then their operations count, because their requests are not visible. */
+  readonly hasPrograms?: boolean;
+  /** Present if clients do only what the schedule asks for. */
+  readonly scripted?: ScriptedOperations;
+}
+
+/** The parts of a run that the faults of a schedule use. */
+export type FaultContext = Pick<RunContext, "cluster" | "stopping" | "stop" | "sleep" | "now" | "record">;
+
+/** Shared by everything in a run: the ensemble, its clock, the history, the seed, and whether the run continues. */
+export class RunContext {
+  readonly cluster: Cluster;
+  readonly recorder: HistoryRecorder;
+  readonly options: RunContextOptions;
+  /** The history's time 0 on the cluster's clock, and in real time. */
+  readonly startNs: number;
+  readonly startedAtMs: number = Date.now();
+  /** The same moment on the host's monotonic clock, which the record of messages between servers uses. */
+  readonly startedMonotonicMs: number = Number(process.hrtime.bigint()) / 1e6;
+  #stopping = false;
+  #stoppedNs = Infinity;
+  /** In the final phase, clients may begin operations until this time. */
+  #settlingUntilNs = -Infinity;
+  #operations = 0;
+  readonly #shared = new Map<string, unknown>();
+
+  constructor(options: RunContextOptions) {
+    this.options = options;
+    this.cluster = options.cluster;
+    this.recorder = options.recorder;
+    this.startNs = options.cluster.clock.now();
+  }
+
+  /** True when no new operation should begin. */
+  get stopping(): boolean {
+    return this.#stopping && this.cluster.clock.now() >= this.#settlingUntilNs;
+  }
+
+  stop(): void {
+    if (!this.#stopping) this.#stoppedNs = this.now();
+    this.#stopping = true;
+  }
+
+  /** The end of the workload, in ns since the run's start. */
+  get stoppedNs(): number {
+    return this.#stoppedNs;
+  }
+
+  /** Lets clients finish after faults were undone, until `settled` is called or `forMs` has elapsed. */
+  settle(forMs: number): void {
+    this.#settlingUntilNs = this.cluster.clock.now() + forMs * 1e6;
+    this.record(settlingDraft("settling"));
+  }
+
+  /** With `hindrance`, this is the reason if clients have not finished. */
+  settled(hindrance?: string): void {
+    this.#settlingUntilNs = -Infinity;
+    this.record(settlingDraft("settled", hindrance));
+  }
+
+  /** The number of operations so far. */
+  get operations(): number {
+    return this.#operations;
+  }
+
+  /** An object that the workers of this run share, by name. The first worker that asks for it creates it. */
+  shared<T>(name: string, create: () => T): T {
+    if (!this.#shared.has(name)) this.#shared.set(name, create());
+    return this.#shared.get(name) as T;
+  }
+
+  /** Random choices for one purpose. They do not depend on what others draw. */
+  random(purpose: string): Random {
+    return new Random(this.options.seed).fork(`run/${purpose}`);
+  }
+
+  /** Nanoseconds since the run's start, as in events. */
+  now(): number {
+    return this.cluster.clock.now() - this.startNs;
+  }
+
+  /** Appends an event with the current time. */
+  record(event: Omit<Recorded, "time">): void {
+    this.recorder.append({ time: this.now(), ...event });
+    if (typeof event.process !== "number" && this.options.hasPrograms !== true) return;
+    if (event.type === "invoke") this.#operations++;
+  }
+
+  /**
+   * The number of the process that replaces one whose operation ended with `info`, as in Jepsen. The remainder is the
+   * worker's number.
+   */
+  successor(process: number): number {
+    return process + this.options.workers + 1;
+  }
+
+  sleep(ms: number): Promise<void> {
+    return this.cluster.clock.sleep(ms);
+  }
+}

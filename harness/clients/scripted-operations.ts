@@ -1,0 +1,56 @@
+import type { ServerName } from "../../model/index.ts";
+
+/**
+ * What a step of a schedule asks a client to do: one write of a znode that nobody else writes, or a read of all such znodes.
+ */
+export interface ScriptedOperation {
+  readonly do: "write" | "read";
+  readonly server: ServerName;
+}
+
+/** The client that does all reads. Each of the others does one write. */
+const reader = 0;
+
+/**
+ * What the steps of a schedule ask clients to do. Each client has a session when the first step begins. So the servers have
+ * no transactions but those of the schedule.
+ */
+export class ScriptedOperations {
+  readonly clients: number;
+  readonly #given: { readonly operation: ScriptedOperation; readonly client: number }[] = [];
+  readonly #done = new Set<ScriptedOperation>();
+  #ready = 0;
+
+  constructor(clients: number) {
+    this.clients = clients;
+  }
+
+  /** Whether every client has its session. */
+  get areReady(): boolean {
+    return this.#ready >= this.clients;
+  }
+
+  ready(): void {
+    this.#ready++;
+  }
+
+  give(operation: ScriptedOperation): void {
+    const writes = this.#given.filter((each) => each.operation.do === "write").length;
+    this.#given.push({ operation, client: operation.do === "read" ? reader : 1 + writes });
+  }
+
+  /** A client's newest scripted operation; undefined until a step requests one. */
+  of(client: number): ScriptedOperation | undefined {
+    return this.#given.findLast((each) => each.client === client)?.operation;
+  }
+
+  done(operation: ScriptedOperation): void {
+    this.#done.add(operation);
+  }
+
+  /** `number`: counted from 1, in the order of the steps. */
+  isDone(number: number): boolean {
+    const given = this.#given[number - 1];
+    return given !== undefined && this.#done.has(given.operation);
+  }
+}

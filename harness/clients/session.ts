@@ -1,0 +1,370 @@
+import type { ClusterClient, RequestOutcome, SessionCredentials } from "../../clusters/index.ts";
+import {
+  sessionEventDraft,
+  watchEventDraft,
+  znodeCompletion,
+  znodeInvocation,
+  type InvocationOptions,
+  type WatchEvent,
+  type ZnodeAnswer,
+  type ZnodeRequest,
+  type ServerName,
+  OperationError,
+} from "../../model/index.ts";
+import type { Random } from "../../model/random.ts";
+import type { RunContext } from "./run-context.ts";
+
+/**
+ * How an operation ended for its caller. `none` means that nothing was sent, because no connection was possible in
+ * time.
+ */
+export type Performed =
+  | { readonly type: "ok"; readonly answer: Extract<ZnodeAnswer, { error: null }> }
+  | { readonly type: "fail"; readonly error: string }
+  | { readonly type: "info"; readonly reason: string }
+  | { readonly type: "none" };
+
+export interface SessionOptions {
+  readonly process: number;
+  readonly random: Random;
+  /** Connect only to this server; by default to any, and to another one after each disconnection. */
+  readonly only?: ServerName;
+  /** The first server. */
+  readonly first?: ServerName;
+  /** If an operation finds the session expired, it ends, and the next one opens a new session. */
+  readonly pausesAtExpiry?: boolean;
+  /** Keep trying to connect until this time, in ns of the cluster's clock, even if the run is ending. */
+  readonly untilNs?: number;
+  readonly onWatch?: (event: WatchEvent) => void;
+  /** Called when the session has expired. Its ephemeral nodes and watches are gone. */
+  readonly onExpired?: () => void;
+  /** Called when the connection is lost. The session may continue. */
+  readonly onDisconnected?: () => void;
+}
+
+const connectTimeoutMs = 1000;
+
+/** Far longer than the end of any run takes. A user's workload that never stops would fill the disk. */
+const overtimeNs = 900e9;
+
+/** The maximum number of connection attempts before one operation. There is a pause after each failed one. */
+const attemptsMax = 10_000;
+const retryMs: readonly [min: number, max: number] = [20, 120];
+
+/**
+ * Errors that leave it unknown whether the operation took effect: the server gave up waiting, for example because a leader
+ * was removed.
+ */
+const uncertainErrors: ReadonlySet<string> = new Set([
+  "ConnectionLoss",
+  "OperationTimeout",
+  "RequestTimeout",
+]);
+
+/** The reasons why a client leaves a server by itself, as in its `disconnect` events. */
+const departures = {
+  move: "moves to another server",
+  crash: "the client crashed",
+  close: "closed",
+  /** Both kinds of clients give this reason after a closeSession was answered. */
+  closed: "the session was closed",
+} as const;
+
+/** True if a `disconnect` with this reason was the client's own decision. */
+export function isOwnDeparture(reason: string): boolean {
+  return Object.values<string>(departures).includes(reason);
+}
+
+interface Connection {
+  readonly client: ClusterClient;
+  /** False once its end was recorded. Later messages are ignored. */
+  live: boolean;
+}
+
+/**
+ * A client's session across its connections. It performs one operation at a time, and records it before it is sent
+ * and after it is answered. After a disconnection, the session moves to another server with its credentials. Its
+ * one-shot watches are set again, as in ZooKeeper's own client.
+ */
+export class Session {
+  readonly #context: RunContext;
+  readonly #options: SessionOptions;
+  #process: number;
+  #connection: Connection | undefined;
+  #credentials: SessionCredentials | undefined;
+  #lastServer: ServerName | undefined;
+  #only: ServerName | undefined;
+  readonly #watches: { readonly [kind in "data" | "exists" | "children"]: Set<string> };
+
+  constructor(context: RunContext, options: SessionOptions) {
+    this.#context = context;
+    this.#options = options;
+    this.#process = options.process;
+    this.#only = options.only;
+    this.#watches = { data: new Set(), exists: new Set(), children: new Set() };
+  }
+
+  /** Changes after each operation that ended with `info`: as in Jepsen, that process has no more events. */
+  get process(): number {
+    return this.#process;
+  }
+
+  /** In hex; undefined before the first connection and after an expiry. */
+  get id(): string | undefined {
+    return this.#credentials?.session;
+  }
+
+  get connectedTo(): ServerName | undefined {
+    return this.#connection?.client.server;
+  }
+
+  /** Connects if necessary, and sets the watches again. Returns false if that fails or if the session has expired. */
+  async connect(): Promise<boolean> {
+    return (await this.#connected()) !== undefined;
+  }
+
+  /** Performs one operation, connecting first if necessary. With `synced`, a sync comes first, as part of the operation. */
+  async perform(request: ZnodeRequest, options: InvocationOptions = {}): Promise<Performed> {
+    if (this.#context.now() > this.#context.stoppedNs + overtimeNs)
+      throw new OperationError(
+        "workload",
+        "a client is still working long after the run's end",
+        "let it stop when worker.pace() returns false",
+      );
+    const connection = await this.#connected();
+    if (connection === undefined) return { type: "none" };
+    return this.#performOn(connection, request, options);
+  }
+
+  /** Performs one operation only if there is a connection. */
+  async performConnected(request: ZnodeRequest): Promise<Performed> {
+    const connection = this.#connection;
+    return connection === undefined ? { type: "none" } : this.#performOn(connection, request, {});
+  }
+
+  /** Leaves the server. The next operation moves the session to another one. */
+  move(): void {
+    this.#disconnect(departures.move);
+  }
+
+  /** Connects only to this server from now on. */
+  moveTo(server: ServerName): void {
+    this.#only = server;
+    if (this.connectedTo !== server) this.move();
+  }
+
+  /**
+   * As if the client's machine died: nobody closes the session, so it has to expire. The next operation opens a new
+   * one.
+   */
+  crash(): void {
+    this.#disconnect(departures.crash);
+    this.#forget();
+    this.#process = this.#context.successor(this.#process);
+  }
+
+  /** Closes the session if there is a connection, then the connection. */
+  async close(): Promise<void> {
+    await this.performConnected({ op: "closeSession" });
+    this.#disconnect(departures.close);
+    this.#forget();
+  }
+
+  async #performOn(
+    connection: Connection,
+    request: ZnodeRequest,
+    options: InvocationOptions,
+  ): Promise<Performed> {
+    const process = this.#process;
+    const { client } = connection;
+    const where = { server: client.server, session: client.credentials.session };
+    this.#context.record({ ...znodeInvocation(process, request, options), ...where });
+    const outcome = settled(await send(client, request, options));
+    const completion = znodeCompletion(process, request, outcome, where, options);
+    this.#context.record(completion);
+    if (outcome.outcome === "unknown") {
+      this.#process = this.#context.successor(process);
+      this.#ended(connection, outcome.reason);
+      return { type: "info", reason: outcome.reason };
+    }
+    if (outcome.outcome === "unsent") {
+      this.#ended(connection, outcome.reason);
+      return { type: "fail", error: outcome.reason };
+    }
+    const { answer } = outcome;
+    this.#noteWatch(request, answer);
+    if (answer.error === null) return { type: "ok", answer };
+    if (answer.error === "SessionExpired") this.#expired();
+    else if (answer.error === "SessionMoved") this.#ended(connection, "the session moved");
+    return { type: "fail", error: answer.error };
+  }
+
+  async #connected(): Promise<Connection | undefined> {
+    for (let attempt = 0; attempt < attemptsMax; attempt++) {
+      if (this.#connection?.client.connected === true) return this.#connection;
+      this.#disconnect("the connection was lost");
+      if (this.#givesUp()) return undefined;
+      const resume = this.#credentials;
+      const failure = await this.#connect(this.#nextServer(), resume);
+      if (failure === undefined) {
+        const connection = this.#connection as Connection | undefined;
+        if (connection !== undefined && (await this.#watchAgain(connection, resume))) return connection;
+      } else if (failure === "expired") {
+        this.#expired();
+        if (this.#options.pausesAtExpiry === true) return undefined;
+      } else {
+        await this.#context.sleep(this.#options.random.between(...retryMs));
+      }
+    }
+    return undefined;
+  }
+
+  /** Connects. Resolves to the reason if that fails, and to undefined if it succeeds. */
+  async #connect(server: ServerName, resume: SessionCredentials | undefined): Promise<string | undefined> {
+    const { sessionTimeoutMs, requestTimeoutMs } = this.#context.options;
+    let connection: Connection | undefined;
+    const early: WatchEvent[] = [];
+    this.#lastServer = server;
+    const result = await this.#context.cluster.connect({
+      server,
+      sessionTimeoutMs,
+      connectTimeoutMs,
+      requestTimeoutMs,
+      ...(resume === undefined ? {} : { resume }),
+      onEvent: (event) => {
+        if (connection === undefined) early.push(event);
+        else this.#watchFired(connection, event);
+      },
+      onClose: (reason) => {
+        if (connection !== undefined) this.#ended(connection, reason);
+      },
+    });
+    if (!result.connected) return result.failure;
+    const { client } = result;
+    connection = { client, live: true };
+    this.#connection = connection;
+    this.#credentials = client.credentials;
+    const { session, timeoutMs } = client.credentials;
+    this.#context.record(
+      sessionEventDraft({
+        f: "connect",
+        session,
+        process: this.#process,
+        server,
+        resumed: resume !== undefined,
+        timeoutMs,
+        lastZxidSeen: resume?.lastZxidSeen ?? 0,
+      }),
+    );
+    for (const event of early) this.#watchFired(connection, event);
+    return undefined;
+  }
+
+  #givesUp(): boolean {
+    const { untilNs } = this.#options;
+    return untilNs === undefined ? this.#context.stopping : this.#context.cluster.clock.now() > untilNs;
+  }
+
+  #nextServer(): ServerName {
+    const { first, random } = this.#options;
+    if (this.#only !== undefined) return this.#only;
+    if (first !== undefined && this.#lastServer === undefined) return first;
+    const { servers } = this.#context.cluster;
+    const others = servers.filter((server) => server !== this.#lastServer);
+    return random.pick(others.length === 0 ? servers : others);
+  }
+
+  /** Returns false if the connection was lost in the meantime. */
+  async #watchAgain(connection: Connection, resume: SessionCredentials | undefined): Promise<boolean> {
+    const { data, exists, children } = this.#watches;
+    if (resume === undefined || data.size + exists.size + children.size === 0) return true;
+    const request = {
+      op: "setWatches",
+      relativeZxid: resume.lastZxidSeen,
+      data: [...data],
+      exists: [...exists],
+      children: [...children],
+      persistent: [],
+      persistentRecursive: [],
+    } as const;
+    return (await this.#performOn(connection, request, {})).type === "ok";
+  }
+
+  #noteWatch(request: ZnodeRequest, answer: ZnodeAnswer): void {
+    if (!("watch" in request) || request.watch !== true) return;
+    if (answer.error === null) {
+      this.#watches[request.op === "getChildren" ? "children" : "data"].add(request.path);
+    } else if (request.op === "exists" && answer.error === "NoNode") {
+      this.#watches.exists.add(request.path);
+    }
+  }
+
+  #watchFired(connection: Connection, event: WatchEvent): void {
+    if (!connection.live) return;
+    const { server, credentials } = connection.client;
+    const { session } = credentials;
+    this.#context.record(watchEventDraft(event, { session, server, process: this.#process }));
+    const { data, exists, children } = this.#watches;
+    if (event.type !== "NodeChildrenChanged") for (const paths of [data, exists]) paths.delete(event.path);
+    if (event.type === "NodeChildrenChanged" || event.type === "NodeDeleted") children.delete(event.path);
+    this.#options.onWatch?.(event);
+  }
+
+  #expired(): void {
+    const session = this.#credentials?.session;
+    if (session !== undefined) {
+      this.#context.record(sessionEventDraft({ f: "session-expired", session, process: this.#process }));
+    }
+    this.#disconnect("the session expired");
+    this.#forget();
+    this.#process = this.#context.successor(this.#process);
+    this.#options.onExpired?.();
+  }
+
+  #disconnect(reason: string): void {
+    if (this.#connection !== undefined) this.#ended(this.#connection, reason);
+  }
+
+  /** Records the end of a connection once, and closes it. */
+  #ended(connection: Connection, reason: string): void {
+    if (!connection.live) return;
+    connection.live = false;
+    const { client } = connection;
+    const { session } = client.credentials;
+    if (this.#connection === connection) {
+      this.#connection = undefined;
+      this.#credentials = client.credentials;
+    }
+    this.#context.record(
+      sessionEventDraft({ f: "disconnect", session, process: this.#process, server: client.server, reason }),
+    );
+    client.disconnect();
+    this.#options.onDisconnected?.();
+  }
+
+  #forget(): void {
+    this.#credentials = undefined;
+    for (const paths of Object.values(this.#watches)) paths.clear();
+  }
+}
+
+/**
+ * A synced read is a sync and a read on one connection. If the sync fails, the whole operation fails in the same way.
+ */
+async function send(
+  client: ClusterClient,
+  request: ZnodeRequest,
+  options: InvocationOptions,
+): Promise<RequestOutcome> {
+  if (options.synced === true && "path" in request) {
+    const synced = await client.request({ op: "sync", path: request.path });
+    if (synced.outcome !== "answered" || synced.answer.error !== null) return synced;
+  }
+  return client.request(request);
+}
+
+function settled(outcome: RequestOutcome): RequestOutcome {
+  if (outcome.outcome !== "answered" || outcome.answer.error === null) return outcome;
+  const { error } = outcome.answer;
+  return uncertainErrors.has(error) ? { outcome: "unknown", reason: error, xid: outcome.xid } : outcome;
+}

@@ -1,0 +1,34 @@
+import { firstFinalProcess } from "../../model/history/index.ts";
+import type { ServerName } from "../../model/index.ts";
+import type { RunContext } from "./run-context.ts";
+import { Session } from "./session.ts";
+
+/** How long a session rests after a write. A leader takes longer than that to notice that it has lost its quorum. */
+const restMs: readonly [min: number, max: number] = [20, 40];
+
+/**
+ * One session on each server writes its own znode until the run stops, whatever the workload does. Some defects lose
+ * only what is being written at one moment, for example when a follower dies. A workload with few writes may have
+ * none at that moment. Lost writes are visible on the servers' disks.
+ */
+export async function writeSteadily(context: RunContext): Promise<void> {
+  await Promise.all(context.cluster.servers.map((server, i) => writeAt(context, server, i)));
+}
+
+async function writeAt(context: RunContext, server: ServerName, number: number): Promise<void> {
+  const random = context.random(`steady/${server}`);
+  // The final reads use the first range of such numbers.
+  const process = firstFinalProcess(context.options.workers) * (number + 2);
+  const session = new Session(context, { process, random, only: server });
+  const path = `/zabcheck-steady-${server}`;
+  let isThere = false;
+  for (let writes = 0; !context.stopping; writes++) {
+    const data = String(writes);
+    const performed = await session.perform(
+      isThere ? { op: "setData", path, data, version: -1 } : { op: "create", path, data, mode: "persistent" },
+    );
+    isThere ||= performed.type === "ok" || (performed.type === "fail" && performed.error === "NodeExists");
+    await context.sleep(random.between(...restMs));
+  }
+  await session.close();
+}

@@ -1,0 +1,39 @@
+import { type Command, Option } from "commander";
+import { tryFamilies } from "../../faults/choose-faults.ts";
+import { allFamilies } from "../../faults/families/index.ts";
+import { makeCluster, withReadyUpgrade } from "../../run/clusters.ts";
+import { parseRunSpec } from "../../run/parse-spec.ts";
+import { printJson, print } from "../../terminal/command-line.ts";
+import { addRunFlags, serverOptions } from "../run/flags.ts";
+
+/** `zabcheck docker faults`: lists the names for `--faults`, and which of them work here. */
+export function defineFaults(command: Command): void {
+  const given = addRunFlags(
+    command,
+    serverOptions.filter((name) => name !== "cluster"),
+  );
+  command
+    .addOption(
+      new Option("--cluster <cluster>", "embedded needs no Docker")
+        .choices(["docker", "embedded"])
+        .default("docker"),
+    )
+    .option("--json", "print one JSON object")
+    .action(async ({ cluster: kind, json }: { readonly cluster: string; readonly json?: boolean }) => {
+      const spec = await withReadyUpgrade(parseRunSpec("register", { ...given(), cluster: kind }));
+      const cluster = await makeCluster(spec, () => undefined);
+      try {
+        const tried = await tryFamilies(cluster, allFamilies);
+        const faults = tried.map(({ family: { name, summary }, support }) => ({ name, summary, ...support }));
+        if (json === true) printJson({ cluster: cluster.version, faults });
+        else {
+          for (const fault of faults)
+            print(
+              `${fault.name}: ${fault.summary}\n    ${fault.supported ? `works here: ${fault.how}` : `not here: ${fault.reason}`}`,
+            );
+        }
+      } finally {
+        await cluster.stop();
+      }
+    });
+}

@@ -1,0 +1,123 @@
+import { randomBytes } from "node:crypto";
+import type { Command } from "commander";
+import { ServedCluster } from "../../../clusters/index.ts";
+import { RequestedFaults } from "../../faults/requested-faults.ts";
+import { SeenMessages } from "../../faults/seen-messages.ts";
+import { integerBetween, parseSeed, printJson, print } from "../../terminal/command-line.ts";
+import { withInterruption } from "../../terminal/interruption.ts";
+import { unusablePort } from "../../terminal/ports.ts";
+import { type ControlServer, serveControl } from "./control-server.ts";
+
+/** The options of `zabcheck embedded`. */
+interface EmbeddedFlags {
+  readonly port: number;
+  readonly control: number;
+  readonly servers: number;
+  readonly observers: number;
+  readonly faults?: string;
+  readonly seed?: number;
+  readonly json?: true;
+}
+
+/** `zabcheck embedded`: a ZooKeeper ensemble for the tests of applications. */
+export function defineEmbedded(command: Command): void {
+  command
+    .option(
+      "--port <number>",
+      "port of the first server on the loopback interface; the others use the following ports; 0 picks free ports",
+      integerBetween(0, 65_535 - 18),
+      2181,
+    )
+    .option(
+      "--control <number>",
+      "port for faults over HTTP; 0 takes a free one",
+      integerBetween(0, 65_535),
+      0,
+    )
+    .option("--servers <number>", "number of servers with a vote", integerBetween(1, 9), 3)
+    .option("--observers <number>", "number of observers", integerBetween(0, 9), 0)
+    .option(
+      "--faults <list>",
+      "apply random faults, such as partition,kill,pause (see zabcheck docker faults --cluster embedded)",
+    )
+    .option("--seed <number>", "seed of the random faults (default: a random one, printed)", parseSeed)
+    .option("--json", "print the addresses as one JSON object")
+    .addHelpText(
+      "after",
+      `
+It prints what a client connects to, and then the address for faults. Everything is in memory and gone when it ends.
+
+Examples:
+  zabcheck embedded --control 2180
+  curl -d 'kill leader' http://127.0.0.1:2180/faults
+  curl -d 'expire all' http://127.0.0.1:2180/faults
+  curl -X DELETE http://127.0.0.1:2180/faults
+  zabcheck embedded --faults kill,pause --seed 7
+
+All of it: docs/embedded.md`,
+    )
+    .action(embeddedCommand);
+}
+
+/** `zabcheck embedded`. Serves until the user ends it. Throws OperationError if a port cannot be used. */
+async function embeddedCommand(flags: EmbeddedFlags): Promise<void> {
+  const { port, servers, observers } = flags;
+  const seed = flags.seed ?? randomBytes(4).readUInt32BE();
+  const cluster = new ServedCluster({ seed, port, servers, observers });
+  const seen = new SeenMessages(cluster);
+  await listening("--port", port, () => cluster.start());
+  const faults = new RequestedFaults(cluster, seen);
+  try {
+    const random = await randomFaults(flags, seed, cluster, faults);
+    const control = await listening("--control", flags.control, () => serveControl(faults, flags.control));
+    try {
+      await withInterruption(
+        (interruption) => {
+          // A caller may stop the command as soon as it has read the addresses.
+          tell(cluster, control, flags);
+          return Promise.race([untilAborted(interruption), random()]);
+        },
+        () => undefined,
+      );
+    } finally {
+      faults.stop();
+      await control.close();
+    }
+  } finally {
+    await cluster.stop();
+  }
+}
+
+async function listening<T>(option: string, port: number, listen: () => Promise<T>): Promise<T> {
+  try {
+    return await listen();
+  } catch (error) {
+    // The port in use may be one of the later ones.
+    if ((error as NodeJS.ErrnoException).syscall !== "listen") throw error;
+    throw unusablePort((error as { readonly port?: number }).port ?? port, option, error);
+  }
+}
+
+/** The function that applies the faults of `--faults` until the end; without any, it only waits. */
+async function randomFaults(
+  { faults: list }: EmbeddedFlags,
+  seed: number,
+  cluster: ServedCluster,
+  control: RequestedFaults,
+): Promise<() => Promise<void>> {
+  if (list === undefined) return () => new Promise(() => undefined);
+  const note = (line: string): void => void process.stderr.write(`${line}\n`);
+  note(`seed ${seed}`);
+  const { seededFaults } = await import("./seeded-faults.ts");
+  return seededFaults({ list, seed, cluster, isStopping: () => control.stopping, tell: note });
+}
+
+function tell({ addresses, ports }: ServedCluster, { url }: ControlServer, { json }: EmbeddedFlags): void {
+  if (json === true) return printJson({ connect: addresses, ports, control: url });
+  print(addresses);
+  print(`${url}faults`);
+}
+
+function untilAborted(interruption: AbortSignal): Promise<void> {
+  return new Promise((resolve) => interruption.addEventListener("abort", () => resolve(), { once: true }));
+}

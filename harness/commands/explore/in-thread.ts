@@ -1,0 +1,86 @@
+import { Worker } from "node:worker_threads";
+import { watchThreads } from "../../../checkers/running-calls.ts";
+import { InputError, OperationError } from "../../../model/errors.ts";
+import { parseDurationMs } from "../../terminal/command-line.ts";
+import { supervisedVariable, withInterruption } from "../../terminal/interruption.ts";
+
+/** The thread's input: the command's arguments, and details of the terminal, which only the main thread knows. */
+export interface ThreadOrder {
+  readonly words: readonly string[];
+  readonly terminal: { readonly isTTY: boolean; readonly columns: number };
+}
+
+/** How long a function of the model may still run after the exploration should have ended. */
+const patienceMs = 2000;
+const lookMs = 100;
+
+/**
+ * Runs `zabcheck explore` in a separate thread, and resolves to its exit code. This lets the main thread handle signals and
+ * the time limit while a model function runs. Throws InputError if that function still does not return.
+ */
+export async function exploreInThread(words: readonly string[]): Promise<number> {
+  const threads = watchThreads();
+  const { isTTY, columns } = process.stderr;
+  const { [supervisedVariable]: _, ...env } = process.env;
+  const terminal = { isTTY: isTTY === true, columns: columns ?? 80 };
+  const order: ThreadOrder = { words, terminal };
+  const thread = new Worker(new URL("./thread.js", import.meta.url), { workerData: order, env });
+  let endAtMs = performance.now() + timeOf(words);
+  let watching: NodeJS.Timeout | undefined;
+  try {
+    return await withInterruption(
+      (interruption) =>
+        new Promise<number>((resolve, reject) => {
+          interruption.addEventListener("abort", () => {
+            thread.postMessage("SIGINT");
+            threads.end();
+            endAtMs = Math.min(endAtMs, performance.now());
+          });
+          watching = setInterval(() => {
+            const call = threads.running(performance.now());
+            if (call === undefined || performance.now() < Math.max(endAtMs, call.sinceMs) + patienceMs)
+              return;
+            reject(
+              new InputError(`${words[0]}: ${call.name} does not return`, "look for an endless loop in it"),
+            );
+          }, lookMs);
+          thread.once("message", resolve);
+          thread.once("error", (error: NodeJS.ErrnoException) => reject(reasonOf(error)));
+          thread.once("exit", () =>
+            reject(
+              new InputError(
+                `${words[0]}: ended before it was explored`,
+                "a model must not end the process, or wait for what never comes",
+              ),
+            ),
+          );
+        }),
+      () => undefined,
+    );
+  } finally {
+    clearInterval(watching);
+    await thread.terminate();
+  }
+}
+
+function reasonOf(error: NodeJS.ErrnoException): Error {
+  return error.code === "ERR_WORKER_OUT_OF_MEMORY"
+    ? new OperationError(
+        "memory",
+        "the model's values do not fit into memory",
+        "choose smaller bounds",
+        error,
+      )
+    : error;
+}
+
+/** The value of `--time`, in ms. */
+function timeOf(words: readonly string[]): number {
+  const text = /(?:^| )--time[ =](\S+)/.exec(words.join(" "))?.[1];
+  try {
+    return text === undefined ? Number.POSITIVE_INFINITY : parseDurationMs(text);
+  } catch {
+    // The command itself refuses it.
+    return Number.POSITIVE_INFINITY;
+  }
+}

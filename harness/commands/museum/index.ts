@@ -1,1 +1,0 @@
-export { exhibits, museumScenario, type Exhibit } from "./exhibits.ts";

@@ -1,0 +1,87 @@
+import type { Command } from "commander";
+import { describeFix } from "../../checkers/index.ts";
+import { type Defect, asIssue, defects, isServerDefect } from "../../model/index.ts";
+import { reproduce } from "../defects/reproduce.ts";
+import { type NamedReproduction, findReproduction, reproductions } from "../defects/reproductions.ts";
+import { exitWith, integerBetween, printJson, resultsOption, print } from "../terminal/command-line.ts";
+import { withInterruption } from "../terminal/interruption.ts";
+import { makeProgress } from "../terminal/progress.ts";
+
+interface ReproduceFlags {
+  readonly runs?: number;
+  readonly release?: string;
+  readonly results: string;
+  readonly json?: boolean;
+}
+
+/** `zabcheck reproduce`: shows a known defect on unmodified software, beside a version or setting without it. */
+export function defineReproduce(command: Command): void {
+  command
+    .argument(
+      "[defect]",
+      "such as 4925: runs on an affected release and on a fixed one; without it, lists what can be shown",
+    )
+    .option(
+      "--runs <number>",
+      "runs on each release (default: up to 3, stopping at the first conclusive one)",
+      integerBetween(1, 100),
+    )
+    .option("--release <list>", "run on each of these releases, or with each of these settings, instead")
+    .addOption(resultsOption())
+    .option("--json", "print one JSON object")
+    .addHelpText(
+      "after",
+      `
+The exit code is 0 if at least 9 of 10 runs on an affected release show the defect and no run on a fixed one does. Otherwise it is 1.`,
+    )
+    .action(reproduceCommand);
+}
+
+async function reproduceCommand(name: string | undefined, flags: ReproduceFlags): Promise<void> {
+  const isJson = flags.json === true;
+  if (name === undefined) {
+    if (isJson) printJson({ reproductions: reproductions.map(described) });
+    else for (const line of defects.flatMap(linesOf)) print(line);
+    return;
+  }
+  const chosen = findReproduction(name);
+  const progress = await makeProgress();
+  const { directory, manifest, results } = await withInterruption(
+    (signal) =>
+      reproduce(chosen, {
+        ...{ results: flags.results, progress, signal, runs: flags.runs, only: flags.release?.split(",") },
+        onResult: (line) => (isJson ? undefined : print(line)),
+      }),
+    progress.note,
+  );
+  if (isJson)
+    printJson({
+      verdict: manifest.outcome,
+      checks: manifest.verdicts,
+      ...described(chosen),
+      results,
+      directory,
+    });
+  else print(`report: ${directory}/report.html`);
+  exitWith(manifest.outcome ?? "unknown");
+}
+
+function described({ name, defect, reproduction }: NamedReproduction): object {
+  return { ...reproduction, name, defect: defect.id, summary: defect.summary };
+}
+
+function linesOf(defect: Defect): readonly string[] {
+  const own = reproductions.filter((each) => each.defect === defect);
+  if (own.length === 0) return [];
+  return [
+    `${defect.id}  ${defect.summary}`,
+    ...(isServerDefect(defect) ? [`    loses ${defect.loses}; ${describeFix(asIssue(defect))}`] : []),
+    ...own.map(({ name, reproduction: { measured, steps } }) => {
+      const seen = measured?.results
+        .map(({ on, shown, runs }) => `${shown} of ${runs} runs on ${on}`)
+        .join(", ");
+      const how = steps === "from the model" ? "the model's counterexample; " : "";
+      return `    zabcheck reproduce ${name}  (${how}${measured === undefined ? "not measured yet" : `${seen}; ${measured.date}`})`;
+    }),
+  ];
+}

@@ -1,2 +1,0 @@
-export type { RunFlags } from "./flags.ts";
-export { rateOf, withAimedPace, wordsOfRun } from "./run-words.ts";

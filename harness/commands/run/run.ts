@@ -1,0 +1,80 @@
+import type { Command } from "commander";
+import { defaultRelease, previousRelease } from "../../../model/index.ts";
+import { findRun } from "../../../results/index.ts";
+import { formatSchedule } from "../../faults/schedule.ts";
+import { runOutputOf } from "../../run/library.ts";
+import { parseRunSpec } from "../../run/parse-spec.ts";
+import { prepareRun } from "../../run/prepare.ts";
+import { performRun } from "../../run/run.ts";
+import type { RunOptions } from "../../run/spec.ts";
+import { exitWith, printJson, resultsOption, print } from "../../terminal/command-line.ts";
+import { withInterruption } from "../../terminal/interruption.ts";
+import { type KnownDefects, knownDefectsOption } from "../../terminal/known-defects.ts";
+import { makeProgress } from "../../terminal/progress.ts";
+import { allWorkloads } from "../../workloads/index.ts";
+import { addRunFlags } from "./flags.ts";
+import { exitOutcome, runLines } from "./text.ts";
+
+interface RunFlags {
+  readonly printSchedule?: boolean;
+  readonly knownDefects: KnownDefects;
+  readonly results: string;
+  readonly json?: boolean;
+}
+
+/** `zabcheck run`: runs a workload against an ensemble under faults. */
+export async function defineRun(command: Command, isHelp: boolean): Promise<void> {
+  const given = addRunFlags(command);
+  command
+    .argument(
+      "<workload>",
+      "one of those below, a module of your own (./my-workload.ts), or a schedule (FILE.json) for register",
+    )
+    .optionsGroup("Output:")
+    .option("--print-schedule", "print the schedule and do not run it")
+    .addOption(knownDefectsOption())
+    .addOption(resultsOption())
+    .option("--json", "print one JSON object")
+    .helpOption("-h, --help", "show this help")
+    .addHelpText("after", isHelp ? await workloadsAndExamples() : "")
+    .action((workload: string, flags: RunFlags) =>
+      workload.endsWith(".json")
+        ? runCommand("register", { ...given(), schedule: workload }, flags)
+        : runCommand(workload, given(), flags),
+    );
+}
+
+async function workloadsAndExamples(): Promise<string> {
+  const workloads = await allWorkloads();
+  const width = Math.max(...workloads.map(({ name }) => name.length));
+  return `
+Workloads:
+${workloads.map(({ name, summary }) => `  ${name.padEnd(width)}  ${summary}`).join("\n")}
+
+Examples:
+  zabcheck run register --faults partition,kill,pause --time 60s --seed 7
+  zabcheck run register --servers 5 --observers 2 --faults all
+  zabcheck run leader-election --cluster docker --release ${previousRelease}+${defaultRelease} --faults disk-full,power-cut
+  zabcheck run register --variant commit-without-quorum --faults partition
+  zabcheck run leader-election --subject 'python my_election.py' --faults partition,freeze-client
+  zabcheck run ./my-workload.ts --faults all`;
+}
+
+async function runCommand(workload: string, options: RunOptions, flags: RunFlags): Promise<void> {
+  const { results } = flags;
+  const schedule = options.schedule === "latest" ? findRun("latest", results) : options.schedule;
+  const progress = await makeProgress();
+  const prepared = await prepareRun(parseRunSpec(workload, { ...options, schedule }), progress);
+  if (flags.printSchedule === true) {
+    await prepared.cluster.stop();
+    print(JSON.stringify(formatSchedule(prepared.schedule), null, 2));
+    return;
+  }
+  const result = await withInterruption(
+    (signal) => performRun(prepared, { results, progress, signal }),
+    progress.note,
+  );
+  if (flags.json === true) printJson(runOutputOf(result));
+  else for (const line of runLines(result)) print(line);
+  exitWith(exitOutcome(result.manifest, flags.knownDefects));
+}

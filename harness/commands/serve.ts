@@ -1,0 +1,94 @@
+import { spawn } from "node:child_process";
+import { dirname, relative } from "node:path";
+import type { Command } from "commander";
+import { livenessOf, ownerSchema } from "../../clusters/index.ts";
+import type { Json } from "../../model/index.ts";
+import { findRun, renderRun } from "../../results/index.ts";
+import {
+  type PageServer,
+  StoreReader,
+  hrefOfEntry,
+  readPageFiles,
+  servePage,
+  writeSite,
+} from "../../results/site/index.ts";
+import { integerBetween, resultsOption, print } from "../terminal/command-line.ts";
+import { withInterruption } from "../terminal/interruption.ts";
+import { unusablePort } from "../terminal/ports.ts";
+import { version } from "../terminal/version.ts";
+/** The options of `zabcheck serve`. */
+interface ServeFlags {
+  readonly results: string;
+  readonly port: number;
+  readonly static?: string;
+  readonly report?: boolean;
+  readonly open?: boolean;
+}
+
+/** `zabcheck serve`: shows every run, exploration and night in the browser. */
+export function defineServe(command: Command): void {
+  command
+    .argument("[run]", "latest, or the directory of a run or an exploration: the page to begin with")
+    .option(
+      "--report",
+      "regenerate the report.html of that run (by default the latest), print its path, and end",
+    )
+    .option("--open", "open the page in the browser")
+    .addOption(resultsOption())
+    .option(
+      "--port <number>",
+      "port on the loopback interface; 0 takes a free one",
+      integerBetween(0, 65_535),
+      4182,
+    )
+    .option("--static <folder>", "write the page and the results as files for any web server, and end")
+    .addHelpText("after", "\nThe server answers only to programs on this machine, and never writes.")
+    .action(serveCommand);
+}
+
+/** Serves the results until the user stops it, or writes them as files. */
+async function serveCommand(run: string | undefined, flags: ServeFlags): Promise<void> {
+  const show = (place: string): void => {
+    print(place);
+    if (flags.open === true) openInBrowser(place);
+  };
+  if (flags.report === true) return show(await renderRun(findRun(run ?? "latest", flags.results)));
+  const directory = run === undefined ? undefined : findRun(run, flags.results);
+  // A run elsewhere is served from the folder that holds it.
+  const results = directory === undefined ? flags.results : dirname(dirname(directory));
+  const reader = new StoreReader(results, version(), isAlive);
+  const page = readPageFiles();
+  if (flags.static !== undefined) {
+    writeSite(reader, flags.static, page);
+    return show(`${flags.static}/index.html`);
+  }
+  let server: PageServer;
+  try {
+    server = await servePage(reader, { port: flags.port, page });
+  } catch (error) {
+    throw unusablePort(flags.port, "--port", error);
+  }
+  const entry = directory === undefined ? undefined : reader.listing(relative(results, directory))?.entry;
+  show(`${server.url}${entry === undefined ? "" : hrefOfEntry(entry)}`);
+  await withInterruption(
+    (interruption) =>
+      new Promise<void>((resolve) => interruption.addEventListener("abort", () => resolve(), { once: true })),
+    () => {},
+  );
+  await server.close();
+}
+
+function isAlive(writer: Json): boolean | undefined {
+  const owner = ownerSchema.safeParse(writer);
+  const liveness = owner.success ? livenessOf(owner.data) : "unknown";
+  return liveness === "unknown" ? undefined : liveness === "alive";
+}
+
+function openInBrowser(place: string): void {
+  const opener = process.platform === "darwin" ? "open" : "xdg-open";
+  const child = spawn(opener, [place], { detached: true, stdio: "ignore" });
+  child.on("error", () =>
+    process.stderr.write(`zabcheck: no browser could be started (${opener} is missing)\n`),
+  );
+  child.unref();
+}

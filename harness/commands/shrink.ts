@@ -1,0 +1,195 @@
+import type { Command } from "commander";
+import { worst } from "../../checkers/index.ts";
+import { InputError } from "../../model/index.ts";
+import { type RunManifest, findRun, readRunManifest, renderRun } from "../../results/index.ts";
+import { scheduleOfRun } from "../faults/schedule.ts";
+import { specOfRun } from "../run/parse-spec.ts";
+import { shrinkByDeltaDebugging } from "../shrink/by-delta-debugging.ts";
+import { type Candidate, effective, heldMs, sizeOf } from "../shrink/candidate.ts";
+import { type Found, Trials, failures } from "../shrink/trials.ts";
+import {
+  exitWith,
+  integerBetween,
+  optionWithDefault,
+  parseDurationMs,
+  printJson,
+  resultsOption,
+  print,
+} from "../terminal/command-line.ts";
+import { withInterruption } from "../terminal/interruption.ts";
+import { hintOfNames } from "../terminal/names.ts";
+import { type Progress, makeProgress } from "../terminal/progress.ts";
+import { allVerdictLines } from "../terminal/verdicts.ts";
+
+/** The options of `zabcheck shrink`. */
+interface ShrinkFlags {
+  readonly property?: string;
+  readonly repeat?: number;
+  readonly time: number;
+  readonly results: string;
+  readonly json?: boolean;
+}
+
+/** `zabcheck shrink RUN`: looks for a smaller run that still fails. */
+export function defineShrink(command: Command): void {
+  command
+    .argument("<run>", "latest, or the directory of a run that failed")
+    .option("--property <name>", "the verdict or known defect that must occur again (default: the first one)")
+    .addOption(optionWithDefault("--time <duration>", "time limit of the search", parseDurationMs, "10m"))
+    .option(
+      "--repeat <number>",
+      "how often a candidate must pass to count as passing (default: 1 embedded, 3 docker)",
+      integerBetween(1, 100),
+    )
+    .addOption(resultsOption())
+    .option("--json", "print one JSON object")
+    .addHelpText(
+      "after",
+      "\nThe smallest failing run is kept like any other run. Ctrl-C keeps the smallest one so far.",
+    )
+    .action(shrinkCommand);
+}
+
+/** How often a candidate runs on real servers before it counts as passing. */
+const dockerRepeats = 3;
+
+/** Why a search ended. */
+type Ending = "nothing smaller fails" | "the time is up" | "ended early" | "it did not fail again";
+
+/**
+ * `zabcheck shrink RUN`: looks for a smaller run that violates the same property or shows the same known defect, and
+ * keeps the smallest. The exit code is 1 or 3 if a run failed, and 2 if the original run did not fail again. Throws
+ * InputError for a run that does not exist, did not fail, or cannot be repeated.
+ */
+async function shrinkCommand(name: string, flags: ShrinkFlags): Promise<void> {
+  const directory = findRun(name, flags.results);
+  const manifest = readRunManifest(directory);
+  const of = specOfRun(manifest, directory);
+  const original = effective({
+    durationMs: of.time,
+    clients: of.clients,
+    ...scheduleOfRun(manifest, directory),
+  });
+  const property = propertyOf(manifest, directory, flags.property);
+  const progress = await makeProgress();
+  const deadline = new AbortController();
+  const timer = setTimeout(() => deadline.abort(), Math.min(flags.time, 2 ** 31 - 1));
+  try {
+    const outcome = await withInterruption(async (interruption) => {
+      const over = AbortSignal.any([interruption, deadline.signal]);
+      const repeats = flags.repeat ?? (of.cluster === "docker" ? dockerRepeats : 1);
+      const { results } = flags;
+      const tell = (line: string): void => progress.note(line);
+      const trials = new Trials({ of, original: directory, property, repeats, results, over, tell });
+      try {
+        const ending = await search(trials, original, manifest, progress, over);
+        return { found: trials.found, runs: trials.runs, ending: ending ?? endingOf(interruption, deadline) };
+      } finally {
+        trials.close();
+      }
+    }, progress.note);
+    progress.done();
+    await report(outcome, { directory, property, before: original, json: flags.json === true });
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+function endingOf(interruption: AbortSignal, deadline: AbortController): Ending {
+  if (interruption.aborted) return "ended early";
+  return deadline.signal.aborted ? "the time is up" : "nothing smaller fails";
+}
+
+/** The verdict that must fail again: the requested one, or the first. */
+function propertyOf({ verdicts }: RunManifest, directory: string, wanted: string | undefined): string {
+  const names = failures(verdicts);
+  const [first] = names;
+  if (first === undefined)
+    throw new InputError(
+      `${directory}: the run has no violation and no known defect`,
+      "choose a run that failed",
+    );
+  if (wanted === undefined || names.includes(wanted)) return wanted ?? first;
+  throw new InputError(`${directory}: '${wanted}' did not fail in it`, hintOfNames(wanted, names));
+}
+
+async function search(
+  trials: Trials,
+  original: Candidate,
+  manifest: RunManifest,
+  progress: Progress,
+  over: AbortSignal,
+): Promise<Ending | undefined> {
+  progress.stage(`shrinking ${sizeOf(original)}`);
+  if (!(await trials.fails(original))) return over.aborted ? undefined : "it did not fail again";
+  const cut = cutAtViolation(original, manifest);
+  const failing = cut !== undefined && (await trials.fails(cut)) ? cut : original;
+  await shrinkByDeltaDebugging(failing, trials.fails, () => over.aborted);
+  return undefined;
+}
+
+/** The first guess ends this long after the earliest unexplained event. */
+const marginMs = 1000;
+
+/** The same run, cut off shortly after the violation; undefined if the violation is at its end. */
+function cutAtViolation(original: Candidate, { verdicts }: RunManifest): Candidate | undefined {
+  const times = verdicts.flatMap(({ violation }) => {
+    const event = violation?.earliest ?? violation?.events.at(-1);
+    return event === undefined ? [] : [event.time / 1e6];
+  });
+  const durationMs = Math.ceil(Math.min(...times) + marginMs);
+  return durationMs < original.durationMs ? effective({ ...original, durationMs }) : undefined;
+}
+
+interface Shrunk {
+  readonly found: Found | undefined;
+  readonly runs: number;
+  readonly ending: Ending;
+}
+
+async function report(
+  { found, runs, ending }: Shrunk,
+  told: {
+    readonly directory: string;
+    readonly property: string;
+    readonly before: Candidate;
+    readonly json: boolean;
+  },
+): Promise<void> {
+  const { directory: of, property, before, json } = told;
+  const verdicts = found?.directory.manifest.verdicts ?? [];
+  const outcome = found === undefined ? "unknown" : worst(verdicts.map(({ verdict }) => verdict));
+  const page = found === undefined ? undefined : await renderRun(found.directory.path);
+  if (json) {
+    printJson({
+      verdict: outcome,
+      checks: verdicts,
+      shrink: {
+        of,
+        property,
+        runs,
+        ending,
+        before: figuresOf(before),
+        after: found === undefined ? null : figuresOf(found.candidate),
+        directory: found?.directory.path ?? null,
+        history: found === undefined ? null : found.directory.file("history"),
+      },
+    });
+  } else if (found === undefined) {
+    const why = ending === "it did not fail again" ? "" : `; ${ending}`;
+    print(`unknown: ${property} did not fail again in ${runs} ${runs === 1 ? "run" : "runs"}${why}`);
+  } else {
+    for (const line of allVerdictLines(verdicts)) print(line);
+    print("");
+    print(`shrunk from ${sizeOf(before)} to ${sizeOf(found.candidate)}; ${property} still fails`);
+    print(`${runs} runs; ${ending}`);
+    print(`report: ${page ?? ""}`);
+    print(`again:  ${found.directory.manifest.command}`);
+  }
+  exitWith(outcome);
+}
+
+function figuresOf(candidate: Candidate): object {
+  const { durationMs, clients, faults, steps } = candidate;
+  return { faults: faults.length + steps.length, heldMs: heldMs(candidate), durationMs, clients };
+}

@@ -1,8 +1,0 @@
-/** The options of `zabcheck shrink`. */
-export interface ShrinkFlags {
-  readonly property?: string;
-  readonly repeat?: number;
-  readonly time: number;
-  readonly results: string;
-  readonly json?: boolean;
-}

@@ -1,0 +1,142 @@
+import { explore } from "../../checkers/exploration/index.ts";
+import type { Verdict } from "../../checkers/index.ts";
+import type { ProgressListener } from "../../clusters/index.ts";
+import {
+  type Defect,
+  InputError,
+  type JsonObject,
+  OperationError,
+  type Reproduction,
+  assert,
+  defects,
+  fieldsOf,
+  isServerDefect,
+  serverDefects,
+  shortId,
+  type Parameters,
+} from "../../model/index.ts";
+import { parametersOfExploration, zookeeperModel } from "../../model/zookeeper/index.ts";
+import { formatStep } from "../faults/step-text.ts";
+import { flagOf } from "../terminal/command-line.ts";
+import { hintOfNames } from "../terminal/names.ts";
+import type { Progress } from "../terminal/progress.ts";
+import { libraryPrograms } from "./libraries.ts";
+import { translate } from "./translation/translation.ts";
+
+/** One way to show a defect. */
+export interface NamedReproduction {
+  /** As in `zabcheck reproduce 4394-loss`. */
+  readonly name: string;
+  readonly defect: Defect;
+  readonly reproduction: Reproduction;
+}
+
+/** ZooKeeper's own first. */
+export const reproductions: readonly NamedReproduction[] = [
+  ...serverDefects,
+  ...defects.filter((defect) => !isServerDefect(defect)),
+].flatMap((defect) =>
+  (defect.reproductions ?? []).map((reproduction) => ({
+    name: `${shortId(defect.id)}${reproduction.name === undefined ? "" : `-${reproduction.name}`}`,
+    defect,
+    reproduction,
+  })),
+);
+
+/** Throws InputError for an unknown name, and for a defect that has no reproduction. */
+export function findReproduction(name: string): NamedReproduction {
+  const isNamed = (each: string): boolean => shortId(each).toLowerCase() === shortId(name).toLowerCase();
+  const found = reproductions.find((each) => isNamed(each.name));
+  if (found !== undefined) return found;
+  const defect = serverDefects.find(({ id }) => isNamed(id));
+  const names = reproductions.map((each) => each.name);
+  if (defect === undefined)
+    throw new InputError(`unknown defect '${name}'`, hintOfNames(shortId(name), names));
+  const [exploration] = defect.explorations ?? [];
+  throw new InputError(
+    `${defect.id} has no reproduction on real servers yet`,
+    exploration === undefined
+      ? `there are: ${names.join(", ")}`
+      : `the model shows it: ${exploringCommand(parametersOfExploration(defect.id, exploration), exploration.breaks)}`,
+  );
+}
+
+/** The options of a run in which three stock servers take steps while clients write. The steps end it before its time. */
+export const runWithSteps = { cluster: "docker", time: "3m", sessionTimeout: "10s" } as const;
+
+/** The run of a reproduction with one release or setting. Throws OperationError if a library cannot be installed. */
+export async function specOfReproduction(
+  { compares, run = {} }: Reproduction,
+  choice: string,
+  steps: readonly string[] | undefined,
+  tell: ProgressListener,
+): Promise<{ readonly workload: string; readonly options: JsonObject }> {
+  const { workload = "register", options, ...given } = run;
+  const [name = "", value = ""] = choice.split("=");
+  const own =
+    compares === undefined
+      ? // A low rate, so that servers are synchronized by DIFF. So few keys that clients read what will be lost, and so many
+        // that it is not overwritten before the end.
+        { ...runWithSteps, release: choice, rate: 30, options: { keys: 20, ...fieldsOf(options) } }
+      : compares === "option"
+        ? { options: { ...fieldsOf(options), [name]: value } }
+        : { options: fieldsOf(options), subject: await libraryPrograms[compares](choice, tell) };
+  return {
+    workload: String(workload),
+    options: { ...own, ...given, ...(steps === undefined ? {} : { schedule: steps }) },
+  };
+}
+
+/** The steps of a reproduction. Those from the model follow its shortest path to the defect. */
+export async function stepsOf(
+  { defect, reproduction: { steps } }: NamedReproduction,
+  progress: Progress,
+): Promise<readonly string[] | undefined> {
+  if (steps !== "from the model") return steps;
+  const [exploration] = isServerDefect(defect) ? (defect.explorations ?? []) : [];
+  assert(exploration !== undefined, `an exploration in the record of ${defect.id}`);
+  progress.stage(`exploring the servers of ${exploration.release}`);
+  const { parameters, counterexample } = await explore(zookeeperModel, {
+    parameters: parametersOfExploration(defect.id, exploration),
+    symmetry: true,
+  });
+  const translation =
+    counterexample === null ? { obstacle: "nothing is broken" } : translate(parameters, counterexample);
+  if ("steps" in translation) return translation.steps.map(formatStep);
+  throw new OperationError(
+    "step",
+    `the model does not lead stock servers to ${defect.id}: ${translation.obstacle}`,
+    "",
+  );
+}
+
+/** Whether a run showed the defect. Where the defect should be absent, every broken promise counts. */
+export function showsDefect(
+  { defect, reproduction: { shows } }: NamedReproduction,
+  isAffected: boolean,
+  verdicts: readonly Verdict[],
+): boolean {
+  return verdicts.some(({ name, verdict, issues = [], counts = {} }) => {
+    if (verdict === "violated" && (!isAffected || shows === "any violation")) return true;
+    if (shows === "any violation") return false;
+    if ("violates" in shows) return verdict === "violated" && name === shows.violates;
+    if ("counts" in shows)
+      return shows.counts.reduce((sum, count) => sum + (counts[count] ?? 0), 0) >= shows.atLeast;
+    return (
+      isAffected &&
+      (verdict === shows.namedBy || verdict === "violated") &&
+      issues.some(({ issue }) => issue === defect.id)
+    );
+  });
+}
+
+/** The command that explores the model with these parameters. */
+export function exploringCommand(parameters: Parameters, property: string): string {
+  const words = Object.entries(parameters).flatMap(([name, value]) => {
+    const flag = flagOf(name);
+    if (value === true) return [flag];
+    if (value === false) return name === "crashesBetweenWrites" ? [flag.replace("--", "--no-")] : [];
+    return value === "" || value === "none" ? [] : [`${flag} ${String(value)}`];
+  });
+  return ["zabcheck explore zookeeper", ...words, `--property ${property}`].join(" ");
+}

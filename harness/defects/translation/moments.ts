@@ -1,0 +1,146 @@
+import { decodeValue, type Counterexample } from "../../../checkers/exploration/index.ts";
+import {
+  isIdentity,
+  judgeState,
+  take,
+  type Model,
+  type Parameters,
+  type Server,
+  type Value,
+} from "../../../model/index.ts";
+import { zookeeperModel, type ZooKeeperState } from "../../../model/zookeeper/index.ts";
+
+/** One step of a counterexample of the model `zookeeper`. */
+export interface Moment {
+  readonly action: string;
+  /** Who acts, and with whom. */
+  readonly servers: readonly Server[];
+  readonly parameters: readonly Value[];
+  readonly before: ZooKeeperState;
+  readonly after: ZooKeeperState;
+}
+
+type Step = Pick<Moment, "action" | "parameters">;
+
+/** The replacement for a step that stock servers cannot take; undefined if they can take it as it is. */
+type Change = (moments: readonly Moment[], at: number) => readonly Step[] | undefined;
+
+const changes: readonly Change[] = [
+  /** A leader that is alone keeps waiting for a quorum for half a minute. So it is killed instead. */
+  function killAbandonedLeader(moments, at) {
+    const { action, servers, before, after } = moments[at]!;
+    const abandoned = serversIn(before).find(
+      (server) => waitsForQuorum(before, server) && isLooking(after, server),
+    );
+    const isOwn = servers[0] === abandoned;
+    if (abandoned === undefined || (isOwn && action === "Crash")) return undefined;
+    return isOwn ? [crashOf(abandoned)] : [moments[at]!, crashOf(abandoned)];
+  },
+
+  /** Only a process that has not logged anything yet can be kept from writing to its log. */
+  function restartBeforeSynchronization(moments, at) {
+    const { action, servers } = moments[at]!;
+    if (action !== "Elect" && action !== "FollowLeader") return undefined;
+    const meetsAgain = (server: Server, { action: later, servers: involved }: Moment): boolean =>
+      involved.includes(server) && (later === "Elect" || later === "FollowLeader");
+    const late = servers.find((server) => {
+      const rest = moments.slice(at + 1);
+      const next = rest.findIndex((moment) => meetsAgain(server, moment));
+      const term = next < 0 ? rest : rest.slice(0, next);
+      return term.some((moment) => endsUnlogged(moment, server)) && !isFresh(moments.slice(0, at), server);
+    });
+    return late === undefined ? undefined : [crashOf(late), moments[at]!];
+  },
+];
+
+function crashOf(server: Server): Step {
+  return { action: "Crash", parameters: [server] };
+}
+
+/** Whether a server is killed before it has logged what its leader sent. */
+export function endsUnlogged({ action, servers, before }: Moment, server: Server): boolean {
+  if (servers[0] !== server) return false;
+  const peer = before.peer[server];
+  return (
+    action === "CrashInNewLeader" ||
+    (action === "Crash" && peer.state === "FOLLOWING" && peer.queuedRequests.length > 0)
+  );
+}
+
+/** Whether a server was started, and has not met a leader since. */
+function isFresh(moments: readonly Moment[], server: Server): boolean {
+  const last = moments.findLast(({ servers }) => servers.includes(server));
+  return last?.action === "Crash" || last?.action === "CrashInNewLeader";
+}
+
+/** The steps of a counterexample, changed so that stock servers can take them, as long as the property is still broken. */
+export function momentsOf(
+  parameters: Parameters,
+  { initial, steps, property }: Counterexample,
+): readonly Moment[] {
+  // Crashes that replace another step are not counted.
+  const { maximum } = zookeeperModel.parameters["crashes"] as { readonly maximum: number };
+  const model = zookeeperModel.build({ ...parameters, crashes: maximum });
+  const first = decodeValue(initial) as unknown as ZooKeeperState;
+  const given = steps.map(({ action, parameters: list }): Step => ({
+    action,
+    parameters: list.map(decodeValue),
+  }));
+  let moments = walk(model, first, given)!;
+  for (const change of changes) {
+    for (let at = 0; at < moments.length; at++) {
+      const changed = change(moments, at);
+      if (changed === undefined) continue;
+      const walked = walk(model, first, [...moments.slice(0, at), ...changed, ...moments.slice(at + 1)]);
+      if (walked !== undefined && isBroken(model, property, walked.at(-1)!.after)) moments = walked;
+    }
+  }
+  return moments;
+}
+
+/** Undefined if a step cannot be taken. */
+function walk(
+  { actions }: Model<unknown>,
+  first: ZooKeeperState,
+  steps: readonly Step[],
+): readonly Moment[] | undefined {
+  const moments: Moment[] = [];
+  let before = first;
+  for (const { action, parameters } of steps) {
+    const after = take(
+      actions.find(({ name }) => name === action)!,
+      before,
+      parameters,
+    );
+    if (after === undefined) return undefined;
+    const servers = parameters.filter((value): value is Server => isIdentity(value));
+    moments.push({ action, servers, parameters, before, after: after as ZooKeeperState });
+    before = after as ZooKeeperState;
+  }
+  return moments;
+}
+
+function isBroken(model: Model<unknown>, property: string, state: ZooKeeperState): boolean {
+  const invariant = model.invariants?.find(({ name }) => name === property);
+  return invariant !== undefined && judgeState(invariant, state) === false;
+}
+
+export function serversIn(state: ZooKeeperState): readonly Server[] {
+  return Object.keys(state.peer) as unknown as Server[];
+}
+
+export function isLooking(state: ZooKeeperState, server: Server): boolean {
+  const { state: role } = state.peer[server];
+  return role === "LOOKING" || role === "DOWN";
+}
+
+export function serves(state: ZooKeeperState, server: Server): boolean {
+  const peer = state.peer[server];
+  return (peer.state === "LEADING" || peer.state === "FOLLOWING") && peer.phase === "BROADCAST";
+}
+
+/** Whether a server leads, and too few followers have acknowledged it. */
+export function waitsForQuorum(state: ZooKeeperState, server: Server): boolean {
+  const peer = state.peer[server];
+  return peer.state === "LEADING" && peer.phase === "SYNCHRONIZATION";
+}

@@ -1,0 +1,56 @@
+import type { MessageType } from "../../model/index.ts";
+import type { AwaitedRole, ScheduleStep, StepFault } from "./step.ts";
+
+/* Makes steps, for code that writes schedules: `import * as step`, then `step.kill("L")`. */
+
+export const releaseAll: ScheduleStep = { do: "release all" };
+export const end: ScheduleStep = { do: "end" };
+
+export function fault(kind: StepFault, server: string, amount?: number): ScheduleStep {
+  return { do: "fault", kind, server, ...(amount === undefined ? {} : { amount }) };
+}
+
+export function undo(kind: StepFault, server: string): ScheduleStep {
+  return { do: "undo", kinds: [kind], server };
+}
+
+export function kill(server: string): ScheduleStep {
+  return fault("kill", server);
+}
+
+export function start(server: string): ScheduleStep {
+  return { do: "undo", kinds: ["kill", "power-cut"], server };
+}
+
+export function sleep(ms: number): ScheduleStep {
+  return { do: "sleep", ms };
+}
+
+export function hold(types: readonly MessageType[], from: string, to: string): ScheduleStep {
+  return { do: "hold", types, from, to };
+}
+
+export function pass(type: MessageType, from: string, to: string): ScheduleStep {
+  return { do: "pass", types: [type], from, to };
+}
+
+export function awaitMessage(
+  types: readonly MessageType[],
+  from: string,
+  to: string,
+  orMs?: number,
+): ScheduleStep {
+  return { do: "await message", types, from, to, ...patience(orMs) };
+}
+
+export function awaitRole(server: string, role: AwaitedRole, orMs?: number): ScheduleStep {
+  return { do: "await role", server, role, ...patience(orMs) };
+}
+
+export function awaitAnswer(number: number, orMs?: number): ScheduleStep {
+  return { do: "await answer", number, ...patience(orMs) };
+}
+
+export function patience(orMs: number | undefined): { readonly orMs?: number } {
+  return orMs === undefined ? {} : { orMs };
+}

@@ -1,0 +1,65 @@
+import type { Cluster, Support } from "../../clusters/index.ts";
+import { InputError } from "../../model/index.ts";
+import { named } from "../terminal/named.ts";
+import { type ClientFault, clientFaults } from "./client-faults.ts";
+import { aimedFamilies } from "./families/aimed.ts";
+import type { Family } from "./families/fault-family.ts";
+import { allFamilies, families } from "./families/index.ts";
+
+/** The meaning of a list in the form of `--faults`. */
+export interface ChosenFaults {
+  readonly families: readonly Family[];
+  /** They apply only to programs. */
+  readonly clientFaults: readonly ClientFault[];
+  /** True if the families were not chosen by name, so those that do not work here may be left out. */
+  readonly isOpen: boolean;
+}
+
+/** Words that stand for several families. */
+const groups: ReadonlyMap<string, readonly Family[]> = new Map<string, readonly Family[]>([
+  ["all", families],
+  ["aimed", aimedFamilies],
+  ["none", []],
+]);
+
+/** Reads "kill,pause", "all", "aimed" or "none". Throws InputError for an unknown name, and for a group within a list. */
+export function chooseFaults(list: string): ChosenFaults {
+  const names = new Set(list.split(",").map((name) => name.trim()));
+  const ofClients = clientFaults.filter((name) => list === "all" || names.delete(name));
+  const word = [...groups.keys()].find((name) => names.has(name));
+  if (word === undefined)
+    return {
+      families: [...names].map((name) => named("fault", name, allFamilies)),
+      clientFaults: ofClients,
+      isOpen: false,
+    };
+  if (names.size > 1)
+    throw new InputError(
+      `the faults '${word}' cannot be part of a list`,
+      `use ${word} alone, or name single faults`,
+    );
+  return { families: groups.get(word)!, clientFaults: ofClients, isOpen: word !== "none" };
+}
+
+/** A family, and whether an ensemble supports it. */
+export interface Tried {
+  readonly family: Family;
+  readonly support: Support;
+}
+
+/**
+ * Determines which families an ensemble supports. A family that makes no sense for its number of servers is not
+ * supported.
+ */
+export async function tryFamilies(cluster: Cluster, chosen: readonly Family[]): Promise<readonly Tried[]> {
+  const voters = cluster.voters.length;
+  const observers = cluster.servers.length - voters;
+  return await Promise.all(
+    chosen.map(async (family): Promise<Tried> => {
+      const support = await cluster.supports(family.needs);
+      if (!support.supported || family.plans(voters, observers) !== undefined) return { family, support };
+      const reason = `it makes no sense for ${voters} ${voters === 1 ? "server" : "servers"}`;
+      return { family, support: { supported: false, reason } };
+    }),
+  );
+}

@@ -1,0 +1,117 @@
+import fc, { type Arbitrary } from "fast-check";
+import type { Family } from "./families/fault-family.ts";
+import { type Schedule, type TimedFault, aimedFamily, faultsMax } from "./schedule.ts";
+
+export interface ScheduleBounds {
+  readonly durationMs: number;
+  /** The number of voters. */
+  readonly servers: number;
+  /** 0 by default. */
+  readonly observers?: number;
+  /** The duration of a fault. */
+  readonly holdMs: readonly [min: number, max: number];
+  /**
+   * The time between the end of a fault and the start of the next, in which the ensemble can recover. One fault in
+   * six overlaps with the next instead.
+   */
+  readonly gapMs: readonly [min: number, max: number];
+  /** Give every family a turn. If time is short, the faults and gaps of the first round are shortened. */
+  readonly wholeRound?: boolean;
+}
+
+/**
+ * Generates schedules within bounds, for fast-check. The families take turns: each comes once in every round, in
+ * random order. A family that may come only once is in the first round. A schedule begins with a quiet time, and the
+ * last fault ends before the duration does.
+ */
+export function schedules(
+  chosen: readonly Family[],
+  bounds: ScheduleBounds,
+): Arbitrary<readonly TimedFault[]> {
+  const plans = chosen.flatMap((family) => {
+    const of = family.plans(bounds.servers, bounds.observers ?? 0);
+    return of === undefined ? [] : [of.map((plan) => ({ family: family.name, plan }))];
+  });
+  if (plans.length === 0) return fc.constant([]);
+  const single = new Set(chosen.filter(({ once }) => once === true).map(({ name }) => name));
+  const [holdMin, holdMax] = bounds.holdMs;
+  const [gapMin, gapMax] = bounds.gapMs;
+  const average = (holdMin + holdMax + gapMin + gapMax) / 2;
+  const usual = Math.min(faultsMax, Math.ceil((2 * bounds.durationMs) / Math.max(1, average)) + 1);
+  const length = bounds.wholeRound === true ? Math.max(usual, plans.length) : usual;
+  const steps = exactly(
+    length,
+    fc.record({
+      gapMs: fc.oneof(
+        { arbitrary: fc.integer({ min: gapMin, max: gapMax }), weight: 5 },
+        { arbitrary: fc.integer({ min: -holdMin, max: 0 }), weight: 1 },
+      ),
+      holdMs: fc.integer({ min: holdMin, max: holdMax }),
+    }),
+  );
+  const order = fc.shuffledSubarray([...plans.keys()], { minLength: plans.length, maxLength: plans.length });
+  const round = fc
+    .tuple(order, fc.tuple(...plans))
+    .map(([turns, drawn]) => turns.map((turn) => drawn[turn]!));
+  const rounds = exactly(Math.ceil(length / plans.length), round);
+  return fc.tuple(steps, rounds).map(([timing, drawn]) => {
+    const [first = [], ...later] = drawn;
+    const turns = [...first, ...later.flat().filter(({ family }) => !single.has(family))];
+    const paced = bounds.wholeRound === true ? withFirstRound(timing, plans.length, bounds) : timing;
+    const schedule: TimedFault[] = [];
+    let end = 0;
+    for (const [i, { gapMs, holdMs: drawnMs }] of paced.entries()) {
+      const startMs = Math.max(0, end + (i === 0 ? Math.abs(gapMs) : gapMs));
+      const turn = turns[i];
+      if (turn === undefined || startMs + drawnMs > bounds.durationMs) break;
+      const holdMs = drawnMs + (aimedFamily(turn.family)?.lastsMs ?? 0);
+      // A shorter one may still fit.
+      if (startMs + holdMs > bounds.durationMs) continue;
+      schedule.push({ startMs, holdMs, ...turn });
+      end = startMs + holdMs;
+    }
+    return schedule;
+  });
+}
+
+interface Timing {
+  readonly gapMs: number;
+  readonly holdMs: number;
+}
+
+/** Shortens the gaps and faults of the first `count` towards their minima until they fit. */
+function withFirstRound(
+  timing: readonly Timing[],
+  count: number,
+  { durationMs, holdMs: [holdMin], gapMs: [gapMin] }: ScheduleBounds,
+): readonly Timing[] {
+  const between = (least: number, drawn: number, share: number): number =>
+    Math.floor(least + (drawn - least) * share);
+  const tightened = (share: number): readonly Timing[] =>
+    timing.slice(0, count).map(({ gapMs, holdMs }) => ({
+      gapMs: gapMs < gapMin ? gapMs : between(gapMin, gapMs, share),
+      holdMs: between(holdMin, holdMs, share),
+    }));
+  const [longest, shortest] = [endOf(tightened(1)), endOf(tightened(0))];
+  if (longest <= durationMs || shortest > durationMs) return timing;
+  const first = tightened((durationMs - shortest) / (longest - shortest));
+  return [...first, ...timing.slice(count)];
+}
+
+function endOf(timing: readonly Timing[]): number {
+  let end = 0;
+  for (const [i, { gapMs, holdMs }] of timing.entries())
+    end = Math.max(0, end + (i === 0 ? Math.abs(gapMs) : gapMs)) + holdMs;
+  return end;
+}
+
+function exactly<T>(length: number, arbitrary: Arbitrary<T>): Arbitrary<T[]> {
+  return fc.array(arbitrary, { minLength: length, maxLength: length });
+}
+
+/** The schedule of a seed. It is the same for the same families, bounds and version of fast-check. */
+export function drawSchedule(seed: number, chosen: readonly Family[], bounds: ScheduleBounds): Schedule {
+  // fast-check takes a signed 32-bit seed. `noBias` matters: a bias towards small values would make all faults short.
+  const [faults = []] = fc.sample(fc.noBias(schedules(chosen, bounds)), { seed: seed | 0, numRuns: 1 });
+  return { faults, steps: [] };
+}

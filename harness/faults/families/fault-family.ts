@@ -1,0 +1,98 @@
+import type { Arbitrary } from "fast-check";
+import type { Json, Fault, FaultKind, ServerName } from "../../../model/index.ts";
+import type { ScheduleStep } from "../step.ts";
+
+/** The state of the ensemble when a plan is applied. */
+export interface EnsembleView {
+  /** In the ensemble's order: voters, then observers. */
+  readonly servers: readonly ServerName[];
+  readonly voters: readonly ServerName[];
+  /** Servers that can join. */
+  readonly spares: readonly ServerName[];
+  /** The server that reports that it leads; undefined if there is none. */
+  readonly leader: ServerName | undefined;
+}
+
+/**
+ * A plan for a fault, before it is known which server leads. It is plain JSON, so that a schedule can be stored,
+ * replayed and shrunk. It names servers by role ("leader") or by position.
+ */
+export type FaultPlan = { readonly [name: string]: Json };
+
+/** One kind of fault in `--faults`. To add one, create a file in this folder and list it in index.ts. */
+export interface Family {
+  /** The name in `--faults`. */
+  readonly name: string;
+  /** One line for `--help`. */
+  readonly summary: string;
+  /** The fault that a cluster must support. */
+  readonly needs: FaultKind;
+  /** It appears only once in a schedule, because undoing it does not restore the earlier state. */
+  readonly once?: true;
+  /** The plans of this family for an ensemble of this size; undefined if it makes no sense for that size. */
+  plans(voters: number, observers: number): Arbitrary<FaultPlan> | undefined;
+}
+
+/** Each of its plans is one fault. */
+export interface FaultFamily extends Family {
+  /** The fault that a plan means now; undefined if it has no target, such as a leader. */
+  resolve(plan: FaultPlan, view: EnsembleView): Fault | undefined;
+}
+
+/** Each of its plans is a script. A script begins when the previous one is over, and ends after its last step. */
+export interface AimedFamily extends Family {
+  /** The time that its steps take on real servers, in addition to a fault's usual time. */
+  readonly lastsMs: number;
+  /** Throws InputError for a plan that it cannot read. */
+  steps(plan: FaultPlan): readonly ScheduleStep[];
+}
+
+/** The size of the smallest majority. */
+export function majorityOf(servers: number): number {
+  return Math.floor(servers / 2) + 1;
+}
+
+/** The servers starting at position `first`, wrapping around. */
+export function rotated(servers: readonly ServerName[], first: number): readonly ServerName[] {
+  return servers.map((_, i) => servers[(i + first) % servers.length]!);
+}
+
+/**
+ * The servers that a plan's `target` names, counted from position `first`. "leader" is the leader, "one" any server,
+ * "minority" and "majority" parts of the voters, and "all" every server. A minority is the largest that leaves a
+ * majority.
+ */
+export function targets(plan: FaultPlan, view: EnsembleView): readonly ServerName[] {
+  const first = numberOf(plan, "first", 0, [0, Number.MAX_SAFE_INTEGER]);
+  const voters = rotated(view.voters, first);
+  switch (plan["target"]) {
+    case "leader":
+      return view.leader === undefined ? [] : [view.leader];
+    case "one":
+      return rotated(view.servers, first).slice(0, 1);
+    case "minority":
+      return voters.slice(0, voters.length - majorityOf(voters.length));
+    case "majority":
+      return voters.slice(0, majorityOf(voters.length));
+    case "all":
+      return rotated(view.servers, first);
+    default:
+      return [];
+  }
+}
+
+/** Followers and observers in their order, then the leader, as for a rolling restart; undefined if nobody leads. */
+export function leaderLast({ servers, leader }: EnsembleView): readonly ServerName[] | undefined {
+  return leader === undefined ? undefined : [...servers.filter((server) => server !== leader), leader];
+}
+
+/** A number from a plan, clamped to its bounds because plans may come from files. */
+export function numberOf(
+  plan: FaultPlan,
+  name: string,
+  usual: number,
+  [min, max]: readonly [min: number, max: number],
+): number {
+  const value = plan[name];
+  return Math.min(max, Math.max(min, typeof value === "number" && Number.isFinite(value) ? value : usual));
+}

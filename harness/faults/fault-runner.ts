@@ -1,0 +1,281 @@
+import type { AppliedFault } from "../../clusters/index.ts";
+import {
+  OperationError,
+  type Fault,
+  type ServerName,
+  type FaultEvent,
+  faultEventDraft,
+} from "../../model/index.ts";
+import type { FaultContext } from "../clients/run-context.ts";
+import type { ScriptedOperations } from "../clients/scripted-operations.ts";
+import type { AimedFamily } from "./families/fault-family.ts";
+import { plainFamilies } from "./families/index.ts";
+import { aimedFamily, faultsMax, type Schedule, type TimedFault, stepFamily } from "./schedule.ts";
+import { Script } from "./script.ts";
+import type { SeenMessages } from "./seen-messages.ts";
+import { formatStep } from "./step-text.ts";
+import type { ScheduleStep } from "./step.ts";
+
+/** The longest sleep without a check whether the run has ended. */
+const sliceMs = 200;
+
+/**
+ * How long to wait while the cluster refuses a fault. This is longer than other faults last, plus the time that servers need
+ * to serve again on a busy machine.
+ */
+const refusedMsMax = 20_000;
+
+/** On a busy machine, servers take this many times as long to start and to join. */
+const busyFactor = 3;
+
+/** How many times to wait for a leader when a plan targets it. The total is the same as for a refused fault. */
+const leaderAttempts = refusedMsMax / sliceMs;
+
+/** What the history says about a fault. */
+type Entry = Pick<TimedFault, "family" | "plan">;
+
+/** One of the faults that an aimed fault consists of. */
+interface Part {
+  readonly entry: Entry;
+  readonly id: number;
+  readonly handle: AppliedFault;
+}
+
+interface Resolved {
+  readonly fault: Fault;
+  readonly leader: ServerName | undefined;
+}
+
+/**
+ * Applies and undoes the faults of a schedule. Two may overlap. Every fault is written to the history before and
+ * after each step.
+ */
+export class FaultRunner {
+  readonly #context: FaultContext;
+  readonly #schedule: Schedule;
+  #applied = 0;
+  #failed = 0;
+  /** The number of the cluster's known defects that are in the history. */
+  #recorded = 0;
+
+  readonly #seen: SeenMessages | undefined;
+  readonly #scripted: ScriptedOperations | undefined;
+  /** Resolves when the last of the queued aimed faults has ended. */
+  #aiming: Promise<void> = Promise.resolve();
+  /** The next number for a part of an aimed fault. */
+  #nextPart = faultsMax;
+  /** The position of the first step that was not taken. */
+  #missed = Infinity;
+
+  /** `seen` is needed for schedules with steps, or with aimed faults. */
+  constructor(context: FaultContext, schedule: Schedule, seen?: SeenMessages, scripted?: ScriptedOperations) {
+    this.#context = context;
+    this.#seen = seen;
+    this.#scripted = scripted;
+    this.#schedule = schedule;
+  }
+
+  /** The number of faults that took effect. */
+  get applied(): number {
+    return this.#applied;
+  }
+
+  /** The number of faults that could not be applied or undone. */
+  get failed(): number {
+    return this.#failed;
+  }
+
+  /** Resolves when every fault of the schedule is undone, or when the run ends. */
+  async run(): Promise<void> {
+    const startNs = this.#context.cluster.clock.now();
+    await Promise.all([
+      ...this.#schedule.faults.map((entry, id) => this.#one(entry, id, startNs)),
+      this.#steps(),
+    ]);
+  }
+
+  /** The first step of the schedule that was not taken; undefined if all were. */
+  get stoppedAt(): ScheduleStep | undefined {
+    return this.#schedule.steps[this.#missed];
+  }
+
+  /** Takes the steps of the schedule one after the other. Steps after a failed one are not reached. */
+  async #steps(): Promise<void> {
+    const { faults, steps } = this.#schedule;
+    if (steps.length === 0 || this.#seen === undefined) return;
+    const entryOf = (id: number): Entry => ({
+      family: stepFamily,
+      plan: { step: formatStep(steps[id - faults.length]!) },
+    });
+    const miss = (id: number): void => void (this.#missed = Math.min(this.#missed, id - faults.length));
+    const handles = new Map<number, AppliedFault>();
+    const script = new Script({
+      run: this.#context,
+      seen: this.#seen,
+      scripted: this.#scripted,
+      apply: async (id, fault) => {
+        const handle = await this.#begin(entryOf(id), id, { fault, leader: undefined });
+        if (handle === undefined) miss(id);
+        else {
+          this.#applied++;
+          handles.set(id, handle);
+        }
+        return handle !== undefined;
+      },
+      undo: (id) => this.#undo(entryOf(id), id, handles.get(id)!),
+      taken: (id) => this.#record({ id, action: "applied", ...entryOf(id) }),
+    });
+    const stop = await script.run(steps, faults.length);
+    if (stop === undefined) return;
+    this.#failed++;
+    miss(stop.stoppedAt);
+    this.#record({ id: stop.stoppedAt, action: "failed", ...entryOf(stop.stoppedAt), error: stop.reason });
+  }
+
+  async #one(entry: TimedFault, id: number, startNs: number): Promise<void> {
+    if (!(await this.#sleepUntil(startNs + entry.startMs * 1e6))) return;
+    const aimed = aimedFamily(entry.family);
+    if (aimed !== undefined) {
+      // Each aimed fault needs the servers in the state in which the previous one left them.
+      this.#aiming = this.#aiming.then(() => this.#aim(aimed, entry, id));
+      return this.#aiming;
+    }
+    const resolved = await this.#resolve(entry);
+    if (resolved === undefined) {
+      this.#record({ family: entry.family, id, action: "skipped", plan: entry.plan, error: "no target" });
+      return;
+    }
+    const handle = await this.#begin(entry, id, resolved);
+    if (handle === undefined) return;
+    this.#applied++;
+    await this.#sleepUntil(this.#context.cluster.clock.now() + entry.holdMs * 1e6);
+    await this.#undo(entry, id, handle);
+  }
+
+  /** Takes the steps of an aimed fault, and undoes what they leave. */
+  async #aim(family: AimedFamily, entry: TimedFault, id: number): Promise<void> {
+    if (this.#seen === undefined || this.#context.stopping) return;
+    const { clock } = this.#context.cluster;
+    const untilNs = clock.now() + busyFactor * entry.holdMs * 1e6;
+    const begun = new Map<number, Part>();
+    const script = new Script({
+      run: this.#context,
+      seen: this.#seen,
+      apply: async (step, fault) => {
+        const part = {
+          entry: { family: fault.kind, plan: { step: formatStep(steps[step]!) } },
+          id: this.#nextPart++,
+        };
+        const handle = await this.#begin(part.entry, part.id, { fault, leader: undefined });
+        if (handle === undefined) return false;
+        if (begun.size === 0) {
+          this.#applied++;
+          this.#record({ family: entry.family, id, action: "applied" });
+        }
+        begun.set(step, { ...part, handle });
+        return true;
+      },
+      undo: async (step) => {
+        const part = begun.get(step);
+        if (part !== undefined) await this.#undo(part.entry, part.id, part.handle);
+      },
+      isOver: () => clock.now() >= untilNs,
+    });
+    const steps = family.steps(entry.plan);
+    this.#record({ family: entry.family, id, action: "apply", plan: entry.plan });
+    const error = (await script.run(steps))?.reason ?? "none of its faults could be applied";
+    await script.heal();
+    if (begun.size === 0)
+      this.#record({ family: entry.family, id, action: "skipped", plan: entry.plan, error });
+    else this.#record({ family: entry.family, id, action: "undone" });
+  }
+
+  /** Applies a fault, with events before and after it; undefined if it could not be applied. */
+  async #begin(entry: Entry, id: number, resolved: Resolved): Promise<AppliedFault | undefined> {
+    const { family, plan } = entry;
+    const { fault, leader = null } = resolved;
+    this.#record({ family, id, action: "apply", plan, fault, leader });
+    const handle = await this.#attempt(entry, id, () => this.#apply(resolved.fault));
+    if (handle === undefined) return undefined;
+    this.#record({ family: entry.family, id, action: "applied" });
+    return handle;
+  }
+
+  /**
+   * Applies a fault. If the cluster refuses it in its current state, for example because of another fault, it waits a
+   * little.
+   */
+  async #apply(fault: Fault): Promise<AppliedFault> {
+    const { cluster } = this.#context;
+    const untilNs = cluster.clock.now() + refusedMsMax * 1e6;
+    for (;;) {
+      try {
+        return await cluster.apply(fault);
+      } catch (error) {
+        const isRefused = error instanceof OperationError && error.code === "fault";
+        if (!isRefused || this.#context.stopping || cluster.clock.now() >= untilNs) throw error;
+      }
+      await this.#context.sleep(sliceMs);
+    }
+  }
+
+  async #undo(entry: Entry, id: number, handle: AppliedFault): Promise<void> {
+    this.#record({ family: entry.family, id, action: "undo" });
+    const undone = await this.#attempt(entry, id, async () => {
+      await handle.undo();
+      return true;
+    });
+    for (const { server, issue, summary } of this.#context.cluster.seenDefects.slice(this.#recorded)) {
+      this.#recorded++;
+      this.#record({ family: entry.family, id, action: "finding", finding: { server, issue, summary } });
+    }
+    if (undone === undefined) return;
+    this.#record({ family: entry.family, id, action: "undone" });
+  }
+
+  async #attempt<T>(entry: Entry, id: number, step: () => Promise<T>): Promise<T | undefined> {
+    try {
+      return await step();
+    } catch (error) {
+      if (!(error instanceof OperationError)) throw error;
+      // A fault that does not fit the current state of the ensemble has done nothing.
+      if (error.code === "fault") {
+        this.#record({ family: entry.family, id, action: "skipped", plan: entry.plan, error: error.message });
+        return undefined;
+      }
+      this.#failed++;
+      this.#record({ family: entry.family, id, action: "failed", error: error.message });
+      return undefined;
+    }
+  }
+
+  /** If a plan needs a leader, it waits a little for one, because faults often cause elections. */
+  async #resolve(entry: TimedFault): Promise<Resolved | undefined> {
+    const family = plainFamilies.find(({ name }) => name === entry.family);
+    for (let attempt = 0; attempt < leaderAttempts && family !== undefined; attempt++) {
+      const { cluster } = this.#context;
+      const roles = await cluster.roles();
+      const leader = [...roles].find(([, role]) => role === "leader" || role === "standalone")?.[0];
+      const { servers, voters, spares } = cluster;
+      const fault = family.resolve(entry.plan, { servers, voters, spares, leader });
+      if (fault !== undefined) return { fault, leader };
+      if (this.#context.stopping) return undefined;
+      await this.#context.sleep(sliceMs);
+    }
+    return undefined;
+  }
+
+  /** Returns false if the run ends first. */
+  async #sleepUntil(atNs: number): Promise<boolean> {
+    while (!this.#context.stopping) {
+      const leftMs = (atNs - this.#context.cluster.clock.now()) / 1e6;
+      if (leftMs <= 0) return true;
+      await this.#context.sleep(Math.min(sliceMs, leftMs));
+    }
+    return false;
+  }
+
+  #record(event: FaultEvent): void {
+    this.#context.record(faultEventDraft(event));
+  }
+}

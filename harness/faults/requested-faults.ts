@@ -1,0 +1,107 @@
+import type { AppliedFault, ServedCluster } from "../../clusters/index.ts";
+import { OperationError, type Fault, InputError } from "../../model/index.ts";
+import { Script } from "./script.ts";
+import type { SeenMessages } from "./seen-messages.ts";
+import { parseStep, formatStep } from "./step-text.ts";
+import { needsInterposer } from "./step.ts";
+
+/** The state of a served ensemble, as the control port shows it. */
+export interface ServedState {
+  readonly servers: readonly { readonly name: string; readonly address: string; readonly role: string }[];
+  readonly clients: readonly {
+    readonly session: string;
+    readonly server: string;
+    readonly address: string;
+  }[];
+  readonly faults: readonly Fault[];
+}
+
+/**
+ * Applies faults on request, in the syntax of schedules (docs/schedules.md).
+ * Requests run one at a time.
+ */
+export class RequestedFaults {
+  readonly #cluster: ServedCluster;
+  readonly #script: Script;
+  readonly #inForce = new Map<number, AppliedFault>();
+  #steps = 0;
+  #stopping = false;
+  #last: Promise<unknown> = Promise.resolve();
+
+  constructor(cluster: ServedCluster, seen: SeenMessages) {
+    this.#cluster = cluster;
+    const isStopping = (): boolean => this.#stopping;
+    this.#script = new Script({
+      run: {
+        cluster,
+        get stopping() {
+          return isStopping();
+        },
+        sleep: (ms) => cluster.clock.sleep(ms),
+        stop: () => undefined,
+      },
+      seen,
+      apply: async (id, fault) => {
+        this.#inForce.set(id, await cluster.apply(fault));
+        return true;
+      },
+      undo: async (id) => {
+        await this.#inForce.get(id)?.undo();
+        this.#inForce.delete(id);
+      },
+    });
+  }
+
+  get stopping(): boolean {
+    return this.#stopping;
+  }
+
+  /** Takes these steps. Throws InputError for text that is not a step, and OperationError for a step that failed. */
+  take(texts: readonly string[]): Promise<void> {
+    const steps = texts.map(parseStep);
+    const impossible = steps.find(
+      (step) => needsInterposer(step) || step.do === "write" || step.do === "read",
+    );
+    if (impossible !== undefined)
+      throw new InputError(`the step '${formatStep(impossible)}' is only for a run`, "leave it out");
+    return this.#inTurn(async () => {
+      const firstId = this.#steps;
+      this.#steps += steps.length;
+      const stop = await this.#script.run(steps, firstId);
+      if (stop !== undefined) throw new OperationError("step", stop.reason, "");
+    });
+  }
+
+  /** Undoes everything, and waits until the servers serve again. */
+  heal(): Promise<void> {
+    return this.#inTurn(async () => {
+      await this.#script.heal();
+      await this.#cluster.awaitQuorum(30_000);
+    });
+  }
+
+  async state(): Promise<ServedState> {
+    const { servers, ports } = this.#cluster;
+    const roles = await this.#cluster.roles();
+    return {
+      servers: servers.map((name, i) => ({
+        name,
+        address: `127.0.0.1:${ports[i]}`,
+        role: roles.get(name) ?? "none",
+      })),
+      clients: this.#cluster.clients().map(({ session, server, address }) => ({ session, server, address })),
+      faults: [...this.#inForce.values()].map(({ fault }) => fault),
+    };
+  }
+
+  /** Cancels steps that are still waiting. */
+  stop(): void {
+    this.#stopping = true;
+  }
+
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const turn = this.#last.then(work);
+    this.#last = turn.catch(() => undefined);
+    return turn;
+  }
+}

@@ -1,0 +1,352 @@
+import { type ServerRole, ServedCluster } from "../../clusters/index.ts";
+import {
+  OperationError,
+  type MessageEvent,
+  type Fault,
+  type Link,
+  type ServerName,
+  assert,
+} from "../../model/index.ts";
+import type { FaultContext } from "../clients/run-context.ts";
+import type { ScriptedOperations } from "../clients/scripted-operations.ts";
+import { linksBetween } from "./links.ts";
+import type { MessageLog, SeenMessages } from "./seen-messages.ts";
+import {
+  faultOfStep,
+  isSelected,
+  kindOfStep,
+  type AwaitedRole,
+  type MessageSelection,
+  type ScheduleStep,
+} from "./step.ts";
+
+/** How long a step waits for the servers. Starved ones can take half a minute to start. */
+const awaitedMs = 60_000;
+/** How often a script polls the messages that it has seen, and the roles that it has to ask for. */
+const pollMs = { messages: 1, roles: 20 };
+
+/** Interposers batch the messages that nobody is waiting for, so a write may be in flight that has not been reported yet. */
+const quietMs = 100;
+
+/** The parts of a run that a script uses. */
+export interface ScriptContext {
+  readonly run: Pick<FaultContext, "cluster" | "stopping" | "stop" | "sleep">;
+  readonly seen: SeenMessages;
+  /** What steps ask clients to do; absent if there are no clients for that. */
+  readonly scripted?: ScriptedOperations | undefined;
+  /** Applies a fault for the step with this id, and records it. Returns false if it could not be applied. */
+  apply(id: number, fault: Fault): Promise<boolean>;
+  /** Undoes the fault of the step with this id. */
+  undo(id: number): Promise<void>;
+  /** True when no more steps should be taken, although the run continues. */
+  isOver?(): boolean;
+  /** Notes that a step without a fault was taken. */
+  taken?(id: number): void;
+}
+
+interface InForce {
+  readonly id: number;
+  readonly fault: Fault;
+  /** The servers that its step named. */
+  readonly hit: readonly ServerName[];
+}
+
+/** The step at which a script could not continue. */
+export interface ScriptStop {
+  readonly stoppedAt: number;
+  readonly reason: string;
+}
+
+/** Takes the steps of a schedule, one after the other. Later steps can undo the steps of an earlier `run`. */
+export class Script {
+  readonly #context: ScriptContext;
+  readonly #names = new Map<string, ServerName>();
+  #seen: MessageLog = { events: [] };
+  #inForce: InForce[] = [];
+
+  constructor(context: ScriptContext) {
+    this.#context = context;
+  }
+
+  /** Takes steps in order, numbered from `firstId`. Returns where it stopped; undefined if it reached the end. */
+  async run(steps: readonly ScheduleStep[], firstId: number = 0): Promise<ScriptStop | undefined> {
+    let id = firstId;
+    this.#seen = this.#context.seen.begin();
+    try {
+      if (steps.some(namesLetter)) await this.#nameServers();
+      const { scripted } = this.#context;
+      if (scripted !== undefined)
+        await this.#awaited("a session of every client", async () => scripted.areReady || undefined);
+      for (const step of steps) {
+        if (this.#context.isOver?.() === true) return { stoppedAt: id, reason: "its time was up" };
+        await this.#take(id, step);
+        if (kindOfStep(step) === undefined) this.#context.taken?.(id);
+        id++;
+      }
+      return undefined;
+    } catch (error) {
+      if (!(error instanceof OperationError)) throw error;
+      // Nothing more will happen that the workload could wait for.
+      if (steps.some((step) => step.do === "end")) this.#context.run.stop();
+      return { stoppedAt: id, reason: error.message };
+    } finally {
+      this.#context.seen.end(this.#seen);
+    }
+  }
+
+  /** Undoes what the steps have done, the latest first. */
+  async heal(): Promise<void> {
+    await this.#undo(() => true);
+  }
+
+  /** L is the leader, and A, B, ... are the others. */
+  async #nameServers(): Promise<void> {
+    const { cluster } = this.#context.run;
+    const leader = await this.#awaited("a leader", () => this.#leader());
+    this.#names.set("L", leader);
+    const others = cluster.servers.filter((server) => server !== leader);
+    for (const [i, server] of others.entries()) this.#names.set(String.fromCodePoint(65 + i), server);
+  }
+
+  /** Throws OperationError for a step that could not be taken in time, or that names no server. */
+  async #take(id: number, step: ScheduleStep): Promise<void> {
+    const { run } = this.#context;
+    switch (step.do) {
+      case "fault": {
+        this.#seen.events = [];
+        const hit = await this.#servers(step.server);
+        return this.#apply(id, faultOfStep(step, hit, run.cluster), hit);
+      }
+      case "hold": {
+        this.#seen.events = [];
+        const { do: kind, from: _from, to: _to, ...which } = step;
+        return this.#apply(id, { kind, links: await this.#links(step), ...which });
+      }
+      case "undo": {
+        this.#seen.events = [];
+        const named = await this.#servers(step.server);
+        const ending = this.#inForce.filter(
+          ({ fault, hit }) =>
+            step.kinds.some((kind) => kind === fault.kind) && hit.some((server) => named.includes(server)),
+        );
+        if (ending.some(({ hit }) => hit.length > named.length))
+          throw new OperationError(
+            "step",
+            `a fault that hit all servers cannot be undone for ${step.server} alone`,
+            "",
+          );
+        return this.#undo((each) => ending.includes(each));
+      }
+      case "release": {
+        const links = JSON.stringify(await this.#links(step));
+        return this.#undo(
+          ({ fault }) =>
+            fault.kind === "hold" &&
+            JSON.stringify(fault.links) === links &&
+            fault.zxid === step.zxid &&
+            fault.types.join() === step.types.join(),
+        );
+      }
+      case "hold thread": {
+        this.#seen.events = [];
+        const servers = await this.#servers(step.server);
+        return this.#apply(id, { kind: "hold-thread", servers, thread: step.thread });
+      }
+      case "release thread": {
+        const named = await this.#servers(step.server);
+        return this.#undo(
+          ({ fault }) =>
+            fault.kind === "hold-thread" &&
+            fault.thread === step.thread &&
+            fault.servers.every((server) => named.includes(server)),
+        );
+      }
+      case "pass":
+        return this.#pass(step);
+      case "expire":
+      case "disconnect":
+        return this.#hitClients(step);
+      case "write":
+      case "read":
+        this.#seen.events = [];
+        this.#context.scripted?.give({ do: step.do, server: await this.#server(step.server) });
+        return;
+      case "await answer": {
+        const isDone = async (): Promise<true | undefined> =>
+          this.#context.scripted?.isDone(step.number) === true || undefined;
+        await this.#awaited(`answer ${step.number}`, isDone, pollMs.messages, step.orMs);
+        return;
+      }
+      case "await quiet": {
+        const { seen } = this.#context;
+        const isQuiet = async (): Promise<true | undefined> => {
+          const { writes } = seen;
+          if (!seen.isQuiet) return undefined;
+          await run.sleep(quietMs);
+          return (seen.isQuiet && seen.writes === writes) || undefined;
+        };
+        await this.#awaited("the end of all writes", isQuiet, pollMs.messages, step.orMs);
+        return;
+      }
+      case "release all":
+        return this.#undo(({ fault }) => fault.kind === "hold" || fault.kind === "hold-thread");
+      case "heal":
+        return this.heal();
+      case "await message":
+        return this.#awaitMessage(step);
+      case "await role": {
+        const named = await this.#servers(step.server);
+        const hasRole = async (): Promise<true | undefined> => {
+          const roles = await run.cluster.roles();
+          return named.every((server) => fits(step.role, roles.get(server) ?? "none")) || undefined;
+        };
+        await this.#awaited(`${named.join(", ")} ${step.role}`, hasRole, pollMs.roles, step.orMs);
+        return;
+      }
+      case "sleep":
+        return run.sleep(step.ms);
+      case "end":
+        return run.stop();
+    }
+  }
+
+  async #awaitMessage(step: Extract<ScheduleStep, { do: "await message" }>): Promise<void> {
+    const links = new Set((await this.#links(step)).map(([from, to]) => `${from} ${to}`));
+    const matches = (event: MessageEvent): boolean => {
+      const { action, from, to } = event;
+      const link = [`server-${from}`, `server-${to}`] as const;
+      if (!isSelected(step, event) || !links.has(link.join(" "))) return false;
+      // The script is not waiting for messages that passed just before the hold took effect.
+      return action !== "pass" || !this.#isHeld(link, event);
+    };
+    const what = `${step.types.join(" or ")} from ${step.from} to ${step.to}`;
+    const isHeldNow = (link: string): boolean => {
+      const event = this.#context.seen.held(link.split(" ") as unknown as Link);
+      return event !== undefined && matches(event);
+    };
+    const hasCome = async (): Promise<true | undefined> =>
+      this.#seen.events.some(matches) || [...links].some(isHeldNow) || undefined;
+    await this.#awaited(what, hasCome, pollMs.messages, step.orMs);
+    this.#seen.events = [];
+  }
+
+  /** Lets held messages pass, up to and including the next one of these types. */
+  async #pass(selection: MessageSelection): Promise<void> {
+    const { types, from, to } = selection;
+    const { run, seen } = this.#context;
+    const links = await this.#links(selection);
+    const what = `${types.join(" or ")} from ${from} to ${to}`;
+    for (let isLast = false; !isLast;) {
+      const [link, event] = await this.#awaited(
+        what,
+        async () =>
+          links.map((each) => [each, seen.held(each)] as const).find(([, held]) => held !== undefined),
+        pollMs.messages,
+      );
+      isLast = isSelected(selection, event!);
+      run.cluster.letPass?.(link);
+      const hasPassed = async (): Promise<true | undefined> => seen.held(link) !== event || undefined;
+      await this.#awaited(`the passing of ${what}`, hasPassed, pollMs.messages);
+    }
+  }
+
+  #isHeld([from, to]: Link, event: MessageEvent): boolean {
+    return this.#inForce.some(
+      ({ fault }) =>
+        fault.kind === "hold" &&
+        isSelected(fault, event) &&
+        fault.links.some((link) => link[0] === from && link[1] === to),
+    );
+  }
+
+  async #apply(id: number, fault: Fault, hit: readonly ServerName[] = []): Promise<void> {
+    if (await this.#context.apply(id, fault)) this.#inForce.push({ id, fault, hit });
+  }
+
+  async #undo(matches: (each: InForce) => boolean): Promise<void> {
+    const ending = this.#inForce.filter(matches);
+    this.#inForce = this.#inForce.filter((each) => !ending.includes(each));
+    for (const { id } of ending.toReversed()) await this.#context.undo(id);
+  }
+
+  async #server(name: string): Promise<ServerName> {
+    if (name === "leader") return await this.#awaited("a leader", () => this.#leader());
+    const server = this.#names.get(name) ?? name;
+    const { servers, spares } = this.#context.run.cluster;
+    if (servers.includes(server) || spares.includes(server)) return server;
+    const letters = [...this.#names].map(([letter, each]) => `${letter} (${each})`).join(", ");
+    throw new OperationError("step", `there is no server ${name}`, `there are ${letters}`);
+  }
+
+  async #servers(name: string): Promise<readonly ServerName[]> {
+    return name === "all" ? this.#context.run.cluster.servers : [await this.#server(name)];
+  }
+
+  async #links({ from, to }: MessageSelection): Promise<readonly Link[]> {
+    return linksBetween(await this.#servers(from), await this.#servers(to));
+  }
+
+  #hitClients({ do: what, session: wanted }: Extract<ScheduleStep, { session: string }>): void {
+    const { cluster } = this.#context.run;
+    assert(cluster instanceof ServedCluster, "an ensemble that serves programs");
+    const hit = cluster.clients().filter(({ session }) => wanted === "all" || session === wanted);
+    if (hit.length === 0 && wanted !== "all")
+      throw new OperationError("step", `no client with session ${wanted} is connected`, "");
+    for (const client of hit) {
+      if (what === "disconnect") client.disconnect();
+      else if (client.session !== "") cluster.expireSession(client.session);
+    }
+  }
+
+  async #leader(): Promise<ServerName | undefined> {
+    const roles = await this.#context.run.cluster.roles();
+    return [...roles].find(([, role]) => fits("leads", role))?.[0];
+  }
+
+  async #awaited<T>(what: string, look: () => Promise<T | undefined>, everyMs?: number): Promise<T>;
+  /** Resolves to undefined if it does not happen within `orMs`. */
+  async #awaited<T>(
+    what: string,
+    look: () => Promise<T | undefined>,
+    everyMs: number,
+    orMs: number | undefined,
+  ): Promise<T | undefined>;
+  async #awaited<T>(
+    what: string,
+    look: () => Promise<T | undefined>,
+    everyMs = pollMs.roles,
+    orMs?: number,
+  ): Promise<T | undefined> {
+    const { run } = this.#context;
+    const untilNs = run.cluster.clock.now() + (orMs ?? awaitedMs) * 1e6;
+    for (;;) {
+      const found = await look();
+      if (found !== undefined) return found;
+      if (run.stopping || this.#context.isOver?.() === true)
+        throw new OperationError("step", `the run ended before ${what} came`, "");
+      if (run.cluster.clock.now() >= untilNs) {
+        if (orMs !== undefined) return undefined;
+        throw new OperationError("step", `${what} did not come within ${awaitedMs / 1000} s`, "");
+      }
+      await run.sleep(everyMs);
+    }
+  }
+}
+
+function fits(wanted: AwaitedRole, role: ServerRole): boolean {
+  switch (wanted) {
+    case "leads":
+      return role === "leader" || role === "standalone";
+    case "follows":
+      return role === "follower" || role === "observer";
+    case "serves":
+      return role !== "none";
+    case "is down":
+      return role === "none";
+  }
+}
+
+function namesLetter(step: ScheduleStep): boolean {
+  const names = "server" in step ? [step.server] : "from" in step ? [step.from, step.to] : [];
+  return names.some((name) => /^[A-Z]$/.test(name));
+}

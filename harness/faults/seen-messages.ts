@@ -1,0 +1,81 @@
+import type { Cluster } from "../../clusters/index.ts";
+import type { MessageEvent, MessageType, Link } from "../../model/index.ts";
+
+/** The messages that one script has seen. */
+export interface MessageLog {
+  events: MessageEvent[];
+}
+
+/** The newest zxid of each kind on a connection between a leader and a follower. */
+interface Progress {
+  readonly proposed?: string;
+  readonly acknowledged?: string;
+  readonly committed?: string;
+}
+
+const partOf: { readonly [type in MessageType]?: keyof Progress } = {
+  PROPOSAL: "proposed",
+  ACK: "acknowledged",
+  COMMIT: "committed",
+};
+
+/** The messages between the servers, for as many scripts as need them. */
+export class SeenMessages {
+  readonly #logs = new Set<MessageLog>();
+  /** The message that is held, by connection and direction. */
+  readonly #held = new Map<string, MessageEvent>();
+  readonly #progress = new Map<string, Progress>();
+  #writes = 0;
+
+  /** Call it before the cluster starts. */
+  constructor(cluster: Cluster) {
+    cluster.watchMessages((event) => this.#see(event));
+  }
+
+  begin(): MessageLog {
+    const log = { events: [] };
+    this.#logs.add(log);
+    return log;
+  }
+
+  end(log: MessageLog): void {
+    this.#logs.delete(log);
+  }
+
+  /** The message that is held on its way from one server to another. */
+  held([from, to]: Link): MessageEvent | undefined {
+    return [...this.#held.values()].find(
+      (event) => from === `server-${event.from}` && to === `server-${event.to}`,
+    );
+  }
+
+  /** The number of messages that belong to writes. */
+  get writes(): number {
+    return this.#writes;
+  }
+
+  /** Whether all followers have acknowledged every proposal, and have heard that it is committed. */
+  get isQuiet(): boolean {
+    return [...this.#progress.values()].every(
+      ({ proposed = "", acknowledged = "", committed = "" }) =>
+        acknowledged >= proposed && committed >= proposed,
+    );
+  }
+
+  #see(event: MessageEvent): void {
+    const { action, link, from, to, type, zxid } = event;
+    if (type === undefined) {
+      for (const way of [`${from}>${to}`, `${to}>${from}`]) this.#held.delete(`${link} ${way}`);
+      this.#progress.delete(link);
+      return;
+    }
+    for (const { events } of this.#logs) events.push(event);
+    const way = `${link} ${from}>${to}`;
+    if (action === "hold") this.#held.set(way, event);
+    else this.#held.delete(way);
+    const part = partOf[type];
+    if (part === undefined || zxid === undefined) return;
+    this.#writes++;
+    this.#progress.set(link, { ...this.#progress.get(link), [part]: zxid.padStart(16, "0") });
+  }
+}

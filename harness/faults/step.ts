@@ -1,0 +1,121 @@
+import type { Cluster } from "../../clusters/index.ts";
+import type { Fault, FaultKind, MessageType, ServerName, MessageEvent } from "../../model/index.ts";
+import { between, linksBetween } from "./links.ts";
+
+/**
+ * One step of a script, which takes its steps in sequence and can wait for the servers to act. step-text.ts reads and writes
+ * the notation of docs/schedules.md.
+ *
+ * Servers are `server-2`, `leader` (the leader at that moment), `all`, or letters that are assigned when the script begins:
+ * `L` is the leader, and `A`, `B`, ... are the others in their order.
+ */
+export type ScheduleStep =
+  | FaultStep
+  | { readonly do: "undo"; readonly kinds: readonly StepFault[]; readonly server: string }
+  | ({ readonly do: "hold"; readonly instead?: "drop" | "cut" } & MessageSelection)
+  | ({ readonly do: "release" | "pass" } & MessageSelection)
+  | ({ readonly do: "await message" } & MessageSelection & Patience)
+  | { readonly do: "hold thread" | "release thread"; readonly thread: string; readonly server: string }
+  | ({ readonly do: "await role"; readonly server: string; readonly role: AwaitedRole } & Patience)
+  | { readonly do: "write" | "read"; readonly server: string }
+  | ({ readonly do: "await answer"; readonly number: number } & Patience)
+  | ({ readonly do: "await quiet" } & Patience)
+  /** `session` is in hex, or `all`. */
+  | { readonly do: "expire" | "disconnect"; readonly session: string }
+  | { readonly do: "sleep"; readonly ms: number }
+  | { readonly do: "release all" | "heal" | "end" };
+
+export interface FaultStep {
+  readonly do: "fault";
+  readonly kind: StepFault;
+  readonly server: string;
+  /** A time in ms, or a percentage. `faultOfStep` has the defaults. */
+  readonly amount?: number;
+  /** One of the kind's `modes`. */
+  readonly mode?: string;
+}
+
+/** Held messages and threads have steps of their own. */
+export type StepFault = Exclude<FaultKind, "hold" | "hold-thread">;
+
+/** Messages of these types from one server to another. */
+export interface MessageSelection {
+  readonly types: readonly MessageType[];
+  /** Hexadecimal, without 0x. By default, any. */
+  readonly zxid?: string;
+  readonly from: string;
+  readonly to: string;
+}
+
+interface Patience {
+  /** After this time, the script stops waiting and continues. By default, it ends there. */
+  readonly orMs?: number;
+}
+
+/** `serves`: as a leader or a follower; `is down`: does not answer, or looks for a leader. */
+export type AwaitedRole = "leads" | "follows" | "serves" | "is down";
+
+/** Whether a message has one of the selected types, and the selected zxid. */
+export function isSelected(
+  { types, zxid }: Pick<MessageSelection, "types" | "zxid">,
+  event: MessageEvent,
+): boolean {
+  return (
+    event.type !== undefined && types.includes(event.type) && (zxid === undefined || zxid === event.zxid)
+  );
+}
+
+/** True for steps that pick single messages, which only the interposer beside real servers can do. */
+export function needsInterposer(step: ScheduleStep): boolean {
+  return step.do === "pass" || "instead" in step || "zxid" in step;
+}
+
+/** The kind of fault that a cluster has to prepare for this step; undefined for steps without a fault. */
+export function kindOfStep(step: ScheduleStep): FaultKind | undefined {
+  if (step.do === "fault") return step.kind;
+  if (step.do === "hold thread") return "hold-thread";
+  return step.do === "hold" ? "hold" : undefined;
+}
+
+/** The fault that a step means, once the servers that it hits are known. */
+export function faultOfStep(
+  { kind, amount, mode }: FaultStep,
+  servers: readonly ServerName[],
+  ensemble: Pick<Cluster, "servers" | "spares">,
+): Fault {
+  const isAll = ensemble.servers.every((server) => servers.includes(server));
+  const links = isAll ? linksBetween(servers, servers) : between(servers, ensemble.servers);
+  const isSpare = (server: ServerName): boolean => ensemble.spares.includes(server);
+  switch (kind) {
+    case "partition":
+      return { kind, cuts: links };
+    case "reset":
+      return { kind, links };
+    case "loss":
+      return { kind, links, share: (amount ?? 20) / 100 };
+    case "delay":
+      return { kind, links, delayMs: [amount ?? 200, amount ?? 200] };
+    case "starve":
+      return { kind, servers, share: (amount ?? 5) / 100 };
+    case "slow-disk":
+      return { kind, servers, delayMs: amount ?? 5000 };
+    case "clock":
+      return { kind, servers, offsetMs: amount ?? 60_000 };
+    case "clock-rate":
+      return { kind, servers, rate: (amount ?? 150) / 100 };
+    case "disk-error":
+      return { kind, servers, operation: mode === "fsync" ? mode : "write" };
+    case "damage":
+      return { kind, servers, damage: mode === "flipped" ? mode : "torn" };
+    case "reconfig":
+      return {
+        kind,
+        leaving: servers.filter((server) => !isSpare(server)),
+        joining: servers.filter(isSpare),
+      };
+    case "command":
+      return { kind };
+    default:
+      return { kind, servers };
+  }
+}

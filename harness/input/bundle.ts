@@ -1,0 +1,134 @@
+import { existsSync, readFileSync } from "node:fs";
+import { builtinModules } from "node:module";
+import { dirname, extname, resolve } from "node:path";
+import { pathToFileURL } from "node:url";
+import { stripVTControlCharacters } from "node:util";
+import { rolldown, type Plugin } from "rolldown";
+import { shownPath } from "../../checkers/exploration/index.ts";
+import { InputError } from "../../model/index.ts";
+
+const extensions: readonly string[] = [".js", ".mjs", ".cjs", ".ts", ".mts", ".cts", ".jsx", ".tsx"];
+
+/**
+ * Bundles a user's module, and everything it imports, into one `data:` URL that workers can also import. The
+ * file can be anywhere, be JavaScript or TypeScript, and be written for `import` or for `require`, whatever the nearest
+ * package.json says. In the bundle, `zabcheck/model` resolves to the running zabcheck, which would not recognise values from
+ * another copy.
+ *
+ * Throws InputError with file and line if the file cannot be read or translated.
+ */
+export async function bundleModule(
+  file: string,
+  what: string,
+): Promise<{ readonly code: string; readonly sourceText: string }> {
+  if (!extensions.includes(extname(file)))
+    throw new InputError(
+      `${shownPath(file)}: is neither JavaScript nor TypeScript`,
+      `expected a module that exports ${what}, with one of the extensions ${extensions.join(" ")}`,
+    );
+  try {
+    const build = await rolldown({
+      input: file,
+      platform: "node",
+      treeshake: false,
+      logLevel: "silent",
+      plugins: [ownPackage, ownPlace],
+    });
+    const { output } = await build.generate({
+      format: "esm",
+      codeSplitting: false,
+      minify: false,
+      sourcemap: "inline",
+      sourcemapPathTransform: (path, map) => resolve(dirname(map), path),
+    });
+    // The remaining uses belong to the bundler, which needs the URL to find built-in modules. A data: URL would not work.
+    const code = output[0].code.replaceAll("import.meta.url", JSON.stringify(pathToFileURL(file).href));
+    const files = output[0].moduleIds.filter((id) => existsSync(id));
+    return {
+      code: `data:text/javascript;base64,${Buffer.from(code).toString("base64")}`,
+      sourceText: files.map((id) => readFileSync(id, "utf8")).join("\0"),
+    };
+  } catch (error) {
+    throw refused(error, file);
+  }
+}
+
+/** The entries of this package, as package.json names them. */
+const entries: readonly string[] = ["model", "checkers", "clusters", "results", "harness"];
+const required = "\0required:";
+
+/** Resolves a module's imports. This package's own exports stay outside the bundle. */
+const ownPackage: Plugin = {
+  name: "zabcheck",
+  async resolveId(name, from, { kind }) {
+    if (name.startsWith("file:")) return { id: name, external: true };
+    const entry = name.startsWith("zabcheck/") ? name.slice("zabcheck/".length) : "";
+    if (entries.includes(entry)) {
+      return kind === "require-call" ? required + entry : { id: entryUrl(entry), external: true };
+    }
+    if (from === undefined || name.startsWith("node:") || builtinModules.includes(name)) return null;
+    const found = await this.resolve(name, from, { kind, skipSelf: true });
+    if (found !== null && !found.external) return found;
+    throw Object.assign(new Error(`cannot find '${name}'`), { missing: name, from });
+  },
+  load: (id) =>
+    id.startsWith(required) ? `export * from ${JSON.stringify(entryUrl(id.slice(required.length)))};` : null,
+};
+
+/** Node cannot import this package's sources, so tests that run the sources use the compiled files here. */
+function entryUrl(entry: string): string {
+  const folder = import.meta.url.endsWith(".ts") ? "../../dist" : "../..";
+  return new URL(`${folder}/${entry}/public.js`, import.meta.url).href;
+}
+
+/**
+ * Lets each module see the location of its own file instead of the bundle's. The names are replaced while the file is
+ * loaded. A later replacement would need its own source map, without which no position in the model could be found.
+ */
+const ownPlace: Plugin = {
+  name: "place",
+  load(id) {
+    if (!extensions.includes(extname(id)) || !existsSync(id)) return null;
+    const code = readFileSync(id, "utf8");
+    const places: { readonly [name: string]: string } = {
+      "import.meta.url": pathToFileURL(id).href,
+      "import.meta.dirname": dirname(id),
+      "import.meta.filename": id,
+      __dirname: dirname(id),
+      __filename: id,
+    };
+    const name = /(?<![\w$.])(?:import\.meta\.(?:url|dirname|filename)|__dirname|__filename)\b/g;
+    return code.search(name) < 0 ? null : code.replaceAll(name, (found) => JSON.stringify(places[found]));
+  },
+};
+
+/** The bundler's description of an error. */
+interface Refusal {
+  readonly code?: string;
+  readonly message: string;
+  readonly loc?: { readonly file?: string; readonly line: number; readonly column: number };
+  readonly missing?: string;
+  readonly from?: string;
+}
+
+function refused(error: unknown, file: string): InputError {
+  const { errors } = error as { readonly errors?: readonly Refusal[] };
+  const first = errors?.[0] ?? (error as Refusal);
+  const { loc, missing, from } = first;
+  if (missing !== undefined) {
+    const isPackage = !/^[./]/.test(missing);
+    const folder = shownPath(dirname(from ?? file));
+    const hint = isPackage
+      ? `run npm install ${missing} in ${folder}`
+      : "correct the path, or make that file";
+    return new InputError(
+      `${shownPath(from ?? file)}: imports '${missing}', which cannot be found`,
+      hint,
+      error,
+    );
+  }
+  const place =
+    loc === undefined ? shownPath(file) : `${shownPath(loc.file ?? file)}:${loc.line}:${loc.column + 1}`;
+  const [text = ""] = stripVTControlCharacters(first.message).split("\n");
+  return new InputError(`${place}: ${text.replace(/^\[\w+\] /, "")}`, "correct the module", error);
+}

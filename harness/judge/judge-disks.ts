@@ -1,0 +1,62 @@
+import { existsSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { checkTransactionLogs, type Verdict } from "../../checkers/index.ts";
+import { readServerDisks } from "../../clusters/protocol/index.ts";
+import { type Event, type ServerDisk, messageOf, type ServerName, faultEvents } from "../../model/index.ts";
+
+/** The disks of a run's servers, and the clients' history. */
+export interface DiskInput {
+  /** The folder that `Cluster.collect` filled, with one sub-folder for each server. */
+  readonly folder: string;
+  readonly events: readonly Event[];
+  readonly voters: readonly ServerName[];
+  /** Receives the decoded disks, so that they need not be read again. */
+  readonly onRead?: ((disks: readonly ServerDisk[]) => void) | undefined;
+}
+
+const named = {
+  name: "disks",
+  meaning: "The servers' transaction logs and snapshots agree, and hold every acknowledged write.",
+};
+
+/**
+ * Judges the transaction logs and snapshots of a run's servers together with its history, like `diagnose`. Returns
+ * a verdict for each property that does not hold. If all hold, it returns one verdict named `disks`.
+ */
+export function judgeDisks({ folder, events, voters, onRead }: DiskInput): readonly Verdict[] {
+  const directories = existsSync(folder) ? readdirSync(folder).map((name) => join(folder, name)) : [];
+  if (directories.length === 0) {
+    return [{ ...named, verdict: "unknown", detail: "The servers' disks could not be collected." }];
+  }
+  try {
+    const damaged = damagedOnPurpose(events);
+    const disks = readServerDisks(directories);
+    onRead?.(disks);
+    const verdicts = checkTransactionLogs(disks, { history: events, voters, damaged });
+    const wrong = verdicts.filter(({ verdict }) => verdict !== "holds");
+    return wrong.length === 0 ? [agreement(verdicts, directories.length)] : wrong;
+  } catch (error) {
+    // An error here must not hide the other verdicts.
+    const reason = messageOf(error);
+    return [{ ...named, verdict: "unknown", detail: `The disks could not be compared: ${reason}` }];
+  }
+}
+
+/** Servers whose logs a fault has damaged. They cannot read what they wrote, which is not their fault. */
+export function damagedOnPurpose(events: readonly Event[]): readonly ServerName[] {
+  return faultEvents(events).flatMap(({ fault }) => (fault?.kind === "damage" ? fault.servers : []));
+}
+
+function agreement(verdicts: readonly Verdict[], servers: number): Verdict {
+  const count = (check: string, figure: string): number =>
+    verdicts.find(({ name }) => name === check)?.counts?.[figure] ?? 0;
+  const transactions = count("nothing-missing", "transactions");
+  const acknowledged = count("acknowledged-on-disk", "acknowledged");
+  return {
+    ...named,
+    verdict: "holds",
+    detail: `The disks of ${servers} servers agree on ${transactions} transactions, and ${acknowledged} acknowledged writes are on a quorum.`,
+    ...(transactions === 0 ? { vacuous: true } : {}),
+    counts: { servers, transactions, acknowledged },
+  };
+}

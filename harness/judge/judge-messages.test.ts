@@ -1,0 +1,58 @@
+import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import type { Event } from "../../model/index.ts";
+import { faultsProcess } from "../../model/history/index.ts";
+import { judgeMessages } from "./judge-messages.ts";
+
+let folder: string;
+let path: string;
+
+beforeAll(() => {
+  folder = mkdtempSync(join(tmpdir(), "zabcheck-messages-"));
+  path = join(folder, "messages.log");
+  copyFileSync(new URL("../../checkers/conformance/testing/three-kills.log", import.meta.url), path);
+});
+
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const input = { voters: 3, zeroMs: 0, events: [] };
+
+test("a run without a record has no verdict, and one with a record that was edited is unknown", () => {
+  expect(judgeMessages({ ...input, path: join(folder, "none") })).toEqual([]);
+  const edited = join(folder, "edited.log");
+  writeFileSync(edited, "what is this?\n");
+  expect(judgeMessages({ ...input, path: edited })).toMatchObject([{ verdict: "unknown" }]);
+});
+
+test("messages are judged until a fault changed the members of the ensemble", () => {
+  const fault = { kind: "reconfig", leaving: ["server-3"], joining: ["server-4"] };
+  const event: Event = {
+    index: 0,
+    time: 1,
+    process: faultsProcess,
+    type: "info",
+    f: "reconfig",
+    value: { action: "apply", fault },
+  };
+  const [whole] = judgeMessages({ ...input, path });
+  const [part] = judgeMessages({ ...input, path, events: [event] });
+  expect(whole).toMatchObject({ verdict: "holds" });
+  expect(part?.detail).toContain("when the members of the ensemble changed");
+  expect(part?.counts?.["messages"]).toBeLessThan(whole?.counts?.["messages"] ?? 0);
+});
+
+test("messages are judged until a server that a disk fault had damaged was repaired", () => {
+  const event = (index: number, action: string): Event => ({
+    index,
+    // The record begins at 4425 s and ends long before 9999 s.
+    time: action === "undo" ? 4430e9 : 9999e9,
+    process: faultsProcess,
+    type: "info",
+    f: "disk-full",
+    value: { id: 0, action },
+  });
+  const found = judgeMessages({ ...input, path, events: [event(0, "undo"), event(1, "finding")] });
+  expect(found[0]?.detail).toContain("when a server was repaired after a fault of its disk");
+});

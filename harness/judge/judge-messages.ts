@@ -1,0 +1,51 @@
+import { existsSync } from "node:fs";
+import { checkConformance, type RecordEnd } from "../../checkers/conformance/index.ts";
+import type { Verdict } from "../../checkers/index.ts";
+import { readMessageRecord } from "../../clusters/interposer/index.ts";
+import { InputError, type Event, type Fault, faultEvents } from "../../model/index.ts";
+
+/** The record of what a run's servers sent each other. */
+export interface MessageInput {
+  readonly path: string;
+  /** The history of the run, with its faults. */
+  readonly events: readonly Event[];
+  readonly voters: number;
+  /** The history's time 0 on the clock of the messages, in ms. */
+  readonly zeroMs: number;
+}
+
+/** Judges whether the servers followed Zab. Returns nothing for a run whose messages were not recorded. */
+export function judgeMessages({ path, events, voters, zeroMs }: MessageInput): readonly Verdict[] {
+  if (!existsSync(path)) return [];
+  const end = endOfModel(events, zeroMs);
+  try {
+    const messages = readMessageRecord(path);
+    return [checkConformance(messages, { voters, zeroMs, ...(end === undefined ? {} : { end }) })];
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    return [{ name: "follows-zab", verdict: "unknown", detail: `${path}: ${error.message}` }];
+  }
+}
+
+/** For each kind of fault: the reason why the model of Zab does not cover it. */
+const beyondModel: { readonly [kind in Fault["kind"]]?: string } = {
+  reconfig: "the members of the ensemble changed",
+  damage: "a transaction log was damaged on purpose",
+};
+
+/** A server that a disk fault left with a known defect may be given an empty disk. */
+const repaired = "a server was repaired after a fault of its disk";
+
+function endOfModel(events: readonly Event[], zeroMs: number): RecordEnd | undefined {
+  const undone = new Map<number, number>();
+  const ends: RecordEnd[] = [];
+  for (const { id, action, fault, time } of faultEvents(events)) {
+    const timeMs = zeroMs + time / 1e6;
+    if (action === "undo") undone.set(id, timeMs);
+    const reason = fault === undefined ? undefined : beyondModel[fault.kind];
+    if (action === "apply" && reason !== undefined) ends.push({ timeMs, reason });
+    // Defects are recorded when the repair ends. The repair began when the fault ended.
+    if (action === "finding") ends.push({ timeMs: undone.get(id) ?? timeMs, reason: repaired });
+  }
+  return ends.toSorted((one, other) => one.timeMs - other.timeMs)[0];
+}

@@ -1,0 +1,103 @@
+import { existsSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import {
+  judgeServerLogs,
+  readServerLog,
+  type Cause,
+  type JudgedServerLogs,
+  type LogPattern,
+  type ReadServerLog,
+} from "../../checkers/index.ts";
+import type { Cluster } from "../../clusters/cluster.ts";
+import { serversOf } from "../../model/fault.ts";
+import {
+  type Event,
+  type SeenDefect,
+  type FaultKind,
+  type ServerName,
+  faultEvents,
+} from "../../model/index.ts";
+
+/**
+ * The errors that each kind of fault causes. They can appear later, because lost data shows when the server reads its
+ * disk again.
+ */
+const leadsTo: { readonly [kind in FaultKind]?: readonly Cause[] } = {
+  kill: ["damaged files"],
+  "power-cut": ["damaged files"],
+  "disk-full": ["disk", "damaged files"],
+  "disk-error": ["disk", "damaged files"],
+  damage: ["damaged files"],
+  reconfig: ["reconfiguration"],
+};
+
+/** The tolerance between a server's clock and ours. */
+const toleranceMs = 1000;
+
+/** The logs of a run's servers, and what is known about the run. */
+export interface ServerLogInput {
+  readonly events: readonly Event[];
+  readonly cluster: Cluster["kind"];
+  /** The folder of the servers' logs, with one sub-folder for each server. */
+  readonly logs: string;
+  /** The history's time 0 on the clock of the servers' logs, in ms. */
+  readonly zeroMs: number;
+  /** Known defects that the cluster saw when it repaired its servers. */
+  readonly seen: readonly SeenDefect[];
+  readonly patterns?: readonly LogPattern[];
+}
+
+export interface JudgedServers extends JudgedServerLogs {
+  /** The logs that could be read. */
+  readonly logs: readonly ReadServerLog[];
+}
+
+/**
+ * Judges the logs of a run's servers. Errors that the run's faults explain are not violations. Embedded servers log
+ * no errors, so their logs are only read.
+ */
+export async function judgeServers(input: ServerLogInput): Promise<JudgedServers> {
+  const { events, zeroMs, seen, cluster } = input;
+  const logs = await readServerLogs(input);
+  const disksFailed = faultEvents(events).some(({ fault }) => fault?.kind.startsWith("disk-"));
+  const when = (timeMs: number): string => `at ${((timeMs - zeroMs) / 1000).toFixed(1)} s`;
+  const judged = judgeServerLogs(logs, { seen, disksFailed, when });
+  const verdicts = judged.verdicts.filter(({ name }) => cluster === "docker" || name !== "server-logs");
+  return { ...judged, verdicts, logs };
+}
+
+/** Reads the log of each server. Leaves out logs that cannot be read. */
+async function readServerLogs(input: ServerLogInput): Promise<readonly ReadServerLog[]> {
+  const { cluster, logs, patterns = [] } = input;
+  if (!existsSync(logs) || cluster === "system") return [];
+  const kind = cluster === "embedded" ? "embedded" : "zookeeper";
+  const faults = faultsOf(input);
+  const read: ReadServerLog[] = [];
+  for (const server of readdirSync(logs).toSorted()) {
+    const explains = (cause: Cause, timeMs: number | undefined): boolean =>
+      faults.some((fault) => fault.explains(server, cause, timeMs));
+    const log = await readServerLog(join(logs, server, "server.log"), { server, kind, explains, patterns });
+    if (log !== undefined) read.push(log);
+  }
+  return read;
+}
+
+interface AppliedFault {
+  explains(server: ServerName, cause: Cause, timeMs: number | undefined): boolean;
+}
+
+function faultsOf({ events, zeroMs }: ServerLogInput): readonly AppliedFault[] {
+  const applied = faultEvents(events).flatMap(({ fault, time }) =>
+    fault === undefined ? [] : [{ fault, sinceMs: zeroMs + time / 1e6 - toleranceMs }],
+  );
+  // The times in a log are useless after a fault changed its server's clock.
+  const turned = new Set(applied.flatMap(({ fault }) => (fault.kind === "clock" ? serversOf(fault) : [])));
+  return applied.map(({ fault, sinceMs }) => ({
+    explains(server, cause, timeMs) {
+      // A reconfiguration affects every server.
+      const isHit = fault.kind === "reconfig" || serversOf(fault).includes(server);
+      const isLater = timeMs === undefined || turned.has(server) || timeMs >= sinceMs;
+      return isHit && isLater && leadsTo[fault.kind]?.includes(cause) === true;
+    },
+  }));
+}

@@ -1,0 +1,86 @@
+import type { ReadServerLog, ServerEvent, ServerEventKind, Verdict } from "../../checkers/index.ts";
+import { parseSessionEvent, type Event } from "../../model/index.ts";
+import { programOf } from "../../model/recipes/index.ts";
+import type { RunEvidence } from "../../results/index.ts";
+import type { Schedule } from "../faults/schedule.ts";
+import { faultEvidence, isInvoluntaryEnd, isUnanswered, type PlacedServerEvent } from "./fault-effects.ts";
+import { longestWriteGap } from "./write-gap.ts";
+
+/** What a run has left behind. */
+export interface EvidenceInput {
+  readonly events: readonly Event[];
+  readonly schedule: Schedule;
+  readonly verdicts: readonly Verdict[];
+  /** The logs that could be read. */
+  readonly logs: readonly ReadServerLog[];
+  /** The history's time 0 on the clock of the servers' logs, in ms. */
+  readonly zeroMs: number;
+  /** The end of the workload, in ns of the history's time. */
+  readonly stoppedNs: number;
+}
+
+/**
+ * Collects what a run has exercised, from its history, its faults and its servers' logs. Logs that could not be read
+ * are left out. Figures that need logs are null if none could be read.
+ */
+export function runEvidence(input: EvidenceInput): RunEvidence {
+  const { events, schedule, verdicts, logs } = input;
+  const servers = logs.length === 0 ? undefined : logs.flatMap((log) => log.events);
+  const total = (kind: ServerEventKind): number =>
+    (servers ?? []).filter((event) => event.kind === kind).length;
+  const sessions = countSessions(events);
+  // The writes of programs are not seen.
+  const writeGap = programOf(events) === undefined ? longestWriteGap(events, input.stoppedNs) : undefined;
+  return {
+    elections: servers === undefined ? null : total("leads"),
+    deposedLeaders: servers === undefined ? null : total("is deposed"),
+    synchronizations:
+      servers === undefined ? null : { DIFF: total("DIFF"), TRUNC: total("TRUNC"), SNAP: total("SNAP") },
+    ...sessions,
+    unanswered: events.filter(isUnanswered).length,
+    ...(writeGap === undefined ? {} : { longestWriteGap: writeGap }),
+    staleReads: countOf(verdicts, "staleness", "stale"),
+    staleSyncedReads: countOf(verdicts, "synced-reads", "stale-sync"),
+    faults: faultEvidence(events, schedule, placed(servers ?? [], input)),
+  };
+}
+
+/** A log that is this far off comes from a changed clock, and its times are ignored. */
+const strayMs = 600_000;
+
+function placed(servers: readonly ServerEvent[], { events, zeroMs }: EvidenceInput): PlacedServerEvent[] {
+  const endMs = (events.at(-1)?.time ?? 0) / 1e6;
+  return servers.flatMap(({ kind, timeMs }) => {
+    const ms = timeMs === undefined ? Number.NaN : timeMs - zeroMs;
+    return ms >= -strayMs && ms <= endMs + strayMs ? [{ kind, timeNs: ms * 1e6 }] : [];
+  });
+}
+
+function countSessions(
+  events: readonly Event[],
+): Pick<RunEvidence, "disconnections" | "movedSessions" | "expiredSessions" | "hasPrograms"> {
+  const lastServer = new Map<string, string>();
+  let [disconnections, movedSessions] = [0, 0];
+  const expired = new Set<string>();
+  for (const event of events) {
+    const session = parseSessionEvent(event);
+    if (session?.f === "session-expired") expired.add(session.session);
+    if (session?.f === "connect") {
+      const before = lastServer.get(session.session);
+      if (before !== undefined && before !== session.server) movedSessions++;
+      lastServer.set(session.session, session.server);
+    }
+    if (isInvoluntaryEnd(event)) disconnections++;
+  }
+  return {
+    disconnections,
+    movedSessions,
+    expiredSessions: expired.size,
+    ...(programOf(events) === undefined ? {} : { hasPrograms: true }),
+  };
+}
+
+/** A checker's count; null if the checker was not used or had no cases. */
+function countOf(verdicts: readonly Verdict[], name: string, figure: string): number | null {
+  return verdicts.find((verdict) => verdict.name === name)?.counts?.[figure] ?? null;
+}

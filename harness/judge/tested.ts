@@ -1,0 +1,135 @@
+import type { Verdict } from "../../checkers/index.ts";
+import { workerOf } from "../../model/history/index.ts";
+import { type Event, isAnswer } from "../../model/index.ts";
+import { clientProcess, programOf } from "../../model/recipes/index.ts";
+import type { RunManifest } from "../../results/index.ts";
+import { type Schedule, faultsIn, stepFamily } from "../faults/schedule.ts";
+import { formatStep } from "../faults/step-text.ts";
+import { duration } from "../terminal/progress.ts";
+import { outcomesOf, type FaultResult } from "./fault-effects.ts";
+
+/** What a run was asked to do, and what happened. */
+export interface RunToTest {
+  readonly events: readonly Event[];
+  readonly clients: number;
+  readonly schedule: Schedule;
+  readonly requestedFaults: RunManifest["requestedFaults"];
+  readonly durationMs: number;
+  readonly interrupted: boolean;
+  /** The verdicts of the workload's own check. */
+  readonly own: readonly Verdict[];
+}
+
+/** This many operations of one kind can all stay unanswered by chance. */
+const unluckyMax = 10;
+
+/**
+ * Judges whether a run tested what it was asked to test. If nothing was answered, or if no fault had an effect, a
+ * pass would say nothing about the servers.
+ */
+export function testedVerdict(run: RunToTest): Verdict {
+  const operations = countOperations(run);
+  const faults = outcomesOf(run.events);
+  const planned = faultsIn(run.schedule);
+  const applied = planned.filter(({ id }) => faults.get(id)?.outcome === "applied").length;
+  const reasons = [
+    ...missingAnswers(operations),
+    ...missingFaults(run, faults),
+    ...missingOwnProperties(run),
+  ];
+  const [invoked, answered] = [total(operations, "invoked"), total(operations, "answered")];
+  const named = { name: "tested", meaning: "The run tried what it was asked to try." };
+  const counts = { operations: invoked, answered, faults: planned.length, applied };
+  if (reasons.length > 0) return { ...named, verdict: "unknown", detail: reasons.join(" "), counts };
+  const struck = planned.length === 0 ? "" : `, and ${applied} of ${planned.length} faults took effect`;
+  return {
+    ...named,
+    verdict: "holds",
+    detail: `${answered} of ${invoked} operations were answered${struck}`,
+    counts,
+  };
+}
+
+interface Answers {
+  invoked: number;
+  answered: number;
+}
+
+/** By operation, for workers only. The setup and the final reads test nothing. */
+function countOperations({ events, clients }: RunToTest): ReadonlyMap<string, Answers> {
+  const counts = new Map<string, Answers>();
+  // Programs do not reveal their requests, only what they do with them.
+  const programs =
+    programOf(events) === undefined ? [] : Array.from({ length: clients }, (_, i) => clientProcess(i));
+  const isWorker = (process: Event["process"]): boolean =>
+    typeof process === "number" ? workerOf(process, clients) !== undefined : programs.includes(process);
+  for (const event of events) {
+    const { process, f, type } = event;
+    if (!isWorker(process)) continue;
+    const count = counts.get(f) ?? { invoked: 0, answered: 0 };
+    if (type === "invoke") {
+      counts.set(f, count);
+      count.invoked++;
+    } else if (isAnswer(event)) count.answered++;
+  }
+  return counts;
+}
+
+function total(counts: ReadonlyMap<string, Answers>, what: keyof Answers): number {
+  return [...counts.values()].reduce((sum, count) => sum + count[what], 0);
+}
+
+function missingAnswers(counts: ReadonlyMap<string, Answers>): readonly string[] {
+  if (total(counts, "answered") === 0) return ["No operation was answered."];
+  return [...counts].flatMap(([f, { invoked, answered }]) =>
+    answered === 0 && invoked > unluckyMax ? [`None of ${invoked} ${f} operations was answered.`] : [],
+  );
+}
+
+function missingFaults(run: RunToTest, faults: ReadonlyMap<number, FaultResult>): readonly string[] {
+  const { requestedFaults, interrupted, durationMs } = run;
+  const { faults: timed, steps } = run.schedule;
+  const missed = steps.findIndex((_, i) => faults.get(timed.length + i)?.outcome !== "applied");
+  if (missed !== -1) {
+    const reason = reasonOf([timed.length + missed], faults);
+    return [`Step ${missed + 1} of the schedule, '${formatStep(steps[missed]!)}', was not taken: ${reason}`];
+  }
+  const wanted = requestedFaults === "any" ? [] : requestedFaults;
+  const wantsFaults = requestedFaults === "any" || wanted.length > 0;
+  const struck = new Set([
+    ...timed.flatMap(({ family }, id) => (faults.get(id)?.outcome === "applied" ? [family] : [])),
+    ...steps.map(() => stepFamily),
+  ]);
+  if (!wantsFaults || (struck.size > 0 && wanted.every((family) => struck.has(family)))) return [];
+  if (struck.size === 0 && interrupted && faults.size === 0)
+    return ["The run was ended before its first fault."];
+  if (timed.length === 0)
+    return [
+      `No fault that works here fits into ${duration(durationMs)}: increase --time, or see zabcheck docker faults.`,
+    ];
+  if (wanted.length === 0 && struck.size === 0)
+    return [`No fault took effect: ${reasonOf([...timed.keys()], faults)}`];
+  return wanted
+    .filter((family) => !struck.has(family))
+    .map((family) => {
+      const ids = timed.flatMap((entry, id) => (entry.family === family ? [id] : []));
+      return ids.length === 0
+        ? `${family} was requested but had no turn: increase --time.`
+        : `${family} was requested but never took effect: ${reasonOf(ids, faults)}`;
+    });
+}
+
+/** The reason why the first of these faults had no effect. */
+function reasonOf(ids: readonly number[], faults: ReadonlyMap<number, FaultResult>): string {
+  const reason = ids.map((id) => faults.get(id)?.reason).find((each) => each !== undefined);
+  return `${reason ?? "the run ended before"}.`;
+}
+
+function missingOwnProperties({ own }: RunToTest): readonly string[] {
+  const isIdle =
+    own.length > 0 && own.every(({ verdict, vacuous }) => verdict === "holds" && vacuous === true);
+  if (!isIdle) return [];
+  return [
+    `Nothing tested the workload's own properties: ${own.map(({ name }) => name).join(", ")} had nothing to judge.`,
+  ];
+}

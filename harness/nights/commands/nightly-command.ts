@@ -1,0 +1,183 @@
+import { existsSync } from "node:fs";
+import { availableParallelism, totalmem } from "node:os";
+import { worst } from "../../../checkers/index.ts";
+import { InputError, type Json } from "../../../model/index.ts";
+import { verdictsOf, type NightSummary } from "../../../results/nights/index.ts";
+import { readLogPatterns } from "../../judge/log-patterns.ts";
+import {
+  counted,
+  exitCodeOf,
+  exitCodes,
+  ownCommand,
+  print,
+  printJson,
+  withInterruption,
+} from "../../terminal/index.ts";
+import { Hunt } from "../hunt/hunt.ts";
+import { parsePlan, formatPlan, readPlan, type NightlyPlan, type WrittenPlan } from "../plan/plan.ts";
+import { shippedPlans } from "../plan/shipped.ts";
+import { localExecutor, type JobExecutor } from "../scheduler/job-executor.ts";
+import { runJobs } from "../scheduler/job-scheduler.ts";
+import { type Capacity, memoryShare } from "../scheduler/next-job.ts";
+import { openNight, type Night } from "../scheduler/night.ts";
+import { retain } from "../scheduler/retention.ts";
+import { earlierSummaries } from "../summary/earlier-nights.ts";
+import { summaryLines } from "../summary/text.ts";
+import { writeSummary } from "../summary/write-summary.ts";
+import { makeDisplay, type Display } from "./display.ts";
+import type { NightlyFlags } from "./nightly-flags.ts";
+import { summarize } from "./summarize.ts";
+
+/**
+ * Runs `zabcheck nightly PLAN`. The exit code is 0 if all jobs hold, 1 after a violation, 3 after a known defect, 2
+ * if something is unknown or did not run, 64 for an invalid plan, and 70 if nothing could start or the disk is full.
+ */
+export async function nightlyCommand(word: string, flags: NightlyFlags): Promise<void> {
+  refuseBoth(flags);
+  const { name, written } = withPatterns(await planOf(word, flags), flags);
+  if (flags.print === true) {
+    await parsePlan(written, name);
+    print(formatPlan(written));
+    return;
+  }
+  // Checks this before it creates a night that nobody could work on.
+  if (flags.queue !== undefined) await (await import("../queue/address.ts")).tryRedis(flags.queue);
+  const { results, seed, fresh } = flags;
+  const { night, state } = await openNight({ results, name, written, seed, fresh: fresh === true });
+  const display = await makeDisplay(() => night.jobs.length, state?.results.size ?? 0);
+  display.note(
+    state === undefined
+      ? `night ${night.directory}, seed ${night.seed}, ${night.jobs.length} jobs`
+      : `resuming ${night.directory}: ${state.results.size} of ${night.jobs.length} jobs are done`,
+  );
+  const summary = await carryOut(night, state, display, word, flags);
+  if (flags.json === true)
+    printJson({
+      verdict: summary.verdict,
+      checks: verdictsOf(summary),
+      directory: night.directory,
+      summary,
+    });
+  else for (const line of summaryLines(summary, night.directory)) print(line);
+  process.exitCode = exitCodeOfNight(summary);
+}
+
+interface NamedPlan {
+  readonly name: string;
+  readonly written: WrittenPlan;
+}
+
+/** The patterns become part of the plan, so that a resumed night uses the same ones. */
+function withPatterns({ name, written }: NamedPlan, { logPatterns }: NightlyFlags): NamedPlan {
+  if (logPatterns === undefined) return { name, written };
+  const patterns = readLogPatterns(logPatterns) as unknown as readonly Json[];
+  return { name, written: { ...written, logPatterns: patterns } };
+}
+
+/** A built-in plan depends on `--time` and on how many jobs the machine can run at once. */
+async function planOf(word: string, flags: NightlyFlags): Promise<NamedPlan> {
+  if (word === "museum" && !existsSync(word))
+    throw new InputError("the plan 'museum' was replaced", "use: zabcheck nightly defects");
+  const make = existsSync(word) ? undefined : shippedPlans[word];
+  const releases = flags.release?.split(",").map((each) => each.trim());
+  if (releases !== undefined && (make === undefined || !["docker", "hunt"].includes(word)))
+    throw new InputError(
+      `--release: the plan '${word}' has releases of its own`,
+      "use it with the plans docker and hunt",
+    );
+  if (make === undefined) return readPlan(word);
+  const { processors } = capacityOf({}, flags);
+  const written = await make(flags.time, Math.max(1, Math.floor(processors / 2)), releases);
+  return { name: word, written };
+}
+
+async function carryOut(
+  night: Night,
+  state: Parameters<typeof runJobs>[0]["state"],
+  display: Display,
+  word: string,
+  flags: NightlyFlags,
+): Promise<NightSummary> {
+  const { plan, directory, name } = night;
+  const { results } = flags;
+  const makeRoom = (): void => {
+    // Deletes everything that may be deleted.
+    const { runs } = retain(results, name, { size: 0 }, Date.now(), (run) => run.startsWith(directory));
+    if (runs > 0)
+      display.note(`the disk is nearly full: ${runs} passing runs of earlier nights were deleted`);
+  };
+  const { executor, capacity, close } = await chooseExecutor(night, flags, display);
+  try {
+    const earlier = earlierSummaries(results, night, display.note);
+    const hunts = plan.hunts.map((planned) => new Hunt(planned, night, { results, note: display.note }));
+    const outcome = await withInterruption(
+      (interruption) =>
+        runJobs({
+          ...{ night, state, interruption, makeRoom, executor, capacity },
+          budgetMs: flags.time ?? plan.time,
+          observer: display,
+          followUp: (done, leftMs) => hunts.flatMap((hunt) => hunt.nextJobs(done, leftMs)),
+        }),
+      display.note,
+    );
+    const { knownDefects = "fail" } = flags;
+    const summary = { ...summarize(night, outcome, earlier, word), knownDefects };
+    writeSummary(directory, summary);
+    const { runs } = retain(results, name, plan.keep, Date.now());
+    if (runs > 0) display.note(`${runs} old passing runs were deleted`);
+    return summary;
+  } finally {
+    display.done();
+    await close();
+  }
+}
+
+function refuseBoth({ queue, memory, processors }: NightlyFlags): void {
+  if (queue === undefined || (memory === undefined && processors === undefined)) return;
+  throw new InputError(
+    "--memory and --processors limit this machine, which runs no jobs with --queue",
+    "use them with zabcheck worker",
+  );
+}
+
+interface Execution {
+  readonly executor: JobExecutor;
+  readonly capacity: Capacity;
+  readonly close: () => Promise<void>;
+}
+
+/**
+ * Jobs run on this machine, or on workers that take them from the queue. A job that is too large for one worker waits
+ * for another.
+ */
+async function chooseExecutor(night: Night, flags: NightlyFlags, display: Display): Promise<Execution> {
+  if (flags.queue === undefined) {
+    const executor = localExecutor({ directory: night.directory, command: ownCommand() });
+    return { executor, capacity: capacityOf(night.plan, flags), close: async () => undefined };
+  }
+  const { openQueue } = await import("../queue/queue-executor.ts");
+  const executor = await openQueue(flags.queue, night, display.note);
+  const boundless = { memoryBytes: Number.POSITIVE_INFINITY, processors: Number.POSITIVE_INFINITY };
+  return { executor, capacity: boundless, close: () => executor.close() };
+}
+
+function capacityOf(
+  plan: Pick<NightlyPlan, "memory" | "processors">,
+  { memory, processors }: NightlyFlags,
+): Capacity {
+  return {
+    memoryBytes: memory ?? plan.memory ?? memoryShare * totalmem(),
+    processors: processors ?? plan.processors ?? availableParallelism(),
+  };
+}
+
+function exitCodeOfNight({ ending, jobs, knownDefects }: NightSummary): number {
+  const outcomes = jobs.flatMap(({ verdict, failed, status }) => [
+    ...[verdict, ...failed.map((each) => each.verdict)],
+    ...(status === "done" ? [] : ["unknown" as const]),
+  ]);
+  const verdict = worst(counted(outcomes, knownDefects));
+  if (verdict === "violated") return exitCodes.violated;
+  const nothingStarted = jobs.every(({ status }) => status === "could not start");
+  return ending === "the disk is full" || nothingStarted ? exitCodes.internal : exitCodeOf(verdict);
+}

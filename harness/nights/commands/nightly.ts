@@ -1,0 +1,77 @@
+import type { Command } from "commander";
+import { defaultRelease, newestOfEachLine } from "../../../model/index.ts";
+import {
+  integerBetween,
+  knownDefectsOption,
+  parseDurationMs,
+  parseSeed,
+  parseSizeBytes,
+  resultsOption,
+} from "../../terminal/index.ts";
+import { parseQueueAddress } from "../queue/address.ts";
+import type { NightlyFlags } from "./nightly-flags.ts";
+
+/** `zabcheck nightly PLAN`: runs a test plan. */
+export function defineNightly(command: Command): void {
+  command
+    .argument(
+      "<plan>",
+      "a file, or a built-in plan: embedded (no Docker, a minute), docker, defects (known ones), hunt (new ones)",
+    )
+    .option("--print", "print the plan without running it")
+    .option(
+      "--time <duration>",
+      "time limit for the whole plan; determines the size of the plan 'docker'",
+      parseDurationMs,
+    )
+    .option(
+      "--release <list>",
+      `releases for the plans docker (default: ${newestOfEachLine.join()}) and hunt (default: ${defaultRelease})`,
+    )
+    .option(
+      "--memory <size>",
+      "for all jobs together (default: the plan's, or three quarters of the machine's)",
+      parseSizeBytes,
+    )
+    .option(
+      "--processors <number>",
+      "for all jobs together (default: the plan's, or the machine's)",
+      integerBetween(1, 1024),
+    )
+    .option(
+      "--seed <number>",
+      "seed from which the runs' seeds are drawn (default: a random one, printed)",
+      parseSeed,
+    )
+    .option("--fresh", "start a new night even if the last one was not finished")
+    .option(
+      "--queue <url>",
+      "run the jobs on workers (zabcheck worker) that take them from this Redis server: redis://HOST:PORT",
+      parseQueueAddress,
+    )
+    .option(
+      "--log-patterns <file>",
+      "additional patterns for the servers' logs (see zabcheck diagnose --help)",
+    )
+    .addOption(knownDefectsOption())
+    .addOption(resultsOption("folder with the results"))
+    .option("--json", "print one JSON object")
+    .addHelpText(
+      "after",
+      `
+Run the same command again to resume an interrupted plan. Finished jobs are not repeated.
+
+Examples:
+  zabcheck nightly embedded
+  zabcheck nightly docker --time 8h
+  zabcheck nightly docker --time 30m --release 3.9.3
+  zabcheck nightly hunt --time 8h
+  zabcheck nightly docker --print > plan.json      # a starting point
+  zabcheck nightly plan.json
+  zabcheck nightly plan.json --queue redis://10.0.0.7    # on every host with: zabcheck worker --queue ...`,
+    )
+    .action(async (plan: string, flags: NightlyFlags) => {
+      const { nightlyCommand } = await import("./nightly-command.ts");
+      await nightlyCommand(plan, flags);
+    });
+}

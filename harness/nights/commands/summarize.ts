@@ -1,0 +1,48 @@
+import { worst } from "../../../checkers/index.ts";
+import {
+  failuresOf,
+  goneSince,
+  nightBefore,
+  type JobSummary,
+  type NightSummary,
+} from "../../../results/nights/index.ts";
+import { quoted, version } from "../../terminal/index.ts";
+import { coverageOf } from "../summary/coverage.ts";
+import type { Night } from "../scheduler/night.ts";
+import type { NightOutcome } from "../scheduler/job-scheduler.ts";
+
+/** Summarises a night and compares it with earlier nights. */
+export function summarize(
+  night: Night,
+  outcome: NightOutcome,
+  earlier: readonly NightSummary[],
+  planWord: string,
+): NightSummary {
+  const { jobs, startedAt, name, seed } = night;
+  const { results, starts, ending } = outcome;
+  const before = nightBefore(earlier);
+  const failures = failuresOf(jobs, results, startedAt, before, ending);
+  const summaries = jobs.flatMap(({ id, topic }): readonly JobSummary[] => {
+    const result = results.get(id);
+    if (result === undefined) return [];
+    const { evidence: _, ...rest } = result;
+    return [{ id, topic, ...rest, starts: starts.get(id) ?? 0 }];
+  });
+  return {
+    format: "zabcheck-night-summary",
+    formatVersion: 2,
+    zabcheck: version(),
+    plan: name,
+    seed,
+    startedAt,
+    endedAt: new Date().toISOString(),
+    ending,
+    verdict: worst(summaries.map(({ verdict }) => verdict)),
+    failures,
+    gone: goneSince(before, failures, jobs, results),
+    comparedWith: before?.startedAt ?? null,
+    jobs: summaries,
+    coverage: coverageOf(jobs, results, earlier),
+    command: `zabcheck nightly ${quoted(planWord)} --fresh --seed ${seed}`,
+  };
+}

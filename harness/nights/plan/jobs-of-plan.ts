@@ -1,0 +1,173 @@
+import { basename } from "node:path";
+import { Random } from "../../../model/random.ts";
+import type { JobTopic } from "../../../results/nights/index.ts";
+import { wordsOfRun, hasPrograms, parseRunSpec } from "../../run/parse-spec.ts";
+import { type RunSpec, clusterKindOf } from "../../run/spec.ts";
+import { formatDuration } from "../../terminal/index.ts";
+import type { Job } from "./job.ts";
+import { wordsOfOptions, type NightlyPlan, type PlannedExploration, type RunMatrix } from "./plan.ts";
+
+const mebibyte = 2 ** 20;
+
+/** The memory of one server in its container. */
+const serverBytes = 512 * mebibyte;
+/** Measured: 0.3 GiB, and 5 KiB for each operation of the history. The limit leaves room for checkers. */
+const processBytesMin = 1024 * mebibyte;
+const operationBytes = 12 * 1024;
+
+/** The time from the start to a quorum, and from the last operation to the report. */
+const dockerOverheadMs = 30_000;
+/** One run of a reproduction. */
+const reproductionMs = 45_000;
+/** At the usual rate, virtual time passes about three times as fast as real time, and checking takes as long again. */
+const embeddedShare = 0.6;
+const embeddedOverheadMs = 3000;
+
+/**
+ * The jobs of a plan in the order in which they run. Every combination runs with its first seed before any runs with its
+ * second, so that a short night still covers everything. Within a round, the jobs that earlier nights have exercised least
+ * come first. Parts of the plan with different faults take turns, so that a night that ends early has had its share of each.
+ * Seeds that the plan leaves open are drawn from the night's seed.
+ */
+export function jobsOf(
+  plan: NightlyPlan,
+  nightSeed: number,
+  exercised: (topic: JobTopic) => number = () => 0,
+): readonly Job[] {
+  const parts = new Map<string, { round: number; share: number; job: Job }[]>();
+  for (const [i, matrix] of plan.runs.entries()) {
+    const key = [...new Set(matrix.combinations.map(({ options }) => options.faults))].join(" ");
+    const part = parts.get(key) ?? [];
+    parts.set(key, part);
+    for (const [k, { workload, name, options }] of matrix.combinations.entries()) {
+      for (const [round, seed] of seedsOf(matrix, nightSeed, `${i}/${k}`).entries()) {
+        const job = runJob(name, parseRunSpec(workload, { ...options, seed }), matrix.limit);
+        part.push({ round, share: exercised(job.topic), job });
+      }
+    }
+  }
+  const runs = [...parts.values()]
+    .flatMap((part) =>
+      part
+        .toSorted((a, b) => a.round - b.round || a.share - b.share)
+        .map(({ job }, at) => ({ job, turn: (at + 0.5) / part.length })),
+    )
+    .toSorted((a, b) => a.turn - b.turn)
+    .map(({ job }) => job);
+  return withUniqueIds([
+    ...plan.explorations.map(explorationJob),
+    ...plan.reproductions.map(reproductionJob),
+    ...runs,
+  ]);
+}
+
+/** Each combination draws its own seeds, because the same seed would give it the same faults as the others. */
+function seedsOf({ seeds }: RunMatrix, nightSeed: number, combination: string): readonly number[] {
+  if (typeof seeds !== "number") return seeds;
+  const random = new Random(nightSeed).fork(`nightly/${combination}`);
+  return Array.from({ length: seeds }, () => random.below(2 ** 31));
+}
+
+/** The job for a run. `name` is that of its workload. */
+export function runJob(name: string, spec: RunSpec, limitMs?: number): Job {
+  const { servers, observers, variant, time, rate, seed } = spec;
+  const kind = clusterKindOf(spec);
+  const hasContainers = kind === "docker" || kind === "system";
+  const faults = spec.schedule === undefined ? spec.faults : "schedule";
+  const operations = (rate * time) / 1000;
+  const processBytes = Math.max(processBytesMin, processBytesMin / 2 + operations * operationBytes);
+  const where = `${describeServers(spec)}${variant === undefined ? "" : ` with ${variant}`}`;
+  const isVirtual = kind === "embedded" && !hasPrograms(spec);
+  const expectedMs = isVirtual ? embeddedShare * time + embeddedOverheadMs : time + dockerOverheadMs;
+  const size = servers === 3 && observers === 0 ? [] : [`${servers}+${observers}`];
+  return {
+    id: jobId(
+      name,
+      where.replaceAll(/^zookeeper |with /g, ""),
+      ...size,
+      faults.replaceAll(",", "+"),
+      String(seed),
+    ),
+    topic: { kind: "run", name, where, faults, seed },
+    words: wordsOfRun(spec),
+    expectedMs,
+    limitMs: limitMs ?? 300_000 + 2 * expectedMs,
+    graceMs: isVirtual ? 30_000 : 90_000,
+    memoryBytes: processBytes + (hasContainers ? (servers + observers) * serverBytes : 0),
+    processBytes,
+    processors: isVirtual ? 1 : 2,
+    usesDocker: hasContainers || spec.subjectImage !== undefined,
+  };
+}
+
+function describeServers({ system, connect, image, release, upgradeTo }: RunSpec): string {
+  if (system !== undefined) return system;
+  if (connect !== undefined) return `zookeeper at ${connect}`;
+  const build = image ?? release;
+  return build === undefined
+    ? "embedded"
+    : `zookeeper ${build}${upgradeTo === undefined ? "" : ` to ${upgradeTo}`}`;
+}
+
+/** Joins words to a name that a file can have. */
+export function jobId(...words: readonly string[]): string {
+  return words.join("-").replaceAll(/[^\w.+-]+/g, "-");
+}
+
+/** The job for an exploration. */
+export function explorationJob({ model, options, time, memory, limit }: PlannedExploration): Job {
+  const words = wordsOfOptions(options);
+  const { variant, processors } = options;
+  return {
+    id: jobId("explore", basename(model), ...words.map((word) => word.replace(/^--/, ""))),
+    topic: {
+      kind: "exploration",
+      name: typeof variant === "string" ? `${model} (${variant})` : model,
+      where: "model",
+      faults: "",
+      seed: null,
+    },
+    words: ["explore", model, ...words, "--time", formatDuration(time), "--memory", sizeWord(memory)],
+    expectedMs: time,
+    limitMs: limit ?? 2 * time + 120_000,
+    graceMs: 30_000,
+    memoryBytes: memory + 256 * mebibyte,
+    processBytes: 2 * memory + 512 * mebibyte,
+    processors: typeof processors === "number" ? processors : 1,
+    usesDocker: false,
+  };
+}
+
+/**
+ * One run on a release with the defect and one on a release without it, plus two more if the defect does not show at once.
+ */
+function reproductionJob(name: string): Job {
+  const servers = 3;
+  return {
+    id: jobId("reproduce", name),
+    topic: { kind: "reproduction", name, where: "stock servers", faults: "", seed: null },
+    words: ["reproduce", name],
+    expectedMs: 2 * reproductionMs,
+    limitMs: 300_000 + 6 * reproductionMs,
+    graceMs: 90_000,
+    memoryBytes: processBytesMin + servers * serverBytes,
+    processBytes: processBytesMin,
+    processors: 2,
+    usesDocker: true,
+  };
+}
+
+/** A size in the form that `--memory` accepts. */
+function sizeWord(bytes: number): string {
+  return `${Math.max(1, Math.round(bytes / mebibyte))}m`;
+}
+
+/** Adds numbers to jobs that have the same name. */
+function withUniqueIds(jobs: readonly Job[]): readonly Job[] {
+  const seen = new Map<string, number>();
+  return jobs.map((job) => {
+    const count = (seen.get(job.id) ?? 0) + 1;
+    seen.set(job.id, count);
+    return count === 1 ? job : { ...job, id: `${job.id}~${count}` };
+  });
+}

@@ -1,0 +1,168 @@
+import { spawn, type ChildProcess } from "node:child_process";
+import { closeSync, openSync, readFileSync } from "node:fs";
+import { devNull } from "node:os";
+import { setTimeout as sleep } from "node:timers/promises";
+import { OperationError } from "../../../model/index.ts";
+import { supervisedVariable } from "../../terminal/index.ts";
+
+/** How to run a child process, and when to end it. */
+export interface ChildOrder {
+  /** The program and its arguments. */
+  readonly command: readonly string[];
+  /** The file for all its output. */
+  readonly log: string;
+  readonly limitMs: number;
+  /** How long it may take to end after it was asked to. Then it is killed. */
+  readonly graceMs: number;
+  /** The limit on its resident memory. Ignored if the system does not report it. */
+  readonly memoryBytesMax: number;
+  readonly stop: AbortSignal;
+  /** Called when the process exists. */
+  readonly onStart?: (pid: number) => void;
+}
+
+/** Why a child ended; "by itself" by default. */
+export type ChildEnding = "by itself" | "its limit" | "its memory" | "the supervisor";
+
+export interface ChildEnd {
+  /** Null if a signal ended it. */
+  readonly code: number | null;
+  readonly signal: NodeJS.Signals | null;
+  readonly ending: ChildEnding;
+  /** True if it had to be killed. */
+  readonly killed: boolean;
+  readonly ms: number;
+}
+
+const lookMs = 1000;
+
+/**
+ * Runs a child until it exits. To stop early, the child first gets a SIGINT, which makes it heal the ensemble and keep its
+ * results. If it takes too long, it is killed with all its own children.
+ *
+ * The child leads its own process group, so that Ctrl-C at the terminal reaches only the supervisor. Its standard
+ * input is a pipe that ends when this process dies. Then the child ends itself (`withInterruption`). Throws
+ * OperationError if the child cannot be started.
+ */
+export async function runChild(order: ChildOrder): Promise<ChildEnd> {
+  const startMs = performance.now();
+  const child = await start(order);
+  const ended = new Promise<{ code: number | null; signal: NodeJS.Signals | null }>((resolve) => {
+    child.once("exit", (code, signal) => resolve({ code, signal }));
+  });
+  const over = new AbortController();
+  const watching = watch(order, child, startMs, over.signal);
+  const { code, signal } = await ended;
+  over.abort();
+  const { ending, killed } = await watching;
+  return { code, signal, ending, killed, ms: performance.now() - startMs };
+}
+
+async function start({ command, log, onStart }: ChildOrder): Promise<ChildProcess> {
+  const [program = "", ...words] = command;
+  const descriptor = openSync(log, "a");
+  try {
+    const child = spawn(program, words, {
+      stdio: ["pipe", descriptor, descriptor],
+      detached: true,
+      env: { ...process.env, [supervisedVariable]: "1" },
+    });
+    // A child that ends while we write to it is not an error.
+    child.stdin?.on("error", () => undefined);
+    await new Promise<void>((resolve, reject) => {
+      child.once("spawn", resolve);
+      child.once("error", (error) =>
+        reject(
+          new OperationError(
+            "no-tool",
+            `${program} cannot be started: ${error.message}`,
+            "is it there?",
+            error,
+          ),
+        ),
+      );
+    });
+    onStart?.(child.pid ?? 0);
+    return child;
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+/** Ends the child when it reaches a limit. Resolves when it has ended. */
+async function watch(
+  order: ChildOrder,
+  child: ChildProcess,
+  startMs: number,
+  over: AbortSignal,
+): Promise<{ readonly ending: ChildEnding; readonly killed: boolean }> {
+  const { limitMs, memoryBytesMax, stop, graceMs } = order;
+  const pause = (ms: number): Promise<void> => sleep(ms, undefined, { signal: over }).catch(() => undefined);
+  const stopped = aborted(stop, over);
+  let ending: ChildEnding = "by itself";
+  while (!over.aborted && ending === "by itself") {
+    const leftMs = limitMs - (performance.now() - startMs);
+    if (stop.aborted) ending = "the supervisor";
+    else if (leftMs <= 0) ending = "its limit";
+    else if (residentBytes(child.pid ?? 0) > memoryBytesMax) ending = "its memory";
+    else await Promise.race([pause(Math.min(lookMs, leftMs)), stopped]);
+  }
+  if (over.aborted) return { ending: "by itself", killed: false };
+  child.kill("SIGINT");
+  // It would keep its memory during a graceful shutdown, so it gets no time for that.
+  await pause(ending === "its memory" ? 0 : graceMs);
+  if (over.aborted) return { ending, killed: false };
+  killGroup(child.pid ?? 0);
+  await pause(2 ** 30);
+  return { ending, killed: true };
+}
+
+/**
+ * Resolves when either signal is aborted. The first may outlive many children, so its listener is removed after the
+ * second.
+ */
+function aborted(signal: AbortSignal, over: AbortSignal): Promise<void> {
+  if (signal.aborted || over.aborted) return Promise.resolve();
+  return new Promise((resolve) => {
+    signal.addEventListener("abort", () => resolve(), { once: true, signal: over });
+    over.addEventListener("abort", () => resolve(), { once: true });
+  });
+}
+
+/** Kills a process and everything that it started. Does nothing if the process has already ended. */
+export function killGroup(pid: number): void {
+  if (pid <= 1) return;
+  for (const target of [-pid, pid]) {
+    try {
+      process.kill(target, "SIGKILL");
+    } catch {
+      // It has ended, or does not lead a group.
+    }
+  }
+}
+
+/** The resident memory according to Linux; 0 if unknown. */
+function residentBytes(pid: number): number {
+  try {
+    const [, kibibytes] = /^VmRSS:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, "utf8")) ?? [];
+    return Number(kibibytes ?? 0) * 1024;
+  } catch {
+    return 0;
+  }
+}
+
+const toolMs = 300_000;
+
+/**
+ * Runs a command of zabcheck that tidies up after a job, and ignores its output. It has its own process, so that the plan goes
+ * on if it hangs or runs out of memory.
+ */
+export async function runTool(command: readonly string[], words: readonly string[]): Promise<void> {
+  const limits = { limitMs: toolMs, graceMs: 0, memoryBytesMax: Number.POSITIVE_INFINITY };
+  await runChild({
+    command: [...command, ...words],
+    log: devNull,
+    ...limits,
+    stop: new AbortController().signal,
+  });
+}

@@ -1,0 +1,93 @@
+import { closeSync, fsyncSync, openSync, readFileSync, writeSync } from "node:fs";
+import { z } from "zod";
+import { type Owner, ownerSchema } from "../../../clusters/index.ts";
+import { outcomeSchema, runEvidenceSchema, whileWriting } from "../../../results/index.ts";
+import {
+  jobStatuses,
+  journalLines,
+  stateOfNight,
+  type JobResult,
+  type JournalLine as Line,
+  type NightState as State,
+} from "../../../results/nights/index.ts";
+
+export type OwnedJournalLine = Line<Owner>;
+export type OwnedNightState = State<Owner>;
+
+export const resultSchema: z.ZodType<JobResult> = z.object({
+  status: z.enum(jobStatuses),
+  verdict: outcomeSchema,
+  detail: z.string(),
+  directory: z.string().nullable(),
+  command: z.string(),
+  failed: z.array(
+    z.object({
+      name: z.string(),
+      verdict: z.enum(["violated", "known-defect", "unknown"]),
+      summary: z.string(),
+    }),
+  ),
+  held: z.array(z.string()),
+  vacuous: z.array(z.string()),
+  operations: z.int().nonnegative(),
+  seconds: z.number().nonnegative(),
+  evidence: runEvidenceSchema.nullable(),
+});
+
+const at = z.iso.datetime();
+const lineSchema: z.ZodType<OwnedJournalLine> = z.discriminatedUnion("event", [
+  z.object({ event: z.literal("session"), at, owner: ownerSchema }),
+  z.object({ event: z.literal("started"), at, job: z.string() }),
+  z.object({ event: z.literal("running"), at, job: z.string(), owner: ownerSchema }),
+  z.object({ event: z.literal("postponed"), at, job: z.string(), reason: z.string() }),
+  z.object({ event: z.literal("ended"), at, job: z.string(), result: resultSchema }),
+  z.object({ event: z.literal("finished"), at }),
+]);
+
+/**
+ * Appends to a night's journal. It reserves space for the last lines, so that they can be written when the disk is
+ * full.
+ */
+export class Journal {
+  readonly #path: string;
+  readonly #descriptor: number;
+
+  /** Ends a line that a kill has torn. Throws OperationError if the file cannot be opened. */
+  constructor(path: string) {
+    this.#path = path;
+    this.#descriptor = this.#attempt(() => openSync(path, "a"));
+    const text = this.#attempt(() => readFileSync(path, "utf8"));
+    if (text !== "" && !text.endsWith("\n")) this.#attempt(() => writeSync(this.#descriptor, "\n"));
+  }
+
+  write(line: OwnedJournalLine): void {
+    this.#attempt(() => {
+      writeSync(this.#descriptor, `${JSON.stringify(line)}\n`);
+      fsyncSync(this.#descriptor);
+    });
+  }
+
+  close(): void {
+    closeSync(this.#descriptor);
+  }
+
+  #attempt<T>(step: () => T): T {
+    return whileWriting(this.#path, "free disk space; run the same command again to resume the night", step);
+  }
+}
+
+/** Reads a journal. Leaves out lines that a kill has torn, because the steps that they announce were not taken. */
+export function readJournal(path: string): OwnedNightState {
+  let text: string;
+  try {
+    text = readFileSync(path, "utf8");
+  } catch {
+    text = "";
+  }
+  return stateOfNight(
+    journalLines(text).flatMap((line) => {
+      const parsed = lineSchema.safeParse(line);
+      return parsed.success ? [parsed.data] : [];
+    }),
+  );
+}

@@ -1,0 +1,35 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { readRunManifest, runFiles } from "../../../results/index.ts";
+import type { JobResult } from "../../../results/nights/index.ts";
+import type { Job } from "../plan/job.ts";
+import { runTool } from "./child.ts";
+import { failedProperty, newestRun } from "./job-result.ts";
+
+/**
+ * Judges a run that ended before its verdicts. A violation in it counts. Without a violation the result does not change,
+ * because an incomplete run cannot pass. `command` starts zabcheck.
+ */
+export async function judgedResult(
+  job: Job,
+  result: JobResult,
+  night: string,
+  command: readonly string[],
+): Promise<JobResult> {
+  const run = newestRun(night, job);
+  if (run?.manifest.kind !== "run" || run.manifest.outcome !== null) return result;
+  if (!existsSync(join(run.directory, runFiles.history))) return result;
+  await runTool(command, ["check", run.directory, "--save"]);
+  const { outcome, verdicts, operations } = readRunManifest(run.directory);
+  if (outcome === null) return { ...result, detail: `${result.detail}; its history could not be judged` };
+  const violated = verdicts.filter(({ verdict }) => verdict === "violated");
+  const found =
+    violated.length === 0 ? "nothing in what it recorded is violated" : "what it recorded is violated";
+  return {
+    ...result,
+    detail: `${result.detail}; ${found}`,
+    verdict: violated.length === 0 ? result.verdict : "violated",
+    failed: [...result.failed, ...violated.flatMap(failedProperty)],
+    operations,
+  };
+}

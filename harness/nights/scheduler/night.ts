@@ -1,0 +1,142 @@
+import { randomBytes } from "node:crypto";
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import { z } from "zod";
+import { livenessOf } from "../../../clusters/index.ts";
+import { OperationError } from "../../../model/index.ts";
+import { writeAtomically } from "../../../results/index.ts";
+import { makeNightDirectory, nightFiles, nightsOf, topicSchema } from "../../../results/nights/index.ts";
+import { version } from "../../terminal/index.ts";
+import { exercisedIn } from "../summary/coverage.ts";
+import { jobsOf } from "../plan/jobs-of-plan.ts";
+import type { Job } from "../plan/job.ts";
+import { readJournal, type OwnedNightState } from "./journal.ts";
+import { parsePlan, type NightlyPlan, type WrittenPlan } from "../plan/plan.ts";
+import { earlierSummaries } from "../summary/earlier-nights.ts";
+
+/** A night on disk: one execution of a plan. */
+export interface Night {
+  readonly directory: string;
+  readonly name: string;
+  readonly written: WrittenPlan;
+  readonly plan: NightlyPlan;
+  readonly seed: number;
+  readonly startedAt: string;
+  /** Only `addJobs` changes them. */
+  jobs: readonly Job[];
+  readonly zabcheck: string;
+}
+
+export const jobSchema: z.ZodType<Job> = z.object({
+  id: z.string().regex(/^[\w.+~-]+$/),
+  topic: topicSchema,
+  words: z.array(z.string()),
+  expectedMs: z.number(),
+  limitMs: z.number(),
+  graceMs: z.number(),
+  memoryBytes: z.number(),
+  processBytes: z.number(),
+  processors: z.number(),
+  usesDocker: z.boolean(),
+});
+
+const nightSchema = z.object({
+  format: z.literal("zabcheck-night"),
+  formatVersion: z.literal(2),
+  zabcheck: z.string(),
+  name: z.string(),
+  seed: z.int().nonnegative(),
+  startedAt: z.iso.datetime(),
+  plan: z.record(z.string(), z.json()),
+  jobs: z.array(jobSchema),
+});
+
+export interface NightRequest {
+  readonly results: string;
+  readonly name: string;
+  readonly written: WrittenPlan;
+  /** The night's seed. By default a new one, or that of the night that is resumed. */
+  readonly seed: number | undefined;
+  /** Start a new night even if the last one was not finished. */
+  readonly fresh: boolean;
+}
+
+/**
+ * Opens the night to work on: the last one of this plan if it was not finished, otherwise a new one. The jobs are
+ * stored before any of them runs, so that a later version of zabcheck continues with the same ones. Throws
+ * OperationError if another process works on the night.
+ */
+export async function openNight(
+  request: NightRequest,
+): Promise<{ readonly night: Night; readonly state: OwnedNightState | undefined }> {
+  const { results, name, written, fresh } = request;
+  const last = nightsOf(results, name).at(-1);
+  const plan = await parsePlan(written, "the plan");
+  const begun = last === undefined || fresh ? undefined : readNight(last);
+  if (begun !== undefined && isDeepStrictEqual(begun.written, written)) {
+    const night = { ...begun, plan };
+    const state = readJournal(join(night.directory, nightFiles.journal));
+    const sameSeed = request.seed === undefined || request.seed === night.seed;
+    if (!state.finished && sameSeed) {
+      refuseIfAlive(night, state);
+      return { night, state };
+    }
+  }
+  return { night: makeNight(request, plan), state: undefined };
+}
+
+function makeNight({ results, name, written, seed: given }: NightRequest, plan: NightlyPlan): Night {
+  const seed = given ?? randomBytes(4).readUInt32BE();
+  const startedAt = new Date().toISOString();
+  const directory = makeNightDirectory(results, name, startedAt, seed);
+  // A summary that cannot be read is mentioned when the nights are compared.
+  const earlier = earlierSummaries(results, { name, directory, startedAt }, () => undefined);
+  const jobs = jobsOf(plan, seed, exercisedIn(earlier));
+  const night = { directory, name, written, plan, seed, startedAt, jobs: [], zabcheck: version() };
+  addJobs(night, jobs);
+  return night;
+}
+
+/** Adds jobs to a night, first on disk. Throws OperationError. */
+export function addJobs(night: Night, more: readonly Job[]): void {
+  const { directory, zabcheck, name, seed, startedAt, written } = night;
+  const jobs = [...night.jobs, ...more];
+  const content = {
+    format: "zabcheck-night",
+    formatVersion: 2,
+    zabcheck,
+    name,
+    seed,
+    startedAt,
+    plan: written,
+    jobs,
+  };
+  writeAtomically(join(directory, nightFiles.night), `${JSON.stringify(content, null, 1)}\n`);
+  night.jobs = jobs;
+}
+
+/** Reads a night; undefined if it was killed before it was stored. */
+function readNight(directory: string): Omit<Night, "plan"> | undefined {
+  const path = join(directory, nightFiles.night);
+  if (!existsSync(path)) return undefined;
+  let data: unknown;
+  try {
+    data = JSON.parse(readFileSync(path, "utf8"));
+  } catch {
+    return undefined;
+  }
+  const parsed = nightSchema.safeParse(data);
+  if (!parsed.success) return undefined;
+  const { name, seed, startedAt, jobs, zabcheck, plan } = parsed.data;
+  return { directory, name, written: plan as WrittenPlan, seed, startedAt, jobs, zabcheck };
+}
+
+function refuseIfAlive({ directory, name }: Night, { owner }: OwnedNightState): void {
+  if (owner === undefined || owner.pid === process.pid || livenessOf(owner) !== "alive") return;
+  throw new OperationError(
+    "night-in-use",
+    `process ${owner.pid} is running the plan '${name}' (${directory})`,
+    "wait for it, end it, or start another night with --fresh",
+  );
+}

@@ -1,2 +1,0 @@
-export * from "../../../results/nights/index.ts";
-export * from "./write-summary.ts";

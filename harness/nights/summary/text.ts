@@ -1,0 +1,27 @@
+import { join } from "node:path";
+import { verdictMarks } from "../../terminal/index.ts";
+import { endingSentence, headline, nightFiles, type NightSummary } from "../../../results/nights/index.ts";
+
+/** The number of failures that are listed. The page has all of them. */
+const groupsShown = 20;
+
+/** A night's summary for people. */
+export function summaryLines(summary: NightSummary, directory: string): readonly string[] {
+  const { failures, gone, coverage, verdict, plan } = summary;
+  const more = failures.length - groupsShown;
+  return [
+    ...failures
+      .slice(0, groupsShown)
+      .flatMap(({ verdict: each, property, where, isNew, since, summary: text, jobs }) => [
+        `${verdictMarks[each]}  ${property}, ${where}: ${jobs.length} ${jobs.length === 1 ? "job" : "jobs"}, ${isNew ? "new" : `since ${since.slice(0, 10)}`}`,
+        `          ${text}`,
+        `          reproduce: ${jobs[0]?.command ?? ""}`,
+      ]),
+    ...(more > 0 ? [`          and ${more} more`] : []),
+    ...gone.map(({ property, where }) => `gone      ${property}, ${where}`),
+    ...coverage.never.map((words) => `not covered yet: ${words}`),
+    "",
+    `${verdict}: nightly ${plan}: ${headline(summary)}${endingSentence(summary)}`,
+    `summary: ${join(directory, nightFiles.page)}`,
+  ];
+}

@@ -1,0 +1,21 @@
+/// <reference types="node" preserve="true" />
+/**
+ * `zabcheck/harness`: run a workload of your own under faults, or give a test an ensemble. Only names that are listed here
+ * are stable. See docs/library.md.
+ */
+export { run, type RunReport, type RunRequest } from "./run/library.ts";
+export type { RunOptions } from "./run/spec.ts";
+export { startEnsemble, type EnsembleOptions, type TestEnsemble } from "./run/start-ensemble.ts";
+
+// Workloads.
+export type { Check, Settle, Workload } from "./workloads/workload.ts";
+export * as option from "./workloads/options.ts";
+export type { Worker } from "./clients/worker.ts";
+export type { Performed, Session } from "./clients/session.ts";
+export { ClientOperations } from "./clients/client-operations.ts";
+export { createIfAbsent } from "./clients/create-if-absent.ts";
+
+// Checks.
+export { pairOperations, type Event, type Operation } from "../model/index.ts";
+export { PromiseCheck, type Outcome, type Verdict } from "../checkers/index.ts";
+export { judgeRun, type RunJudgement } from "./judge/judge-run.ts";

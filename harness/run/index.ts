@@ -1,1 +1,0 @@
-export { type WrittenLogPattern, logPatternsSchema, readLogPatterns } from "./log-patterns.ts";

@@ -1,0 +1,68 @@
+import type { Outcome, Verdict } from "../../checkers/index.ts";
+import { InputError } from "../../model/index.ts";
+import type { RunEvidence } from "../../results/index.ts";
+import { defaultResults } from "../terminal/command-line.ts";
+import { noProgress } from "../terminal/progress.ts";
+import { validWorkload } from "../workloads/from-module.ts";
+import { workloadNames } from "../workloads/index.ts";
+import type { Workload } from "../workloads/workload.ts";
+import { parseRunSpec } from "./parse-spec.ts";
+import { prepareRun } from "./prepare.ts";
+import { type RunResult, performRun } from "./run.ts";
+import type { RunOptions } from "./spec.ts";
+
+/** A run as a program asks for it: the options of `zabcheck run`, with a workload or its name. */
+export interface RunRequest extends RunOptions {
+  readonly workload: string | Workload;
+  /** The parent folder of all runs; "results/runs" by default. */
+  readonly results?: string;
+  /** Ends the run early. It is still judged. */
+  readonly signal?: AbortSignal;
+}
+
+/** How a run ended, and where it is stored. */
+export interface RunReport {
+  readonly verdict: Outcome;
+  readonly checks: readonly Verdict[];
+  readonly operations: number;
+  /** The paths of its history, and of its directory. */
+  readonly history: string;
+  readonly directory: string;
+  readonly seed: number;
+  readonly evidence?: RunEvidence;
+}
+
+/**
+ * Runs a workload against an ensemble under faults, judges it and stores it, as `zabcheck run` does. It prints nothing. A
+ * violation is a verdict, not an error. Throws InputError for wrong options, and OperationError if the ensemble cannot run.
+ *
+ * @example
+ * const { verdict } = await run({ workload: "register", faults: "partition,kill", time: "30s" });
+ */
+export async function run({
+  workload,
+  results = defaultResults,
+  signal = new AbortController().signal,
+  ...options
+}: RunRequest): Promise<RunReport> {
+  const [name, overrides] =
+    typeof workload === "string" ? [workload, {}] : [validWorkload(workload, "workload").name, { workload }];
+  if (typeof workload !== "string" && workloadNames.includes(name))
+    throw new InputError(`a built-in workload is named '${name}'`, "give yours another name");
+  const prepared = await prepareRun(parseRunSpec(name, options, String), noProgress, overrides);
+  return runOutputOf(await performRun(prepared, { results, progress: noProgress, signal }));
+}
+
+/** Also the object that `zabcheck run --json` prints. */
+export function runOutputOf({ manifest, directory, history }: RunResult): RunReport {
+  const { outcome, verdicts, operations, seed, evidence } = manifest;
+  return {
+    verdict: outcome ?? "unknown",
+    checks: verdicts,
+    operations,
+    history,
+    directory,
+    seed,
+    ...(evidence === undefined ? {} : { evidence }),
+  };
+}

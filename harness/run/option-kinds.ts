@@ -1,0 +1,101 @@
+import { InvalidArgumentError } from "commander";
+import { z } from "zod";
+import type { Cluster } from "../../clusters/index.ts";
+import type { Json } from "../../model/index.ts";
+import type { Schedule } from "../faults/schedule.ts";
+import { parsedText } from "../input/json-file.ts";
+import { formatDuration, oneOf, parseDurationMs } from "../terminal/command-line.ts";
+
+/**
+ * One option of a run. `Value` is what the run uses, such as 60000. `Written` is what plans, manifests and programs give,
+ * such as "60s".
+ */
+export interface RunOption<Value, Written = NonNullable<Value>> {
+  /** The heading in `--help`. */
+  readonly group: "Faults" | "Clients" | "Servers" | "Your own ensemble" | "Evidence";
+  /** The name of its value in `--help`; absent for a switch. */
+  readonly placeholder?: string;
+  readonly help: string;
+  /** The kinds of cluster to which it applies; all by default. */
+  readonly clusters?: readonly Cluster["kind"][];
+  readonly default?: Written | DerivedDefault<Written>;
+  readonly schema: z.ZodType<NonNullable<Value>>;
+  write(value: NonNullable<Value>): Written & Json;
+  /** The written form of an argument on the command line; by default, the text. `before` is from earlier arguments. */
+  fromText?(text: string, before: Written | undefined): unknown;
+}
+
+/** A default that depends on the given options, and on the defaults of the options that the table lists earlier. */
+export interface DerivedDefault<Written> {
+  /** For `--help`. */
+  readonly described: string;
+  derive(spec: DecidingOptions, kind: Cluster["kind"]): Written | undefined;
+}
+
+/** The options on which defaults depend. */
+export interface DecidingOptions {
+  readonly seed: number;
+  readonly faults: string;
+  readonly schedule: Schedule | undefined;
+  readonly [other: string]: unknown;
+}
+
+type Kind<Value, Written = Value> = Pick<
+  RunOption<Value, Written>,
+  "placeholder" | "schema" | "write" | "fromText"
+>;
+
+const same = <T>(value: T): T => value;
+
+export function text(placeholder: string, schema: z.ZodType<string> = z.string().min(1)): Kind<string> {
+  return { placeholder, schema, write: same };
+}
+
+export function word<const Word extends string>(placeholder: string, words: readonly Word[]): Kind<Word> {
+  return { placeholder, schema: parsedText(oneOf(placeholder, words)) as z.ZodType<Word>, write: same };
+}
+
+export function whole(min: number, max: number, placeholder: string = "number"): Kind<number> {
+  const error = `expected a whole number from ${min} to ${max}`;
+  const schema = z.int({ error }).min(min, { error }).max(max, { error });
+  return {
+    placeholder,
+    schema,
+    write: same,
+    fromText: (given) => (/^-?\d+$/.test(given) ? Number(given) : given),
+  };
+}
+
+/** In ms. */
+export const timeSpan: Kind<number, string> = {
+  placeholder: "duration",
+  schema: parsedText(parseDurationMs),
+  write: formatDuration,
+};
+
+export const onOrOff: Kind<boolean> = { schema: z.boolean(), write: same };
+
+export type Assignments<Value> = { readonly [name: string]: Value };
+
+/** Any number of `name=value`. */
+export const assignments: Kind<Assignments<string>, Assignments<string | number | boolean>> = {
+  placeholder: "name=value",
+  schema: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]).transform(String)),
+  write: same,
+  fromText(given, before) {
+    const at = given.indexOf("=");
+    if (at < 1) throw new InvalidArgumentError("expected name=value");
+    return { ...before, [given.slice(0, at)]: given.slice(at + 1) };
+  },
+};
+
+/**
+ * A list, or a file with it. It is written as the list, because the file may change before the run is repeated, and a worker
+ * on another host does not have it.
+ */
+export function listOrFile<Value extends object, List extends readonly Json[]>(
+  read: (given: unknown) => Value,
+  write: (value: Value) => List,
+): Kind<Value, List | string> {
+  return { placeholder: "file", schema: z.unknown().transform(read), write };
+}

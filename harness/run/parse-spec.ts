@@ -1,0 +1,142 @@
+import { join } from "node:path";
+import type { Cluster } from "../../clusters/index.ts";
+import { InputError, isRecord, locatingErrors } from "../../model/index.ts";
+import { type RunManifest, runFiles } from "../../results/index.ts";
+import { chooseFaults } from "../faults/choose-faults.ts";
+import { fields, firstIssue } from "../input/json-file.ts";
+import { flagOf } from "../terminal/command-line.ts";
+import type { DecidingOptions, DerivedDefault, RunOption } from "./option-kinds.ts";
+import { type RunOptionName, RunOptionTable, type RunSpec, clusterKindOf } from "./spec.ts";
+
+/** A row of the table, whatever its type. */
+export type AnyRunOption = RunOption<unknown, unknown>;
+
+/** The rows of the table with their names, in its order. */
+export const runOptions: readonly (readonly [name: RunOptionName, option: AnyRunOption])[] = Object.entries(
+  new RunOptionTable(),
+) as [RunOptionName, AnyRunOption][];
+
+const givenSchema = fields(
+  Object.fromEntries(runOptions.map(([name, { schema }]) => [name, schema.optional()])),
+);
+
+const clusterWords: { readonly [kind in Cluster["kind"]]: string } = {
+  embedded: "the embedded ensemble",
+  docker: "ZooKeeper in Docker",
+  connected: "an ensemble that is already running",
+  system: "another system",
+};
+
+/**
+ * Checks the options of a run, and adds the defaults. Throws InputError for an option that is unknown, has a wrong value, or
+ * does not fit the others. `spell` gives an option's name as the user wrote it; by default, as a flag.
+ */
+export function parseRunSpec(
+  workload: string,
+  options: unknown,
+  spell: (name: string) => string = flagOf,
+): RunSpec {
+  const parsed = givenSchema.safeParse(options);
+  if (!parsed.success)
+    throw new InputError(firstIssue(parsed.error), "the options are those of zabcheck run --help");
+  const spec: { [name: string]: unknown } = { ...parsed.data, workload };
+  const kind = clusterKindOf(spec);
+  for (const [name, option] of runOptions) {
+    const { clusters = [kind], default: usual } = option;
+    const applies = clusters.includes(kind);
+    if (!applies && spec[name] !== undefined && spec[name] !== usual)
+      throw new InputError(
+        `${spell(name)} does not apply to ${clusterWords[kind]}`,
+        remedy(clusters, kind, spell),
+      );
+    const written = !isDerived(usual)
+      ? usual
+      : applies
+        ? usual.derive(spec as DecidingOptions, kind)
+        : undefined;
+    spec[name] ??= written === undefined ? undefined : option.schema.parse(written);
+  }
+  return withoutConflicts(spec as RunSpec, spell);
+}
+
+export function isDerived(usual: unknown): usual is DerivedDefault<unknown> {
+  return isRecord(usual) && "derive" in usual;
+}
+
+function remedy(
+  clusters: readonly Cluster["kind"][],
+  kind: Cluster["kind"],
+  spell: (name: string) => string,
+): string {
+  if (kind === "connected" || kind === "system")
+    return `leave it out, or leave ${spell(kind === "system" ? kind : "connect")} out`;
+  return `leave it out, or use ${clusters.includes("docker") ? `${spell("cluster")} docker` : spell("connect")}`;
+}
+
+function withoutConflicts(spec: RunSpec, spell: (name: string) => string): RunSpec {
+  const { families, clientFaults, isOpen } = chooseFaults(spec.faults);
+  const exclude = (one: string, other: string): InputError =>
+    new InputError(`${spell(one)} and ${spell(other)} exclude each other`, "give one of them");
+  if (spec.image !== undefined && spec.release !== undefined) throw exclude("image", "release");
+  if (spec.schedule !== undefined && families.length > 0) throw exclude("schedule", "faults");
+  if (!isOpen && clientFaults.length > 0 && !hasPrograms(spec))
+    throw new InputError(
+      `${spell("faults")}: ${clientFaults[0]} strikes programs`,
+      `add ${spell("subject")}, or leave it out`,
+    );
+  if (spec.subjectImage !== undefined && spec.subject === undefined)
+    throw new InputError(
+      `${spell("subjectImage")} is for programs`,
+      `add ${spell("subject")}, or leave it out`,
+    );
+  return spec;
+}
+
+/** True if the clients are copies of a program: the user's, or our client for another system. */
+export function hasPrograms({ subject, system }: RunSpec): boolean {
+  return (subject ?? system) !== undefined;
+}
+
+/** The inverse of `parseRunSpec`. It includes defaults, so that it means the same run to a later version. */
+export function formatRunSpec(spec: RunSpec): RunManifest["spec"] {
+  const kind = clusterKindOf(spec);
+  const written = runOptions.flatMap(([name, option]) => {
+    const value = spec[name];
+    return value === undefined || option.clusters?.includes(kind) === false
+      ? []
+      : [[name, option.write(value)] as const];
+  });
+  return { workload: spec.workload, ...Object.fromEntries(written) };
+}
+
+/** The spec of a stored run. Throws InputError if its manifest does not hold a valid one. */
+export function specOfRun({ spec: { workload, ...options } }: RunManifest, directory: string): RunSpec {
+  if (options["faults"] === undefined)
+    throw new InputError(
+      `${directory}: its manifest does not contain the options of the run`,
+      "start a new run",
+    );
+  return locatingErrors(`${join(directory, runFiles.manifest)}: spec`, () =>
+    parseRunSpec(workload, options, String),
+  );
+}
+
+/** The flag of an option. `options` is a plural as a key, but each flag sets one. */
+export function flagOfOption(name: RunOptionName): string {
+  return name === "options" ? "--option" : flagOf(name);
+}
+
+/** The arguments of the command that repeats a run, without the option for the results. */
+export function wordsOfRun(spec: RunSpec): readonly string[] {
+  const written = formatRunSpec(spec);
+  const words = runOptions.flatMap(([name, { default: usual, placeholder }]) => {
+    const [flag, value] = [flagOfOption(name), written[name]];
+    // Switches and counts of zero are left out while they have their default.
+    if (value === undefined || (value === usual && (placeholder === undefined || value === 0))) return [];
+    if (typeof value === "boolean") return [value ? flag : flag.replace("--", "--no-")];
+    if (isRecord(value))
+      return Object.entries(value).flatMap(([key, each]) => [flag, `${key}=${String(each)}`]);
+    return [flag, typeof value === "object" ? JSON.stringify(value) : String(value)];
+  });
+  return ["run", spec.workload, ...words];
+}

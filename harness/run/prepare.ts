@@ -1,0 +1,207 @@
+import { type Cluster, ServedCluster, serverVariants, systems } from "../../clusters/index.ts";
+import { InputError, Random } from "../../model/index.ts";
+import type { RunManifest } from "../../results/index.ts";
+import { drawAimedPace, drawAimedSchedule } from "../faults/aimed-schedule.ts";
+import { chooseFaults, tryFamilies } from "../faults/choose-faults.ts";
+import { drawSchedule } from "../faults/draw-schedule.ts";
+import type { Family } from "../faults/families/fault-family.ts";
+import { allFamilies } from "../faults/families/index.ts";
+import { type Schedule, kindsOfFaults, scriptedClientsIn } from "../faults/schedule.ts";
+import { formatStep } from "../faults/step-text.ts";
+import { type ScheduleStep, needsInterposer } from "../faults/step.ts";
+import { named } from "../terminal/named.ts";
+import { hintOfNames } from "../terminal/names.ts";
+import type { Progress } from "../terminal/progress.ts";
+import { loadWorkload } from "../workloads/index.ts";
+import { type PreparedWorkload, prepareWorkload } from "../workloads/prepare.ts";
+import { withPrograms } from "../workloads/with-programs.ts";
+import type { Workload } from "../workloads/workload.ts";
+import { isServerVariant, makeCluster, withReadyUpgrade } from "./clusters.ts";
+import { hasPrograms } from "./parse-spec.ts";
+import { type RunSpec, clusterKindOf } from "./spec.ts";
+
+/** A run that can begin. Its cluster exists, but has not started. */
+export interface PreparedRun {
+  readonly spec: RunSpec;
+  readonly workload: Workload;
+  readonly clients: PreparedWorkload;
+  readonly cluster: Cluster;
+  readonly schedule: Schedule;
+  readonly requestedFaults: RunManifest["requestedFaults"];
+  /** False if the messages between real servers are neither recorded nor judged. */
+  readonly recordsMessages: boolean;
+}
+
+/** The parts of a run that its spec does not give. */
+export interface Overrides {
+  /** Replaces the schedule that the spec would give. */
+  readonly schedule?: Schedule;
+  /** The workload itself, where the spec has only its name. */
+  readonly workload?: Workload;
+}
+
+/**
+ * How long faults last, and how long the ensemble has to recover before the next. Virtual time is cheap and can be
+ * full of faults. Real servers take seconds to recover, and a run without operations proves nothing.
+ */
+const pace = {
+  embedded: { holdMs: [1_500, 6_000], gapMs: [1_000, 5_000] },
+  docker: { holdMs: [500, 4_000], gapMs: [2_000, 8_000] },
+  connected: { holdMs: [500, 4_000], gapMs: [2_000, 8_000] },
+  /** Some take seconds to replace a leader. */
+  system: { holdMs: [5_000, 10_000], gapMs: [3_000, 6_000] },
+} as const;
+
+/** The share of runs with all faults that upgrade their servers. The others test their release to the end. */
+const upgradeShare = 0.25;
+
+/** Longer than a schedule with steps takes: the end of a session would be a transaction that the schedule does not have. */
+const scriptedSessionMs = 60_000;
+
+/** Creates the cluster and the schedule of a run. Throws InputError and OperationError before anything is written. */
+export async function prepareRun(
+  asked: RunSpec,
+  progress: Progress,
+  overrides: Overrides = {},
+): Promise<PreparedRun> {
+  const workload = overrides.workload ?? (await loadWorkload(asked.workload));
+  const given = overrides.schedule ?? asked.schedule;
+  const { families, isOpen } = chooseFaults(asked.faults);
+  const fitted = given === undefined ? withAimedKeys(asked, workload) : withScriptedClients(asked, given);
+  const drawsUpgrade =
+    given === undefined &&
+    asked.faults === "all" &&
+    new Random(asked.seed).fork("upgrade").chance(upgradeShare);
+  const spec = {
+    ...(drawsUpgrade ? await withReadyUpgrade(fitted) : fitted),
+    schedule: asked.schedule && given,
+  };
+  const clients = prepareClients(spec, workload);
+  const cluster = await makeCluster(spec, progress.note);
+  progress.note(`seed ${spec.seed}`);
+  try {
+    const chosen =
+      given === undefined
+        ? families
+        : allFamilies.filter(({ name }) => given.faults.some(({ family }) => family === name));
+    const usable = await prepareFaults(cluster, chosen, isOpen && given === undefined, progress);
+    await prepareSteps(cluster, given?.steps ?? []);
+    const voters = cluster.voters.length;
+    const bounds = {
+      durationMs: spec.time,
+      servers: voters,
+      observers: cluster.servers.length - voters,
+      wholeRound: !isOpen,
+      ...pace[cluster.kind],
+    };
+    const schedule =
+      given ?? (spec.faults === "aimed" ? drawAimedSchedule : drawSchedule)(spec.seed, usable, bounds);
+    // A run that is repeated or shrunk must try the families that remain in its schedule.
+    const requestedFaults = isOpen && chosen.length > 0 ? "any" : chosen.map(({ name }) => name);
+    const recordsMessages = spec.messages && (await canRecordMessages(cluster, progress));
+    return { spec, workload, clients, cluster, schedule, requestedFaults, recordsMessages };
+  } catch (error) {
+    await cluster.stop();
+    throw error;
+  }
+}
+
+/** The clients of a run: the workload's own, or copies of a program. Throws InputError if they do not fit the spec. */
+export function prepareClients(spec: RunSpec, workload: Workload): PreparedWorkload {
+  const { variant, options } = spec;
+  const own = hasPrograms(spec) ? [] : (workload.variants ?? []);
+  if (variant !== undefined && !own.includes(variant)) {
+    if (!isServerVariant(variant))
+      throw new InputError(
+        `unknown variant '${variant}'`,
+        hintOfNames(variant, [...own, ...Object.keys(serverVariants)]),
+      );
+    if (clusterKindOf(spec) !== "embedded")
+      throw new InputError(
+        `real servers have no variant ${variant}`,
+        "leave it out, or use the embedded ensemble",
+      );
+  }
+  if (!hasPrograms(spec))
+    return { ...prepareWorkload(workload, options), variant: own.find((name) => name === variant) };
+  const system = spec.system === undefined ? undefined : named("system", spec.system, systems);
+  if (system?.workloads.includes(workload.name) === false)
+    throw new InputError(
+      `${system.name} has no ${workload.name}`,
+      `its workloads are: ${system.workloads.join(", ")}`,
+    );
+  const { clientFaults } = chooseFaults(spec.faults);
+  return withPrograms(workload, {
+    command: spec.subject,
+    image: spec.subjectImage,
+    system,
+    clientFaults,
+    options,
+  });
+}
+
+function withAimedKeys(spec: RunSpec, { hasManyKeys }: Workload): RunSpec {
+  if (spec.faults !== "aimed" || hasManyKeys !== true || hasPrograms(spec)) return spec;
+  return { ...spec, options: { keys: String(drawAimedPace(spec.seed).keys), ...spec.options } };
+}
+
+/** Steps that request single writes and reads decide the number of clients. */
+function withScriptedClients(spec: RunSpec, schedule: Schedule): RunSpec {
+  const clients = scriptedClientsIn(schedule);
+  if (clients === 0) return spec;
+  if (spec.workload !== "register")
+    throw new InputError(
+      `clients of the workload ${spec.workload} cannot take the steps 'write at' and 'read at'`,
+      "use the workload register",
+    );
+  const sessionTimeout = Math.max(scriptedSessionMs, spec.sessionTimeout);
+  return { ...spec, clients, sessionTimeout, options: { ...spec.options, keys: String(clients) } };
+}
+
+/** A machine that cannot show the messages between servers can still run them. */
+async function canRecordMessages(cluster: Cluster, progress: Progress): Promise<boolean> {
+  if (cluster.recordMessages === undefined || cluster.kind === "system") return false;
+  // Recording and holding messages need the same support.
+  const support = await cluster.supports("hold");
+  if (!support.supported) progress.note(`without the messages between the servers: ${support.reason}`);
+  return support.supported;
+}
+
+/** Throws InputError if a step cannot be taken here. */
+async function prepareSteps(cluster: Cluster, steps: readonly ScheduleStep[]): Promise<void> {
+  for (const kind of kindsOfFaults({ faults: [], steps })) {
+    const support = await cluster.supports(kind);
+    if (!support.supported)
+      throw new InputError(`no ${kind} here: ${support.reason}`, "leave its steps out of the schedule");
+    await cluster.prepare([kind]);
+  }
+  for (const step of steps) {
+    if (needsInterposer(step) && cluster.letPass === undefined)
+      throw new InputError(`the step '${formatStep(step)}' needs real servers`, "use --cluster docker");
+    if ("session" in step && !(cluster instanceof ServedCluster))
+      throw new InputError(
+        `the step '${formatStep(step)}' is for programs on the embedded ensemble`,
+        "use --subject, without --cluster docker",
+      );
+  }
+}
+
+/**
+ * Prepares the cluster for the families that it supports, and returns them. With `isOpen`, it leaves out the others and
+ * prints a note. Otherwise it throws InputError for them.
+ */
+async function prepareFaults(
+  cluster: Cluster,
+  chosen: readonly Family[],
+  isOpen: boolean,
+  progress: Progress,
+): Promise<readonly Family[]> {
+  const usable: Family[] = [];
+  for (const { family, support } of await tryFamilies(cluster, chosen)) {
+    if (support.supported) usable.push(family);
+    else if (isOpen) progress.note(`without ${family.name}: ${support.reason}`);
+    else throw new InputError(`no ${family.name} here: ${support.reason}`, "leave it out of --faults");
+  }
+  await cluster.prepare(usable.map(({ needs }) => needs));
+  return usable;
+}

@@ -1,0 +1,305 @@
+import { randomBytes } from "node:crypto";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { z } from "zod";
+import type { Cluster } from "../../clusters/index.ts";
+import {
+  type Json,
+  compareReleases,
+  defaultRelease,
+  fieldsOf,
+  isRecord,
+  previousRelease,
+} from "../../model/index.ts";
+import { runFiles, upgradeManifest } from "../../results/index.ts";
+import { drawAimedPace } from "../faults/aimed-schedule.ts";
+import { chooseFaults } from "../faults/choose-faults.ts";
+import {
+  type Schedule,
+  type WrittenSchedule,
+  formatSchedule,
+  kindsOfFaults,
+  parseSchedule,
+  scheduleForm,
+} from "../faults/schedule.ts";
+import { readList } from "../input/json-file.ts";
+import { type WrittenLogPattern, readLogPatterns } from "../judge/log-patterns.ts";
+import {
+  type Assignments,
+  type DecidingOptions,
+  type RunOption,
+  assignments,
+  listOrFile,
+  onOrOff,
+  text,
+  timeSpan,
+  whole,
+  word,
+} from "./option-kinds.ts";
+
+const zookeeperInDocker = ["docker"] as const;
+const started = ["embedded", "docker", "system"] as const;
+const connected = ["connected"] as const;
+
+/**
+ * Every option of a run, with its default. The flags of `zabcheck run`, the keys of a plan, the options of the library's `run`,
+ * the manifest and the command that repeats a run all derive from this table. To add an option, add its row.
+ *
+ * It is a class only because that lets each row declare its own type.
+ */
+export class RunOptionTable {
+  readonly faults: RunOption<string> = {
+    ...text("list"),
+    group: "Faults",
+    help: "comma-separated faults (see zabcheck docker faults), all, aimed (at moments of the protocol), or none",
+    default: {
+      described: "none; command with --fault-command",
+      derive: ({ faultCommand, schedule }) =>
+        faultCommand === undefined || schedule !== undefined ? "none" : "command",
+    },
+  };
+  readonly schedule: RunOption<Schedule | undefined, WrittenSchedule | string> = {
+    ...listOrFile(readSchedule, formatSchedule),
+    group: "Faults",
+    help: "take the faults and steps of this schedule, or of this run, instead (docs/schedules.md)",
+  };
+  readonly time: RunOption<number, string> = {
+    ...timeSpan,
+    group: "Faults",
+    help: "duration of the workload, such as 30s or 5m",
+    default: "60s",
+  };
+  readonly seed: RunOption<number> = {
+    ...whole(0, 2 ** 32 - 1),
+    group: "Faults",
+    help: "seed of all random choices",
+    default: { described: "a random one, printed", derive: () => randomBytes(4).readUInt32BE() },
+  };
+  readonly variant: RunOption<string | undefined> = {
+    ...text("name"),
+    group: "Faults",
+    help: "seed this bug into the workload's clients or into the embedded servers, for the checks to find",
+  };
+
+  readonly clients: RunOption<number> = {
+    ...whole(1, 1000),
+    group: "Clients",
+    help: "number of clients",
+    // Each copy of a program needs memory.
+    default: {
+      described: "10; 3 programs",
+      derive: ({ subject, system }) => ((subject ?? system) === undefined ? 10 : 3),
+    },
+  };
+  readonly rate: RunOption<number> = {
+    ...whole(0, 1_000_000),
+    group: "Clients",
+    help: "operations per second of all clients together; 0 for as many as possible",
+    // In virtual time, each operation costs real time. Real servers should be kept busy, unless others use them too.
+    default: {
+      described: "1000 embedded, 2000 in Docker, 100 with --connect; less with --faults aimed",
+      derive: ({ faults, seed }, kind) =>
+        faults === "aimed"
+          ? drawAimedPace(seed).rate
+          : { embedded: 1000, docker: 2000, system: 2000, connected: 100 }[kind],
+    },
+  };
+  readonly sessionTimeout: RunOption<number, string> = {
+    ...timeSpan,
+    group: "Clients",
+    help: "session timeout that clients request",
+    default: "2s",
+  };
+  readonly options: RunOption<Assignments<string>, Assignments<string | number | boolean>> = {
+    ...assignments,
+    group: "Clients",
+    help: "an option of the workload; may be repeated",
+    default: {},
+  };
+  readonly subject: RunOption<string | undefined> = {
+    ...text("command"),
+    group: "Clients",
+    help: "clients are copies of this program, such as 'python my_election.py' (docs/programs.md)",
+  };
+  readonly subjectImage: RunOption<string | undefined> = {
+    ...text("name"),
+    group: "Clients",
+    help: "run the copies in containers of this image, not as processes",
+  };
+
+  readonly cluster: RunOption<"embedded" | "docker" | undefined> = {
+    ...word("cluster", ["embedded", "docker"]),
+    group: "Servers",
+    help: "embedded or docker",
+    clusters: started,
+    default: {
+      described: "embedded",
+      derive: ({ system }) => (system === undefined ? "embedded" : "docker"),
+    },
+  };
+  readonly servers: RunOption<number> = {
+    ...whole(1, 9),
+    group: "Servers",
+    help: "number of servers with a vote",
+    clusters: started,
+    default: 3,
+  };
+  readonly observers: RunOption<number> = {
+    ...whole(0, 9),
+    group: "Servers",
+    help: "number of observers",
+    clusters: ["embedded", "docker"],
+    default: 0,
+  };
+  readonly release: RunOption<string | undefined> = {
+    ...text(
+      "version",
+      z
+        .string()
+        .regex(
+          /^[\w.+-]+$/,
+          `expected one release; for a mixed ensemble, write ${previousRelease}+${defaultRelease}`,
+        ),
+    ),
+    group: "Servers",
+    help: `the ZooKeeper release; with ${previousRelease}+${defaultRelease}, the servers take these in turn`,
+    clusters: zookeeperInDocker,
+    default: {
+      described: `${defaultRelease}; ${previousRelease} before an upgrade`,
+      derive(spec) {
+        if (spec["image"] !== undefined) return undefined;
+        return asksForUpgrade(spec) && (spec["upgradeTo"] ?? defaultRelease) === defaultRelease
+          ? previousRelease
+          : defaultRelease;
+      },
+    },
+  };
+  readonly upgradeTo: RunOption<string | undefined> = {
+    ...text("version"),
+    group: "Servers",
+    help: "the release that the fault 'upgrade' installs",
+    clusters: zookeeperInDocker,
+    default: {
+      described: defaultRelease,
+      derive: (spec) => (asksForUpgrade(spec) && canUpgrade(spec["release"]) ? defaultRelease : undefined),
+    },
+  };
+  readonly image: RunOption<string | undefined> = {
+    ...text("name"),
+    group: "Servers",
+    help: "an image with the official image's contract, instead of a release",
+    clusters: zookeeperInDocker,
+  };
+  readonly publish: RunOption<number | undefined> = {
+    ...whole(1, 65_535, "port"),
+    group: "Servers",
+    help: "publish client ports starting with this one, if containers' addresses cannot be reached",
+    clusters: ["docker", "system"],
+  };
+  readonly system: RunOption<string | undefined> = {
+    ...text("name"),
+    group: "Servers",
+    help: "test a system other than ZooKeeper: etcd, redis, consul or eureka (docs/systems.md)",
+    clusters: ["system"],
+  };
+
+  readonly connect: RunOption<string | undefined> = {
+    ...text("servers"),
+    group: "Your own ensemble",
+    help: "use an ensemble that is already running, such as zk1:2181,zk2:2181 (docs/connect.md)",
+  };
+  readonly credentials: RunOption<string | undefined> = {
+    ...text("file"),
+    group: "Your own ensemble",
+    help: "a password and TLS keys, as JSON",
+    clusters: connected,
+  };
+  readonly faultCommand: RunOption<string | undefined> = {
+    ...text("command"),
+    group: "Your own ensemble",
+    help: "a command of yours that breaks something, and repairs it",
+    clusters: connected,
+  };
+  readonly yes: RunOption<boolean> = {
+    ...onOrOff,
+    group: "Your own ensemble",
+    help: "do not ask before using an ensemble on other machines",
+    default: false,
+  };
+
+  readonly logPatterns: RunOption<
+    readonly WrittenLogPattern[] | undefined,
+    readonly WrittenLogPattern[] | string
+  > = {
+    ...listOrFile(readLogPatterns, (patterns) => patterns),
+    group: "Evidence",
+    help: "additional patterns for the servers' logs, as JSON (see zabcheck diagnose --help)",
+    clusters: zookeeperInDocker,
+  };
+  readonly messages: RunOption<boolean> = {
+    ...onOrOff,
+    group: "Evidence",
+    help: "do not record and judge the messages between real servers",
+    default: true,
+  };
+  readonly diskEvents: RunOption<boolean> = {
+    ...onOrOff,
+    group: "Evidence",
+    help: "record each transaction, sync and epoch that a server writes (slower)",
+    clusters: zookeeperInDocker,
+    default: false,
+  };
+}
+
+export type RunOptionName = keyof RunOptionTable;
+
+/** A run with every option decided. Times are in ms. `workload` is a built-in workload's name, or the path of a module. */
+export type RunSpec = { readonly workload: string } & {
+  readonly [name in RunOptionName]: RunOptionTable[name] extends RunOption<infer Value, infer _>
+    ? Value
+    : never;
+};
+
+/** The options of a run as people write them, in a plan or in a program: `{ faults: "kill", time: "30s" }`. */
+export type RunOptions = {
+  readonly [name in RunOptionName]?:
+    | (RunOptionTable[name] extends RunOption<infer _, infer Written> ? Written : never)
+    | undefined;
+};
+
+/** The kind of cluster that these options mean. */
+export function clusterKindOf({
+  cluster,
+  system,
+  connect,
+}: Pick<RunOptions, "cluster" | "system" | "connect">): Cluster["kind"] {
+  if (connect !== undefined) return "connected";
+  return system === undefined ? (cluster ?? "embedded") : "system";
+}
+
+/** True if a server runs a release before the default one. The release in an image is only known when it runs. */
+export function canUpgrade(release: unknown): boolean {
+  return (
+    typeof release === "string" &&
+    release.split("+").some((each) => compareReleases(each, defaultRelease) < 0)
+  );
+}
+
+function asksForUpgrade({ faults, schedule }: DecidingOptions): boolean {
+  const { families, isOpen } = chooseFaults(faults);
+  const kinds = schedule === undefined ? [] : kindsOfFaults(schedule);
+  return (!isOpen && families.some(({ needs }) => needs === "upgrade")) || kinds.includes("upgrade");
+}
+
+/** Also takes the schedule of a stored run: from its directory or its manifest. */
+function readSchedule(given: unknown): Schedule {
+  const path =
+    typeof given === "string" && existsSync(join(given, runFiles.manifest))
+      ? join(given, runFiles.manifest)
+      : given;
+  const { value, where } = readList(path, "--schedule", scheduleForm);
+  return parseSchedule(
+    isRecord(value) ? (fieldsOf(upgradeManifest(value as Json))["schedule"] ?? value) : value,
+    where,
+  );
+}

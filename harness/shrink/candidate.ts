@@ -1,0 +1,38 @@
+import type { Schedule } from "../faults/schedule.ts";
+import { duration } from "../terminal/progress.ts";
+
+/** The parts of a run that can be made smaller. All other parts, such as the seed, do not change. */
+export interface Candidate extends Schedule {
+  readonly durationMs: number;
+  readonly clients: number;
+}
+
+/** Returns true if a candidate fails as the original run did, and false if that is unknown. */
+export type Fails = (candidate: Candidate) => Promise<boolean>;
+
+/**
+ * Removes what cannot happen, such as faults that would begin after the end. Two equivalent candidates become equal.
+ */
+export function effective({ durationMs, clients, faults, steps }: Candidate): Candidate {
+  const began = faults.filter(({ startMs }) => startMs < durationMs);
+  const cut = began.map((fault) => ({
+    ...fault,
+    holdMs: Math.min(fault.holdMs, durationMs - fault.startMs),
+  }));
+  return { durationMs, clients, faults: cut.toSorted((a, b) => a.startMs - b.startMs), steps };
+}
+
+/** "3 faults held for 4.2 s, 12 s, 4 clients". */
+export function sizeOf(candidate: Candidate): string {
+  const { durationMs, clients, faults, steps } = candidate;
+  const counted = (count: number, what: string): string => `${count} ${what}${count === 1 ? "" : "s"}`;
+  const parts = [
+    `${counted(faults.length, "fault")} held for ${duration(heldMs(candidate))}`,
+    ...(steps.length === 0 ? [] : [counted(steps.length, "step")]),
+  ];
+  return [...parts, duration(durationMs), counted(clients, "client")].join(", ");
+}
+
+export function heldMs({ faults }: Candidate): number {
+  return faults.reduce((sum, { holdMs }) => sum + holdMs, 0);
+}

@@ -1,0 +1,166 @@
+import { mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { join, resolve } from "node:path";
+import type { Verdict } from "../../checkers/index.ts";
+import { OperationError } from "../../model/index.ts";
+import { RunDirectory, type RunManifest, unwritable } from "../../results/index.ts";
+import { prepareRun } from "../run/prepare.ts";
+import { performRun } from "../run/run.ts";
+import type { RunSpec } from "../run/spec.ts";
+import { quoted } from "../terminal/command-line.ts";
+import { noProgress } from "../terminal/progress.ts";
+import { effective, sizeOf, type Candidate } from "./candidate.ts";
+
+export interface TrialOptions {
+  readonly of: RunSpec;
+  /** The directory of the original run. */
+  readonly original: string;
+  /** The verdict that must fail again. */
+  readonly property: string;
+  /**
+   * How often a candidate runs before it counts as passing. On real servers, the same schedule does not always fail.
+   */
+  readonly repeats: number;
+  readonly results: string;
+  /** Ends the current trial. All later ones count as passing. */
+  readonly over: AbortSignal;
+  readonly tell: (line: string) => void;
+}
+
+/** The smallest failing run so far, in the store. */
+export interface Found {
+  readonly candidate: Candidate;
+  readonly directory: RunDirectory;
+}
+
+/**
+ * Runs candidates. Each has a folder that is deleted afterwards, except for the last one that failed, which moves to
+ * the store.
+ */
+export class Trials {
+  readonly #options: TrialOptions;
+  readonly #scratch: string;
+  readonly #known = new Map<string, boolean>();
+  #found: Found | undefined;
+  #runs = 0;
+
+  /** Throws OperationError if the results cannot be written. */
+  constructor(options: TrialOptions) {
+    this.#options = options;
+    this.#scratch = makeScratch(resolve(options.results));
+  }
+
+  get found(): Found | undefined {
+    return this.#found;
+  }
+
+  /** The number of runs so far. */
+  get runs(): number {
+    return this.#runs;
+  }
+
+  /** True if the property fails in one of a candidate's runs. Remembers results. */
+  readonly fails = async (wanted: Candidate): Promise<boolean> => {
+    const candidate = effective(wanted);
+    const key = JSON.stringify(candidate);
+    const known = this.#known.get(key);
+    if (known !== undefined) return known;
+    for (let attempt = 0; attempt < this.#options.repeats; attempt++) {
+      if (this.#options.over.aborted) return false;
+      const directory = await this.#run(candidate);
+      if (directory === undefined) continue;
+      this.#keep(candidate, directory);
+      this.#known.set(key, true);
+      return true;
+    }
+    // An interrupted trial has no result.
+    if (!this.#options.over.aborted) this.#known.set(key, false);
+    return false;
+  };
+
+  /** Removes temporary files. */
+  close(): void {
+    rmSync(this.#scratch, { recursive: true, force: true });
+  }
+
+  /** The run's directory if it failed as expected. Otherwise the run is deleted. */
+  async #run(candidate: Candidate): Promise<string | undefined> {
+    const { of, over, original, property, tell } = this.#options;
+    this.#runs++;
+    const { durationMs: time, clients, faults, steps } = candidate;
+    try {
+      const prepared = await prepareRun({ ...of, time, clients }, noProgress, {
+        schedule: { faults, steps },
+      });
+      const origin = { kind: "shrink", of: original } as const;
+      const { directory, manifest } = await performRun(prepared, {
+        results: this.#scratch,
+        progress: noProgress,
+        signal: over,
+        origin,
+        report: false,
+      });
+      if (failsIn(manifest, property)) return directory;
+      rmSync(directory, { recursive: true, force: true });
+    } catch (error) {
+      if (!(error instanceof OperationError)) throw error;
+      tell(`trial ${this.#runs} could not run: ${error.message}`);
+    }
+    return undefined;
+  }
+
+  #keep(candidate: Candidate, path: string): void {
+    const directory = RunDirectory.open(path);
+    directory.moveTo(this.#options.results);
+    directory.update({ command: `zabcheck replay ${quoted(directory.path)}` });
+    directory.link();
+    const before = this.#found;
+    this.#found = { candidate, directory };
+    before?.directory.discard();
+    this.#options.tell(`trial ${this.#runs}: it fails with ${sizeOf(candidate)}`);
+  }
+}
+
+/** A run that was ended early has not followed its schedule, so its schedule would not reproduce it. */
+function failsIn({ verdicts, status }: RunManifest, property: string): boolean {
+  return status === "complete" && failures(verdicts).includes(property);
+}
+
+/**
+ * The names of violated properties, then those of known defects, including defects that only explain a failure. Any of them
+ * can be the target for shrinking. On real servers, a defect can break a different property each time.
+ */
+export function failures(verdicts: readonly Verdict[]): readonly string[] {
+  const failed = (["violated", "known-defect"] as const).flatMap((outcome) =>
+    verdicts.filter(({ verdict }) => verdict === outcome),
+  );
+  const issues = failed.flatMap((verdict) => (verdict.issues ?? []).map(({ issue }) => issue));
+  return [...new Set([...failed.map(({ name }) => name), ...issues])];
+}
+
+const scratchName = /^\.shrinking-(\d+)-/;
+
+/**
+ * A temporary folder on the same file system as the results, so that runs can be moved. Deletes those of killed
+ * processes.
+ */
+function makeScratch(results: string): string {
+  try {
+    mkdirSync(results, { recursive: true });
+    for (const name of readdirSync(results)) {
+      const pid = Number(scratchName.exec(name)?.[1] ?? 0);
+      if (pid > 0 && !lives(pid)) rmSync(join(results, name), { recursive: true, force: true });
+    }
+    return mkdtempSync(join(results, `.shrinking-${process.pid}-`));
+  } catch (error) {
+    throw unwritable(results, error);
+  }
+}
+
+function lives(pid: number): boolean {
+  try {
+    process.kill(pid, 0);
+    return true;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === "EPERM";
+  }
+}

@@ -1,0 +1,39 @@
+import type { SubjectClient } from "./client.ts";
+import { type SubjectTask, turnRestMs } from "./task.ts";
+
+/** How long a client usually holds an exclusive resource, in ms. */
+const holdMs = 200;
+/** Some clients hold it longer than a disconnected session lasts, so that another client may get it in the meantime. */
+const longHolds = 0.4;
+const longHoldTimeouts = 6;
+/** The share of candidates that do not wait for their turn. Some give up only when others are waiting behind them. */
+const impatience = 0.7;
+
+/** Acquires an exclusive resource, holds it for a while, and releases it. */
+export function oneAtATime(take: "acquire" | "lead", give: "release" | "leave"): SubjectTask {
+  const giveBack = async (client: SubjectClient): Promise<void> => {
+    client.giveUp();
+    await client.perform(give);
+  };
+  return {
+    async turn(client, { random, context }) {
+      await context.sleep(random.between(0, turnRestMs));
+      const longMs = longHoldTimeouts * context.options.sessionTimeoutMs;
+      const someMs = (): number => random.between(1, random.chance(longHolds) ? longMs : holdMs);
+      const forMs = client.keepMs === 0 ? someMs() : client.keepMs;
+      const isImpatient = take === "lead" && client.keepMs === 0 && random.chance(impatience);
+      const taken = isImpatient ? client.leadWithin(someMs()) : client.perform(take);
+      if ((await taken) === undefined) return;
+      // A client that has lost it may get it back.
+      await client.pause(forMs);
+      if (!context.stopping) await giveBack(client);
+    },
+    async settle(client) {
+      await client.finish();
+      // This includes a client that reports a lost connection, because its session may still own the lock.
+      if (client.hasAcquired) await giveBack(client);
+      // A candidate that has lost the lead still takes part, and eventually leads again.
+      if ((await client.perform(take)) !== undefined) await giveBack(client);
+    },
+  };
+}

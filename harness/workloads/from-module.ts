@@ -1,0 +1,94 @@
+import { resolve } from "node:path";
+import { z } from "zod";
+import { placeOfError, shownPath } from "../../checkers/exploration/index.ts";
+import { InputError, OperationError, isRecord, messageOf } from "../../model/index.ts";
+import { importModule } from "../input/import-module.ts";
+import { fields, firstIssue } from "../input/json-file.ts";
+import { zookeeperPromises } from "./checks.ts";
+import type { Workload } from "./workload.ts";
+
+const method = z.custom((value) => typeof value === "function", "expected a function");
+
+const workloadSchema = fields({
+  name: z.string().regex(/^[a-z0-9][\w-]*$/i, "expected letters, digits and hyphens"),
+  summary: z.string().optional(),
+  options: z
+    .record(
+      z.string(),
+      z.custom(
+        (value) => isRecord(value) && "_zod" in value,
+        "expected an option such as option.count(5, 1, 1000)",
+      ),
+    )
+    .optional(),
+  variants: z.array(z.string()).optional(),
+  setup: method.optional(),
+  work: method,
+  read: method.optional(),
+  functions: z.array(z.string()).optional(),
+  checks: z.array(z.object({ name: z.string(), run: method })).optional(),
+  programs: z.unknown().optional(),
+  hasManyKeys: z.literal(true).optional(),
+});
+
+const example = "export const mine: Workload = { name, work, checks }; see docs/library.md";
+
+/**
+ * The workload that a user's module exports: `./my-workload.ts`, or `./my-workloads.ts#name` for one of several. Throws
+ * InputError if there is none. An error in its code later becomes an InputError with file and line, too.
+ */
+export async function importWorkload(name: string): Promise<Workload> {
+  const [file = "", wanted] = name.split("#");
+  const path = shownPath(resolve(file));
+  const { exported } = await importModule(resolve(file), "a workload");
+  const found = [...new Set(Object.values(exported))]
+    .filter((value) => isRecord(value) && ("work" in value || "checks" in value))
+    .map((value) => validWorkload(value, path))
+    .filter((workload) => wanted === undefined || workload.name === wanted);
+  const [only, second] = found;
+  if (only === undefined)
+    throw new InputError(
+      `${path}: exports no workload${wanted === undefined ? "" : ` '${wanted}'`}`,
+      `expected: ${example}`,
+    );
+  if (second === undefined) return withLocatedErrors(only, path);
+  const names = found.map((workload) => `${path}#${workload.name}`);
+  throw new InputError(`${path}: exports several workloads`, `choose one: ${names.join(", ")}`);
+}
+
+/** Throws InputError for a field that is missing, unknown or of the wrong type. A misspelt `checks` would judge nothing. */
+export function validWorkload(value: unknown, where: string): Workload {
+  const parsed = workloadSchema.safeParse(value);
+  if (parsed.success) return value as Workload;
+  throw new InputError(`${where}: ${firstIssue(parsed.error)}`, `expected: ${example}`);
+}
+
+function withLocatedErrors(workload: Workload, path: string): Workload {
+  const located =
+    <Arguments extends unknown[], Result>(call: (...given: Arguments) => Result | Promise<Result>) =>
+    async (...given: Arguments): Promise<Result> => {
+      try {
+        return await call.apply(workload, given);
+      } catch (error) {
+        if (error instanceof OperationError) throw error;
+        throw new InputError(
+          `${placeOfError(error) ?? path}: ${messageOf(error)}`,
+          "correct the workload",
+          error,
+        );
+      }
+    };
+  const { setup, work, read, checks = [] } = workload;
+  return {
+    ...workload,
+    ...(setup === undefined ? {} : { setup: located(setup) }),
+    ...(read === undefined ? {} : { read: located(read) }),
+    async work(worker, options) {
+      const settle = await located(work)(worker, options);
+      return typeof settle === "function" ? located(settle) : undefined;
+    },
+    checks: checks.map((check) =>
+      check === zookeeperPromises ? check : { name: check.name, run: located(check.run.bind(check)) },
+    ),
+  };
+}

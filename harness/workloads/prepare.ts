@@ -1,0 +1,48 @@
+import { InputError, type ServerName } from "../../model/index.ts";
+import { RunContext } from "../clients/run-context.ts";
+import { Session } from "../clients/session.ts";
+import type { Worker } from "../clients/worker.ts";
+import { fields, firstIssue } from "../input/json-file.ts";
+import type { Settle, Workload } from "./workload.ts";
+
+/** A workload with the values of its options. */
+export interface PreparedWorkload {
+  readonly name: string;
+  /** The seeded bug of its clients, if any. */
+  readonly variant?: string | undefined;
+  setup(session: Session): Promise<void>;
+  work(worker: Worker): Promise<Settle | void>;
+  read(session: Session, server: ServerName): Promise<void>;
+  /** True if the clients are third-party programs. */
+  readonly hasPrograms?: true;
+  /** Resolves when all workers have begun, if that takes time. Faults wait for it. */
+  begun?(context: RunContext): Promise<void>;
+  /** Ends what the workload has started besides sessions. Called no matter how the run ends. */
+  end?(): Promise<void>;
+}
+
+/** Gives a workload the texts of `-o name=value`. Throws InputError for an unknown option or an invalid value. */
+export function prepareWorkload<Options extends object>(
+  workload: Workload<Options>,
+  given: Readonly<Record<string, string>>,
+): PreparedWorkload {
+  const { name, options: declared = {} } = workload;
+  const parsed = fields(declared).safeParse(given);
+  if (!parsed.success) {
+    const known = Object.keys(declared).join(", ");
+    const hint =
+      "mistake" in given ? "use --variant" : known === "" ? "it has no options" : `its options are: ${known}`;
+    throw new InputError(`workload ${name}: option ${firstIssue(parsed.error).replace(/; .*/, "")}`, hint);
+  }
+  const options = parsed.data as Options;
+  return {
+    name,
+    setup: async (session) => workload.setup?.(session, options),
+    work: (worker) => workload.work(worker, options),
+    async read(session, server) {
+      if (workload.read !== undefined) return workload.read(session, server, options);
+      // Shows at least that the server serves again.
+      await session.perform({ op: "exists", path: "/" }, { synced: true });
+    },
+  };
+}

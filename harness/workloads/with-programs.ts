@@ -1,0 +1,96 @@
+import { z } from "zod";
+import { clientCommand, type System } from "../../clusters/index.ts";
+import { InputError } from "../../model/index.ts";
+import { createIfAbsent } from "../clients/create-if-absent.ts";
+import type { ClientFault } from "../faults/client-faults.ts";
+import { SubjectClient } from "../subjects/client.ts";
+import { milliseconds, choice } from "./options.ts";
+import { type PreparedWorkload, prepareWorkload } from "./prepare.ts";
+import { root, type Workload } from "./workload.ts";
+
+interface ProgramOptions {
+  /** How long a client holds an exclusive resource, in ms; 0 for a random time. */
+  readonly keepMs: number;
+}
+
+/** The settings of a system become options of the workload. */
+function optionsFor(system: System | undefined): { readonly keepMs: z.ZodType<number> } {
+  const settings = Object.entries(system?.settings ?? {}).map(
+    ([name, values]) => [name, choice(...values)] as const,
+  );
+  return { ...Object.fromEntries(settings), keepMs: milliseconds(0) };
+}
+
+const pollMs = 50;
+
+export interface ProgramClients {
+  /** The command line that starts the program: "python my_election.py". By default, it is our client of the system. */
+  readonly command?: string | undefined;
+  readonly image?: string | undefined;
+  /** What the program is a client of; by default, ZooKeeper. */
+  readonly system?: System | undefined;
+  readonly clientFaults: readonly ClientFault[];
+  /** The texts of `--option name=value`. */
+  readonly options: Readonly<Record<string, string>>;
+}
+
+/**
+ * A workload whose clients are copies of a third-party program (docs/programs.md). Throws InputError if no program can take
+ * part in it.
+ */
+export function withPrograms({ name, programs }: Workload, given: ProgramClients): PreparedWorkload {
+  const { image, clientFaults, system } = given;
+  const own = given.command === undefined ? system : undefined;
+  const command = own === undefined ? (given.command ?? "") : clientCommand(own);
+  if (programs === undefined)
+    throw new InputError(
+      `--subject: no program can take part in '${name}'`,
+      "docs/programs.md lists the workloads for programs",
+    );
+  const { task } = programs;
+  const path = `${root}/programs`;
+  const clients: SubjectClient[] = [];
+  const workload: Workload<ProgramOptions> = {
+    name,
+    options: optionsFor(own),
+    async setup(session) {
+      if (system !== undefined) return;
+      await createIfAbsent(session, root, "");
+      await createIfAbsent(session, path, "");
+    },
+    async work(worker, { keepMs, ...settings }) {
+      const client = await SubjectClient.open(worker, {
+        command,
+        path: `${worker.context.cluster.folder ?? ""}${path}`,
+        clientFaults,
+        keepMs,
+        endpoints: worker.context.cluster.endpoints?.() ?? new Map(),
+        ...(image === undefined ? {} : { image }),
+        ...(own === undefined ? {} : { system: { name: own.name, settings } }),
+      });
+      clients.push(client);
+      const injecting = client.injectFaults();
+      while (!worker.context.stopping) await task.turn(client, worker);
+      await injecting;
+      return async () => {
+        await task.settle(client, worker);
+        client.noteUnanswered();
+      };
+    },
+    async read(session) {
+      await session.perform({ op: "getChildren", path }, { synced: true });
+    },
+  };
+  return {
+    ...prepareWorkload(workload, given.options),
+    hasPrograms: true,
+    async begun(context) {
+      const isReady = (): boolean =>
+        clients.length === context.options.workers && clients.every(({ hasStarted }) => hasStarted);
+      while (!isReady() && !context.stopping) await context.sleep(pollMs);
+    },
+    async end() {
+      await Promise.all(clients.map((client) => client.close()));
+    },
+  };
+}

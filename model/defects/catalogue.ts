@@ -1,0 +1,67 @@
+import { includesChange, releases } from "../releases.ts";
+import type { Defect, KnownIssue, ServerDefect, Symptom } from "./defect.ts";
+import * as records from "./records/index.ts";
+
+/** Every known defect. Those that no issue describes come first, then the others, the newest first. */
+export const defects: readonly Defect[] = Object.values<Defect>(records).toSorted(
+  (one, other) => issueNumber(other) - issueNumber(one),
+);
+
+export const serverDefects: readonly ServerDefect[] = defects.filter(isServerDefect);
+
+export function isServerDefect(defect: Defect): defect is ServerDefect {
+  return !("product" in defect);
+}
+
+function issueNumber({ id }: Defect): number {
+  return Number(/-(\d+)$/.exec(id)?.[1] ?? Number.MAX_SAFE_INTEGER);
+}
+
+/** An id as people type it: "4925" for "ZOOKEEPER-4925". Only command lines use this form. */
+export function shortId(id: string): string {
+  return id.replace(/^ZOOKEEPER-/i, "");
+}
+
+/** The defect of ZooKeeper's servers with this id; undefined if there is none. */
+export function serverDefect(id: string): ServerDefect | undefined {
+  return serverDefects.find((defect) => defect.id === id);
+}
+
+/** True if a release, such as "3.9.3", has the fix of a defect. */
+export function isFixedIn(release: string, { fixedIn }: ServerDefect): boolean {
+  return includesChange(release, fixedIn);
+}
+
+export function hasDefect(release: string, defect: ServerDefect): boolean {
+  return (defect.since === undefined || includesChange(release, defect.since)) && !isFixedIn(release, defect);
+}
+
+/** The likeliest cause first. A defect that few releases have says more about one of those than a defect that all have. */
+export function likeliestFirst(candidates: readonly ServerDefect[]): readonly ServerDefect[] {
+  const spread = (defect: ServerDefect): number =>
+    releases.filter((release) => hasDefect(release, defect)).length;
+  return candidates.toSorted((one, other) => spread(one) - spread(other));
+}
+
+export function asIssue({ id, summary, fixedIn }: ServerDefect): KnownIssue {
+  return { issue: id, summary, fixedIn };
+}
+
+/** The known defects that have one of these symptoms, in the order of the symptoms, and the likeliest first. */
+export function issuesWith(...symptoms: readonly Symptom[]): readonly KnownIssue[] {
+  const found = symptoms.flatMap((symptom) =>
+    likeliestFirst(serverDefects.filter((defect) => defect.symptoms?.includes(symptom))),
+  );
+  return [...new Set(found)].map(asIssue);
+}
+
+/** The known defect that keeps a server from starting, according to the end of its log; undefined if there is none. */
+export function startupDefect(log: string): { readonly issue: string; readonly summary: string } | undefined {
+  for (const { id, logPatterns = [] } of serverDefects) {
+    const found = logPatterns.find(
+      ({ pattern, preventsStart }) => preventsStart === true && pattern.test(log),
+    );
+    if (found !== undefined) return { issue: id, summary: found.summary };
+  }
+  return undefined;
+}

@@ -1,0 +1,31 @@
+import type { OtherDefect } from "../defect.ts";
+
+export const consulLockDelay: OtherDefect = {
+  id: "consul-lock-delay",
+  product: "Consul",
+  summary: "Without a lock-delay, Consul gives a lock away before its frozen holder can notice the loss.",
+  reproductions: [
+    {
+      compares: "option",
+      affected: ["lockDelay=0s"],
+      unaffected: ["lockDelay=15s"],
+      shows: { counts: ["overlaps while frozen", "brief overlaps while awake"], atLeast: 1 },
+      run: {
+        workload: "lock",
+        system: "consul",
+        faults: "freeze-client",
+        sessionTimeout: "1s",
+        time: "45s",
+        options: { keepMs: 10_000 },
+      },
+      measured: {
+        date: "2026-12-25",
+        commit: "a8d7874",
+        results: [
+          { on: "lockDelay=0s", shown: 10, runs: 10 },
+          { on: "lockDelay=15s", shown: 0, runs: 5 },
+        ],
+      },
+    },
+  ],
+};

@@ -1,0 +1,35 @@
+import type { OtherDefect } from "../defect.ts";
+import { twoCandidates } from "../fragments.ts";
+
+export const curator696: OtherDefect = {
+  id: "CURATOR-696",
+  product: "Curator",
+  summary: "LeaderLatch has two leaders without end, after all servers were down.",
+  reproductions: [
+    {
+      compares: "curator",
+      affected: ["5.5.0", "5.4.0", "5.6.0"],
+      unaffected: ["5.7.0", "5.3.0", "5.8.0", "5.9.0"],
+      shows: { violates: "one-holder" },
+      run: { workload: "leader-election", ...twoCandidates, time: "60s" },
+      steps: [
+        "wait 3s",
+        "kill server-1",
+        "kill server-2",
+        "kill server-3",
+        "wait 6s",
+        "heal",
+        "wait 18s",
+        "end",
+      ],
+      measured: {
+        date: "2026-12-25",
+        commit: "a8d7874",
+        results: [
+          { on: "5.5.0", shown: 10, runs: 10 },
+          { on: "5.7.0", shown: 0, runs: 5 },
+        ],
+      },
+    },
+  ],
+};

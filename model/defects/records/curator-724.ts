@@ -1,0 +1,25 @@
+import type { OtherDefect } from "../defect.ts";
+import { twoCandidates } from "../fragments.ts";
+
+export const curator724: OtherDefect = {
+  id: "CURATOR-724",
+  product: "Curator",
+  summary: "LeaderLatch never has a leader again, after all candidates were frozen.",
+  reproductions: [
+    {
+      compares: "curator",
+      affected: ["5.7.1", "5.5.0", "5.6.0", "5.7.0"],
+      unaffected: ["5.8.0", "5.3.0", "5.9.0"],
+      shows: { violates: "progress" },
+      run: { workload: "leader-election", ...twoCandidates, time: "30s", faults: "freeze-clients" },
+      measured: {
+        date: "2026-12-25",
+        commit: "a8d7874",
+        results: [
+          { on: "5.7.1", shown: 10, runs: 10 },
+          { on: "5.8.0", shown: 0, runs: 5 },
+        ],
+      },
+    },
+  ],
+};

@@ -1,0 +1,24 @@
+import type { OtherDefect } from "../defect.ts";
+
+export const etcd3Election: OtherDefect = {
+  id: "etcd3-election",
+  product: "etcd3",
+  summary: "The npm package etcd3 elects a second leader when a waiting candidate gives up.",
+  reproductions: [
+    {
+      compares: "etcd3",
+      affected: ["1.1.1", "1.1.0"],
+      unaffected: ["1.1.2"],
+      shows: { violates: "one-holder" },
+      run: { workload: "leader-election", system: "etcd", clients: 5, sessionTimeout: "500ms", time: "40s" },
+      measured: {
+        date: "2026-12-25",
+        commit: "a8d7874",
+        results: [
+          { on: "1.1.1", shown: 9, runs: 10 },
+          { on: "1.1.2", shown: 0, runs: 5 },
+        ],
+      },
+    },
+  ],
+};

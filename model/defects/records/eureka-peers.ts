@@ -1,0 +1,33 @@
+import type { OtherDefect } from "../defect.ts";
+import { staleForSeconds } from "../fragments.ts";
+
+export const eurekaPeers: OtherDefect = {
+  id: "eureka-peers",
+  product: "Eureka",
+  summary: "Two Eureka peers list different members for as long as they are cut off from each other.",
+  reproductions: [
+    {
+      compares: "option",
+      affected: ["register=one"],
+      unaffected: ["register=all"],
+      shows: staleForSeconds,
+      run: {
+        workload: "membership",
+        system: "eureka",
+        servers: 2,
+        clients: 2,
+        sessionTimeout: "20s",
+        options: { keepMs: 7000 },
+      },
+      steps: ["partition server-1", "wait 16s", "heal", "end"],
+      measured: {
+        date: "2026-12-25",
+        commit: "a8d7874",
+        results: [
+          { on: "register=one", shown: 10, runs: 10 },
+          { on: "register=all", shown: 0, runs: 5 },
+        ],
+      },
+    },
+  ],
+};

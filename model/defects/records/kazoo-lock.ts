@@ -1,0 +1,31 @@
+import type { OtherDefect } from "../defect.ts";
+
+export const kazooLock: OtherDefect = {
+  id: "kazoo-lock",
+  product: "kazoo",
+  summary: "Two clients hold kazoo's lock if the application ignores that its session is lost.",
+  reproductions: [
+    {
+      compares: "kazoo",
+      affected: ["ignores-lost"],
+      unaffected: ["listens"],
+      shows: { violates: "one-holder" },
+      run: {
+        workload: "lock",
+        clients: 2,
+        sessionTimeout: "1s",
+        time: "30s",
+        faults: "cut-client",
+        options: { keepMs: 10_000 },
+      },
+      measured: {
+        date: "2026-12-25",
+        commit: "a8d7874",
+        results: [
+          { on: "ignores-lost", shown: 10, runs: 10 },
+          { on: "listens", shown: 0, runs: 5 },
+        ],
+      },
+    },
+  ],
+};

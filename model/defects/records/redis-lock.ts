@@ -1,0 +1,26 @@
+import type { OtherDefect } from "../defect.ts";
+import { cutLeader } from "../fragments.ts";
+
+export const redisLock: OtherDefect = {
+  id: "redis-lock",
+  product: "Redis",
+  summary: "Two clients hold a Redis lock after a failover, unless they wait for the replicas.",
+  reproductions: [
+    {
+      compares: "option",
+      affected: ["wait=none"],
+      unaffected: ["wait=all"],
+      shows: { violates: "one-holder" },
+      run: { workload: "lock", system: "redis" },
+      steps: cutLeader,
+      measured: {
+        date: "2026-12-25",
+        commit: "a8d7874",
+        results: [
+          { on: "wait=none", shown: 9, runs: 10 },
+          { on: "wait=all", shown: 0, runs: 5 },
+        ],
+      },
+    },
+  ],
+};

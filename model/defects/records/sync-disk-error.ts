@@ -1,0 +1,23 @@
+import type { ServerDefect } from "../defect.ts";
+
+export const syncDiskError: ServerDefect = {
+  id: "sync-disk-error",
+  summary:
+    "A follower that cannot write what it synchronized keeps it in memory, and then acknowledges a new leader without it on its disk.",
+  loses: "acknowledged writes",
+  needs: "a disk that is full for a moment while a server joins, and crashes",
+  method: "Learner.shutdown",
+  // Since the fixes of ZOOKEEPER-4394 and 4785 it applies the transactions before it acknowledges the leader.
+  since: ["3.9.3"],
+  fixedIn: [],
+  proposal:
+    "after an error in syncWithLeader the database is read from the disk again, and the log is opened again",
+  explorations: [
+    {
+      release: "3.9.5",
+      breaks: "ReadIsKept",
+      states: 19,
+      bounds: { crashes: 2, departures: 0, diskErrors: 1 },
+    },
+  ],
+};

@@ -1,0 +1,24 @@
+import type { ServerDefect } from "../defect.ts";
+
+export const zookeeper1653: ServerDefect = {
+  id: "ZOOKEEPER-1653",
+  summary:
+    "A server that ends after it logged transactions of a new epoch, and before it wrote the epoch, refuses to start.",
+  loses: "a server",
+  needs: "a crash while a server joins",
+  method: "QuorumPeer.loadDataBase",
+  since: ["3.5.0"],
+  fixedIn: [],
+  proposal: "the server takes the epoch of its last transaction, as 3.4 does",
+  symptoms: ["has an epoch below its last zxid"],
+  logPatterns: [
+    {
+      // The fix of ZOOKEEPER-4643 made it possible: it writes the transactions first, then the epoch.
+      pattern: /The current epoch, \S+, is older than the last zxid/,
+      summary:
+        "It ended between logging transactions of a new epoch and writing the epoch, and refuses to start.",
+      preventsStart: true,
+    },
+  ],
+  explorations: [{ release: "3.9.5", breaks: "StartsAgain", states: 15 }],
+};

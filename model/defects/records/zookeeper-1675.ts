@@ -1,0 +1,39 @@
+import type { ServerDefect } from "../defect.ts";
+
+export const zookeeper1675: ServerDefect = {
+  id: "ZOOKEEPER-1675",
+  summary:
+    "Sync does not ask a quorum, so a leader that has been replaced without knowing it answers sync and read with old data.",
+  loses: "nothing that was promised",
+  needs: "a leader is cut off",
+  seenOn: ["3.9.5"],
+  method: "Leader.processSync",
+  fixedIn: [],
+  proposal: "a leader asks a quorum before it answers sync",
+  isByDesign: true,
+  symptoms: ["answers sync with old data"],
+  explorations: [{ release: "3.9.5", breaks: "SyncIsCurrent", states: 11, bounds: { deposedLeaders: true } }],
+  reproductions: [
+    {
+      shows: { namedBy: "holds" },
+      affected: ["3.9.5"],
+      measured: { date: "2026-12-23", commit: "e3bcbfa", results: [{ on: "3.9.5", shown: 10, runs: 10 }] },
+      // Most clients of the old leader read, because the first write that it cannot commit stops its client.
+      run: { options: { setData: "1", setDataVersion: "1", syncGetData: "100" } },
+      steps: [
+        // Some clients have their sessions at L by then. Without a quorum they could not open one.
+        "wait 2s",
+        "hold PROPOSAL from L to all",
+        // L does not notice that the others are gone.
+        "partition L",
+        "kill A",
+        "kill B",
+        "start A",
+        "start B",
+        "wait until A serves",
+        "wait 10s",
+        "end",
+      ],
+    },
+  ],
+};

@@ -1,0 +1,19 @@
+import type { ServerDefect } from "../defect.ts";
+
+export const zookeeper2307: ServerDefect = {
+  id: "ZOOKEEPER-2307",
+  summary:
+    "A server has a new epoch in memory before it is on disk: after an error of the disk it forgets it, or refuses to start.",
+  loses: "a server",
+  needs: "a disk error during an election",
+  method: "QuorumPeer.setAcceptedEpoch",
+  fixedIn: ["3.5.8", "3.6.3", "3.7.0"],
+  symptoms: ["forgets its accepted epoch"],
+  logPatterns: [
+    {
+      pattern: /The accepted epoch, \S+ is less than the current epoch/,
+      summary: "It ended between writing its two epochs, and refuses to start.",
+      preventsStart: true,
+    },
+  ],
+};

@@ -1,0 +1,34 @@
+import type { ServerDefect } from "../defect.ts";
+
+export const zookeeper2355: ServerDefect = {
+  id: "ZOOKEEPER-2355",
+  summary:
+    "A follower that loses its leader in the middle of DIFF believes that it has all of it, so that an ephemeral znode survives its session.",
+  loses: "acknowledged writes",
+  needs: "a leader dies while it synchronizes a follower",
+  seenOn: ["3.4.10", "3.5.3"],
+  method: "Learner.syncWithLeader",
+  fixedIn: ["3.4.11", "3.5.4"],
+  symptoms: ["changes its history", "keeps an ephemeral znode"],
+  suspectIf: ["a server lost its leader"],
+  explorations: [
+    { release: "3.4.10", fixed: "3.4.11", breaks: "SameHistory", states: 11 },
+    { release: "3.5.3", fixed: "3.5.4", breaks: "SameHistory", states: 11 },
+  ],
+  reproductions: [
+    {
+      shows: "any violation",
+      affected: ["3.4.10"],
+      unaffected: ["3.4.11"],
+      measured: {
+        date: "2026-12-23",
+        commit: "f4b1c7b",
+        results: [
+          { on: "3.4.10", shown: 10, runs: 10 },
+          { on: "3.4.11", shown: 0, runs: 3 },
+        ],
+      },
+      steps: "from the model",
+    },
+  ],
+};

@@ -1,0 +1,69 @@
+import type { ServerDefect } from "../defect.ts";
+
+export const zookeeper3023: ServerDefect = {
+  id: "ZOOKEEPER-3023",
+  summary: "A follower serves before it has applied the transactions of its synchronization.",
+  loses: "time",
+  needs: "a server that is slow while it joins",
+  seenOn: ["3.8.4", "3.9.2"],
+  method: "Learner.syncWithLeader",
+  fixedIn: ["3.9.3"],
+  symptoms: ["serves before it has caught up"],
+  explorations: [
+    {
+      release: "3.9.2",
+      fixed: "3.9.3",
+      breaks: "ServesWhatItSynchronized",
+      states: 10,
+      bounds: { slowCommits: true },
+    },
+  ],
+  reproductions: [
+    {
+      shows: { namedBy: "known-defect" },
+      affected: ["3.8.6"],
+      unaffected: ["3.9.4"],
+      measured: {
+        date: "2026-12-18",
+        commit: "a601d3d",
+        results: [
+          { on: "3.8.6", shown: 10, runs: 10 },
+          { on: "3.9.4", shown: 0, runs: 5 },
+        ],
+      },
+      steps: [
+        "kill A",
+        "wait for ACK from B to L",
+        "wait 500ms",
+        "hold UPTODATE from L to A",
+        "start A",
+        "wait for UPTODATE from L to A",
+        "hold thread CommitProcessor of A",
+        "release UPTODATE from L to A",
+        "wait until A serves",
+        // Its clients, which have seen newer data, try A.
+        "kill B",
+        "wait 6s",
+        "release all",
+        "start B",
+        "wait until B serves",
+        "end",
+      ],
+    },
+    {
+      name: "model",
+      shows: { namedBy: "known-defect" },
+      affected: ["3.9.2"],
+      unaffected: ["3.9.3"],
+      measured: {
+        date: "2026-12-25",
+        commit: "a8d7874",
+        results: [
+          { on: "3.9.2", shown: 10, runs: 10 },
+          { on: "3.9.3", shown: 0, runs: 2 },
+        ],
+      },
+      steps: "from the model",
+    },
+  ],
+};

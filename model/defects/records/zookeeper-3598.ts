@@ -1,0 +1,14 @@
+import type { ServerDefect } from "../defect.ts";
+
+export const zookeeper3598: ServerDefect = {
+  id: "ZOOKEEPER-3598",
+  summary:
+    "A commit that a follower was applying when it lost its leader is applied again later, over newer writes to the same znode.",
+  loses: "agreement",
+  needs: "a server that is slow while it loses its leader",
+  method: "CommitProcessor.shutdown",
+  // The fix was merged and reverted in November 2019.
+  fixedIn: [],
+  proposal: "pull request 1130: the server waits for its CommitProcessor, or exits",
+  explorations: [{ release: "3.9.5", breaks: "SameHistory", states: 15, bounds: { slowCommits: true } }],
+};

@@ -1,0 +1,39 @@
+import type { ServerDefect } from "../defect.ts";
+
+export const zookeeper3642: ServerDefect = {
+  id: "ZOOKEEPER-3642",
+  summary:
+    "A follower that loses its leader after SNAP keeps the snapshot in memory and not on its disk, so that its log gets a hole.",
+  loses: "acknowledged writes",
+  needs: "a leader dies while it sends a snapshot, and crashes",
+  seenOn: ["3.6.2"],
+  method: "Learner.shutdown",
+  fixedIn: ["3.5.10", "3.6.3", "3.7.0"],
+  symptoms: ["changes its history"],
+  explorations: [
+    {
+      release: "3.6.2",
+      fixed: "3.6.3",
+      breaks: "AcknowledgedIsKept",
+      states: 17,
+      bounds: { crashes: 2, committedLog: 1 },
+      large: "repaired",
+    },
+  ],
+  reproductions: [
+    {
+      shows: "any violation",
+      affected: ["3.6.2"],
+      unaffected: ["3.6.3"],
+      measured: {
+        date: "2026-12-25",
+        commit: "a8d7874",
+        results: [
+          { on: "3.6.2", shown: 10, runs: 10 },
+          { on: "3.6.3", shown: 0, runs: 2 },
+        ],
+      },
+      steps: "from the model",
+    },
+  ],
+};

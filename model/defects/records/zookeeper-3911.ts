@@ -1,0 +1,58 @@
+import type { ServerDefect } from "../defect.ts";
+import { onlyOneLacksWrites, othersReturn } from "../fragments.ts";
+
+export const zookeeper3911: ServerDefect = {
+  id: "ZOOKEEPER-3911",
+  summary:
+    "A follower acknowledges a new leader before the synchronized transactions are on its disk, so that a crash loses them.",
+  loses: "acknowledged writes",
+  needs: "crashes",
+  seenOn: ["3.4.14", "3.5.8", "3.6.2"],
+  method: "Learner.syncWithLeader",
+  fixedIn: ["3.5.10", "3.6.3", "3.7.0"],
+  symptoms: ["changes its history", "leaves transactions out of a synchronization"],
+  suspectIf: ["a server died after DIFF"],
+  explorations: [{ release: "3.6.2", fixed: "3.6.3", breaks: "ReadIsKept", states: 14 }],
+  reproductions: [
+    {
+      shows: { namedBy: "violated" },
+      affected: ["3.4.14"],
+      unaffected: ["3.6.4"],
+      measured: {
+        date: "2026-12-18",
+        commit: "a601d3d",
+        results: [
+          { on: "3.4.14", shown: 10, runs: 10 },
+          { on: "3.6.4", shown: 0, runs: 5 },
+        ],
+      },
+      steps: [
+        ...onlyOneLacksWrites,
+        "hold UPTODATE from L to A",
+        "start L",
+        "start A",
+        "wait for UPTODATE from L to A",
+        "kill L",
+        "kill A",
+        "release all",
+        ...othersReturn,
+      ],
+    },
+    {
+      name: "model",
+      shows: "any violation",
+      affected: ["3.6.2"],
+      // 3.6.3 has ZOOKEEPER-4785, which the same steps show.
+      unaffected: ["3.9.4"],
+      measured: {
+        date: "2026-12-23",
+        commit: "f4b1c7b",
+        results: [
+          { on: "3.6.2", shown: 9, runs: 10 },
+          { on: "3.9.4", shown: 0, runs: 3 },
+        ],
+      },
+      steps: "from the model",
+    },
+  ],
+};

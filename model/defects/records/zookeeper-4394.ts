@@ -1,0 +1,106 @@
+import type { ServerDefect } from "../defect.ts";
+import { onlyOneLacksWrites } from "../fragments.ts";
+
+export const zookeeper4394: ServerDefect = {
+  id: "ZOOKEEPER-4394",
+  summary:
+    "A follower keeps synchronized transactions out of its memory until it serves: a commit then ends it with a NullPointerException, and it can lead without them.",
+  loses: "acknowledged writes",
+  needs: "a write, or the leader's death, while a server joins",
+  seenOn: ["3.5.10", "3.6.4", "3.7.2", "3.8.0", "3.8.4", "3.8.6", "3.9.1", "3.9.2"],
+  method: "Learner.syncWithLeader",
+  since: ["3.5.10", "3.6.3", "3.7.0"],
+  fixedIn: ["3.9.3"],
+  symptoms: [
+    "changes its history",
+    "leaves transactions out of a synchronization",
+    "lacks the end of an epoch",
+    "logs transactions twice",
+  ],
+  suspectIf: ["a server showed it", "a server lost its leader after DIFF"],
+  logPatterns: [
+    {
+      // Java 8 does not say what was null, and logback writes `null` for a missing message.
+      pattern: /^java\.lang\.NullPointerException(: null|: .*"pif" is null)? at Learner\.syncWithLeader\b/,
+      summary:
+        "A commit that arrived during the synchronization ended the follower with a NullPointerException.",
+    },
+  ],
+  explorations: [{ release: "3.8.6", fixed: "3.9.3", breaks: "SynchronizationSucceeds", states: 11 }],
+  reproductions: [
+    {
+      shows: { namedBy: "known-defect" },
+      affected: ["3.8.6"],
+      unaffected: ["3.9.4"],
+      measured: {
+        date: "2026-12-18",
+        commit: "a601d3d",
+        results: [
+          { on: "3.8.6", shown: 9, runs: 10 },
+          { on: "3.9.4", shown: 0, runs: 5 },
+        ],
+      },
+      steps: [
+        "kill A",
+        "hold ACKEPOCH from A to L",
+        "start A",
+        "wait for ACKEPOCH from A to L",
+        "hold ACK from A to L",
+        "hold ACK from B to L",
+        // Every client waits for the answer to a write, so no new write can intervene.
+        "wait 4s",
+        "release ACKEPOCH from A to L",
+        // A has received writes that are not committed yet. It gets their commits before UPTODATE.
+        "wait for ACK from A to L",
+        "release ACK from B to L",
+        "wait for COMMIT from L to A",
+        "release ACK from A to L",
+        "wait until A serves",
+        "end",
+      ],
+    },
+    {
+      name: "loss",
+      shows: { namedBy: "violated" },
+      affected: ["3.8.6"],
+      unaffected: ["3.9.4"],
+      measured: {
+        date: "2026-12-18",
+        commit: "a601d3d",
+        results: [
+          { on: "3.8.6", shown: 10, runs: 10 },
+          { on: "3.9.4", shown: 0, runs: 5 },
+        ],
+      },
+      steps: [
+        ...onlyOneLacksWrites,
+        "hold UPTODATE from L to A",
+        "start L",
+        "start A",
+        "wait for UPTODATE from L to A",
+        // A has the writes in its log, but not in the in-memory state that it uses when it next leads.
+        "kill L",
+        "release all",
+        "start B",
+        "wait until B serves",
+        "wait 1s",
+        "end",
+      ],
+    },
+    {
+      name: "model",
+      shows: { namedBy: "known-defect" },
+      affected: ["3.8.6"],
+      unaffected: ["3.9.3"],
+      measured: {
+        date: "2026-12-23",
+        commit: "f4b1c7b",
+        results: [
+          { on: "3.8.6", shown: 10, runs: 10 },
+          { on: "3.9.3", shown: 0, runs: 3 },
+        ],
+      },
+      steps: "from the model",
+    },
+  ],
+};

@@ -1,0 +1,63 @@
+import type { ServerDefect } from "../defect.ts";
+import { onlyOneLacksWrites, othersReturn } from "../fragments.ts";
+
+export const zookeeper4643: ServerDefect = {
+  id: "ZOOKEEPER-4643",
+  summary:
+    "A follower writes the new epoch before the transactions of its synchronization, so that a crash lets it lead without them.",
+  loses: "acknowledged writes",
+  needs: "crashes",
+  seenOn: ["3.5.10", "3.6.4", "3.7.2", "3.8.0", "3.8.4", "3.9.1"],
+  method: "Learner.syncWithLeader",
+  fixedIn: ["3.8.5", "3.9.2"],
+  symptoms: ["changes its history", "leaves transactions out of a synchronization"],
+  suspectIf: ["a server died after DIFF"],
+  explorations: [{ release: "3.8.4", fixed: "3.8.5", breaks: "AcknowledgedIsKept", states: 15 }],
+  reproductions: [
+    {
+      shows: { namedBy: "violated" },
+      affected: ["3.8.4"],
+      unaffected: ["3.8.6"],
+      measured: {
+        date: "2026-12-18",
+        commit: "a601d3d",
+        results: [
+          { on: "3.8.4", shown: 10, runs: 10 },
+          { on: "3.8.6", shown: 0, runs: 5 },
+        ],
+      },
+      steps: [
+        ...onlyOneLacksWrites,
+        "hold DIFF from L to A",
+        // It has the new epoch, and its leader does not hear of it.
+        "hold ACK from A to L",
+        "start L",
+        "start A",
+        "wait for DIFF from L to A",
+        "slow-disk A by 10s",
+        "release DIFF from L to A",
+        "wait for ACK from A to L",
+        "kill L",
+        "kill A",
+        "release all",
+        "undo slow-disk A",
+        ...othersReturn,
+      ],
+    },
+    {
+      name: "model",
+      shows: "any violation",
+      affected: ["3.8.4"],
+      unaffected: ["3.8.5"],
+      measured: {
+        date: "2026-12-23",
+        commit: "c6a6347",
+        results: [
+          { on: "3.8.4", shown: 10, runs: 10 },
+          { on: "3.8.5", shown: 0, runs: 3 },
+        ],
+      },
+      steps: "from the model",
+    },
+  ],
+};

@@ -1,0 +1,61 @@
+import type { ServerDefect } from "../defect.ts";
+import { onlyOneLacksWrites, othersReturn } from "../fragments.ts";
+
+export const zookeeper4646: ServerDefect = {
+  id: "ZOOKEEPER-4646",
+  summary:
+    "A follower acknowledges a new leader while the synchronized transactions still wait for the disk, so that a crash loses them.",
+  loses: "acknowledged writes",
+  needs: "a slow disk, and crashes",
+  seenOn: ["3.5.10", "3.6.4", "3.7.2", "3.8.0", "3.8.4", "3.9.1"],
+  method: "Learner.syncWithLeader",
+  since: ["3.5.10", "3.6.3", "3.7.0"],
+  fixedIn: ["3.8.5", "3.9.2"],
+  symptoms: ["changes its history", "leaves transactions out of a synchronization"],
+  suspectIf: ["a server died after DIFF"],
+  explorations: [{ release: "3.8.4", fixed: "3.8.5", breaks: "ReadIsKept", states: 14 }],
+  reproductions: [
+    {
+      shows: { namedBy: "violated" },
+      affected: ["3.8.4"],
+      unaffected: ["3.8.6"],
+      measured: {
+        date: "2026-12-18",
+        commit: "a601d3d",
+        results: [
+          { on: "3.8.4", shown: 10, runs: 10 },
+          { on: "3.8.6", shown: 0, runs: 5 },
+        ],
+      },
+      steps: [
+        ...onlyOneLacksWrites,
+        "hold DIFF from L to A",
+        "start L",
+        "start A",
+        "wait for DIFF from L to A",
+        "slow-disk A by 10s",
+        "release all",
+        "wait for UPTODATE from L to A",
+        "kill L",
+        "kill A",
+        "undo slow-disk A",
+        ...othersReturn,
+      ],
+    },
+    {
+      name: "model",
+      shows: "any violation",
+      affected: ["3.8.4"],
+      unaffected: ["3.8.5"],
+      measured: {
+        date: "2026-12-23",
+        commit: "c6a6347",
+        results: [
+          { on: "3.8.4", shown: 10, runs: 10 },
+          { on: "3.8.5", shown: 0, runs: 3 },
+        ],
+      },
+      steps: "from the model",
+    },
+  ],
+};

@@ -1,0 +1,30 @@
+import type { ServerDefect } from "../defect.ts";
+
+export const zookeeper4685: ServerDefect = {
+  id: "ZOOKEEPER-4685",
+  summary:
+    "A follower acknowledges a proposal before it acknowledges NEWLEADER, so the leader gets no quorum and ends its term.",
+  loses: "time",
+  needs: "an election while writes wait",
+  method: "Learner.syncWithLeader",
+  // They came with the fix of ZOOKEEPER-3911, as 4646 and 4394 did.
+  since: ["3.5.10", "3.6.3", "3.7.0"],
+  fixedIn: ["3.8.5", "3.9.2"],
+  symptoms: ["acknowledges a proposal before NEWLEADER"],
+  logPatterns: [
+    {
+      pattern: /^NEWLEADER ACK from sid: .* is from a different epoch/,
+      summary:
+        "A follower acknowledged a proposal before it acknowledged NEWLEADER, so the leader gets no quorum.",
+    },
+  ],
+  explorations: [
+    {
+      release: "3.8.4",
+      fixed: "3.8.5",
+      breaks: "SynchronizationSucceeds",
+      states: 9,
+      beside: ["ZOOKEEPER-4646"],
+    },
+  ],
+};

@@ -1,0 +1,87 @@
+import type { ServerDefect } from "../defect.ts";
+
+export const zookeeper4712: ServerDefect = {
+  id: "ZOOKEEPER-4712",
+  summary:
+    "The log thread outlives its server's term and later appends transactions that were never committed.",
+  loses: "agreement",
+  needs: "a slow disk, and an election",
+  seenOn: ["3.4.14", "3.5.8", "3.5.9", "3.5.10", "3.6.2", "3.6.4", "3.7.2", "3.8.0", "3.8.6", "3.9.2"],
+  method: "LearnerZooKeeperServer.shutdown",
+  fixedIn: ["3.9.3"],
+  symptoms: [
+    "changes its history",
+    "keeps transactions through a synchronization",
+    "keeps an uncommitted transaction",
+    "logs out of order",
+    "logs transactions twice",
+  ],
+  suspectIf: ["a server showed it"],
+  logPatterns: [
+    {
+      // Also ZOOKEEPER-4409: the log thread acknowledges to a leader that the server no longer follows.
+      pattern:
+        /^java\.lang\.NullPointerException(: null|: .*"(this\.)?learner\.sock" is null)? at SendAckRequestProcessor\./,
+      summary: "The log thread was still at work after its server's term had ended.",
+    },
+  ],
+  explorations: [
+    {
+      release: "3.8.6",
+      fixed: "3.9.3",
+      breaks: "SameHistory",
+      states: 17,
+      beside: ["ZOOKEEPER-4925", "ZOOKEEPER-5094"],
+    },
+  ],
+  reproductions: [
+    {
+      shows: { namedBy: "violated" },
+      affected: ["3.8.6"],
+      unaffected: ["3.9.4"],
+      measured: {
+        date: "2026-12-18",
+        commit: "a601d3d",
+        results: [
+          { on: "3.8.6", shown: 10, runs: 10 },
+          { on: "3.9.4", shown: 0, runs: 5 },
+        ],
+      },
+      steps: [
+        "hold thread SyncThread of A",
+        "hold PROPOSAL from L to B",
+        "wait for PROPOSAL from L to B",
+        "wait 500ms",
+        "kill L",
+        "release PROPOSAL from L to B",
+        "wait for UPTODATE from all to all or 10s",
+        "wait 1s",
+        "release thread SyncThread of A",
+        "wait until A serves",
+        "wait 1s",
+        "kill A",
+        "start A",
+        "wait until A serves",
+        "end",
+      ],
+    },
+    {
+      name: "model",
+      shows: "any violation",
+      affected: ["3.8.6"],
+      // 3.9.3 has ZOOKEEPER-4925.
+      unaffected: ["3.9.4"],
+      // With the fix, A waits for the thread that the steps hold.
+      fixedStopsAt: "wait for DIFF,TRUNC,SNAP from B to A",
+      measured: {
+        date: "2026-12-25",
+        commit: "a8d7874",
+        results: [
+          { on: "3.8.6", shown: 10, runs: 10 },
+          { on: "3.9.4", shown: 0, runs: 2 },
+        ],
+      },
+      steps: "from the model",
+    },
+  ],
+};

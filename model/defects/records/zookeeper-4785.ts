@@ -1,0 +1,30 @@
+import type { ServerDefect } from "../defect.ts";
+
+export const zookeeper4785: ServerDefect = {
+  id: "ZOOKEEPER-4785",
+  summary:
+    "A follower acknowledges a new leader before the synchronized transactions are in its memory, and can later lead without them.",
+  loses: "writes that clients have read",
+  needs: "a leader dies while it synchronizes a follower",
+  seenOn: ["3.8.6", "3.9.2"],
+  method: "Learner.syncWithLeader",
+  fixedIn: ["3.9.3"],
+  explorations: [{ release: "3.8.6", fixed: "3.9.3", breaks: "ReadIsKept", states: 14 }],
+  reproductions: [
+    {
+      shows: "any violation",
+      affected: ["3.8.6"],
+      // 3.9.3 has ZOOKEEPER-4925, which the same steps show.
+      unaffected: ["3.9.4"],
+      measured: {
+        date: "2026-12-23",
+        commit: "f4b1c7b",
+        results: [
+          { on: "3.8.6", shown: 9, runs: 10 },
+          { on: "3.9.4", shown: 0, runs: 3 },
+        ],
+      },
+      steps: "from the model",
+    },
+  ],
+};

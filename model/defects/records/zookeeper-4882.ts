@@ -1,0 +1,67 @@
+import type { ServerDefect } from "../defect.ts";
+
+export const zookeeper4882: ServerDefect = {
+  id: "ZOOKEEPER-4882",
+  summary:
+    "A disk error leaves a hole or a torn record in the transaction log, and acknowledged writes are lost.",
+  loses: "acknowledged writes",
+  needs: "a disk error",
+  seenOn: ["3.4.14", "3.5.10", "3.7.2", "3.8.6", "3.9.3", "3.9.4", "3.9.5"],
+  method: "ZKDatabase.fastForwardDataBase",
+  fixedIn: [],
+  proposal: "pull request 2268: a database that is ahead of the disk is read from the disk again",
+  symptoms: [
+    "changes its history",
+    "leaves transactions out of a synchronization",
+    "keeps transactions through a synchronization",
+    "has a hole in its log",
+    "lacks the end of an epoch",
+  ],
+  suspectIf: ["a server showed it", "a disk failed"],
+  logPatterns: [
+    {
+      // The check was added in 3.9.4 (ZOOKEEPER-4925), so the hole may be older than the release that finds it. A failing
+      // disk leaves one. Before 3.9.3, so did a term that ended with requests waiting for the disk (ZOOKEEPER-4712), or
+      // with no leader to acknowledge to (ZOOKEEPER-4409).
+      pattern: /Committed proposal cached out of order/,
+      summary: "There is a hole in its transaction log, and it refuses to start.",
+      preventsStart: true,
+    },
+  ],
+  explorations: [
+    {
+      release: "3.9.3",
+      breaks: "AcknowledgedIsKept",
+      states: 17,
+      bounds: { crashes: 2, departures: 0, diskErrors: 1 },
+      beside: ["ZOOKEEPER-4925"],
+    },
+    {
+      release: "3.9.5",
+      breaks: "StartsAgain",
+      states: 15,
+      bounds: { crashes: 2, departures: 0, diskErrors: 1 },
+    },
+  ],
+  reproductions: [
+    {
+      shows: { namedBy: "known-defect" },
+      affected: ["3.9.5"],
+      measured: { date: "2026-12-18", commit: "a601d3d", results: [{ on: "3.9.5", shown: 9, runs: 10 }] },
+      steps: [
+        "kill A",
+        "start A",
+        "wait until A serves",
+        "hold PROPOSAL from L to A",
+        "wait for PROPOSAL from L to A",
+        "wait 500ms",
+        "disk-full A",
+        "release all",
+        "wait until A is down or 10s",
+        "undo disk-full A",
+        "wait until A serves",
+        "end",
+      ],
+    },
+  ],
+};

@@ -1,0 +1,64 @@
+import type { ServerDefect } from "../defect.ts";
+
+export const zookeeper4925: ServerDefect = {
+  id: "ZOOKEEPER-4925",
+  summary:
+    "A server that was synchronized by DIFF leaves those transactions out when it later leads and synchronizes others.",
+  loses: "acknowledged writes",
+  needs: "crashes",
+  seenOn: ["3.9.3"],
+  method: "ZooKeeperServer.processTxn",
+  since: ["3.9.3"],
+  fixedIn: ["3.9.4"],
+  symptoms: ["leaves transactions out of a synchronization", "lacks the end of an epoch"],
+  suspectIf: ["a server led after DIFF"],
+  explorations: [{ release: "3.9.3", fixed: "3.9.4", breaks: "SameHistory", states: 19 }],
+  reproductions: [
+    {
+      shows: { namedBy: "violated" },
+      affected: ["3.9.3"],
+      unaffected: ["3.9.4"],
+      measured: {
+        date: "2026-12-18",
+        commit: "a601d3d",
+        results: [
+          { on: "3.9.3", shown: 10, runs: 10 },
+          { on: "3.9.4", shown: 0, runs: 5 },
+        ],
+      },
+      steps: [
+        "kill A",
+        "wait 500ms",
+        "hold PROPOSAL from L to B",
+        "wait for PROPOSAL from L to B",
+        "wait 500ms",
+        "kill L",
+        "release all",
+        "start L",
+        "wait until L leads",
+        "wait for UPTODATE from L to B",
+        "wait 500ms",
+        "kill L",
+        "start A",
+        "wait until A serves",
+        "wait 1s",
+        "end",
+      ],
+    },
+    {
+      name: "model",
+      shows: "any violation",
+      affected: ["3.9.3"],
+      unaffected: ["3.9.4"],
+      measured: {
+        date: "2026-12-23",
+        commit: "f4b1c7b",
+        results: [
+          { on: "3.9.3", shown: 10, runs: 10 },
+          { on: "3.9.4", shown: 0, runs: 3 },
+        ],
+      },
+      steps: "from the model",
+    },
+  ],
+};

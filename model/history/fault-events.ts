@@ -1,0 +1,84 @@
+import { faultKinds, type Fault, type ServerName } from "../fault.ts";
+import { isRecord, type Json, type JsonObject } from "../json.ts";
+import type { Event } from "./events.ts";
+
+/** The process whose events are the faults of a run. */
+export const faultsProcess = "faults";
+
+const actions = ["apply", "applied", "undo", "undone", "skipped", "failed", "finding"] as const;
+
+/**
+ * What a history says about a fault: "apply", then "applied"; later "undo", then "undone". Instead of being applied, a fault
+ * may be "skipped", which means that nothing was done, or have "failed". A "finding" is a known defect that a server showed
+ * when the fault was undone.
+ */
+export interface FaultEvent {
+  /** The family of the fault, or "step". It is the event's `f`. */
+  readonly family: string;
+  /** Faults may overlap, so their events belong together by this number: the position in the schedule. */
+  readonly id: number;
+  readonly action: (typeof actions)[number];
+  /** What the schedule asked for. */
+  readonly plan?: JsonObject;
+  /** With "apply": what that means at this moment, and who leads. */
+  readonly fault?: Fault;
+  readonly leader?: ServerName | null;
+  /** With "finding". */
+  readonly finding?: { readonly server: ServerName; readonly issue: string; readonly summary: string };
+  /** Why it was skipped, or failed. */
+  readonly error?: string;
+}
+
+/** The event that records this, without index and time. */
+export function faultEventDraft({
+  family,
+  error,
+  finding,
+  ...value
+}: FaultEvent): Omit<Event, "index" | "time"> {
+  const event = {
+    process: faultsProcess,
+    type: "info",
+    f: family,
+    value: { ...value, ...finding } as Json,
+  } as const;
+  return error === undefined ? event : { ...event, error };
+}
+
+/** Undefined for any other event. Fields that do not have the expected form are left out. */
+export function parseFaultEvent({
+  process,
+  f,
+  value,
+  error,
+}: Omit<Event, "index" | "time">): FaultEvent | undefined {
+  if (process !== faultsProcess || !isRecord(value)) return undefined;
+  const { id, plan, fault, leader, server, issue, summary } = value;
+  const action = actions.find((each) => each === value["action"]);
+  if (typeof id !== "number" || action === undefined) return undefined;
+  const isFinding = typeof server === "string" && typeof issue === "string" && typeof summary === "string";
+  return {
+    ...{ family: f, id, action },
+    ...(isRecord(plan) ? { plan } : {}),
+    ...(isFault(fault) ? { fault } : {}),
+    ...(typeof leader === "string" ? { leader } : {}),
+    ...(isFinding ? { finding: { server, issue, summary } } : {}),
+    ...(error === undefined ? {} : { error }),
+  };
+}
+
+/** The events of all faults in a history, each with its time in ns. */
+export function faultEvents(history: readonly Event[]): readonly (FaultEvent & { readonly time: number })[] {
+  return history.flatMap((event) => {
+    const parsed = parseFaultEvent(event);
+    return parsed === undefined ? [] : [{ ...parsed, time: event.time }];
+  });
+}
+
+/** Checks what readers rely on: the kind, and the lists that name its servers. */
+function isFault(value: Json | undefined): value is Fault & Json {
+  if (!isRecord(value) || !faultKinds.some((kind) => kind === value["kind"])) return false;
+  const lists = { partition: ["cuts"], reconfig: ["leaving", "joining"], command: [] }[String(value["kind"])];
+  const hasLinks = ["loss", "delay", "reset", "hold"].includes(String(value["kind"]));
+  return (lists ?? [hasLinks ? "links" : "servers"]).every((name) => Array.isArray(value[name]));
+}

@@ -1,0 +1,69 @@
+import {
+  type DefectExploration,
+  type ServerDefect,
+  isFixedIn,
+  serverDefects,
+  shortId,
+} from "../defects/index.ts";
+import { InputError } from "../errors.ts";
+import { releaseLine } from "../releases.ts";
+import type { Parameters } from "../specification/index.ts";
+
+/** The defects that the model has. Each is a switch between the code before and after the fix. */
+export const modelledDefects: readonly ServerDefect[] = serverDefects.filter(
+  ({ explorations }) => explorations !== undefined,
+);
+
+/** The code that a server runs. */
+export interface Code {
+  /** Whether it has the fix of the defect with this id. */
+  readonly fixed: (id: string) => boolean;
+  /** True for the 3.4 line, parts of which were rewritten for 3.5. */
+  readonly is34: boolean;
+}
+
+/**
+ * A release's code, with some fixes added and others removed. Throws InputError if an added fix is already there, or a
+ * removed fix is not.
+ */
+export function codeOf(
+  release: string,
+  added: readonly string[] = [],
+  removed: readonly string[] = [],
+): Code {
+  const fixes = new Map(modelledDefects.map((defect) => [defect.id, isFixedIn(release, defect)]));
+  const twice = added.find((id) => fixes.get(id) === true);
+  if (twice !== undefined)
+    throw new InputError(
+      `${release} has the fix of ${twice} already`,
+      `leave out ${shortId(twice)} of --with`,
+    );
+  const absent = removed.find((id) => fixes.get(id) !== true);
+  if (absent !== undefined)
+    throw new InputError(
+      `${release} does not have a fix of ${absent}`,
+      `leave out ${shortId(absent)} of --without`,
+    );
+  for (const id of added) fixes.set(id, true);
+  for (const id of removed) fixes.set(id, false);
+  const fixed = (id: string): boolean => {
+    const isFixed = fixes.get(id);
+    if (isFixed === undefined) throw new RangeError(`no record with an exploration describes ${id}`);
+    return isFixed;
+  };
+  return { fixed, is34: releaseLine(release) === "3.4" };
+}
+
+/** The fixes that a release lacks, except those for these defects: for the parameter `with`. */
+export function repairs(release: string, but: readonly string[] = []): string {
+  const missing = modelledDefects.filter((defect) => !isFixedIn(release, defect) && !but.includes(defect.id));
+  return missing.map(({ id }) => shortId(id)).join(",");
+}
+
+/** The parameters with which the model finds this defect and no other. */
+export function parametersOfExploration(
+  id: string,
+  { release, bounds, beside = [] }: DefectExploration,
+): Parameters {
+  return { ...bounds, release, with: repairs(release, [id, ...beside]) };
+}

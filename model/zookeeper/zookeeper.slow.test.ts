@@ -1,0 +1,70 @@
+import { expect, it, vi } from "vitest";
+import { exploreEachDefect } from "../../checkers/exploration/explore-each-defect.ts";
+import { explore } from "../../checkers/exploration/explore.ts";
+import type { ExplorationResult } from "../../checkers/exploration/findings/result.ts";
+import { completeParameters } from "../../checkers/exploration/input/parameters.ts";
+import { exploreNaively } from "../../checkers/exploration/testing/slow-twin.ts";
+import { InputError, type Parameters } from "../index.ts";
+import { repairs, zookeeperModel } from "./index.ts";
+import { repaired, testDefects, testRepairs, defectRows } from "./testing/test-defects.ts";
+
+// An exploration takes seconds, but on a busy machine minutes.
+vi.setConfig({ testTimeout: 900_000 });
+
+testDefects(defectRows.filter(({ large }) => large !== "both"));
+testRepairs(defectRows.filter(({ large }) => large === undefined));
+
+it("finds each defect of a release, one after the other", async () => {
+  const { counterexamples, verdicts } = await exploreEachDefect(zookeeperModel, {
+    parameters: { release: "3.9.3" },
+    symmetry: true,
+  });
+  expect(counterexamples?.map(({ issues, length }) => [issues, length])).toEqual([
+    [["ZOOKEEPER-1549"], 11],
+    [["ZOOKEEPER-1653"], 15],
+    [["ZOOKEEPER-4925"], 19],
+  ]);
+  const violated = verdicts.filter(({ verdict }) => verdict === "violated");
+  expect(violated.map(({ name }) => name)).toEqual(["SameHistory", "StartsAgain"]);
+});
+
+it("counts the states of a repaired server", async () => {
+  const { generated, distinct, depth, witnesses } = await repaired("3.9.5", {});
+  expect([generated, distinct, depth]).toEqual([165_159, 65_134, 37]);
+  expect(witnesses.filter(({ seen }) => !seen)).toEqual([]);
+});
+
+it("finds a leader by votes, in place of one step", async () => {
+  const parameters = {
+    ...{ rounds: 2, epochs: 2, transactions: 0, departures: 0, crashesBetweenWrites: false },
+    with: repairs("3.9.5", []),
+  };
+  const { counterexample } = await explore(zookeeperModel, {
+    parameters,
+    properties: ["SynchronizesByDIFF"],
+  });
+  expect(counterexample?.steps.map(({ action }) => action)).toEqual([
+    ...["Crash", "LookForLeader", "ReceiveNotmsg", "ReceiveNotmsg", "ReceiveNotmsg", "HandleNotmsg"],
+    ...["ReceiveNotmsg", "HandleNotmsg", "FollowLeader", "SyncWithLeader", "SyncWithLeader"],
+  ]);
+});
+
+it("refuses a fix that a release has already, and to take away one that it lacks", async () => {
+  const exploring = (parameters: Parameters): Promise<ExplorationResult> =>
+    explore(zookeeperModel, { parameters });
+  await expect(exploring({ release: "3.9.4", with: "4925" })).rejects.toThrow(
+    "3.9.4 has the fix of ZOOKEEPER-4925 already",
+  );
+  await expect(exploring({ release: "3.9.3", without: "4925" })).rejects.toThrow(
+    "3.9.3 does not have a fix of ZOOKEEPER-4925",
+  );
+  await expect(exploring({ release: "3.9.6" })).rejects.toThrow(InputError);
+});
+
+it("agrees with the slow twin", async () => {
+  const parameters = { with: repairs("3.9.5", []), transactions: 1, crashes: 0, epochs: 2 };
+  const fast = await explore(zookeeperModel, { parameters });
+  const slow = exploreNaively(zookeeperModel.build(completeParameters(zookeeperModel, parameters)));
+  expect([fast.generated, fast.distinct, fast.depth]).toEqual([slow.generated, slow.distinct, slow.depth]);
+  expect(fast.ending).toBe("complete");
+});

@@ -1,0 +1,227 @@
+import type { ComponentChild } from "preact";
+import { useMemo, useReducer, useEffect, useRef } from "preact/hooks";
+import { count } from "../common/format.ts";
+import { setParameters } from "../common/route.ts";
+import { visible } from "../common/text.tsx";
+import { timeAround } from "./evidence/evidence-of.ts";
+import { Exports } from "./exports/exports.tsx";
+import type { NameList } from "../../columns/names.ts";
+import type { History } from "./history/history.ts";
+import { groupings, outcomes, type Filter, type Grouping } from "./timeline/lanes.ts";
+import type { Search } from "./timeline/search.tsx";
+import type { Scene } from "./timeline/timeline.tsx";
+import { timeText, type TimeWindow } from "./timeline/time-window.ts";
+
+const wordOf: { readonly [grouping in Grouping]: string } = {
+  process: "client",
+  key: "znode",
+  server: "server",
+};
+
+/** Controls what the timeline shows, and which period. */
+export function Controls({
+  scene,
+  grouping,
+  filter,
+  search,
+}: {
+  readonly scene: Scene;
+  readonly grouping: Grouping;
+  readonly filter: Filter;
+  readonly search: Search;
+}): ComponentChild {
+  const { history, window, selected, marked } = scene;
+  const goToViolation = (): void => {
+    const around = timeAround(history, marked.keys());
+    if (around !== undefined) window.glideTo(around.from, around.to);
+  };
+  return (
+    <div class="controls">
+      <div class="line">
+        <fieldset>
+          <legend>Rows</legend>
+          {groupings.map((each) => (
+            <label key={each}>
+              <input
+                type="radio"
+                name="by"
+                checked={each === grouping}
+                onChange={() => setParameters({ by: each === "process" ? undefined : each })}
+              />
+              {wordOf[each]}
+            </label>
+          ))}
+        </fieldset>
+        <Choice
+          name="process"
+          word="process"
+          names={history.processes}
+          column={history.operations.process}
+          filter={filter}
+        />
+        <Choice
+          name="key"
+          word="znode"
+          names={history.keys}
+          column={history.operations.key}
+          filter={filter}
+        />
+        <Choice
+          name="server"
+          word="server"
+          names={history.servers}
+          column={history.operations.server}
+          filter={filter}
+        />
+        <select
+          aria-label="outcome"
+          value={filter.outcome ?? ""}
+          onChange={({ currentTarget }) => setParameters({ outcome: currentTarget.value || undefined })}
+        >
+          <option value="">any outcome</option>
+          {outcomes.map((each) => (
+            <option key={each} value={each}>
+              {each}
+            </option>
+          ))}
+        </select>
+        <SearchBox search={search} history={history} selected={selected} />
+      </div>
+      <div class="line">
+        <button type="button" onClick={() => window.zoom(0.4, undefined, true)}>
+          Zoom in
+        </button>
+        <button type="button" onClick={() => window.zoom(2.5, undefined, true)}>
+          Zoom out
+        </button>
+        <button type="button" onClick={() => window.glideTo(0, window.spanNs)}>
+          Whole run
+        </button>
+        {marked.size === 0 ? null : (
+          <button type="button" class="to-violation" onClick={goToViolation}>
+            Go to the violation
+          </button>
+        )}
+        <Exports {...scene} />
+        <SeenTime window={window} />
+      </div>
+    </div>
+  );
+}
+
+/** The values that a list offers, the most frequent ones. */
+const choicesMax = 500;
+
+function Choice({
+  name,
+  word,
+  names,
+  column,
+  filter,
+}: {
+  readonly name: "process" | "key" | "server";
+  readonly word: string;
+  readonly names: NameList;
+  readonly column: Int32Array;
+  readonly filter: Filter;
+}): ComponentChild {
+  const offered = useMemo(() => mostFrequent(names, column), [names]);
+  const chosen = filter[name];
+  const all = chosen === undefined || offered.includes(chosen) ? offered : [chosen, ...offered];
+  return (
+    <select
+      aria-label={word}
+      value={chosen ?? ""}
+      onChange={({ currentTarget }) => setParameters({ [name]: currentTarget.value || undefined })}
+    >
+      <option value="">every {word}</option>
+      {all.map((each) => (
+        <option key={each} value={each}>
+          {name === "process" ? "process " : ""}
+          {visible(each.slice(0, 80))}
+        </option>
+      ))}
+    </select>
+  );
+}
+
+function mostFrequent(names: NameList, column: Int32Array): readonly string[] {
+  const counts = new Float64Array(names.length);
+  for (const number of column) counts[number]!++;
+  const order = [...counts.keys()]
+    .filter((number) => counts[number]! > 0)
+    .sort((a, b) => counts[b]! - counts[a]!);
+  return order
+    .slice(0, choicesMax)
+    .map((number) => names.at(number))
+    .filter((text) => text !== "")
+    .sort(new Intl.Collator("en", { numeric: true }).compare);
+}
+
+function SearchBox({
+  search: { text, rows, error },
+  history,
+  selected,
+}: {
+  readonly search: Search;
+  readonly history: History;
+  readonly selected: number;
+}): ComponentChild {
+  const input = useRef<HTMLInputElement>(null);
+  const go = (step: 1 | -1): void => {
+    if (rows === undefined || rows.length === 0) return;
+    const next = step === 1 ? rows.find((row) => row > selected) : rows.findLast((row) => row < selected);
+    const row = next ?? (step === 1 ? rows[0]! : rows.at(-1)!);
+    setParameters({ event: history.operations.index[row] });
+  };
+  const submit = (event: Event): void => {
+    event.preventDefault();
+    const wanted = input.current?.value ?? "";
+    if (wanted === text) go(1);
+    else setParameters({ find: wanted || undefined });
+  };
+  return (
+    <form class="search" role="search" onSubmit={submit}>
+      <input
+        ref={input}
+        type="search"
+        placeholder="path or value"
+        aria-label="find a path or a value"
+        defaultValue={text}
+        onInput={({ currentTarget }) => currentTarget.value === "" && setParameters({ find: undefined })}
+      />
+      <button type="submit">Find</button>
+      {text === "" ? null : (
+        <span role="status">
+          {error !== undefined
+            ? "The history cannot be searched."
+            : rows === undefined
+              ? "searching …"
+              : `in ${count(rows.length)} operations`}
+        </span>
+      )}
+      {rows === undefined || rows.length === 0 ? null : (
+        <>
+          <button type="button" aria-label="previous one" onClick={() => go(-1)}>
+            ‹
+          </button>
+          <button type="button" aria-label="next one" onClick={() => go(1)}>
+            ›
+          </button>
+        </>
+      )}
+    </form>
+  );
+}
+
+/** The visible period. It renders separately, because it changes with every movement. */
+function SeenTime({ window }: { readonly window: TimeWindow }): ComponentChild {
+  const [, again] = useReducer((round: number) => round + 1, 0);
+  useEffect(() => window.follow(() => again(undefined)), [window]);
+  const precision = (window.to - window.from) / 100;
+  return (
+    <span class="seen">
+      {timeText(window.from, precision)} to {timeText(window.to, precision)}
+    </span>
+  );
+}

@@ -1,0 +1,69 @@
+import { z } from "zod";
+import { outcomeSchema, verdictSchema } from "../schemas/verdict.ts";
+import type { Manifest } from "./manifest.ts";
+import { runEvidenceSchema } from "../schemas/run-evidence.ts";
+
+const base = {
+  format: z.literal("zabcheck-run"),
+  formatVersion: z.literal(2),
+  zabcheck: z.string(),
+  scenario: z.string(),
+  command: z.string().nullable(),
+  host: z.object({
+    platform: z.string(),
+    release: z.string(),
+    architecture: z.string(),
+    processors: z.int(),
+    memoryBytes: z.int(),
+    node: z.string(),
+  }),
+  startedAt: z.iso.datetime(),
+  endedAt: z.iso.datetime().nullable(),
+  writer: z.json().exactOptional(),
+  status: z.enum(["running", "checking", "complete", "interrupted", "failed"]),
+  error: z.string().nullable(),
+  outcome: outcomeSchema.nullable(),
+  verdicts: z.array(verdictSchema),
+};
+
+const count = z.int().nonnegative();
+const names = z.array(z.string());
+
+export const manifestSchema: z.ZodType<Manifest> = z.discriminatedUnion("kind", [
+  z.object({
+    kind: z.literal("run"),
+    ...base,
+    seed: count,
+    spec: z.object({ workload: z.string() }).catchall(z.json()),
+    durationMs: z.number(),
+    clients: count,
+    cluster: z.object({
+      kind: z.enum(["embedded", "docker", "connected", "system"]),
+      version: z.string(),
+      servers: names,
+      voters: names,
+    }),
+    schedule: z.array(z.json()),
+    requestedFaults: z.union([names, z.literal("any")]),
+    origin: z.object({ kind: z.enum(["replay", "shrink", "reproduction"]), of: z.string() }).exactOptional(),
+    operations: count,
+    logsZeroMs: z.number().exactOptional(),
+    messagesZeroMs: z.number().exactOptional(),
+    stoppedNs: z.number().exactOptional(),
+    stoppedAt: z.string().exactOptional(),
+    recovery: verdictSchema.exactOptional(),
+    seenDefects: z
+      .array(z.object({ server: z.string(), issue: z.string(), summary: z.string() }))
+      .exactOptional(),
+    evidence: runEvidenceSchema.exactOptional(),
+  }),
+  z.object({
+    kind: z.literal("exploration"),
+    ...base,
+    seed: count,
+    model: z.string(),
+    variant: z.string().nullable(),
+    showsWitness: z.boolean(),
+  }),
+  z.object({ kind: z.literal("reproduction"), ...base, defect: z.string(), runs: names }),
+]);
