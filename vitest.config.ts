@@ -20,7 +20,7 @@ const builtFiles: Plugin = {
 };
 
 /** Vitest starts large files first. These are small but take long, so they would run alone at the end. */
-const slowFiles = /\/(?:exploration\/zookeeper|docker\/docker\.docker)\.test\.ts$/;
+const slowFiles = /\/(?:zookeeper\.slow|docker\/docker\.docker)\.test\.ts$/;
 
 class SlowFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
@@ -29,10 +29,18 @@ class SlowFirst extends BaseSequencer {
   }
 }
 
+const rooms = "{model,checkers,clusters,results,harness}";
+const slow = "**/*.{slow,docker}.test.ts";
+
 const config: ViteUserConfigFnObject = defineConfig(({ mode }) => ({
   plugins: mode === "built" ? [builtFiles] : [],
   test: {
-    include: ["{model,checkers,clusters,results,harness}/**/*.test.ts"],
+    projects: [
+      // `npm test`: they need nothing but Node.
+      { extends: true, test: { name: "fast", include: [`${rooms}/**/*.test.ts`], exclude: [slow] } },
+      // `npm run test:all` adds those that take long, or need Docker, a browser, Java or Redis.
+      { extends: true, test: { name: "slow", include: [`${rooms}/${slow}`] } },
+    ],
     exclude: ["**/node_modules/**", "dist/**", "results/runs/**", "**/*.large.test.ts"],
     server: { deps: { external: [/\/dist\//] } },
     testTimeout: 120_000,

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { knownIssue } from "../model/defects/testing/index.ts";
 import { withLikelyIssues, type Findings } from "./likely-issues.ts";
 import type { Verdict } from "./verdict.ts";
 
@@ -31,7 +32,7 @@ test("blames the same defect for a transaction missing on disk and for its effec
 });
 
 test("does not blame a defect that needs a disk error if no disk has failed", () => {
-  const verdict = { ...violated("nothing-missing"), issues: [knownIssue(4882)] };
+  const verdict = { ...violated("nothing-missing"), issues: [knownIssue("ZOOKEEPER-4882")] };
   const named = (others: Partial<Findings>): readonly (string | undefined)[] =>
     withLikelyIssues([verdict], { ...findings, ...others }).map(({ issues }) => issues?.[0]?.issue);
   expect(named({})).toEqual(["ZOOKEEPER-4925"]);
@@ -43,7 +44,7 @@ test("does not blame a defect that needs a disk error if no disk has failed", ()
 
 test("a defect that the messages show directly needs no server's log, only a release that has it", () => {
   const judged = (number: number, release: string): Verdict => {
-    const verdict = { ...violated("follows-zab"), issues: [knownIssue(number)] };
+    const verdict = { ...violated("follows-zab"), issues: [knownIssue(`ZOOKEEPER-${number}`)] };
     return withLikelyIssues([verdict], { ...findings, releases: [release], servers: new Map() })[0]!;
   };
   const known = (issue: string): object => ({ verdict: "known-defect", issues: [{ issue }] });

@@ -53,7 +53,7 @@ test("an unknown defect", () =>
     64,
     /unknown defect 'commit-without-quorom' \(did you mean 'commit-without-quorum'/,
     ...run,
-    "--defect",
+    "--variant",
     "commit-without-quorom",
   ));
 test("an unknown cluster", () =>
@@ -67,7 +67,7 @@ test("an invalid seed", () =>
   refuses(64, /'--seed <number>' argument 'x' is invalid/, ...run, "--seed", "x"));
 test("an invalid number of servers", () => refuses(64, /from 1 to 9/, ...run, "--servers", "0"));
 test("real servers with a seeded defect", () =>
-  refuses(64, /real servers have no --defect/, ...run, "--cluster", "docker", "--defect", "ack-before-log"));
+  refuses(64, /real servers have no --defect/, ...run, "--cluster", "docker", "--variant", "ack-before-log"));
 test("an embedded ensemble with an image", () =>
   refuses(64, /--image only works with real servers/, ...run, "--image", "x"));
 test("an invalid release", () =>

@@ -10,7 +10,7 @@ vi.setConfig({ testTimeout: 240_000, hookTimeout: 300_000, maxConcurrency: 3 });
 
 /** An embedded ensemble with a defect, and a seed that soon shows it. */
 const broken =
-  "run register --defect commit-without-quorum --faults partition --time 8s --clients 4 --rate 50 --seed 1 --results broken";
+  "run register --variant commit-without-quorum --faults partition --time 8s --clients 4 --rate 50 --seed 1 --results broken";
 
 let command = "";
 let folder = "";

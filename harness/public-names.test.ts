@@ -32,6 +32,11 @@ const publicNames: { readonly [entry: string]: { readonly values: string; readon
       RequestOutcome ServerName`,
   },
   results: { values: "findRun readManifest renderRun", types: "Manifest" },
+  harness: {
+    values: "ClientOperations PromiseCheck createIfAbsent judgeRun option pairOperations run startEnsemble",
+    types: `Check EnsembleOptions Event Operation Outcome Performed RunJudgement RunOptions RunReport RunRequest Session Settle
+      TestEnsemble Verdict Worker Workload`,
+  },
 };
 
 /** A user's program. It explores a model, judges a history, and runs an ensemble. */

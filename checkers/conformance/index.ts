@@ -1,1 +1,1 @@
-export { checkConformance, type ConformanceOptions, type RecordEnd } from "./check.ts";
+export { checkConformance, type RecordEnd } from "./check.ts";

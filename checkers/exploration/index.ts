@@ -13,7 +13,7 @@ export * from "./explore.ts";
 export { withDefects } from "./defects-behind.ts";
 export { exploreEach } from "./explore-each.ts";
 export { exploreEachDefect } from "./explore-each-defect.ts";
-export { propertiesOf, selectProperties } from "./input/select-properties.ts";
+export { propertiesOf } from "./input/select-properties.ts";
 export { checkDefinition } from "./input/check-model.ts";
 export { noProperty } from "./findings/verdicts.ts";
 export * from "./findings/walks.ts";

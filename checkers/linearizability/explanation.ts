@@ -179,10 +179,7 @@ function summaryOf<State>(
 }
 
 /** An operation in a few words, with the events of the history that it consists of. */
-export function nameOf<State>(
-  operation: TimedOperation,
-  specification: SequentialSpecification<State>,
-): string {
+function nameOf<State>(operation: TimedOperation, specification: SequentialSpecification<State>): string {
   const words =
     specification.describeCall?.(operation) ??
     `${operation.f} ${JSON.stringify(operation.argument)} -> ${operation.result === undefined ? "?" : JSON.stringify(operation.result)}`;

@@ -1,7 +1,2 @@
-export {
-  exploreHistories,
-  type HistoryCoverage,
-  type HistoryExample,
-  type HistoryExploration,
-} from "./explore-histories.ts";
-export { withPromises, type PromiseTally } from "./tally.ts";
+export { exploreHistories, type HistoryExample, type HistoryExploration } from "./explore-histories.ts";
+export { withPromises } from "./tally.ts";

@@ -1,13 +1,12 @@
-export { checkAccounts, type AccountOptions } from "./accounts.ts";
+export { checkAccounts } from "./accounts.ts";
 export { checkAppendLists } from "./append-lists.ts";
 export { checkBarriers } from "./barriers.ts";
 export { checkExchangesBySearch, checkSetBySearch, checkWritesBySearch, withOriginals } from "./by-search.ts";
-export { candidaciesBelow, reignsOf, type Candidacy, type Reign } from "./candidates.ts";
 export { checkQueue, checkUniqueIds } from "./collections.ts";
 export { checkCurrentMembers } from "./current-members.ts";
 export { checkCurrentReads } from "./current-reads.ts";
 export { checkHolders } from "./holders.ts";
-export { checkLeadership, type Belief, type LeadershipOptions } from "./leadership.ts";
+export { checkLeadership } from "./leadership.ts";
 export { checkLocks } from "./locks.ts";
 export { checkMembership } from "./membership.ts";
 export { namedChecks, type NamedCheck } from "./named.ts";

@@ -125,7 +125,7 @@ class Rebuilder {
 }
 
 /** Rebuilds a server's tree, and notes its digest after each transaction in `marks`. */
-export function rebuild(server: ServerLog, marks: ReadonlySet<Zxid>): RebuiltTree {
+function rebuild(server: ServerLog, marks: ReadonlySet<Zxid>): RebuiltTree {
   const snapshots = server.snapshots.filter(({ unread }) => unread === undefined);
   const rebuilder = new Rebuilder(server);
   const digests = new Map<Zxid, number>();

@@ -10,5 +10,5 @@
  *   testing/    simulated ensembles, with defects that the checks have to find
  */
 export { checkZookeeper, judgeZookeeper, type ZookeeperOptions } from "./check.ts";
-export { readZookeeperFile, type FiledHistory } from "./history/read-file.ts";
+export { readZookeeperFile } from "./history/read-file.ts";
 export { judgesRequest } from "./history/operation-kinds.ts";

@@ -212,8 +212,8 @@ describe("the embedded ensemble", () => {
 });
 
 describe("seeded defects", () => {
-  for (const defect of [undefined, "commit-without-quorum"] as const) {
-    it(`${defect ?? "no defect"}: a leader alone answers writes: ${variant !== undefined}`, async () => {
+  for (const variant of [undefined, "commit-without-quorum"] as const) {
+    it(`${variant ?? "no defect"}: a leader alone answers writes: ${variant !== undefined}`, async () => {
       const cluster = await started({ seed: 1, ...(variant === undefined ? {} : { variant }) });
       const leader = await leaderOf(cluster);
       const client = await connect(cluster, leader, { requestTimeoutMs: 1000 });
@@ -229,8 +229,8 @@ describe("seeded defects", () => {
     });
   }
 
-  for (const defect of [undefined, "ack-before-log"] as const) {
-    it(`${defect ?? "no defect"}: a crash of all loses an acknowledged write: ${variant !== undefined}`, async () => {
+  for (const variant of [undefined, "ack-before-log"] as const) {
+    it(`${variant ?? "no defect"}: a crash of all loses an acknowledged write: ${variant !== undefined}`, async () => {
       const cluster = await started({ seed: 1, ...(variant === undefined ? {} : { variant }) });
       const client = await connect(cluster, "server-1");
       await client.request(create("/a", "before"));
@@ -244,8 +244,8 @@ describe("seeded defects", () => {
     });
   }
 
-  for (const defect of [undefined, "session-from-the-future"] as const) {
-    it(`${defect ?? "no defect"}: a session moves into the past: ${variant !== undefined}`, async () => {
+  for (const variant of [undefined, "session-from-the-future"] as const) {
+    it(`${variant ?? "no defect"}: a session moves into the past: ${variant !== undefined}`, async () => {
       const cluster = await started({ seed: 1, ...(variant === undefined ? {} : { variant }) });
       const leader = await leaderOf(cluster);
       const follower = cluster.servers.find((server) => server !== leader) as ServerName;

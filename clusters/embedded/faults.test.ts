@@ -140,7 +140,7 @@ describe("faults of the embedded ensemble", () => {
     ["unsynced-log", "kill", true],
     ["unsynced-log", "power-cut", false],
   ] as const) {
-    it(`${kind}, ${defect ?? "no defect"}: an acknowledged write is kept: ${kept}`, async () => {
+    it(`${kind}, ${variant ?? "no defect"}: an acknowledged write is kept: ${kept}`, async () => {
       const cluster = await started(variant === undefined ? {} : { variant });
       await write(cluster, "/a", "before");
       await cluster.clock.sleep(3_000);

@@ -101,13 +101,13 @@ describe("the embedded ensemble refines the model of Zab", () => {
   });
 
   // With each of these variants, the ensemble does not follow Zab. The comparison must notice it.
-  for (const defect of [
+  for (const variant of [
     "commit-without-quorum",
     "ack-before-log",
     "unadopted-history",
     "reused-epoch",
   ] as const) {
-    it(`notices ${defect}`, { timeout: 60_000 }, async () => {
+    it(`notices ${variant}`, { timeout: 60_000 }, async () => {
       const failures: string[] = [];
       for (let seed = 1; seed <= 6 && failures.length === 0; seed++) {
         const { failure } = await walk(seed, { variant });

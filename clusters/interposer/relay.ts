@@ -150,10 +150,11 @@ export class Relay {
   #forward(flow: Flow): void {
     if (!this.#flows.has(flow)) return;
     const { source, target } = flow;
-    const passing = this.#take(flow);
-    if (passing === undefined) return;
+    const passing: Buffer[] = [];
+    const isCut = this.#take(flow, passing);
     if (passing.length > 0) target.write(passing.length === 1 ? passing[0]! : Buffer.concat(passing));
-    if (flow.hasEnded) {
+    if (isCut) this.#end(flow, "cut");
+    else if (flow.hasEnded) {
       // Data in transit arrives before the close. Held data is lost, as when a machine dies along with its network.
       if (flow.isHeld || target.writableLength === 0) this.#end(flow, "close");
       else target.write(nothing, () => this.#end(flow, "close"));
@@ -162,21 +163,20 @@ export class Relay {
     else if (source.isPaused()) source.resume();
   }
 
-  /** Takes what may pass from the buffer. Undefined if a rule has cut the connection. */
-  #take(flow: Flow): readonly Buffer[] | undefined {
-    const passing: Buffer[] = [];
+  /** Moves what may pass from the buffer to `passing`. True if a rule cuts the connection after that. */
+  #take(flow: Flow, passing: Buffer[]): boolean {
     while (flow.buffer.length > 0) {
       const part = this.#nextPart(flow);
       if (part === undefined) break;
       const action = part.message === undefined ? "pass" : this.#decide(flow, part.message);
       if (action === "hold") break;
-      if (action === "cut") return void this.#end(flow, "cut");
+      if (action === "cut") return true;
       const isLast = part.length === flow.buffer.length;
       if (action === "pass") passing.push(isLast ? flow.buffer : flow.buffer.subarray(0, part.length));
       flow.buffer = isLast ? nothing : flow.buffer.subarray(part.length);
       flow.read = part.next;
     }
-    return passing;
+    return false;
   }
 
   #nextPart(

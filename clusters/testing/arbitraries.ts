@@ -30,7 +30,7 @@ export const acls: fc.Arbitrary<Acl[]> = fc.array(fc.record({ permissions: int32
   maxLength: 3,
 });
 
-export const stats: fc.Arbitrary<Stat> = fc.record({
+const stats: fc.Arbitrary<Stat> = fc.record({
   czxid: zxid,
   mzxid: zxid,
   pzxid: zxid,

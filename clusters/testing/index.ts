@@ -1,1 +1,1 @@
-export { type DockerForTests, dockerForTests } from "./docker.ts";
+export { dockerForTests } from "./docker.ts";

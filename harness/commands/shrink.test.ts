@@ -2,7 +2,7 @@ import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, wri
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
-import { findRun, readManifest, shrinkOutput } from "../../results/index.ts";
+import { findRun, readManifest, shrinkOutput, readRunManifest } from "../../results/index.ts";
 import { main } from "../main.ts";
 import { catchPrinted, forgetPrinted, stderr, stdout } from "../testing/printed.ts";
 
@@ -17,7 +17,7 @@ beforeAll(async () => {
   vi.spyOn(process.stdout, "write").mockReturnValue(true);
   vi.spyOn(process.stderr, "write").mockReturnValue(true);
   // Long enough, and at a high enough rate, to fail with any seed (12 of 12 did).
-  const defect = ["--defect", "commit-without-quorum", "--faults", "partition"];
+  const defect = ["--variant", "commit-without-quorum", "--faults", "partition"];
   await main([
     ...["run", "register", "--time", "30s", "--seed", "3", "--rate", "100", "--clients", "4"],
     ...[...defect, "--results", results],
@@ -60,11 +60,10 @@ test("finds a smaller run, keeps only the smallest, and replaying it fails in th
   expect(shrink.after.clients).toBeLessThan(shrink.before.clients);
   expect(runsKept().filter((name) => !before.includes(name))).toHaveLength(1);
   expect(readdirSync(results).filter((name) => name.startsWith("."))).toEqual([]);
-  const kept = readManifest(shrink.directory);
+  const kept = readRunManifest(shrink.directory);
   expect(kept.schedule).toHaveLength(shrink.after.faults);
-  expect(kept.parameters).toMatchObject({
-    shrunkFrom: original,
-    property: shrink.property,
+  expect(kept).toMatchObject({
+    origin: { kind: "shrink", of: original },
     command: `zabcheck replay ${shrink.directory}`,
   });
   expect(existsSync(join(shrink.directory, "report.html"))).toBe(true);
@@ -102,7 +101,7 @@ test("Ctrl-C keeps the smallest run so far", async () => {
   expect(await zabcheck("shrink", original)).toBe(1);
   expect(stdout).toMatch(/^\d+ runs; ended early$/m);
   expect(stdout).toMatch(/^again: {2}zabcheck replay /m);
-  expect(readManifest(findRun("latest", results)).parameters["shrunkFrom"]).toBe(original);
+  expect(readRunManifest(findRun("latest", results)).origin?.of).toBe(original);
 });
 
 test("says that the time is up, and keeps its result", async () => {

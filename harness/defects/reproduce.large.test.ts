@@ -3,16 +3,21 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { dockerForTests } from "../../clusters/testing/index.ts";
+import { isServerDefect } from "../../model/index.ts";
 import { main } from "../main.ts";
 import { catchPrinted, stderr, stdout } from "../testing/printed.ts";
+import { reproductions } from "./reproductions.ts";
 
 const docker = await dockerForTests();
 catchPrinted();
-const results = mkdtempSync(join(tmpdir(), "zabcheck-museum-"));
+const results = mkdtempSync(join(tmpdir(), "zabcheck-reproduce-"));
 afterAll(() => rmSync(results, { recursive: true, force: true }));
 
 describe.skipIf(docker.reason !== undefined)(docker.title("client libraries and other systems"), () => {
-  test.each(comparisons.map(({ name }) => name))("%s shows on one side only", async (name) => {
-    expect(await main(["museum", name, "--results", results]), stdout + stderr).toBe(0);
-  });
+  test.each(reproductions.filter(({ defect }) => !isServerDefect(defect)).map(({ name }) => name))(
+    "%s shows on one side only",
+    async (name) => {
+      expect(await main(["reproduce", name, "--results", results]), stdout + stderr).toBe(0);
+    },
+  );
 });

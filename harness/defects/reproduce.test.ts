@@ -1,28 +1,53 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { expect, it } from "vitest";
+import { expect, test } from "vitest";
+import { hasDefect, isServerDefect } from "../../model/index.ts";
+import { parseRunSpec } from "../run/parse-spec.ts";
+import { prepareClients } from "../run/prepare.ts";
+import { loadWorkload } from "../workloads/index.ts";
+import { judgeResult } from "./reproduce.ts";
+import { findReproduction, reproductions, specOfReproduction } from "./reproductions.ts";
 
-it("names the pages of its runs in an exhibit's page", async () => {
-  const results = mkdtempSync(join(tmpdir(), "zabcheck-museum-"));
-  try {
-    const verdicts = [{ name: "finds-4925", verdict: "holds", detail: "1 of 1 runs showed it" }] as const;
-    const runs = [join(results, "register", "1-a"), join(results, "register", "2-b")];
-    const record = { verdicts, runs, isInterrupted: false };
-    const directory = await storeRecord(
-      results,
-      { name: "4925", command: "zabcheck museum 4925" },
-      "2026-01-01T00:00:00.000Z",
-      record,
-    );
-    const page = readFileSync(join(directory, "report.html"), "utf8");
-    const [, text = ""] = /<noscript>([^]*)<\/noscript>/.exec(page) ?? [];
-    for (const run of runs) {
-      const [path] = new RegExp(`^[^<\\n]*${run.slice(-3)}/report.html`, "m").exec(text) ?? [];
-      expect(join(directory, path!)).toBe(join(run, "report.html"));
+test.each(reproductions.filter(({ reproduction }) => reproduction.compares === undefined))(
+  "$name is a valid run on releases that are as its record says",
+  async (chosen) => {
+    const { defect, reproduction } = chosen;
+    const { affected, unaffected = [], steps } = reproduction;
+    for (const release of [...affected, ...unaffected]) {
+      expect([release, isServerDefect(defect) && hasDefect(release, defect)]).toEqual([
+        release,
+        affected.includes(release),
+      ]);
+      const { workload, options } = await specOfReproduction(
+        reproduction,
+        release,
+        typeof steps === "string" ? undefined : steps,
+        () => {},
+      );
+      prepareClients(parseRunSpec(workload, options), await loadWorkload(workload));
     }
-    expect(text).not.toContain("seed 0");
-  } finally {
-    rmSync(results, { recursive: true });
-  }
+  },
+);
+
+test("every reproduction has its own name, and has been measured", () => {
+  expect(new Set(reproductions.map(({ name }) => name)).size).toBe(reproductions.length);
+  expect(reproductions.filter(({ reproduction }) => reproduction.measured === undefined)).toEqual([]);
+});
+
+test.each([
+  [{ isAffected: true, runs: 3, shown: 1 }, undefined, "holds"],
+  [{ isAffected: true, runs: 3, shown: 0 }, undefined, "violated"],
+  [{ isAffected: true, runs: 10, shown: 8 }, 10, "violated"],
+  [{ isAffected: false, runs: 1, shown: 0 }, undefined, "holds"],
+  [{ isAffected: false, runs: 1, shown: 1 }, undefined, "violated"],
+  [{ isAffected: false, runs: 1, shown: 0, unfinished: ["a step was not taken"] }, undefined, "unknown"],
+] as const)("judges %j of %s requested runs as %s", (result, runs, verdict) => {
+  expect(
+    judgeResult(findReproduction("4925"), { on: "3.9.3", unfinished: [], directories: [], ...result }, runs)
+      .verdict,
+  ).toBe(verdict);
+});
+
+test("a defect without a reproduction is answered with the command that shows it in the model", () => {
+  expect(() => findReproduction("4685")).toThrow(
+    expect.objectContaining({ hint: expect.stringContaining("zabcheck explore zookeeper") }),
+  );
 });

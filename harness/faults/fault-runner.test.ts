@@ -2,9 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { run } from "../run/library.ts";
-import { prepareRun } from "../run/prepare.ts";
-import { noProgress } from "../terminal/progress.ts";
+import { performIn } from "../testing/trial.ts";
 
 const slow = { family: "slow-disk", plan: { target: "one", first: 1, delayMs: 50 } };
 const damage = { family: "damage", plan: { target: "minority", first: 0, damage: "torn" } };
@@ -17,14 +15,16 @@ test.each([
 ])("%s", async (_, first, second) => {
   const results = mkdtempSync(join(tmpdir(), "zabcheck-faults-"));
   try {
-    const flags = { cluster: "embedded", servers: 3, faults: "none", time: 12_000, seed: 1 };
-    const others = { clients: 3, rate: 50, sessionTimeout: 2_000, option: {}, results };
     const schedule = [
       { startMs: 1_000, holdMs: 4_000, ...first },
       { startMs: 2_000, holdMs: 1_000, ...second },
     ];
-    const request = await prepareRun("register", { ...flags, ...others }, noProgress, { schedule });
-    const { manifest } = await run({ ...request, report: false }, noProgress, new AbortController().signal);
+    const { manifest } = await performIn(results, "register", {
+      time: "12s",
+      clients: 3,
+      rate: 50,
+      schedule,
+    });
     expect(manifest.evidence?.faults.map(({ family, outcome }) => [family, outcome])).toEqual([
       [first.family, "applied"],
       [second.family, "applied"],

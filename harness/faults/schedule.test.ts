@@ -7,11 +7,12 @@ import { families } from "./families/index.ts";
 import { kill } from "./families/kill.ts";
 import { partition } from "./families/partition.ts";
 import { upgrade } from "./families/upgrade.ts";
+import { type TimedFault, parseSchedule } from "./schedule.ts";
 
 const bounds = (servers: number, durationMs = 60_000) =>
   ({ durationMs, servers, holdMs: [1000, 5000], gapMs: [0, 4000] }) as const;
 
-const endOf = ({ startMs, holdMs }: ScheduledFault): number => startMs + holdMs;
+const endOf = ({ startMs, holdMs }: TimedFault): number => startMs + holdMs;
 
 function view(voters: number, leader = 0, observers = 0): EnsembleView {
   const names = Array.from({ length: voters + observers }, (_, i) => `server-${i + 1}`);
@@ -22,7 +23,7 @@ test("is plain JSON within its bounds, in order of time", () => {
   const any = fc.integer({ min: 1, max: 7 }).chain((servers) => schedules(families, bounds(servers)));
   fc.assert(
     fc.property(any, (schedule) => {
-      expect(readSchedule(JSON.parse(JSON.stringify(schedule)), "here")).toEqual(schedule);
+      expect(parseSchedule(JSON.parse(JSON.stringify(schedule)), "here").faults).toEqual(schedule);
       for (const [i, { startMs, holdMs }] of schedule.entries()) {
         expect(startMs + holdMs).toBeLessThanOrEqual(60_000);
         expect(holdMs).toBeGreaterThanOrEqual(1000);
@@ -56,7 +57,10 @@ test("is the same for the same seed, and different for others", () => {
 });
 
 test("has many faults of every kind and shape in a minute", () => {
-  const steps = Array.from({ length: 200 }, (_, seed) => drawSchedule(seed, families, bounds(5))).flat();
+  const steps = Array.from(
+    { length: 200 },
+    (_, seed) => drawSchedule(seed, families, bounds(5)).faults,
+  ).flat();
   expect(steps.length / 200).toBeGreaterThan(6);
   const seen = new Map<string, Set<string>>();
   for (const { family, plan } of steps) {
@@ -94,15 +98,17 @@ test("has many faults of every kind and shape in a minute", () => {
 test("contains at most one upgrade, because nothing undoes it", () => {
   for (const chosen of [families, [upgrade]]) {
     const drawn = Array.from({ length: 50 }, (_, seed) => drawSchedule(seed, chosen, bounds(3, 300_000)));
-    const upgrades = drawn.map((schedule) => schedule.filter(({ family }) => family === "upgrade").length);
+    const upgrades = drawn.map(
+      (schedule) => schedule.faults.filter(({ family }) => family === "upgrade").length,
+    );
     expect([...new Set(upgrades)]).toEqual([1]);
   }
 });
 
 test("refuses an invalid schedule, and says what was expected", () => {
-  expect(() => readSchedule([{ startMs: -1 }], "run/manifest.json")).toThrow(InputError);
-  expect(() => readSchedule([{ startMs: 1, holdMs: 1, family: "flood", plan: {} }], "x")).toThrow(
-    "x: unknown fault 'flood'",
+  expect(() => parseSchedule([{ startMs: -1 }], "run/manifest.json")).toThrow(InputError);
+  expect(() => parseSchedule([{ startMs: 1, holdMs: 1, family: "flood", plan: {} }], "x")).toThrow(
+    "x: fault 1: unknown fault 'flood'",
   );
 });
 

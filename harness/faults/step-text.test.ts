@@ -1,14 +1,12 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { expect, test } from "vitest";
 import { InputError } from "../../model/index.ts";
-import { parseStep } from "./step-text.ts";
+import { formatSchedule, kindsOfFaults, parseSchedule } from "./schedule.ts";
+import { parseStep, formatStep } from "./step-text.ts";
 import { faultOfStep } from "./step.ts";
 
 test.each([
-  ["kill leader", { do: "fault", kind: "kill", server: "leader", delayMs: 5000 }],
-  ["slow-disk A by 200ms", { do: "fault", kind: "slow-disk", server: "A", delayMs: 200 }],
+  ["kill leader", { do: "fault", kind: "kill", server: "leader" }],
+  ["slow-disk A by 200ms", { do: "fault", kind: "slow-disk", server: "A", amount: 200 }],
   ["start server-2", { do: "undo", kinds: ["kill", "power-cut"], server: "server-2" }],
   ["undo disk-full B", { do: "undo", kinds: ["disk-full"], server: "B" }],
   ["hold PROPOSAL,COMMIT from L to all", { do: "hold", types: ["PROPOSAL", "COMMIT"], from: "L", to: "all" }],
@@ -22,16 +20,22 @@ test.each([
   ["wait 1.5s", { do: "sleep", ms: 1500 }],
   ["hold thread SyncThread of A", { do: "hold thread", thread: "SyncThread", server: "A" }],
   ["release thread SyncThread of A", { do: "release thread", thread: "SyncThread", server: "A" }],
+  ["clock server-1 by -1h", { do: "fault", kind: "clock", server: "server-1", amount: -3_600_000 }],
+  ["loss L by 20%", { do: "fault", kind: "loss", server: "L", amount: 20 }],
+  ["damage B flipped", { do: "fault", kind: "damage", server: "B", mode: "flipped" }],
+  ["expire all", { do: "expire", session: "all" }],
   ["end", { do: "end" }],
   ["wait until A serves or 8s", { do: "await role", server: "A", role: "serves", orMs: 8000 }],
   ["wait for ACK from A to L or 1s", { do: "await message", types: ["ACK"], from: "A", to: "L", orMs: 1000 }],
 ])("reads '%s'", (text, step) => {
   expect(parseStep(text)).toEqual(step);
+  expect(parseStep(formatStep(parseStep(text)))).toEqual(step);
 });
 
 test.each([
   ["kil leader", /'kil leader' is not a step/],
   ["hold PROPOSALS from L to A", /unknown message type 'PROPOSALS'/],
+  ["loss L by 200%", /is not a step/],
   ["kill server-1 server-2", /is not a step/],
 ])("refuses '%s'", (text, message) => {
   expect(() => parseStep(text)).toThrow(InputError);
@@ -40,24 +44,22 @@ test.each([
 
 test("a partition cuts a server off from all others, both ways", () => {
   const step = parseStep("partition A") as Parameters<typeof faultOfStep>[0];
-  const fault = faultOfStep(step, "server-1", ["server-1", "server-2", "server-3"]);
+  const fault = faultOfStep(step, ["server-1"], {
+    servers: ["server-1", "server-2", "server-3"],
+    spares: [],
+  });
   expect(fault.kind === "partition" && fault.cuts).toHaveLength(4);
 });
 
-test("a schedule mixes steps with faults at given times, and is written as it was read", () => {
-  const folder = mkdtempSync(join(tmpdir(), "zabcheck-steps-"));
-  const path = join(folder, "schedule.json");
+test("a schedule mixes steps with faults at given times, and is written with the steps last", () => {
   const written = [
     "hold ACK from A to L",
     "kill A",
     { startMs: 5, holdMs: 10, family: "pause", plan: { target: "leader" } },
     "wait 1s",
   ];
-  writeFileSync(path, JSON.stringify(written));
-  const schedule = readScheduleFile(path);
-  expect(writtenSchedule(schedule)).toEqual(written);
-  expect(kindsOfSteps(schedule)).toEqual(["hold", "kill"]);
-  writeFileSync(path, '["wait forever"]');
-  expect(() => readScheduleFile(path)).toThrow(/schedule.json: step 1: /);
-  rmSync(folder, { recursive: true });
+  const schedule = parseSchedule(written, "schedule.json");
+  expect(formatSchedule(schedule)).toEqual([written[2], written[0], written[1], written[3]]);
+  expect(kindsOfFaults(schedule)).toEqual(["pause", "hold", "kill"]);
+  expect(() => parseSchedule(["wait forever"], "schedule.json")).toThrow(/schedule.json: step 1: /);
 });

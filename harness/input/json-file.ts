@@ -20,7 +20,7 @@ export function readJsonFile(path: string, hint: string): unknown {
 }
 
 /** Parses JSON from a user. Throws InputError with line and column. `where` names the source. */
-export function parseJson(text: string, where: string, hint: string): unknown {
+function parseJson(text: string, where: string, hint: string): unknown {
   try {
     return JSON.parse(text) as unknown;
   } catch (error) {
@@ -65,7 +65,7 @@ export function firstIssue(error: z.ZodError): string {
   return path === "" ? issue.message : `${path}: ${issue.message}`;
 }
 
-export function pathOf(path: readonly PropertyKey[]): string {
+function pathOf(path: readonly PropertyKey[]): string {
   return path
     .map((key, i) => (typeof key === "number" ? `[${key}]` : `${i === 0 ? "" : "."}${String(key)}`))
     .join("");

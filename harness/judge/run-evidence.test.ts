@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { HistoryBuilder, type Event, type EventDraft, sessionEventDraft } from "../../model/index.ts";
 import { notApplied, withoutEffect, type RunEvidence } from "../../results/index.ts";
-import type { Schedule } from "../faults/schedule.ts";
+import { evidenceLines } from "../commands/run/text.ts";
+import type { TimedFault } from "../faults/schedule.ts";
 import { judgeServers } from "./judge-servers.ts";
 import { runEvidence } from "./run-evidence.ts";
 
@@ -64,12 +65,16 @@ class Story {
 
 const pause = { startMs: 10_000, holdMs: 10_000, family: "pause", plan: { target: "leader" } } as const;
 
-async function evidenceOf(story: Story, schedule: Schedule = [pause], zeroMs = 0): Promise<RunEvidence> {
+async function evidenceOf(
+  story: Story,
+  faults: readonly TimedFault[] = [pause],
+  zeroMs = 0,
+): Promise<RunEvidence> {
   const { events } = story;
   const servers = await judgeServers({ events, cluster: "embedded", logs, zeroMs, seen: [] });
   return runEvidence({
     events,
-    schedule,
+    schedule: { faults, steps: [] },
     verdicts: [{ name: "staleness", verdict: "holds", detail: "", counts: { reads: 9, stale: 4 } }],
     logs: servers.logs,
     zeroMs,

@@ -1,11 +1,14 @@
 import { expect, test } from "vitest";
-import { HistoryBuilder, type Event } from "../../model/index.ts";
 import { firstFinalProcess } from "../../model/history/index.ts";
+import { HistoryBuilder, type Event } from "../../model/index.ts";
+import type { Schedule, TimedFault } from "../faults/schedule.ts";
 import { testedVerdict, type RunToTest } from "./tested.ts";
 
 const clients = 2;
 const kill = { startMs: 1000, holdMs: 1000, family: "kill", plan: { target: "leader" } } as const;
 const pause = { ...kill, family: "pause" };
+
+const of = (...faults: readonly TimedFault[]): Schedule => ({ faults, steps: [] });
 
 /** A run in which one worker made reads with the given outcome, and faults had the given outcomes. */
 function run(
@@ -28,17 +31,16 @@ function run(
       ...(error && { error }),
     });
   const events: readonly Event[] = history.events;
-  const subject = [{ name: "lock", verdict: "holds", detail: "" }] as const;
+  const own = [{ name: "lock", verdict: "holds", detail: "" }] as const;
   return {
     ...{
       events,
       clients,
-      schedule: [],
-      wanted: [],
-      wantsFaults: false,
+      schedule: of(),
+      requestedFaults: [],
       durationMs: 9000,
       interrupted: false,
-      subject,
+      own,
     },
   };
 }
@@ -49,7 +51,7 @@ const detailOf = (tested: RunToTest): string => {
 };
 
 test("holds if operations were answered and faults took effect", () => {
-  const tested = { ...run(3, "ok", [["applied"]]), schedule: [kill], wanted: ["kill"], wantsFaults: true };
+  const tested = { ...run(3, "ok", [["applied"]]), schedule: of(kill), requestedFaults: ["kill"] };
   expect(detailOf(tested)).toBe("holds: 3 of 3 operations were answered, and 1 of 1 faults took effect");
   expect(detailOf(run(3, "ok"))).toBe("holds: 3 of 3 operations were answered");
 });
@@ -70,21 +72,21 @@ test("is unknown if one kind of operation was never answered", () => {
 });
 
 test("is unknown with the reason if requested faults had no effect", () => {
-  const asked = { schedule: [kill, pause], wanted: ["kill", "pause"], wantsFaults: true };
+  const asked = { schedule: of(kill, pause), requestedFaults: ["kill", "pause"] };
   expect(detailOf({ ...run(3, "ok", [["applied"], ["skipped", "no target"]]), ...asked })).toBe(
     "unknown: pause was requested but never took effect: no target.",
   );
-  expect(detailOf({ ...run(3, "ok", [["applied"]]), ...asked, schedule: [kill] })).toBe(
+  expect(detailOf({ ...run(3, "ok", [["applied"]]), ...asked, schedule: of(kill) })).toBe(
     "unknown: pause was requested but had no turn: increase --time.",
   );
   expect(detailOf({ ...run(3, "ok"), ...asked, interrupted: true })).toBe(
     "unknown: The run was ended before its first fault.",
   );
-  expect(detailOf({ ...run(3, "ok"), ...asked, schedule: [] })).toMatch(
+  expect(detailOf({ ...run(3, "ok"), ...asked, schedule: of() })).toMatch(
     /^unknown: No fault .* fits into 9.0 s/,
   );
   // With `--faults all`, one effective fault is enough.
-  const all = { ...asked, wanted: [] };
+  const all = { ...asked, requestedFaults: "any" as const };
   expect(detailOf({ ...run(3, "ok", [["applied"], ["skipped", "x"]]), ...all })).toMatch(/^holds/);
   expect(
     detailOf({
@@ -99,7 +101,7 @@ test("is unknown with the reason if requested faults had no effect", () => {
 
 test("is unknown if the workload's own check had nothing to judge", () => {
   const idle = [{ name: "mutual-exclusion", verdict: "holds", vacuous: true, detail: "" }] as const;
-  expect(detailOf({ ...run(3, "ok"), subject: idle })).toBe(
+  expect(detailOf({ ...run(3, "ok"), own: idle })).toBe(
     "unknown: Nothing tested the workload's own properties: mutual-exclusion had nothing to judge.",
   );
 });

@@ -6,6 +6,7 @@ import { dockerForTests } from "../../clusters/testing/index.ts";
 import { readManifest } from "../../results/index.ts";
 import { startProcess } from "../../results/testing/index.ts";
 import { installed } from "../testing/index.ts";
+import { workloadNames } from "../workloads/index.ts";
 
 const { zabcheck: zabcheckPath } = await installed();
 const docker = await dockerForTests();
@@ -45,7 +46,7 @@ async function under(
 describe.skipIf(docker.reason !== undefined)(
   docker.title("a defect that loses what is being written"),
   () => {
-    for (const { name } of workloads) {
+    for (const name of workloadNames) {
       test(`${name}: is found and named on 3.9.3, and not on 3.9.4`, async () => {
         const broken = await under("3.9.3", name);
         expect(broken.code).toBe(1);

@@ -9,7 +9,8 @@ const { store, served, test } = pageTests();
 catchPrinted();
 
 test("the page of a run shows what its servers did, and a lost write in the tree", async () => {
-  const run = "run register --defect commit-without-quorum --faults partition --time 20s --rate 200 --seed 1";
+  const run =
+    "run register --variant commit-without-quorum --faults partition --time 20s --rate 200 --seed 1";
   expect(await main([...run.split(" "), "--json", "--results", store])).toBe(1);
   const { directory } = JSON.parse(stdout) as { readonly directory: string };
   await served({ hash: `#/run/${relative(store, directory)}` }, async ({ page, text, picture }) => {

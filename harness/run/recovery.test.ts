@@ -5,9 +5,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Verdict } from "../../checkers/index.ts";
 import type { Cluster } from "../../clusters/index.ts";
 import { OperationError, type OperationErrorCode } from "../../model/index.ts";
-import { noProgress } from "../terminal/progress.ts";
-import { type RunRequest, run } from "./library.ts";
-import { prepareRun } from "./prepare.ts";
+import { performIn } from "../testing/trial.ts";
 
 let results = "";
 beforeEach(() => {
@@ -24,22 +22,19 @@ async function verdictWith(
   property: string,
   broken: Partial<Cluster>,
   workloadName: string,
-  option: { readonly [name: string]: string } = {},
+  variant?: string,
 ): Promise<Verdict | undefined> {
-  const flags = { cluster: "embedded", servers: 3, faults: "kill", time: 20_000, seed: 1 };
-  const others = { clients: 3, rate: 20, sessionTimeout: 2_000, option, results };
-  const request = await prepareRun(workloadName, { ...flags, ...others }, noProgress);
-  // Only after the ensemble has started, because the start uses the same methods.
-  const work: RunRequest["workload"]["work"] = (worker) => {
-    Object.assign(request.cluster, broken);
-    return request.workload.work(worker);
-  };
-  const workload = { ...request.workload, work };
-  const { manifest } = await run(
-    { ...request, workload, report: false },
-    noProgress,
-    new AbortController().signal,
-  );
+  const options = { faults: "kill", time: "20s", clients: 3, rate: 20, variant };
+  const { manifest } = await performIn(results, workloadName, options, ({ cluster, clients }) => ({
+    clients: {
+      ...clients,
+      // Only after the ensemble has started, because the start uses the same methods.
+      work(worker) {
+        Object.assign(cluster, broken);
+        return clients.work(worker);
+      },
+    },
+  }));
   return manifest.verdicts.find(({ name }) => name === property);
 }
 
@@ -62,9 +57,8 @@ test("blames an ensemble that does not recover, unless something else hinders it
 });
 
 test("does not blame hindered servers for clients that do not finish in time", async () => {
-  const never = { mistake: "watches-nothing" };
   const progressWith = (broken: Partial<Cluster>): Promise<Verdict | undefined> =>
-    verdictWith("progress", broken, "double-barrier", never);
+    verdictWith("progress", broken, "double-barrier", "watches-nothing");
   expect(await progressWith({})).toMatchObject({ verdict: "violated" });
   expect(await progressWith({ hindrance: () => Promise.resolve("the host is too busy") })).toMatchObject({
     verdict: "unknown",

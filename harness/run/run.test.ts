@@ -11,7 +11,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { readHistory } from "../../checkers/index.ts";
-import { findRun, readManifest, runOutput } from "../../results/index.ts";
+import { findRun, runOutput, readRunManifest } from "../../results/index.ts";
 import { main } from "../main.ts";
 import { catchPrinted, stderr, stdout } from "../testing/printed.ts";
 
@@ -44,7 +44,6 @@ test("stores a run's manifest, history, faults, servers' data, report, and the l
   expect(runOutput.safeParse(output).error).toBeUndefined();
   expect(output.operations).toBeGreaterThan(1000);
   expect(readdirSync(output.directory).toSorted()).toEqual([
-    "faults.jsonl",
     "history.jsonl",
     "manifest.json",
     "report.html",
@@ -53,15 +52,15 @@ test("stores a run's manifest, history, faults, servers' data, report, and the l
   expect(readdirSync(join(output.directory, "servers"))).toEqual(["server-1", "server-2", "server-3"]);
   expect(findRun("latest", results)).toBe(output.directory);
   expect(readlinkSync(join(results, "register", "latest"))).toMatch(/^\d{8}T\d{6}Z-3$/);
-  const manifest = readManifest(output.directory);
+  const manifest = readRunManifest(output.directory);
   expect(manifest).toMatchObject({
     status: "complete",
     outcome: "holds",
     seed: 3,
     operations: output.operations,
   });
-  const { events, torn } = await readHistory(output.history);
-  expect(torn).toBe(false);
+  const { events, warnings } = await readHistory(output.history);
+  expect(warnings).toEqual([]);
   expect(events.filter(({ process, type }) => typeof process === "number" && type === "invoke")).toHaveLength(
     output.operations,
   );
@@ -94,7 +93,7 @@ test("finds a seeded defect, prints it, and exits 1", async () => {
     await zabcheck(
       "run",
       "register",
-      "--defect",
+      "--variant",
       "commit-without-quorum",
       "--faults",
       "partition",
@@ -139,7 +138,7 @@ test("an interrupted run heals the ensemble, and checks and keeps its results", 
     "200",
   );
   expect(code).toBe(0);
-  const manifest = readManifest(findRun("latest", results));
+  const manifest = readRunManifest(findRun("latest", results));
   expect(manifest.status).toBe("interrupted");
   expect(manifest.operations).toBeGreaterThan(0);
   expect(stderr).toContain("ending early");

@@ -1,43 +1,19 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { readHistory } from "../../checkers/index.ts";
-import { EmbeddedCluster } from "../../clusters/index.ts";
 import type { Event } from "../../model/index.ts";
 import { readManifest } from "../../results/index.ts";
-import { run } from "./library.ts";
+import type { WrittenSchedule } from "../faults/schedule.ts";
+import { performIn } from "../testing/trial.ts";
 import type { RunResult } from "./run.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "zabcheck-script-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-async function runSteps(
-  steps: readonly (string | ScheduledFault)[],
-  durationMs = 20_000,
-): Promise<RunResult> {
-  const path = join(folder, "schedule.json");
-  writeFileSync(path, JSON.stringify(steps));
-  const register = workloads.find(({ name }) => name === "register")!;
-  const quiet = { stage() {}, update() {}, note() {}, done() {} };
-  return await run(
-    {
-      workload: register.prepare({}),
-      cluster: new EmbeddedCluster({ seed: 1 }),
-      defect: null,
-      schedule: readScheduleFile(path),
-      seed: 1,
-      durationMs,
-      clients: 3,
-      rate: 200,
-      sessionTimeoutMs: 2000,
-      results: join(folder, "runs"),
-      report: false,
-      parameters: {},
-    },
-    quiet,
-    new AbortController().signal,
-  );
+function runSteps(schedule: WrittenSchedule, durationMs = 20_000): Promise<RunResult> {
+  return performIn(folder, "register", { schedule, time: `${durationMs}ms`, clients: 3, rate: 200 });
 }
 
 async function stepsOf({ history }: RunResult): Promise<readonly Event[]> {

@@ -1,14 +1,18 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { readHistory } from "../../checkers/index.ts";
 import { readServerDisks } from "../../clusters/index.ts";
-import { readManifest } from "../../results/index.ts";
-import { noProgress } from "../terminal/progress.ts";
-import { type RunRequest, run } from "./library.ts";
-import { prepareRun } from "./prepare.ts";
+import { readRunManifest } from "../../results/index.ts";
+import { scheduleOfRun } from "../faults/schedule.ts";
+import { catchPrinted, expectSameWhenChecked } from "../testing/printed.ts";
+import { performIn } from "../testing/trial.ts";
+import { workloadNames } from "../workloads/index.ts";
+import { parseRunSpec, specOfRun } from "./parse-spec.ts";
 import type { RunResult } from "./run.ts";
+
+catchPrinted();
 
 const seeds = [1, 2, 3];
 
@@ -18,66 +22,41 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(results, { recursive: true, force: true }));
 
-/** A run with few operations over a long time, so that clients are idle when their servers fail. Nothing is judged. */
-async function written(
-  name: string,
-  flags: Partial<RunFlags> & { readonly seed: number },
-  given?: Given,
-): Promise<RunResult & { readonly request: RunRequest }> {
-  const whole: RunFlags = {
-    cluster: "embedded",
-    servers: 3,
-    observers: flags.seed % 2,
+/** A run with few operations over a long time, so that clients are idle when their servers fail. */
+function written(name: string, seed: number): Promise<RunResult> {
+  return performIn(results, name, {
+    seed,
+    observers: seed % 2,
     faults: "all",
-    time: 25_000,
+    time: "25s",
     clients: 12,
     rate: 15,
-    sessionTimeout: 400,
-    option: {},
-    results,
-    ...flags,
-  };
-  const request = await prepareRun(name, whole, noProgress, given);
-  const workload = { ...request.workload, checks: [] };
-  const unjudged = { ...request, workload, report: false };
-  return { ...(await run(unjudged, noProgress, new AbortController().signal)), request };
+    sessionTimeout: "400ms",
+  });
 }
 
-describe("everything that a run writes can be read again", { timeout: 180_000 }, () => {
-  for (const { name } of workloads) {
-    test(`${name}: history, faults, manifest, schedule and the servers' disks`, async () => {
-      for (const seed of seeds) {
-        const { directory, history, request } = await written(name, { seed });
-        const { events, torn } = await readHistory(history);
-        expect(torn).toBe(false);
-        expect(events.length).toBeGreaterThan(100);
+describe.each(workloadNames)("what a run of %s writes", { timeout: 180_000 }, (name) => {
+  test("can be read again, and gives the same verdicts", async () => {
+    for (const seed of seeds) {
+      const { directory, history, manifest } = await written(name, seed);
+      const { events, warnings } = await readHistory(history);
+      expect(warnings).toEqual([]);
+      expect(events.length).toBeGreaterThan(100);
+      expect(readRunManifest(directory)).toEqual(manifest);
+      expect(specOfRun(manifest, directory)).toMatchObject({ workload: name, seed, time: 25_000 });
+      expect(parseRunSpec(name, { schedule: directory }).schedule).toEqual(
+        scheduleOfRun(manifest, directory),
+      );
+      const disks = await readServerDisks([join(directory, "servers")]);
+      expect(disks.map((disk) => disk.name)).toEqual(manifest.cluster.servers);
+      await expectSameWhenChecked(directory);
+    }
+  });
 
-        const steps = readFileSync(join(directory, "faults.jsonl"), "utf8").trim().split("\n");
-        expect(steps.length).toBeGreaterThan(1);
-        for (const step of steps)
-          expect(JSON.parse(step)).toMatchObject({ time: expect.toSatisfy(Number.isSafeInteger) });
-
-        const manifest = readManifest(directory);
-        expect(repeatable(manifest, directory)).toMatchObject({
-          workload: name,
-          seed,
-          schedule: request.schedule,
-        });
-        const printed = join(results, "schedule.json");
-        writeFileSync(printed, JSON.stringify(request.schedule, null, 2));
-        expect(readScheduleFile(printed)).toEqual(request.schedule);
-        expect(readScheduleFile(join(directory, "manifest.json"))).toEqual(request.schedule);
-
-        const disks = await readServerDisks([join(directory, "servers")]);
-        expect(disks.map((disk) => disk.name)).toEqual(request.cluster.servers);
-      }
-    });
-
-    test(`${name}: what it read decides the same run`, async () => {
-      const before = await written(name, { seed: 7 });
-      const { flags, seed, schedule } = repeatable(readManifest(before.directory), before.directory);
-      const again = await written(name, { ...flags, seed }, { schedule });
-      expect(readFileSync(again.history).equals(readFileSync(before.history))).toBe(true);
-    });
-  }
+  test("decides the same run", async () => {
+    const before = await written(name, 7);
+    const { workload, ...options } = before.manifest.spec;
+    const again = await performIn(results, workload, options);
+    expect(readFileSync(again.history).equals(readFileSync(before.history))).toBe(true);
+  });
 });

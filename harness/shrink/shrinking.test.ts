@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import type { TimedFault } from "../faults/schedule.ts";
 import { ddmin, shrinkByDeltaDebugging, smallestFailing } from "./by-delta-debugging.ts";
 import { effective, sizeOf, type Candidate } from "./candidate.ts";
 
@@ -64,23 +65,23 @@ test("binary search finds the smallest failing number if all larger ones fail", 
   );
 });
 
-function fault(startMs: number, holdMs: number, first: number): ScheduledFault {
+function fault(startMs: number, holdMs: number, first: number): TimedFault {
   return { startMs, holdMs, family: "kill", plan: { target: "one", first } };
 }
 
 const large: Candidate = {
   durationMs: 60_000,
   clients: 10,
-  schedule: Array.from({ length: 20 }, (_, i) => fault(2500 * i, 2000, i)),
+  steps: [],
+  faults: Array.from({ length: 20 }, (_, i) => fault(2500 * i, 2000, i)),
 };
 
 /**
  * Fails if it has faults 3 and 11, the second lasts 900 ms, there are three clients, and the run continues for a
  * second after each fault has begun.
  */
-function needs({ durationMs, clients, schedule }: Candidate): boolean {
-  const of = (first: number): ScheduledFault | undefined =>
-    schedule.find(({ plan }) => plan["first"] === first);
+function needs({ durationMs, clients, faults }: Candidate): boolean {
+  const of = (first: number): TimedFault | undefined => faults.find(({ plan }) => plan["first"] === first);
   const [early, late] = [of(3), of(11)];
   return (
     early !== undefined &&
@@ -100,8 +101,8 @@ test("finds fewer faults, shorter holds, less time and fewer clients that still 
   );
   expect(needs(found)).toBe(true);
   expect(found.clients).toBe(3);
-  expect(found.schedule.map(({ plan }) => plan["first"])).toEqual([3, 11]);
-  const [early, late] = found.schedule;
+  expect(found.faults.map(({ plan }) => plan["first"])).toEqual([3, 11]);
+  const [early, late] = found.faults;
   expect(early!.holdMs).toBeLessThanOrEqual(500);
   expect(late!.holdMs).toBeLessThanOrEqual(1000);
   expect(found.durationMs).toBeLessThanOrEqual(late!.startMs + 1600);
@@ -110,7 +111,7 @@ test("finds fewer faults, shorter holds, less time and fewer clients that still 
 
 test("always finds a candidate that fails and is no larger than the original", async () => {
   const needed = fc.record({
-    faults: fc.subarray([...large.schedule.keys()], { maxLength: 4 }),
+    faults: fc.subarray([...large.faults.keys()], { maxLength: 4 }),
     clients: fc.integer({ min: 1, max: 10 }),
     durationMs: fc.integer({ min: 1, max: 60_000 }),
   });
@@ -119,7 +120,7 @@ test("always finds a candidate that fails and is no larger than the original", a
       const isFailing = (candidate: Candidate): boolean =>
         candidate.clients >= clients &&
         candidate.durationMs >= durationMs &&
-        faults.every((first) => candidate.schedule.some(({ plan }) => plan["first"] === first));
+        faults.every((first) => candidate.faults.some(({ plan }) => plan["first"] === first));
       const found = await shrinkByDeltaDebugging(
         large,
         (candidate) => Promise.resolve(isFailing(candidate)),
@@ -127,7 +128,7 @@ test("always finds a candidate that fails and is no larger than the original", a
       );
       expect(isFailing(found)).toBe(true);
       expect(found.clients).toBe(clients);
-      expect(found.schedule.map(({ plan }) => plan["first"])).toEqual(faults);
+      expect(found.faults.map(({ plan }) => plan["first"])).toEqual(faults);
       expect(found.durationMs).toBeLessThanOrEqual(Math.max(durationMs * 1.2, durationMs + 600));
     }),
     { numRuns: 20 },
@@ -135,9 +136,9 @@ test("always finds a candidate that fails and is no larger than the original", a
 });
 
 test("returns a candidate that cannot get smaller, and ends when its time is over", async () => {
-  const tiny: Candidate = { durationMs: 10, clients: 1, schedule: [fault(0, 1, 0)] };
+  const tiny: Candidate = { durationMs: 10, clients: 1, steps: [], faults: [fault(0, 1, 0)] };
   const isTiny = (candidate: Candidate): boolean =>
-    candidate.schedule.length === 1 && candidate.durationMs >= 10;
+    candidate.faults.length === 1 && candidate.durationMs >= 10;
   expect(
     effective(await shrinkByDeltaDebugging(tiny, (candidate) => Promise.resolve(isTiny(candidate)), never)),
   ).toEqual(tiny);
@@ -155,8 +156,9 @@ test("faults after the end make no difference, and faults end with the run", () 
   const cut = effective({
     durationMs: 3000,
     clients: 1,
-    schedule: [fault(2500, 2000, 1), fault(3000, 1, 2)],
+    steps: [],
+    faults: [fault(2500, 2000, 1), fault(3000, 1, 2)],
   });
-  expect(cut.schedule).toEqual([fault(2500, 500, 1)]);
+  expect(cut.faults).toEqual([fault(2500, 500, 1)]);
   expect(sizeOf(cut)).toBe("1 fault held for 500 ms, 3.0 s, 1 client");
 });

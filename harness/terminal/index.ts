@@ -1,7 +1,6 @@
 export {
   formatDuration,
   integerBetween,
-  listOf,
   oneOf,
   optionWithDefault,
   parseDurationMs,
@@ -15,7 +14,6 @@ export {
 export { exitCodeOf, exitCodes } from "./exit-codes.ts";
 export { supervisedVariable, withInterruption } from "./interruption.ts";
 export { type KnownDefects, counted, knownDefectsOption } from "./known-defects.ts";
-export { hintOfNames } from "./names.ts";
 export { ownCommand } from "./own-command.ts";
 export { duration } from "./progress.ts";
 export { verdictMarks } from "./verdicts.ts";

@@ -1,8 +1,9 @@
 import { expect, test } from "vitest";
+import { knownIssue } from "../../model/defects/testing/index.ts";
 import { allVerdictLines } from "./verdicts.ts";
 
 test("a known issue is described once, with each new reason", () => {
-  const issue = knownIssue(4925);
+  const issue = knownIssue("ZOOKEEPER-4925");
   const reasons = ["server-1 led", "server-1 led", "server-2 led"];
   const lines = allVerdictLines(
     reasons.map((because, at) => ({

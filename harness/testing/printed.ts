@@ -1,4 +1,8 @@
-import { afterEach, beforeEach, vi } from "vitest";
+import { afterEach, beforeEach, vi, expect } from "vitest";
+import type { Verdict } from "../../checkers/index.ts";
+import { readRunManifest } from "../../results/index.ts";
+import { main } from "../main.ts";
+import { exitCodeOf } from "../terminal/exit-codes.ts";
 
 /** What this process has printed since the test began, or since the last `forgetPrinted`. */
 export let stdout: string = "";
@@ -19,4 +23,23 @@ export function catchPrinted(): void {
     vi.restoreAllMocks();
     process.exitCode = 0;
   });
+}
+
+/** Asserts that `zabcheck check RUN` gives the verdicts and the exit code that the run gave. Needs `catchPrinted`. */
+export async function expectSameWhenChecked(directory: string): Promise<void> {
+  const { outcome, verdicts } = readRunManifest(directory);
+  forgetPrinted();
+  const code = await main(["check", directory, "--json"]);
+  const { checks } = JSON.parse(stdout) as { readonly checks: readonly Verdict[] };
+  // A search reports how long it took.
+  const comparable = ({ name, verdict, vacuous, detail, issues, violation }: Verdict) => ({
+    name,
+    verdict,
+    vacuous,
+    detail,
+    issues,
+    violation,
+  });
+  expect(checks.map(comparable)).toEqual(verdicts.map(comparable));
+  expect(code).toBe(exitCodeOf(outcome!));
 }

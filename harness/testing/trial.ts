@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { type Verdict, readHistory } from "../../checkers/index.ts";
 import type { Event } from "../../model/index.ts";
 import { parseRunSpec } from "../run/parse-spec.ts";
-import { prepareRun } from "../run/prepare.ts";
-import { performRun } from "../run/run.ts";
+import { prepareRun, type PreparedRun } from "../run/prepare.ts";
+import { performRun, type RunResult } from "../run/run.ts";
 import type { RunOptions } from "../run/spec.ts";
 import { noProgress } from "../terminal/progress.ts";
 
@@ -23,14 +23,12 @@ export interface TrialRun {
 export async function trial(name: string, options: RunOptions = {}): Promise<TrialRun> {
   const results = mkdtempSync(join(tmpdir(), "zabcheck-trial-"));
   try {
-    const spec = parseRunSpec(name, { time: "8s", seed: 1, clients: 6, rate: 500, ...options });
-    const environment = {
-      results,
-      progress: noProgress,
-      signal: new AbortController().signal,
-      report: false,
-    };
-    const { history, manifest } = await performRun(await prepareRun(spec, noProgress), environment);
+    const { history, manifest } = await performIn(results, name, {
+      time: "8s",
+      clients: 6,
+      rate: 500,
+      ...options,
+    });
     const { events } = await readHistory(history, "zabcheck");
     const { verdicts } = manifest;
     return {
@@ -45,6 +43,20 @@ export async function trial(name: string, options: RunOptions = {}): Promise<Tri
   } finally {
     rmSync(results, { recursive: true, force: true });
   }
+}
+
+/** Performs a run without a report. `change` can replace parts of it before it begins. */
+export async function performIn(
+  results: string,
+  workload: string,
+  options: RunOptions,
+  change: (prepared: PreparedRun) => Partial<PreparedRun> = () => ({}),
+): Promise<RunResult> {
+  const prepared = await prepareRun(parseRunSpec(workload, { seed: 1, ...options }), noProgress);
+  return performRun(
+    { ...prepared, ...change(prepared) },
+    { results, progress: noProgress, signal: new AbortController().signal, report: false },
+  );
 }
 
 /** Faults that move and expire sessions and depose leaders. */

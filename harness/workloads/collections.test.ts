@@ -5,9 +5,9 @@ import { trial, trouble } from "../testing/trial.ts";
 
 /** A server that loses acknowledged writes. */
 const forgetful = {
-  defect: "commit-without-quorum",
+  variant: "commit-without-quorum",
   faults: "partition",
-  time: 20_000,
+  time: "20s",
   clients: 4,
   rate: 300,
 };
@@ -22,14 +22,14 @@ describe("queue", () => {
 
   test("moves elements in one multi, or deletes them after they were processed", async () => {
     for (const delivery of ["multi", "at-least-once"]) {
-      const { violated, outcome } = await trial("queue", { option: { delivery }, time: 2000 });
+      const { violated, outcome } = await trial("queue", { options: { delivery }, time: "2s" });
       expect(violated).toEqual([]);
       expect(outcome("queue-order")).toBe("holds");
     }
   });
 
   test("returns elements twice and out of order if clients ignore the answers to deletions", async () => {
-    const { violated } = await trial("queue", { option: { mistake: "careless" }, time: 1000 });
+    const { violated } = await trial("queue", { variant: "careless", time: "1s" });
     expect(violated).toEqual(["queue-elements", "queue-order"]);
   });
 
@@ -46,16 +46,16 @@ describe("sequential ids", () => {
   ]);
 
   test("are unique and increase under faults", async () => {
-    const { violated, outcome } = await trial("sequential-ids", { faults: trouble, time: 6000 });
+    const { violated, outcome } = await trial("sequential-ids", { faults: trouble, time: "6s" });
     expect(violated).toEqual([]);
     for (const name of [...names, "progress"]) expect([name, outcome(name)]).toEqual([name, "holds"]);
   });
 
   test("are not unique if a counter is read and then written", async () => {
     const { violated } = await trial("sequential-ids", {
-      option: { mistake: "read-then-write" },
+      variant: "read-then-write",
       rate: 1000,
-      time: 2000,
+      time: "2s",
     });
     expect(violated).toEqual(["unique-ids-by-versions", "increasing-ids-by-versions"]);
   });
@@ -99,13 +99,13 @@ describe("set", () => {
 
 describe("append list", () => {
   test("grows in one order under faults, and is complete at the end", async () => {
-    const { violated, outcome } = await trial("append-list", { faults: trouble, option: { length: "40" } });
+    const { violated, outcome } = await trial("append-list", { faults: trouble, options: { length: "40" } });
     expect(violated).toEqual([]);
     expect([outcome("list-order"), outcome("list-nothing-lost")]).toEqual(["holds", "holds"]);
   });
 
   test("loses elements and is seen in several orders if clients ignore its version", async () => {
-    const { violated } = await trial("append-list", { option: { mistake: "unversioned" }, time: 4000 });
+    const { violated } = await trial("append-list", { variant: "unversioned", time: "4s" });
     expect(violated).toEqual(["list-order", "list-nothing-lost"]);
   });
 });

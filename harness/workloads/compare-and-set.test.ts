@@ -18,7 +18,7 @@ test("exchanges values under faults, each for the one before", async () => {
 });
 
 test("every check finds a leader that answers before a majority has logged", async () => {
-  const flags = { defect: "commit-without-quorum", faults: "partition", time: 20_000 };
+  const flags = { variant: "commit-without-quorum", faults: "partition", time: "20s" };
   const { violated } = await trial("compare-and-set", flags);
   expect(violated).toContain("cas-by-search");
   expect(violated).toContain("writes-by-search");

@@ -12,19 +12,19 @@ describe("lock", () => {
   });
 
   test("is held by two clients if one releases it after giving up, which the guarded znode also shows", async () => {
-    const option = { mistake: "fixed-path-never-held" };
-    const { violated } = await trial("lock", { option, clients: 10, seed: 2 });
+    const seeded = { variant: "fixed-path-never-held" };
+    const { violated } = await trial("lock", { ...seeded, clients: 10, seed: 2 });
     expect(violated).toEqual(expect.arrayContaining(["mutual-exclusion", "guard-writers"]));
   });
 
   test("wakes a herd if clients watch everyone before them", async () => {
-    const { violated } = await trial("lock", { option: { mistake: "watch-all" }, time: 2000 });
+    const { violated } = await trial("lock", { variant: "watch-all", time: "2s" });
     expect(violated).toEqual(["no-herd"]);
   });
 
   test("stops if clients wait for one that left before it was watched", async () => {
-    const option = { ...busy, mistake: "lost-wake-up" };
-    const { violated } = await trial("lock", { option, rate: 0, clients: 2 });
+    const seeded = { variant: "lost-wake-up", options: { ...busy } };
+    const { violated } = await trial("lock", { ...seeded, rate: 0, clients: 2 });
     expect(violated).toEqual(["progress"]);
   });
 });
@@ -38,18 +38,18 @@ describe("read/write lock", () => {
   });
 
   test("is violated if writers ignore readers, by possession and by changes that readers see", async () => {
-    const option = { mistake: "writers-ignore-readers" };
-    const { violated } = await trial("read-write-lock", { option, time: 3000 });
+    const seeded = { variant: "writers-ignore-readers" };
+    const { violated } = await trial("read-write-lock", { ...seeded, time: "3s" });
     expect(violated).toEqual(["mutual-exclusion", "guard-readers"]);
   });
 
   test("wakes a herd if readers watch each other", async () => {
-    const option = { mistake: "readers-watch-all" };
-    const { violated } = await trial("read-write-lock", { option, time: 3000, clients: 10 });
+    const seeded = { variant: "readers-watch-all" };
+    const { violated } = await trial("read-write-lock", { ...seeded, time: "3s", clients: 10 });
     expect(violated).toEqual(["no-herd"]);
   });
 });
 
-test("refuses an unknown mistake, and lists the valid ones", async () => {
-  await expect(trial("lock", { option: { mistake: "none" } })).rejects.toThrow(/watch-all, lost-wake-up/);
+test("refuses an unknown variant, and lists the valid ones", async () => {
+  await expect(trial("lock", { variant: "none" })).rejects.toThrow(/watch-all, lost-wake-up/);
 });

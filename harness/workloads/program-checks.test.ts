@@ -2,7 +2,8 @@ import { describe, expect, test } from "vitest";
 import { checkProgress } from "../../checkers/index.ts";
 import { HistoryBuilder } from "../../model/index.ts";
 import { settlingDraft } from "../../model/recipes/index.ts";
-import { judgesOf } from "./checks.ts";
+import { judgesOf, runCheck } from "./checks.ts";
+import { loadWorkload } from "./index.ts";
 
 const start = {
   process: "program-0",
@@ -12,20 +13,16 @@ const start = {
 } as const;
 const killed = { process: "program-0", type: "info", f: "killed", value: null } as const;
 
-async function violated(workload: ProgramWorkload, history: HistoryBuilder): Promise<readonly string[]> {
+async function violated(workload: string, history: HistoryBuilder): Promise<readonly string[]> {
   const verdicts = await Promise.all(
-    judgesOf(workload, history.events).checks.map((each) => each.run(history.events)),
+    judgesOf(await loadWorkload(workload), history.events).checks.map((check) =>
+      runCheck(check, history.events),
+    ),
   );
   return verdicts.flat().flatMap(({ name, verdict }) => (verdict === "violated" ? [name] : []));
 }
 
 const builder = (): HistoryBuilder => new HistoryBuilder().add(start);
-
-test("every verdict says what its property promises", async () => {
-  const checks = Object.values(programChecks).flatMap((each) => each.checks);
-  const verdicts = (await Promise.all(checks.map((check) => check.run([])))).flat();
-  expect(verdicts.filter((verdict) => verdict.meaning === undefined)).toEqual([]);
-});
 
 test("a queue that gives out an element twice is found", async () => {
   const once = builder()

@@ -411,7 +411,7 @@ describe("a recipe's client on an ensemble", () => {
     await at(3, [path], async (place) => {
       const given: number[] = [];
       const work = async (number: number): Promise<void> => {
-        const client = place.client(number, createIfAbsent(path));
+        const client = place.client(number, make(path));
         for (let i = 0; i < 40; i++) {
           client.command("generate", "");
           await client.run(({ phase }) => phase !== "taking");

@@ -9,15 +9,15 @@ describe("double barrier", () => {
   });
 
   test("is violated if a client does not wait to enter or to leave", async () => {
-    for (const mistake of ["enters-early", "leaves-early"]) {
-      const { violated } = await trial("double-barrier", { option: { mistake }, time: 2000 });
-      expect([mistake, violated]).toEqual([mistake, ["double-barrier"]]);
+    for (const variant of ["enters-early", "leaves-early"]) {
+      const { violated } = await trial("double-barrier", { variant, time: "2s" });
+      expect([variant, violated]).toEqual([variant, ["double-barrier"]]);
     }
   });
 
   test("is never passed if participants set no watch", async () => {
-    const option = { mistake: "watches-nothing" };
-    const { violated } = await trial("double-barrier", { option, time: 1000 });
+    const seeded = { variant: "watches-nothing" };
+    const { violated } = await trial("double-barrier", { ...seeded, time: "1s" });
     expect(violated).toEqual(["progress"]);
   });
 });
@@ -31,12 +31,12 @@ describe("multi", () => {
   });
 
   test("is seen half done if it consists of two writes", async () => {
-    const { violated } = await trial("multi", { option: { mistake: "two-writes" }, time: 3000 });
+    const { violated } = await trial("multi", { variant: "two-writes", time: "3s" });
     expect(violated).toContain("audits");
   });
 
   test("leaves wrong balances if servers lose acknowledged writes", async () => {
-    const flags = { defect: "commit-without-quorum", faults: "partition", time: 20_000, rate: 300 };
+    const flags = { variant: "commit-without-quorum", faults: "partition", time: "20s", rate: 300 };
     const { violated } = await trial("multi", flags);
     expect(violated).toContain("final-balances");
   });
@@ -58,16 +58,16 @@ describe("sessions", () => {
   });
 
   test("leave znodes behind that are persistent", async () => {
-    const { violated } = await trial("sessions", { option: { mistake: "persistent" }, time: 2000 });
+    const { violated } = await trial("sessions", { variant: "persistent", time: "2s" });
     expect(violated).toEqual(expect.arrayContaining(["ephemerals-go", "progress"]));
   });
 
   test("do not find their znodes if a server that lags behind accepts them", async () => {
-    const flags = { defect: "session-from-the-future", faults: "partition", time: 20_000, rate: 1000 };
+    const flags = { variant: "session-from-the-future", faults: "partition", time: "20s", rate: 1000 };
     const found = new Set<string>();
     // A session has to move at the right moment, which happens with most seeds.
     for (let seed = 1; seed <= 8 && !found.has("own-ephemerals-stay"); seed++) {
-      const { violated } = await trial("sessions", { ...flags, seed, option: { move: "30" } });
+      const { violated } = await trial("sessions", { ...flags, seed, options: { move: "30" } });
       for (const name of violated) found.add(name);
     }
     expect([...found]).toContain("own-ephemerals-stay");
@@ -76,7 +76,7 @@ describe("sessions", () => {
 
 test("do not violate anything if they take long to expire", async () => {
   for (const name of ["lock", "membership", "double-barrier", "sessions"]) {
-    const { violated, outcome } = await trial(name, { sessionTimeout: 40_000, faults: "kill", rate: 100 });
+    const { violated, outcome } = await trial(name, { sessionTimeout: "40000ms", faults: "kill", rate: 100 });
     expect([name, ...violated, outcome("progress")]).toEqual([name, "holds"]);
   }
 });

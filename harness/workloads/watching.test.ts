@@ -10,14 +10,17 @@ describe("membership", () => {
   });
 
   test("members with persistent znodes stay on the list after they have left", async () => {
-    const option = { mistake: "persistent-members", crash: "0.2" };
-    const { violated } = await trial("membership", { option, time: 3000 });
+    const seeded = { variant: "persistent-members", options: { crash: "0.2" } };
+    const { violated } = await trial("membership", { ...seeded, time: "3s" });
     expect(violated).toEqual(["final-members"]);
   });
 
   test("a consumer that sets its watch after reading misses a change", async () => {
-    const option = { mistake: "watch-after-read", crash: "0", stayMs: "0", awayMs: "0", consumers: "6" };
-    const { violated } = await trial("membership", { option, rate: 0, time: 1000, clients: 18 });
+    const seeded = {
+      variant: "watch-after-read",
+      options: { crash: "0", stayMs: "0", awayMs: "0", consumers: "6" },
+    };
+    const { violated } = await trial("membership", { ...seeded, rate: 0, time: "1s", clients: 18 });
     expect(violated).toContain("progress");
   });
 });
@@ -31,14 +34,14 @@ describe("configuration", () => {
   });
 
   test("a reader that sets its watch after reading misses an update forever", async () => {
-    const option = { mistake: "watch-after-read", restMs: "0" };
-    const { violated } = await trial("configuration", { option, rate: 0, time: 1000, clients: 20 });
+    const seeded = { variant: "watch-after-read", options: { restMs: "0" } };
+    const { violated } = await trial("configuration", { ...seeded, rate: 0, time: "1s", clients: 20 });
     expect(violated).toContain("progress");
   });
 
   test("a reader that forgets that its watch ended with its session misses all later updates", async () => {
-    const option = { mistake: "watch-lost-with-session" };
-    const { violated } = await trial("configuration", { option, faults: trouble, time: 20_000, rate: 100 });
+    const seeded = { variant: "watch-lost-with-session" };
+    const { violated } = await trial("configuration", { ...seeded, faults: trouble, time: "20s", rate: 100 });
     expect(violated).toContain("progress");
   });
 });

@@ -6,6 +6,7 @@ import { dockerForTests } from "../../clusters/testing/index.ts";
 import { readManifest } from "../../results/index.ts";
 import { startProcess } from "../../results/testing/index.ts";
 import { installed } from "../testing/index.ts";
+import { workloadNames } from "./index.ts";
 
 const { zabcheck: zabcheckPath } = await installed();
 const docker = await dockerForTests();
@@ -40,7 +41,7 @@ const common = [
 ];
 
 describe("every workload under every fault of the embedded ensemble", () => {
-  for (const { name } of workloads) {
+  for (const name of workloadNames) {
     test(`${name}, 10 seeds: every promise holds, and every check of its own has something to judge`, async () => {
       for (let seed = 1; seed <= 10; seed++) {
         const vacuous = await run(name, "--faults", "all", "--time", "20s", "--seed", String(seed));
@@ -52,7 +53,7 @@ describe("every workload under every fault of the embedded ensemble", () => {
 
 describe.skipIf(docker.reason !== undefined)(docker.title("every workload against real servers"), () => {
   for (const release of ["3.9.5", "3.4.14"]) {
-    for (const { name } of workloads) {
+    for (const name of workloadNames) {
       test(`${name} on ${release}: every promise holds while links are cut and servers killed and paused`, async () => {
         const cluster = ["--cluster", "docker", "--release", release];
         const faults = ["--faults", "partition,kill,pause", "--time", "30s", "--seed", "1"];

@@ -1,19 +1,25 @@
-import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
+import { judgesOf, runCheck } from "./checks.ts";
+import { allWorkloads, loadWorkload, workloadNames } from "./index.ts";
+import { prepareWorkload } from "./prepare.ts";
 
-test("every workload is in the table, with checks and with defaults for its options", () => {
-  expect(workloads.map(({ name, summary }) => [name, summary])).toEqual(Object.entries(workloadSummaries));
-  for (const workload of workloads) {
-    const prepared = workload.prepare({});
-    expect(prepared.name).toBe(workload.name);
-    expect(prepared.checks.map(({ name }) => name)).toContain("zookeeper");
-    expect(prepared.checks.length).toBeGreaterThan(1);
-    expect(() => workload.prepare({ nonsense: "1" })).toThrow(/its options are|nonsense/);
-  }
-});
+test.each(workloadNames)(
+  "%s has its name, a summary, defaults for its options, and checks of its own",
+  async (name) => {
+    const workload = await loadWorkload(name);
+    expect(workload).toMatchObject({ name, summary: expect.any(String) });
+    prepareWorkload(workload, {});
+    expect(() => prepareWorkload(workload, { nonsense: "1" })).toThrow("nonsense");
+    expect(judgesOf(workload, []).checks.length).toBeGreaterThan(1);
+  },
+);
 
-test("the README lists every workload", () => {
-  const readme = readFileSync(new URL("../../README.md", import.meta.url), "utf8");
-  const listed = [...readme.matchAll(/^\| `([a-z-]+)` +\|/gm)].map(([, name]) => name);
-  expect(listed).toEqual(expect.arrayContaining(Object.keys(workloadSummaries)));
+test("every verdict of every workload says what its property promises", async () => {
+  const checks = (await allWorkloads()).flatMap((workload) => [
+    ...judgesOf(workload, []).checks,
+    ...(workload.programs ? [workload.programs.check] : []),
+  ]);
+  const verdicts = (await Promise.all(checks.map((check) => runCheck(check, [])))).flat();
+  expect(verdicts.filter(({ meaning }) => meaning === undefined).map(({ name }) => name)).toEqual([]);
+  expect(verdicts.length).toBeGreaterThan(50);
 });

@@ -73,7 +73,7 @@ export interface Fle {
 export type State = Now<Fle>;
 export const fle: Vocabulary<Fle> = vocabulary<Fle>();
 
-export const zxidZero: FleZxid = [0, 0];
+const zxidZero: FleZxid = [0, 0];
 
 const nothingReceived: Received = {
   vote: { proposedLeader: null, proposedZxid: zxidZero, proposedEpoch: 0 },

@@ -24,13 +24,13 @@ type Entry = { readonly [name: string]: Value } & { readonly sid: Server; readon
  * Messages in flight are lost when the first end closes. What a leader broadcasts to a learner that has closed stays in
  * the channel, unread, until the leader closes its end (FilterNonexistentMessage has no place here).
  */
-export const FollowerTimeout: Action<Zab> = action("FollowerTimeout", [], (now, next, j: Server) => {
+const FollowerTimeout: Action<Zab> = action("FollowerTimeout", [], (now, next, j: Server) => {
   if (now.role[j] !== "FOLLOWING") return disabled;
   followerCloses(now as Zab, next, j);
 });
 
 /** The leader drops one learner, whether or not a quorum is left. */
-export const LeaderTimeout: Action<Zab> = action("LeaderTimeout", [], (now, next, i: Server, j: Server) => {
+const LeaderTimeout: Action<Zab> = action("LeaderTimeout", [], (now, next, i: Server, j: Server) => {
   if (now.role[i] !== "LEADING" || i === j || !(now as Zab).learners[i].has(j)) return disabled;
   const books = now as Zab;
   next.learners[i] = books.learners[i].without(j);
@@ -41,13 +41,13 @@ export const LeaderTimeout: Action<Zab> = action("LeaderTimeout", [], (now, next
 });
 
 /** The leader steps down. */
-export const LeaderShutdown: Action<Zab> = action("LeaderShutdown", [], (now, next, i: Server) => {
+const LeaderShutdown: Action<Zab> = action("LeaderShutdown", [], (now, next, i: Server) => {
   if (now.role[i] !== "LEADING") return disabled;
   leaderCloses(now as Zab, next, i);
 });
 
 /** A server crashes, and its epochs and history survive. Its partners do not know yet. */
-export const Restart: Action<Zab> = action("Restart", [], (now, next, i: Server) => {
+const Restart: Action<Zab> = action("Restart", [], (now, next, i: Server) => {
   if (now.role[i] === "LEADING") leaderCloses(now as Zab, next, i);
   if (now.role[i] === "FOLLOWING") followerCloses(now as Zab, next, i);
   next.lastCommitted[i] = { index: 0, zxid: [0, 0] };

@@ -1,4 +1,3 @@
 export { zookeeperModel } from "./zookeeper.ts";
 export { modelledDefects, parametersOfExploration, repairs } from "./code.ts";
-export type { Packet } from "./packets.ts";
-export type { Peer, Read as ZooKeeperState } from "./state.ts";
+export type { Read as ZooKeeperState } from "./state.ts";

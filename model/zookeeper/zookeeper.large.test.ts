@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { exploreEachDefect } from "../../checkers/exploration/explore-each-defect.ts";
 import { explore } from "../../checkers/exploration/explore.ts";
 import { repairs, zookeeperModel } from "./index.ts";
-import { testDefects, testRepairs, defectRows } from "./testing/test-defects.ts";
+import { testDefects, testRepairs, defectRows } from "./testing/index.ts";
 
 testDefects(defectRows.filter(({ large }) => large === "both"));
 testRepairs(defectRows.filter(({ large }) => large !== undefined));

@@ -6,7 +6,7 @@ import { completeParameters } from "../../checkers/exploration/input/parameters.
 import { exploreNaively } from "../../checkers/exploration/testing/slow-twin.ts";
 import { InputError, type Parameters } from "../index.ts";
 import { repairs, zookeeperModel } from "./index.ts";
-import { repaired, testDefects, testRepairs, defectRows } from "./testing/test-defects.ts";
+import { repaired, testDefects, testRepairs, defectRows } from "./testing/index.ts";
 
 // An exploration takes seconds, but on a busy machine minutes.
 vi.setConfig({ testTimeout: 900_000 });

@@ -1,4 +1,4 @@
-export { count, markup, trusted, type Html, type Part } from "./html.ts";
+export { markup, type Html } from "./html.ts";
 export { faultIntervals, faultLabel, type FaultInterval } from "./fault-intervals.ts";
 export { headlineOf } from "./headline.ts";
 

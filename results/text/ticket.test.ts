@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { knownIssue } from "../../model/defects/testing/index.ts";
 import type { Manifest } from "../store/manifest.ts";
 import { ticketOf } from "./ticket.ts";
 
@@ -17,7 +18,7 @@ it("says what broke, what was expected, the likely issue, the evidence and how t
         meaning: "No acknowledged write is lost.",
         detail: summary,
         violation: { summary, events: [event] },
-        issues: [knownIssue(4925)],
+        issues: [knownIssue("ZOOKEEPER-4925")],
       },
     ],
   } as unknown as Manifest;

@@ -1,17 +1,18 @@
 import { expect, it } from "vitest";
 import type { Parameters } from "../../../model/index.ts";
 import { repairs, zookeeperModel } from "../../../model/zookeeper/index.ts";
+import { defectRows } from "../../../model/zookeeper/testing/index.ts";
 import { explore } from "../explore.ts";
 import { allFaults } from "../testing/all-faults.ts";
 
 /** About a minute of walks. */
 const walksMax = 50_000;
 
-it.each<[DefectRow["id"], Parameters]>([
-  [4925, { without: "4925", committedLog: 9 }],
-  [2846, { transactions: 3 }],
-  [3642, { without: "3642" }],
-  [2310, {}],
+it.each<[string, Parameters]>([
+  ["ZOOKEEPER-4925", { without: "4925", committedLog: 9 }],
+  ["ZOOKEEPER-2846", { transactions: 3 }],
+  ["ZOOKEEPER-3642", { without: "3642" }],
+  ["ZOOKEEPER-2310", {}],
   ["torn-record", {}],
   ["truncation", {}],
 ])(

@@ -13,7 +13,7 @@ import {
 /** A source of choices: an integer from 0 to below `bound`. */
 export type Choose = (bound: number) => number;
 
-export const clean: LogEnd = { kind: "clean", offset: 0 };
+const clean: LogEnd = { kind: "clean", offset: 0 };
 
 export function zxidOf(epoch: number, counter: number): Zxid {
   return epoch * 0x1_0000_0000 + counter;

@@ -21,7 +21,7 @@ const pickedMax = 5;
 async function judged(events: readonly Event[], as: string, initial?: string): Promise<readonly Verdict[]> {
   const file = join(folder, "history.jsonl");
   writeFileSync(file, events.map((event) => `${JSON.stringify(event)}\n`).join(""));
-  const flags = { as, format: "auto", time: 10_000, memory: 2 ** 28 };
+  const flags = { as, format: "auto", time: 10_000, memory: 2 ** 28, results: folder };
   const history = await readHistory(file);
   return (await judge(history, initial === undefined ? flags : { ...flags, initial })).verdicts;
 }

@@ -33,7 +33,7 @@ async function checkLogs(...args: readonly string[]): Promise<Judged> {
   stdout.write = (text) => ((written.out += String(text)), true);
   stderr.write = (text) => ((written.err += String(text)), true);
   try {
-    const code = await main(["check-logs", "--json", ...args]);
+    const code = await main(["diagnose", "--json", ...args]);
     if (code === 70) throw new Error(written.err);
     return {
       code,
@@ -61,7 +61,7 @@ const whole = [1, 2, 3, 4].map((counter) => setData(counter));
 const broken = ({ output }: Judged): string[] =>
   output.checks.filter(({ verdict }) => verdict === "violated").map(({ name }) => name);
 
-describe("check-logs", () => {
+describe("diagnose", () => {
   test("holds for three equal logs", async () => {
     for (const name of ["server-1", "server-2", "server-3"]) putServer(name, logFile(whole, 4096));
     const judged = await checkLogs(root);

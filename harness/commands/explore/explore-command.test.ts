@@ -99,7 +99,7 @@ describe("zabcheck explore replicated-service", () => {
   });
 
   test("refuses several workers in one line", async () => {
-    expect((await zabcheck("explore", "replicated-service", "--workers", "2", "--no-keep")).code).toBe(64);
+    expect((await zabcheck("explore", "replicated-service", "--processors", "2", "--no-keep")).code).toBe(64);
     expect(stderr).toContain("zabcheck: 2 workers and histories (histories are judged by one worker)\n");
   });
 });

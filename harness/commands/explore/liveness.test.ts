@@ -41,7 +41,7 @@ test("a loop is shown with what is watched, in a trace that can be replayed, and
     "--results",
     "kept",
   ];
-  const { stdout } = await zabcheck("explore", "./printer.js", "--symmetry", "--workers", "2", ...words);
+  const { stdout } = await zabcheck("explore", "./printer.js", "--symmetry", "--processors", "2", ...words);
   expect(stdout).toMatch(/5 states, .*; judged without symmetry, on 8 states/);
   expect(stdout).toMatch(/ {5}the next steps repeat forever:\n {2}2\. Ask\(c\d\)\n {7}now\.client\[c1\] = "/);
   const replayed = await zabcheck("replay", "trace.json");

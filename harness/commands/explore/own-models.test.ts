@@ -65,7 +65,7 @@ describe("a module with a model can", () => {
       `interface State { n: number }\n${text.replace("vocabulary()", "vocabulary<State>()")}`;
     write(path, path.endsWith(".ts") ? typed(counter()) : counter());
     for (const workers of ["1", "2"]) {
-      const { code, stdout, stderr } = await explore(`./${path}`, "--workers", workers);
+      const { code, stdout, stderr } = await explore(`./${path}`, "--processors", workers);
       expect({ code, stderr }).toEqual({ code: 0, stderr: "exploring counter\n" });
       expect(stdout).toContain("4 generated, 4 distinct, depth 4");
     }
@@ -240,7 +240,7 @@ describe("an endless loop ends", () => {
   test.each([
     ["in an action, with the time", "action", ["--time", "1s"], undefined, "Count does not return"],
     ["in a property, with SIGTERM", "property", [], "SIGTERM", "Small does not return"],
-    ["in an action of two workers, with Ctrl-C", "action", ["--workers", "2"], "SIGINT", "Count does"],
+    ["in an action of two workers, with Ctrl-C", "action", ["--processors", "2"], "SIGINT", "Count does"],
   ] as const)("%s", async (_, where, words, signal, message) => {
     write("endless.js", spinning[where]);
     const child = startProcess(command, ["explore", "./endless.js", "--no-keep", ...words], folder);

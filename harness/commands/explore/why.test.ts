@@ -79,7 +79,7 @@ test("a module that asks for its own location keeps its line numbers", async () 
 });
 
 test("an exploration can continue after a violation: each property has its own shortest counterexample", async () => {
-  const { code, stdout } = await explore("--continue", "--workers", "2");
+  const { code, stdout } = await explore("--continue", "--processors", "2");
   expect(code).toBe(1);
   expect(stdout).toContain("AllLow is broken: a shortest path there, of 4 states");
   expect(stdout).toContain("SumLow is broken: a shortest path there, of 7 states");

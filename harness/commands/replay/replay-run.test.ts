@@ -10,11 +10,11 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { findRun, readManifest, replayOutput } from "../../../results/index.ts";
+import { findRun, replayOutput, readRunManifest } from "../../../results/index.ts";
 import { main } from "../../main.ts";
+import { catchPrinted, forgetPrinted, stderr, stdout } from "../../testing/printed.ts";
 import { compareHistories } from "./compare-histories.ts";
 import { changedVerdicts } from "./replay-run.ts";
-import { catchPrinted, forgetPrinted, stderr, stdout } from "../../testing/printed.ts";
 
 vi.setConfig({ testTimeout: 180_000 });
 catchPrinted();
@@ -59,8 +59,8 @@ test("repeats a run on the embedded ensemble byte for byte, and says so", async 
   const again = findRun("latest", results);
   expect(again).not.toBe(original);
   expect(readFileSync(historyOf(again)).equals(readFileSync(historyOf(original)))).toBe(true);
-  expect(readManifest(again).parameters).toMatchObject({
-    replayOf: original,
+  expect(readRunManifest(again)).toMatchObject({
+    origin: { kind: "replay", of: original },
     command: `zabcheck replay ${original}`,
   });
 });
@@ -119,12 +119,12 @@ test("a printed schedule gives the same run as its seed", async () => {
   expect(await zabcheck(...words, "--faults", "kill,partition", "--print-schedule")).toBe(0);
   const path = join(results, "schedule.json");
   writeFileSync(path, stdout);
-  expect(JSON.parse(stdout)).toEqual(readManifest(original).schedule);
+  expect(JSON.parse(stdout)).toEqual(readRunManifest(original).schedule);
   for (const file of [path, join(original, "manifest.json")]) {
     expect(await zabcheck(...words, "--schedule", file)).toBe(0);
     const given = findRun("latest", results);
     expect(compareHistories(historyOf(given), historyOf(original)).same).toBe(true);
-    expect(readManifest(given).parameters["command"]).toContain(`--schedule ${file}`);
+    expect(readRunManifest(given).command).toContain(`--schedule '[{"startMs"`);
   }
 });
 

@@ -16,7 +16,7 @@ import { duration } from "../../terminal/progress.ts";
 import { allVerdictLines } from "../../terminal/verdicts.ts";
 
 /** What a run has exercised, for people: a line of figures, and the faults that had no effect. */
-function evidenceLines(evidence: RunEvidence): readonly string[] {
+export function evidenceLines(evidence: RunEvidence): readonly string[] {
   const idle = withoutEffect(evidence);
   const missing = notApplied(evidence);
   return [

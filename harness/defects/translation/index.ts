@@ -1,2 +1,2 @@
-export { translate, type Translation } from "./translation.ts";
+export { translate } from "./translation.ts";
 export { scheduleNear } from "./performable.ts";

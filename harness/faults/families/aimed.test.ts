@@ -1,18 +1,18 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { drawAimedPace, drawAimedSchedule } from "../aimed-schedule.ts";
-import { parseStep } from "../step-text.ts";
+import { formatSchedule, parseSchedule } from "../schedule.ts";
 import { aimedFamilies } from "./aimed.ts";
 
 const bounds = { durationMs: 120_000, servers: 3 };
 
 test.each(aimedFamilies.map((family) => [family.name, family] as const))(
-  "%s: every plan is a script that can be read, and that waits for nothing forever",
+  "%s: every plan is a script that waits for nothing forever",
   (_, family) => {
     expect(family.plans(2, 0)).toBeUndefined();
     fc.assert(
       fc.property(family.plans(3, 0)!, (plan) => {
-        for (const step of family.steps(plan).map(parseStep)) {
+        for (const step of family.steps(plan)) {
           if (step.do === "await message" || step.do === "await role") expect(step.orMs).toBeGreaterThan(0);
         }
       }),
@@ -24,23 +24,22 @@ test("a schedule has every aimed fault, and in some runs deaths that overlap the
   const drawn = Array.from({ length: 40 }, (_, seed) => drawAimedSchedule(seed, aimedFamilies, bounds));
   expect(drawn[7]).toEqual(drawAimedSchedule(7, aimedFamilies, bounds));
   for (const schedule of drawn) {
-    expect(readSchedule(JSON.parse(JSON.stringify(schedule)), "here")).toEqual(schedule);
-    const aimed = new Set(schedule.map(({ family }) => family).filter((name) => name !== "kill"));
+    expect(parseSchedule(JSON.parse(JSON.stringify(formatSchedule(schedule))), "here")).toEqual(schedule);
+    const aimed = new Set(schedule.faults.map(({ family }) => family).filter((name) => name !== "kill"));
     for (const { name } of aimedFamilies) expect([...aimed]).toContain(name);
   }
-  const disturbed = drawn.filter((schedule) => schedule.some(({ family }) => family === "kill"));
+  const disturbed = drawn.filter((schedule) => schedule.faults.some(({ family }) => family === "kill"));
   expect(disturbed.length).toBeGreaterThan(8);
   expect(disturbed.length).toBeLessThan(32);
 });
 
 test("a plan from a file is checked like steps", () => {
   const entry = { startMs: 0, holdMs: 9000, family: "mid-join", plan: { at: "HELLO" } };
-  expect(() => readSchedule([entry], "x.json")).toThrow("x.json: fault 1: unknown message type 'HELLO'");
+  expect(() => parseSchedule([entry], "x.json")).toThrow("x.json: fault 1: unknown message type 'HELLO'");
 });
 
-test("runs differ in their rate and their keys, where more keys do not weaken the workload", () => {
-  const paces = Array.from({ length: 50 }, (_, seed) => drawAimedPace(seed, "register"));
+test("runs differ in their rate and their keys", () => {
+  const paces = Array.from({ length: 50 }, (_, seed) => drawAimedPace(seed));
   expect(new Set(paces.map(({ rate }) => rate)).size).toBe(4);
-  expect(new Set(paces.map(({ option }) => option["keys"])).size).toBe(3);
-  expect(drawAimedPace(1, "lock").option).toEqual({});
+  expect(new Set(paces.map(({ keys }) => keys)).size).toBe(3);
 });

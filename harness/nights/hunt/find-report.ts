@@ -84,7 +84,7 @@ export function formatReport({
   return [...lines, "", "## To repeat it", "", `    ${command}`, ...repeat, ""].join("\n");
 }
 
-export function describeRuns({ shown, runs, note }: OnServers): string {
+function describeRuns({ shown, runs, note }: OnServers): string {
   if (runs === 0) return `not performed: ${note}`;
   return `${shown} of ${runs} runs${note === "" ? "" : ` (${note})`}`;
 }

@@ -1,75 +1,119 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
-import { noProgress } from "../../terminal/progress.ts";
+import { describe, expect, test, afterEach, beforeEach } from "vitest";
+import { RunDirectory } from "../../../results/index.ts";
+import { nightFiles } from "../../../results/nights/index.ts";
+import { formatStep, parseStep } from "../../faults/step-text.ts";
+import { exitCodeOf } from "../../terminal/exit-codes.ts";
+import { installed } from "../../testing/index.ts";
+import { summarize } from "../commands/summarize.ts";
+import type { Job } from "../plan/job.ts";
+import { localExecutor } from "../scheduler/job-executor.ts";
+import { dispositionOf, newestRun } from "../scheduler/job-result.ts";
+import { runJobs } from "../scheduler/job-scheduler.ts";
+import { type Night, openNight } from "../scheduler/night.ts";
+import { writeSummary } from "../summary/write-summary.ts";
+import { manifest } from "../testing/jobs.ts";
+import { Hunt } from "./hunt.ts";
 import { drawOrder } from "./message-orders.ts";
 import { searchLevels, type SearchLevel } from "./search-levels.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "zabcheck-hunt-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+let results = "";
+beforeEach(() => {
+  results = mkdtempSync(join(tmpdir(), "zabcheck-hunt-"));
+});
+afterEach(() => rmSync(results, { recursive: true }));
 
-const small: SearchLevel = {
-  name: "readers without a leader, small",
+const readOnly: SearchLevel = {
+  name: "read only",
   bounds: { readOnlyMode: true, transactions: 1, crashes: 1, departures: 0, epochs: 2 },
 };
+const oneWrite: SearchLevel = { name: "one write", bounds: { transactions: 1 } };
 
-describe("a hunt", () => {
-  const request = {
-    ...{ release: "3.9.5", results: folder, searchLevels: [small] },
-    ...{ timeMs: 600_000, withServers: false },
-  };
-  const never = new AbortController().signal;
+/** A night of the hunt. Its explorations are real, and `onServers` stands in for the runs on stock servers. */
+async function hunted(
+  levels: readonly SearchLevel[],
+  onServers?: (job: Job, folder: string) => void,
+): Promise<Night> {
+  const written = { time: "1h", hunts: [{ release: "3.9.5", onServers: onServers !== undefined }] };
+  const { night } = await openNight({ results, name: "hunt", written, seed: undefined, fresh: true });
+  const hunt = new Hunt(night.plan.hunts[0]!, night, { results, note() {}, levels });
+  const local = localExecutor({ directory: night.directory, command: [(await installed()).zabcheck] });
+  const outcome = await runJobs({
+    ...{
+      night,
+      state: undefined,
+      budgetMs: 3_600_000,
+      interruption: new AbortController().signal,
+      backoffMs: 1,
+      makeRoom() {},
+    },
+    capacity: { memoryBytes: 2 ** 33, processors: 2 },
+    observer: { started() {}, postponed() {}, ended() {}, note() {} },
+    // Time is up after two random orders.
+    followUp: (done, leftMs) =>
+      hunt.nextJobs(done, night.jobs.filter(({ id }) => id.includes("order")).length < 2 ? leftMs : 0),
+    executor: {
+      ...local,
+      async perform(job, ...rest) {
+        if (!job.usesDocker) return local.perform(job, ...rest);
+        onServers?.(job, join(night.directory, nightFiles.runs, job.id));
+        const code = exitCodeOf(newestRun(night.directory, job)?.manifest.outcome ?? "unknown");
+        return dispositionOf(
+          job,
+          { code, signal: null, ending: "by itself", killed: false, ms: 1 },
+          night.directory,
+        );
+      },
+    },
+  });
+  writeSummary(night.directory, summarize(night, outcome, [], "hunt"));
+  return night;
+}
 
-  test("writes a report on what the model shows, and says that no server reproduced it", async () => {
-    await hunt(HuntJournal.open(folder, "3.9.5"), request, noProgress, never);
-    const { finds, explored } = HuntJournal.open(folder, "3.9.5").content;
-    expect(finds.map(({ name }) => name)).toContain("read-only");
-    expect(explored.map(({ name }) => name)).toEqual([small.name]);
-    const report = readFileSync(join(folder, "read-only", "report.md"), "utf8");
-    expect(report).toContain("not performed: nothing makes a stock server take the step");
-    expect(report).toMatch(/^1\. .*s\d/m);
-  }, 600_000);
+const report = ({ directory }: Night, name: string): string =>
+  readFileSync(join(directory, "finds", "3.9.5", name, "report.md"), "utf8");
 
-  test("makes servers reproduce what the model finds, and counts the runs that show it", async () => {
-    const own = join(folder, "confirmed");
-    const ending = new AbortController();
-    const verdict = { name: "final-agreement", verdict: "violated", detail: "server-3 differs" } as const;
-    const perform: HuntRequest["perform"] = async (_, steps, { seed }) => {
-      expect(steps).toContain("write at L");
-      if (seed === 3) ending.abort();
-      return {
-        outcome: "",
-        finds: seed === 1 ? [] : [{ name: "", issues: [], verdict }],
-        directory: `run-${seed}`,
-      };
-    };
-    const given = {
-      withServers: true,
-      perform,
-      searchLevels: [{ name: "one write", bounds: { transactions: 1 } }],
-    };
-    await hunt(HuntJournal.open(own, "3.9.5"), { ...request, ...given }, noProgress, ending.signal);
-    const report = readFileSync(join(own, "ZOOKEEPER-1549", "report.md"), "utf8");
-    expect(report).toContain("On unmodified servers: 1 of 2 runs (run-2)");
-    expect(report).toContain("server-3 differs");
+describe("a hunt", { timeout: 600_000 }, () => {
+  test("reports what the model shows, and continues in the next night with that defect repaired", async () => {
+    const text = report(await hunted([readOnly]), "read-only");
+    expect(text).toContain("not performed: nothing makes a stock server take the step");
+    expect(text).toMatch(/^1\. .*s\d/m);
+    const { jobs } = await hunted([readOnly, { ...readOnly, name: "again" }]);
+    expect(jobs.map(({ id }) => id)).toEqual(["hunt-3.9.5-explore-again"]);
+    expect(jobs[0]!.words.join(" ")).toMatch(/--with \S*read-only/);
   });
 
-  test("does not repeat what it has tried", async () => {
-    const before = HuntJournal.open(folder, "3.9.5");
-    await hunt(before, request, noProgress, never);
-    expect(before.content.explored).toHaveLength(1);
+  test("has servers take the steps of a find, counts the runs that show it, and tries random orders", async () => {
+    const night = await hunted([oneWrite], ({ id, words }, folder) => {
+      expect(words.join(" ")).toContain(id.includes("confirm") ? "write at L" : "release all");
+      const name = id.endsWith("ZOOKEEPER-1549-2")
+        ? "final-agreement"
+        : id.endsWith("priorities-1")
+          ? "session-order"
+          : undefined;
+      const shown = {
+        outcome: "violated",
+        verdicts: [{ name: name ?? "", verdict: "violated", detail: "server-3 differs" }],
+      } as const;
+      RunDirectory.create(folder, manifest(name === undefined ? {} : shown));
+    });
+    expect(report(night, "ZOOKEEPER-1549")).toMatch(/On unmodified servers: 1 of 3 runs[^]*server-3 differs/);
+    expect(report(night, "unexplained-session-order")).toContain("No known defect explains it");
   });
 
-  test("does not continue the hunt on another release", () => {
-    expect(() => HuntJournal.open(folder, "3.9.4")).toThrow("expected a hunt on 3.9.4, got one on 3.9.5");
+  test("explores the model alone if no server can start", async () => {
+    const { jobs } = await hunted([readOnly, { ...readOnly, name: "again" }], () => {});
+    expect(jobs.at(-1)?.id).toBe("hunt-3.9.5-explore-again");
+    expect(jobs.filter(({ id }) => id.includes("order")).length).toBeLessThanOrEqual(1);
   });
 });
 
 test.each(["delays", "priorities"] as const)("orders drawn by %s are reproducible schedules", (strategy) => {
   for (let seed = 1; seed <= 200; seed++) {
     const steps = drawOrder(strategy, seed);
-    expect(readSchedule(steps, `seed ${seed}`).map(stepOf)).toEqual(steps);
+    expect(steps.map(formatStep).map(parseStep)).toEqual(steps);
     expect(drawOrder(strategy, seed)).toEqual(steps);
   }
 });

@@ -3,8 +3,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { NightSummary } from "../../../results/nights/index.ts";
+import { reproductions } from "../../defects/reproductions.ts";
 import { families } from "../../faults/families/index.ts";
 import { makeProgram } from "../../main.ts";
+import { workloadNames } from "../../workloads/index.ts";
 import { exercisedIn } from "../summary/coverage.ts";
 import { commandOfJob } from "./job.ts";
 import { jobsOf } from "./jobs-of-plan.ts";
@@ -280,7 +282,7 @@ test("the embedded plan is twenty runs that use every workload, and every fault 
   const expanded = await jobs(written);
   expect(expanded).toHaveLength(20);
   const used = new Set(expanded.map(({ topic }) => topic.name));
-  expect([...used].toSorted()).toEqual(workloads.map(({ name }) => name).toSorted());
+  expect([...used].toSorted()).toEqual(workloadNames.toSorted());
   const faults = new Set(expanded.flatMap(({ topic }) => topic.faults.split(",")));
   for (const basic of ["partition", "kill", "pause"]) expect(faults).toContain(basic);
   for (const fault of faults) expect(families.map(({ name }) => name)).toContain(fault);
@@ -298,7 +300,7 @@ test("the docker plan is three releases with every workload and every fault, as 
     const plan = await of(hours);
     const expanded = jobsOf(plan, 1);
     const pairs = new Set(expanded.map(({ topic }) => `${topic.name} ${topic.where}`));
-    expect(pairs.size).toBe(3 * workloads.length);
+    expect(pairs.size).toBe(3 * workloadNames.length);
     expect(new Set(expanded.map(({ topic }) => topic.faults))).toEqual(new Set(["all", "aimed"]));
     expect(total(plan)).toBeLessThanOrEqual(hours);
     expect(total(plan)).toBeGreaterThan(0.5 * hours);
@@ -307,13 +309,15 @@ test("the docker plan is three releases with every workload and every fault, as 
   expect(jobsOf(await of(8, 2), 1).length).toBeGreaterThan(1.8 * jobsOf(await of(8), 1).length);
   // Even in a very short time, every workload has a turn.
   const tiny = jobsOf(await of(0.02), 1);
-  expect(new Set(tiny.map(({ topic }) => topic.name)).size).toBe(workloads.length);
+  expect(new Set(tiny.map(({ topic }) => topic.name)).size).toBe(workloadNames.length);
 });
 
 test("the museum plan makes the harness find every known defect again", async () => {
   const plan = await parsePlan(await shippedPlans["museum"]!(undefined, 1), "shipped");
   const expanded = jobsOf(plan, 1);
-  expect(expanded.map(({ words }) => words.join(" "))).toEqual(exhibits.map(({ name }) => `museum ${name}`));
+  expect(expanded.map(({ words }) => words.join(" "))).toEqual(
+    reproductions.map(({ name }) => `museum ${name}`),
+  );
   expect(expanded.length).toBeGreaterThan(9);
   await expect(parsePlan({ exhibits: ["4924"] }, "plan.json")).rejects.toThrow(
     /exhibits\[0\]: unknown exhibit/,

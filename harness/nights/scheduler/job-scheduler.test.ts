@@ -33,7 +33,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-const plan: NightlyPlan = { attempts: 3, keep: {}, runs: [], explorations: [], exhibits: [] };
+const plan: NightlyPlan = { attempts: 3, keep: {}, runs: [], explorations: [], reproductions: [], hunts: [] };
 
 function nightOf(jobs: readonly Job[]): Night {
   const startedAt = "2026-01-01T00:00:00.000Z";

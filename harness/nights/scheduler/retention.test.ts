@@ -1,11 +1,11 @@
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import type { Manifest } from "../../../results/index.ts";
+import type { RunManifest } from "../../../results/index.ts";
 import { manifest } from "../testing/jobs.ts";
 import { retain } from "./retention.ts";
+import fc from "fast-check";
 
 let results = "";
 beforeEach(() => (results = mkdtempSync(join(tmpdir(), "zabcheck-retention-"))));
@@ -15,7 +15,7 @@ const now = Date.UTC(2026, 5, 1);
 const day = 86_400_000;
 
 /** A run of a night that was `daysAgo`, with a history of this size. */
-function keep(name: string, daysAgo: number, change: Partial<Manifest> = {}, bytes = 1000): string {
+function keep(name: string, daysAgo: number, change: Partial<RunManifest> = {}, bytes = 1000): string {
   const startedAt = new Date(now - daysAgo * day).toISOString();
   const stamp = startedAt.replace(/\.\d+Z$/, "Z").replaceAll(/[-:]/g, "");
   const night = join(results, "nightly-test", `${stamp}-1`);
@@ -29,15 +29,15 @@ function keep(name: string, daysAgo: number, change: Partial<Manifest> = {}, byt
   return run;
 }
 
-const violated: Partial<Manifest> = { outcome: "violated" };
-const failing: readonly (readonly [string, Partial<Manifest>])[] = [
+const violated: Partial<RunManifest> = { outcome: "violated" };
+const failing: readonly (readonly [string, Partial<RunManifest>])[] = [
   ["a violated run", violated],
   ["an unknown run", { outcome: "unknown" }],
   ["a run that was cut off", { status: "running", outcome: null }],
   ["a run that failed", { status: "failed", outcome: null }],
   ["a run that was ended early", { status: "interrupted" }],
-  ["a replay", { parameters: { replayOf: "elsewhere" } }],
-  ["a run that was shrunk", { parameters: { shrunkFrom: "elsewhere" } }],
+  ["a replay", { origin: { kind: "replay", of: "elsewhere" } }],
+  ["a run that was shrunk", { origin: { kind: "shrink", of: "elsewhere" } }],
 ];
 
 for (const [name, change] of failing) {

@@ -70,12 +70,16 @@ export function standIn(folder: string): { readonly command: readonly string[]; 
   const calls = join(folder, "calls");
   const program = join(folder, "stand-in.mjs");
   const source = `
+import { appendFileSync, mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 const words = process.argv.slice(2);
 const [what, argument = ""] = words;
 const at = words.indexOf("--results");
 const results = at === -1 ? "" : words[at + 1];
-if (what === "check") process.stdout.write(JSON.stringify({ checks: [], operations: 3 }));
-if (what === "check" || what === "report") process.exit(0);
+if (what === "check") {
+  writeFileSync(join(argument, "manifest.json"), JSON.stringify(${JSON.stringify(manifest({ status: "interrupted", operations: 3 }))}));
+  process.exit(0);
+}
 appendFileSync(${JSON.stringify(calls)}, [what, argument, results.split("/").at(-1)].join(" ") + "\\n");
 let run = 0;
 function keep(change, history = true) {

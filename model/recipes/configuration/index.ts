@@ -3,7 +3,6 @@ export {
   writerDecisions,
   type ReaderDecisions,
   type ReaderState,
-  type WriterDecisions,
   type WriterState,
 } from "./decisions.ts";
 export { configurationModel } from "./model.ts";

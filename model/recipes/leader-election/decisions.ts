@@ -136,7 +136,7 @@ export function decide(
   return rest(state);
 }
 
-export function childrenIn(answer: RecipeAnswer): readonly string[] {
+function childrenIn(answer: RecipeAnswer): readonly string[] {
   return answer.error === null ? answer.children : [];
 }
 

@@ -1,11 +1,4 @@
-export {
-  lockDecisions,
-  modeOf as modeOfLock,
-  type LockCommand,
-  type LockDecisions,
-  type LockMode,
-  type LockState,
-} from "./decisions.ts";
+export { lockDecisions, modeOf as modeOfLock, type LockState } from "./decisions.ts";
 export { lockModel, readWriteLockModel } from "./model.ts";
 export {
   locks as lockVariants,

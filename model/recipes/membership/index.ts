@@ -2,8 +2,6 @@ export {
   memberDecisions,
   membersDecisions,
   type MemberCommand,
-  type MemberDecisions,
-  type MembersDecisions,
   type MembersState,
   type MemberState,
 } from "./decisions.ts";

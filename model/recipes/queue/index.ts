@@ -2,7 +2,6 @@ export {
   consumerDecisions,
   elementOf,
   type ConsumerCommand,
-  type ConsumerDecisions,
   type ConsumerState,
   type Delivery,
 } from "./decisions.ts";

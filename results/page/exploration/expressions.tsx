@@ -76,7 +76,7 @@ function isCurrent(values: readonly string[], at: number, step: number): boolean
 }
 
 /** The expression's value after each step, or the reason why it has none. */
-export function valuesOf({ path, spaceTime }: ShownPath, text: string): readonly string[] {
+function valuesOf({ path, spaceTime }: ShownPath, text: string): readonly string[] {
   let node: ReturnType<typeof parseExpression>;
   try {
     node = parseExpression(text);

@@ -12,7 +12,7 @@ import { Changes, StateTable, unchangedVariables, VariableChoice } from "./state
 import "./path-view.css";
 
 /** The step that an address names; the last one by default, because that is where things went wrong. */
-export function stepOf(shown: ShownPath, parameters: URLSearchParams): number {
+function stepOf(shown: ShownPath, parameters: URLSearchParams): number {
   const last = shown.path.steps.length;
   const given = Number(parameters.get("step") ?? last);
   return Number.isInteger(given) && given >= 0 ? Math.min(given, last) : last;

@@ -77,7 +77,7 @@ function Property({
 }
 
 /** What is false, and the values that it is about. */
-export function Why({ why: { of, part, values = [] } }: { readonly why: BrokenFor }): ComponentChild {
+function Why({ why: { of, part, values = [] } }: { readonly why: BrokenFor }): ComponentChild {
   return (
     <table class="why">
       <tbody>

@@ -35,7 +35,7 @@ ${steps.join("\n")}
 }
 
 /** A value without the model's own types: names for identities, arrays for sets, records for tables. */
-export function plain(value: EncodedValue): unknown {
+function plain(value: EncodedValue): unknown {
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return (value as readonly EncodedValue[]).map(plain);
   const {

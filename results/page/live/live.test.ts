@@ -40,7 +40,15 @@ test("follows a run from its start to its verdict, beginning at the list", async
 
 test("follows an exploration, and says so if it was killed", async () => {
   const { zabcheck, host, startedAt } = manifestFor();
-  const log = new ExplorationLog(store, { model: "zab", variant: null, zabcheck, host, startedAt, seed: 0 });
+  const log = new ExplorationLog(store, {
+    model: "zab",
+    variant: null,
+    zabcheck,
+    host,
+    startedAt,
+    seed: 0,
+    command: "zabcheck explore zab",
+  });
   const progress = { distinct: 1000, level: 3, waiting: 400, bytes: 5_000_000 };
   log.add(progress, 900);
   expect(log.run).toBeUndefined();

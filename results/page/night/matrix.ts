@@ -69,7 +69,7 @@ export function matricesOf(jobs: readonly ShownJob[], earlier: readonly EarlierN
   });
 }
 
-export function keyOf({ kind, name, where, faults }: JobTopic): string {
+function keyOf({ kind, name, where, faults }: JobTopic): string {
   return [kind, name, where, faults].join(" | ");
 }
 

@@ -5,7 +5,7 @@ import { beforeAll, expect } from "vitest";
 import type { Verdict } from "../../../checkers/index.ts";
 import { type Event, HistoryBuilder } from "../../../model/history/index.ts";
 import { renderRun } from "../../site/index.ts";
-import type { Manifest } from "../../store/manifest.ts";
+import type { RunManifest } from "../../store/manifest.ts";
 import { HistoryRecorder } from "../../store/recorder.ts";
 import { RunDirectory } from "../../store/run-directory.ts";
 import { pageTests } from "../testing/index.ts";
@@ -64,7 +64,7 @@ beforeAll(() => {
   ({ id } = storeRun(events, { outcome: "violated", verdicts: [verdict], operations: 400 }));
 });
 
-function storeRun(events: readonly Event[], facts: Partial<Manifest>): { id: string; run: RunDirectory } {
+function storeRun(events: readonly Event[], facts: Partial<RunManifest>): { id: string; run: RunDirectory } {
   const run = RunDirectory.create(store, manifestFor(facts));
   const recorder = new HistoryRecorder(run.file("history"), false);
   for (const { index: _, ...event } of events) recorder.append(event);

@@ -2,14 +2,14 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Locator } from "playwright-core";
 import { beforeAll, expect } from "vitest";
-import type { Manifest } from "../../store/manifest.ts";
+import type { RunManifest } from "../../store/manifest.ts";
 import { pageTests } from "../testing/index.ts";
 import { manifestFor } from "../testing/store.ts";
 
 const { store, served, written, test } = pageTests();
 
 const script = `<script>document.title = "owned"</script><img src=x onerror="document.title='owned'">`;
-const broken = (summary: string): Partial<Manifest> => ({
+const broken = (summary: string): Partial<RunManifest> => ({
   outcome: "violated",
   verdicts: [{ name: "session-order", verdict: "violated", detail: "", violation: { summary, events: [] } }],
 });

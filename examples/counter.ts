@@ -1,0 +1,40 @@
+// zabcheck run ./counter.ts --faults partition,kill --time 20s
+import { createIfAbsent, type Check, type Workload } from "zabcheck/harness";
+
+const path = "/counter";
+
+/** The counter ends at the number of acknowledged increments, plus at most those whose outcome nobody knows. */
+const nothingLost: Check = {
+  name: "nothing-lost",
+  run(history) {
+    const ends = (f: string) => history.filter((event) => event.f === f && event.type !== "invoke");
+    const count = (type: string) => ends("setData").filter((event) => event.type === type).length;
+    const last = ends("getData").findLast(({ type }) => type === "ok");
+    if (last === undefined) return { name: this.name, verdict: "unknown", detail: "No read was answered." };
+    const value = Number((last.value as { data: string }).data);
+    const holds = count("ok") <= value && value <= count("ok") + count("info");
+    const detail = `${count("ok")} increments were acknowledged, and the counter is ${value}.`;
+    return { name: this.name, verdict: holds ? "holds" : "violated", detail };
+  },
+};
+
+export const counter: Workload = {
+  name: "counter",
+  variants: ["any-version"], // A bug that the check must find: --variant any-version
+  setup: (session) => createIfAbsent(session, path, "0"),
+  async work(worker) {
+    const session = worker.session();
+    while (await worker.pace()) {
+      const read = await session.perform({ op: "getData", path });
+      if (read.type !== "ok") continue;
+      const { data, stat } = read.answer.result;
+      const version = worker.variant === "any-version" ? -1 : stat!.version;
+      await session.perform({ op: "setData", path, data: String(Number(data) + 1), version });
+    }
+    await session.close();
+  },
+  async read(session) {
+    await session.perform({ op: "getData", path }, { synced: true, final: true });
+  },
+  checks: [nothingLost],
+};

@@ -1,0 +1,32 @@
+import fc from "fast-check";
+import { Command } from "commander";
+import { expect, test } from "vitest";
+import { formatRunSpec, parseRunSpec, wordsOfRun } from "../../run/parse-spec.ts";
+import { addRunFlags } from "./flags.ts";
+
+const givenOptions = fc.record(
+  {
+    faults: fc.constantFrom("none", "all", "aimed", "kill,pause"),
+    time: fc.constantFrom("1500ms", "2m"),
+    rate: fc.nat(5000),
+    observers: fc.nat(2),
+    cluster: fc.constantFrom("embedded", "docker"),
+    messages: fc.boolean(),
+    options: fc.constant({ keys: 3 }),
+  },
+  { requiredKeys: [] },
+);
+
+test("the manifest and the command that repeats a run both mean that run", () => {
+  fc.assert(
+    fc.property(givenOptions, (options) => {
+      const spec = parseRunSpec("register", options);
+      const { workload, ...written } = formatRunSpec(spec);
+      expect(parseRunSpec(workload, written)).toEqual(spec);
+      const command = new Command().argument("<workload>");
+      const given = addRunFlags(command);
+      command.parse(wordsOfRun(spec).slice(1), { from: "user" });
+      expect(parseRunSpec(workload, given())).toEqual(spec);
+    }),
+  );
+});

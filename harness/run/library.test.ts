@@ -1,0 +1,56 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, onTestFinished, test } from "vitest";
+import type { Check, Workload } from "../workloads/workload.ts";
+import { run } from "./library.ts";
+import { startEnsemble } from "./start-ensemble.ts";
+
+const results = mkdtempSync(join(tmpdir(), "zabcheck-library-"));
+afterAll(() => rmSync(results, { recursive: true }));
+
+const reading = (...checks: readonly Check[]): Workload => ({
+  name: "reading",
+  async work(worker) {
+    const session = worker.session();
+    while (await worker.pace()) await session.perform({ op: "exists", path: "/" });
+  },
+  checks,
+});
+const short = { time: "1s", rate: 50, seed: 1, results };
+
+describe("run", () => {
+  test("judges a workload that a program passes by its own checks and by ZooKeeper's promises", async () => {
+    const own: Check = {
+      name: "own",
+      run: () => ({ name: "own", verdict: "violated", detail: "It never holds." }),
+    };
+    const { verdict, checks } = await run({ ...short, workload: reading(own) });
+    expect(verdict).toBe("violated");
+    expect(checks.map(({ name }) => name)).toEqual(expect.arrayContaining(["own", "session-order"]));
+  });
+
+  test.each([
+    ["throws", () => Promise.reject(new Error("a bug"))],
+    ["returns nothing", () => []],
+    ["returns true", () => true as never],
+  ])("does not pass if a check %s", async (_, judge) => {
+    expect((await run({ ...short, workload: reading({ name: "own", run: judge }) })).verdict).toBe("unknown");
+  });
+
+  test("names an option that is wrong as the program wrote it", async () => {
+    await expect(run({ workload: "register", upgradeTo: "3.9.5" })).rejects.toThrow(
+      "upgradeTo does not apply to the embedded ensemble",
+    );
+  });
+});
+
+describe("startEnsemble", () => {
+  test("does not pass an ensemble that nobody has used, and refuses what is not a step", async () => {
+    const zk = await startEnsemble({ servers: 5 });
+    onTestFinished(() => zk.stop());
+    expect(new Set(zk.ports).size).toBe(5);
+    expect((await zk.check()).verdict).toBe("unknown");
+    await expect(zk.fault("kil leader")).rejects.toThrow("is not a step");
+  });
+});
