@@ -47,11 +47,11 @@ test("an invalid duration", () =>
   ));
 test("an unknown fault", () => refuses(64, /unknown fault 'kil'/, ...run, "--faults", "kil"));
 test("a word for many faults within a list", () =>
-  refuses(64, /--faults: 'aimed' cannot be part of a list/, ...run, "--faults", "aimed,kill"));
-test("an unknown defect", () =>
+  refuses(64, /the faults 'aimed' cannot be part of a list/, ...run, "--faults", "aimed,kill"));
+test("an unknown variant", () =>
   refuses(
     64,
-    /unknown defect 'commit-without-quorom' \(did you mean 'commit-without-quorum'/,
+    /unknown variant 'commit-without-quorom' \(did you mean 'commit-without-quorum'/,
     ...run,
     "--variant",
     "commit-without-quorom",
@@ -67,9 +67,9 @@ test("an invalid seed", () =>
   refuses(64, /'--seed <number>' argument 'x' is invalid/, ...run, "--seed", "x"));
 test("an invalid number of servers", () => refuses(64, /from 1 to 9/, ...run, "--servers", "0"));
 test("real servers with a seeded defect", () =>
-  refuses(64, /real servers have no --defect/, ...run, "--cluster", "docker", "--variant", "ack-before-log"));
+  refuses(64, /real servers have no variant/, ...run, "--cluster", "docker", "--variant", "ack-before-log"));
 test("an embedded ensemble with an image", () =>
-  refuses(64, /--image only works with real servers/, ...run, "--image", "x"));
+  refuses(64, /--image does not apply to the embedded ensemble/, ...run, "--image", "x"));
 test("an invalid release", () =>
   refuses(64, /release/, ...run, "--cluster", "docker", "--release", "tomorrow"));
 test("an unknown system", () => refuses(64, /unknown system 'etc'/, ...run, "--system", "etc"));
@@ -78,8 +78,16 @@ test("a workload that a system does not have", () =>
 test("a setting that a system does not have", () =>
   refuses(64, /workload register: option 'reads'/, ...run, "--system", "etcd", "-o", "reads=stale"));
 test("a release of ZooKeeper for another system", () =>
-  refuses(64, /--release is for ZooKeeper/, ...run, "--system", "etcd", "--release", "3.9.5"));
-test("a report without a run", () => refuses(64, /no run is kept/, "report", "latest"));
+  refuses(
+    64,
+    /--release does not apply to another system/,
+    ...run,
+    "--system",
+    "etcd",
+    "--release",
+    "3.9.5",
+  ));
+test("a report without a run", () => refuses(64, /no run is kept/, "serve", "--report", "latest"));
 
 test("a machine without Docker", async () => {
   vi.stubEnv("DOCKER_HOST", `unix://${folder}/no-docker.sock`);

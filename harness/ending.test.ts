@@ -52,9 +52,9 @@ describe.concurrent("keeps the exit code if nobody reads the verdict", () => {
     ["check violated.jsonl --as register --json", 1],
     ["check nowhere.jsonl --as register", 64],
     ["explore die-hard --no-keep", 1],
-    ["explore two-phase-commit --no-keep --workers 2", 0],
+    ["explore two-phase-commit --no-keep --processors 2", 0],
     ["replay latest --results broken", 1],
-    ["report latest --results broken", 0],
+    ["serve --report latest --results broken", 0],
     ["run register --time 1s --seed 1 --json", 0],
     ["--help", 0],
   ])("%s: %i", async (words, code) => {
@@ -78,7 +78,7 @@ async function stopped(words: string, working: RegExp, signal: NodeJS.Signals): 
 describe.concurrent("a stopped command does not report a verdict that it has not reached", () => {
   test.each([
     ["explore replicated-service --json --no-keep", /exploring/, "SIGTERM"],
-    ["explore zab --servers 4 --workers 2 --no-keep", /exploring/, "SIGTERM"],
+    ["explore zab --servers 4 --processors 2 --no-keep", /exploring/, "SIGTERM"],
     ["explore zab --servers 4 --no-keep", /exploring/, "SIGINT"],
     ["explore zab --servers 4 --no-keep", /exploring/, "SIGHUP"],
     ["nightly long.json --results nights", /1 jobs?/, "SIGTERM"],

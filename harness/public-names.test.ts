@@ -31,7 +31,7 @@ const publicNames: { readonly [entry: string]: { readonly values: string; readon
     types: `Cluster ClusterClient ConnectOptions ConnectResult DockerCluster DockerClusterOptions EmbeddedOptions Fault FaultKind
       RequestOutcome ServerName`,
   },
-  results: { values: "findRun readManifest renderRun", types: "Manifest" },
+  results: { values: "findRun readManifest renderRun", types: "Manifest RunManifest" },
   harness: {
     values: "ClientOperations PromiseCheck createIfAbsent judgeRun option pairOperations run startEnsemble",
     types: `Check EnsembleOptions Event Operation Outcome Performed RunJudgement RunOptions RunReport RunRequest Session Settle

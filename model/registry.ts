@@ -36,7 +36,7 @@ export const recipeModels: readonly ModelDefinition[] = [
   uniqueIdsModel,
 ];
 
-/** The models that `zabcheck explore NAME` finds, in the order of `zabcheck models`. */
+/** The models that `zabcheck explore NAME` finds, in the order of `zabcheck explore`. */
 export const models: readonly ModelDefinition[] = [
   zabModel,
   zookeeperModel,

@@ -10,7 +10,7 @@ import {
 } from "../../model/index.ts";
 import { worst } from "../verdict.ts";
 import { linearizable } from "./linearizable.ts";
-import { drawFrom, randomHistory, randomTypes } from "./testing/random-histories.ts";
+import { randomHistory, randomTypes, draws } from "./testing/random-histories.ts";
 
 const types: { readonly [name: string]: SequentialSpecification<never> } = {
   "cas-register": casRegister() as unknown as SequentialSpecification<never>,
@@ -36,8 +36,7 @@ describe("independent keys", () => {
   test.each(Object.entries(types))("of a %s are judged one by one", (name, specification) => {
     const seen = new Set<string>();
     fc.assert(
-      fc.property(fc.integer({ min: 1 }), fc.integer({ min: 1, max: 3 }), (seed, keys) => {
-        const draw = drawFrom(seed);
+      fc.property(draws, fc.integer({ min: 1, max: 3 }), (draw, keys) => {
         const shape = { processes: 2, operations: 5, unanswered: 10, failed: 0 };
         const type = randomTypes[name];
         if (type === undefined) throw new Error(`no type ${name}`);

@@ -5,7 +5,7 @@ import { linearizable } from "./linearizable.ts";
 import { minimise } from "./minimise.ts";
 import { operationsOf, type TimedOperation } from "./operations.ts";
 import { Oracle, startingAt, upTo } from "./oracle.ts";
-import { drawFrom, randomHistory, randomTypes } from "./testing/random-histories.ts";
+import { randomHistory, randomTypes, draws } from "./testing/random-histories.ts";
 import { isLinearizableSlowly } from "./testing/slow-twin.ts";
 import { specifications } from "./testing/twin-comparison.ts";
 
@@ -28,8 +28,7 @@ test("a reduced violation still fails, and passes without any one of its operati
   const types = Object.keys(specifications);
   const algorithms = fc.constantFrom("auto", "search");
   fc.assert(
-    fc.property(fc.integer({ min: 1 }), fc.constantFrom(...types), algorithms, (seed, type, algorithm) => {
-      const draw = drawFrom(seed);
+    fc.property(draws, fc.constantFrom(...types), algorithms, (draw, type, algorithm) => {
       const shape = { processes: 1 + draw(4), operations: 2 + draw(6), unanswered: draw(2) * 15, failed: 0 };
       const events = randomHistory(randomTypes[type] as (typeof randomTypes)[string], shape, draw);
       const specification = specifications[type] as SequentialSpecification<Json>;

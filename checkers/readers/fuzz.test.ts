@@ -1,8 +1,13 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { casRegister, encodeEvent, encodeHeader, type Event, etcd, InputError } from "../../model/index.ts";
-import { drawFrom, simulatedHistory, simulatedTypes } from "../linearizability/testing/random-histories.ts";
 import { linearizable } from "../linearizability/index.ts";
+import {
+  simulatedHistory,
+  simulatedTypes,
+  type Draw,
+  draws,
+} from "../linearizability/testing/random-histories.ts";
 import type { Format, ParsedHistory } from "./index.ts";
 import { readPieces } from "./testing/pieces.ts";
 
@@ -13,10 +18,10 @@ import { readPieces } from "./testing/pieces.ts";
  */
 const shape = { processes: 3, operations: 12, unanswered: 10, failed: 0 };
 
-function recorded(seed: number): readonly Event[] {
+function recorded(draw: Draw): readonly Event[] {
   const type = simulatedTypes["plain register"];
   if (type === undefined) throw new Error("no such type");
-  return simulatedHistory(type, shape, 0, drawFrom(seed)).map((event, at) => ({ ...event, time: 10 * at }));
+  return simulatedHistory(type, shape, 0, draw).map((event, at) => ({ ...event, time: 10 * at }));
 }
 
 const edn = (value: Event["value"]): string => (value === null ? "nil" : JSON.stringify(value));
@@ -92,14 +97,14 @@ const damages = fc.array(
 );
 
 describe.each(Object.keys(writers) as Format[])("%s", (format) => {
-  const bytesOf = (seed: number): Uint8Array => new TextEncoder().encode(writers[format](recorded(seed)));
+  const bytesOf = (draw: Draw): Uint8Array => new TextEncoder().encode(writers[format](recorded(draw)));
 
   test("damaged files are histories or errors, and nothing else", () => {
     let [histories, errors] = [0, 0];
     const specification = format === "etcd-report" ? etcd() : casRegister();
     fc.assert(
-      fc.property(fc.integer({ min: 1 }), damages, fc.integer({ min: 1, max: 5000 }), (seed, list, size) => {
-        const history = readOrRefuse(format, list.reduce(damage, bytesOf(seed)), size);
+      fc.property(draws, damages, fc.integer({ min: 1, max: 5000 }), (draw, list, size) => {
+        const history = readOrRefuse(format, list.reduce(damage, bytesOf(draw)), size);
         if (history === undefined) {
           errors++;
           return;
@@ -119,8 +124,8 @@ describe.each(Object.keys(writers) as Format[])("%s", (format) => {
 
   test("a truncated file gives a prefix of its history, or is refused", () => {
     fc.assert(
-      fc.property(fc.integer({ min: 1 }), fc.nat(), fc.integer({ min: 1, max: 500 }), (seed, at, size) => {
-        const bytes = bytesOf(seed);
+      fc.property(draws, fc.nat(), fc.integer({ min: 1, max: 500 }), (draw, at, size) => {
+        const bytes = bytesOf(draw);
         const cut = bytes.subarray(0, at % bytes.length);
         const history = readOrRefuse(format, cut, size);
         if (history === undefined) return;

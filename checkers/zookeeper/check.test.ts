@@ -1,23 +1,26 @@
 import fc from "fast-check";
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import type { Verdict } from "../verdict.ts";
 import type { Event } from "../../model/index.ts";
+import { readHistory } from "../readers/index.ts";
+import type { Verdict } from "../verdict.ts";
 import { checkZookeeper } from "./check.ts";
 import { type EvidenceKind, withoutEvidence } from "./testing/missing-evidence.ts";
-import { type SimulatedDefect, simulatedHistory } from "./testing/simulated-history.ts";
+import { type SimulatedDefect, simulatedHistory, stepChoices } from "./testing/simulated-history.ts";
 import { type Caller, SmallHistory, statAt } from "./testing/small-history.ts";
 
 function violatedIn(verdicts: readonly Verdict[]): string[] {
   return verdicts.filter(({ verdict }) => verdict === "violated").map(({ name }) => name);
 }
 
-const mixed = ["3.8.6", "3.9.5", "3.9.5"];
+const regressions = join(import.meta.dirname, "testing", "regressions");
 
 describe("checkZookeeper", () => {
   test("never blames an ensemble that keeps its promises", () => {
     fc.assert(
-      fc.property(fc.integer({ min: 1 }), fc.integer({ min: 50, max: 800 }), (seed, steps) => {
-        const verdicts = checkZookeeper(simulatedHistory({ seed, steps, losses: 40, expiries: 10 }));
+      fc.property(stepChoices(800), (steps) => {
+        const verdicts = checkZookeeper(simulatedHistory({ steps, losses: 40, expiries: 10 }));
         const blamed = verdicts.filter(({ verdict }) => verdict !== "holds");
         expect(blamed.map(({ name, detail }) => `${name}: ${detail}`)).toEqual([]);
       }),
@@ -28,8 +31,8 @@ describe("checkZookeeper", () => {
   test("never blames ensembles of older and mixed releases, with watches of all modes", () => {
     const releases = fc.constantFrom(["3.9.5"], ["3.8.6"], ["3.8.6", "3.9.5", "3.9.5"]);
     fc.assert(
-      fc.property(fc.integer({ min: 1 }), releases, fc.integer({ min: 50, max: 600 }), (seed, of, steps) => {
-        const options = { seed, steps, losses: 40, expiries: 10, releases: of, lastingWatches: true };
+      fc.property(stepChoices(600), releases, (steps, of) => {
+        const options = { steps, losses: 40, expiries: 10, releases: of, lastingWatches: true };
         const watches = checkZookeeper(simulatedHistory(options)).find(({ name }) => name === "watches");
         expect([watches?.verdict, watches?.detail]).toEqual(["holds", watches?.detail]);
       }),
@@ -37,22 +40,11 @@ describe("checkZookeeper", () => {
     );
   });
 
-  test.each([
-    ["a multi behind another unanswered write of what it writes", 9486975, 498, ["3.8.6"]],
-    ["the same, on servers of two releases", 10183847, 586, ["3.8.6", "3.9.5", "3.9.5"]],
-    ["a session that takes along what an unanswered write had created", 56969299, 494, ["3.9.5"]],
-    ["the same, on another path", 28365871, 632, ["3.9.5"]],
-    ["a watch on what a session took along, unless it had been deleted before", 27700675, 548, ["3.9.5"]],
-    ["the same of its parent", 367536391, 507, ["3.9.5"]],
-    ["two unanswered writes, of which one must have been the earlier", 63945938, 625, mixed],
-    ["a create that was counted before it was found out about", 98456940, 483, ["3.8.6"]],
-    ["a session's end of which the first node is not known to be its own", 306528665, 508, mixed],
-    ["a create that is not the one change of the children that is known", 69307101, 552, ["3.8.6"]],
-  ] as const)("blames nobody: %s", (_, seed, steps, releases) => {
-    for (const lastingWatches of [true, false]) {
-      const options = { seed, steps, losses: 40, expiries: 10, releases, lastingWatches };
-      expect(violatedIn(checkZookeeper(simulatedHistory(options)))).toEqual([]);
-    }
+  // The checker once blamed each of these legal histories.
+  test.each(readdirSync(regressions))("blames nobody in %s", async (name) => {
+    const { events } = await readHistory(join(regressions, name));
+    expect(events.length).toBeGreaterThan(100);
+    expect(violatedIn(checkZookeeper(events))).toEqual([]);
   });
 
   test("blames nobody if a session's end deletes nodes of which only the last is known to be its own", () => {
@@ -98,12 +90,12 @@ describe("checkZookeeper", () => {
     });
     fc.assert(
       fc.property(
-        fc.integer({ min: 1 }),
+        stepChoices(600),
         evidence,
         fc.infiniteStream(fc.nat(3)),
         fc.nat(3),
-        (seed, missing, draws, share) => {
-          const whole = simulatedHistory({ seed, steps: 300, losses: 30, expiries: 10 });
+        (steps, missing, draws, share) => {
+          const whole = simulatedHistory({ steps, losses: 30, expiries: 10 });
           const told = withoutEvidence(whole, missing, () => (draws.next().value as number) <= share);
           expect(violatedIn(checkZookeeper(told))).toEqual([]);
         },

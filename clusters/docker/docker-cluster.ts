@@ -14,7 +14,7 @@ import type {
   Support,
 } from "../cluster.ts";
 import type { ProgressListener } from "../host-tools/tool.ts";
-import { type Interposed, Interposer } from "../interposer/interposer.ts";
+import { type InterposedServer, Interposer } from "../interposer/interposer.ts";
 import { connectToServer, dialectOf, type ServerStatus } from "../protocol/index.ts";
 import { realClock } from "../real-clock.ts";
 import { faultsOfSystems } from "../systems/index.ts";
@@ -270,7 +270,7 @@ export class DockerCluster implements Cluster {
     await planned.create();
   }
 
-  #interposed(): readonly Interposed[] {
+  #interposed(): readonly InterposedServer[] {
     return this.#members.map((member) => ({
       name: member.name,
       number: member.plan.number,

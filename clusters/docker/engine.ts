@@ -103,7 +103,7 @@ const hints: readonly (readonly [RegExp, string])[] = [
     /socket hang up|ECONNRESET|EPIPE/i,
     "the Engine took too long or went away: is it alive (`docker version`)?",
   ],
-  [/no such image/i, "make it with `zabcheck image`, or load it with `docker pull` or `docker load`"],
+  [/no such image/i, "make it with `zabcheck docker image`, or load it with `docker pull` or `docker load`"],
 ];
 
 function hintOf(reason: string): string {

@@ -2,14 +2,13 @@ import { once } from "node:events";
 import { createServer, type Server } from "node:net";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { OperationError } from "../../model/index.ts";
-import { createDockerCluster } from "./docker-cluster.ts";
-import type { DockerCluster } from "./docker-cluster.ts";
-import { connectEngine, type Engine } from "./engine.ts";
+import { containersOf, inside, tracesOf } from "../testing/docker-driver.ts";
 import { dockerForTests } from "../testing/docker.ts";
 import { startOtherRun } from "../testing/killed-run.ts";
+import { createDockerCluster, type DockerCluster } from "./docker-cluster.ts";
+import { connectEngine, type Engine } from "./engine.ts";
 import type { DockerClusterOptions } from "./options.ts";
 import { runLabel, sweep } from "./undo-killed-runs.ts";
-import { containersOf, inside, tracesOf } from "../testing/docker-driver.ts";
 
 const docker = await dockerForTests();
 const timeoutMs = 90_000;
@@ -186,7 +185,9 @@ describe.skipIf(docker.reason !== undefined)(docker.title("a cluster that cannot
 
   test("if the image does not exist", { timeout: timeoutMs }, async () => {
     expect(await failureOf({ image: "nobody/nothing:1" })).toMatchObject({ code: "unknown-image" });
-    expect((await failureOf({ image: "zookeeper:3.9.0" })).hint).toContain("zabcheck image --release 3.9.0");
+    expect((await failureOf({ image: "zookeeper:3.9.0" })).hint).toContain(
+      "zabcheck docker image --release 3.9.0",
+    );
   });
 
   test("if the image contains no server", { timeout: timeoutMs }, async () => {

@@ -211,6 +211,75 @@ describe("the embedded ensemble", () => {
   });
 });
 
+describe("whatever happens to its servers, in whichever order", () => {
+  /** The values that a read may return: the last acknowledged one, and later ones that got no answer. */
+  type Allowed = { values: string[]; written: number };
+  const command = (
+    name: string,
+    run: (allowed: Allowed, cluster: EmbeddedCluster) => Promise<unknown>,
+  ): fc.AsyncCommand<Allowed, EmbeddedCluster> => ({
+    check: () => true,
+    run: async (allowed, cluster) => void (await run(allowed, cluster)),
+    toString: () => name,
+  });
+  const servers = fc.constantFrom("server-1", "server-2", "server-3");
+  const write = (server: ServerName) =>
+    command(`write at ${server}`, async (allowed, cluster) => {
+      const connection = await cluster.connect({ server, sessionTimeoutMs: 4000, requestTimeoutMs: 1000 });
+      if (!connection.connected) return;
+      const data = `value ${++allowed.written}`;
+      const { outcome } = await connection.client.request({ op: "setData", path: "/a", data, version: -1 });
+      allowed.values = outcome === "answered" ? [data] : [...allowed.values, data];
+    });
+  const healAndRead = command("heal and read", async (allowed, cluster) => {
+    await cluster.heal();
+    await cluster.clock.sleep(10_000);
+    await cluster.awaitQuorum(20_000);
+    for (const server of cluster.servers) expect(allowed.values).toContain(await read(cluster, server, "/a"));
+  });
+  const commands = fc.commands([
+    servers.map(write),
+    servers.map(write),
+    fc
+      .tuple(
+        fc.constantFrom("kill", "power-cut"),
+        fc.subarray(["server-1", "server-2", "server-3"], { minLength: 1 }),
+      )
+      .map(([kind, some]) =>
+        command(`${kind} ${some.join()}`, async (_, cluster) =>
+          (await cluster.apply({ kind, servers: some })).undo(),
+        ),
+      ),
+    servers.map((server) =>
+      command(`isolate ${server}`, (_, cluster) =>
+        cluster.apply({ kind: "partition", cuts: isolate(cluster, server) }),
+      ),
+    ),
+    fc.nat(5000).map((ms) => command(`wait ${ms} ms`, (_, cluster) => cluster.clock.sleep(ms))),
+    fc.constant(healAndRead),
+  ]);
+  const keepsWrites = (options: Partial<EmbeddedOptions>) =>
+    fc.asyncProperty(commands, async (all) => {
+      const cluster = await started({ seed: 1, ...options });
+      await (await connect(cluster, "server-1")).request(create("/a", "first"));
+      await fc.asyncModelRun(
+        () => ({ model: { values: ["first"], written: 0 }, real: cluster }),
+        [...all, healAndRead],
+      );
+    });
+
+  it("the ensemble keeps what it has acknowledged", () => fc.assert(keepsWrites({}), { numRuns: 40 }));
+
+  it("the commands find a seeded defect", async () => {
+    const { failed } = await fc.check(keepsWrites({ variant: "ack-before-log" }), {
+      numRuns: 400,
+      seed: 1,
+      endOnFailure: true,
+    });
+    expect(failed).toBe(true);
+  });
+});
+
 describe("seeded defects", () => {
   for (const variant of [undefined, "commit-without-quorum"] as const) {
     it(`${variant ?? "no defect"}: a leader alone answers writes: ${variant !== undefined}`, async () => {

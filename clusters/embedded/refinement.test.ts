@@ -1,10 +1,11 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import type { ServerName } from "../../model/fault.ts";
+import { Random } from "../../model/random.ts";
+import { drawFaults, drive, type DrivenFault, drawFault } from "../testing/embedded-driver.ts";
 import { EmbeddedCluster } from "./embedded-cluster.ts";
 import type { ServerVariant } from "./options.ts";
-import { Random } from "../../model/random.ts";
 import { Refinement } from "./testing/refinement.ts";
-import { drawFaults, drive } from "../testing/embedded-driver.ts";
 
 interface Walked {
   readonly failure: string | undefined;
@@ -17,6 +18,8 @@ interface WalkOptions {
   readonly servers?: number;
   readonly variant?: ServerVariant;
   readonly durationMs?: number;
+  /** Replaces the faults that the seed would draw. */
+  readonly faults?: (servers: readonly ServerName[]) => DrivenFault[];
   /** Replaces the random workload and faults. */
   readonly story?: (cluster: EmbeddedCluster) => Promise<void>;
 }
@@ -34,7 +37,8 @@ async function walk(seed: number, options: WalkOptions = {}): Promise<Walked> {
   });
   await cluster.start();
   if (story === undefined) {
-    const faults = drawFaults(new Random(seed), cluster.servers, durationMs);
+    const faults =
+      options.faults?.(cluster.servers) ?? drawFaults(new Random(seed), cluster.servers, durationMs);
     const driven = drive(cluster, { seed, clients: 3, durationMs, pauseMs: [100, 500], keys: 2, faults });
     // An ensemble with a defect need not recover.
     await (variant === undefined ? driven : driven.catch(() => undefined));
@@ -87,10 +91,25 @@ describe("the embedded ensemble refines the model of Zab", () => {
     expect(synchronizations).toContain("SNAP");
   });
 
-  it("takes only steps of the model, whatever the seed", { timeout: 120_000 }, async () => {
-    const property = fc.asyncProperty(fc.nat(), fc.constantFrom(3, 3, 5), async (seed, servers) => {
-      expect((await walk(seed, { servers, durationMs: 10_000 })).failure).toBeUndefined();
+  it("takes only steps of the model, whatever the faults", { timeout: 120_000 }, async () => {
+    // The seed decides only the delays of messages and the requests of clients.
+    const timed = fc.record({
+      atMs: fc.nat(10_000),
+      holdMs: fc.integer({ min: 300, max: 5000 }),
+      choice: fc.nat(),
     });
+    const property = fc.asyncProperty(
+      fc.noBias(fc.array(timed, { maxLength: 6 })),
+      fc.constantFrom(3, 3, 5),
+      fc.noShrink(fc.nat()),
+      async (drawn, servers, seed) => {
+        const faults = (names: readonly ServerName[]): DrivenFault[] =>
+          drawn
+            .toSorted((a, b) => a.atMs - b.atMs)
+            .map(({ choice, ...time }) => ({ ...time, fault: drawFault(new Random(choice), names) }));
+        expect((await walk(seed, { servers, durationMs: 10_000, faults })).failure).toBeUndefined();
+      },
+    );
     await fc.assert(property, { numRuns: 8, endOnFailure: true });
   });
 

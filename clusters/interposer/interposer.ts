@@ -7,7 +7,7 @@ import { type MessageRule, checkRules } from "./rules.ts";
 import { Tap, type AttachedProcess } from "./tap.ts";
 
 /** A server as the interposer needs it. */
-export interface Interposed {
+export interface InterposedServer {
   readonly name: ServerName;
   /** As in `server.N` of zoo.cfg. */
   readonly number: number;
@@ -48,7 +48,7 @@ export class Interposer {
   }
 
   /** Starts beside every server, before any of them is started. */
-  async start(servers: readonly Interposed[]): Promise<void> {
+  async start(servers: readonly InterposedServer[]): Promise<void> {
     const peers = Object.fromEntries(servers.map(({ address, number }) => [address, number]));
     await Promise.all(
       servers.map(async ({ name, number, address, execute, redirect }) => {

@@ -3,7 +3,7 @@ import { Random } from "../../model/random.ts";
 import type { ClusterClient, Cluster, SessionCredentials } from "../cluster.ts";
 
 /** A fault with its time, in ms since the workload began. */
-export interface TimedFault {
+export interface DrivenFault {
   readonly atMs: number;
   readonly holdMs: number;
   readonly fault: Fault;
@@ -16,7 +16,7 @@ export interface DriveOptions {
   /** The pause between two requests of a client. */
   readonly pauseMs: readonly [number, number];
   readonly keys: number;
-  readonly faults: readonly TimedFault[];
+  readonly faults: readonly DrivenFault[];
 }
 
 /** Runs a register workload under faults, like the harness. Returns one line for each event. */
@@ -116,8 +116,12 @@ function draw(random: Random, keys: number, value: string): ZnodeRequest {
 }
 
 /** Random faults of every kind, and partitions of every shape. Some of them overlap. */
-export function drawFaults(random: Random, servers: readonly ServerName[], durationMs: number): TimedFault[] {
-  const faults: TimedFault[] = [];
+export function drawFaults(
+  random: Random,
+  servers: readonly ServerName[],
+  durationMs: number,
+): DrivenFault[] {
+  const faults: DrivenFault[] = [];
   for (let atMs = random.between(200, 1500); atMs < durationMs; atMs += random.between(500, 6000)) {
     const holdMs = random.between(300, 5000);
     faults.push({ atMs, holdMs, fault: drawFault(random, servers) });
@@ -129,7 +133,7 @@ export function drawFaults(random: Random, servers: readonly ServerName[], durat
  * Half of the faults are partitions, kills and pauses. Damaged logs are left out, because ZAB does not tolerate them
  * in every state.
  */
-function drawFault(random: Random, servers: readonly ServerName[]): Fault {
+export function drawFault(random: Random, servers: readonly ServerName[]): Fault {
   const kind = random.below(18);
   const some = servers.filter(() => random.chance(0.4));
   const chosen = some.length === 0 ? [servers[random.below(servers.length)] as ServerName] : some;

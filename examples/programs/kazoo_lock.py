@@ -18,7 +18,7 @@ def listen(state):
 
 
 zookeeper = KazooClient(os.environ["ZABCHECK_SERVERS"], int(os.environ["ZABCHECK_SESSION_MS"]) / 1000)
-if "ignores-lost" not in sys.argv:  # the mistake that `zabcheck museum kazoo-lock` shows
+if "ignores-lost" not in sys.argv:  # the mistake that `zabcheck reproduce kazoo-lock` shows
     zookeeper.add_listener(listen)
 for line in sys.stdin:
     request = json.loads(line)

@@ -1,4 +1,4 @@
-import type { Cluster } from "../../clusters/index.ts";
+import type { Cluster } from "../../clusters/cluster.ts";
 import { settlingDraft } from "../../model/recipes/index.ts";
 import type { HistoryRecorder, Recorded } from "../../results/index.ts";
 import type { ScriptedOperations } from "./scripted-operations.ts";

@@ -118,8 +118,8 @@ test("is unknown if the run does not fail again, and refuses a run that never fa
   const other = join(results, "other");
   cpSync(original, other, { recursive: true });
   const path = join(other, "manifest.json");
-  const manifest = JSON.parse(readFileSync(path, "utf8")) as { parameters: { flags: { defect?: string } } };
-  delete manifest.parameters.flags.defect;
+  const manifest = JSON.parse(readFileSync(path, "utf8")) as { spec: { variant?: string } };
+  delete manifest.spec.variant;
   writeFileSync(path, JSON.stringify(manifest));
   expect(await zabcheck("shrink", other, "--repeat", "2")).toBe(2);
   expect(stdout).toMatch(/^unknown: \S+ did not fail again in 2 runs$/m);

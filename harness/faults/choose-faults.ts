@@ -42,7 +42,7 @@ export function chooseFaults(list: string): ChosenFaults {
 }
 
 /** A family, and whether an ensemble supports it. */
-export interface Tried {
+export interface FamilySupport {
   readonly family: Family;
   readonly support: Support;
 }
@@ -51,11 +51,14 @@ export interface Tried {
  * Determines which families an ensemble supports. A family that makes no sense for its number of servers is not
  * supported.
  */
-export async function tryFamilies(cluster: Cluster, chosen: readonly Family[]): Promise<readonly Tried[]> {
+export async function tryFamilies(
+  cluster: Cluster,
+  chosen: readonly Family[],
+): Promise<readonly FamilySupport[]> {
   const voters = cluster.voters.length;
   const observers = cluster.servers.length - voters;
   return await Promise.all(
-    chosen.map(async (family): Promise<Tried> => {
+    chosen.map(async (family): Promise<FamilySupport> => {
       const support = await cluster.supports(family.needs);
       if (!support.supported || family.plans(voters, observers) !== undefined) return { family, support };
       const reason = `it makes no sense for ${voters} ${voters === 1 ? "server" : "servers"}`;

@@ -1,8 +1,11 @@
+import fc from "fast-check";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { type Fault, type FaultEvent, OperationError, serversOf } from "../../model/index.ts";
 import { performIn } from "../testing/trial.ts";
+import { FaultRunner } from "./fault-runner.ts";
 
 const slow = { family: "slow-disk", plan: { target: "one", first: 1, delayMs: 50 } };
 const damage = { family: "damage", plan: { target: "minority", first: 0, damage: "torn" } };
@@ -33,4 +36,56 @@ test.each([
   } finally {
     rmSync(results, { recursive: true, force: true });
   }
+});
+
+test("in whichever order the cluster answers, a fault is recorded before it is applied, and is undone once", async () => {
+  const fates = fc.array(fc.constantFrom("works", "cannot be applied", "cannot be undone"), {
+    minLength: 1,
+    maxLength: 3,
+  });
+  await fc.assert(
+    fc.asyncProperty(fc.scheduler(), fates, fc.nat(20), async (order, fate, stopsAfter) => {
+      const servers = fate.map((_, id) => `server-${id + 1}`);
+      const told = fate.map((): string[] => []);
+      let turns = 0;
+      const turn = async (fails = false): Promise<void> => {
+        await order.schedule(Promise.resolve());
+        turns++;
+        if (fails) throw new OperationError("docker", "it failed", "");
+      };
+      const cluster = {
+        ...{ servers, voters: servers, spares: [], seenDefects: [], clock: { now: () => turns * 1e9 } },
+        roles: () => turn().then(() => new Map()),
+        async apply(fault: Fault) {
+          const id = servers.indexOf(serversOf(fault)[0]!);
+          told[id]!.push("(applying)");
+          await turn(fate[id] === "cannot be applied");
+          return { undo: () => (told[id]!.push("(undoing)"), turn(fate[id] === "cannot be undone")) };
+        },
+      };
+      const context = {
+        cluster,
+        get stopping() {
+          return turns > stopsAfter;
+        },
+        sleep: () => turn(),
+        record: ({ value: { id, action } }: { value: FaultEvent }) => told[id]!.push(action),
+      };
+      const faults = fate.map((_, first) => ({
+        startMs: 1000 * first,
+        holdMs: 2000,
+        family: "kill",
+        plan: { target: "one", first },
+      }));
+      await order.waitFor(new FaultRunner(context as never, { faults, steps: [] }).run());
+      const expected = {
+        works: "apply (applying) applied undo (undoing) undone",
+        "cannot be applied": "apply (applying) failed",
+        "cannot be undone": "apply (applying) applied undo (undoing) failed",
+      };
+      // The run may end before a fault begins.
+      for (const [id, actions] of told.entries())
+        expect(["", expected[fate[id]!]]).toContain(actions.join(" "));
+    }),
+  );
 });

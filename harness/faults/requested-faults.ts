@@ -1,4 +1,5 @@
-import type { AppliedFault, ServedCluster } from "../../clusters/index.ts";
+import type { AppliedFault } from "../../clusters/cluster.ts";
+import type { ServedCluster } from "../../clusters/serving/index.ts";
 import { OperationError, type Fault, InputError } from "../../model/index.ts";
 import { Script } from "./script.ts";
 import type { SeenMessages } from "./seen-messages.ts";

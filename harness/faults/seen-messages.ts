@@ -1,4 +1,4 @@
-import type { Cluster } from "../../clusters/index.ts";
+import type { Cluster } from "../../clusters/cluster.ts";
 import type { MessageEvent, MessageType, Link } from "../../model/index.ts";
 
 /** The messages that one script has seen. */

@@ -1,4 +1,4 @@
-import type { Cluster } from "../../clusters/index.ts";
+import type { Cluster } from "../../clusters/cluster.ts";
 import type { Fault, FaultKind, MessageType, ServerName, MessageEvent } from "../../model/index.ts";
 import { between, linksBetween } from "./links.ts";
 

@@ -34,7 +34,7 @@ test("messages are judged until a fault changed the members of the ensemble", ()
     process: faultsProcess,
     type: "info",
     f: "reconfig",
-    value: { action: "apply", fault },
+    value: { id: 0, action: "apply", fault },
   };
   const [whole] = judgeMessages({ ...input, path });
   const [part] = judgeMessages({ ...input, path, events: [event] });

@@ -134,10 +134,11 @@ export async function judgeRun(directory: string, options: JudgingOptions = {}):
 }
 
 /** Stores the verdicts in the run's manifest. A run that never reached its end counts as interrupted from now on. */
-export function saveJudgement(directory: RunDirectory, { warnings: _, ...judgement }: RunJudgement): void {
+export function saveJudgement(directory: RunDirectory, judgement: RunJudgement): void {
+  const { warnings: _, ...stored } = judgement;
   const { status, endedAt } = directory.manifest;
   directory.update({
-    ...judgement,
+    ...stored,
     status: status === "running" ? "interrupted" : status === "checking" ? "complete" : status,
     endedAt: endedAt ?? new Date().toISOString(),
   });

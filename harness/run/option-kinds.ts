@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from "commander";
 import { z } from "zod";
-import type { Cluster } from "../../clusters/index.ts";
+import type { Cluster } from "../../clusters/cluster.ts";
 import type { Json } from "../../model/index.ts";
 import type { Schedule } from "../faults/schedule.ts";
 import { parsedText } from "../input/json-file.ts";

@@ -1,4 +1,5 @@
-import { type Cluster, ServedCluster, serverVariants, systems } from "../../clusters/index.ts";
+import type { Cluster } from "../../clusters/cluster.ts";
+import { ServedCluster, serverVariants, systems } from "../../clusters/index.ts";
 import { InputError, Random } from "../../model/index.ts";
 import type { RunManifest } from "../../results/index.ts";
 import { drawAimedPace, drawAimedSchedule } from "../faults/aimed-schedule.ts";

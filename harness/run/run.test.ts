@@ -104,18 +104,18 @@ test("finds a seeded defect, prints it, and exits 1", async () => {
     ),
   ).toBe(1);
   expect(stdout).toMatch(/^VIOLATED {2}writes-/m);
-  expect(stdout).toMatch(/^again: {2}zabcheck run register .*--seed 1 .*--defect commit-without-quorum$/m);
+  expect(stdout).toMatch(/^again: {2}zabcheck run register .*--seed 1 .*--variant commit-without-quorum /m);
   const report = readFileSync(join(findRun("latest", results), "report.html"), "utf8");
   expect(report).toMatch(/Evidence:\n.*\[event \d+\]/);
 });
 
-/** Interrupts the current run when its journal says that a fault took effect. */
+/** Interrupts the current run when its history says that a fault took effect. */
 function interruptAfterFault(): void {
   const runs = join(results, "register");
   const timer = setInterval(() => {
     const struck = (existsSync(runs) ? readdirSync(runs) : [])
-      .map((run) => join(runs, run, "faults.jsonl"))
-      .some((journal) => existsSync(journal) && readFileSync(journal, "utf8").includes('"applied"'));
+      .map((run) => join(runs, run, "history.jsonl"))
+      .some((history) => existsSync(history) && readFileSync(history, "utf8").includes('"applied"'));
     if (!struck) return;
     clearInterval(timer);
     process.emit("SIGINT");

@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
-import type { Cluster } from "../../clusters/index.ts";
+import type { Cluster } from "../../clusters/cluster.ts";
 import {
   type Json,
   compareReleases,

@@ -1,5 +1,5 @@
 import { dirname, join } from "node:path";
-import type { Endpoint } from "../../clusters/index.ts";
+import type { Endpoint } from "../../clusters/cluster.ts";
 import { OperationError, type Json, type ServerName } from "../../model/index.ts";
 import type { Random } from "../../model/random.ts";
 import { type ProgramEvent, programProcess } from "../../model/recipes/index.ts";

@@ -51,5 +51,7 @@ describe("read/write lock", () => {
 });
 
 test("refuses an unknown variant, and lists the valid ones", async () => {
-  await expect(trial("lock", { variant: "none" })).rejects.toThrow(/watch-all, lost-wake-up/);
+  await expect(trial("lock", { variant: "none" })).rejects.toMatchObject({
+    hint: expect.stringContaining("watch-all, lost-wake-up"),
+  });
 });

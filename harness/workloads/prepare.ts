@@ -32,7 +32,10 @@ export function prepareWorkload<Options extends object>(
     const known = Object.keys(declared).join(", ");
     const hint =
       "mistake" in given ? "use --variant" : known === "" ? "it has no options" : `its options are: ${known}`;
-    throw new InputError(`workload ${name}: option ${firstIssue(parsed.error).replace(/; .*/, "")}`, hint);
+    const problem = firstIssue(parsed.error)
+      .replace(/^unknown key (.*?);.*/, "unknown option $1")
+      .replace(/^(\w+): /, "option '$1': ");
+    throw new InputError(`workload ${name}: ${problem}`, hint);
   }
   const options = parsed.data as Options;
   return {

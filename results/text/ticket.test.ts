@@ -8,7 +8,8 @@ it("says what broke, what was expected, the likely issue, the evidence and how t
   const event = { index: 4, time: 2.5e9, process: 1, type: "ok", f: "setData", value: null } as const;
   const manifest = {
     seed: 9,
-    parameters: { command: "zabcheck run register --seed 9" },
+    kind: "run",
+    command: "zabcheck run register --seed 9",
     verdicts: [
       { name: "staleness", verdict: "holds", detail: "no stale read" },
       { name: "recovery", verdict: "unknown", detail: "nobody knows" },
@@ -30,7 +31,7 @@ it("says what broke, what was expected, the likely issue, the evidence and how t
     "Expected: No acknowledged write is lost.",
   ]);
   expect(text).toContain("Known as ZOOKEEPER-4925 (fixed in 3.9.4)");
-  expect(text).toMatch(/Evidence:\n +2\.500 s +process 1 +ok setData .*\[event 4\]/);
+  expect(text).toMatch(/Evidence:\n +event 4 at 2\.500 s: 1 ok setData/);
   expect(text).toContain("- recovery (unknown): nobody knows");
   expect(text).not.toContain("staleness");
   expect(text).toMatch(/\nReproduce: zabcheck run register --seed 9$/);

@@ -1,3 +1,4 @@
+import fc from "fast-check";
 import {
   casRegister,
   fifoQueue,
@@ -13,6 +14,11 @@ import {
 
 /** A source of random integers: from 0 up to, not including, the bound. */
 export type Draw = (bound: number) => number;
+
+/** Draws that fast-check makes one by one, so that it can shrink each of them. */
+export const draws: fc.Arbitrary<Draw> = fc
+  .noBias(fc.gen())
+  .map((generate) => (bound) => generate(fc.nat, bound - 1));
 
 /** The random numbers for a seed. */
 export function drawFrom(seed: number): Draw {

@@ -1,5 +1,9 @@
-import type { Call, Event, Json, SequentialSpecification } from "../../../model/index.ts";
+import fc from "fast-check";
 import {
+  type Call,
+  type Event,
+  type Json,
+  type SequentialSpecification,
   casRegister,
   counter,
   keyValue,
@@ -9,15 +13,16 @@ import {
   setOfValues,
   stack,
 } from "../../../model/index.ts";
-import { linearizable } from "../linearizable.ts";
 import type { Outcome } from "../../verdict.ts";
+import { linearizable } from "../linearizable.ts";
 import { operationsOf, type TimedOperation } from "../operations.ts";
 import {
-  drawFrom,
   randomHistory,
   randomTypes,
   simulatedHistory,
   simulatedTypes,
+  type Draw,
+  draws,
 } from "./random-histories.ts";
 import { isLinearizableSlowly } from "./slow-twin.ts";
 
@@ -48,18 +53,6 @@ export const specifications: { readonly [name: string]: SequentialSpecification<
   bag,
 } as { readonly [name: string]: unknown } as { readonly [name: string]: SequentialSpecification<never> };
 
-export interface TwinComparison {
-  readonly histories: number;
-  readonly violated: number;
-  /** The histories on which the twins disagree, with what the fast one said. */
-  readonly mismatches: readonly {
-    readonly type: string;
-    readonly seed: number;
-    readonly said: string;
-    readonly events: readonly Event[];
-  }[];
-}
-
 /** The verdict according to the definition. A history without answers tests nothing. */
 function expectedOf(
   operations: readonly TimedOperation[],
@@ -70,73 +63,62 @@ function expectedOf(
   return isLinearizableSlowly(operations, specification) ? "holds" : "violated";
 }
 
-/** Compares the check with its slow twin on random histories of up to `operationsMax` operations. */
+/** What a comparison has covered: the violated histories, and by type those that a specialised algorithm decided. */
+export interface TwinComparison {
+  violated: number;
+  readonly decided: { [type: string]: number };
+}
+
+/** Asserts that the check agrees with its slow twin on random histories of up to `operationsMax` operations. */
 export function compareWithSlowTwin(
   histories: number,
   operationsMax: number,
   algorithm: "auto" | "search",
-  firstSeed: number = 1,
+  seed: number,
 ): TwinComparison {
-  const names = Object.keys(specifications);
-  const mismatches: TwinComparison["mismatches"][number][] = [];
-  let violated = 0;
-  for (let seed = firstSeed; seed < firstSeed + histories; seed++) {
-    const draw = drawFrom(seed);
-    const type = names[seed % names.length] as string;
+  return compare(Object.keys(specifications), { numRuns: histories, seed }, algorithm, (type, draw) => {
     const shape = {
       processes: 1 + draw(4),
       operations: 1 + draw(operationsMax),
       unanswered: draw(3) * 15,
       failed: draw(2) * 10,
     };
-    const events = randomHistory(randomTypes[type] as (typeof randomTypes)[string], shape, draw);
-    const specification = specifications[type] as SequentialSpecification<Json>;
-    const expected = expectedOf(operationsOf(events), specification);
-    const said = linearizable(events, specification, { algorithm }).verdict;
-    if (said === "violated") violated++;
-    if (said !== expected) mismatches.push({ type, seed, said, events });
-  }
-  return { histories, violated, mismatches };
+    return [randomHistory(randomTypes[type]!, shape, draw), specifications[type]!];
+  });
 }
 
-/** Compares the specialised algorithms with the slow twin; counts, by type, the histories that they decided themselves. */
-export function compareSpecialised(
-  histories: number,
-  operationsMax: number,
-  firstSeed: number = 1,
-): TwinComparison & { readonly decided: { readonly [type: string]: number } } {
-  const names = Object.keys(simulatedTypes);
-  const mismatches: TwinComparison["mismatches"][number][] = [];
-  const decided: { [type: string]: number } = {};
-  let violated = 0;
-  for (let seed = firstSeed; seed < firstSeed + histories; seed++) {
-    const draw = drawFrom(seed);
-    const type = names[seed % names.length] as string;
-    const { specification } = simulatedTypes[type] as (typeof simulatedTypes)[string];
+/** The same for histories that are nearly linearizable, of the types that have specialised algorithms. */
+export function compareSpecialised(histories: number, operationsMax: number, seed: number): TwinComparison {
+  return compare(Object.keys(simulatedTypes), { numRuns: histories, seed }, "auto", (type, draw) => {
     const shape = {
       processes: 1 + draw(5),
       operations: 1 + draw(operationsMax),
       unanswered: draw(3) * 10,
       failed: 0,
     };
-    const events = simulatedHistory(
-      simulatedTypes[type] as (typeof simulatedTypes)[string],
-      shape,
-      draw(5),
-      draw,
-    );
+    return [
+      simulatedHistory(simulatedTypes[type]!, shape, draw(5), draw),
+      simulatedTypes[type]!.specification,
+    ];
+  });
+}
+
+function compare(
+  types: readonly string[],
+  runs: { readonly numRuns: number; readonly seed: number },
+  algorithm: "auto" | "search",
+  generate: (type: string, draw: Draw) => readonly [readonly Event[], SequentialSpecification<Json>],
+): TwinComparison {
+  const covered: TwinComparison = { violated: 0, decided: {} };
+  const agrees = fc.property(fc.constantFrom(...types), draws, (type, draw) => {
+    const [events, specification] = generate(type, draw);
+    const { verdict, objects } = linearizable(events, specification, { algorithm });
     const expected = expectedOf(operationsOf(events), specification);
-    const verdict = linearizable(events, specification);
-    if (verdict.verdict === "violated") violated++;
-    if (verdict.objects.every(({ algorithm }) => algorithm !== "search"))
-      decided[type] = (decided[type] ?? 0) + 1;
-    if (verdict.verdict !== expected)
-      mismatches.push({
-        type,
-        seed,
-        said: `${verdict.verdict} (${verdict.objects.map((o) => o.algorithm).join()})`,
-        events,
-      });
-  }
-  return { histories, violated, mismatches, decided };
+    if (verdict !== expected) throw new Error(`${verdict} instead of ${expected}: ${JSON.stringify(events)}`);
+    if (verdict === "violated") covered.violated++;
+    if (objects.every((object) => object.algorithm !== "search"))
+      covered.decided[type] = (covered.decided[type] ?? 0) + 1;
+  });
+  fc.assert(agrees, { ...runs, unbiased: true });
+  return covered;
 }

@@ -32,21 +32,31 @@ export const at = (digits: number, data = ""): LoggedTransaction =>
 
 /** The disks of an ensemble without defects. fast-check prints it by its parameters. */
 export class Ensemble extends DefectFreeEnsemble {
-  constructor(parameters: { readonly size: number; readonly epochs: number; readonly seed: number }) {
-    super(parameters.size, seeded(parameters.seed));
+  constructor(parameters: {
+    readonly size: number;
+    readonly epochs: number;
+    readonly seed: number;
+    readonly choices?: readonly number[];
+  }) {
+    super(parameters.size, choosing(parameters.seed, parameters.choices ?? []));
     Object.defineProperty(this, fc.toStringMethod, { value: () => JSON.stringify(parameters) });
     for (let epoch = 0; epoch < parameters.epochs; epoch += 1) this.epoch();
   }
 }
 
 export const ensembles: fc.Arbitrary<Ensemble> = fc
-  .record({ size: fc.constantFrom(3, 5), epochs: fc.integer({ min: 1, max: 6 }), seed: fc.nat() })
-  .map((parameters) => new Ensemble(parameters));
+  .record({
+    size: fc.constantFrom(3, 5),
+    epochs: fc.integer({ min: 1, max: 6 }),
+    choices: fc.noBias(fc.array(fc.nat(999), { maxLength: 600, size: "max" })),
+  })
+  .map((parameters) => new Ensemble({ ...parameters, seed: 1 }));
 
-/** A small generator: the seed names the run (Numerical Recipes' linear congruential). */
-function seeded(seed: number): Choose {
-  let state = seed;
+/** Takes the given choices, which fast-check can shrink, and then those of a linear congruential generator. */
+function choosing(seed: number, choices: readonly number[]): Choose {
+  let [state, at] = [seed, 0];
   return (bound) => {
+    if (at < choices.length) return choices[at++]! % bound;
     state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
     return Math.floor((state / 2 ** 32) * bound);
   };

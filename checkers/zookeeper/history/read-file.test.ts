@@ -1,7 +1,6 @@
 import { appendFileSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
 import { afterAll, describe, expect, test } from "vitest";
 import {
   encodeEvent,
@@ -13,11 +12,12 @@ import {
   type ZnodeRequest,
 } from "../../../model/index.ts";
 import { checkZookeeper, judgeZookeeper } from "../check.ts";
+import { type SimulatedDefect, simulatedHistory, stepChoices } from "../testing/simulated-history.ts";
 import { readEvents } from "./read-events.ts";
 import { readZookeeperFile } from "./read-file.ts";
-import { type SimulatedDefect, simulatedHistory } from "../testing/simulated-history.ts";
 import type { Step } from "./steps.ts";
 import type { ZookeeperHistory } from "./zookeeper-history.ts";
+import fc from "fast-check";
 
 const folder = mkdtempSync(join(tmpdir(), "zabcheck-read-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -138,15 +138,20 @@ const operations = fc.array(
 describe("a history that is read without its events", () => {
   test("is the same as with its events, and gets the same verdicts with the same evidence", () => {
     fc.assert(
-      fc.property(fc.nat(), fc.constantFrom(...defects), (seed, defect) => {
-        const common = { seed, steps: 700, losses: 20, expiries: 10, lastingWatches: seed % 2 === 0 };
-        const events = simulatedHistory(defect === undefined ? common : { ...common, defect });
-        writeFileSync(file, textOf(events));
-        const { history, operations, warnings } = readZookeeperFile(file);
-        expect(whole(history)).toEqual(whole(readEvents(events)));
-        expect([operations, warnings]).toEqual([events.filter(({ type }) => type === "invoke").length, []]);
-        expect(judgeZookeeper(history)).toEqual(checkZookeeper(events));
-      }),
+      fc.property(
+        stepChoices(1400),
+        fc.boolean(),
+        fc.constantFrom(...defects),
+        (steps, lastingWatches, defect) => {
+          const common = { steps, losses: 20, expiries: 10, lastingWatches };
+          const events = simulatedHistory(defect === undefined ? common : { ...common, defect });
+          writeFileSync(file, textOf(events));
+          const { history, operations, warnings } = readZookeeperFile(file);
+          expect(whole(history)).toEqual(whole(readEvents(events)));
+          expect([operations, warnings]).toEqual([events.filter(({ type }) => type === "invoke").length, []]);
+          expect(judgeZookeeper(history)).toEqual(checkZookeeper(events));
+        },
+      ),
       { numRuns: 24 },
     );
   });

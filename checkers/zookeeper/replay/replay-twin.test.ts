@@ -9,11 +9,11 @@ import {
   watchesProcess,
   ZnodeTree,
 } from "../../../model/index.ts";
-import { replayHistory } from "./replay.ts";
-import { differenceOf, nodeDifference } from "./differences.ts";
-import { simulatedHistory } from "../testing/simulated-history.ts";
 import { readEvents } from "../history/read-events.ts";
 import type { Step } from "../history/steps.ts";
+import { simulatedHistory, stepChoices } from "../testing/simulated-history.ts";
+import { differenceOf, nodeDifference } from "./differences.ts";
+import { replayHistory } from "./replay.ts";
 
 /*
  * The slow twin of the replay. It tries every unanswered write at every position and nowhere, replays the whole
@@ -116,8 +116,8 @@ describe("the replay and its slow twin", () => {
     let several = 0;
     const defects = [undefined, "torn-multi", "lost-write", "applied-twice", "ephemeral-survives"] as const;
     fc.assert(
-      fc.property(fc.integer({ min: 1 }), fc.constantFrom(...defects), (seed, defect) => {
-        const options = { seed, steps: 3000, losses: 40, expiries: 20, clients: 6 };
+      fc.property(stepChoices(6000), fc.constantFrom(...defects), (steps, defect) => {
+        const options = { steps, losses: 40, expiries: 20, clients: 6 };
         const history = readEvents(simulatedHistory(defect === undefined ? options : { ...options, defect }));
         const [fast, slow] = [{}, { fromTheBeginning: true }].map((how) => {
           const { contradictions, fromNowhere, happened, attempts } = replayHistory(history, {
@@ -138,8 +138,8 @@ describe("the replay and its slow twin", () => {
   test("explain the same histories of registers", () => {
     let [good, bad] = [0, 0];
     fc.assert(
-      fc.property(fc.integer({ min: 1 }), fc.nat(40), fc.nat(8), fc.nat(200), (seed, steps, kind, at) => {
-        const options = { seed, steps: 10 + steps, clients: 3, losses: 60, expiries: 0, registersOnly: true };
+      fc.property(stepChoices(60), fc.nat(8), fc.nat(200), (steps, kind, at) => {
+        const options = { steps, clients: 3, losses: 60, expiries: 0, registersOnly: true };
         // The twin ignores events.
         const history = simulatedHistory(options).filter(({ process }) => process !== watchesProcess);
         const events = kind < 4 ? withMistake(history, at, kind) : history;

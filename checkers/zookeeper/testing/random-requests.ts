@@ -12,7 +12,7 @@ export const parents: readonly string[] = ["/d0", "/d1"];
 
 /** What determines the requests of a simulation's clients. */
 export interface RequestOptions {
-  readonly seed: number;
+  readonly seed?: number;
   /** Use only operations on registers. For long histories. */
   readonly registersOnly?: boolean;
   /** Clients also set and remove persistent and recursive watches. */
@@ -27,7 +27,12 @@ export class RandomRequests {
 
   constructor(options: RequestOptions) {
     this.#options = options;
-    this.#state = (options.seed ^ 0x9e3779b9) >>> 0 || 1;
+    this.#state = ((options.seed ?? 0) ^ 0x9e3779b9) >>> 0 || 1;
+  }
+
+  /** From now on, this number alone decides the draws. */
+  choose(choice: number): void {
+    this.#state = Math.imul(choice + 1, 0x9e3779b1) >>> 0 || 1;
   }
 
   /** The next request of a client. */

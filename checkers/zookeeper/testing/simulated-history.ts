@@ -1,3 +1,4 @@
+import fc from "fast-check";
 import {
   type Event,
   type EventDraft,
@@ -41,7 +42,8 @@ export type SimulatedDefect =
   | "diverged-server";
 
 export interface SimulationOptions extends RequestOptions {
-  readonly steps: number;
+  /** How many steps the seed decides, or one choice for each step. */
+  readonly steps: number | readonly number[];
   readonly clients?: number;
   readonly servers?: number;
   /** The number of lost connections, and of lost sessions, in 1000 steps of a client. */
@@ -59,6 +61,11 @@ export interface SimulationOptions extends RequestOptions {
  */
 export function simulatedHistory(options: SimulationOptions): readonly Event[] {
   return new Simulation(options).run();
+}
+
+/** The choices for up to this many steps. Each decides its own step, so fast-check shrinks a history by leaving steps out. */
+export function stepChoices(stepsMax: number): fc.Arbitrary<readonly number[]> {
+  return fc.noBias(fc.array(fc.nat(), { maxLength: stepsMax, size: "max" }));
 }
 
 class Simulation {
@@ -100,7 +107,11 @@ class Simulation {
     for (const path of [...registers, ...parents]) {
       this.#finish(first, { op: "create", path, data: "", mode: "persistent" });
     }
-    for (let i = 0; i < this.#options.steps; i++) this.#step();
+    const { steps } = this.#options;
+    for (let i = 0; i < (typeof steps === "number" ? steps : steps.length); i++) {
+      if (typeof steps !== "number") this.#random.choose(steps[i]!);
+      this.#step();
+    }
     for (const client of this.#clients) if (client.open !== undefined) this.#answer(client);
     for (const server of this.#servers) this.#apply(server, this.#log.length);
     this.#finalReads();

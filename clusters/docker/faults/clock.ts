@@ -67,7 +67,7 @@ export async function falseClockLibrary(
   return {
     lacks:
       code === 3
-        ? `${image} has no libfaketime: an image made by \`zabcheck image\` has it`
+        ? `${image} has no libfaketime: an image made by \`zabcheck docker image\` has it`
         : `libfaketime does not work in ${image}: ${oneLine(output)}`,
   };
 }

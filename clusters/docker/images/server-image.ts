@@ -98,7 +98,7 @@ export function unknownImage(image: string): OperationError {
     `there is no image '${image}' on the Docker host`,
     release === undefined
       ? "load it with `docker pull` or `docker load`; `docker images` lists what there is"
-      : `\`zabcheck image --release ${release}\` makes one, \`docker pull ${officialImageTag(release)}\` loads the official one`,
+      : `\`zabcheck docker image --release ${release}\` makes one, \`docker pull ${officialImageTag(release)}\` loads the official one`,
   );
 }
 

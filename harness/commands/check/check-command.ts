@@ -1,7 +1,6 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { type Format } from "../../../checkers/index.ts";
-import { isWholeHistory } from "../../../checkers/readers/index.ts";
+import { type Format, isWholeHistory } from "../../../checkers/readers/index.ts";
 import { plainVerdict, worst } from "../../../checkers/verdict.ts";
 import { InputError, OperationError } from "../../../model/errors.ts";
 import { complain, print, printJson } from "../../terminal/command-line.ts";

@@ -1,5 +1,5 @@
-import { type FileHistory, type Format, type Verdict, plainVerdict } from "../../../checkers/index.ts";
-import { readHistory } from "../../../checkers/readers/index.ts";
+import { type Verdict, plainVerdict } from "../../../checkers/verdict.ts";
+import { type FileHistory, type Format, readHistory } from "../../../checkers/readers/index.ts";
 import { withSameCauses } from "../../../checkers/same-cause.ts";
 import { isAnswer } from "../../../model/history/index.ts";
 import { withDeepValue } from "./deep-values.ts";

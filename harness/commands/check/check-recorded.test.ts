@@ -57,7 +57,7 @@ test("a run's directory also gets its servers' disks judged; its history alone g
   const manifest = join(run, "manifest.json");
   writeFileSync(
     manifest,
-    readFileSync(manifest, "utf8").replace(/("name": "recovery",\s*"verdict": )"holds"/, '$1"unknown"'),
+    readFileSync(manifest, "utf8").replace(/("name": "recovery",\s*"verdict": )"holds"/g, '$1"unknown"'),
   );
   expect(await main(["check", run])).toBe(2);
   for (const server of ["server-2", "server-3"]) {

@@ -261,22 +261,21 @@ describe("events are named", () => {
   ];
 
   test.each([
-    ["by the file's own index", edn(first, ...others), "events 284-286", "event 286", { index: 286 }, 286],
+    ["by the file's own index", edn(first, ...others), "events 284-286", "event 286", { index: 286 }],
     [
       "by their lines where there is none",
       `; a comment\n${edn(first, ...others).replaceAll(/ :index \d+/g, "")}`,
       "lines 4-5",
       "line 5",
       { index: 3, line: 5 },
-      5,
     ],
-  ])("%s", async (_, text, summary, shown, event, number) => {
+  ])("%s", async (_, text, summary, shown, event) => {
     const history = file("a.edn", text);
     const report = join(folder, "report.html");
     expect(await main(["check", history, "--as", "register", "--report", report])).toBe(1);
     expect(stdout).toContain(`(process 7, ${summary})`);
     expect(stdout).toContain(`> ${shown} at`);
-    expect(readFileSync(report, "utf8")).toContain(`[event ${number}]`);
+    expect(readFileSync(report, "utf8")).toContain(`${shown} at`);
     forgetPrinted();
     await main(["check", history, "--as", "register", "--json"]);
     expect(JSON.parse(stdout)).toMatchObject({ checks: [{ violation: { earliest: event } }] });

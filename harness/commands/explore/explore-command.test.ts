@@ -168,9 +168,9 @@ test("says what each property means: in the terminal where it is violated, on th
   expect(output.checks).toMatchObject([{ name: "NotSolved", meaning: wanted }]);
 });
 
-describe("zabcheck models", () => {
+describe("zabcheck explore without a model", () => {
   test("lists only names, parameters and variants, as one object", async () => {
-    const { text } = await zabcheck("models", "--json");
+    const { text } = await zabcheck("explore", "--json");
     const output = JSON.parse(text) as { models: { name: string; variants: Record<string, unknown>[] }[] };
     expect(modelsOutput.safeParse(output).error).toBeUndefined();
     expect(Object.keys(output)).toEqual(["models"]);
@@ -185,7 +185,7 @@ describe("zabcheck models", () => {
   });
 
   test("explains what breaks in a variant, and where that is known from", async () => {
-    const { text } = await zabcheck("models");
+    const { text } = await zabcheck("explore");
     expect(text).toContain("--variant guid-of-closing-session: a protected create takes");
     expect(text).toContain("        breaks OnlyZombiesOverlap; known from: CURATOR-498\n");
     expect(text).toContain("        all holds\n");

@@ -51,7 +51,7 @@ export async function exploreCommand(words: readonly string[]): Promise<void> {
     return;
   }
   const keeping = flags.keep
-    ? (await import("./keep.ts")).startKeeping(found, model, flags, words)
+    ? (await import("./keep.ts")).startStoring(found, model, flags, words)
     : undefined;
   const explored = await withKnownDefects(
     found.definition,

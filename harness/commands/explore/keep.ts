@@ -17,19 +17,19 @@ import { tellingOf } from "./telling.ts";
 import { sampleWalk } from "./written-files.ts";
 
 /** Stores an exploration: its progress while it runs, and its result at the end. */
-export interface Keeping {
+export interface ExplorationStore {
   readonly log: ExplorationLog;
   /** Stores the result with its report, and returns the directory. */
   finish(explored: ShownExploration): Promise<string>;
 }
 
 /** Call it when the exploration starts. `words` are the arguments after `zabcheck explore`. */
-export function startKeeping(
+export function startStoring(
   found: FoundModel,
   model: Model<unknown>,
   flags: Flags,
   words: readonly string[],
-): Keeping {
+): ExplorationStore {
   const startedAt = new Date().toISOString();
   const command = ["zabcheck", "explore", ...words].map(quoted).join(" ");
   const log = new ExplorationLog(flags.results, {

@@ -61,7 +61,7 @@ test("repeats a run on the embedded ensemble byte for byte, and says so", async 
   expect(readFileSync(historyOf(again)).equals(readFileSync(historyOf(original)))).toBe(true);
   expect(readRunManifest(again)).toMatchObject({
     origin: { kind: "replay", of: original },
-    command: `zabcheck replay ${original}`,
+    command: `zabcheck replay ${again}`,
   });
 });
 
@@ -94,17 +94,15 @@ test("compares the beginning of a run that was killed", async () => {
   expect(stdout).toContain("the original run was not judged");
 });
 
-test("says how to run an old run again if its options were not stored", async () => {
-  const old = changed("old", (directory) => edit(directory, { parameters: { command: "zabcheck run x" } }));
+test("refuses a run whose options were not stored", async () => {
+  const old = changed("old", (directory) => edit(directory, { spec: { workload: "register" } }));
   expect(await zabcheck("replay", old)).toBe(64);
-  expect(stderr).toMatch(
-    /does not contain the options of the run \(run it again with its command: zabcheck run x\)/,
-  );
+  expect(stderr).toMatch(/does not contain the options of the run/);
   const broken = changed("broken", (directory) =>
-    edit(directory, { parameters: { flags: { cluster: "moon" } } }),
+    edit(directory, { spec: { workload: "register", faults: "none", cluster: "moon" } }),
   );
   expect(await zabcheck("replay", broken)).toBe(64);
-  expect(stderr).toMatch(/manifest\.json: parameters\.flags: cluster: /);
+  expect(stderr).toMatch(/manifest\.json: spec: cluster: /);
 });
 
 test("refuses anything that is neither a run nor a trace", async () => {
@@ -142,6 +140,7 @@ test("refuses an invalid schedule with file, line and position", async () => {
     /bad\.json: schedule: \[0\]\.startMs: /,
   );
   await refused('[{"startMs": 1, "holdMs": 1, "family": "flood", "plan": {}}]', /unknown fault 'flood'/);
+  writeFileSync(path, "[]");
   expect(await zabcheck("run", "register", "--time", "1s", "--schedule", path, "--faults", "kill")).toBe(64);
   expect(stderr).toContain("--schedule and --faults exclude each other");
 });

@@ -45,7 +45,7 @@ test("after 25 kills at any moment (embedded), every history can be read, no job
 
 describe.skipIf(docker.reason !== undefined)(docker.title("against real servers"), () => {
   test("after 25 kills at any moment, every history can be read, a sweep removes everything, and the plan resumes", async () => {
-    const [program, ...words] = [...(await installedCommand()), "clean"];
+    const [program, ...words] = [...(await installedCommand()), "docker", "clean"];
     const run = { workloads: ["register"], cluster: "docker", faults: ["all"], time: "15s", seeds: 3 };
     await killed(run, 25, 40_000, async () => {
       await execute(program, words);

@@ -47,7 +47,7 @@ const quick = { workloads: ["register"], time: "3s", rate: 200, clients: 4 };
 test("a night leaves a page, a summary, JUnit and Markdown; the next one says what is new, what is known and what is gone", async () => {
   // Long enough, and at a high enough rate, to fail with any seed (12 of 12 did).
   const failing = { ...quick, time: "30s", rate: 100, faults: ["partition"] };
-  const defect = { ...failing, seeds: [1], defect: "commit-without-quorum" };
+  const defect = { ...failing, seeds: [1], variant: "commit-without-quorum" };
   const explorations = [{ model: "die-hard", time: "30s" }];
   const plan = planFile({ runs: [{ ...quick, faults: ["kill"], seeds: [5] }, defect], explorations });
   const words = ["nightly", plan, "--results", results, "--json"];
@@ -90,7 +90,7 @@ test("refuses an invalid plan, and one that is already running", async () => {
   const plan = planFile({ runs: [{ ...quick, faults: ["kil"] }] });
   const refused = await zabcheck(["nightly", plan, "--results", results]);
   expect([refused.code, refused.stdout]).toEqual([64, ""]);
-  expect(refused.stderr).toMatch(/small\.json: runs\[0\]\.faults\[0\]: unknown fault 'kil'/);
+  expect(refused.stderr).toMatch(/small\.json: runs\[0\]: unknown fault 'kil'/);
   // Enough jobs that the night cannot end before it is interrupted.
   writeFileSync(plan, JSON.stringify({ runs: [{ ...quick, faults: ["kill"], seeds: 300 }] }));
   const [program, ...rest] = [...command, "nightly", plan, "--results", results];

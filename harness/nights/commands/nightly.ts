@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { defaultRelease, newestOfEachLine } from "../../../model/index.ts";
+import { defaultRelease, previousRelease } from "../../../model/index.ts";
 import {
   integerBetween,
   knownDefectsOption,
@@ -26,7 +26,7 @@ export function defineNightly(command: Command): void {
     )
     .option(
       "--release <list>",
-      `releases for the plans docker (default: ${newestOfEachLine.join()}) and hunt (default: ${defaultRelease})`,
+      `releases for the plans docker (default: ${defaultRelease},${previousRelease},3.6.4) and hunt (default: ${defaultRelease})`,
     )
     .option(
       "--memory <size>",

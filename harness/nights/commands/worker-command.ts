@@ -16,7 +16,7 @@ import {
 } from "../queue/orders.ts";
 import { keepForGood, makeWorkplace, removeWorkplace, sweepWorkplaces } from "../queue/workplaces.ts";
 import { doJob } from "../scheduler/do-job.ts";
-import type { Disposition } from "../scheduler/job-result.ts";
+import type { JobOutcome } from "../scheduler/job-result.ts";
 import { nextJob, type Capacity, memoryShare } from "../scheduler/next-job.ts";
 import { lineOf } from "./display.ts";
 import type { WorkerFlags } from "./worker-flags.ts";
@@ -148,8 +148,8 @@ class Host {
     await entry.updateProgress(thisHost());
     const directory = makeWorkplace(this.#results);
     try {
-      const disposition = await doJob(job, { directory, command: ownCommand() }, stop.signal);
-      const { result } = disposition;
+      const outcome = await doJob(job, { directory, command: ownCommand() }, stop.signal);
+      const { result } = outcome;
       // The queue ignores this job's outcome.
       if (underWay.isLost) throw new Error(`${job.id} is another worker's`);
       const isHalf = result.status === "ended early" && result.verdict !== "violated";
@@ -157,9 +157,9 @@ class Host {
         this.#tell(`${job.id} goes back to the queue`);
         return await giveBack(entry, token);
       }
-      const delivery = await this.#deliver(order, disposition, directory, token);
+      const delivery = await this.#deliver(order, outcome, directory, token);
       this.#done++;
-      this.#tell(lineOf(job, delivery.disposition.result));
+      this.#tell(lineOf(job, delivery.outcome.result));
       return delivery;
     } finally {
       removeWorkplace(directory);
@@ -168,21 +168,21 @@ class Host {
 
   async #deliver(
     { night, job }: Order,
-    disposition: Disposition,
+    outcome: JobOutcome,
     directory: string,
     token: string,
   ): Promise<JobDelivery> {
     const host = thisHost();
     try {
       const key = archiveKey(`${night}.${job.id}`, token.replaceAll(/[^\w-]/g, ""));
-      return { disposition, host, archive: await sendFolder(this.#redis, key, directory) };
+      return { outcome, host, archive: await sendFolder(this.#redis, key, directory) };
     } catch (error) {
       if (!(error instanceof ArchiveTooLarge)) throw error;
       const kept = keepForGood(directory, job.id);
       const detail = `its files are too large to send, and are kept on ${host} in ${kept}`;
-      const { result } = disposition;
+      const { result } = outcome;
       const told = { ...result, directory: null, detail: [result.detail, detail].filter(Boolean).join("; ") };
-      return { disposition: { ...disposition, result: told }, host, archive: null };
+      return { outcome: { ...outcome, result: told }, host, archive: null };
     }
   }
 

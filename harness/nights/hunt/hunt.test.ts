@@ -10,7 +10,7 @@ import { installed } from "../../testing/index.ts";
 import { summarize } from "../commands/summarize.ts";
 import type { Job } from "../plan/job.ts";
 import { localExecutor } from "../scheduler/job-executor.ts";
-import { dispositionOf, newestRun } from "../scheduler/job-result.ts";
+import { outcomeOfJob, newestRun } from "../scheduler/job-result.ts";
 import { runJobs } from "../scheduler/job-scheduler.ts";
 import { type Night, openNight } from "../scheduler/night.ts";
 import { writeSummary } from "../summary/write-summary.ts";
@@ -60,7 +60,7 @@ async function hunted(
         if (!job.usesDocker) return local.perform(job, ...rest);
         onServers?.(job, join(night.directory, nightFiles.runs, job.id));
         const code = exitCodeOf(newestRun(night.directory, job)?.manifest.outcome ?? "unknown");
-        return dispositionOf(
+        return outcomeOfJob(
           job,
           { code, signal: null, ending: "by itself", killed: false, ms: 1 },
           night.directory,

@@ -33,7 +33,7 @@ async function refusal(plan: unknown): Promise<string> {
 
 const wrong: readonly (readonly [name: string, plan: unknown, message: RegExp])[] = [
   ["a list", [], /plan\.json: Invalid input: expected object/],
-  ["an empty one", {}, /the plan has no runs and no explorations/],
+  ["an empty one", {}, /the plan has no runs, explorations/],
   ["an unknown key", { rnus: [run] }, /unknown key 'rnus'; did you mean 'runs'\?/],
   [
     "an unknown key of a run",
@@ -43,35 +43,39 @@ const wrong: readonly (readonly [name: string, plan: unknown, message: RegExp])[
   [
     "an unknown workload",
     { runs: [{ ...run, workloads: ["register", "registr"] }] },
-    /runs\[0\]\.workloads\[1\]: unknown workload 'registr'; did you mean 'register'/,
+    /runs\[0\]: unknown workload 'registr' \(did you mean 'register'/,
   ],
   [
     "workloads that are none",
     { runs: [{ ...run, workloads: 7 }] },
-    /runs\[0\]\.workloads: expected "all" or a list of workloads/,
+    /runs\[0\]\.workloads: expected a list such as/,
   ],
   [
     "an unknown fault",
     { runs: [{ ...run, faults: ["kill", "kill,flood"] }] },
-    /runs\[0\]\.faults\[1\]: unknown fault 'flood'/,
+    /runs\[0\]: unknown fault 'flood'/,
   ],
   [
     "faults that are no list",
-    { runs: [{ ...run, faults: "kill" }] },
+    { runs: [{ ...run, faults: 3 }] },
     /runs\[0\]\.faults: expected a list such as/,
   ],
   [
-    "a missing list of faults",
-    { runs: [{ workloads: "all" }] },
-    /runs\[0\]\.faults: expected a list such as/,
+    "both seed and seeds",
+    { runs: [{ workloads: "all", seed: 1, seeds: 2 }] },
+    /seed and seeds exclude each other/,
   ],
   [
     "a time without a unit",
     { runs: [{ ...run, time: "60" }] },
-    /runs\[0\]\.time: expected a duration such as/,
+    /runs\[0\]: time: expected a duration such as/,
   ],
   ["a size that is none", { memory: "lots", runs: [run] }, /memory: expected a size such as/],
-  ["too many servers", { runs: [{ ...run, servers: 99 }] }, /runs\[0\]\.servers: Too big/],
+  [
+    "too many servers",
+    { runs: [{ ...run, servers: 99 }] },
+    /runs\[0\]: servers: expected a whole number from 1 to 9/,
+  ],
   [
     "seeds that are none",
     { runs: [{ ...run, seeds: "x" }] },
@@ -80,32 +84,32 @@ const wrong: readonly (readonly [name: string, plan: unknown, message: RegExp])[
   [
     "an upgrade of an embedded ensemble",
     { runs: [{ ...run, faults: ["upgrade"], upgradeTo: "3.9.5" }] },
-    /runs\[0\]\.upgradeTo: real servers can be upgraded/,
+    /runs\[0\]: upgradeTo does not apply to the embedded ensemble/,
   ],
   [
     "a release to upgrade to, and no upgrade",
     { runs: [{ ...run, cluster: "docker", upgradeTo: "3.9.5" }] },
-    /runs\[0\]\.upgradeTo: needs the fault "upgrade"/,
+    /runs\[0\]: upgradeTo: needs the fault "upgrade"/,
   ],
   [
     "releases of an embedded ensemble",
     { runs: [{ ...run, releases: ["3.9.5"] }] },
-    /runs\[0\]\.releases: real servers have releases: add "cluster": "docker"/,
+    /runs\[0\]: release does not apply to the embedded ensemble \(.* cluster docker/,
   ],
   [
     "an invalid release",
     { runs: [{ ...run, cluster: "docker", releases: ["3.9; rm"] }] },
-    /runs\[0\]\.releases\[0\]: expected a release such as 3\.9\.5/,
+    /runs\[0\]: release: expected one release/,
   ],
   [
     "a defect of real servers",
-    { runs: [{ ...run, cluster: "docker", defect: "x" }] },
-    /runs\[0\]\.defect: real servers have no seeded defect/,
+    { runs: [{ ...run, cluster: "docker", variant: "reused-epoch" }] },
+    /runs\[0\]: real servers have no variant/,
   ],
   [
     "a workload's option that it does not know",
     { runs: [{ ...run, options: { kees: 3 } }] },
-    /runs\[0\]\.options: workload register: .*kees.*its options are: keys/,
+    /runs\[0\]: workload register: .*kees.*its options are: keys/,
   ],
   [
     "an unknown model",
@@ -127,6 +131,7 @@ const wrong: readonly (readonly [name: string, plan: unknown, message: RegExp])[
     { name: "../x", runs: [run] },
     /name: expected letters, digits, dots and hyphens/,
   ],
+  ["a hunt without a time", { hunts: [{}] }, /a hunt never ends/],
   ["no attempts", { attempts: 0, runs: [run] }, /attempts: Too small/],
 ];
 
@@ -161,7 +166,7 @@ test("a plan is every combination of workloads, releases, faults and seeds, a ro
       {
         workloads: ["register", "leader-election"],
         cluster: "docker",
-        releases: ["3.9.5", "3.8.6,3.9.5"],
+        releases: ["3.9.5", "3.8.6+3.9.5"],
         faults: ["kill", "pause,partition"],
         seeds: [7, 8],
         options: {},
@@ -259,7 +264,7 @@ test("a job's arguments are valid on the command line", async () => {
         rate: 0,
         sessionTimeout: "1500ms",
         options: { keys: 3 },
-        defect: "ack-before-log",
+        variant: "ack-before-log",
       },
       { ...run, cluster: "docker", releases: ["3.6.4"] },
       { ...run, cluster: "docker", image: "some/image:1" },
@@ -312,15 +317,15 @@ test("the docker plan is three releases with every workload and every fault, as 
   expect(new Set(tiny.map(({ topic }) => topic.name)).size).toBe(workloadNames.length);
 });
 
-test("the museum plan makes the harness find every known defect again", async () => {
-  const plan = await parsePlan(await shippedPlans["museum"]!(undefined, 1), "shipped");
+test("the plan defects makes the harness find every known defect again", async () => {
+  const plan = await parsePlan(await shippedPlans["defects"]!(undefined, 1), "shipped");
   const expanded = jobsOf(plan, 1);
   expect(expanded.map(({ words }) => words.join(" "))).toEqual(
-    reproductions.map(({ name }) => `museum ${name}`),
+    reproductions.map(({ name }) => `reproduce ${name}`),
   );
   expect(expanded.length).toBeGreaterThan(9);
-  await expect(parsePlan({ exhibits: ["4924"] }, "plan.json")).rejects.toThrow(
-    /exhibits\[0\]: unknown exhibit/,
+  await expect(parsePlan({ reproductions: ["4924"] }, "plan.json")).rejects.toThrow(
+    /reproductions\[0\]: unknown defect/,
   );
 });
 

@@ -21,7 +21,7 @@ import { oneOf, parseDurationMs, parseSizeBytes } from "../../terminal/index.ts"
 import { isModule } from "../../terminal/names.ts";
 import { loadWorkload, workloadNames } from "../../workloads/index.ts";
 
-/** A plan as users write it and `--print` shows it. See docs/nightly.md. */
+/** A plan as users write it and `--print` shows it. See docs/plans.md. */
 export type WrittenPlan = { readonly [name: string]: Json };
 
 /** A checked plan. Times are in ms and sizes in bytes. */
@@ -241,6 +241,12 @@ async function parseMatrix(
   }
   if (workloads === undefined)
     throw new InputError("workloads: expected a list of workloads", 'such as ["register"], or "all"');
+  if (
+    shared.upgradeTo !== undefined &&
+    shared.schedule === undefined &&
+    !faults.some((list) => /all|upgrade/.test(list ?? ""))
+  )
+    throw new InputError('upgradeTo: needs the fault "upgrade"', "add it to faults");
   const patterns = clusterKindOf(shared) === "docker" ? { logPatterns } : {};
   const combinations: Combination[] = [];
   for (const each of releaseList) {

@@ -1,5 +1,5 @@
 import { EmbeddedCluster, type Cluster } from "../../../clusters/index.ts";
-import { defaultRelease, newestOfEachLine } from "../../../model/index.ts";
+import { defaultRelease, previousRelease } from "../../../model/index.ts";
 import { reproductions } from "../../defects/reproductions.ts";
 import { families } from "../../faults/families/index.ts";
 import { formatDuration } from "../../terminal/index.ts";
@@ -53,6 +53,8 @@ function kindsOf(known: readonly string[], run: number): readonly string[] {
   return [...new Set(Array.from({ length: count }, (_, k) => known[(first + k) % known.length]!))];
 }
 
+/** The two newest lines, and an old one that is still widely used. */
+const usualReleases = [defaultRelease, previousRelease, "3.6.4"];
 const dockerTimeMs = 3_600_000;
 const usualMs = 60_000;
 const shortestMs = 15_000;
@@ -82,7 +84,7 @@ function aimedRuns(availableMs: number, releases: readonly string[]): readonly W
 async function dockerPlan(
   timeMs: number | undefined,
   parallel: number,
-  releases: readonly string[] = newestOfEachLine,
+  releases: readonly string[] = usualReleases,
 ): Promise<WrittenPlan> {
   const totalMs = timeMs ?? dockerTimeMs;
   const availableMs = (1 - aimedShare) * totalMs * parallel;

@@ -3,7 +3,7 @@ import { basename } from "node:path";
 import { z } from "zod";
 import { InputError } from "../../../model/index.ts";
 import type { Job } from "../plan/job.ts";
-import type { Disposition } from "../scheduler/job-result.ts";
+import type { JobOutcome } from "../scheduler/job-result.ts";
 import { resultSchema } from "../scheduler/journal.ts";
 import { jobSchema, type Night } from "../scheduler/night.ts";
 
@@ -30,7 +30,7 @@ export interface Archive {
 
 /** The outcome of a job, as a worker delivers it. */
 export interface JobDelivery {
-  readonly disposition: Disposition;
+  readonly outcome: JobOutcome;
   readonly host: string;
   /** Null if the files are too large to send. Then the result says where they are. */
   readonly archive: Archive | null;
@@ -43,7 +43,7 @@ const orderSchema = z.object({
 });
 
 const deliverySchema: z.ZodType<JobDelivery> = z.object({
-  disposition: z.object({ kind: z.enum(["ended", "could not start"]), result: resultSchema }),
+  outcome: z.object({ kind: z.enum(["ended", "could not start"]), result: resultSchema }),
   host: z.string(),
   archive: z
     .object({ key: z.string().regex(/^zabcheck:archive:[\w.+~/-]+$/), chunks: z.int().nonnegative() })

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Queue, QueueEvents, type Job as Entry } from "bullmq";
 import type { Redis } from "ioredis";
 import type { Job } from "../plan/job.ts";
-import { notRun, type Disposition } from "../scheduler/job-result.ts";
+import { notRun, type JobOutcome } from "../scheduler/job-result.ts";
 import type { Night } from "../scheduler/night.ts";
 import type { JobEvents, JobExecutor } from "../scheduler/job-executor.ts";
 import { version } from "../../terminal/index.ts";
@@ -31,7 +31,7 @@ const lonelyMs = 10_000;
 interface Waiting {
   readonly job: Job;
   readonly events: JobEvents;
-  readonly resolve: (disposition: Disposition | undefined) => void;
+  readonly resolve: (outcome: JobOutcome | undefined) => void;
   readonly reject: (error: unknown) => void;
   /** True while a check is in progress. */
   looking: boolean;
@@ -85,9 +85,9 @@ class QueueExecutor implements JobExecutor {
     await this.#redis.del(stopKey(this.#id));
   }
 
-  async perform(job: Job, stop: AbortSignal, events: JobEvents): Promise<Disposition | undefined> {
+  async perform(job: Job, stop: AbortSignal, events: JobEvents): Promise<JobOutcome | undefined> {
     const entry = entryId(this.#id, job);
-    const done = new Promise<Disposition | undefined>((resolve, reject) => {
+    const done = new Promise<JobOutcome | undefined>((resolve, reject) => {
       this.#waiting.set(entry, { job, events, resolve, reject, looking: false });
     });
     const onStop = (): void => void this.#stop(entry);
@@ -153,7 +153,7 @@ class QueueExecutor implements JobExecutor {
       const entry = (await this.#queue.getJob(id)) as Entry | undefined;
       // Redis was restarted and has lost its data.
       if (entry === undefined) await this.#put(waiting.job);
-      else if (entry.finishedOn !== undefined) waiting.resolve(await this.#dispositionOf(waiting.job, entry));
+      else if (entry.finishedOn !== undefined) waiting.resolve(await this.#outcomeOfJob(waiting.job, entry));
     } catch (error) {
       waiting.reject(error);
     } finally {
@@ -161,8 +161,8 @@ class QueueExecutor implements JobExecutor {
     }
   }
 
-  async #dispositionOf(job: Job, entry: Entry): Promise<Disposition> {
-    const crashed = (detail: string): Disposition => ({
+  async #outcomeOfJob(job: Job, entry: Entry): Promise<JobOutcome> {
+    const crashed = (detail: string): JobOutcome => ({
       kind: "ended",
       result: { ...notRun(job, detail), status: "crashed" },
     });
@@ -177,9 +177,9 @@ class QueueExecutor implements JobExecutor {
     return this.#take(job, delivery);
   }
 
-  async #take(job: Job, { disposition, archive, host }: JobDelivery): Promise<Disposition> {
-    if (archive === null) return disposition;
-    if (await takeArchive(this.#redis, archive, this.#night.directory)) return disposition;
+  async #take(job: Job, { outcome, archive, host }: JobDelivery): Promise<JobOutcome> {
+    if (archive === null) return outcome;
+    if (await takeArchive(this.#redis, archive, this.#night.directory)) return outcome;
     const detail = `its files on ${host} did not arrive`;
     return {
       kind: "could not start",

@@ -3,11 +3,11 @@ import { join } from "node:path";
 import { nightFiles } from "../../../results/nights/index.ts";
 import type { Job } from "../plan/job.ts";
 import { runChild, type ChildEnd, runTool } from "./child.ts";
-import { dispositionOf, logOf, type Disposition } from "./job-result.ts";
+import { outcomeOfJob, logOf, type JobOutcome } from "./job-result.ts";
 import { judgedResult } from "./judge-partial-run.ts";
 
 /** Where and how jobs run. */
-export interface Workplace {
+export interface JobEnvironment {
   /** The directory for the results of jobs, arranged like a night's directory. */
   readonly directory: string;
   /** The command line that starts zabcheck. */
@@ -20,10 +20,10 @@ export interface Workplace {
  */
 export async function doJob(
   job: Job,
-  place: Workplace,
+  place: JobEnvironment,
   stop: AbortSignal,
   onStart: (pid: number) => void = () => undefined,
-): Promise<Disposition> {
+): Promise<JobOutcome> {
   const { directory, command } = place;
   const runs = join(directory, nightFiles.runs, job.id);
   mkdirSync(runs, { recursive: true });
@@ -38,9 +38,9 @@ export async function doJob(
     onStart,
   });
   if (job.usesDocker && diedBadly(end)) await runTool(command, ["docker", "clean"]);
-  const disposition = dispositionOf(job, end, directory);
-  if (disposition.kind === "could not start" || disposition.result.status === "done") return disposition;
-  return { kind: "ended", result: await judgedResult(job, disposition.result, directory, command) };
+  const outcome = outcomeOfJob(job, end, directory);
+  if (outcome.kind === "could not start" || outcome.result.status === "done") return outcome;
+  return { kind: "ended", result: await judgedResult(job, outcome.result, directory, command) };
 }
 
 /** Limits the process's V8 heap, so that the process fails before the machine runs out of memory. */

@@ -1,6 +1,6 @@
-import { doJob, type Workplace } from "./do-job.ts";
+import { doJob, type JobEnvironment } from "./do-job.ts";
 import type { Job } from "../plan/job.ts";
-import type { Disposition } from "./job-result.ts";
+import type { JobOutcome } from "./job-result.ts";
 
 /** Callbacks about the progress of a job. */
 export interface JobEvents {
@@ -13,13 +13,13 @@ export interface JobEvents {
 /** Runs a night's jobs. */
 export interface JobExecutor {
   /** Runs a job. Resolves to its outcome, or to undefined if it was stopped before it started. */
-  perform(job: Job, stop: AbortSignal, events: JobEvents): Promise<Disposition | undefined>;
+  perform(job: Job, stop: AbortSignal, events: JobEvents): Promise<JobOutcome | undefined>;
   /** Called when the outcome of a job is on disk, or is no longer needed. */
   settled(job: Job): Promise<void>;
 }
 
 /** Runs jobs on this machine. */
-export function localExecutor(place: Workplace): JobExecutor {
+export function localExecutor(place: JobEnvironment): JobExecutor {
   return {
     perform(job, stop, { started, running }) {
       // Recorded before the process starts, so that a resumed night knows that there may be one.

@@ -7,7 +7,7 @@ import { nightFiles } from "../../../results/nights/index.ts";
 import { jobsOf } from "../plan/jobs-of-plan.ts";
 import { parsePlan } from "../plan/plan.ts";
 import { manifest } from "../testing/jobs.ts";
-import { dispositionOf } from "./job-result.ts";
+import { outcomeOfJob } from "./job-result.ts";
 
 const night = mkdtempSync(join(tmpdir(), "zabcheck-job-result-"));
 afterAll(() => rmSync(night, { recursive: true }));
@@ -44,7 +44,7 @@ test("a failing reproduction reports what it means for the harness, not what it 
   // One of its runs, which began later.
   RunDirectory.create(results, manifest({ startedAt: "2026-12-18T12:01:00.000Z" }));
   const end = { code: 1, signal: null, ending: undefined, killed: false, ms: 1000 };
-  const { kind, result } = dispositionOf(job!, end as never, night);
+  const { kind, result } = outcomeOfJob(job!, end as never, night);
   expect(kind).toBe("ended");
   expect(result).toMatchObject({
     status: "done",

@@ -9,13 +9,13 @@ import { commandOfJob, type Job } from "../plan/job.ts";
 import type { ChildEnd } from "./child.ts";
 
 /** What to do with a job whose process has ended. */
-export type Disposition =
+export type JobOutcome =
   | { readonly kind: "ended"; readonly result: JobResult }
   /** It has done nothing yet and may be started again. */
   | { readonly kind: "could not start"; readonly result: JobResult };
 
 /** The outcome of a job whose process has ended, according to its files. `night` is the night's directory. */
-export function dispositionOf(job: Job, end: ChildEnd, night: string): Disposition {
+export function outcomeOfJob(job: Job, end: ChildEnd, night: string): JobOutcome {
   const run = newestRun(night, job);
   const { status, detail } = statusOf(job, end, run, lastLine(logOf(night, job.id)));
   const result = resultOf(job, night, run, { status, detail, ms: end.ms });

@@ -1,3 +1,4 @@
+import fc from "fast-check";
 import { spawn } from "node:child_process";
 import {
   appendFileSync,
@@ -14,13 +15,14 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { thisOwner } from "../../../clusters/index.ts";
 import { nightFiles, type JobResult } from "../../../results/nights/index.ts";
-import { job, standIn } from "../testing/jobs.ts";
 import type { Job } from "../plan/job.ts";
+import type { NightlyPlan } from "../plan/plan.ts";
+import { job, standIn } from "../testing/jobs.ts";
+import { localExecutor } from "./job-executor.ts";
+import { notRun } from "./job-result.ts";
+import { runJobs, type NightOutcome, type JobSchedulerOptions } from "./job-scheduler.ts";
 import { readJournal } from "./journal.ts";
 import type { Night } from "./night.ts";
-import type { NightlyPlan } from "../plan/plan.ts";
-import { localExecutor } from "./job-executor.ts";
-import { runJobs, type NightOutcome, type JobSchedulerOptions } from "./job-scheduler.ts";
 
 vi.setConfig({ testTimeout: 120_000 });
 
@@ -262,4 +264,34 @@ test("ends a process that has outlived its supervisor before its job runs again"
   const outcome = await night([job("lost", ["holds"], { graceMs: 300 })]);
   expect(await ended).toBe("SIGKILL");
   expect([told(outcome, "lost").status, outcome.starts.get("lost")]).toEqual(["done", 2]);
+});
+
+test("in whichever order jobs end, each runs once, also one that follows from another, and they fit the machine", async () => {
+  const needs = fc.array(fc.integer({ min: 1, max: 4 }), { minLength: 1, maxLength: 6 });
+  await fc.assert(
+    fc.asyncProperty(fc.scheduler(), needs, async (order, processors) => {
+      rmSync(join(folder, nightFiles.journal), { force: true });
+      const jobs = processors.map((count, i) => job(`job-${i}`, [], { processors: count }));
+      const later = [job("later", [])];
+      const performed: string[] = [];
+      let busy = 0;
+      const outcome = night(jobs, {
+        followUp: (results) => (results.has("job-0") ? later.splice(0) : []),
+        executor: {
+          async perform(each) {
+            performed.push(each.id);
+            expect((busy += each.processors)).toBeLessThanOrEqual(4);
+            await order.schedule(Promise.resolve(), each.id);
+            busy -= each.processors;
+            return { kind: "ended", result: { ...notRun(each, ""), status: "done" } };
+          },
+          settled: () => order.schedule(Promise.resolve()),
+        },
+      });
+      const { results } = await order.waitFor(outcome);
+      expect(performed.toSorted()).toEqual([...jobs.map(({ id }) => id), "later"]);
+      expect([...results.values()].filter(({ status }) => status !== "done")).toEqual([]);
+    }),
+    { numRuns: 30 },
+  );
 });

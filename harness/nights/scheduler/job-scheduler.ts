@@ -7,7 +7,7 @@ import type { Job } from "../plan/job.ts";
 import { killGroup } from "./child.ts";
 import { freeBytes, freeBytesMin, Reserve } from "./disk-space.ts";
 import type { JobExecutor } from "./job-executor.ts";
-import { notRun, resultLeft, type Disposition } from "./job-result.ts";
+import { notRun, resultLeft, type JobOutcome } from "./job-result.ts";
 import { Journal, type OwnedJournalLine, type OwnedNightState } from "./journal.ts";
 import { nextJob, type Capacity } from "./next-job.ts";
 import { type Night, addJobs } from "./night.ts";
@@ -165,8 +165,8 @@ class JobScheduler {
       this.#write({ event: "running", at: now(), job: job.id, owner: thisOwner(pid) });
     try {
       const done = executor.perform(job, this.#stop.signal, { started, running });
-      const disposition = await done.catch((error: unknown) => failed(job, error));
-      if (disposition !== undefined) this.#settle(job, disposition);
+      const outcome = await done.catch((error: unknown) => failed(job, error));
+      if (outcome !== undefined) this.#settle(job, outcome);
       this.#addFollowUps();
       await executor.settled(job);
     } finally {
@@ -196,9 +196,9 @@ class JobScheduler {
     }
   }
 
-  #settle(job: Job, disposition: Disposition): void {
+  #settle(job: Job, outcome: JobOutcome): void {
     const { night, observer, backoffMs = backoffUsualMs } = this.#options;
-    const { kind, result } = disposition;
+    const { kind, result } = outcome;
     // A failure on a full disk does not count. The job runs again when there is space.
     if (result.status !== "done" && result.verdict !== "violated" && !this.#hasRoom()) return;
     if (result.status === "ended early" && result.verdict !== "violated" && this.#goesOn()) return;
@@ -253,7 +253,7 @@ class JobScheduler {
 }
 
 /** An error while handling a job counts as the job's failure. */
-function failed(job: Job, error: unknown): Disposition {
+function failed(job: Job, error: unknown): JobOutcome {
   const reason = messageOf(error);
   return { kind: "ended", result: { ...notRun(job, reason), status: "crashed" } };
 }

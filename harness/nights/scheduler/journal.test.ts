@@ -88,3 +88,43 @@ test("leaves out invalid lines", () => {
   expect(readJournal(path).results.size).toBe(0);
   expect(readJournal(join(folder, "missing")).results.size).toBe(0);
 });
+
+test("whenever its writer is killed, a resumed night knows exactly what was written whole", () => {
+  interface Known {
+    readonly underWay: Set<string>;
+    readonly ended: Set<string>;
+  }
+  const entries = fc.record({
+    event: fc.constantFrom("started", "ended"),
+    id: fc.constantFrom("a", "b", "c"),
+    tornAt: fc.option(fc.nat(40), { freq: 2 }),
+  });
+  const commands = entries.map(({ event, id, tornAt }): fc.Command<Known, { journal: Journal }> => ({
+    check: ({ underWay, ended }) => !ended.has(id) && (event === "started" || underWay.has(id)),
+    run({ underWay, ended }, night) {
+      const line =
+        event === "started" ? { event, at: at(1), job: id } : { event, at: at(2), job: id, result };
+      if (tornAt === null) {
+        night.journal.write(line);
+        if (event === "started") underWay.add(id);
+        else if (underWay.delete(id)) ended.add(id);
+      } else {
+        night.journal.close();
+        appendFileSync(path, JSON.stringify(line).slice(0, tornAt));
+        night.journal = new Journal(path);
+      }
+      const state = readJournal(path);
+      expect([new Set(state.underWay.keys()), new Set(state.results.keys())]).toEqual([underWay, ended]);
+    },
+    toString: () => `${event} ${id}${tornAt === null ? "" : `, killed after ${tornAt} bytes and resumed`}`,
+  }));
+  fc.assert(
+    fc.property(fc.commands([commands]), (all) => {
+      rmSync(path, { force: true });
+      const real = { journal: new Journal(path) };
+      fc.modelRun(() => ({ model: { underWay: new Set<string>(), ended: new Set<string>() }, real }), all);
+      real.journal.close();
+    }),
+    { numRuns: 40 },
+  );
+});

@@ -20,14 +20,14 @@ beforeAll(async () => {
   id = directory.slice(store.length + 1);
   const newer = join(store, "register", "20270101T000000Z-1");
   cpSync(directory, newer, { recursive: true });
-  writeFileSync(join(newer, "manifest.json"), JSON.stringify({ formatVersion: 2, zabcheck: "7.0.0" }));
+  writeFileSync(join(newer, "manifest.json"), JSON.stringify({ formatVersion: 3, zabcheck: "7.0.0" }));
   mkdirSync(join(store, "nothing"));
 });
 
 test("the list leads to an exploration, and says what cannot be read", async () => {
   await served({}, async ({ page, text }) => {
     expect(await text("1 of 2 results")).toContain(
-      "This run has format version 2, and this zabcheck reads version 1.",
+      "This run has format version 3, and this zabcheck reads version 2.",
     );
     await page.getByRole("link", { name: "the model fencing-lock" }).click();
     await text("How to run it again");

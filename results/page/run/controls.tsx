@@ -9,7 +9,7 @@ import type { NameList } from "../../columns/names.ts";
 import type { History } from "./history/history.ts";
 import { groupings, outcomes, type Filter, type Grouping } from "./timeline/lanes.ts";
 import type { Search } from "./timeline/search.tsx";
-import type { Scene } from "./timeline/timeline.tsx";
+import type { TimelineView } from "./timeline/timeline.tsx";
 import { timeText, type TimeWindow } from "./timeline/time-window.ts";
 
 const wordOf: { readonly [grouping in Grouping]: string } = {
@@ -25,7 +25,7 @@ export function Controls({
   filter,
   search,
 }: {
-  readonly scene: Scene;
+  readonly scene: TimelineView;
   readonly grouping: Grouping;
   readonly filter: Filter;
   readonly search: Search;

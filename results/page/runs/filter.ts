@@ -1,7 +1,7 @@
 import type { Entry } from "../common/data.ts";
 
 /** What the reader wants to see. "" means everything. */
-export interface Wish {
+export interface RunFilter {
   readonly kind: string;
   /** An outcome, or the state of an entry that has none. */
   readonly verdict: string;
@@ -9,7 +9,7 @@ export interface Wish {
   readonly words: string;
 }
 
-export function matches(entry: Entry, { kind, verdict, words }: Wish): boolean {
+export function matches(entry: Entry, { kind, verdict, words }: RunFilter): boolean {
   if (kind !== "" && entry.kind !== kind) return false;
   if (verdict !== "" && verdictOf(entry) !== verdict) return false;
   const text = `${entry.id} ${entry.title} ${entry.headline}`.toLowerCase();

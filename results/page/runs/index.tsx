@@ -8,7 +8,7 @@ import { setParameters } from "../common/route.ts";
 import { store } from "../common/store.ts";
 import { Data } from "../common/text.tsx";
 import type { ViewProps } from "../common/view.ts";
-import { choicesOf, matches, type Wish } from "./filter.ts";
+import { choicesOf, matches, type RunFilter } from "./filter.ts";
 import "./runs.css";
 
 /** Everything that the store holds, the newest first. */
@@ -29,7 +29,7 @@ export function Runs({ parameters }: ViewProps): ComponentChild {
           ) : (
             <List
               entries={found.entries}
-              wish={{
+              filter={{
                 kind: parameters.get("kind") ?? "",
                 verdict: parameters.get("verdict") ?? "",
                 words: parameters.get("words") ?? "",
@@ -66,17 +66,17 @@ const linesMax = 200;
 
 function List({
   entries,
-  wish,
+  filter,
 }: {
   readonly entries: readonly Entry[];
-  readonly wish: Wish;
+  readonly filter: RunFilter;
 }): ComponentChild {
   const [isWhole, setWhole] = useState(false);
-  const found = entries.filter((entry) => matches(entry, wish));
+  const found = entries.filter((entry) => matches(entry, filter));
   const shown = isWhole ? found : found.slice(0, linesMax);
   return (
     <>
-      <Filters entries={entries} wish={wish} />
+      <Filters entries={entries} filter={filter} />
       {found.length === 0 ? <p>Nothing matches.</p> : null}
       <ul class="entries">
         {shown.map((entry) => (
@@ -94,21 +94,21 @@ function List({
 
 function Filters({
   entries,
-  wish,
+  filter,
 }: {
   readonly entries: readonly Entry[];
-  readonly wish: Wish;
+  readonly filter: RunFilter;
 }): ComponentChild {
   const { kinds, verdicts } = choicesOf(entries);
   return (
     <div class="filters" role="search">
-      <Choice name="kind" label="Kind" choices={kinds} chosen={wish.kind} />
-      <Choice name="verdict" label="Verdict" choices={verdicts} chosen={wish.verdict} />
+      <Choice name="kind" label="Kind" choices={kinds} chosen={filter.kind} />
+      <Choice name="verdict" label="Verdict" choices={verdicts} chosen={filter.verdict} />
       <label>
         Words{" "}
         <input
           type="search"
-          value={wish.words}
+          value={filter.words}
           onInput={({ currentTarget }) => setParameters({ words: currentTarget.value || undefined })}
         />
       </label>

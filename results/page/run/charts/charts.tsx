@@ -4,7 +4,7 @@ import { useEffect, useRef } from "preact/hooks";
 import type { Span } from "../timeline/bands.ts";
 import { gutterOf } from "../timeline/drawing.ts";
 import { outcomes } from "../timeline/lanes.ts";
-import type { Scene } from "../timeline/timeline.tsx";
+import type { TimelineView } from "../timeline/timeline.tsx";
 import { lengthText, type TimeWindow } from "../timeline/time-window.ts";
 import { quantiles, ratesOf, type Bin } from "./rates.ts";
 import "./charts.css";
@@ -22,7 +22,7 @@ const colourOfOutcome = { ok: "var(--read)", fail: "var(--fail)", info: "var(--i
 const everyMs = 120;
 
 /** Latency and rate of the operations that pass the filters, on the same time axis as the timeline below. */
-export function Charts({ history, lanes, window, shades }: Scene): ComponentChild {
+export function Charts({ history, lanes, window, shades }: TimelineView): ComponentChild {
   const box = useRef<HTMLDivElement>(null);
   useEffect(() => {
     let timer = 0;

@@ -2,7 +2,7 @@ import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
 import { messageOf } from "../../../../model/errors.ts";
 import { count } from "../../common/format.ts";
-import type { Scene } from "../timeline/timeline.tsx";
+import type { TimelineView } from "../timeline/timeline.tsx";
 import { perfettoTrace } from "./perfetto.ts";
 import { seenOperations } from "./seen-operations.ts";
 import { shivizLog } from "./shiviz.ts";
@@ -11,7 +11,7 @@ import { shivizLog } from "./shiviz.ts";
 const shivizMax = 1000;
 
 /** Saves what the timeline shows as a file for other programs. */
-export function Exports({ history, window, lanes, bands }: Scene): ComponentChild {
+export function Exports({ history, window, lanes, bands }: TimelineView): ComponentChild {
   const [said, say] = useState("");
   const exporting = async (program: "Perfetto" | "ShiViz"): Promise<void> => {
     try {

@@ -3,12 +3,12 @@ import { useState } from "preact/hooks";
 import { count } from "../../common/format.ts";
 import { Data } from "../../common/text.tsx";
 import { timeText } from "./time-window.ts";
-import type { Scene } from "./timeline.tsx";
+import type { TimelineView } from "./timeline.tsx";
 
 const linesMax = 500;
 
 /** What the rows above the operations show, as text that needs no mouse and can be copied. */
-export function BandList(scene: Scene): ComponentChild {
+export function BandList(scene: TimelineView): ComponentChild {
   const [isOpen, setOpen] = useState(false);
   const lines = isOpen ? linesOf(scene) : [];
   return (
@@ -28,7 +28,7 @@ export function BandList(scene: Scene): ComponentChild {
   );
 }
 
-function linesOf({ bands, messages, window }: Scene): readonly string[] {
+function linesOf({ bands, messages, window }: TimelineView): readonly string[] {
   const ofBands = bands.flatMap(({ label: name, spans, moments }) =>
     [...spans, ...moments.map(({ at, label }) => ({ from: at, to: at, label }))]
       .filter(({ from, to }) => to >= window.from && from <= window.to)

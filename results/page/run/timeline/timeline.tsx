@@ -21,7 +21,7 @@ import "./timeline.css";
 const heightMax = 520;
 
 /** What the timeline shows. */
-export interface Scene {
+export interface TimelineView {
   readonly history: History;
   readonly lanes: Lanes;
   readonly bands: readonly Band[];
@@ -39,7 +39,7 @@ export interface Scene {
 }
 
 /** The operations of a run as bars on a time axis, with the faults above them and the whole run below. */
-export function Timeline(scene: Scene): ComponentChild {
+export function Timeline(scene: TimelineView): ComponentChild {
   const { history, lanes, bands, messages, window, marked, selected, found, shades } = scene;
   const [, drawAgain] = useReducer((round: number) => round + 1, 0);
   const texts = useMemo(() => new OperationTexts(history, () => drawAgain(undefined)), [history]);
@@ -177,7 +177,7 @@ type Tip = { readonly x: number; readonly y: number } & (
   | { readonly text: string }
 );
 
-function bandText({ bands, messages, window }: Scene, width: number, { x, y }: CanvasPoint): string {
+function bandText({ bands, messages, window }: TimelineView, width: number, { x, y }: CanvasPoint): string {
   const band = bands[Math.floor((y - axisHeight) / bandHeight)];
   if (y < axisHeight || band === undefined || x < gutterOf(width)) return "";
   const { timeAt } = axisOf(window, width);
