@@ -7,11 +7,11 @@ const path = "/counter";
 const nothingLost: Check = {
   name: "nothing-lost",
   run(history) {
-    const ends = (f: string) => history.filter((event) => event.f === f && event.type !== "invoke");
-    const count = (type: string) => ends("setData").filter((event) => event.type === type).length;
-    const last = ends("getData").findLast(({ type }) => type === "ok");
+    const own = history.filter(({ value }) => Object(value).path === path);
+    const count = (end: string) => own.filter(({ f, type }) => f === "setData" && type === end).length;
+    const last = own.findLast(({ f, type }) => f === "getData" && type === "ok");
     if (last === undefined) return { name: this.name, verdict: "unknown", detail: "No read was answered." };
-    const value = Number((last.value as { data: string }).data);
+    const value = Number(Object(last.value).data);
     const holds = count("ok") <= value && value <= count("ok") + count("info");
     const detail = `${count("ok")} increments were acknowledged, and the counter is ${value}.`;
     return { name: this.name, verdict: holds ? "holds" : "violated", detail };

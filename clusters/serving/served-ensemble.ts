@@ -1,5 +1,6 @@
 import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
 import type { ServerName } from "../../model/fault.ts";
+import { znodeCompletion, znodeInvocation } from "../../model/sequential/znodes/index.ts";
 import type { Endpoint } from "../cluster.ts";
 import { EmbeddedCluster, type ServerVariant, type Timing } from "../embedded/index.ts";
 import type { EmbeddedServer } from "../embedded/server.ts";
@@ -53,17 +54,34 @@ export class ServedCluster extends EmbeddedCluster {
   readonly #sockets = new Set<Socket>();
   readonly #listeners: Server[] = [];
   readonly #receptions: readonly Reception[];
+  readonly #record: RecordEvent | undefined;
+  #processes = 0;
 
   constructor({ port, record, ...options }: ServingOptions) {
     super({ ...options, timing, epochMs: Date.now() });
     this.#port = port;
     const { servers, clock } = this.ensemble;
-    let processes = 0;
+    this.#record = record;
     const recordOf = ({ name }: EmbeddedServer): ConnectionRecord | undefined =>
-      record && new ConnectionRecord(record, processes++, name);
+      record && new ConnectionRecord(record, this.#processes++, name);
     this.#receptions = servers.map(
       (server) =>
         new Reception(server, (socket) => new ClientSocket(socket, server, clock, recordOf(server)), clock),
+    );
+  }
+
+  /** In the history, somebody else closes the session. Otherwise the servers would be blamed for ending it too early. */
+  override expireSession(session: string): void {
+    super.expireSession(session);
+    const [process, request] = [this.#processes++, { op: "closeSession" } as const];
+    this.#record?.({ ...znodeInvocation(process, request), session });
+    this.#record?.(
+      znodeCompletion(
+        process,
+        request,
+        { outcome: "unknown", reason: "a fault expired the session", xid: 0 },
+        { session, server: this.servers[0]! },
+      ),
     );
   }
 

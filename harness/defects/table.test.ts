@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import { defectsOf, defectsPage } from "./table.ts";
 
 test("docs/defects.md is up to date", async () => {
-  await expect(defectsPage(), "run: npx vitest run harness/commands/defects -u").toMatchFileSnapshot(
-    "../../../docs/defects.md",
+  await expect(defectsPage(), "run: npx vitest run harness/defects/table -u").toMatchFileSnapshot(
+    "../../docs/defects.md",
   );
 });
 

@@ -2,6 +2,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
+import { connectToServer } from "../../clusters/index.ts";
+import type { ZnodeRequest } from "../../model/index.ts";
 import type { Check, Workload } from "../workloads/workload.ts";
 import { run } from "./library.ts";
 import { startEnsemble } from "./start-ensemble.ts";
@@ -46,6 +48,32 @@ describe("run", () => {
 });
 
 describe("startEnsemble", () => {
+  test.each([
+    [undefined, "holds"],
+    ["ack-before-log", "violated"],
+  ] as const)("judges what a client over TCP has seen, with the variant %s", async (variant, expected) => {
+    await using zk = await startEnsemble({ seed: 1, variant });
+    const ask = async (request: ZnodeRequest): Promise<void> => {
+      const connection = await connectToServer({
+        server: "server-1",
+        host: "127.0.0.1",
+        port: zk.ports[0]!,
+        sessionTimeoutMs: 30_000,
+      });
+      if (!connection.connected) throw new Error(connection.reason);
+      await connection.client.request(request);
+    };
+    await ask({ op: "create", path: "/ephemeral", data: "", mode: "ephemeral" });
+    await zk.fault("expire all", "wait 100ms");
+    await ask({ op: "exists", path: "/ephemeral" });
+    if (variant !== undefined) await zk.fault("slow-disk all by 1m");
+    await ask({ op: "create", path: "/a", data: "", mode: "persistent" });
+    await zk.fault("kill all");
+    await zk.heal();
+    await ask({ op: "exists", path: "/a" });
+    expect((await zk.check()).verdict).toBe(expected);
+  });
+
   test("does not pass an ensemble that nobody has used, and refuses what is not a step", async () => {
     const zk = await startEnsemble({ servers: 5 });
     onTestFinished(() => zk.stop());

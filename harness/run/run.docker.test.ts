@@ -7,12 +7,14 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { checkZookeeper, readHistory } from "../../checkers/index.ts";
 import { connectEngine, sweep } from "../../clusters/index.ts";
 import { dockerForTests } from "../../clusters/testing/index.ts";
-import { readManifest, renderRun, runFiles } from "../../results/index.ts";
+import { readManifest, renderRun, runFiles, findRun } from "../../results/index.ts";
 import { startProcess, type EndedProcess } from "../../results/testing/index.ts";
 import { installed } from "../testing/index.ts";
+import { catchPrinted, expectSameWhenChecked } from "../testing/printed.ts";
 
 const { zabcheck: zabcheckPath } = await installed();
 const docker = await dockerForTests();
+catchPrinted();
 
 describe.skipIf(docker.reason !== undefined)(docker.title("runs against real servers"), () => {
   let results = "";
@@ -60,6 +62,23 @@ describe.skipIf(docker.reason !== undefined)(docker.title("runs against real ser
     expect(verdict).toBe("holds");
     expect(operations).toBeGreaterThan(100);
     expect(readdirSync(join(directory, runFiles.servers)).length).toBeGreaterThanOrEqual(3);
+    await expectSameWhenChecked(directory);
+  });
+
+  test("a user's pattern makes a run violated, and `check` agrees", { timeout: 180_000 }, async () => {
+    const patterns = [
+      { pattern: "LEADER ELECTION TOOK", verdict: "violated", summary: "An election happened." },
+    ];
+    const { code, stderr } = await zabcheck(
+      "--time",
+      "1s",
+      "--rate",
+      "50",
+      "--log-patterns",
+      JSON.stringify(patterns),
+    );
+    expect(code, stderr).toBe(1);
+    await expectSameWhenChecked(findRun("latest", results));
   });
 
   test(

@@ -4,8 +4,9 @@ import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { systems } from "../../clusters/index.ts";
 import { dockerForTests } from "../../clusters/testing/index.ts";
+import { findRun } from "../../results/index.ts";
 import { main } from "../main.ts";
-import { catchPrinted, stderr, stdout } from "../testing/printed.ts";
+import { catchPrinted, stderr, stdout, expectSameWhenChecked } from "../testing/printed.ts";
 
 const docker = await dockerForTests();
 catchPrinted();
@@ -23,5 +24,6 @@ describe.skipIf(docker.reason !== undefined)(docker.title("other systems"), () =
     expect(await main(words), stdout + stderr).toBe(0);
     const { operations } = JSON.parse(stdout) as { readonly operations: number };
     expect(operations).toBeGreaterThan(5);
+    await expectSameWhenChecked(findRun("latest", results));
   });
 });

@@ -33,7 +33,7 @@ export function upgradeManifest(stored: Json): Json {
   return {
     ...base,
     kind: "run",
-    spec: { workload: old["scenario"] ?? "", ...specOf(flags) },
+    spec: { workload: old["scenario"] ?? "", ...specOf(flags), seed: old["seed"] ?? 0 },
     durationMs: parameters["durationMs"] ?? 0,
     clients: parameters["clients"] ?? 0,
     cluster: { voters: cluster["servers"] ?? [], ...cluster },

@@ -4,9 +4,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { connectToServer, ServedCluster } from "../../clusters/index.ts";
+import { findRun } from "../../results/index.ts";
 import { installedCommand } from "../testing/index.ts";
+import { catchPrinted, expectSameWhenChecked } from "../testing/printed.ts";
 import { parseServers, readCredentials } from "./connected.ts";
 
+catchPrinted();
 const folder = mkdtempSync(join(tmpdir(), "zabcheck-connected-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -64,6 +67,7 @@ test(
     expect(text).toMatch(/^holds {5}acknowledged-writes /m);
     expect(text).toMatch(/^holds: register on zookeeper 3.9.5, 3 servers/m);
     expect(code).toBe(0);
+    await expectSameWhenChecked(findRun("latest", folder));
     const result = await connectToServer({ server: "server-1", ...endpoints[0]!, sessionTimeoutMs: 5000 });
     if (!result.connected) throw new Error(result.reason);
     const left = await result.client.request({ op: "exists", path: "/zabcheck-runs" });

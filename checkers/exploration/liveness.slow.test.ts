@@ -1,9 +1,17 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { clients, disabled, each, opaque, table, vocabulary, type Model } from "../../model/index.ts";
-import type { PerClient } from "../../model/index.ts";
-import { explore } from "./explore.ts";
+import {
+  clients,
+  disabled,
+  each,
+  opaque,
+  table,
+  vocabulary,
+  type Model,
+  type PerClient,
+} from "../../model/index.ts";
 import { exploreEach } from "./explore-each.ts";
+import { explore } from "./explore.ts";
 import { itfOf, replay, traceOf } from "./findings/trace.ts";
 import type { ExplorationOptions } from "./options.ts";
 import { Program } from "./search/program.ts";
