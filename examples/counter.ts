@@ -9,8 +9,8 @@ const nothingLost: Check = {
   run(history) {
     const own = history.filter(({ value }) => Object(value).path === path);
     const count = (end: string) => own.filter(({ f, type }) => f === "setData" && type === end).length;
-    const last = own.findLast(({ f, type }) => f === "getData" && type === "ok");
-    if (last === undefined) return { name: this.name, verdict: "unknown", detail: "No read was answered." };
+    const last = own.findLast(({ f, type }) => f === "sync+getData" && type === "ok");
+    if (last === undefined) return { name: this.name, verdict: "unknown", detail: "No final read." };
     const value = Number(Object(last.value).data);
     const holds = count("ok") <= value && value <= count("ok") + count("info");
     const detail = `${count("ok")} increments were acknowledged, and the counter is ${value}.`;
