@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { logFile } from "../clusters/index.ts";
+import { logFile } from "../clusters/protocol/disk/testing/index.ts";
 import type { Transaction } from "../model/index.ts";
 import { startProcess, type EndedProcess } from "../results/testing/index.ts";
 import { makeProgram } from "./main.ts";

@@ -1,9 +1,9 @@
-import { expect, test } from "vitest";
 import { InvalidArgumentError } from "commander";
+import { expect, test } from "vitest";
 import { main } from "./main.ts";
-import { integerBetween, listOf, oneOf, parseDurationMs, parseSizeBytes } from "./terminal/command-line.ts";
-import { nearest } from "./terminal/names.ts";
+import { integerBetween, oneOf, parseDurationMs, parseSizeBytes } from "./terminal/command-line.ts";
 import { named } from "./terminal/named.ts";
+import { nearest } from "./terminal/names.ts";
 import { catchPrinted, stderr, stdout } from "./testing/printed.ts";
 
 catchPrinted();
@@ -48,11 +48,6 @@ test("keeps whole numbers within their bounds", () => {
 });
 
 test("errors in lists and choices name the valid words and a suggestion", () => {
-  expect(listOf("fault", ["kill", "pause"])("pause,kill,pause")).toEqual(["pause", "kill"]);
-  expect(listOf("fault", ["kill", "pause"])("none")).toEqual([]);
-  expect(() => listOf("fault", ["kill", "pause"])("kil")).toThrow(
-    "unknown fault 'kil'; did you mean 'kill'?",
-  );
   expect(() => oneOf("cluster", ["embedded", "docker"])("dockr")).toThrow("did you mean 'docker'?");
   expect(() => named("workload", "registr", [{ name: "register" }])).toThrow("unknown workload 'registr'");
   expect(nearest("zzzzzz", ["register"])).toBeUndefined();

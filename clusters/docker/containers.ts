@@ -18,16 +18,16 @@ export interface MemberPlan {
   /** More variables for the server's environment, as "NAME=value". */
   readonly environment: readonly string[];
   /** What the server's container runs, if it is not the image's own command. */
-  readonly command?: readonly string[];
+  readonly command?: readonly string[] | undefined;
   /** The user of the server's container; by default, the image decides. */
-  readonly user?: string;
+  readonly user?: string | undefined;
   readonly memoryBytes: number;
   /** Where the server listens for clients. */
   readonly clientPort: number;
   /** A port of this host that leads to the server, if containers' addresses cannot be reached. */
-  readonly publishedPort?: number;
+  readonly publishedPort?: number | undefined;
   /** The block device with the data's own file system. Without it, the data is on the Engine's file system. */
-  readonly disk?: string;
+  readonly disk?: string | undefined;
   /** True if slow-links.pl runs in the side container. */
   readonly slowLinks: boolean;
   /** True if the interposer's relay runs there. */

@@ -217,10 +217,6 @@ export class DockerServer {
     this.#filterProgram = await findPacketFilter(this.#shell);
   }
 
-  get canFilter(): boolean {
-    return this.#filterProgram !== undefined;
-  }
-
   /** Redirects connections to the server's quorum ports to the interposer's relay. */
   async redirectMessages(): Promise<void> {
     const failed =

@@ -8,30 +8,30 @@ export interface DockerClusterOptions {
    * A release, such as "3.9.5". It uses the official image if that was pulled, or one that was built here, or builds one
    * now. A list is assigned to the servers in turn.
    */
-  readonly release?: string | readonly string[];
+  readonly release?: string | readonly string[] | undefined;
   /** An image with the official image's contract, instead of a release: one for all servers, or one for each. */
-  readonly image?: string | readonly string[];
+  readonly image?: string | readonly string[] | undefined;
   /** A system other than ZooKeeper, instead of a release or an image. */
-  readonly system?: System;
+  readonly system?: System | undefined;
   /** The number of voters, 1 to 9. */
   readonly servers: number;
   /** The number of observers, 0 to 9; 0 by default. They are named after the voters. */
-  readonly observers?: number;
+  readonly observers?: number | undefined;
   /** The release that the `upgrade` fault upgrades to. */
-  readonly upgradeTo?: string;
+  readonly upgradeTo?: string | undefined;
   /** Settings for zoo.cfg, under their zoo.cfg names. */
-  readonly settings?: Settings;
-  readonly jvmFlags?: readonly string[];
+  readonly settings?: Settings | undefined;
+  readonly jvmFlags?: readonly string[] | undefined;
   /** The memory limit of each server's container; 768 MiB by default. */
-  readonly memoryBytes?: number;
+  readonly memoryBytes?: number | undefined;
   /** An IPv4 range for the run's network; by default, one that is not in use. */
-  readonly subnet?: string;
+  readonly subnet?: string | undefined;
   /** Server n listens on this port + n - 1 of the loopback, for hosts that cannot reach containers' addresses. */
-  readonly publishPort?: number;
+  readonly publishPort?: number | undefined;
   /** An image with a shell and iptables, for the side containers. */
-  readonly sideImage?: string;
-  readonly startTimeoutMs?: number;
-  readonly progress?: ProgressListener;
+  readonly sideImage?: string | undefined;
+  readonly startTimeoutMs?: number | undefined;
+  readonly progress?: ProgressListener | undefined;
 }
 
 /** Throws InputError for options that are invalid on any machine. */

@@ -62,7 +62,6 @@ export async function planMembers(wanted: MembersWanted): Promise<PlannedMembers
     const image = place.images[i] ?? place.images[0]!;
     const library = libraries.get(image);
     const { publishPort, memoryBytes = memoryBytesDefault, jvmFlags = [] } = options;
-    const command = processes[i]?.command;
     return new DockerServer(engine, {
       name,
       number: i + 1,
@@ -75,12 +74,12 @@ export async function planMembers(wanted: MembersWanted): Promise<PlannedMembers
       jvmFlags,
       environment: library === undefined ? [] : falseClockEnvironment(library),
       ...(library === undefined ? {} : { user: falseClockUser }),
-      ...(command === undefined ? {} : { command }),
+      command: processes[i]?.command,
       clientPort: system?.port ?? clientPort,
       memoryBytes,
       slowLinks: prepared.has("slow-links"),
       messages: wanted.messages,
-      ...(wanted.disks === undefined ? {} : { disk: wanted.disks.deviceOf(name) }),
+      disk: wanted.disks?.deviceOf(name),
       ...(publishPort === undefined ? {} : { publishedPort: publishPort + i }),
     });
   });

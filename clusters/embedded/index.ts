@@ -1,8 +1,2 @@
 export { EmbeddedCluster } from "./embedded-cluster.ts";
-export {
-  defaultTiming,
-  serverVariants,
-  type ServerVariant,
-  type EmbeddedOptions,
-  type Timing,
-} from "./options.ts";
+export { serverVariants, type ServerVariant, type EmbeddedOptions, type Timing } from "./options.ts";

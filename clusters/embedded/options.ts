@@ -71,7 +71,7 @@ export interface Timing {
 }
 
 /** Failures are noticed within about a second, so that most longer faults have consequences. */
-export const defaultTiming: Timing = {
+const defaultTiming: Timing = {
   tickMs: 200,
   initLimitTicks: 15,
   syncLimitTicks: 4,

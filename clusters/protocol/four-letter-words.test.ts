@@ -1,8 +1,7 @@
 import { createServer, type AddressInfo, type Server } from "node:net";
-
 import { afterEach, describe, expect, test } from "vitest";
-
-import { askServer, parseMonitor, parseServerStatus } from "./four-letter-words.ts";
+import { parseMonitor } from "../testing/fake-server.ts";
+import { askServer, parseServerStatus } from "./four-letter-words.ts";
 
 const srvr = `Zookeeper version: 3.9.5-de44a9b, built on 2026-03-02 18:25 UTC
 Latency min/avg/max: 0/0.0/0

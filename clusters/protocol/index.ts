@@ -1,15 +1,5 @@
-export { type Dialect, dialectOf } from "./codes.ts";
-export type { ConnectionOptions } from "./connection.ts";
+export { dialectOf } from "./codes.ts";
 export { connectToServer } from "./handshake.ts";
 export { ProtocolError } from "./errors.ts";
-export {
-  askServer,
-  type FourLetterOptions,
-  type FourLetterReply,
-  type FourLetterWord,
-  parseMonitor,
-  parseServerStatus,
-  type ServerStatus,
-} from "./four-letter-words.ts";
-export { frameBytesMaxDefault, FrameReader } from "./frames.ts";
+export { askServer, parseServerStatus, type ServerStatus } from "./four-letter-words.ts";
 export * from "./disk/index.ts";

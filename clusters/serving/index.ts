@@ -1,1 +1,1 @@
-export { ServedCluster, type ServedClient, type ServingOptions } from "./served-ensemble.ts";
+export { ServedCluster } from "./served-ensemble.ts";

@@ -1,13 +1,12 @@
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
-import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { WatchEvent, ZnodeRequest } from "../../model/index.ts";
 import type { ClusterClient, ConnectOptions, ConnectResult } from "../cluster.ts";
 import { opCode } from "../protocol/codes.ts";
-import { askServer, connectToServer, parseMonitor, parseServerStatus } from "../protocol/index.ts";
 import { FrameReader } from "../protocol/frames.ts";
+import { askServer, connectToServer, parseServerStatus } from "../protocol/index.ts";
 import { JuteReader } from "../protocol/jute-reader.ts";
 import { JuteWriter } from "../protocol/jute-writer.ts";
 import {
@@ -17,8 +16,10 @@ import {
   writeConnectRequest,
 } from "../protocol/records.ts";
 import { writeRequest } from "../protocol/requests.ts";
-import { ServedCluster } from "./index.ts";
+import { parseMonitor } from "../testing/fake-server.ts";
 import { frame } from "../testing/frame.ts";
+import { ServedCluster } from "./index.ts";
+import fc from "fast-check";
 
 const ensemble = new ServedCluster({ seed: 1, port: 0 });
 beforeAll(() => ensemble.start());

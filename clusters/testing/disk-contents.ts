@@ -10,7 +10,7 @@ import type {
 import { acls } from "./arbitraries.ts";
 import { bufferSource } from "../protocol/disk/byte-source.ts";
 import { type LogReaderOptions, readLog } from "../protocol/disk/log-reader.ts";
-import type { Snapshot } from "../protocol/disk/snapshot-writer.ts";
+import type { Snapshot } from "../protocol/disk/testing/index.ts";
 
 const int32 = fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 });
 

@@ -178,3 +178,13 @@ export class FakeConnection {
     this.sendAnswer(received, reaction);
   }
 }
+
+/** Reads the answer to `mntr`, which has one `name<tab>value` per line. */
+export function parseMonitor(text: string): ReadonlyMap<string, string> {
+  const values = new Map<string, string>();
+  for (const line of text.split("\n")) {
+    const tab = line.indexOf("\t");
+    if (tab > 0) values.set(line.slice(0, tab), line.slice(tab + 1).trim());
+  }
+  return values;
+}

@@ -77,8 +77,8 @@ function linesOf(defect: Defect): readonly string[] {
     `${defect.id}  ${defect.summary}`,
     ...(isServerDefect(defect) ? [`    loses ${defect.loses}; ${describeFix(asIssue(defect))}`] : []),
     ...own.map(({ name, reproduction: { measured, steps } }) => {
-      const seen = measured?.results
-        .map(({ on, shown, runs }) => `${shown} of ${runs} runs on ${on}`)
+      const seen = Object.entries(measured?.on ?? {})
+        .map(([on, [shown, runs]]) => `${shown} of ${runs} runs on ${on}`)
         .join(", ");
       const how = steps === "from the model" ? "the model's counterexample; " : "";
       return `    zabcheck reproduce ${name}  (${how}${measured === undefined ? "not measured yet" : `${seen}; ${measured.date}`})`;

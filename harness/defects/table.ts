@@ -28,7 +28,8 @@ export function defectsOf(release: string): readonly DefectInRelease[] {
     .map(
       ({ id, summary, loses, needs, fixedIn, isByDesign, seenOn, reproductions = [] }): DefectInRelease => {
         const confirmed = reproductions
-          .flatMap(({ measured }) => measured?.results ?? [])
+          .flatMap(({ measured }) => Object.entries(measured?.on ?? {}))
+          .map(([on, [shown, runs]]) => ({ on, shown, runs }))
           .find(({ shown }) => shown > 0);
         return {
           ...{ issue: id, summary, loses, needs, fixedIn },

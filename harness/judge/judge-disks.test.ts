@@ -2,11 +2,12 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { logFile, logRecord } from "../../clusters/index.ts";
-import type { Event, Transaction } from "../../model/index.ts";
+import { logRecord } from "../../clusters/index.ts";
+import { logFile } from "../../clusters/protocol/disk/testing/index.ts";
 import { faultsProcess } from "../../model/history/index.ts";
-import { writeReadableLogs } from "./readable-log.ts";
+import type { Event, Transaction } from "../../model/index.ts";
 import { judgeDisks } from "./judge-disks.ts";
+import { writeReadableLogs } from "./readable-log.ts";
 
 let folder = "";
 beforeEach(() => {

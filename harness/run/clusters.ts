@@ -17,26 +17,17 @@ import { type RunSpec, canUpgrade, clusterKindOf } from "./spec.ts";
 
 /** Creates an ensemble without starting it. Throws InputError, and OperationError if there is no Docker Engine or no image. */
 export async function makeCluster(spec: RunSpec, tell: (line: string) => void): Promise<Cluster> {
-  const { seed, servers, observers, system, image, release, upgradeTo, publish, connect } = spec;
+  const { seed, servers, observers, system, image, release, upgradeTo, publish, connect, variant } = spec;
   if (connect !== undefined) return connected(spec, connect);
   if (clusterKindOf(spec) === "embedded") {
-    const options = {
-      seed,
-      servers,
-      observers,
-      ...(isServerVariant(spec.variant) ? { variant: spec.variant } : {}),
-    };
+    const options = { seed, servers, observers, ...(isServerVariant(variant) ? { variant } : {}) };
     return spec.subject === undefined
       ? new EmbeddedCluster(options)
       : new ServedCluster({ ...options, port: 0 });
   }
   return createDockerCluster({
-    servers,
-    ...(system === undefined ? { observers } : { system: named("system", system, systems) }),
-    ...(release === undefined ? {} : { release: release.split("+") }),
-    ...(image === undefined ? {} : { image }),
-    ...(upgradeTo === undefined ? {} : { upgradeTo }),
-    ...(publish === undefined ? {} : { publishPort: publish }),
+    ...{ servers, observers, image, upgradeTo, release: release?.split("+"), publishPort: publish },
+    system: system === undefined ? undefined : named("system", system, systems),
     progress: tell,
   });
 }

@@ -105,17 +105,6 @@ export function integerBetween(min: number, max: number): (text: string) => numb
 /** Seeds are 32-bit whole numbers. */
 export const parseSeed: (text: string) => number = integerBetween(0, 2 ** 32 - 1);
 
-/** A parser of "a,b,c". Each item must be one of `names`, without repetition. "none" is the empty list. */
-export function listOf(what: string, names: readonly string[]): (text: string) => readonly string[] {
-  return (text) => {
-    if (text === "none") return [];
-    const items = text.split(",").map((item) => item.trim());
-    for (const item of items)
-      if (!names.includes(item)) throw new InvalidArgumentError(unknownName(what, item, names));
-    return [...new Set(items)];
-  };
-}
-
 /** A parser of one of `names`. */
 export function oneOf(what: string, names: readonly string[]): (text: string) => string {
   return (text) => {

@@ -144,7 +144,7 @@ export interface Reproduction {
   readonly measured?: {
     readonly date: string;
     readonly commit: string;
-    readonly results: readonly { readonly on: string; readonly shown: number; readonly runs: number }[];
+    readonly on: { readonly [release: string]: readonly [shown: number, runs: number] };
   };
 }
 

@@ -1,10 +1,9 @@
 import { messageOf } from "../errors.ts";
 import { isRecord } from "../json.ts";
 import { freeze } from "./freeze.ts";
-import { isIdentity, type Identity } from "./identity.ts";
+import { isIdentity } from "./identity.ts";
 import { ModelError } from "./model-error.ts";
 import { parameterLists, type Action, type Model, type Now } from "./model.ts";
-import { permute } from "./permute.ts";
 import { isTaken } from "./returned.ts";
 import { canonical, type Value } from "./value.ts";
 
@@ -87,9 +86,4 @@ export function stateKey<State>(state: State, without: readonly string[] = []): 
   const variables = state as { readonly [name: string]: Value };
   const names = Object.keys(variables).filter((name) => !without.includes(name));
   return names.map((name) => canonical(variables[name] as Value)).join(";");
-}
-
-/** The state with its servers renamed. */
-export function permuteState<State>(state: State, permutation: ReadonlyMap<Identity, Identity>): State {
-  return permute(state as Value, permutation) as State;
 }

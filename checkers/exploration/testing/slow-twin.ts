@@ -1,7 +1,6 @@
 import {
   judgeState,
   judgeStep,
-  permuteState,
   stateKey,
   successors,
   vacuous,
@@ -9,6 +8,8 @@ import {
   type Model,
   type Now,
   type Successor,
+  type Value,
+  permute,
 } from "../../../model/index.ts";
 
 /** The result of the slow twin. Numbers are counted as in TLC. */
@@ -156,7 +157,7 @@ class Naive {
   #keyOf(state: unknown): string {
     let least = stateKey(state, this.#options.without);
     for (const permutation of this.#permutations) {
-      const key = stateKey(permuteState(state, permutation), this.#options.without);
+      const key = stateKey(permute(state as Value, permutation), this.#options.without);
       if (key < least) least = key;
     }
     return least;

@@ -1,7 +1,8 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Transaction } from "../../../model/index.ts";
-import { bufferSource, logFile, readLog } from "../../protocol/index.ts";
+import { logFile } from "../../protocol/disk/testing/index.ts";
+import { bufferSource, readLog } from "../../protocol/index.ts";
 import { damagedLog } from "./damage.ts";
 
 const transaction = (zxid: number): Transaction => ({

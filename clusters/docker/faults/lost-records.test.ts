@@ -1,7 +1,8 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Transaction } from "../../../model/index.ts";
-import { logFile, logRecord } from "../../protocol/index.ts";
+import { logFile } from "../../protocol/disk/testing/index.ts";
+import { logRecord } from "../../protocol/index.ts";
 import { lostRecords } from "./lost-records.ts";
 
 const zxid = (epoch: number, counter: number): number => epoch * 2 ** 32 + counter;

@@ -14,16 +14,16 @@ import { pullOfficialImage } from "./official-image.ts";
 
 export interface ImageOptions {
   /** The release, such as "3.9.4"; by default, that of `jars`. */
-  readonly release?: string;
+  readonly release?: string | undefined;
   /** A base image with Java, a shell and `setpriv` (or gosu, or su-exec); by default, one made with debootstrap. */
-  readonly base?: string;
+  readonly base?: string | undefined;
   /** A folder with the server's jars; by default, they come from Maven. */
-  readonly jars?: string;
+  readonly jars?: string | undefined;
   /** The image's name; `zabcheck/zookeeper:<release>` by default. */
-  readonly tag?: string;
+  readonly tag?: string | undefined;
   /** Keep an existing image with that name. */
-  readonly reuse?: boolean;
-  readonly progress?: ProgressListener;
+  readonly reuse?: boolean | undefined;
+  readonly progress?: ProgressListener | undefined;
 }
 
 export interface MadeImage {

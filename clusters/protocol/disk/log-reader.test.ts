@@ -1,7 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { logFile, logHeader, logRecord } from "./log-writer.ts";
 import { transactions, setData, readAll, zxidsOf } from "../../testing/disk-contents.ts";
+import { logHeader, logRecord } from "./log-writer.ts";
+import { logFile } from "./testing/index.ts";
 
 describe("a transaction log", () => {
   const three = [setData(1), setData(2), setData(3)];

@@ -24,12 +24,3 @@ export function logRecord(transaction: Transaction, digest?: TreeDigest): Buffer
   record.i8(0x42);
   return record.take();
 }
-
-/** A complete log file, with `paddingBytes` of preallocated zeros after its records. */
-export function logFile(records: readonly (Transaction | Buffer)[], paddingBytes = 0): Buffer {
-  return Buffer.concat([
-    logHeader(),
-    ...records.map((record) => (Buffer.isBuffer(record) ? record : logRecord(record))),
-    Buffer.alloc(paddingBytes),
-  ]);
-}

@@ -3,10 +3,10 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { logFile, logHeader } from "./log-writer.ts";
-import { readServerDisks } from "./read-server-disk.ts";
-import { snapshotFile } from "./snapshot-writer.ts";
 import { setData, zxidsOf, small, snappyStream } from "../../testing/disk-contents.ts";
+import { logHeader } from "./log-writer.ts";
+import { readServerDisks } from "./read-server-disk.ts";
+import { snapshotFile, logFile } from "./testing/index.ts";
 
 describe("a server's directory", () => {
   let root: string;

@@ -1,11 +1,11 @@
 import { describe, expect, test } from "vitest";
 import { type SubTransactionBody, ZnodeTree } from "../../../model/index.ts";
+import { readAll, stat, small } from "../../testing/disk-contents.ts";
 import { ProtocolError } from "../errors.ts";
 import { adler32 } from "./adler32.ts";
-import { logFile, logRecord } from "./log-writer.ts";
+import { logRecord } from "./log-writer.ts";
 import { readSnapshot, readSnapshotTree } from "./snapshot-reader.ts";
-import { snapshotFile } from "./snapshot-writer.ts";
-import { readAll, stat, small } from "../../testing/disk-contents.ts";
+import { snapshotFile, logFile } from "./testing/index.ts";
 
 test("a failed multi is the same on every server, though one logged a part as an error with its own data", () => {
   const parts: SubTransactionBody[] = [

@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, truncateSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { readRunManifest } from "../../../results/index.ts";
 import { main } from "../../main.ts";
 import { catchPrinted, forgetPrinted, stdout } from "../../testing/printed.ts";
 
@@ -55,9 +56,10 @@ test("a run's directory also gets its servers' disks judged; its history alone g
   expect(stdout).toContain(`zabcheck check ${run}\n`);
   // Only the run could see whether its servers recovered.
   const manifest = join(run, "manifest.json");
+  const stored = readRunManifest(run);
   writeFileSync(
     manifest,
-    readFileSync(manifest, "utf8").replace(/("name": "recovery",\s*"verdict": )"holds"/g, '$1"unknown"'),
+    JSON.stringify({ ...stored, recovery: { ...stored.recovery, verdict: "unknown" } }),
   );
   expect(await main(["check", run])).toBe(2);
   for (const server of ["server-2", "server-3"]) {

@@ -1,10 +1,9 @@
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-
-import { logFile, logRecord } from "../../../clusters/index.ts";
+import { logRecord } from "../../../clusters/index.ts";
+import { logFile } from "../../../clusters/protocol/disk/testing/index.ts";
 import { encodeEvent, encodeHeader, type Event, type Transaction } from "../../../model/index.ts";
 import { main } from "../../main.ts";
 

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { logFile } from "../../../clusters/index.ts";
+import { logFile } from "../../../clusters/protocol/disk/testing/index.ts";
 import { main } from "../../main.ts";
 import { catchPrinted, forgetPrinted, stderr, stdout } from "../../testing/printed.ts";
 

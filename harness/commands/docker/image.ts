@@ -32,12 +32,9 @@ export function defineImage(command: Command): void {
 }
 
 async function makeImage(flags: ImageFlags): Promise<void> {
-  const { release, base, jars, tag } = flags;
+  const { base, jars } = flags;
   const image = await makeServerImage(await connectEngine(), {
-    ...(release === undefined ? {} : { release }),
-    ...(base === undefined ? {} : { base }),
-    ...(jars === undefined ? {} : { jars }),
-    ...(tag === undefined ? {} : { tag }),
+    ...flags,
     // Files that the user named may have changed since.
     reuse: flags.force !== true && base === undefined && jars === undefined,
     progress: (line) => process.stderr.write(`${line}\n`),

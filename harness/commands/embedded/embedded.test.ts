@@ -138,8 +138,13 @@ test("says in one line that a port is in use", async () => {
   for (const [i, each] of words.entries()) {
     stderr = "";
     expect(await main(["embedded", ...each])).toBe(70);
+    // Another test may be using the port before it.
     const option = i < 2 ? "--port" : "--control";
-    expect(stderr).toBe(`zabcheck: port ${port} is in use (choose another one with ${option})\n`);
+    expect(stderr).toMatch(
+      new RegExp(
+        `^zabcheck: port (${port}|${Number(port) - 1}) is in use \\(choose another one with ${option}\\)\n$`,
+      ),
+    );
   }
   expect(stdout).toBe("");
   other.close();

@@ -1,5 +1,6 @@
 import type { JobResult } from "../../../results/nights/index.ts";
-import { duration, verdictMarks } from "../../terminal/index.ts";
+import { duration } from "../../terminal/progress.ts";
+import { verdictMarks } from "../../terminal/verdicts.ts";
 import type { Job } from "../plan/job.ts";
 import type { JobListener } from "../scheduler/job-scheduler.ts";
 

@@ -4,18 +4,15 @@ import { worst } from "../../../checkers/index.ts";
 import { InputError, type Json } from "../../../model/index.ts";
 import { verdictsOf, type NightSummary } from "../../../results/nights/index.ts";
 import { readLogPatterns } from "../../judge/log-patterns.ts";
-import {
-  counted,
-  exitCodeOf,
-  exitCodes,
-  ownCommand,
-  print,
-  printJson,
-  withInterruption,
-} from "../../terminal/index.ts";
+import { print, printJson } from "../../terminal/command-line.ts";
+import { exitCodeOf, exitCodes } from "../../terminal/exit-codes.ts";
+import { withInterruption } from "../../terminal/interruption.ts";
+import { counted, type KnownDefects } from "../../terminal/known-defects.ts";
+import { ownCommand } from "../../terminal/own-command.ts";
 import { Hunt } from "../hunt/hunt.ts";
 import { parsePlan, formatPlan, readPlan, type NightlyPlan, type WrittenPlan } from "../plan/plan.ts";
 import { shippedPlans } from "../plan/shipped.ts";
+import type { QueueAddress } from "../queue/address.ts";
 import { localExecutor, type JobExecutor } from "../scheduler/job-executor.ts";
 import { runJobs } from "../scheduler/job-scheduler.ts";
 import { type Capacity, memoryShare } from "../scheduler/next-job.ts";
@@ -25,8 +22,24 @@ import { earlierSummaries } from "../summary/earlier-nights.ts";
 import { summaryLines } from "../summary/text.ts";
 import { writeSummary } from "../summary/write-summary.ts";
 import { makeDisplay, type Display } from "./display.ts";
-import type { NightlyFlags } from "./nightly-flags.ts";
 import { summarize } from "./summarize.ts";
+
+/** The options of `zabcheck nightly`. */
+export interface NightlyFlags {
+  readonly print?: boolean;
+  readonly time?: number;
+  /** The releases for the plans `docker` and `hunt`, separated by commas. */
+  readonly release?: string;
+  readonly memory?: number;
+  readonly processors?: number;
+  readonly seed?: number;
+  readonly fresh?: boolean;
+  readonly queue?: QueueAddress;
+  readonly logPatterns?: string;
+  readonly knownDefects?: KnownDefects;
+  readonly results: string;
+  readonly json?: boolean;
+}
 
 /**
  * Runs `zabcheck nightly PLAN`. The exit code is 0 if all jobs hold, 1 after a violation, 3 after a known defect, 2

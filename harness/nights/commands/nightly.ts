@@ -2,14 +2,14 @@ import type { Command } from "commander";
 import { defaultRelease, previousRelease } from "../../../model/index.ts";
 import {
   integerBetween,
-  knownDefectsOption,
   parseDurationMs,
   parseSeed,
   parseSizeBytes,
   resultsOption,
-} from "../../terminal/index.ts";
+} from "../../terminal/command-line.ts";
+import { knownDefectsOption } from "../../terminal/known-defects.ts";
 import { parseQueueAddress } from "../queue/address.ts";
-import type { NightlyFlags } from "./nightly-flags.ts";
+import type { NightlyFlags } from "./nightly-command.ts";
 
 /** `zabcheck nightly PLAN`: runs a test plan. */
 export function defineNightly(command: Command): void {

@@ -6,10 +6,11 @@ import {
   type JobSummary,
   type NightSummary,
 } from "../../../results/nights/index.ts";
-import { quoted, version } from "../../terminal/index.ts";
-import { coverageOf } from "../summary/coverage.ts";
-import type { Night } from "../scheduler/night.ts";
+import { quoted } from "../../terminal/command-line.ts";
+import { version } from "../../terminal/version.ts";
 import type { NightOutcome } from "../scheduler/job-scheduler.ts";
+import type { Night } from "../scheduler/night.ts";
+import { coverageOf } from "../summary/coverage.ts";
 
 /** Summarises a night and compares it with earlier nights. */
 export function summarize(

@@ -2,9 +2,12 @@ import { availableParallelism, totalmem } from "node:os";
 import { WaitingError, Worker, type Job as Entry } from "bullmq";
 import type { Redis } from "ioredis";
 import { OperationError } from "../../../model/index.ts";
-import { ownCommand, version, withInterruption } from "../../terminal/index.ts";
-import { connectRedis } from "../queue/address.ts";
+import { withInterruption } from "../../terminal/interruption.ts";
+import { ownCommand } from "../../terminal/own-command.ts";
+import { version } from "../../terminal/version.ts";
+import { connectRedis, type QueueAddress } from "../queue/address.ts";
 import { ArchiveTooLarge, sendFolder } from "../queue/archive.ts";
+import { keepForGood, makeJobFolder, removeJobFolder, sweepJobFolders } from "../queue/job-folders.ts";
 import {
   archiveKey,
   queueName,
@@ -14,12 +17,10 @@ import {
   type JobDelivery,
   type Order,
 } from "../queue/orders.ts";
-import { keepForGood, makeWorkplace, removeWorkplace, sweepWorkplaces } from "../queue/workplaces.ts";
 import { doJob } from "../scheduler/do-job.ts";
 import type { JobOutcome } from "../scheduler/job-result.ts";
 import { nextJob, type Capacity, memoryShare } from "../scheduler/next-job.ts";
 import { lineOf } from "./display.ts";
-import type { WorkerFlags } from "./worker-flags.ts";
 
 /** If a job has lost this many workers, it is probably killing them, and is abandoned. */
 const lostMax = 2;
@@ -34,7 +35,7 @@ const lookMs = 1000;
 export async function workerCommand(flags: WorkerFlags): Promise<void> {
   const tell = (line: string): void => void process.stderr.write(`${line}\n`);
   const redis = await connectRedis(flags.queue, tell);
-  sweepWorkplaces(flags.results);
+  sweepJobFolders(flags.results);
   const host = new Host(redis, flags, tell);
   try {
     tell(`${thisHost()}, zabcheck ${version()}, takes jobs from ${flags.queue.shown}`);
@@ -146,7 +147,7 @@ class Host {
     const { order, stop } = underWay;
     const { job } = order;
     await entry.updateProgress(thisHost());
-    const directory = makeWorkplace(this.#results);
+    const directory = makeJobFolder(this.#results);
     try {
       const outcome = await doJob(job, { directory, command: ownCommand() }, stop.signal);
       const { result } = outcome;
@@ -162,7 +163,7 @@ class Host {
       this.#tell(lineOf(job, delivery.outcome.result));
       return delivery;
     } finally {
-      removeWorkplace(directory);
+      removeJobFolder(directory);
     }
   }
 
@@ -223,4 +224,13 @@ class Host {
 async function giveBack(entry: Entry, token: string): Promise<never> {
   await entry.moveToWait(token);
   throw new WaitingError();
+}
+
+/** The options of `zabcheck worker`. */
+export interface WorkerFlags {
+  readonly queue: QueueAddress;
+  readonly memory?: number;
+  readonly processors?: number;
+  readonly lock: number;
+  readonly results: string;
 }

@@ -1,7 +1,12 @@
 import type { Command } from "commander";
-import { integerBetween, optionWithDefault, parseDurationMs, parseSizeBytes } from "../../terminal/index.ts";
+import {
+  integerBetween,
+  optionWithDefault,
+  parseDurationMs,
+  parseSizeBytes,
+} from "../../terminal/command-line.ts";
 import { parseQueueAddress, requireQueuePackages } from "../queue/address.ts";
-import type { WorkerFlags } from "./worker-flags.ts";
+import type { WorkerFlags } from "./worker-command.ts";
 
 /** `zabcheck worker`: runs the jobs of plans that use a queue. */
 export function defineWorker(command: Command): void {

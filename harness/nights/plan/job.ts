@@ -1,5 +1,5 @@
 import type { PlannedJob } from "../../../results/nights/index.ts";
-import { quoted } from "../../terminal/index.ts";
+import { quoted } from "../../terminal/command-line.ts";
 
 /** One run, exploration or reproduction of a plan. It is plain JSON, so that it can be stored and sent. */
 export interface Job extends PlannedJob {

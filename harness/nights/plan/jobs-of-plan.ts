@@ -3,7 +3,7 @@ import { Random } from "../../../model/random.ts";
 import type { JobTopic } from "../../../results/nights/index.ts";
 import { wordsOfRun, hasPrograms, parseRunSpec } from "../../run/parse-spec.ts";
 import { type RunSpec, clusterKindOf } from "../../run/spec.ts";
-import { formatDuration } from "../../terminal/index.ts";
+import { formatDuration } from "../../terminal/command-line.ts";
 import type { Job } from "./job.ts";
 import { wordsOfOptions, type NightlyPlan, type PlannedExploration, type RunMatrix } from "./plan.ts";
 

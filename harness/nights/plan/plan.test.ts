@@ -184,7 +184,7 @@ test("a plan is every combination of workloads, releases, faults and seeds, a ro
   ]);
   expect(expanded[2]?.id).toBe("register-3.9.5-pause+partition-7");
   expect(commandOfJob(expanded[1]!)).toBe(
-    "zabcheck run register --cluster docker --servers 3 --faults kill --time 60s --seed 7 --clients 10 --rate 2000 --session-timeout 2s --release 3.9.5",
+    "zabcheck run register --faults kill --time 60s --seed 7 --clients 10 --rate 2000 --session-timeout 2s --cluster docker --servers 3 --release 3.9.5",
   );
 });
 

@@ -16,8 +16,7 @@ import { logPatternsSchema, type WrittenLogPattern } from "../../judge/log-patte
 import { parseRunSpec, runOptions } from "../../run/parse-spec.ts";
 import { prepareClients } from "../../run/prepare.ts";
 import { type RunOptions, clusterKindOf } from "../../run/spec.ts";
-import { flagOf } from "../../terminal/command-line.ts";
-import { oneOf, parseDurationMs, parseSizeBytes } from "../../terminal/index.ts";
+import { flagOf, oneOf, parseDurationMs, parseSizeBytes } from "../../terminal/command-line.ts";
 import { isModule } from "../../terminal/names.ts";
 import { loadWorkload, workloadNames } from "../../workloads/index.ts";
 

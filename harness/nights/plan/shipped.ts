@@ -2,7 +2,7 @@ import { EmbeddedCluster, type Cluster } from "../../../clusters/index.ts";
 import { defaultRelease, previousRelease } from "../../../model/index.ts";
 import { reproductions } from "../../defects/reproductions.ts";
 import { families } from "../../faults/families/index.ts";
-import { formatDuration } from "../../terminal/index.ts";
+import { formatDuration } from "../../terminal/command-line.ts";
 import { workloadNames } from "../../workloads/index.ts";
 import type { WrittenPlan } from "./plan.ts";
 

@@ -1,12 +1,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Queue, QueueEvents, type Job as Entry } from "bullmq";
 import type { Redis } from "ioredis";
+import { version } from "../../terminal/version.ts";
 import type { Job } from "../plan/job.ts";
+import type { JobEvents, JobExecutor } from "../scheduler/job-executor.ts";
 import { notRun, type JobOutcome } from "../scheduler/job-result.ts";
 import type { Night } from "../scheduler/night.ts";
-import type { JobEvents, JobExecutor } from "../scheduler/job-executor.ts";
-import { version } from "../../terminal/index.ts";
 import { connectRedis, type QueueAddress } from "./address.ts";
+import { takeArchive } from "./archive.ts";
 import {
   entryId,
   keptSeconds,
@@ -17,7 +18,6 @@ import {
   type JobDelivery,
   type Order,
 } from "./orders.ts";
-import { takeArchive } from "./archive.ts";
 
 /** The interval between checks of the queue. Events trigger a check at once, but they can be lost with a connection. */
 const lookMs = 3000;

@@ -4,7 +4,8 @@ import { worst, type Outcome, type Verdict } from "../../../checkers/index.ts";
 import { encodeHeader } from "../../../model/index.ts";
 import { readManifest, runFiles, type Manifest } from "../../../results/index.ts";
 import { nightFiles, type FailedProperty, type JobResult } from "../../../results/nights/index.ts";
-import { duration, exitCodeOf, exitCodes } from "../../terminal/index.ts";
+import { exitCodeOf, exitCodes } from "../../terminal/exit-codes.ts";
+import { duration } from "../../terminal/progress.ts";
 import { commandOfJob, type Job } from "../plan/job.ts";
 import type { ChildEnd } from "./child.ts";
 

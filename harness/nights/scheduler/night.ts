@@ -7,13 +7,13 @@ import { livenessOf } from "../../../clusters/index.ts";
 import { OperationError } from "../../../model/index.ts";
 import { writeAtomically } from "../../../results/index.ts";
 import { makeNightDirectory, nightFiles, nightsOf, topicSchema } from "../../../results/nights/index.ts";
-import { version } from "../../terminal/index.ts";
-import { exercisedIn } from "../summary/coverage.ts";
-import { jobsOf } from "../plan/jobs-of-plan.ts";
+import { version } from "../../terminal/version.ts";
 import type { Job } from "../plan/job.ts";
-import { readJournal, type OwnedNightState } from "./journal.ts";
+import { jobsOf } from "../plan/jobs-of-plan.ts";
 import { parsePlan, type NightlyPlan, type WrittenPlan } from "../plan/plan.ts";
+import { exercisedIn } from "../summary/coverage.ts";
 import { earlierSummaries } from "../summary/earlier-nights.ts";
+import { readJournal, type OwnedNightState } from "./journal.ts";
 
 /** A night on disk: one execution of a plan. */
 export interface Night {

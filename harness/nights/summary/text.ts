@@ -1,6 +1,6 @@
 import { join } from "node:path";
-import { verdictMarks } from "../../terminal/index.ts";
 import { endingSentence, headline, nightFiles, type NightSummary } from "../../../results/nights/index.ts";
+import { verdictMarks } from "../../terminal/verdicts.ts";
 
 /** The number of failures that are listed. The page has all of them. */
 const groupsShown = 20;

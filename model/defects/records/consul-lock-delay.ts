@@ -21,10 +21,7 @@ export const consulLockDelay: OtherDefect = {
       measured: {
         date: "2026-12-25",
         commit: "a8d7874",
-        results: [
-          { on: "lockDelay=0s", shown: 10, runs: 10 },
-          { on: "lockDelay=15s", shown: 0, runs: 5 },
-        ],
+        on: { "lockDelay=0s": [10, 10], "lockDelay=15s": [0, 5] },
       },
     },
   ],

@@ -16,10 +16,7 @@ export const consulStaleReads: OtherDefect = {
       measured: {
         date: "2026-12-25",
         commit: "a8d7874",
-        results: [
-          { on: "reads=stale", shown: 9, runs: 10 },
-          { on: "reads=consistent", shown: 0, runs: 5 },
-        ],
+        on: { "reads=stale": [9, 10], "reads=consistent": [0, 5] },
       },
     },
   ],

@@ -22,14 +22,7 @@ export const curator696: OtherDefect = {
         "wait 18s",
         "end",
       ],
-      measured: {
-        date: "2026-12-25",
-        commit: "a8d7874",
-        results: [
-          { on: "5.5.0", shown: 10, runs: 10 },
-          { on: "5.7.0", shown: 0, runs: 5 },
-        ],
-      },
+      measured: { date: "2026-12-25", commit: "a8d7874", on: { "5.5.0": [10, 10], "5.7.0": [0, 5] } },
     },
   ],
 };

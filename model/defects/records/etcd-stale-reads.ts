@@ -16,10 +16,7 @@ export const etcdStaleReads: OtherDefect = {
       measured: {
         date: "2026-12-25",
         commit: "a8d7874",
-        results: [
-          { on: "reads=serializable", shown: 10, runs: 10 },
-          { on: "reads=linearizable", shown: 0, runs: 5 },
-        ],
+        on: { "reads=serializable": [10, 10], "reads=linearizable": [0, 5] },
       },
     },
   ],

@@ -11,14 +11,7 @@ export const etcd3Election: OtherDefect = {
       unaffected: ["1.1.2"],
       shows: { violates: "one-holder" },
       run: { workload: "leader-election", system: "etcd", clients: 5, sessionTimeout: "500ms", time: "40s" },
-      measured: {
-        date: "2026-12-25",
-        commit: "a8d7874",
-        results: [
-          { on: "1.1.1", shown: 9, runs: 10 },
-          { on: "1.1.2", shown: 0, runs: 5 },
-        ],
-      },
+      measured: { date: "2026-12-25", commit: "a8d7874", on: { "1.1.1": [9, 10], "1.1.2": [0, 5] } },
     },
   ],
 };

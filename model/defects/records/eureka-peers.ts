@@ -23,10 +23,7 @@ export const eurekaPeers: OtherDefect = {
       measured: {
         date: "2026-12-25",
         commit: "a8d7874",
-        results: [
-          { on: "register=one", shown: 10, runs: 10 },
-          { on: "register=all", shown: 0, runs: 5 },
-        ],
+        on: { "register=one": [10, 10], "register=all": [0, 5] },
       },
     },
   ],

@@ -18,14 +18,7 @@ export const kazooLock: OtherDefect = {
         faults: "cut-client",
         options: { keepMs: 10_000 },
       },
-      measured: {
-        date: "2026-12-25",
-        commit: "a8d7874",
-        results: [
-          { on: "ignores-lost", shown: 10, runs: 10 },
-          { on: "listens", shown: 0, runs: 5 },
-        ],
-      },
+      measured: { date: "2026-12-25", commit: "a8d7874", on: { "ignores-lost": [10, 10], listens: [0, 5] } },
     },
   ],
 };

@@ -13,14 +13,7 @@ export const redisLock: OtherDefect = {
       shows: { violates: "one-holder" },
       run: { workload: "lock", system: "redis" },
       steps: cutLeader,
-      measured: {
-        date: "2026-12-25",
-        commit: "a8d7874",
-        results: [
-          { on: "wait=none", shown: 9, runs: 10 },
-          { on: "wait=all", shown: 0, runs: 5 },
-        ],
-      },
+      measured: { date: "2026-12-25", commit: "a8d7874", on: { "wait=none": [9, 10], "wait=all": [0, 5] } },
     },
   ],
 };

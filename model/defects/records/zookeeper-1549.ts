@@ -17,7 +17,7 @@ export const zookeeper1549: ServerDefect = {
     {
       shows: { namedBy: "violated" },
       affected: ["3.9.5"],
-      measured: { date: "2026-12-18", commit: "a601d3d", results: [{ on: "3.9.5", shown: 10, runs: 10 }] },
+      measured: { date: "2026-12-18", commit: "a601d3d", on: { "3.9.5": [10, 10] } },
       steps: [
         ...onlyLeaderHasLogged,
         "hold LEADERINFO from L to A",

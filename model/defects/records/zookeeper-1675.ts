@@ -17,7 +17,7 @@ export const zookeeper1675: ServerDefect = {
     {
       shows: { namedBy: "holds" },
       affected: ["3.9.5"],
-      measured: { date: "2026-12-23", commit: "e3bcbfa", results: [{ on: "3.9.5", shown: 10, runs: 10 }] },
+      measured: { date: "2026-12-23", commit: "e3bcbfa", on: { "3.9.5": [10, 10] } },
       // Most clients of the old leader read, because the first write that it cannot commit stops its client.
       run: { options: { setData: "1", setDataVersion: "1", syncGetData: "100" } },
       steps: [

@@ -20,14 +20,7 @@ export const zookeeper2355: ServerDefect = {
       shows: "any violation",
       affected: ["3.4.10"],
       unaffected: ["3.4.11"],
-      measured: {
-        date: "2026-12-23",
-        commit: "f4b1c7b",
-        results: [
-          { on: "3.4.10", shown: 10, runs: 10 },
-          { on: "3.4.11", shown: 0, runs: 3 },
-        ],
-      },
+      measured: { date: "2026-12-23", commit: "f4b1c7b", on: { "3.4.10": [10, 10], "3.4.11": [0, 3] } },
       steps: "from the model",
     },
   ],

@@ -21,14 +21,7 @@ export const zookeeper2845: ServerDefect = {
       shows: { namedBy: "violated" },
       affected: ["3.4.11"],
       unaffected: ["3.4.12"],
-      measured: {
-        date: "2026-12-18",
-        commit: "a601d3d",
-        results: [
-          { on: "3.4.11", shown: 10, runs: 10 },
-          { on: "3.4.12", shown: 0, runs: 5 },
-        ],
-      },
+      measured: { date: "2026-12-18", commit: "a601d3d", on: { "3.4.11": [10, 10], "3.4.12": [0, 5] } },
       steps: [
         "hold PROPOSAL from L to all",
         "wait for PROPOSAL from L to A",
@@ -52,14 +45,7 @@ export const zookeeper2845: ServerDefect = {
       shows: "any violation",
       affected: ["3.4.11"],
       unaffected: ["3.4.12"],
-      measured: {
-        date: "2026-12-23",
-        commit: "f4b1c7b",
-        results: [
-          { on: "3.4.11", shown: 10, runs: 10 },
-          { on: "3.4.12", shown: 0, runs: 3 },
-        ],
-      },
+      measured: { date: "2026-12-23", commit: "f4b1c7b", on: { "3.4.11": [10, 10], "3.4.12": [0, 3] } },
       steps: "from the model",
     },
   ],

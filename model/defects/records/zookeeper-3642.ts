@@ -25,14 +25,7 @@ export const zookeeper3642: ServerDefect = {
       shows: "any violation",
       affected: ["3.6.2"],
       unaffected: ["3.6.3"],
-      measured: {
-        date: "2026-12-25",
-        commit: "a8d7874",
-        results: [
-          { on: "3.6.2", shown: 10, runs: 10 },
-          { on: "3.6.3", shown: 0, runs: 2 },
-        ],
-      },
+      measured: { date: "2026-12-25", commit: "a8d7874", on: { "3.6.2": [10, 10], "3.6.3": [0, 2] } },
       steps: "from the model",
     },
   ],

@@ -18,14 +18,7 @@ export const zookeeper3911: ServerDefect = {
       shows: { namedBy: "violated" },
       affected: ["3.4.14"],
       unaffected: ["3.6.4"],
-      measured: {
-        date: "2026-12-18",
-        commit: "a601d3d",
-        results: [
-          { on: "3.4.14", shown: 10, runs: 10 },
-          { on: "3.6.4", shown: 0, runs: 5 },
-        ],
-      },
+      measured: { date: "2026-12-18", commit: "a601d3d", on: { "3.4.14": [10, 10], "3.6.4": [0, 5] } },
       steps: [
         ...onlyOneLacksWrites,
         "hold UPTODATE from L to A",
@@ -44,14 +37,7 @@ export const zookeeper3911: ServerDefect = {
       affected: ["3.6.2"],
       // 3.6.3 has ZOOKEEPER-4785, which the same steps show.
       unaffected: ["3.9.4"],
-      measured: {
-        date: "2026-12-23",
-        commit: "f4b1c7b",
-        results: [
-          { on: "3.6.2", shown: 9, runs: 10 },
-          { on: "3.9.4", shown: 0, runs: 3 },
-        ],
-      },
+      measured: { date: "2026-12-23", commit: "f4b1c7b", on: { "3.6.2": [9, 10], "3.9.4": [0, 3] } },
       steps: "from the model",
     },
   ],

@@ -32,14 +32,7 @@ export const zookeeper4394: ServerDefect = {
       shows: { namedBy: "known-defect" },
       affected: ["3.8.6"],
       unaffected: ["3.9.4"],
-      measured: {
-        date: "2026-12-18",
-        commit: "a601d3d",
-        results: [
-          { on: "3.8.6", shown: 9, runs: 10 },
-          { on: "3.9.4", shown: 0, runs: 5 },
-        ],
-      },
+      measured: { date: "2026-12-18", commit: "a601d3d", on: { "3.8.6": [9, 10], "3.9.4": [0, 5] } },
       steps: [
         "kill A",
         "hold ACKEPOCH from A to L",
@@ -64,14 +57,7 @@ export const zookeeper4394: ServerDefect = {
       shows: { namedBy: "violated" },
       affected: ["3.8.6"],
       unaffected: ["3.9.4"],
-      measured: {
-        date: "2026-12-18",
-        commit: "a601d3d",
-        results: [
-          { on: "3.8.6", shown: 10, runs: 10 },
-          { on: "3.9.4", shown: 0, runs: 5 },
-        ],
-      },
+      measured: { date: "2026-12-18", commit: "a601d3d", on: { "3.8.6": [10, 10], "3.9.4": [0, 5] } },
       steps: [
         ...onlyOneLacksWrites,
         "hold UPTODATE from L to A",
@@ -92,14 +78,7 @@ export const zookeeper4394: ServerDefect = {
       shows: { namedBy: "known-defect" },
       affected: ["3.8.6"],
       unaffected: ["3.9.3"],
-      measured: {
-        date: "2026-12-23",
-        commit: "f4b1c7b",
-        results: [
-          { on: "3.8.6", shown: 10, runs: 10 },
-          { on: "3.9.3", shown: 0, runs: 3 },
-        ],
-      },
+      measured: { date: "2026-12-23", commit: "f4b1c7b", on: { "3.8.6": [10, 10], "3.9.3": [0, 3] } },
       steps: "from the model",
     },
   ],

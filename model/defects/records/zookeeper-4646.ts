@@ -19,14 +19,7 @@ export const zookeeper4646: ServerDefect = {
       shows: { namedBy: "violated" },
       affected: ["3.8.4"],
       unaffected: ["3.8.6"],
-      measured: {
-        date: "2026-12-18",
-        commit: "a601d3d",
-        results: [
-          { on: "3.8.4", shown: 10, runs: 10 },
-          { on: "3.8.6", shown: 0, runs: 5 },
-        ],
-      },
+      measured: { date: "2026-12-18", commit: "a601d3d", on: { "3.8.4": [10, 10], "3.8.6": [0, 5] } },
       steps: [
         ...onlyOneLacksWrites,
         "hold DIFF from L to A",
@@ -47,14 +40,7 @@ export const zookeeper4646: ServerDefect = {
       shows: "any violation",
       affected: ["3.8.4"],
       unaffected: ["3.8.5"],
-      measured: {
-        date: "2026-12-23",
-        commit: "c6a6347",
-        results: [
-          { on: "3.8.4", shown: 10, runs: 10 },
-          { on: "3.8.5", shown: 0, runs: 3 },
-        ],
-      },
+      measured: { date: "2026-12-23", commit: "c6a6347", on: { "3.8.4": [10, 10], "3.8.5": [0, 3] } },
       steps: "from the model",
     },
   ],

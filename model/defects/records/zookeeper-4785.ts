@@ -16,14 +16,7 @@ export const zookeeper4785: ServerDefect = {
       affected: ["3.8.6"],
       // 3.9.3 has ZOOKEEPER-4925, which the same steps show.
       unaffected: ["3.9.4"],
-      measured: {
-        date: "2026-12-23",
-        commit: "f4b1c7b",
-        results: [
-          { on: "3.8.6", shown: 9, runs: 10 },
-          { on: "3.9.4", shown: 0, runs: 3 },
-        ],
-      },
+      measured: { date: "2026-12-23", commit: "f4b1c7b", on: { "3.8.6": [9, 10], "3.9.4": [0, 3] } },
       steps: "from the model",
     },
   ],

@@ -47,7 +47,7 @@ export const zookeeper4882: ServerDefect = {
     {
       shows: { namedBy: "known-defect" },
       affected: ["3.9.5"],
-      measured: { date: "2026-12-18", commit: "a601d3d", results: [{ on: "3.9.5", shown: 9, runs: 10 }] },
+      measured: { date: "2026-12-18", commit: "a601d3d", on: { "3.9.5": [9, 10] } },
       steps: [
         "kill A",
         "start A",

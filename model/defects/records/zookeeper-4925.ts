@@ -18,14 +18,7 @@ export const zookeeper4925: ServerDefect = {
       shows: { namedBy: "violated" },
       affected: ["3.9.3"],
       unaffected: ["3.9.4"],
-      measured: {
-        date: "2026-12-18",
-        commit: "a601d3d",
-        results: [
-          { on: "3.9.3", shown: 10, runs: 10 },
-          { on: "3.9.4", shown: 0, runs: 5 },
-        ],
-      },
+      measured: { date: "2026-12-18", commit: "a601d3d", on: { "3.9.3": [10, 10], "3.9.4": [0, 5] } },
       steps: [
         "kill A",
         "wait 500ms",
@@ -50,14 +43,7 @@ export const zookeeper4925: ServerDefect = {
       shows: "any violation",
       affected: ["3.9.3"],
       unaffected: ["3.9.4"],
-      measured: {
-        date: "2026-12-23",
-        commit: "f4b1c7b",
-        results: [
-          { on: "3.9.3", shown: 10, runs: 10 },
-          { on: "3.9.4", shown: 0, runs: 3 },
-        ],
-      },
+      measured: { date: "2026-12-23", commit: "f4b1c7b", on: { "3.9.3": [10, 10], "3.9.4": [0, 3] } },
       steps: "from the model",
     },
   ],

@@ -102,7 +102,7 @@ function emptyAnswer(f: string): (call: Call) => boolean {
 }
 
 /** The order of a priority queue: numbers by size, then everything else by its JSON text. */
-export function compareValues(a: Json, b: Json): number {
+function compareValues(a: Json, b: Json): number {
   if (typeof a === "number" && typeof b === "number") return a - b;
   if (isNumber(a) && isNumber(b)) return compareNumbers(a, b);
   if (isNumber(a)) return -1;

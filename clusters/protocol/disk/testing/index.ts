@@ -1,9 +1,10 @@
-import type { Stat, TreeDigest, Zxid } from "../../../model/index.ts";
-import { JuteWriter } from "../jute-writer.ts";
-import { openAcl } from "../requests.ts";
-import { writeAcl } from "../records.ts";
-import { adler32 } from "./adler32.ts";
-import { snapshotMagic } from "./snapshot-reader.ts";
+import type { Stat, TreeDigest, Zxid, Transaction } from "../../../../model/index.ts";
+import { JuteWriter } from "../../jute-writer.ts";
+import { writeAcl } from "../../records.ts";
+import { openAcl } from "../../requests.ts";
+import { adler32 } from "../adler32.ts";
+import { logHeader, logRecord } from "../log-writer.ts";
+import { snapshotMagic } from "../snapshot-reader.ts";
 
 export interface SnapshotNode {
   /** "" for the root. Parents come before their children. */
@@ -57,4 +58,13 @@ export function snapshotFile(snapshot: Snapshot): Buffer {
 function seal(writer: JuteWriter): void {
   writer.i64(adler32(writer.view()));
   writer.string("/");
+}
+
+/** A complete log file, with `paddingBytes` of preallocated zeros after its records. */
+export function logFile(records: readonly (Transaction | Buffer)[], paddingBytes = 0): Buffer {
+  return Buffer.concat([
+    logHeader(),
+    ...records.map((record) => (Buffer.isBuffer(record) ? record : logRecord(record))),
+    Buffer.alloc(paddingBytes),
+  ]);
 }

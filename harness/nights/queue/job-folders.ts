@@ -22,7 +22,7 @@ const ownerFile = "owner.json";
 const endingMs = 600_000;
 
 /** Throws OperationError if the folder cannot be created. */
-export function makeWorkplace(root: string): string {
+export function makeJobFolder(root: string): string {
   try {
     mkdirSync(root, { recursive: true });
     const directory = resolve(mkdtempSync(join(root, prefix)));
@@ -33,7 +33,7 @@ export function makeWorkplace(root: string): string {
   }
 }
 
-export function removeWorkplace(directory: string): void {
+export function removeJobFolder(directory: string): void {
   rmSync(directory, { recursive: true, force: true });
 }
 
@@ -47,11 +47,11 @@ export function keepForGood(directory: string, job: string): string {
 }
 
 /** Deletes the folders of killed workers. */
-export function sweepWorkplaces(root: string): void {
+export function sweepJobFolders(root: string): void {
   if (!existsSync(root)) return;
   for (const name of readdirSync(root)) {
     const directory = join(root, name);
-    if (name.startsWith(prefix) && isLeft(directory)) removeWorkplace(directory);
+    if (name.startsWith(prefix) && isLeft(directory)) removeJobFolder(directory);
   }
 }
 
