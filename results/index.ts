@@ -1,7 +1,6 @@
 /// <reference types="node" preserve="true" />
 export * from "./exploration/index.ts";
 export * from "./text/index.ts";
-export * from "./schemas/output.ts";
 export { renderHistory, renderRun } from "./site/index.ts";
 export * from "./schemas/verdict.ts";
 export * from "./store/index.ts";

@@ -2,7 +2,8 @@ import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, wri
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
-import { findRun, readManifest, shrinkOutput, readRunManifest } from "../../results/index.ts";
+import { findRun, readManifest, readRunManifest } from "../../results/index.ts";
+import { shrinkOutput } from "../../results/schemas/testing/index.ts";
 import { main } from "../main.ts";
 import { catchPrinted, forgetPrinted, stderr, stdout } from "../testing/printed.ts";
 

@@ -11,7 +11,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { readHistory } from "../../checkers/index.ts";
-import { findRun, runOutput, readRunManifest } from "../../results/index.ts";
+import { findRun, readRunManifest } from "../../results/index.ts";
+import { runOutput } from "../../results/schemas/testing/index.ts";
 import { main } from "../main.ts";
 import { catchPrinted, stderr, stdout } from "../testing/printed.ts";
 

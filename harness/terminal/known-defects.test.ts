@@ -3,7 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test, vi } from "vitest";
 import { EmbeddedCluster } from "../../clusters/index.ts";
-import { findRun, readManifest, runOutput } from "../../results/index.ts";
+import { findRun, readManifest } from "../../results/index.ts";
+import { runOutput } from "../../results/schemas/testing/index.ts";
 import { main } from "../main.ts";
 
 const finding = {

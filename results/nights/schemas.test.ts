@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { z } from "zod";
-import { nightlyOutput } from "./summary.ts";
+import { nightlyOutput } from "../schemas/testing/index.ts";
 
 test("the JSON Schema of 'nightly --json' is up to date", async () => {
   const generated = JSON.stringify(z.toJSONSchema(nightlyOutput, { io: "output" }), null, 2) + "\n";

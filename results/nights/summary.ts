@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { Outcome, Verdict } from "../../checkers/index.ts";
-import { outcomeSchema, verdictSchema } from "../schemas/verdict.ts";
+import { outcomeSchema } from "../schemas/verdict.ts";
 import type { SynchronizationCounts } from "../store/index.ts";
 
 /**
@@ -267,14 +267,6 @@ export const nightSummarySchema: z.ZodType<NightSummary> = z.object({
   }),
   command: z.string(),
 }) as z.ZodType<NightSummary>;
-
-/** The output of `zabcheck nightly --json`: the summary, the verdicts of all failed jobs, and the night's directory. */
-export const nightlyOutput: z.ZodType = z.object({
-  verdict: outcomeSchema,
-  checks: z.array(verdictSchema),
-  directory: z.string(),
-  summary: nightSummarySchema,
-});
 
 /** The failures of a night as verdicts, for `--json`. */
 export function verdictsOf({ failures }: NightSummary): readonly Verdict[] {

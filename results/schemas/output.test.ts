@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { z } from "zod";
-import { outputs } from "./output.ts";
+import { outputs } from "./testing/index.ts";
 
 for (const [command, schema] of Object.entries(outputs)) {
   test(`the JSON Schema of '${command} --json' is up to date`, async () => {

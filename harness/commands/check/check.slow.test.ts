@@ -5,10 +5,10 @@ import { gzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { formats, namedChecks } from "../../../checkers/index.ts";
 import { namedSpecifications } from "../../../model/index.ts";
-import { outputs } from "../../../results/index.ts";
-import { historyTypes } from "./history-types.ts";
+import { outputs } from "../../../results/schemas/testing/index.ts";
 import { main } from "../../main.ts";
 import { catchPrinted, forgetPrinted, stderr, stdout } from "../../testing/printed.ts";
+import { historyTypes } from "./history-types.ts";
 
 catchPrinted();
 

@@ -2,7 +2,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { exploreOutput, findRun, modelsOutput } from "../../../results/index.ts";
+import { findRun } from "../../../results/index.ts";
+import { exploreOutput, modelsOutput } from "../../../results/schemas/testing/index.ts";
 import { main } from "../../main.ts";
 import { catchPrinted, forgetPrinted, stderr, stdout } from "../../testing/printed.ts";
 

@@ -10,7 +10,8 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { findRun, replayOutput, readRunManifest } from "../../../results/index.ts";
+import { findRun, readRunManifest } from "../../../results/index.ts";
+import { replayOutput } from "../../../results/schemas/testing/index.ts";
 import { main } from "../../main.ts";
 import { catchPrinted, forgetPrinted, stderr, stdout } from "../../testing/printed.ts";
 import { compareHistories } from "./compare-histories.ts";

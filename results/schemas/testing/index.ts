@@ -1,6 +1,7 @@
 import { z } from "zod";
-import { runEvidenceSchema } from "./run-evidence.ts";
-import { outcomeSchema, verdictSchema } from "./verdict.ts";
+import { nightSummarySchema } from "../../nights/summary.ts";
+import { runEvidenceSchema } from "../run-evidence.ts";
+import { outcomeSchema, verdictSchema } from "../verdict.ts";
 
 /** The objects that `--json` prints, one for each command. They are stable: fields may be added, but not changed. */
 
@@ -187,3 +188,11 @@ export const outputs: { readonly [command: string]: z.ZodType } = {
   faults: faultsOutput,
   demo: demoOutput,
 };
+
+/** The output of `zabcheck nightly --json`: the summary, the verdicts of all failed jobs, and the night's directory. */
+export const nightlyOutput: z.ZodType = z.object({
+  verdict: outcomeSchema,
+  checks: z.array(verdictSchema),
+  directory: z.string(),
+  summary: nightSummarySchema,
+});
