@@ -10,3 +10,5 @@ export * from "./likely-issues.ts";
 export * from "./server-logs/index.ts";
 export * from "./transaction-logs/index.ts";
 export * from "./recipes/index.ts";
+
+export { checkLiveSessions } from "./zookeeper/live-sessions.ts";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { parseMessageLine, type MessageEvent, issuesWith } from "../../model/index.ts";
+import { parseMessageLine, type MessageEvent, issuesWith, readMessages } from "../../model/index.ts";
 import { checkConformance } from "./check.ts";
 import { SaidHistories } from "./said-histories.ts";
 import { walk } from "./walk.ts";
@@ -441,4 +441,15 @@ it("rejects a leader that announces an epoch that it did not propose, or has not
   expect(deviationWith((line) => (line.includes("DIFF") ? [] : [line]))).toMatch(
     /^sends NEWLEADER without having synchronized server \d$/,
   );
+});
+
+it("lets a server lead one that has a later zxid in an older epoch", () => {
+  // Stock 3.9.6: server 2, with currentEpoch 3 and last zxid 1:203, leads server 3, with currentEpoch 2 and last zxid 2:11.
+  const record = readMessages(readFileSync(new URL("testing/legal-election.log", import.meta.url), "utf8"));
+  expect(
+    checkConformance(
+      record.toSorted((one, other) => one.timeMs - other.timeMs),
+      { voters: 3 },
+    ).verdict,
+  ).toBe("holds");
 });

@@ -417,8 +417,12 @@ class Walker {
   /** The leader processes its learners' messages until it has sent `wanted` to this one. */
   #deliver(i: number, j: number, wanted: string, action: string, waiting: string): void {
     const sent = (): boolean => this.#servers.find(i, j, wanted);
+    const currentEpoch = (s: number): number => this.#servers.state.currentEpoch[this.#servers.id(s)];
+    // `StateSummary.isMoreRecentThan`: a later zxid counts for nothing in an older epoch.
     const isAhead = (learner: number): number =>
-      Number(later(this.#servers.last(learner), this.#servers.last(i)));
+      Number(
+        currentEpoch(learner) >= currentEpoch(i) && later(this.#servers.last(learner), this.#servers.last(i)),
+      );
     const learners = [j, ...this.#learnersOf(i).map((link) => link.learner)];
     // Learners that are ahead come last: their history is truncated once a quorum has formed.
     for (const learner of learners.toSorted((one, other) => isAhead(one) - isAhead(other))) {

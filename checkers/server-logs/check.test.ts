@@ -75,11 +75,11 @@ describe("defects that a server's log shows", () => {
     ]);
   });
 
-  test("a release that has the fix shows another defect, which nobody knows yet", async () => {
+  test("a release that has the fix has a regression", async () => {
     const [only, ...more] = await verdictsOn(started("3.9.5") + nullPointers);
     expect(more).toEqual([]);
-    expect(only).toMatchObject({ name: "server-logs", verdict: "unknown" });
-    expect(only?.detail).toContain("known from ZOOKEEPER-4394, which 3.9.5 does not have");
+    expect(only).toMatchObject({ name: "server-logs", verdict: "violated" });
+    expect(only?.detail).toContain("a regression: 3.9.5 has the fix of ZOOKEEPER-4394");
   });
 
   test("consequences alone are a known defect if the release has one that fits, and unknown otherwise", async () => {
@@ -126,6 +126,35 @@ describe("defects that a server's log shows", () => {
     const exit =
       "2026-12-18 03:51:29,024 [main] ERROR org.apache.zookeeper.util.ServiceUtils - Exiting JVM with code 1";
     expect(await outcomesOn(`${line}\n${exit}\n`)).toEqual([`${issue} known-defect`, "server-logs holds"]);
+  });
+
+  test("a hole in the log is a new finding on a server whose disk has not failed", async () => {
+    const path = join(folder, "hole.log");
+    writeFileSync(
+      path,
+      "2026-12-18 03:51:29,023 [main] ERROR ZKDatabase - Committed proposal cached out of order: 0x3\n",
+    );
+    const read = await readServerLog(path, { server: "server-3" });
+    const seen = [{ server: "server-3", issue: "ZOOKEEPER-4882", summary: "A hole." }];
+    const outcomes = (harmed: string): readonly string[] =>
+      judgeServerLogs([read!], { seen, diskWasHarmed: (server) => server === harmed }).verdicts.map(
+        ({ name, verdict }) => `${name} ${verdict}`,
+      );
+    expect(outcomes("server-3")).toEqual(["ZOOKEEPER-4882 known-defect", "server-logs holds"]);
+    expect(outcomes("server-1")).toEqual(["server-logs violated"]);
+    // The same if only the repair has seen it.
+    const alone = judgeServerLogs([{ ...read!, complaints: [] }], { seen, diskWasHarmed: () => false });
+    expect(alone.verdicts).toMatchObject([{ verdict: "violated" }]);
+  });
+
+  test.each([
+    ["01,200", "[5 times] Message: Digests are not matching. Value is Zxid. Last value:4294967317", "holds"],
+    ["01,200", "Message:Digests are not matching. Value is Zxid. Value:4294967330", "holds"],
+    ["31,200", "Message:Digests are not matching. Value is Zxid. Value:4294967330", "unknown"],
+    ["01,200", "Message:Digests are not matching. Value is Zxid. Value:8589934593", "unknown"],
+  ])("after a snapshot at second 1, at second %s: %s is %s", async (second, message, verdict) => {
+    const log = `2026-01-01 10:00:01,000 [x] INFO Learner - Getting a snapshot from leader 0x100000020\n2026-01-01 10:00:${second} [x] WARN DataTree - ${message}\n`;
+    expect(await outcomesOn(log)).toEqual([`server-logs ${verdict}`]);
   });
 
   test("a defect that was also seen elsewhere is reported once", async () => {
@@ -212,14 +241,14 @@ describe("other errors", () => {
     expect(only).toMatchObject({ name: "server-logs", verdict: "holds", counts: { shutdown: 1 } });
   });
 
-  test("a transaction that repeats after a snapshot with it may have another digest, but later ones may not", async () => {
+  test("a transaction that repeats after a snapshot with it may have another digest, but much later ones may not", async () => {
     const log = (zxid: number): string =>
       `2026-12-23 14:29:12,770 [x] INFO Learner - Getting a snapshot from leader 0x20000003b
 2026-12-23 14:29:12,793 [x] WARN DataTree - Message:Digests are not matching. Value is Zxid. Value:${zxid}
 2026-12-23 14:29:12,793 [x] ERROR DataTree - First digest mismatch on txn: 72058065198055424,94,${zxid},1798036152753,5
 , expected digest is 2,114375734310\n`;
     expect(await outcomesOn(log(0x20000003a))).toEqual(["server-logs holds"]);
-    expect(await outcomesOn(log(0x20000003c))).toEqual(["server-logs unknown"]);
+    expect(await outcomesOn(log(0x20000093c))).toEqual(["server-logs unknown"]);
   });
 
   test("a leader that refuses a follower with more transactions, or of a later epoch, is ordinary", async () => {

@@ -5,6 +5,7 @@ import {
   asIssue,
   issuesWith,
   serverDefect,
+  isFixedIn,
 } from "../../model/index.ts";
 import { isPossibleIn } from "../known-issues.ts";
 import { likelyIssues, type Findings } from "../likely-issues.ts";
@@ -18,6 +19,8 @@ export interface ServerLogContext {
   readonly seen?: readonly SeenDefect[];
   /** True if it is known from elsewhere that a disk was full or failed. */
   readonly disksFailed?: boolean;
+  /** Whether a fault had harmed this server's disk by that time. Absent if the faults are not known. */
+  readonly diskWasHarmed?: (server: string, timeMs: number | undefined) => boolean;
   /** Formats a time for people: "at 12.3 s". By default date and time. */
   readonly when?: (timeMs: number) => string;
 }
@@ -40,12 +43,24 @@ interface Found extends Complaint {
 /** Judges what servers have logged. `logs` has no entry for a server whose log could not be read. */
 export function judgeServerLogs(
   logs: readonly ReadServerLog[],
-  { seen: given = [], disksFailed = false, when = dateAndTime }: ServerLogContext = {},
+  { seen: told = [], disksFailed = false, diskWasHarmed, when = dateAndTime }: ServerLogContext = {},
 ): JudgedServerLogs {
   // A finding from elsewhere says more than the log line about the same defect.
   const isTold = ({ server, issue }: Found): boolean =>
-    given.some((each) => each.server === server && each.issue === issue);
-  const found = logs.flatMap(foundIn).filter((each) => !isTold(each));
+    told.some((each) => each.server === server && each.issue === issue);
+  // A defect that needs a disk error does not explain a server that had none.
+  const lacksTrigger = ({ server, issue = "", timeMs }: Found | SeenDefect): boolean =>
+    serverDefect(issue)?.suspectIf?.includes("a disk failed") === true &&
+    diskWasHarmed?.(server, timeMs) === false &&
+    logs.every((log) => log.server !== server || !log.ordinary.has("disk"));
+  const given = told.filter((each) => !lacksTrigger(each));
+  const found = [
+    ...logs
+      .flatMap(foundIn)
+      .filter((each) => !isTold(each))
+      .map((each) => (lacksTrigger(each) ? asNewFinding(each) : each)),
+    ...told.filter(lacksTrigger).map(asNewFinding),
+  ];
   const before = [...given, ...logs.flatMap(shownByEvents)];
   const seen = [...before, ...found.flatMap(seenDefect)];
   const findings: Findings = {
@@ -79,13 +94,36 @@ export function judgeServerLogs(
   };
 }
 
-/** Ignore a defect that the server's release does not have, even if the symptoms match. */
+function asNewFinding(finding: Found | SeenDefect): Found {
+  const { server, issue, summary, count = 1, timeMs } = finding;
+  const place = "line" in finding ? finding : { text: summary, line: 0 };
+  return {
+    ...place,
+    server,
+    count,
+    timeMs,
+    verdict: "violated",
+    issue: undefined,
+    summary: `${summary} Its disk had not failed, so this is not ${issue}.`,
+  };
+}
+
+/** A defect that the server's release does not have is no excuse, even if the symptoms match. */
 function foundIn({ server, complaints, releases }: ReadServerLog): readonly Found[] {
   return complaints.map((complaint) => {
     const { issue } = complaint;
     if (issue === undefined || isPossibleIn(releases, issue)) return { ...complaint, server };
-    const summary = `${complaint.text} (known from ${issue}, which ${releases.join(", ")} does not have)`;
-    return { ...complaint, server, verdict: "unknown", issue: undefined, summary };
+    const isRegression = releases.every((release) => isFixedIn(release, serverDefect(issue)!));
+    const why = isRegression
+      ? `a regression: ${releases.join(", ")} has the fix of ${issue}`
+      : `known from ${issue}, which ${releases.join(", ")} does not have`;
+    return {
+      ...complaint,
+      server,
+      verdict: isRegression ? "violated" : "unknown",
+      issue: undefined,
+      summary: `${complaint.text} (${why})`,
+    };
   });
 }
 
@@ -149,7 +187,7 @@ function otherErrors(
     name: "server-logs",
     meaning: "Servers log no error that neither a fault nor a known defect explains.",
   };
-  if (logs.length === 0)
+  if (logs.length === 0 && errors.length === 0)
     return { ...named, verdict: "holds", vacuous: true, detail: "No server's log could be read." };
   const counts = countsOf(logs);
   if (errors.length === 0) {

@@ -45,7 +45,11 @@ const endOfProcess =
 
 /** Names the transaction after which a server's tree is not the one that the leader had. */
 const otherDigest =
-  /\bDigests are not matching\b.*\bValue:(\d+)|^First digest mismatch on txn: -?\d+,-?\d+,(\d+),/;
+  /\bDigests are not matching\b.*\b(?:Value|Last value):(\d+)|^First digest mismatch on txn: -?\d+,-?\d+,(\d+),/;
+
+/** How long after a snapshot a server applies what the leader did while it was sending, and how much that can be. */
+const fuzzyMs = 5000;
+const fuzzyTransactionsMax = 1000;
 
 /** Sorts what one server has logged into ordinary errors and complaints. */
 export class Complaints {
@@ -57,6 +61,7 @@ export class Complaints {
   #reasonLine = Number.NEGATIVE_INFINITY;
   /** The last transaction in the last snapshot that a leader sent. */
   #snapshotEnd = Number.NEGATIVE_INFINITY;
+  #snapshotMs: number | undefined;
 
   constructor(explains: Explains, patterns: readonly LogPattern[]) {
     this.#explains = explains;
@@ -75,8 +80,8 @@ export class Complaints {
   take(entry: LogEntry): void {
     const { level, message, text, exceptions } = entry;
     const [, end] = /^Getting a snapshot from leader 0x([0-9a-f]+)/.exec(message) ?? [];
-    if (end !== undefined) this.#snapshotEnd = Number.parseInt(end, 16);
-    if (this.#isRepeated(message)) return;
+    if (end !== undefined) [this.#snapshotEnd, this.#snapshotMs] = [Number.parseInt(end, 16), entry.timeMs];
+    if (this.#isRepeated(entry)) return;
     if (!this.#byPattern(text, entry)) this.#message(message, level === "ERROR" || level === "FATAL", entry);
     for (const exception of exceptions) {
       const line = textOfException(exception);
@@ -84,10 +89,15 @@ export class Complaints {
     }
   }
 
-  /** A serving leader resends transactions that its snapshot already contains. Their digests describe the earlier tree. */
-  #isRepeated(message: string): boolean {
+  /**
+   * A serving leader resends transactions that its snapshot already contains. Their digests describe the earlier tree. The
+   * snapshot is fuzzy, so it also contains some that the leader applied while it was sending. A tree that really differs still
+   * shows in the digests on the disks.
+   */
+  #isRepeated({ message, timeMs = Infinity }: LogEntry): boolean {
     const [, value, zxid = value] = otherDigest.exec(message) ?? [];
-    return zxid !== undefined && Number(zxid) <= this.#snapshotEnd;
+    const isJustAfter = timeMs - (this.#snapshotMs ?? -Infinity) <= fuzzyMs;
+    return zxid !== undefined && Number(zxid) <= this.#snapshotEnd + (isJustAfter ? fuzzyTransactionsMax : 0);
   }
 
   #message(message: string, isError: boolean, entry: LogEntry): void {

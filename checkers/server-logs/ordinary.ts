@@ -30,6 +30,8 @@ const table: readonly Ordinary[] = [
     cause: "disk",
     pattern: /\b(No space left on device|Input\/output error|Read-only file system|Disk quota exceeded)\b/,
   },
+  // Java's `mkdirs` does not say why it failed.
+  { cause: "disk", pattern: /\bUnable to create (data|snap) directory\b/ },
   {
     cause: "damaged files",
     pattern:

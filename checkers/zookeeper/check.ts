@@ -1,4 +1,5 @@
-import { type Event, type Zxid, formatZxid } from "../../model/index.ts";
+import type { Event } from "../../model/index.ts";
+import { type Zxid, formatZxid } from "../../model/zxid.ts";
 import type { Verdict } from "../verdict.ts";
 import { unknownOperation } from "./history/operation-kinds.ts";
 import { readEvents } from "./history/read-events.ts";

@@ -2,8 +2,8 @@ import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { Event } from "../../model/index.ts";
 import { faultsProcess } from "../../model/history/index.ts";
+import { type Event, faultEventDraft } from "../../model/index.ts";
 import { judgeMessages } from "./judge-messages.ts";
 
 let folder: string;
@@ -55,4 +55,27 @@ test("messages are judged until a server that a disk fault had damaged was repai
   });
   const found = judgeMessages({ ...input, path, events: [event(0, "undo"), event(1, "finding")] });
   expect(found[0]?.detail).toContain("when a server was repaired after a fault of its disk");
+});
+
+test("a repair began when the disk fault ended, even if its finding is recorded with another fault", () => {
+  const drafts = [
+    [1, { family: "disk-full", id: 0, action: "apply", fault: { kind: "disk-full", servers: ["server-1"] } }],
+    [4430, { family: "disk-full", id: 0, action: "undo" }],
+    [9998, { family: "pause", id: 1, action: "undo" }],
+    [
+      9999,
+      {
+        family: "pause",
+        id: 1,
+        action: "finding",
+        finding: { server: "server-1", issue: "ZOOKEEPER-4882", summary: "" },
+      },
+    ],
+  ] as const;
+  const events = drafts.map(([seconds, event], index) => ({
+    index,
+    time: seconds * 1e9,
+    ...faultEventDraft(event),
+  }));
+  expect(judgeMessages({ ...input, path, events })[0]?.detail).toContain("when a server was repaired");
 });

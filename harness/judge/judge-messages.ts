@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { checkConformance, type RecordEnd } from "../../checkers/conformance/index.ts";
 import type { Verdict } from "../../checkers/index.ts";
 import { readMessageRecord } from "../../clusters/interposer/index.ts";
-import { InputError, type Event, type Fault, faultEvents } from "../../model/index.ts";
+import { InputError, type Event, type Fault, faultEvents, serversOf } from "../../model/index.ts";
 
 /** The record of what a run's servers sent each other. */
 export interface MessageInput {
@@ -38,14 +38,20 @@ const repaired = "a server was repaired after a fault of its disk";
 
 function endOfModel(events: readonly Event[], zeroMs: number): RecordEnd | undefined {
   const undone = new Map<number, number>();
+  /** By server: the last fault that could harm its disk. */
+  const harmed = new Map<string, number>();
   const ends: RecordEnd[] = [];
-  for (const { id, action, fault, time } of faultEvents(events)) {
+  for (const { id, action, fault, finding, time } of faultEvents(events)) {
     const timeMs = zeroMs + time / 1e6;
     if (action === "undo") undone.set(id, timeMs);
     const reason = fault === undefined ? undefined : beyondModel[fault.kind];
     if (action === "apply" && reason !== undefined) ends.push({ timeMs, reason });
-    // Defects are recorded when the repair ends. The repair began when the fault ended.
-    if (action === "finding") ends.push({ timeMs: undone.get(id) ?? timeMs, reason: repaired });
+    if (fault !== undefined && /^disk-|^power-cut$/.test(fault.kind))
+      for (const server of serversOf(fault)) harmed.set(server, id);
+    if (action !== "finding") continue;
+    // A finding is recorded with whichever fault ends next. The repair began when the fault that caused it ended.
+    const begins = [id, harmed.get(finding?.server ?? "") ?? id].map((each) => undone.get(each) ?? timeMs);
+    ends.push({ timeMs: Math.min(...begins), reason: repaired });
   }
   return ends.toSorted((one, other) => one.timeMs - other.timeMs)[0];
 }

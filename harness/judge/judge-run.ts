@@ -6,6 +6,7 @@ import {
   withLikelyIssues,
   withSameCauses,
   worst,
+  checkLiveSessions,
 } from "../../checkers/index.ts";
 import { InputError, type ServerDisk, faultEvents, messageOf, type Event } from "../../model/index.ts";
 import { programOf } from "../../model/recipes/index.ts";
@@ -101,6 +102,8 @@ export async function judgeRun(directory: string, options: JudgingOptions = {}):
     tested,
     manifest.recovery ?? neverRecovered(manifest),
     ...history.verdicts,
+    // It needs to know every fault, which only a run on our own servers does.
+    ...(cluster.kind === "docker" ? [checkLiveSessions(events)] : []),
     ...disks,
     ...messages,
     ...servers.verdicts,

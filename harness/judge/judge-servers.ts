@@ -61,7 +61,15 @@ export async function judgeServers(input: ServerLogInput): Promise<JudgedServers
   const logs = await readServerLogs(input);
   const disksFailed = faultEvents(events).some(({ fault }) => fault?.kind.startsWith("disk-"));
   const when = (timeMs: number): string => `at ${((timeMs - zeroMs) / 1000).toFixed(1)} s`;
-  const judged = judgeServerLogs(logs, { seen, disksFailed, when });
+  const faults = faultsOf(input);
+  const diskWasHarmed = (server: ServerName, timeMs: number | undefined): boolean =>
+    faults.some((fault) => fault.explains(server, "disk", timeMs));
+  const judged = judgeServerLogs(logs, {
+    seen,
+    disksFailed,
+    when,
+    ...(cluster === "docker" ? { diskWasHarmed } : {}),
+  });
   const verdicts = judged.verdicts.filter(({ name }) => cluster === "docker" || name !== "server-logs");
   return { ...judged, verdicts, logs };
 }

@@ -1,4 +1,6 @@
-import { type Event, type Json, formatZxid } from "../../../model/index.ts";
+import type { Event } from "../../../model/index.ts";
+import type { Json } from "../../../model/json.ts";
+import { formatZxid } from "../../../model/zxid.ts";
 import type { Verdict } from "../../verdict.ts";
 import { EventReference, type RecordedEvents } from "../../recorded-events.ts";
 import type { Step } from "../history/steps.ts";

@@ -1,4 +1,4 @@
-import { type Zxid, formatZxid } from "../../../model/index.ts";
+import { type Zxid, formatZxid } from "../../../model/zxid.ts";
 import { firstAtLeast } from "../../ascending.ts";
 import { PromiseCheck } from "../../promise-check.ts";
 import type { See } from "../history/show-steps.ts";

@@ -1,19 +1,46 @@
 import { expect, test } from "vitest";
+import type { Verdict } from "../../verdict.ts";
 import { checkZookeeper } from "../check.ts";
 import { client, SmallHistory, statAt } from "../testing/small-history.ts";
 
-test("an old value after a sync is reported with its issue, and breaks no promise", () => {
-  const written = { path: "/a", data: "new", version: -1 };
-  const synced = (zxid: number, stat: object): object | undefined => {
-    const history = new SmallHistory()
-      .ok(client(0), "create", { path: "/a", data: "old", mode: "persistent" }, 1, { path: "/a" })
-      .ok(client(0), "setData", written, 2, statAt(1, { mzxid: 2, version: 1, dataLength: 3 }))
-      .ok(client(1, "server-2"), "sync+getData", { path: "/a" }, zxid, { ...stat });
-    return checkZookeeper(history.events).find(({ name }) => name === "synced-reads");
-  };
-  const old = synced(1, { data: "old", ...statAt(1, { dataLength: 3 }) });
-  expect(old).toMatchObject({ verdict: "holds", issues: [{ issue: "ZOOKEEPER-1675" }] });
-  const current = synced(2, { data: "new", ...statAt(1, { mzxid: 2, version: 1, dataLength: 3 }) });
-  expect(current).toMatchObject({ verdict: "holds", counts: { synced: 1, "stale-sync": 0 } });
-  expect(current).not.toHaveProperty("issues");
+const nextEpoch = 2 ** 32 + 1;
+
+/** The verdict if these servers answer a sync and a read without the write at this zxid. */
+function staleOn(servers: readonly string[], zxid: number): Verdict | undefined {
+  const history = new SmallHistory()
+    .ok(client(0), "create", { path: "/a", data: "old", mode: "persistent" }, 1, { path: "/a" })
+    .ok(
+      client(0),
+      "setData",
+      { path: "/a", data: "new", version: -1 },
+      zxid,
+      statAt(1, { mzxid: zxid, version: 1, dataLength: 3 }),
+    )
+    .ok(client(0), "sync+getData", { path: "/a" }, zxid, {
+      data: "new",
+      ...statAt(1, { mzxid: zxid, version: 1, dataLength: 3 }),
+    });
+  for (const [i, server] of servers.entries())
+    history.ok(client(i + 1, server), "sync+getData", { path: "/a" }, 1, {
+      data: "old",
+      ...statAt(1, { dataLength: 3 }),
+    });
+  return checkZookeeper(history.events).find(({ name }) => name === "synced-reads");
+}
+
+test("servers of a deposed leader may answer a sync with old data", () => {
+  expect(staleOn(["server-2", "server-3"], nextEpoch)).toMatchObject({
+    verdict: "holds",
+    issues: [{ issue: "ZOOKEEPER-1675" }],
+  });
+});
+
+test("without a deposed leader, no issue is named, and only the leader itself is excused", () => {
+  expect(staleOn([], 2)).toMatchObject({ verdict: "holds", counts: { synced: 1, "stale-sync": 0 } });
+  expect(staleOn(["server-2", "server-2"], 2)).toMatchObject({
+    verdict: "holds",
+    counts: { "stale-sync": 2 },
+  });
+  expect(staleOn(["server-2"], 2)).not.toHaveProperty("issues");
+  expect(staleOn(["server-2", "server-3"], 2)).toMatchObject({ verdict: "violated" });
 });

@@ -1,4 +1,4 @@
-import { type Zxid, epochOf } from "../../../model/index.ts";
+import { type Zxid, epochOf } from "../../../model/zxid.ts";
 import type { Step } from "../history/steps.ts";
 
 const countersOfEpoch = 2 ** 32;

@@ -1,4 +1,4 @@
-import { type Zxid, formatZxid } from "../../../model/index.ts";
+import { type Zxid, formatZxid } from "../../../model/zxid.ts";
 import type { PromiseCheck } from "../../promise-check.ts";
 import { EventReference, type RecordedEvents } from "../../recorded-events.ts";
 import type { Step } from "../history/steps.ts";
