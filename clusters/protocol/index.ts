@@ -3,3 +3,5 @@ export { connectToServer } from "./handshake.ts";
 export { ProtocolError } from "./errors.ts";
 export { askServer, parseServerStatus, type ServerStatus } from "./four-letter-words.ts";
 export * from "./disk/index.ts";
+
+export { writeDetector, type WriteKind } from "./write-detector.ts";

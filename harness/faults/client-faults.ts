@@ -1,7 +1,13 @@
 import type { Random } from "../../model/random.ts";
 
 /** What can happen to clients while the servers are healthy. `freeze-clients` affects all clients at once. */
-export const clientFaults = ["freeze-client", "kill-client", "cut-client", "freeze-clients"] as const;
+export const clientFaults = [
+  "freeze-client",
+  "kill-client",
+  "cut-client",
+  "freeze-clients",
+  "lose-reply",
+] as const;
 
 export type ClientFault = (typeof clientFaults)[number];
 
@@ -9,7 +15,7 @@ export type ClientFault = (typeof clientFaults)[number];
 const lengths: readonly [min: number, max: number] = [0.2, 3];
 /** All sessions expire when all clients are frozen. */
 const allFrozen: readonly [min: number, max: number] = [2, 4];
-/** The time between two clientFaults of one client, in session timeouts. */
+/** The time between two faults of one client, in session timeouts. */
 const pauses: readonly [min: number, max: number] = [1, 5];
 
 export interface DrawnClientFault {

@@ -1,5 +1,7 @@
 import { createServer, connect, type AddressInfo, type Socket } from "node:net";
 import { afterEach, expect, test } from "vitest";
+import { ServedCluster, connectToServer } from "../../clusters/index.ts";
+import type { ZnodeRequest } from "../../model/index.ts";
 import { ClientNetwork } from "./client-network.ts";
 
 const ending: (() => Promise<unknown> | void)[] = [];
@@ -52,4 +54,29 @@ test("the other clients keep their network", async () => {
   const { socket, heard } = client(other);
   socket.write("here");
   await expect.poll(heard).toBe("here");
+});
+
+test("a lost reply: the write is applied, and its client cannot know", async () => {
+  const served = new ServedCluster({ seed: 1, port: 0 });
+  await served.start();
+  const network = await ClientNetwork.open(served.endpoints());
+  ending.push(
+    () => served.stop(),
+    () => network.close(),
+  );
+  const port = Number(network.addresses.split(/[:,]/)[1]);
+  const ask = async (request: ZnodeRequest): Promise<unknown> => {
+    const connection = await connectToServer({
+      server: "server-1",
+      host: "127.0.0.1",
+      port,
+      sessionTimeoutMs: 10_000,
+    });
+    return connection.connected && connection.client.request(request);
+  };
+  network.loseNextReply("create", () => {});
+  expect(await ask({ op: "exists", path: "/a" })).toMatchObject({ answer: { error: "NoNode" } });
+  const create = { op: "create", path: "/a", data: "", mode: "persistent" } as const;
+  expect(await ask(create)).toMatchObject({ outcome: "unknown" });
+  expect(await ask(create)).toMatchObject({ answer: { error: "NodeExists" } });
 });

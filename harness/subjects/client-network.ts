@@ -1,9 +1,12 @@
 import { createServer, connect, type Server, type Socket } from "node:net";
-import type { Endpoint } from "../../clusters/index.ts";
+import { type Endpoint, writeDetector, type WriteKind } from "../../clusters/index.ts";
 import type { ServerName } from "../../model/index.ts";
 
 /** A client's connection, and the connection that forwards it to the server. */
 type Pair = readonly [client: Socket, server: Socket];
+
+/** A server drops the requests of a connection that has closed, so it gets this long to apply the write. */
+const applyingMs = 100;
 
 /**
  * The network of one client. The client connects to one loopback port per server, and its bytes are forwarded to that
@@ -14,6 +17,8 @@ export class ClientNetwork {
   readonly #ports: number[] = [];
   readonly #pairs = new Set<Pair>();
   #isCut = false;
+  #losing: { readonly kind: WriteKind; readonly onLost: () => void } | undefined;
+
   static async open(endpoints: ReadonlyMap<ServerName, Endpoint>): Promise<ClientNetwork> {
     const network = new ClientNetwork();
     for (const endpoint of endpoints.values()) {
@@ -44,6 +49,15 @@ export class ClientNetwork {
     }
   }
 
+  /** The client's next write of this kind reaches its server, and then the connection ends without the reply. */
+  loseNextReply(kind: WriteKind, onLost: () => void): void {
+    this.#losing = { kind, onLost };
+  }
+
+  keepReplies(): void {
+    this.#losing = undefined;
+  }
+
   async close(): Promise<void> {
     for (const pair of this.#pairs) for (const socket of pair) socket.destroy();
     await Promise.all(this.#listeners.map((listener) => new Promise((resolve) => listener.close(resolve))));
@@ -52,10 +66,20 @@ export class ClientNetwork {
   #forward(client: Socket, { host, port }: Endpoint): void {
     const pair: Pair = [client, connect({ host, port })];
     this.#pairs.add(pair);
+    const writesIn = writeDetector();
+    let isLosing = false;
+    client.on("data", (bytes: Buffer) => {
+      if (!writesIn(bytes).some((kind) => kind === this.#losing?.kind)) return;
+      this.#losing?.onLost();
+      this.keepReplies();
+      isLosing = true;
+      setTimeout(() => this.#end(pair), applyingMs);
+    });
     for (const [i, from] of pair.entries()) {
       const to = pair[1 - i] as Socket;
       from.setNoDelay(true);
       from.on("data", (bytes) => {
+        if (isLosing && to === client) return;
         if (!to.write(bytes)) from.pause();
       });
       to.on("drain", () => {

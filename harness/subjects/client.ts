@@ -210,15 +210,20 @@ export class SubjectClient {
     const { random, context } = this.#worker;
     const { clientFaults } = this.#options;
     const common = clientFaults.filter((fault) => fault === "freeze-clients");
-    // A seed gives other faults if these two streams get other names.
+    // A seed gives other faults if these streams get other names.
     await Promise.all([
       this.#inject(
-        clientFaults.filter((fault) => fault !== "freeze-clients"),
+        clientFaults.filter((fault) => fault !== "freeze-clients" && fault !== "lose-reply"),
         random.fork("mishaps"),
       ),
       // The same draws for every client.
       this.#inject(common, context.random("mishaps of all")),
+      this.#inject(
+        clientFaults.filter((fault) => fault === "lose-reply"),
+        random.fork("lost replies"),
+      ),
     ]);
+    this.#network.keepReplies();
   }
 
   async #inject(clientFaults: readonly ClientFault[], random: Random): Promise<void> {
@@ -230,6 +235,9 @@ export class SubjectClient {
       if (context.stopping) return;
       if (!this.#hasStarted) continue;
       if (drawn.fault === "kill-client") await this.restart();
+      // A client mostly waits for something that it holds or will hold, so its next write would rarely be a create.
+      else if (drawn.fault === "lose-reply")
+        this.#network.loseNextReply(random.chance(0.6) ? "create" : "other", () => this.#tell("reply-lost"));
       else await this.#suspend(drawn.fault, drawn.forMs);
     }
   }
@@ -248,7 +256,7 @@ export class SubjectClient {
     await this.#network.close();
   }
 
-  async #suspend(fault: Exclude<ClientFault, "kill-client">, forMs: number): Promise<void> {
+  async #suspend(fault: Exclude<ClientFault, "kill-client" | "lose-reply">, forMs: number): Promise<void> {
     const program = this.#program;
     if (fault === "cut-client") {
       this.#network.cut();

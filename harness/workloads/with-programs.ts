@@ -39,7 +39,8 @@ export interface ProgramClients {
  * part in it.
  */
 export function withPrograms({ name, programs }: Workload, given: ProgramClients): PreparedWorkload {
-  const { image, clientFaults, system } = given;
+  const { image, system } = given;
+  const clientFaults = given.clientFaults.filter((fault) => fault !== "lose-reply" || system === undefined);
   const own = given.command === undefined ? system : undefined;
   const command = own === undefined ? (given.command ?? "") : clientCommand(own);
   if (programs === undefined)

@@ -21,6 +21,8 @@ export type ProgramEvent =
   | "awake"
   | "cut"
   | "mended"
+  /** A server got a write of the program, and hung up instead of answering. */
+  | "reply-lost"
   | "killed"
   | "unanswered";
 
