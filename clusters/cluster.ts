@@ -98,6 +98,10 @@ export interface Cluster {
   readonly kind: "embedded" | "docker" | "connected" | "system";
   /** For manifests: "embedded", "zookeeper 3.9.5". */
   readonly version: string;
+  /** What the servers are made of; absent if zabcheck does not configure real ones. */
+  readonly build?: ServerBuild | undefined;
+  /** Absent if the servers use zabcheck's short times. */
+  readonly timing?: ServerTiming | undefined;
   readonly servers: readonly ServerName[];
   /** The servers with a vote. The others are observers. */
   readonly voters: readonly ServerName[];
@@ -166,4 +170,22 @@ export interface Endpoint {
 export interface AppliedFault {
   readonly fault: Fault;
   undo(): Promise<void>;
+}
+
+/** The images and the settings of an ensemble's servers. */
+export type ServerBuild = {
+  /** The image or the distribution, if the user named one. */
+  readonly name: string | null;
+  readonly imageIds: readonly string[];
+  /** Their zoo.cfg, without the members. Passwords are left out. */
+  readonly settings: { readonly [name: string]: string };
+  readonly jvmFlags: readonly string[];
+};
+
+/** The times that follow from the servers' tick, in ms. */
+export interface ServerTiming {
+  /** How long servers take to give up on each other. */
+  readonly detectionMs: number;
+  /** The session timeouts that they can keep. */
+  readonly sessionMs: readonly [min: number, max: number];
 }

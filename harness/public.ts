@@ -3,13 +3,15 @@
  * `zabcheck/harness`: run a workload of your own under faults, or give a test an ensemble. Only names that are listed here
  * are stable. See docs/library.md.
  */
+import * as option from "./workloads/options.ts";
+
 export { run, type RunReport, type RunRequest } from "./run/library.ts";
 export type { RunOptions } from "./run/spec.ts";
 export { startEnsemble, type EnsembleOptions, type TestEnsemble } from "./run/start-ensemble.ts";
 
 // Workloads.
 export type { Check, Settle, Workload } from "./workloads/workload.ts";
-export * as option from "./workloads/options.ts";
+export { option };
 export type { Worker } from "./clients/worker.ts";
 export type { Performed, Session } from "./clients/session.ts";
 export { ClientOperations } from "./clients/client-operations.ts";

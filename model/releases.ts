@@ -5,7 +5,7 @@ export const releases: readonly string[] = [
   ...["3.6.0", "3.6.1", "3.6.2", "3.6.3", "3.6.4"],
   ...["3.7.0", "3.7.1", "3.7.2"],
   ...["3.8.0", "3.8.1", "3.8.2", "3.8.3", "3.8.4", "3.8.5", "3.8.6"],
-  ...["3.9.0", "3.9.1", "3.9.2", "3.9.3", "3.9.4", "3.9.5"],
+  ...["3.9.0", "3.9.1", "3.9.2", "3.9.3", "3.9.4", "3.9.5", "3.9.6"],
 ];
 
 /** The newest release of each line, the newest line first. */
@@ -18,6 +18,28 @@ export const defaultRelease: string = newestOfEachLine[0]!;
 
 /** The release from which an upgrade begins by default: the newest one of the previous line. */
 export const previousRelease: string = newestOfEachLine[1]!;
+
+/**
+ * The known release that stands for this one. For a later release or a snapshot, that is the newest one of its line, or the
+ * newest of all if the line is new. Undefined for any other text.
+ */
+export function knownRelease(release: string): string | undefined {
+  if (releases.includes(release)) return release;
+  if (!/^\d+\.\d+\.\d+(-[\w.-]+)?$/.test(release)) return undefined;
+  const newest =
+    newestOfEachLine.find((each) => releaseLine(each) === releaseLine(release)) ?? defaultRelease;
+  return compareReleases(release, newest) >= 0
+    ? newest
+    : releases.find((each) => compareReleases(each, release) === 0);
+}
+
+/** The sentence that tells a user of such a substitution; undefined if there is none. */
+export function describeSubstitution(release: string): string | undefined {
+  const known = knownRelease(release) ?? release;
+  return known === release
+    ? undefined
+    : `zabcheck does not know ZooKeeper ${release}, and treats it like ${known}`;
+}
 
 /** The numbers of "3.9.5", "3.9" or "3.10.0-SNAPSHOT"; undefined for any other text. */
 export function parseRelease(

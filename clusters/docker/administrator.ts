@@ -1,8 +1,9 @@
+import type { ServerName } from "../../model/fault.ts";
 import type { ZnodeAnswer, ZnodeRequest } from "../../model/index.ts";
 import type { Cluster } from "../cluster.ts";
-import type { ServerName } from "../../model/fault.ts";
+import { superuser } from "./configuration.ts";
 
-/** Sends a request from a separate session to a server other than `except`; undefined if none answers in time. */
+/** Sends a request as the superuser, from a separate session, to a server other than `except`; undefined if none answers in time. */
 export async function askAnother(
   cluster: Pick<Cluster, "connect" | "roles">,
   request: ZnodeRequest,
@@ -19,6 +20,7 @@ export async function askAnother(
     const limits = { connectTimeoutMs: leftMs, requestTimeoutMs: leftMs };
     const result = await cluster.connect({ server, sessionTimeoutMs: 10_000, ...limits });
     if (!result.connected) continue;
+    await result.client.request({ op: "addAuth", scheme: "digest", auth: superuser });
     const outcome = await result.client.request(request);
     if (outcome.outcome === "answered") await result.client.close();
     else result.client.disconnect();

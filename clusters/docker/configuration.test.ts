@@ -1,12 +1,22 @@
 import { expect, test } from "vitest";
-import { configurationOf, dynamicConfigurationOf, type Peer } from "./configuration.ts";
+import {
+  configurationOf,
+  dynamicConfigurationOf,
+  type Peer,
+  ensembleSettings,
+  jvmFlagsWith,
+  parseSettings,
+  timingOf,
+} from "./configuration.ts";
 
 const peers = (...addresses: readonly string[]): readonly Peer[] =>
   addresses.map((address, i) => ({ number: i + 1, address, type: i < 3 ? "participant" : "observer" }));
 const lines = (text: string): readonly string[] => text.trimEnd().split("\n");
 
 test("every server's configuration names all servers by address", () => {
-  const text = lines(configurationOf(peers("10.0.0.2", "10.0.0.3", "10.0.0.4"), {}));
+  const text = lines(
+    configurationOf(peers("10.0.0.2", "10.0.0.3", "10.0.0.4"), ensembleSettings(undefined).inForce),
+  );
   expect(text.slice(-3)).toEqual([
     "server.1=10.0.0.2:2888:3888",
     "server.2=10.0.0.3:2888:3888",
@@ -21,7 +31,9 @@ test("a single server is not an ensemble", () => {
 });
 
 test("settings override the defaults, and none appears twice", () => {
-  const text = lines(configurationOf(peers("10.0.0.2"), { tickTime: 500, "my.own": "x" }));
+  const text = lines(
+    configurationOf(peers("10.0.0.2"), ensembleSettings(undefined, { tickTime: 500, "my.own": "x" }).inForce),
+  );
   expect(text).toContain("tickTime=500");
   expect(text).toContain("my.own=x");
   const names = text.map((line) => line.split("=")[0]);
@@ -43,4 +55,25 @@ test("members that can change are in a separate file, with their client ports", 
     "server.1=10.0.0.2:2888:3888:participant;0.0.0.0:2181",
     "server.2=10.0.0.3:2888:3888:participant;0.0.0.0:2181",
   ]);
+});
+
+test("a user's zoo.cfg is kept, except for what zabcheck needs, which is listed", () => {
+  const own = parseSettings(
+    "# ours\ntickTime = 2000\nsyncLimit=5\nforceSync=no\ndataDir=/var/zk\nclientPort=2181\nserver.1=zk1:2888:3888\n",
+    "zoo.cfg",
+  );
+  const { inForce, overridden } = ensembleSettings(own, { snapCount: 50 });
+  expect(inForce).toMatchObject({ tickTime: "2000", forceSync: "no", snapCount: 50, dataDir: "/data" });
+  expect(Object.keys(inForce)).not.toEqual(expect.arrayContaining(["commitLogCount"]));
+  expect(overridden).toEqual(["dataDir=/data instead of /var/zk", "without server.1"]);
+  expect(timingOf(inForce)).toEqual({ detectionMs: 10_000, sessionMs: [4000, 40_000] });
+});
+
+test("refuses what is not a zoo.cfg, and a time that is not a number", () => {
+  expect(() => parseSettings("tickTime=1\n<html>", "zoo.cfg")).toThrow("zoo.cfg:2: expected name=value");
+  expect(() => ensembleSettings(undefined, { tickTime: "2s" })).toThrow("tickTime is '2s'");
+});
+
+test("a user's collector replaces ours", () => {
+  expect(jvmFlagsWith(["-XX:+UseG1GC"]).filter((flag) => flag.endsWith("GC"))).toEqual(["-XX:+UseG1GC"]);
 });

@@ -1,14 +1,16 @@
+import { createHash } from "node:crypto";
+import { InputError } from "../../model/errors.ts";
+import type { ServerTiming } from "../cluster.ts";
 /** The ports of every server, as in the official image. */
 export const clientPort = 2181;
 const learnerPort = 2888;
 const electionPort = 3888;
 
-/** More settings, with the names in zoo.cfg. They override the defaults here. */
+/** Settings under their names in zoo.cfg. */
 export type Settings = Readonly<Record<string, string | number | boolean>>;
 
 /**
- * Settings for tests. A deposed leader is noticed within `syncLimit` ticks (2 s) and replaced within about 1.4 s. Files are
- * preallocated by only 64 KiB, so that a run's data can be kept. A leader remembers 5000 transactions instead of 500. So a
+ * Settings for tests. A deposed leader is noticed within `syncLimit` ticks (2 s) and replaced within about 1.4 s. A leader remembers 5000 transactions instead of 500. So a
  * server that was away for a few seconds gets a DIFF, as it would with fewer writes, and not always a SNAP of a small tree.
  * In every release, names that zoo.cfg does not know become system properties with the prefix "zookeeper.".
  */
@@ -18,25 +20,94 @@ const forTests: Settings = {
   syncLimit: 10,
   minSessionTimeout: 400,
   maxSessionTimeout: 60_000,
-  maxClientCnxns: 0,
-  dataDir: "/data",
-  dataLogDir: "/datalog",
-  clientPort,
   "admin.enableServer": false,
-  "4lw.commands.whitelist": "*",
-  preAllocSize: 64,
   commitLogCount: 5000,
   extendedTypesEnabled: true,
   cnxTimeout: 1000,
   "fastleader.maxNotificationInterval": 1000,
 };
 
+/** Without these, zabcheck cannot reach, ask or collect the servers. Servers know each other only by address. */
+const required: Settings = {
+  dataDir: "/data",
+  dataLogDir: "/datalog",
+  clientPort,
+  maxClientCnxns: 0,
+  "4lw.commands.whitelist": "*",
+};
+const forTls: Settings = { "ssl.quorum.hostnameVerification": false };
+
+/** They describe the hosts of another ensemble. */
+const ofOtherHosts =
+  /^(server\.\d+|group\.\d+|weight\.\d+|dynamicConfigFile|peerType|(secure)?[cC]lientPortAddress)$/;
+
+/** The settings of an ensemble. */
+export interface ResolvedSettings {
+  readonly inForce: Settings;
+  /** Where they differ from what the user asked for: "dataDir=/data instead of /var/lib/zookeeper". */
+  readonly overridden: readonly string[];
+}
+
+/**
+ * Combines a user's own zoo.cfg, or else our settings for tests, with single settings. Throws InputError for a time that
+ * ZooKeeper would refuse.
+ */
+export function ensembleSettings(
+  own: Settings | undefined,
+  given: Settings = {},
+  holdsMessages: boolean = false,
+): ResolvedSettings {
+  const asked = { ...own, ...given };
+  for (const name of ["tickTime", "initLimit", "syncLimit", "minSessionTimeout", "maxSessionTimeout"]) {
+    if (name in asked && !/^([1-9]\d{0,8}|-1)$/.test(String(asked[name])))
+      throw new InputError(`the setting ${name} is '${asked[name]}'`, "expected a whole number above 0");
+  }
+  const forced = { ...required, ...(String(asked["sslQuorum"]) === "true" ? forTls : {}) };
+  const base = own === undefined ? { ...forTests, ...(holdsMessages ? patience : {}) } : {};
+  const kept = Object.entries(asked).filter(([name]) => !ofOtherHosts.test(name));
+  const overridden = Object.entries(asked).flatMap(([name, value]) => {
+    if (ofOtherHosts.test(name)) return [`without ${name}`];
+    return name in forced && String(forced[name]) !== String(value)
+      ? [`${name}=${forced[name]} instead of ${value}`]
+      : [];
+  });
+  // Files are preallocated by only 64 KiB, so that a run's data can be kept.
+  return { inForce: { preAllocSize: 64, ...base, ...Object.fromEntries(kept), ...forced }, overridden };
+}
+
+/** The times that follow from these settings. The defaults are those of QuorumPeerConfig. */
+export function timingOf(settings: Settings): ServerTiming {
+  const number = (name: string, usual: number): number =>
+    Number(settings[name]) > 0 ? Number(settings[name]) : usual;
+  const tickMs = number("tickTime", 3000);
+  return {
+    detectionMs: tickMs * number("syncLimit", 5),
+    // A leader hears of sessions twice in a tick, so it cannot keep shorter ones alive.
+    sessionMs: [
+      Math.max(2 * tickMs, number("minSessionTimeout", 0)),
+      number("maxSessionTimeout", 20 * tickMs),
+    ],
+  };
+}
+
+/** Reads the lines of a zoo.cfg. Throws InputError with `where` and the line. */
+export function parseSettings(text: string, where: string): Settings {
+  const entries = text.split(/\r?\n/).flatMap((line, index) => {
+    if (/^\s*([#!].*)?$/.test(line)) return [];
+    const [, name, value] = /^\s*([\w.-]+)\s*[=:]\s*(.*?)\s*$/.exec(line) ?? [];
+    if (name === undefined || value!.endsWith("\\"))
+      throw new InputError(`${where}:${index + 1}: expected name=value on one line`, "is this a zoo.cfg?");
+    return [[name, value!] as const];
+  });
+  return Object.fromEntries(entries);
+}
+
 /**
  * Servers that wait for a message that a fault holds must not give up on each other: 30 s. A follower tries five times to
  * reach its new leader. On a busy machine the leader may listen only after the usual half a second, and would then have no
  * followers until `initLimit`.
  */
-export const patience: Settings = {
+const patience: Settings = {
   initLimit: 150,
   syncLimit: 150,
   leaderConnectDelayDuringRetryMs: 500,
@@ -70,7 +141,7 @@ export function configurationOf(
   settings: Settings,
   own: PeerType = "participant",
 ): string {
-  const lines = [...textOf({ ...forTests, ...settings })];
+  const lines = [...textOf(settings)];
   if (own === "observer") lines.push("peerType=observer");
   if (peers.length > 1) {
     for (const { number, address, type } of peers) {
@@ -80,6 +151,9 @@ export function configurationOf(
   }
   return `${lines.join("\n")}\n`;
 }
+
+/** Only a superuser may change the members. The servers are on a private network. */
+export const superuser = "super:zabcheck";
 
 /** The file with the initial members, by path without a leading slash. */
 export const membersFile = "data/members";
@@ -93,13 +167,13 @@ export function dynamicConfigurationOf(
   settings: Settings,
   own: PeerType = "participant",
 ): Record<string, string> {
-  const { clientPort: _, ...fixed } = { ...forTests, ...settings };
+  const { clientPort: _, ...fixed } = settings;
   const lines = textOf({
     ...fixed,
     ...(own === "observer" ? { peerType: own } : {}),
     reconfigEnabled: true,
     standaloneEnabled: false,
-    skipACL: "yes",
+    "DigestAuthenticationProvider.superDigest": `super:${createHash("sha1").update(superuser).digest("base64")}`,
     dynamicConfigFile: `/${membersFile}`,
   });
   const members = peers.map(({ number, address, type }) => memberLine(number, address, type));
@@ -110,9 +184,15 @@ export function dynamicConfigurationOf(
  * Options for the server's JVM. Here, several JVMs share few cores and run for minutes. With the serial collector and
  * only the first compiler, a quorum starts sooner and the workload gets more processor time.
  */
-export const jvmFlags: readonly string[] = [
+const jvmFlags: readonly string[] = [
   "-Xmx256m",
   "-XX:+UseSerialGC",
   "-XX:TieredStopAtLevel=1",
   "-Dznode.container.checkIntervalMs=1000",
 ];
+
+/** Our options for the JVM, then the given ones. Java refuses two collectors, and takes the last size of the heap. */
+export function jvmFlagsWith(given: readonly string[]): readonly string[] {
+  const isCollector = (flag: string): boolean => /^-XX:\+Use\w+GC$/.test(flag);
+  return [...jvmFlags.filter((flag) => !isCollector(flag) || !given.some(isCollector)), ...given];
+}

@@ -1,6 +1,6 @@
 import type { ContainerCreateOptions, HostConfig } from "dockerode";
 import type { ServerName } from "../../model/fault.ts";
-import { jvmFlags } from "./configuration.ts";
+import { jvmFlagsWith } from "./configuration.ts";
 
 /** The parts of a member. */
 export interface MemberPlan {
@@ -114,7 +114,7 @@ export function serverOptions(plan: MemberPlan, image: string): ContainerCreateO
     ...(plan.user === undefined ? {} : { User: plan.user }),
     ...(plan.command === undefined ? {} : { Cmd: [...plan.command] }),
     Env: [
-      `JVMFLAGS=${[...jvmFlags, ...plan.jvmFlags].join(" ")}`,
+      `JVMFLAGS=${jvmFlagsWith(plan.jvmFlags).join(" ")}`,
       "JMXDISABLE=true",
       `ZOO_MY_ID=${plan.number}`,
       ...plan.environment,

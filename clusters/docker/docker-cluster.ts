@@ -1,7 +1,14 @@
 import { randomBytes } from "node:crypto";
+import { basename } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Fault, FaultKind, Link, ServerName } from "../../model/fault.ts";
-import { InputError, type MessageEvent, OperationError, type SeenDefect } from "../../model/index.ts";
+import {
+  InputError,
+  type MessageEvent,
+  OperationError,
+  type SeenDefect,
+  describeSubstitution,
+} from "../../model/index.ts";
 import type {
   AppliedFault,
   ClusterClient,
@@ -12,6 +19,8 @@ import type {
   Endpoint,
   ServerRole,
   Support,
+  ServerBuild,
+  ServerTiming,
 } from "../cluster.ts";
 import type { ProgressListener } from "../host-tools/tool.ts";
 import { type InterposedServer, Interposer } from "../interposer/interposer.ts";
@@ -20,6 +29,7 @@ import { realClock } from "../real-clock.ts";
 import { faultsOfSystems } from "../systems/index.ts";
 import { askAnother } from "./administrator.ts";
 import { all } from "./all.ts";
+import { type Settings, ensembleSettings, jvmFlagsWith, timingOf } from "./configuration.ts";
 import { DiskWatch } from "./disk-watch.ts";
 import { Disks } from "./disks.ts";
 import { DockerServer } from "./docker-server.ts";
@@ -38,6 +48,7 @@ import { repairAll } from "./faults/repair.ts";
 import { labelsOfImage } from "./images/base-image.ts";
 import { releaseLabel, releaseOfTag } from "./images/names.ts";
 import { type Images, imagesOf } from "./images/of-ensemble.ts";
+import { settingsOfImage } from "./images/own-settings.ts";
 import { type DockerClusterOptions, validate } from "./options.ts";
 import { labelsOf, thisOwner } from "./owner.ts";
 import { planMembers } from "./plans.ts";
@@ -99,7 +110,18 @@ export class DockerCluster implements Cluster {
     const engine = await connectEngine();
     const progress = options.progress ?? (() => {});
     await sweep(engine);
-    return new DockerCluster(engine, options, await imagesOf(engine, options, progress));
+    const images = await imagesOf(engine, options, progress);
+    const labels = { [runLabel]: "reading-an-image", ...labelsOf(thisOwner()) };
+    const own =
+      options.image === undefined ? undefined : await settingsOfImage(engine, images.servers[0]!, labels);
+    const configuration = options.configuration ?? own?.configuration;
+    const { overridden } = ensembleSettings(configuration, options.settings);
+    if (overridden.length > 0) progress(`zabcheck must override these settings: ${overridden.join("; ")}`);
+    return new DockerCluster(
+      engine,
+      { ...options, configuration, jvmFlags: [...(own?.jvmFlags ?? []), ...(options.jvmFlags ?? [])] },
+      images,
+    );
   }
 
   private constructor(engine: Engine, options: DockerClusterOptions, images: Images) {
@@ -130,6 +152,36 @@ export class DockerCluster implements Cluster {
     return ensembleVersion(images.map((each) => each.map((image) => this.#releases.get(image) ?? image)));
   }
 
+  get build(): ServerBuild | undefined {
+    const { system, image, distribution, jvmFlags = [] } = this.#options;
+    if (system !== undefined) return undefined;
+    const settings = Object.entries(this.#settings()).map(
+      ([name, value]) => [name, /password|secret/i.test(name) ? "(left out)" : String(value)] as const,
+    );
+    const name = distribution === undefined ? (image?.toString() ?? null) : basename(distribution);
+    return {
+      name,
+      imageIds: this.#images.ids,
+      settings: Object.fromEntries(settings),
+      jvmFlags: jvmFlagsWith(jvmFlags),
+    };
+  }
+
+  get timing(): ServerTiming | undefined {
+    const { configuration, settings } = this.#options;
+    return (configuration ?? settings) === undefined
+      ? undefined
+      : timingOf(ensembleSettings(configuration, settings).inForce);
+  }
+
+  #settings(): Settings {
+    return ensembleSettings(
+      this.#options.configuration,
+      this.#options.settings,
+      this.#prepared.has("messages"),
+    ).inForce;
+  }
+
   get spares(): readonly ServerName[] {
     return this.#prepared.has("spare") ? [`server-${this.servers.length + 1}`] : [];
   }
@@ -141,6 +193,8 @@ export class DockerCluster implements Cluster {
   async supports(kind: FaultKind): Promise<Support> {
     if (this.kind === "system" && !faultsOfSystems.has(kind))
       return { supported: false, reason: "it is made for ZooKeeper's servers" };
+    if (kind === "hold" && String(this.#settings()["sslQuorum"]) === "true")
+      return { supported: false, reason: "TLS hides the messages between the servers" };
     const entry = entries[kind];
     let found = this.#probes.get(entry.probe);
     if (found === undefined) {
@@ -219,6 +273,10 @@ export class DockerCluster implements Cluster {
       // ZooKeeper does not sync its first snapshot (ZOOKEEPER-2310). The system would write it after half a minute.
       for (const server of this.servers) await this.#disks?.flush(server);
       this.#progress(`a quorum serves after ${seconds()} s`);
+      for (const note of [...new Set(this.#releases.values())].flatMap(
+        (release) => describeSubstitution(release) ?? [],
+      ))
+        this.#progress(note);
     } catch (error) {
       await this.stop().catch(() => undefined);
       throw error;
@@ -254,6 +312,7 @@ export class DockerCluster implements Cluster {
     const planned = await planMembers({
       engine: this.#engine,
       options: this.#options,
+      settings: this.#settings(),
       place,
       run: this.run,
       network: name,

@@ -69,7 +69,7 @@ export class DockerServer {
   /** The containers that trace it. */
   readonly #tracers: Set<string> = new Set();
   /** The files with which it was created, by path without a leading slash. */
-  #files: Readonly<Record<string, string>> = {};
+  #files: Readonly<Record<string, string | Buffer>> = {};
   /** True if a fault has killed it or it has not started yet; false if it exited by itself. */
   killed = true;
   /** True if it was ever started. */
@@ -115,7 +115,7 @@ export class DockerServer {
    * Creates both containers: the server's with these files (by path without a leading slash), and the side container
    * with an archive of tools. Starts only the side container.
    */
-  async create(files: Readonly<Record<string, string>>, tools: Buffer): Promise<void> {
+  async create(files: Readonly<Record<string, string | Buffer>>, tools: Buffer): Promise<void> {
     const { plan } = this;
     this.#files = files;
     try {
@@ -394,6 +394,20 @@ export class DockerServer {
     const log = await this.log(logTailLines).catch(() => "");
     const lines = log.split("\n").filter((line) => line.trim() !== "" && !/^\s+at /.test(line));
     return lines.slice(-5).join(" | ").slice(-1000);
+  }
+
+  /** Why the server does not start, in its own words: the root cause of its last exception, or else the end of its log. */
+  async startFailure(): Promise<string> {
+    const lines = (await this.log(20 * logTailLines).catch(() => "")).split("\n");
+    // Every server fails to reach the others while they start.
+    const isReason = (line: string): boolean =>
+      /^(Caused by: )?[\w.$]+(Exception|Error)\b/.test(line) &&
+      !/\b(Connect|Socket|EOF|Interrupted)Exception\b/.test(line);
+    const reason = lines
+      .findLast(isReason)
+      ?.replace(/^Caused by: /, "")
+      .slice(0, 500);
+    return reason === undefined ? `its log ends: ${await this.lastLogLines()}` : `it logged: ${reason}`;
   }
 
   /** Copies the log and the volumes into `folder`. Works for running, paused and dead servers. */

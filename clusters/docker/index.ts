@@ -8,3 +8,5 @@ export { copyJars } from "../host-tools/maven.ts";
 export { lastErrors, type ProgressListener, runTool } from "../host-tools/tool.ts";
 export { startProgramContainer } from "./program-container.ts";
 export { sweep, type Swept } from "./undo-killed-runs.ts";
+
+export { parseSettings } from "./configuration.ts";

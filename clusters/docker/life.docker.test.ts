@@ -195,7 +195,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("a cluster that cannot
   });
 
   test("if the server ends at its start, with its last output", { timeout: timeoutMs }, async () => {
-    const failure = await failureOf({ release: "3.9.5", settings: { tickTime: "often" } });
+    const failure = await failureOf({ release: "3.9.5", settings: { snapCount: 50, electionAlg: "often" } });
     expect(failure).toMatchObject({ code: "server-died", message: expect.stringContaining("often") });
   });
 

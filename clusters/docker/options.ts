@@ -11,6 +11,8 @@ export interface DockerClusterOptions {
   readonly release?: string | readonly string[] | undefined;
   /** An image with the official image's contract, instead of a release: one for all servers, or one for each. */
   readonly image?: string | readonly string[] | undefined;
+  /** A build of ZooKeeper, instead of a release: a binary tarball, its folder, or a folder of jars. */
+  readonly distribution?: string | undefined;
   /** A system other than ZooKeeper, instead of a release or an image. */
   readonly system?: System | undefined;
   /** The number of voters, 1 to 9. */
@@ -19,7 +21,9 @@ export interface DockerClusterOptions {
   readonly observers?: number | undefined;
   /** The release that the `upgrade` fault upgrades to. */
   readonly upgradeTo?: string | undefined;
-  /** Settings for zoo.cfg, under their zoo.cfg names. */
+  /** A whole zoo.cfg. By default that of `image`; if it has none, settings with short times. */
+  readonly configuration?: Settings | undefined;
+  /** Single settings, on top of that. */
   readonly settings?: Settings | undefined;
   readonly jvmFlags?: readonly string[] | undefined;
   /** The memory limit of each server's container; 768 MiB by default. */
@@ -58,7 +62,10 @@ export function validate(options: DockerClusterOptions): void {
       `--publish has only one port for each server, and ${system.name} needs more`,
       "leave it out",
     );
-  if (system === undefined && (image === undefined) === (release === undefined)) {
+  if (
+    system === undefined &&
+    [image, release, options.distribution].filter((each) => each !== undefined).length !== 1
+  ) {
     throw new InputError(
       "no ZooKeeper release or image was chosen",
       "use either --release 3.9.5 or --image IMAGE",

@@ -1,3 +1,5 @@
+import { existsSync, readFileSync } from "node:fs";
+import { isAbsolute } from "node:path";
 import type { ServerName } from "../../model/fault.ts";
 import { bundleRelay, relayPath } from "../interposer/bundle-relay.ts";
 import { all } from "./all.ts";
@@ -6,7 +8,6 @@ import {
   clientPort,
   configurationOf,
   dynamicConfigurationOf,
-  patience,
   type Peer,
   type Settings,
 } from "./configuration.ts";
@@ -29,6 +30,8 @@ const memoryBytesDefault = 768 * 2 ** 20;
 export interface MembersWanted {
   readonly engine: Engine;
   readonly options: DockerClusterOptions;
+  /** For zoo.cfg. */
+  readonly settings: Settings;
   readonly place: TrialEnvironment;
   readonly run: string;
   readonly network: string;
@@ -102,12 +105,11 @@ export async function planMembers(wanted: MembersWanted): Promise<PlannedMembers
   };
 }
 
-function filesOf(wanted: MembersWanted, member: DockerServer): Record<string, string> {
-  const { options, prepared, voters, spares, names } = wanted;
+function filesOf(wanted: MembersWanted, member: DockerServer): Record<string, string | Buffer> {
+  const { prepared, voters, spares, names } = wanted;
   const { number, disk } = member.plan;
   const settings: Settings = {
-    ...(prepared.has("messages") ? patience : {}),
-    ...options.settings,
+    ...wanted.settings,
     ...(disk === undefined ? {} : { dataLogDir: "/data" }),
   };
   // A spare's configuration contains itself, so that it knows its ports. The others do not know it yet.
@@ -125,6 +127,7 @@ function filesOf(wanted: MembersWanted, member: DockerServer): Record<string, st
       ? dynamicConfigurationOf(peers, settings, own)
       : { "conf/zoo.cfg": configurationOf(peers, settings, own) }),
     ...(prepared.has("false-clock") ? falseClockFiles : {}),
+    ...keyStoresOf(settings),
     "data/myid": `${number}\n`,
   };
 }
@@ -138,5 +141,17 @@ async function falseClockLibraries(place: TrialEnvironment): Promise<ReadonlyMap
       const library = found[i]!;
       return "library" in library ? [[image, library.library] as const] : [];
     }),
+  );
+}
+
+/** Key stores and trust stores that this machine has go to the same place in the container. An image may have the others. */
+function keyStoresOf(settings: Settings): Record<string, Buffer> {
+  const paths = Object.entries(settings).flatMap(([name, path]) =>
+    /^ssl\..*Store\.location$/.test(name) ? [String(path)] : [],
+  );
+  return Object.fromEntries(
+    paths
+      .filter((path) => isAbsolute(path) && existsSync(path))
+      .map((path) => [path.slice(1), readFileSync(path)]),
   );
 }

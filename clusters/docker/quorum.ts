@@ -57,7 +57,7 @@ export async function awaitQuorum(watched: Watched, timeoutMs: number, starting:
     const statuses = await statusesOf(watched);
     if (isQuorum(statuses, new Set(watched.voters()), watched.faulty())) return statuses;
     if (round % 10 === 9) await assertAlive(watched, starting);
-    if (performance.now() > deadline) throw await noQuorum(watched, timeoutMs, statuses);
+    if (performance.now() > deadline) throw await noQuorum(watched, timeoutMs, statuses, starting);
     await sleep(pollMs);
   }
 }
@@ -92,7 +92,7 @@ async function assertAlive(watched: Watched, starting: boolean): Promise<void> {
     const defect = startupDefect(lines);
     throw new OperationError(
       "server-died",
-      `${member.name} (${member.image}) ended by itself${starting ? " at its start" : ""}, ${why}; its log ends: ${lines}`,
+      `${member.name} (${member.image}) ended by itself${starting ? " at its start" : ""}, ${why}; ${starting ? await member.startFailure() : `its log ends: ${lines}`}`,
       starting
         ? "is a setting wrong, or does the image not keep the official image's contract (/conf/zoo.cfg, /data/myid)?"
         : defect === undefined
@@ -102,15 +102,24 @@ async function assertAlive(watched: Watched, starting: boolean): Promise<void> {
   }
 }
 
-async function noQuorum(watched: Watched, timeoutMs: number, statuses: Statuses): Promise<OperationError> {
+async function noQuorum(
+  watched: Watched,
+  timeoutMs: number,
+  statuses: Statuses,
+  starting: boolean,
+): Promise<OperationError> {
   const roles = [...statuses].map(([server, status]) => `${server} ${status?.role ?? "silent"}`).join(", ");
   const allSilent = [...statuses.values()].every((status) => status === undefined);
-  const lines = await all(watched.members().slice(0, 1), (member) => member.lastLogLines());
+  const lines = await all(watched.members().slice(0, 1), async (member) =>
+    starting ? member.startFailure() : `its log ends: ${await member.lastLogLines()}`,
+  );
   return new OperationError(
     "no-quorum",
-    `no quorum within ${timeoutMs} ms: ${roles}; the log of server-1 ends: ${lines[0] ?? ""}`,
+    `no quorum within ${timeoutMs} ms: ${roles}; as for server-1, ${lines[0] ?? ""}`,
     allSilent
       ? "can this machine reach containers' addresses? Where the engine is elsewhere (or Docker Desktop), use --publish"
-      : "is the machine overloaded?",
+      : starting
+        ? "is a setting wrong, or is the machine overloaded?"
+        : "is the machine overloaded?",
   );
 }

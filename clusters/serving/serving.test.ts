@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { WatchEvent, ZnodeRequest } from "../../model/index.ts";
+import { type WatchEvent, type ZnodeRequest, defaultRelease } from "../../model/index.ts";
 import type { ClusterClient, ConnectOptions, ConnectResult } from "../cluster.ts";
 import { opCode } from "../protocol/codes.ts";
 import { FrameReader } from "../protocol/frames.ts";
@@ -123,7 +123,7 @@ test("answers four-letter words as servers do", async () => {
   const roles = await ensemble.roles();
   expect(srvr.answered && parseServerStatus(srvr.text)).toMatchObject({
     role: roles.get("server-1"),
-    release: "3.9.5",
+    release: defaultRelease,
   });
   const mntr = await askServer("mntr", at);
   expect(mntr.answered && parseMonitor(mntr.text).get("zk_num_alive_connections")).toBe("2");

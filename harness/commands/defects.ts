@@ -1,5 +1,12 @@
 import type { Command } from "commander";
-import { InputError, newestOfEachLine, releaseLine, releases } from "../../model/index.ts";
+import {
+  InputError,
+  newestOfEachLine,
+  releaseLine,
+  releases,
+  describeSubstitution,
+  knownRelease,
+} from "../../model/index.ts";
 import { columns, defectsOf } from "../defects/table.ts";
 import { printJson, print } from "../terminal/command-line.ts";
 import { hintOfNames } from "../terminal/names.ts";
@@ -18,12 +25,12 @@ export function defineDefects(command: Command): void {
     .action(defectsCommand);
 }
 
-/** Throws InputError for a release that the table does not have. */
+/** Throws InputError for a text that is not a release, and for a release before those of the table. */
 function defectsCommand(given: readonly string[], flags: DefectsFlags): void {
   const asked = [...given, ...(flags.release === undefined ? [] : [flags.release])].flatMap((list) =>
     list.split(","),
   );
-  const unknown = asked.find((release) => !releases.includes(release));
+  const unknown = asked.find((release) => knownRelease(release) === undefined);
   if (unknown !== undefined) {
     const inLine = releases.filter((release) => releaseLine(release) === releaseLine(unknown));
     throw new InputError(
@@ -33,8 +40,10 @@ function defectsCommand(given: readonly string[], flags: DefectsFlags): void {
   }
   const shown = (asked.length === 0 ? newestOfEachLine : asked).map((release) => ({
     release,
-    defects: defectsOf(release),
+    defects: defectsOf(knownRelease(release)!),
   }));
+  for (const line of asked.flatMap((release) => describeSubstitution(release) ?? []))
+    process.stderr.write(`${line}\n`);
   if (flags.json === true) return printJson({ releases: shown });
   const all = shown.flatMap(({ defects }) => defects);
   const wide = columns.map(({ title, of }) =>

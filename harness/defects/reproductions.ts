@@ -80,7 +80,11 @@ export async function specOfReproduction(
         { ...runWithSteps, release: choice, rate: 30, options: { keys: 20, ...fieldsOf(options) } }
       : compares === "option"
         ? { options: { ...fieldsOf(options), [name]: value } }
-        : { options: fieldsOf(options), subject: await libraryPrograms[compares](choice, tell) };
+        : {
+            faults: "none",
+            options: fieldsOf(options),
+            subject: await libraryPrograms[compares](choice, tell),
+          };
   return {
     workload: String(workload),
     options: { ...own, ...given, ...(steps === undefined ? {} : { schedule: steps }) },

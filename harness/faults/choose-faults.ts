@@ -15,14 +15,19 @@ export interface ChosenFaults {
   readonly isOpen: boolean;
 }
 
+/** Every release has open defects that these faults provoke. In runs of their own, they hide nothing else. */
+const breaksDisks = ({ name }: Family): boolean => ["disk-full", "disk-error", "damage"].includes(name);
+
 /** Words that stand for several families. */
 const groups: ReadonlyMap<string, readonly Family[]> = new Map<string, readonly Family[]>([
   ["all", families],
+  ["disks", families.filter(breaksDisks)],
+  ["no-disks", families.filter((family) => !breaksDisks(family))],
   ["aimed", aimedFamilies],
   ["none", []],
 ]);
 
-/** Reads "kill,pause", "all", "aimed" or "none". Throws InputError for an unknown name, and for a group within a list. */
+/** Reads "kill,pause", or a word for a group, such as "all". Throws InputError for an unknown name, and for a group within a list. */
 export function chooseFaults(list: string): ChosenFaults {
   const names = new Set(list.split(",").map((name) => name.trim()));
   const ofClients = clientFaults.filter((name) => list === "all" || names.delete(name));

@@ -10,13 +10,16 @@ import { hintOfNames } from "../terminal/names.ts";
  * valid JSON. `hint` says what was expected.
  */
 export function readJsonFile(path: string, hint: string): unknown {
-  let text: string;
+  return parseJson(readTextFile(path, hint), path, hint);
+}
+
+/** Reads a file that a user named. Throws InputError if it cannot be read. */
+export function readTextFile(path: string, hint: string): string {
   try {
-    text = readFileSync(path, "utf8");
+    return readFileSync(path, "utf8");
   } catch (error) {
     throw new InputError(`${path}: cannot be read: ${messageOf(error)}`, hint, error);
   }
-  return parseJson(text, path, hint);
 }
 
 /** Parses JSON from a user. Throws InputError with line and column. `where` names the source. */

@@ -9,6 +9,7 @@ import {
   hasImageOfRelease,
   serverVariants,
   systems,
+  parseSettings,
 } from "../../clusters/index.ts";
 import { defaultRelease } from "../../model/index.ts";
 import { named } from "../terminal/named.ts";
@@ -17,7 +18,20 @@ import { type RunSpec, canUpgrade, clusterKindOf } from "./spec.ts";
 
 /** Creates an ensemble without starting it. Throws InputError, and OperationError if there is no Docker Engine or no image. */
 export async function makeCluster(spec: RunSpec, tell: (line: string) => void): Promise<Cluster> {
-  const { seed, servers, observers, system, image, release, upgradeTo, publish, connect, variant } = spec;
+  const {
+    seed,
+    servers,
+    observers,
+    system,
+    image,
+    release,
+    upgradeTo,
+    publish,
+    connect,
+    variant,
+    distribution,
+    config,
+  } = spec;
   if (connect !== undefined) return connected(spec, connect);
   if (clusterKindOf(spec) === "embedded") {
     const options = { seed, servers, observers, ...(isServerVariant(variant) ? { variant } : {}) };
@@ -27,6 +41,8 @@ export async function makeCluster(spec: RunSpec, tell: (line: string) => void): 
   }
   return createDockerCluster({
     ...{ servers, observers, image, upgradeTo, release: release?.split("+"), publishPort: publish },
+    ...{ distribution, settings: spec.set, jvmFlags: spec.jvm },
+    configuration: config && parseSettings(config.join("\n"), "--config"),
     system: system === undefined ? undefined : named("system", system, systems),
     progress: tell,
   });

@@ -65,7 +65,7 @@ test(
     );
     expect(text).toMatch(/^apply\n(?:[^]*\n)?undo\n/m);
     expect(text).toMatch(/^holds {5}acknowledged-writes /m);
-    expect(text).toMatch(/^holds: register on zookeeper 3.9.5, 3 servers/m);
+    expect(text).toMatch(/^holds: register on zookeeper [\d.]+, 3 servers/m);
     expect(code).toBe(0);
     await expectSameWhenChecked(findRun("latest", folder));
     const result = await connectToServer({ server: "server-1", ...endpoints[0]!, sessionTimeoutMs: 5000 });

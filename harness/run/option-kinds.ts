@@ -75,6 +75,12 @@ export const timeSpan: Kind<number, string> = {
 
 export const onOrOff: Kind<boolean> = { schema: z.boolean(), write: same };
 
+/** Any number of words. */
+export function repeated(placeholder: string): Kind<readonly string[]> {
+  const schema = z.array(z.string().regex(/^\S+$/, "expected one word"));
+  return { placeholder, schema, write: same, fromText: (given, before = []) => [...before, given] };
+}
+
 export type Assignments<Value> = { readonly [name: string]: Value };
 
 /** Any number of `name=value`. */

@@ -77,13 +77,18 @@ function withoutConflicts(spec: RunSpec, spell: (name: string) => string): RunSp
   const { families, clientFaults, isOpen } = chooseFaults(spec.faults);
   const exclude = (one: string, other: string): InputError =>
     new InputError(`${spell(one)} and ${spell(other)} exclude each other`, "give one of them");
-  if (spec.image !== undefined && spec.release !== undefined) throw exclude("image", "release");
+  const [build, otherBuild] = (["image", "distribution", "release"] as const).filter(
+    (name) => spec[name] !== undefined,
+  );
+  if (build !== undefined && otherBuild !== undefined) throw exclude(build, otherBuild);
   if (spec.schedule !== undefined && families.length > 0) throw exclude("schedule", "faults");
   if (!isOpen && clientFaults.length > 0 && !hasPrograms(spec))
     throw new InputError(
       `${spell("faults")}: ${clientFaults[0]} strikes programs`,
       `add ${spell("subject")}, or leave it out`,
     );
+  if (!isOpen && clientFaults.includes("lose-reply") && spec.system !== undefined)
+    throw new InputError(`${spell("faults")}: lose-reply needs ZooKeeper's protocol`, "leave it out");
   if (spec.subjectImage !== undefined && spec.subject === undefined)
     throw new InputError(
       `${spell("subjectImage")} is for programs`,
@@ -136,6 +141,7 @@ export function wordsOfRun(spec: RunSpec): readonly string[] {
     if (typeof value === "boolean") return [value ? flag : flag.replace("--", "--no-")];
     if (isRecord(value))
       return Object.entries(value).flatMap(([key, each]) => [flag, `${key}=${String(each)}`]);
+    if (Array.isArray(value) && placeholder !== "file") return value.map((each) => `${flag}=${String(each)}`);
     return [flag, typeof value === "object" ? JSON.stringify(value) : String(value)];
   });
   return ["run", spec.workload, ...words];

@@ -12,7 +12,7 @@ import { formatStep } from "../faults/step-text.ts";
 import { type ScheduleStep, needsInterposer } from "../faults/step.ts";
 import { named } from "../terminal/named.ts";
 import { hintOfNames } from "../terminal/names.ts";
-import type { Progress } from "../terminal/progress.ts";
+import { type Progress, duration } from "../terminal/progress.ts";
 import { loadWorkload } from "../workloads/index.ts";
 import { type PreparedWorkload, prepareWorkload } from "../workloads/prepare.ts";
 import { withPrograms } from "../workloads/with-programs.ts";
@@ -71,7 +71,7 @@ export async function prepareRun(
   const fitted = given === undefined ? withAimedKeys(asked, workload) : withScriptedClients(asked, given);
   const drawsUpgrade =
     given === undefined &&
-    asked.faults === "all" &&
+    ["all", "no-disks"].includes(asked.faults) &&
     new Random(asked.seed).fork("upgrade").chance(upgradeShare);
   const spec = {
     ...(drawsUpgrade ? await withReadyUpgrade(fitted) : fitted),
@@ -93,14 +93,22 @@ export async function prepareRun(
       servers: voters,
       observers: cluster.servers.length - voters,
       wholeRound: !isOpen,
-      ...pace[cluster.kind],
+      ...paceOf(cluster),
     };
     const schedule =
       given ?? (spec.faults === "aimed" ? drawAimedSchedule : drawSchedule)(spec.seed, usable, bounds);
     // A run that is repeated or shrunk must try the families that remain in its schedule.
     const requestedFaults = isOpen && chosen.length > 0 ? "any" : chosen.map(({ name }) => name);
     const recordsMessages = spec.messages && (await canRecordMessages(cluster, progress));
-    return { spec, workload, clients, cluster, schedule, requestedFaults, recordsMessages };
+    return {
+      spec: withKeptSessions(spec, cluster, progress),
+      workload,
+      clients,
+      cluster,
+      schedule,
+      requestedFaults,
+      recordsMessages,
+    };
   } catch (error) {
     await cluster.stop();
     throw error;
@@ -139,6 +147,31 @@ export function prepareClients(spec: RunSpec, workload: Workload): PreparedWorkl
     clientFaults,
     options,
   });
+}
+
+/** The servers for which `pace` was chosen give up on each other after this time. */
+const usualDetectionMs = 2000;
+
+/** Slower servers need longer faults to notice them, and longer to recover. */
+function paceOf({ kind, timing }: Cluster): {
+  readonly [part in "holdMs" | "gapMs"]: readonly [number, number];
+} {
+  const factor = Math.max(1, (timing?.detectionMs ?? 0) / usualDetectionMs);
+  const scaled = ([min, max]: readonly [number, number], by: number): readonly [number, number] => [
+    Math.round(min * by),
+    Math.round(max * by),
+  ];
+  // An election and a synchronization take no longer with a longer tick, so the gaps grow less.
+  return { holdMs: scaled(pace[kind].holdMs, factor), gapMs: scaled(pace[kind].gapMs, Math.sqrt(factor)) };
+}
+
+/** Clients must reckon with the timeout that the servers grant. */
+function withKeptSessions(spec: RunSpec, { timing }: Cluster, progress: Progress): RunSpec {
+  const [min, max] = timing?.sessionMs ?? [0, Infinity];
+  const sessionTimeout = Math.min(max, Math.max(min, spec.sessionTimeout));
+  if (sessionTimeout !== spec.sessionTimeout)
+    progress.note(`with these settings, sessions have a timeout of ${duration(sessionTimeout)}`);
+  return { ...spec, sessionTimeout };
 }
 
 function withAimedKeys(spec: RunSpec, { hasManyKeys }: Workload): RunSpec {

@@ -7,7 +7,7 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { checkZookeeper, readHistory } from "../../checkers/index.ts";
 import { connectEngine, sweep } from "../../clusters/index.ts";
 import { dockerForTests } from "../../clusters/testing/index.ts";
-import { readManifest, renderRun, runFiles, findRun } from "../../results/index.ts";
+import { readManifest, renderRun, runFiles, findRun, readRunManifest } from "../../results/index.ts";
 import { startProcess, type EndedProcess } from "../../results/testing/index.ts";
 import { installed } from "../testing/index.ts";
 import { catchPrinted, expectSameWhenChecked } from "../testing/printed.ts";
@@ -64,6 +64,36 @@ describe.skipIf(docker.reason !== undefined)(docker.title("runs against real ser
     expect(readdirSync(join(directory, runFiles.servers)).length).toBeGreaterThanOrEqual(3);
     await expectSameWhenChecked(directory);
   });
+
+  test(
+    "a user's zoo.cfg is in force, and a setting that stops the server gets its reason",
+    { timeout: 180_000 },
+    async () => {
+      const config = ["tickTime=500", "initLimit=10", "syncLimit=4", "snapCount=20", "dataDir=/var/zk"];
+      const { code, stderr } = await zabcheck(
+        "--servers",
+        "1",
+        "--time",
+        "2s",
+        "--rate",
+        "100",
+        "--config",
+        JSON.stringify(config),
+      );
+      expect(code, stderr).toBe(0);
+      expect(stderr).toContain("dataDir=/data instead of /var/zk");
+      const directory = findRun("latest", results);
+      expect(readFileSync(join(directory, "servers", "server-1", "server.log"), "utf8")).toContain(
+        "tickTime set to 500",
+      );
+      expect(readRunManifest(directory).build?.settings).toMatchObject({ snapCount: "20" });
+      const refused = await zabcheck("--servers", "1", "--set", "serverCnxnFactory=no.such.Class");
+      expect([refused.code, refused.stderr.trimEnd().split("\n").at(-1)]).toEqual([
+        70,
+        expect.stringContaining("no.such.Class"),
+      ]);
+    },
+  );
 
   test("a user's pattern makes a run violated, and `check` agrees", { timeout: 180_000 }, async () => {
     const patterns = [

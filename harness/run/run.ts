@@ -256,6 +256,7 @@ function manifestOf({ spec, workload, cluster, schedule, requestedFaults }: Prep
     durationMs: spec.time,
     clients: spec.clients,
     cluster: { kind, version: release, servers, voters },
+    ...(cluster.build === undefined ? {} : { build: cluster.build }),
     schedule: formatSchedule(schedule),
     requestedFaults,
     host: hostOf(),

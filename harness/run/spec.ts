@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
 import type { Cluster } from "../../clusters/cluster.ts";
+import { parseSettings } from "../../clusters/index.ts";
 import {
   type Json,
   compareReleases,
@@ -10,6 +11,7 @@ import {
   fieldsOf,
   isRecord,
   previousRelease,
+  InputError,
 } from "../../model/index.ts";
 import { runFiles, upgradeManifest } from "../../results/index.ts";
 import { drawAimedPace } from "../faults/aimed-schedule.ts";
@@ -22,7 +24,7 @@ import {
   parseSchedule,
   scheduleForm,
 } from "../faults/schedule.ts";
-import { readList } from "../input/json-file.ts";
+import { readList, readTextFile } from "../input/json-file.ts";
 import { type WrittenLogPattern, readLogPatterns } from "../judge/log-patterns.ts";
 import {
   type Assignments,
@@ -35,6 +37,7 @@ import {
   timeSpan,
   whole,
   word,
+  repeated,
 } from "./option-kinds.ts";
 
 const zookeeperInDocker = ["docker"] as const;
@@ -51,11 +54,14 @@ export class RunOptionTable {
   readonly faults: RunOption<string> = {
     ...text("list"),
     group: "Faults",
-    help: "comma-separated faults (see zabcheck docker faults), all, aimed (at moments of the protocol), or none",
+    help: "comma-separated faults (see zabcheck docker faults), all, disks, no-disks, aimed (at moments of the protocol), or none",
     default: {
-      described: "none; command with --fault-command",
-      derive: ({ faultCommand, schedule }) =>
-        faultCommand === undefined || schedule !== undefined ? "none" : "command",
+      described: "none; command with --fault-command; lose-reply with --subject",
+      derive({ faultCommand, subject, schedule }, kind) {
+        if (schedule !== undefined) return "none";
+        if (faultCommand !== undefined) return "command";
+        return subject === undefined || kind === "system" ? "none" : "lose-reply";
+      },
     },
   };
   readonly schedule: RunOption<Schedule | undefined, WrittenSchedule | string> = {
@@ -167,7 +173,7 @@ export class RunOptionTable {
     default: {
       described: `${defaultRelease}; ${previousRelease} before an upgrade`,
       derive(spec) {
-        if (spec["image"] !== undefined) return undefined;
+        if ((spec["image"] ?? spec["distribution"]) !== undefined) return undefined;
         return asksForUpgrade(spec) && (spec["upgradeTo"] ?? defaultRelease) === defaultRelease
           ? previousRelease
           : defaultRelease;
@@ -187,7 +193,31 @@ export class RunOptionTable {
   readonly image: RunOption<string | undefined> = {
     ...text("name"),
     group: "Servers",
-    help: "an image with the official image's contract, instead of a release",
+    help: "an image with the official image's contract, instead of a release; its settings are kept",
+    clusters: zookeeperInDocker,
+  };
+  readonly distribution: RunOption<string | undefined> = {
+    ...text("path"),
+    group: "Servers",
+    help: "your own build, instead of a release: a binary tarball, its folder, or its jars (docs/builds.md)",
+    clusters: zookeeperInDocker,
+  };
+  readonly config: RunOption<readonly string[] | undefined, readonly string[] | string> = {
+    ...listOrFile(readConfiguration, (lines) => lines),
+    group: "Servers",
+    help: "your zoo.cfg, instead of settings with short times",
+    clusters: zookeeperInDocker,
+  };
+  readonly set: RunOption<Assignments<string> | undefined, Assignments<string | number | boolean>> = {
+    ...assignments,
+    group: "Servers",
+    help: "a setting of zoo.cfg; may be repeated",
+    clusters: zookeeperInDocker,
+  };
+  readonly jvm: RunOption<readonly string[] | undefined> = {
+    ...repeated("flag"),
+    group: "Servers",
+    help: "a flag for the servers' JVM, such as --jvm=-Xmx512m; may be repeated",
     clusters: zookeeperInDocker,
   };
   readonly publish: RunOption<number | undefined> = {
@@ -301,5 +331,16 @@ function readSchedule(given: unknown): Schedule {
   return parseSchedule(
     isRecord(value) ? (fieldsOf(upgradeManifest(value as Json))["schedule"] ?? value) : value,
     where,
+  );
+}
+
+/** The settings of a zoo.cfg, one `name=value` in each line. */
+function readConfiguration(given: unknown): readonly string[] {
+  const hint = "expected a zoo.cfg, or a list of its lines";
+  const isFile = typeof given === "string" && !given.startsWith("[");
+  const lines = isFile ? [readTextFile(given, hint)] : readList(given, "--config", hint).value;
+  if (!Array.isArray(lines)) throw new InputError("--config: is neither a file nor a list", hint);
+  return Object.entries(parseSettings(lines.join("\n"), isFile ? given : "--config")).map((setting) =>
+    setting.join("="),
   );
 }

@@ -29,6 +29,7 @@ async function run(...words: readonly string[]): Promise<readonly string[]> {
 /** Verdicts of all workloads. Not every workload has to exercise them. */
 const common = [
   "recovery",
+  "live-sessions",
   "single-system-image",
   "staleness",
   "synced-reads",

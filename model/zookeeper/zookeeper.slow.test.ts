@@ -58,7 +58,7 @@ it("refuses a fix that a release has already, and to take away one that it lacks
   await expect(exploring({ release: "3.9.3", without: "4925" })).rejects.toThrow(
     "3.9.3 does not have a fix of ZOOKEEPER-4925",
   );
-  await expect(exploring({ release: "3.9.6" })).rejects.toThrow(InputError);
+  await expect(exploring({ release: "3.9.x" })).rejects.toThrow(InputError);
 });
 
 it("agrees with the slow twin", async () => {

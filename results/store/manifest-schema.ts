@@ -43,6 +43,14 @@ export const manifestSchema: z.ZodType<Manifest> = z.discriminatedUnion("kind", 
       servers: names,
       voters: names,
     }),
+    build: z
+      .object({
+        name: z.string().nullable(),
+        imageIds: names,
+        settings: z.record(z.string(), z.string()),
+        jvmFlags: names,
+      })
+      .exactOptional(),
     schedule: z.array(z.json()),
     requestedFaults: z.union([names, z.literal("any")]),
     origin: z.object({ kind: z.enum(["replay", "shrink", "reproduction"]), of: z.string() }).exactOptional(),

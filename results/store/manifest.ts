@@ -55,6 +55,13 @@ export interface RunManifest extends ManifestBase {
     readonly servers: readonly string[];
     readonly voters: readonly string[];
   };
+  /** The images and the settings of real servers. `name` is the image or the distribution, if the user named one. */
+  readonly build?: {
+    readonly name: string | null;
+    readonly imageIds: readonly string[];
+    readonly settings: { readonly [name: string]: string };
+    readonly jvmFlags: readonly string[];
+  };
   /** As `--schedule` reads it. */
   readonly schedule: readonly Json[];
   /** The families of faults that must take effect for the run to count. With "any", one fault of any family must. */
@@ -103,7 +110,7 @@ export interface ReproductionManifest extends ManifestBase {
 export function titleOf(manifest: Manifest): string {
   switch (manifest.kind) {
     case "run":
-      return `${manifest.scenario} on ${manifest.cluster.version}`;
+      return `${manifest.scenario} on ${manifest.cluster.version}${manifest.build?.name ? ` (${manifest.build.name})` : ""}`;
     case "exploration":
       return `the model ${manifest.model}${manifest.variant === null ? "" : `, variant ${manifest.variant}`}`;
     case "reproduction":

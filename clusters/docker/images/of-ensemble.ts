@@ -2,6 +2,7 @@ import type { ProgressListener } from "../../host-tools/tool.ts";
 import type { Engine } from "../engine.ts";
 import type { DockerClusterOptions } from "../options.ts";
 import { canMakeBaseImage, ensureBaseImage, hasBaseImage, labelsOfImage } from "./base-image.ts";
+import { imageOfDistribution } from "./distribution.ts";
 import { baseImageTag, toolsLabel, toolsVersion } from "./names.ts";
 import { imageOfRelease, unknownImage } from "./server-image.ts";
 import { imageOfSystem } from "./system-image.ts";
@@ -10,6 +11,8 @@ import { imageOfSystem } from "./system-image.ts";
 export interface Images {
   /** One for each server, in order. */
   readonly servers: readonly string[];
+  /** The ids of those images, each once. */
+  readonly ids: readonly string[];
   readonly other: string | undefined;
   readonly side: SideImage;
 }
@@ -21,9 +24,12 @@ export async function imagesOf(
   progress: ProgressListener,
 ): Promise<Images> {
   const all = options.servers + (options.observers ?? 0);
+  const { distribution } = options;
+  const image =
+    distribution === undefined ? options.image : await imageOfDistribution(engine, distribution, progress);
   const given =
     options.system === undefined
-      ? (options.image ?? (await imagesOfReleases(engine, options.release ?? "", progress)))
+      ? (image ?? (await imagesOfReleases(engine, options.release ?? "", progress)))
       : await imageOfSystem(engine, options.system, progress);
   const list = typeof given === "string" ? [given] : given;
   const servers = Array.from({ length: all }, (_, i) => list[i % list.length]!);
@@ -32,7 +38,10 @@ export async function imagesOf(
   }
   const other =
     options.upgradeTo === undefined ? undefined : await imageOfRelease(engine, options.upgradeTo, progress);
-  return { servers, other, side: await sideImageOf(engine, options.sideImage, servers, progress) };
+  const ids = await Promise.all(
+    [...new Set(servers)].map(async (each) => (await engine.getImage(each).inspect()).Id),
+  );
+  return { servers, ids, other, side: await sideImageOf(engine, options.sideImage, servers, progress) };
 }
 
 async function imagesOfReleases(

@@ -5,6 +5,9 @@ import {
   type ParameterDeclaration,
   type Parameters,
   shortId,
+  defaultRelease,
+  describeSubstitution,
+  knownRelease,
 } from "../../../model/index.ts";
 import { integerBetween } from "../../terminal/command-line.ts";
 import { hintOfNames } from "../../terminal/names.ts";
@@ -54,7 +57,16 @@ function optionsOf(name: string, declaration: ParameterDeclaration): readonly Op
     }
     default: {
       const text = `${summary} (default: ${declaration.default})`;
-      return [new Option(`--${words} <choice>`, text).choices(declaration.choices)];
+      const option = new Option(`--${words} <choice>`, text).choices(declaration.choices);
+      if (!declaration.choices.includes(defaultRelease)) return [option];
+      const parseChoice = option.parseArg!;
+      return [
+        option.argParser((given) => {
+          const note = describeSubstitution(given);
+          if (note !== undefined) process.stderr.write(`${note}\n`);
+          return parseChoice(knownRelease(given) ?? given, undefined);
+        }),
+      ];
     }
   }
 }

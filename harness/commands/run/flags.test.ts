@@ -17,9 +17,17 @@ const givenOptions = fc.record(
   { requiredKeys: [] },
 );
 
+const ownBuild = {
+  cluster: "docker",
+  distribution: "build.tar.gz",
+  config: ["tickTime=2000", "syncLimit=5"],
+  set: { snapCount: 50 },
+  jvm: ["-Xmx1g", "-Da=b"],
+} as const;
+
 test("the manifest and the command that repeats a run both mean that run", () => {
   fc.assert(
-    fc.property(givenOptions, (options) => {
+    fc.property(fc.oneof(givenOptions, fc.constant(ownBuild)), (options) => {
       const spec = parseRunSpec("register", options);
       const { workload, ...written } = formatRunSpec(spec);
       expect(parseRunSpec(workload, written)).toEqual(spec);

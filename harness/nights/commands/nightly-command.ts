@@ -1,9 +1,10 @@
 import { existsSync } from "node:fs";
 import { availableParallelism, totalmem } from "node:os";
 import { worst } from "../../../checkers/index.ts";
-import { InputError, type Json } from "../../../model/index.ts";
+import { InputError, type Json, type JsonObject, defaultRelease, fieldsOf } from "../../../model/index.ts";
 import { verdictsOf, type NightSummary } from "../../../results/nights/index.ts";
 import { readLogPatterns } from "../../judge/log-patterns.ts";
+import { type RunOptions, clusterKindOf } from "../../run/spec.ts";
 import { print, printJson } from "../../terminal/command-line.ts";
 import { exitCodeOf, exitCodes } from "../../terminal/exit-codes.ts";
 import { withInterruption } from "../../terminal/interruption.ts";
@@ -42,12 +43,13 @@ export interface NightlyFlags {
 }
 
 /**
- * Runs `zabcheck nightly PLAN`. The exit code is 0 if all jobs hold, 1 after a violation, 3 after a known defect, 2
+ * Runs `zabcheck nightly PLAN`. The exit code is 0 if all jobs hold, 1 after a violation, 3 after a known defect
+ * with `--known-defects fail`, 2
  * if something is unknown or did not run, 64 for an invalid plan, and 70 if nothing could start or the disk is full.
  */
-export async function nightlyCommand(word: string, flags: NightlyFlags): Promise<void> {
+export async function nightlyCommand(word: string, flags: NightlyFlags, build: RunOptions): Promise<void> {
   refuseBoth(flags);
-  const { name, written } = withPatterns(await planOf(word, flags), flags);
+  const { name, written } = withBuild(withPatterns(await planOf(word, flags, build), flags), build);
   if (flags.print === true) {
     await parsePlan(written, name);
     print(formatPlan(written));
@@ -80,6 +82,26 @@ interface NamedPlan {
   readonly written: WrittenPlan;
 }
 
+/** Gives the user's build and settings to all runs on ZooKeeper in Docker. Throws InputError if the plan has none. */
+function withBuild({ name, written }: NamedPlan, build: RunOptions): NamedPlan {
+  const [flag] = Object.keys(build);
+  if (flag === undefined) return { name, written };
+  const runs = Array.isArray(written["runs"]) ? written["runs"].map(fieldsOf) : [];
+  const isInDocker = (run: RunOptions): boolean => clusterKindOf(run) === "docker";
+  if (!runs.some(isInDocker))
+    throw new InputError(
+      `--${flag}: the plan '${name}' has no runs on ZooKeeper in Docker`,
+      "use the plan docker",
+    );
+  const replaced =
+    (build.image ?? build.distribution) === undefined ? [] : ["release", "releases", "image", "distribution"];
+  const changed = (run: JsonObject): JsonObject => ({
+    ...Object.fromEntries(Object.entries(run).filter(([key]) => !replaced.includes(key))),
+    ...(build as JsonObject),
+  });
+  return { name, written: { ...written, runs: runs.map((run) => (isInDocker(run) ? changed(run) : run)) } };
+}
+
 /** The patterns become part of the plan, so that a resumed night uses the same ones. */
 function withPatterns({ name, written }: NamedPlan, { logPatterns }: NightlyFlags): NamedPlan {
   if (logPatterns === undefined) return { name, written };
@@ -88,7 +110,11 @@ function withPatterns({ name, written }: NamedPlan, { logPatterns }: NightlyFlag
 }
 
 /** A built-in plan depends on `--time` and on how many jobs the machine can run at once. */
-async function planOf(word: string, flags: NightlyFlags): Promise<NamedPlan> {
+async function planOf(
+  word: string,
+  flags: NightlyFlags,
+  { image, distribution }: RunOptions,
+): Promise<NamedPlan> {
   if (word === "museum" && !existsSync(word))
     throw new InputError("the plan 'museum' was replaced", "use: zabcheck nightly defects");
   const make = existsSync(word) ? undefined : shippedPlans[word];
@@ -98,9 +124,16 @@ async function planOf(word: string, flags: NightlyFlags): Promise<NamedPlan> {
       `--release: the plan '${word}' has releases of its own`,
       "use it with the plans docker and hunt",
     );
+  const isOwnBuild = (image ?? distribution) !== undefined;
+  if (isOwnBuild && releases !== undefined)
+    throw new InputError("--release excludes --image and --distribution", "give one of them");
   if (make === undefined) return readPlan(word);
   const { processors } = capacityOf({}, flags);
-  const written = await make(flags.time, Math.max(1, Math.floor(processors / 2)), releases);
+  const written = await make(
+    flags.time,
+    Math.max(1, Math.floor(processors / 2)),
+    isOwnBuild ? [defaultRelease] : releases,
+  );
   return { name: word, written };
 }
 

@@ -151,3 +151,18 @@ test("a plan that is killed at any moment resumes and repeats nothing", async ()
   expect(readdirSync(nights.at(-1)!)).toContain(nightFiles.page);
   expect(readFileSync(join(nights.at(-1)!, nightFiles.journal), "utf8")).toContain('"finished"');
 });
+
+test("gives the user's build and settings to every run of the plan docker", async () => {
+  const { stdout } = await zabcheck([
+    "nightly",
+    "docker",
+    "--image",
+    "my/zk",
+    "--set",
+    "snapCount=50",
+    "--print",
+  ]);
+  const { runs } = JSON.parse(stdout) as { readonly runs: readonly object[] };
+  for (const run of runs) expect(run).toMatchObject({ image: "my/zk", set: { snapCount: "50" } });
+  expect(stdout).not.toContain("releases");
+});

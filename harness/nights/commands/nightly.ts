@@ -1,5 +1,6 @@
 import type { Command } from "commander";
 import { defaultRelease, previousRelease } from "../../../model/index.ts";
+import { addRunFlags } from "../../commands/run/flags.ts";
 import {
   integerBetween,
   parseDurationMs,
@@ -13,6 +14,7 @@ import type { NightlyFlags } from "./nightly-command.ts";
 
 /** `zabcheck nightly PLAN`: runs a test plan. */
 export function defineNightly(command: Command): void {
+  const given = addRunFlags(command, ["distribution", "image", "config", "set", "jvm"]);
   command
     .argument(
       "<plan>",
@@ -53,7 +55,7 @@ export function defineNightly(command: Command): void {
       "--log-patterns <file>",
       "additional patterns for the servers' logs (see zabcheck diagnose --help)",
     )
-    .addOption(knownDefectsOption())
+    .addOption(knownDefectsOption().default("report"))
     .addOption(resultsOption("folder with the results"))
     .option("--json", "print one JSON object")
     .addHelpText(
@@ -65,6 +67,7 @@ Examples:
   zabcheck nightly embedded
   zabcheck nightly docker --time 8h
   zabcheck nightly docker --time 30m --release 3.9.3
+  zabcheck nightly docker --time 8h --distribution apache-zookeeper-3.10.0-SNAPSHOT-bin.tar.gz --config zoo.cfg
   zabcheck nightly hunt --time 8h
   zabcheck nightly docker --print > plan.json      # a starting point
   zabcheck nightly plan.json
@@ -72,6 +75,6 @@ Examples:
     )
     .action(async (plan: string, flags: NightlyFlags) => {
       const { nightlyCommand } = await import("./nightly-command.ts");
-      await nightlyCommand(plan, flags);
+      await nightlyCommand(plan, flags, given());
     });
 }

@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { groupBy } from "../../../checkers/group-by.ts";
+import { knownRelease } from "../../../model/index.ts";
 import { modelledDefects, repairs, zookeeperModel } from "../../../model/zookeeper/index.ts";
 import { writeAtomically } from "../../../results/index.ts";
 import { nightFiles, nightsOf, type JobResult, type JobSummary } from "../../../results/nights/index.ts";
@@ -131,7 +132,7 @@ export class Hunt {
 
   /** Known defects that were found before are repaired, so that they do not hide others. */
   #exploration(finds: readonly Find[], availableMs: number): Job | undefined {
-    const { release, memory } = this.#planned;
+    const [release, memory] = [knownRelease(this.#planned.release)!, this.#planned.memory];
     const time = 1000 * Math.floor(availableMs / 1000);
     // A level that an earlier night could not finish is tried again only with more time.
     const isExplored = (id: string): boolean =>

@@ -53,7 +53,8 @@ export function jobsOf(
         .map(({ job }, at) => ({ job, turn: (at + 0.5) / part.length })),
     )
     .toSorted((a, b) => a.turn - b.turn)
-    .map(({ job }) => job);
+    .map(({ job }) => job)
+    .slice(0, plan.runsMax);
   return withUniqueIds([
     ...plan.explorations.map(explorationJob),
     ...plan.reproductions.map(reproductionJob),
@@ -100,10 +101,10 @@ export function runJob(name: string, spec: RunSpec, limitMs?: number): Job {
   };
 }
 
-function describeServers({ system, connect, image, release, upgradeTo }: RunSpec): string {
+function describeServers({ system, connect, image, distribution, release, upgradeTo }: RunSpec): string {
   if (system !== undefined) return system;
   if (connect !== undefined) return `zookeeper at ${connect}`;
-  const build = image ?? release;
+  const build = image ?? (distribution === undefined ? release : basename(distribution));
   return build === undefined
     ? "embedded"
     : `zookeeper ${build}${upgradeTo === undefined ? "" : ` to ${upgradeTo}`}`;

@@ -10,7 +10,7 @@ import { workloadNames } from "../../workloads/index.ts";
 import { exercisedIn } from "../summary/coverage.ts";
 import { commandOfJob } from "./job.ts";
 import { jobsOf } from "./jobs-of-plan.ts";
-import { parsePlan, formatPlan, readPlan, type NightlyPlan } from "./plan.ts";
+import { parsePlan, formatPlan, readPlan, type NightlyPlan, planJsonSchema } from "./plan.ts";
 import { shippedPlans } from "./shipped.ts";
 import fc from "fast-check";
 
@@ -306,15 +306,20 @@ test("the docker plan is three releases with every workload and every fault, as 
     const expanded = jobsOf(plan, 1);
     const pairs = new Set(expanded.map(({ topic }) => `${topic.name} ${topic.where}`));
     expect(pairs.size).toBe(3 * workloadNames.length);
-    expect(new Set(expanded.map(({ topic }) => topic.faults))).toEqual(new Set(["all", "aimed"]));
+    expect(new Set(expanded.map(({ topic }) => topic.faults))).toEqual(
+      new Set(["no-disks", "disks", "aimed"]),
+    );
     expect(total(plan)).toBeLessThanOrEqual(hours);
     expect(total(plan)).toBeGreaterThan(0.5 * hours);
     expect(plan.time).toBe(hours * 3_600_000);
   }
   expect(jobsOf(await of(8, 2), 1).length).toBeGreaterThan(1.8 * jobsOf(await of(8), 1).length);
-  // Even in a very short time, every workload has a turn.
-  const tiny = jobsOf(await of(0.02), 1);
-  expect(new Set(tiny.map(({ topic }) => topic.name)).size).toBe(workloadNames.length);
+  // A short night takes as many workloads as fit, and the next one takes others.
+  const short = await of(5 / 60);
+  expect(total(short)).toBeLessThanOrEqual(5 / 60);
+  const first = jobsOf(short, 1).map(({ topic }) => topic.name);
+  const next = jobsOf(short, 2, ({ name }) => Number(first.includes(name))).map(({ topic }) => topic.name);
+  expect(next.filter((name) => !first.includes(name)).length).toBeGreaterThan(1);
 });
 
 test("the plan defects makes the harness find every known defect again", async () => {
@@ -341,4 +346,11 @@ test("a plan can name where upgrades lead, and the job's command and name say so
   const [job] = jobsOf(plan, 0);
   expect(job?.words.join(" ")).toContain("--release 3.8.6 --upgrade-to 3.9.5");
   expect(job?.topic.where).toBe("zookeeper 3.8.6 to 3.9.5");
+});
+
+test("the JSON Schema of plans is up to date", async () => {
+  await expect(
+    `${JSON.stringify(planJsonSchema(), null, 2)}\n`,
+    "run: npx vitest run plan -u",
+  ).toMatchFileSnapshot("../../../results/schemas/plan.schema.json");
 });

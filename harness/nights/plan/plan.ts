@@ -8,6 +8,7 @@ import {
   isRecord,
   newestOfEachLine,
   releases,
+  knownRelease,
 } from "../../../model/index.ts";
 import { commandFor, loadModel } from "../../commands/explore/index.ts";
 import { findReproduction } from "../../defects/reproductions.ts";
@@ -31,6 +32,8 @@ export interface NightlyPlan {
   readonly time?: number;
   readonly memory?: number;
   readonly processors?: number;
+  /** A night has at most this many runs: those that earlier nights have exercised least. */
+  readonly runsMax?: number;
   /** How often to start a job that cannot start. */
   readonly attempts: number;
   /** How long, and up to which total size, passing runs are kept. Failed runs are always kept. */
@@ -101,6 +104,11 @@ const seeds = z.union(
   },
 );
 
+function jsonSchemaOf(schema: z.ZodType): object {
+  const { $schema: _, ...rest } = z.toJSONSchema(schema, { io: "input" });
+  return rest;
+}
+
 /** One value, or a list of values that each give their own runs. */
 const axis = (example: string) =>
   z
@@ -111,7 +119,15 @@ const axis = (example: string) =>
 
 /** The options of `zabcheck run`, and the lists whose combinations make the runs. `parseRunSpec` checks the options. */
 const runMatrix = fields({
-  ...Object.fromEntries(runOptions.map(([name]) => [name, z.unknown().optional()])),
+  ...Object.fromEntries(
+    runOptions.map(([name, { help, schema }]) => [
+      name,
+      z
+        .unknown()
+        .meta({ ...jsonSchemaOf(schema), description: help })
+        .optional(),
+    ]),
+  ),
   workload: axis('["register"]'),
   workloads: axis('["register", "./my-workload.ts"], or "all"'),
   releases: axis(JSON.stringify(newestOfEachLine.slice(0, 2))),
@@ -131,12 +147,15 @@ const exploration = fields({
 });
 
 const hunt = fields({
-  release: parsedText(oneOf("release", releases)).default(defaultRelease),
+  release: parsedText((given) =>
+    knownRelease(given) === undefined ? oneOf("release", releases)(given) : given,
+  ).default(defaultRelease),
   onServers: z.boolean().default(true),
   memory: explorationMemory,
 });
 
 const planSchema = fields({
+  $schema: z.string().exactOptional(),
   name: z
     .string()
     .regex(/^[a-z0-9][\w.-]*$/i, "expected letters, digits, dots and hyphens")
@@ -144,6 +163,7 @@ const planSchema = fields({
   time: time.exactOptional(),
   memory: size.exactOptional(),
   processors: z.int().min(1).max(1024).exactOptional(),
+  runsMax: z.int().min(1).exactOptional(),
   attempts: z.int().min(1).max(100).default(3),
   keep: fields({ days: z.number().positive().exactOptional(), size: size.exactOptional() }).default({}),
   /** For all runs on real servers. */
@@ -158,6 +178,9 @@ const planSchema = fields({
   if (hunts.length > 0 && timeMs === undefined)
     context.addIssue('a hunt never ends, so the plan needs a "time"');
 });
+
+/** The JSON Schema of a plan, for editors. */
+export const planJsonSchema = (): object => z.toJSONSchema(planSchema, { io: "input" });
 
 const hint = "see: zabcheck nightly embedded --print";
 
@@ -175,15 +198,18 @@ export async function readPlan(
   return { name: name.replace(/^[^a-z0-9]+/i, "") || "plan", written: written as WrittenPlan };
 }
 
-/** A plan names its modules relative to itself. Those that are not there are left to be found in the working directory. */
+/** A plan names its files relative to itself. Those that are not there are left to be found in the working directory. */
 function withPathsFrom(folder: string, written: unknown, key: string = ""): unknown {
   if (Array.isArray(written)) return written.map((item) => withPathsFrom(folder, item, key));
-  if (isRecord(written) && key !== "options")
+  if (isRecord(written) && key !== "options" && key !== "set")
     return Object.fromEntries(
       Object.entries(written).map(([name, value]) => [name, withPathsFrom(folder, value, name)]),
     );
-  if (typeof written !== "string" || !["workload", "workloads", "model"].includes(key) || !isModule(written))
-    return written;
+  if (typeof written !== "string") return written;
+  const isPath = ["workload", "workloads", "model"].includes(key)
+    ? isModule(written)
+    : ["distribution", "config", "schedule", "credentials"].includes(key);
+  if (!isPath) return written;
   return existsSync(resolve(folder, written.replace(/#.*/, ""))) ? resolve(folder, written) : written;
 }
 
@@ -243,7 +269,7 @@ async function parseMatrix(
   if (
     shared.upgradeTo !== undefined &&
     shared.schedule === undefined &&
-    !faults.some((list) => /all|upgrade/.test(list ?? ""))
+    !faults.some((list) => /all|no-disks|upgrade/.test(list ?? ""))
   )
     throw new InputError('upgradeTo: needs the fault "upgrade"', "add it to faults");
   const patterns = clusterKindOf(shared) === "docker" ? { logPatterns } : {};

@@ -63,14 +63,20 @@ const overheadMs = 30_000;
 
 /** The share of the time for faults that aim at moments of the protocol. */
 const aimedShare = 1 / 3;
+/** The share for faults that break disks. */
+const disksShare = 1 / 8;
 /** Workloads that show every loss of a write. */
 const aimedWorkloads = ["register", "set"];
 
 /** As many as fit into the time, or none. */
-function aimedRuns(availableMs: number, releases: readonly string[]): readonly WrittenPlan[] {
+function runsThatFit(
+  faults: string,
+  availableMs: number,
+  releases: readonly string[],
+): readonly WrittenPlan[] {
   const fitting = Math.floor(availableMs / (usualMs + overheadMs));
   const rounds = Math.floor(fitting / releases.length / aimedWorkloads.length);
-  const common = { cluster: "docker", faults: ["aimed"], time: seconds(usualMs) };
+  const common = { cluster: "docker", faults: [faults], time: seconds(usualMs) };
   if (rounds > 0) return [{ workloads: aimedWorkloads, releases, ...common, seeds: Math.min(1000, rounds) }];
   if (fitting === 0) return [];
   return [{ workloads: ["register"], releases: releases.slice(0, fitting), ...common, seeds: 1 }];
@@ -79,7 +85,7 @@ function aimedRuns(availableMs: number, releases: readonly string[]): readonly W
 /**
  * Every release, every workload, and every fault that works on this machine, with as many rounds as fit into the
  * time (an hour by default). If not even one round fits, runs become shorter. If that is not enough, each workload
- * runs on one release only.
+ * runs on one release only, and a night takes as many workloads as fit.
  */
 async function dockerPlan(
   timeMs: number | undefined,
@@ -87,10 +93,10 @@ async function dockerPlan(
   releases: readonly string[] = usualReleases,
 ): Promise<WrittenPlan> {
   const totalMs = timeMs ?? dockerTimeMs;
-  const availableMs = (1 - aimedShare) * totalMs * parallel;
+  const availableMs = (1 - aimedShare - disksShare) * totalMs * parallel;
   const combinations = releases.length * workloadNames.length;
   const fitting = Math.floor(availableMs / (usualMs + overheadMs) / combinations);
-  const common = { cluster: "docker", faults: ["all"], seeds: Math.max(1, Math.min(1000, fitting)) };
+  const common = { cluster: "docker", faults: ["no-disks"], seeds: Math.max(1, Math.min(1000, fitting)) };
   const eachMs = Math.min(usualMs, Math.floor(availableMs / combinations - overheadMs));
   const runs =
     eachMs >= shortestMs
@@ -103,11 +109,19 @@ async function dockerPlan(
             Math.max(shortestMs, Math.min(usualMs, availableMs / workloadNames.length - overheadMs)),
           ),
         }));
+  const others = [
+    ...runsThatFit("aimed", aimedShare * totalMs * parallel, releases),
+    ...runsThatFit("disks", disksShare * totalMs * parallel, releases),
+  ];
+  const fitsAll = availableMs / workloadNames.length >= shortestMs + overheadMs;
   return {
     name: "docker",
     ...budget(totalMs),
     keep: { days: 30, size: "40g" },
-    runs: [...aimedRuns(aimedShare * totalMs * parallel, releases), ...runs],
+    ...(fitsAll
+      ? {}
+      : { runsMax: Math.max(1, others.length + Math.floor(availableMs / (shortestMs + overheadMs))) }),
+    runs: [...others, ...runs],
   };
 }
 

@@ -13,7 +13,7 @@ export function manifestFor(change: Partial<RunManifest> = {}): RunManifest {
     command: "zabcheck run register --seed 1",
     spec: { workload: "register" },
     durationMs: 5000,
-    clients: 1,
+    clients: 10,
     requestedFaults: [],
     schedule: [],
     host: { platform: "linux", release: "", architecture: "", processors: 1, memoryBytes: 1, node: "" },

@@ -1,0 +1,15 @@
+import { expect, test } from "vitest";
+import { defaultRelease, knownRelease, previousRelease } from "./releases.ts";
+
+test.each([
+  ["3.9.3", "3.9.3"],
+  ["3.9.99", defaultRelease],
+  ["3.10.0-SNAPSHOT", defaultRelease],
+  ["3.8.99", previousRelease],
+  ["3.5.3-beta", "3.5.3"],
+  ["3.4.2", undefined],
+  ["3.3.6", undefined],
+  ["3.9", undefined],
+])("%s is treated like %s", (release, known) => {
+  expect(knownRelease(release)).toBe(known);
+});
