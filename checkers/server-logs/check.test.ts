@@ -241,6 +241,17 @@ describe("other errors", () => {
     expect(only).toMatchObject({ name: "server-logs", verdict: "holds", counts: { shutdown: 1 } });
   });
 
+  test("a standalone server may be asked for its status before it has a database", async () => {
+    const log = `2026-12-26 11:46:01,000 [NIOWorkerThread-1] ERROR ServerCnxn - Error closing a command socket
+java.lang.NullPointerException: Cannot invoke "org.apache.zookeeper.server.ZKDatabase.removeCnxn(org.apache.zookeeper.server.ServerCnxn)" because "this.zkDb" is null
+\tat org.apache.zookeeper.server.ZooKeeperServer.removeCnxn(ZooKeeperServer.java:332)
+\tat org.apache.zookeeper.server.NIOServerCnxn.close(NIOServerCnxn.java:616)
+\tat org.apache.zookeeper.server.NIOServerCnxn.close(NIOServerCnxn.java:606)
+\tat org.apache.zookeeper.server.ServerCnxn.cleanupWriterSocket(ServerCnxn.java:545)
+`;
+    expect(await outcomesOn(log)).toEqual(["server-logs holds"]);
+  });
+
   test("a transaction that repeats after a snapshot with it may have another digest, but much later ones may not", async () => {
     const log = (zxid: number): string =>
       `2026-12-23 14:29:12,770 [x] INFO Learner - Getting a snapshot from leader 0x20000003b

@@ -46,6 +46,12 @@ const table: readonly Ordinary[] = [
     pattern:
       /\bMy id \d+ not in the peer list\b|\bchanges proposed in reconfig\b|\/zoo\.cfg\S* \(Permission denied\)|^setLastSeenQuorumVerifier called with stale config/,
   },
+  {
+    // A standalone server accepts a four-letter word before it has a database, and then fails to forget that connection.
+    cause: "connections",
+    pattern:
+      /^java\.lang\.NullPointerException.* at ZooKeeperServer\.removeCnxn, NIOServerCnxn\.close, .*ServerCnxn\.cleanupWriterSocket/,
+  },
   { cause: "shutdown", pattern: /^java\.lang\.Exception: shutdown (Leader|Follower|Observer)\b/ },
   {
     cause: "shutdown",

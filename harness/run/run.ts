@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import { thisOwner, type Cluster } from "../../clusters/index.ts";
 import { messageOf, type ServerDisk } from "../../model/index.ts";
 import { HistoryRecorder, RunDirectory, type RunManifest, renderRun } from "../../results/index.ts";
-import { RunContext } from "../clients/run-context.ts";
+import { RunContext, type FaultContext } from "../clients/run-context.ts";
 import { ScriptedOperations } from "../clients/scripted-operations.ts";
 import { Session } from "../clients/session.ts";
 import { writeSteadily } from "../clients/steady-writes.ts";
@@ -141,7 +141,13 @@ async function record(
   seen: SeenMessages | undefined,
 ): Promise<void> {
   const { cluster, spec, clients: workload } = request;
-  const faults = new FaultRunner(context, request.schedule, seen, context.options.scripted);
+  let isTimeUp = false;
+  const faults = new FaultRunner(
+    endingWhen(context, () => isTimeUp),
+    request.schedule,
+    seen,
+    context.options.scripted,
+  );
   const interrupted = (): void => context.stop();
   interruption.addEventListener("abort", interrupted);
   if (interruption.aborted) context.stop();
@@ -167,10 +173,11 @@ async function record(
       // schedule may ask for silence.
       const isSteady = cluster.kind === "docker" && context.options.scripted === undefined;
       const besides = isSteady ? [writeSteadily(context)] : [];
-      await Promise.race([
-        timeUp(context, startNs + spec.time * 1e6),
-        firstFailure([...workers, ...besides, faulting]),
-      ]);
+      const failure = firstFailure([...workers, ...besides, faulting]);
+      await Promise.race([timeUp(context, startNs + spec.time * 1e6), failure]);
+      isTimeUp = true;
+      // Real servers can take long to finish a restart or an upgrade. That tests nothing unless clients see it.
+      if (cluster.kind === "docker") await Promise.race([faulting, failure]);
       context.stop();
       await faulting;
       settles = await Promise.all(workers);
@@ -200,6 +207,20 @@ async function record(
     await collect(cluster, directory);
   }
   directory.update({ status: interruption.aborted ? "interrupted" : "checking" });
+}
+
+/** The run as its faults see it. It can end for them before it ends for the clients. */
+function endingWhen(context: RunContext, isOver: () => boolean): FaultContext {
+  return {
+    cluster: context.cluster,
+    get stopping() {
+      return context.stopping || isOver();
+    },
+    stop: () => context.stop(),
+    sleep: (ms) => context.sleep(ms),
+    now: () => context.now(),
+    record: (event) => context.record(event),
+  };
 }
 
 async function setUp(request: PreparedRun, context: RunContext): Promise<void> {

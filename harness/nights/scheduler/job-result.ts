@@ -4,6 +4,7 @@ import { worst, type Outcome, type Verdict } from "../../../checkers/index.ts";
 import { encodeHeader } from "../../../model/index.ts";
 import { readManifest, runFiles, type Manifest } from "../../../results/index.ts";
 import { nightFiles, type FailedProperty, type JobResult } from "../../../results/nights/index.ts";
+import { quoted } from "../../terminal/command-line.ts";
 import { exitCodeOf, exitCodes } from "../../terminal/exit-codes.ts";
 import { duration } from "../../terminal/progress.ts";
 import { commandOfJob, type Job } from "../plan/job.ts";
@@ -104,8 +105,18 @@ function resultOf(
     verdict: worst(outcomes),
     detail,
     directory: run === undefined ? null : relative(night, run.directory),
-    command: commandOfJob(job),
-    failed: verdicts.flatMap(failedProperty),
+    // A command with a whole schedule in it is too long to read, so the run offers to replay itself.
+    command:
+      run?.manifest.command?.startsWith("zabcheck replay") === true
+        ? `zabcheck replay ${quoted(run.directory)}`
+        : commandOfJob(job),
+    // One cause is one entry. The run's report has its consequences.
+    failed: verdicts
+      .filter(
+        ({ sameCauseAs }) =>
+          !verdicts.some(({ name, verdict }) => name === sameCauseAs && verdict === "violated"),
+      )
+      .flatMap(failedProperty),
     held: verdicts.flatMap(({ name, verdict, vacuous }) =>
       verdict === "holds" && vacuous !== true ? [name] : [],
     ),
