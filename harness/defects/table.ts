@@ -73,8 +73,8 @@ export function defectsPage(): string {
   return [
     "# What ZooKeeper's releases can lose",
     "",
-    "For people who decide about an upgrade. `zabcheck defects 3.8.4 3.9.3` prints the rows of those releases. Only defects in",
-    "elections and synchronization are listed. `since` and `fixed in` name the first release of each line; later lines follow the last.",
+    "For people who decide about an upgrade. `zabcheck defects 3.8.4 3.9.3` prints the rows of those releases. Most of the listed defects",
+    "are in elections and synchronization; ZooKeeper has others. `since` and `fixed in` name the first release of each line; later lines follow the last.",
     "",
     "- `10 of 10 runs on 3.9.3`: `zabcheck reproduce` had unmodified servers of that release show it.",
     "- `on real servers`: it was seen there, but no command reproduces it yet.",

@@ -51,6 +51,7 @@ export const losses = [
   "acknowledged writes",
   "writes that clients have read",
   "agreement",
+  "the order of a client's writes",
   "a server",
   "time",
   "nothing that was promised",

@@ -14,6 +14,7 @@ export * from "./leader-zxid.ts";
 export * from "./observer-sync.ts";
 export * from "./read-only.ts";
 export * from "./redis-lock.ts";
+export * from "./session-returns.ts";
 export * from "./snapshot-in-place.ts";
 export * from "./start-zxid.ts";
 export * from "./sync-disk-error.ts";
