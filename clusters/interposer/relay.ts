@@ -19,7 +19,7 @@ export interface RelayOptions {
   readonly peers: { readonly [address: string]: number };
 }
 
-/** What a relay is told. A table of rules replaces the previous one. A step lets one held packet of port 2888 pass. */
+/** A command for a relay. A table of rules replaces the previous one. A step lets one held packet of port 2888 pass. */
 export type RelayCommand =
   | { readonly do: "set rules"; readonly id: number; readonly rules: readonly MessageRule[] }
   | { readonly do: "step"; readonly from: number; readonly to: number };

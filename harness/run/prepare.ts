@@ -165,7 +165,7 @@ function paceOf({ kind, timing }: Cluster): {
   return { holdMs: scaled(pace[kind].holdMs, factor), gapMs: scaled(pace[kind].gapMs, Math.sqrt(factor)) };
 }
 
-/** Clients must reckon with the timeout that the servers grant. */
+/** Clients must use the timeout that the servers grant. */
 function withKeptSessions(spec: RunSpec, { timing }: Cluster, progress: Progress): RunSpec {
   const [min, max] = timing?.sessionMs ?? [0, Infinity];
   const sessionTimeout = Math.min(max, Math.max(min, spec.sessionTimeout));

@@ -84,7 +84,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("runs against real ser
       expect(stderr).toContain("dataDir=/data instead of /var/zk");
       const directory = findRun("latest", results);
       expect(readFileSync(join(directory, "servers", "server-1", "server.log"), "utf8")).toContain(
-        "tickTime set to 500",
+        "Created server with tickTime 500",
       );
       expect(readRunManifest(directory).build?.settings).toMatchObject({ snapCount: "20" });
       const refused = await zabcheck("--servers", "1", "--set", "serverCnxnFactory=no.such.Class");
