@@ -25,11 +25,11 @@ test("an ephemeral znode survives the leader, but not its session", { timeout: 3
 
   await zk.fault("kill leader", "wait until leader leads");
   await zk.heal();
-  expect(await owner.exists("/owner")).toBeTruthy();
+  expect(await owner.exists("/owner")).toMatchObject({ version: 0, numChildren: 0 });
 
   await Promise.all([once(owner.client, "expired"), zk.fault("expire all")]);
   const other = await connect(zk.connect);
-  expect(await other.exists("/owner")).toBeFalsy();
+  expect(await other.exists("/owner")).toBeNull();
 
   expect(await zk.check()).toMatchObject({ verdict: "holds" });
 });

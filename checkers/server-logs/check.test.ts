@@ -272,8 +272,11 @@ java.lang.NullPointerException: Cannot invoke "org.apache.zookeeper.server.ZKDat
     expect(only).toMatchObject({ verdict: "holds", counts: { elections: 3 } });
   });
 
-  test("a full disk is explained by a fault that has begun, and by nothing else", async () => {
-    const log = exception("java.io.IOException: No space left on device");
+  test.each([
+    "java.io.IOException: No space left on device",
+    "org.apache.zookeeper.server.persistence.FileTxnSnapLog$DatadirException: Unable to create data directory /data/version-2",
+  ])("a full disk is explained by a fault that has begun, and by nothing else: %s", async (text) => {
+    const log = exception(text);
     const began = Date.UTC(2026, 11, 18, 3, 51, 29);
     const since = (ms: number) => ({
       explains: (cause: string, timeMs = 0) => cause === "disk" && timeMs >= ms,

@@ -75,8 +75,8 @@ export async function specOfReproduction(
   const [name = "", value = ""] = choice.split("=");
   const own =
     compares === undefined
-      ? // A low rate, so that servers are synchronized by DIFF. So few keys that clients read what will be lost, and so many
-        // that it is not overwritten before the end.
+      ? // At a low rate, servers are synchronized by DIFF. With 20 keys, clients read a write before it is lost, and
+        // rarely overwrite it before the end.
         { ...runWithSteps, release: choice, rate: 30, options: { keys: 20, ...fieldsOf(options) } }
       : compares === "option"
         ? { options: { ...fieldsOf(options), [name]: value } }

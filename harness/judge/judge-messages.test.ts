@@ -77,5 +77,8 @@ test("a repair began when the disk fault ended, even if its finding is recorded 
     time: seconds * 1e9,
     ...faultEventDraft(event),
   }));
-  expect(judgeMessages({ ...input, path, events })[0]?.detail).toContain("when a server was repaired");
+  const [[whole], [part]] = [judgeMessages({ ...input, path }), judgeMessages({ ...input, path, events })];
+  expect(part?.detail).toContain("when a server was repaired");
+  // The record ends at 4446 s, so only the earlier time cuts it short.
+  expect(part?.counts?.["messages"]).toBeLessThan(whole?.counts?.["messages"] ?? 0);
 });

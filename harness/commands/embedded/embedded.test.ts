@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { createServer, type AddressInfo } from "node:net";
+import { createServer } from "node:net";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import {
   askServer,
@@ -127,8 +127,9 @@ test("applies the random faults of a seed", async () => {
 
 test("says in one line that a port is in use", async () => {
   const other = createServer();
-  await once(other.listen(0, "127.0.0.1"), "listening");
-  const { port } = other.address() as AddressInfo;
+  // Below the range from which the system gives ports to other tests, so that the port before it is free.
+  const port = 20_000 + 2 * (process.pid % 5000);
+  await once(other.listen(port, "127.0.0.1"), "listening");
   const words = [
     ["--port", String(port)],
     // The second server's port.
@@ -138,13 +139,8 @@ test("says in one line that a port is in use", async () => {
   for (const [i, each] of words.entries()) {
     stderr = "";
     expect(await main(["embedded", ...each])).toBe(70);
-    // Another test may be using the port before it.
     const option = i < 2 ? "--port" : "--control";
-    expect(stderr).toMatch(
-      new RegExp(
-        `^zabcheck: port (${port}|${Number(port) - 1}) is in use \\(choose another one with ${option}\\)\n$`,
-      ),
-    );
+    expect(stderr).toBe(`zabcheck: port ${port} is in use (choose another one with ${option})\n`);
   }
   expect(stdout).toBe("");
   other.close();
