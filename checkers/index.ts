@@ -12,3 +12,8 @@ export * from "./transaction-logs/index.ts";
 export * from "./recipes/index.ts";
 
 export { checkLiveSessions } from "./zookeeper/live-sessions.ts";
+
+export { checkWireProtocol } from "./zookeeper/wire-protocol.ts";
+export * from "./answers/index.ts";
+
+export { checkAvailability } from "./zookeeper/availability.ts";

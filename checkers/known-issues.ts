@@ -1,4 +1,11 @@
-import { hasDefect, serverDefect, type KnownIssue } from "../model/defects/index.ts";
+import {
+  hasDefect,
+  serverDefect,
+  type KnownIssue,
+  type Symptom,
+  issuesWith,
+} from "../model/defects/index.ts";
+import type { Verdict } from "./verdict.ts";
 
 /** "ZOOKEEPER-4925 (fixed in 3.9.4): A server that ... 3.9.3 has it, and server-2 led after ...". */
 export function describeIssue(known: KnownIssue): string {
@@ -38,4 +45,10 @@ export function isPossibleIn(releases: readonly string[], issue: string): boolea
   return (
     defect === undefined || releases.length === 0 || releases.some((release) => hasDefect(release, defect))
   );
+}
+
+/** Names the defect with this symptom as the cause of a violation. Only one defect may have that symptom. */
+export function withShownDefect(verdict: Verdict, symptom: Symptom): Verdict {
+  const issues = issuesWith(symptom);
+  return issues[0] === undefined ? verdict : { ...verdict, issues, causedBy: issues[0].issue };
 }

@@ -90,7 +90,8 @@ export function withLikelyIssues(verdicts: readonly Verdict[], findings: Finding
   );
   return verdicts.map((verdict) => {
     const { issues: named = [], ...rest } = verdict;
-    if (verdict.verdict !== "violated" || unrelated.has(verdict.name)) return verdict;
+    if (verdict.verdict !== "violated" || verdict.causedBy !== undefined || unrelated.has(verdict.name))
+      return verdict;
     if (consequences.has(verdict.name) && !isLossShown) return verdict;
     const possible = named.filter(
       (issue) => isPossibleIn(releases, issue.issue) && !isWithoutCause(issue, findings),

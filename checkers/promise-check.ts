@@ -40,8 +40,8 @@ export class PromiseCheck {
   }
 
   /** Notes a case that could not be judged because the history lacks information. */
-  notJudged(why: string): void {
-    this.#notJudged.count++;
+  notJudged(why: string, times = 1): void {
+    this.#notJudged.count += times;
     this.#notJudged.why = why;
   }
 

@@ -21,6 +21,8 @@ export interface Verdict {
   readonly violation?: Violation;
   /** The name of another violated property, if that violation is the cause of everything that broke this one. */
   readonly sameCauseAs?: string;
+  /** The id of a known defect, if evidence shows that it has caused everything that broke this property. */
+  readonly causedBy?: string;
   /** Defects in ZooKeeper's issue tracker that explain what was found, the likeliest first. */
   readonly issues?: readonly KnownIssue[];
   /** Figures: operations judged, keys, states, anomalies by class. */
@@ -62,8 +64,19 @@ export function worst(outcomes: Iterable<Outcome>): Outcome {
 
 /** A verdict that can be stored and printed: without a checker's additional fields, and with few events. */
 export function plainVerdict(verdict: Verdict): Verdict {
-  const { name, meaning, detail, vacuous, violation, sameCauseAs, issues, counts, messages, evidence } =
-    verdict;
+  const {
+    name,
+    meaning,
+    detail,
+    vacuous,
+    violation,
+    sameCauseAs,
+    causedBy,
+    issues,
+    counts,
+    messages,
+    evidence,
+  } = verdict;
   return {
     name,
     verdict: verdict.verdict,
@@ -72,6 +85,7 @@ export function plainVerdict(verdict: Verdict): Verdict {
     ...(vacuous === undefined ? {} : { vacuous }),
     ...(violation === undefined ? {} : { violation: bounded(violation) }),
     ...(sameCauseAs === undefined ? {} : { sameCauseAs }),
+    ...(causedBy === undefined ? {} : { causedBy }),
     ...(issues === undefined ? {} : { issues }),
     ...(counts === undefined ? {} : { counts }),
     ...(messages === undefined ? {} : { messages }),

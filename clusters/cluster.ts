@@ -3,7 +3,7 @@ import type {
   SeenDefect,
   WatchEvent,
   ZnodeAnswer,
-  ZnodeRequest,
+  ClientRequest,
   Zxid,
 } from "../model/index.ts";
 import type { Fault, FaultKind, Link, ServerName } from "../model/fault.ts";
@@ -68,7 +68,7 @@ export interface ClusterClient {
   readonly server: ServerName;
   readonly credentials: SessionCredentials;
   readonly connected: boolean;
-  request(request: ZnodeRequest): Promise<RequestOutcome>;
+  request(request: ClientRequest): Promise<RequestOutcome>;
   /** Closes the session, then the connection. */
   close(): Promise<void>;
   /** Closes the connection. The session expires unless it is moved to another server. */
@@ -186,6 +186,8 @@ export type ServerBuild = {
 export interface ServerTiming {
   /** How long servers take to give up on each other. */
   readonly detectionMs: number;
+  /** How long they take to give up on a leader, and then on an election. */
+  readonly electionMs: number;
   /** The session timeouts that they can keep. */
   readonly sessionMs: readonly [min: number, max: number];
 }

@@ -7,3 +7,8 @@ export * from "./interposer/index.ts";
 export * from "./protocol/index.ts";
 export * from "./serving/index.ts";
 export { clientCommand, type System, systems } from "./systems/index.ts";
+
+export { cachedFolder } from "./host-tools/cache.ts";
+export type { Settings } from "./docker/configuration.ts";
+
+export { timingOf } from "./docker/configuration.ts";

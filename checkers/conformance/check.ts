@@ -1,5 +1,6 @@
 import { type MessageEvent, issuesWith } from "../../model/index.ts";
 import type { ServerMessage, Verdict } from "../verdict.ts";
+import { checkBroadcast } from "./broadcast-rules.ts";
 import type { Deviation } from "./deviation.ts";
 import { walk } from "./walk.ts";
 import { showZxid, zxidOf } from "./zxids.ts";
@@ -41,8 +42,26 @@ export function checkConformance(events: readonly MessageEvent[], options: Confo
     .filter((each) => each !== undefined)
     .toSorted((one, other) => one.timeMs - other.timeMs)[0];
   const judged = end === undefined ? sorted : sorted.filter(({ timeMs }) => timeMs < end.timeMs);
-  const { steps, deviation, tolerated } = walk(judged, options.voters);
-  const counts = { messages: judged.length, steps, ...Object.fromEntries(tolerated) };
+  const walked = walk(judged, options.voters);
+  const { steps, tolerated } = walked;
+  const readable = endOfSense(sorted)?.timeMs ?? Infinity;
+  const later =
+    walked.deviation === undefined && end === options.end && end !== undefined
+      ? checkBroadcast(
+          sorted.filter(({ timeMs }) => timeMs < readable),
+          judged.length,
+          options.voters,
+        )
+      : undefined;
+  const deviation = walked.deviation ?? later?.deviation;
+  const counts = {
+    messages: judged.length,
+    steps,
+    ...(later === undefined
+      ? {}
+      : { "by the rules of the broadcast": later.judged, recorded: sorted.length }),
+    ...Object.fromEntries(tolerated),
+  };
   if (deviation !== undefined) {
     const { server, text, event, symptom } = deviation;
     const summary = `At ${when(event.timeMs)} server ${server} ${text}`;
@@ -54,11 +73,17 @@ export function checkConformance(events: readonly MessageEvent[], options: Confo
       violation: { summary, events: [] },
       issues: symptom === undefined ? [] : issuesWith(symptom),
       counts,
-      messages: messagesAround(judged, deviation, zeroMs),
+      messages: messagesAround(sorted, deviation, zeroMs),
     };
   }
   const until = end === undefined ? "" : `, up to ${when(end.timeMs)}, when ${end.reason}`;
-  const detail = `${steps} steps of the model explain ${judged.length} messages between the servers${until}.`;
+  const percent = (count: number): string => `${Math.floor((100 * count) / sorted.length)} %`;
+  const share = judged.length === sorted.length ? "" : ` That is ${percent(judged.length)} of all.`;
+  const rest =
+    later === undefined || later.judged === 0
+      ? ""
+      : ` Another ${percent(later.judged)} keep the rules of the broadcast: order, and a quorum for each commit.`;
+  const detail = `${steps} steps of the model explain ${judged.length} messages between the servers${until}.${share}${rest}`;
   if (end?.isUnreadable === true) return { name, verdict: "unknown", meaning, detail, counts };
   return { name, verdict: "holds", meaning, detail, counts, ...(steps === 0 ? { vacuous: true } : {}) };
 }

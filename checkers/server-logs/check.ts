@@ -29,6 +29,7 @@ export interface ServerLogContext {
 export interface JudgedServerLogs {
   /** One for each known defect that was seen, named by its issue, and one for all other errors. */
   readonly verdicts: readonly Verdict[];
+  readonly seen: readonly SeenDefect[];
   /** For `likelyIssues`: what may explain that another property is violated. */
   readonly findings: Findings;
 }
@@ -90,6 +91,7 @@ export function judgeServerLogs(
         when,
       ),
     ],
+    seen,
     findings,
   };
 }

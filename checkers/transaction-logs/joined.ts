@@ -9,6 +9,7 @@ import {
   type Zxid,
   formatZxid,
   counterOf,
+  refusalIn,
 } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
 import type { LoggedEnsemble } from "./ensemble.ts";
@@ -219,11 +220,7 @@ function failed(joined: readonly JoinedWrite[]): Verdict {
     counts.failed += 1;
     if (entry === undefined) continue;
     counts.logged += 1;
-    const { body } = entry.record.transaction;
-    const harmless =
-      body.type === "error" ||
-      (body.type === "multi" && body.transactions.some(({ type }) => type === "error"));
-    if (harmless) continue;
+    if (refusalIn(entry.record.transaction.body) !== undefined) continue;
     const summary =
       `${operation.f} of event ${completion.index} was answered ${completion.error ?? "with an error"}, yet logged as ` +
       `${formatZxid(entry.zxid)} (${describeTransaction(entry.record)}; ${entry.file.path} at byte ${entry.record.offset})`;
@@ -252,7 +249,7 @@ function unanswered(joined: readonly JoinedWrite[], servers: readonly ServerLog[
         ? known && !hidden
           ? "neverLogged"
           : "unresolved"
-        : isRefusal(entry)
+        : refusalIn(entry.record.transaction.body) !== undefined
           ? "refused"
           : "happened";
     counts[became] += 1;
@@ -281,13 +278,6 @@ function unanswered(joined: readonly JoinedWrite[], servers: readonly ServerLog[
 function startsLate(server: ServerLog): boolean {
   const first = server.zxids[0];
   return first === undefined || counterOf(first) !== 1;
-}
-
-function isRefusal(entry: LoggedRecord): boolean {
-  const { body } = entry.record.transaction;
-  return (
-    body.type === "error" || (body.type === "multi" && body.transactions.some(({ type }) => type === "error"))
-  );
 }
 
 function verdict(

@@ -25,7 +25,7 @@ import type { Contradiction } from "./replay/attempt.ts";
 import { eachSighting } from "./replay/implied-transactions.ts";
 import { KnownWrites } from "./replay/known-writes.ts";
 import { replayHistory } from "./replay/replay.ts";
-import type { WritesByZxid } from "./replay/writes-by-zxid.ts";
+import { WritesByZxid } from "./replay/writes-by-zxid.ts";
 import { type MissedChange, missedChanges } from "./watches/changes-while-disconnected.ts";
 import { watchedChanges } from "./watches/watched-changes.ts";
 import { checkWatches } from "./watches/watches.ts";
@@ -135,8 +135,7 @@ export function judgeZookeeper(history: ZookeeperHistory, options: ZookeeperOpti
       ),
     ),
     caused(reads, reads.verdict("reads show the tree at their zxid", "reads")),
-    sessionOrder.sameServer.verdict("a session never sees older data than before", "pairs of replies"),
-    sessionOrder.acrossServers.verdict("a session that moves never sees older data than before", "moves"),
+    ...verdictsOfOrder(sessionOrder),
     clientOrder.promise.verdict(
       "a client's writes apply in the order in which it sent them",
       "pairs of writes",
@@ -163,6 +162,36 @@ export function judgeZookeeper(history: ZookeeperHistory, options: ZookeeperOpti
       "events",
     ),
     caused(final, final.verdict("all servers show the same at the end", "pairs of final reads")),
+  ];
+}
+
+/** The promises that need no tree, so that it does not matter what unanswered writes did. */
+export function checkOrderOfReplies(events: readonly Event[]): Verdict[] {
+  const history = readEvents(events);
+  const { writes } = promisesOfReplay();
+  showSteps(history.positioned, [writeOrder(history, new WritesByZxid(history.positioned), writes)]);
+  const [sessionOrder, future, staleness] = [
+    new SessionOrderCheck(),
+    new FutureCheck(history),
+    new StalenessCheck(history),
+  ];
+  const sessionEnds = new SessionEndCheck(history);
+  showSteps(history.steps, [sessionOrder.see, future.see, staleness.see, sessionEnds.see]);
+  sessionEnds.checkExpiries([], {});
+  return [
+    writes.verdict("acknowledged writes have one order that fits real time", "writes"),
+    ...verdictsOfOrder(sessionOrder),
+    future.promise.verdict("nothing is read before it is written", "answers"),
+    checkSyncedReads(history),
+    staleness.verdict({}),
+    sessionEnds.promise.verdict("no operation succeeds after the end of its session", "ended sessions"),
+  ];
+}
+
+function verdictsOfOrder({ sameServer, acrossServers }: SessionOrderCheck): Verdict[] {
+  return [
+    sameServer.verdict("a session never sees older data than before", "pairs of replies"),
+    acrossServers.verdict("a session that moves never sees older data than before", "moves"),
   ];
 }
 

@@ -9,6 +9,6 @@
  *   check.ts    runs all checks and makes the verdicts
  *   testing/    simulated ensembles, with defects that the checks have to find
  */
-export { checkZookeeper, judgeZookeeper, type ZookeeperOptions } from "./check.ts";
+export { checkOrderOfReplies, checkZookeeper, judgeZookeeper, type ZookeeperOptions } from "./check.ts";
 export { readZookeeperFile } from "./history/read-file.ts";
 export { judgesRequest } from "./history/operation-kinds.ts";

@@ -1,4 +1,4 @@
-import type { SubRequest, SubResult, WatchEvent, ZnodeAnswer, ZnodeRequest } from "../../model/index.ts";
+import type { SubRequest, SubResult, WatchEvent, ZnodeAnswer, ClientRequest } from "../../model/index.ts";
 import type { ClusterClient, RequestOutcome } from "../cluster.ts";
 
 /**
@@ -14,7 +14,7 @@ export function inFolder(client: ClusterClient, folder: string): ClusterClient {
     get connected() {
       return client.connected;
     },
-    async request(request: ZnodeRequest): Promise<RequestOutcome> {
+    async request(request: ClientRequest): Promise<RequestOutcome> {
       const outcome = await client.request(requestInside(request, folder));
       if (outcome.outcome !== "answered") return outcome;
       return { ...outcome, answer: answerFromInside(outcome.answer, folder) };
@@ -36,13 +36,20 @@ function fromInside(path: string, folder: string): string {
   return path === folder ? "/" : path.slice(folder.length);
 }
 
-function requestInside(request: ZnodeRequest, folder: string): ZnodeRequest {
+function requestInside(request: ClientRequest, folder: string): ClientRequest {
   const move = (path: string): string => inside(path, folder);
   switch (request.op) {
     case "multi": {
       const operations = request.operations.map((each): SubRequest => ({ ...each, path: move(each.path) }));
       return { ...request, operations };
     }
+    case "multiRead":
+      return {
+        ...request,
+        operations: request.operations.map((each) => ({ ...each, path: move(each.path) })),
+      };
+    case "getEphemerals":
+      return { ...request, prefix: move(request.prefix) };
     case "setWatches":
       return {
         ...request,
@@ -52,6 +59,7 @@ function requestInside(request: ZnodeRequest, folder: string): ZnodeRequest {
         persistent: request.persistent.map(move),
         persistentRecursive: request.persistentRecursive.map(move),
       };
+    case "whoAmI":
     case "addAuth":
     case "reconfig":
     case "closeSession":
@@ -65,13 +73,14 @@ function answerFromInside(answer: ZnodeAnswer, folder: string): ZnodeAnswer {
   const result = (each: SubResult): SubResult =>
     each.op === "create" ? { ...each, path: fromInside(each.path, folder) } : each;
   if (answer.error !== null) return answer;
-  const { path, results } = answer.result;
+  const { path, results, ephemerals } = answer.result;
   return {
     ...answer,
     result: {
       ...answer.result,
       ...(path === undefined ? {} : { path: fromInside(path, folder) }),
       ...(results === undefined ? {} : { results: results.map(result) }),
+      ...(ephemerals === undefined ? {} : { ephemerals: ephemerals.map((each) => fromInside(each, folder)) }),
     },
   };
 }

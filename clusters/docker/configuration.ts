@@ -23,6 +23,7 @@ const forTests: Settings = {
   "admin.enableServer": false,
   commitLogCount: 5000,
   extendedTypesEnabled: true,
+  enforceQuota: true,
   cnxTimeout: 1000,
   "fastleader.maxNotificationInterval": 1000,
 };
@@ -81,6 +82,7 @@ export function timingOf(settings: Settings): ServerTiming {
     Number(settings[name]) > 0 ? Number(settings[name]) : usual;
   const tickMs = number("tickTime", 3000);
   return {
+    electionMs: tickMs * (number("initLimit", 10) + number("syncLimit", 5)),
     detectionMs: tickMs * number("syncLimit", 5),
     // A leader hears of sessions twice in a tick, so it cannot keep shorter ones alive.
     sessionMs: [

@@ -7,7 +7,7 @@ import { removeContainer } from "./removal.ts";
 import { diskCalls, type DiskEvent, DiskEventReader } from "../interposer/disk-events.ts";
 
 /** Java writes its log in pieces of at most 8192 bytes, unless one record is larger. */
-const script = `exec strace -f -ttt -y -x -z -s 8192 -e 'trace=${diskCalls}' -e signal=none -o /dev/stdout -p 1`;
+const script = `exec strace -f -ttt -T -y -x -z -s 8192 -e 'trace=${diskCalls}' -e signal=none -o /dev/stdout -p 1`;
 
 /**
  * Records what one server does to its disk, with strace in a container beside it. Each recorded line has the time (on the

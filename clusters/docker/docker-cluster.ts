@@ -1,5 +1,4 @@
 import { randomBytes } from "node:crypto";
-import { basename } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Fault, FaultKind, Link, ServerName } from "../../model/fault.ts";
 import {
@@ -29,7 +28,8 @@ import { realClock } from "../real-clock.ts";
 import { faultsOfSystems } from "../systems/index.ts";
 import { askAnother } from "./administrator.ts";
 import { all } from "./all.ts";
-import { type Settings, ensembleSettings, jvmFlagsWith, timingOf } from "./configuration.ts";
+import { buildOf, withAllSettings } from "./build.ts";
+import { type Settings, ensembleSettings, timingOf } from "./configuration.ts";
 import { DiskWatch } from "./disk-watch.ts";
 import { Disks } from "./disks.ts";
 import { DockerServer } from "./docker-server.ts";
@@ -48,7 +48,6 @@ import { repairAll } from "./faults/repair.ts";
 import { labelsOfImage } from "./images/base-image.ts";
 import { releaseLabel, releaseOfTag } from "./images/names.ts";
 import { type Images, imagesOf } from "./images/of-ensemble.ts";
-import { settingsOfImage } from "./images/own-settings.ts";
 import { type DockerClusterOptions, validate } from "./options.ts";
 import { labelsOf, thisOwner } from "./owner.ts";
 import { planMembers } from "./plans.ts";
@@ -111,17 +110,7 @@ export class DockerCluster implements Cluster {
     const progress = options.progress ?? (() => {});
     await sweep(engine);
     const images = await imagesOf(engine, options, progress);
-    const labels = { [runLabel]: "reading-an-image", ...labelsOf(thisOwner()) };
-    const own =
-      options.image === undefined ? undefined : await settingsOfImage(engine, images.servers[0]!, labels);
-    const configuration = options.configuration ?? own?.configuration;
-    const { overridden } = ensembleSettings(configuration, options.settings);
-    if (overridden.length > 0) progress(`zabcheck must override these settings: ${overridden.join("; ")}`);
-    return new DockerCluster(
-      engine,
-      { ...options, configuration, jvmFlags: [...(own?.jvmFlags ?? []), ...(options.jvmFlags ?? [])] },
-      images,
-    );
+    return new DockerCluster(engine, await withAllSettings(engine, options, images.servers[0]!), images);
   }
 
   private constructor(engine: Engine, options: DockerClusterOptions, images: Images) {
@@ -153,18 +142,7 @@ export class DockerCluster implements Cluster {
   }
 
   get build(): ServerBuild | undefined {
-    const { system, image, distribution, jvmFlags = [] } = this.#options;
-    if (system !== undefined) return undefined;
-    const settings = Object.entries(this.#settings()).map(
-      ([name, value]) => [name, /password|secret/i.test(name) ? "(left out)" : String(value)] as const,
-    );
-    const name = distribution === undefined ? (image?.toString() ?? null) : basename(distribution);
-    return {
-      name,
-      imageIds: this.#images.ids,
-      settings: Object.fromEntries(settings),
-      jvmFlags: jvmFlagsWith(jvmFlags),
-    };
+    return this.kind === "system" ? undefined : buildOf(this.#options, this.#settings(), this.#images.ids);
   }
 
   get timing(): ServerTiming | undefined {

@@ -26,6 +26,10 @@ export interface DockerClusterOptions {
   /** Single settings, on top of that. */
   readonly settings?: Settings | undefined;
   readonly jvmFlags?: readonly string[] | undefined;
+  /** Settings and options that apply only if neither `configuration` nor `image` has a zoo.cfg. The given ones come first. */
+  readonly drawn?: { readonly settings: Settings; readonly jvmFlags: readonly string[] } | undefined;
+  /** The text of Byteman rules that change what the servers do. */
+  readonly bytemanRules?: string | undefined;
   /** The memory limit of each server's container; 768 MiB by default. */
   readonly memoryBytes?: number | undefined;
   /** An IPv4 range for the run's network; by default, one that is not in use. */

@@ -4,6 +4,7 @@ import type { ServerName } from "../../model/fault.ts";
 import { bundleRelay, relayPath } from "../interposer/bundle-relay.ts";
 import { all } from "./all.ts";
 import { archiveOf } from "./archive.ts";
+import { bytemanFiles } from "./byteman.ts";
 import {
   clientPort,
   configurationOf,
@@ -91,13 +92,15 @@ export async function planMembers(wanted: MembersWanted): Promise<PlannedMembers
     ...(wanted.messages ? { [relayPath.slice(1)]: await bundleRelay() } : {}),
   };
   const archive = await archiveOf(tools);
+  const agent =
+    options.bytemanRules === undefined ? {} : await bytemanFiles(options.bytemanRules, options.progress);
   return {
     members,
     create: async () => {
       await all([...members.entries()], ([i, member]) => {
         const process = processes[i];
         return member.create(
-          process === undefined ? filesOf(wanted, member) : (process.files ?? {}),
+          process === undefined ? { ...filesOf(wanted, member), ...agent } : (process.files ?? {}),
           archive,
         );
       });

@@ -1,11 +1,11 @@
-import type { AuthId, QueryRequest, WatchEvent, ZnodeAnswer, ZnodeRequest } from "../../model/index.ts";
+import type { AuthId, WatchEvent, ZnodeAnswer, ClientRequest } from "../../model/index.ts";
 import type { ConnectFailure, SessionCredentials } from "../cluster.ts";
 import type { Pipe } from "./network.ts";
 
 /** Messages from a client to its server. */
 export type ToServer =
   | { readonly type: "connect"; readonly timeoutMs: number; readonly resume: SessionCredentials | undefined }
-  | { readonly type: "request"; readonly xid: number; readonly request: ZnodeRequest | QueryRequest }
+  | { readonly type: "request"; readonly xid: number; readonly request: ClientRequest }
   | { readonly type: "ping" }
   /** The client has closed its end. */
   | { readonly type: "bye" };
@@ -29,7 +29,7 @@ export type ToClient =
 export interface PendingRequest {
   readonly connection: ClientConnection;
   readonly xid: number;
-  readonly request: ZnodeRequest | QueryRequest | { readonly op: "createSession" };
+  readonly request: ClientRequest | { readonly op: "createSession" };
 }
 
 /** A server's end of a connection with a client. */

@@ -94,6 +94,12 @@ export class ClientService implements Clients {
     }
   }
 
+  /** Commits travel in batches, so a write can overtake the answer to an earlier sync. Its own commit proves as much. */
+  applying(write: PendingRequest): void {
+    const { pending } = write.connection;
+    while (pending[0]?.request.op === "sync" && pending.includes(write)) this.synced(pending[0], undefined);
+  }
+
   /** A transaction of a client of this server was applied. */
   applied(pending: PendingRequest, answer: ZnodeAnswer): void {
     const { connection, request } = pending;
@@ -104,7 +110,7 @@ export class ClientService implements Clients {
 
   /** The leader has returned a sync and everything before it is applied, or it has refused the sync. */
   synced(pending: PendingRequest, error: "SessionExpired" | "SessionMoved" | undefined): void {
-    if (!pending.connection.open || pending.request.op !== "sync") return;
+    if (!pending.connection.pending.includes(pending) || pending.request.op !== "sync") return;
     const zxid = this.#server.tree.tree.lastProcessedZxid;
     const { path } = pending.request;
     this.#complete(pending, error === undefined ? { error: null, zxid, result: { path } } : { error, zxid });

@@ -1,4 +1,4 @@
-import type { ZnodeRequest, ServerName } from "../../model/index.ts";
+import type { ClientRequest, ServerName } from "../../model/index.ts";
 import type {
   ClusterClient,
   ConnectOptions,
@@ -18,7 +18,7 @@ const setWatchesXid = -8;
 
 interface OpenRequest {
   readonly xid: number;
-  readonly request: ZnodeRequest;
+  readonly request: ClientRequest;
   /** In virtual ns. */
   readonly deadline: number;
   readonly settle: (outcome: RequestOutcome) => void;
@@ -111,7 +111,7 @@ class EmbeddedClient implements ClusterClient {
     };
   }
 
-  request(request: ZnodeRequest): Promise<RequestOutcome> {
+  request(request: ClientRequest): Promise<RequestOutcome> {
     if (this.#closed !== undefined) return unsent(`not connected: ${this.#closed}`);
     if (this.#closing) return unsent("the session is being closed");
     if (request.op === "closeSession") this.#closing = true;
@@ -135,7 +135,7 @@ class EmbeddedClient implements ClusterClient {
     this.#leave("disconnected by the client");
   }
 
-  #xidFor(request: ZnodeRequest): number {
+  #xidFor(request: ClientRequest): number {
     if (request.op === "addAuth") return authXid;
     if (request.op === "setWatches") return setWatchesXid;
     return ++this.#xid;

@@ -76,7 +76,7 @@ const defaultTiming: Timing = {
   initLimitTicks: 15,
   syncLimitTicks: 4,
   maxSessionTimeoutMs: 40_000,
-  containerCheckMs: 60_000,
+  containerCheckMs: 1000,
   bootMs: 300,
   finalizeWaitMs: 200,
   serverLatencyUs: [80, 300],

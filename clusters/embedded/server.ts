@@ -391,6 +391,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
     while (this.#applied < lastCommitted) {
       const transaction = history[this.#applied++] as Logged;
       const { header, body, origin } = transaction;
+      if (origin?.server === this.id) this.service.applying(origin.request);
       const answer = this.#tree.apply(header, body);
       this.#leader?.applied(transaction);
       if (origin !== undefined && origin.server === this.id) this.service.applied(origin.request, answer);

@@ -3,15 +3,15 @@ export const diskCalls = "write,fdatasync,fsync,ftruncate,/^rename";
 
 /** Something that a server did to its disk. */
 export interface DiskEvent {
-  /** Since 1970. */
+  /** When its system call returned, since 1970. */
   readonly timeMs: number;
   /** "logged log.100000001 100000002", "synced log.100000001", "truncated log.1", "epoch currentEpoch 2". */
   readonly what: string;
 }
 
-/** A line of `strace -f -ttt -y -x -z` about a file in a folder `version-2`. */
+/** A line of `strace -f -ttt -T -y -x -z` about a file in a folder `version-2`. */
 const form =
-  /^\d+ +(\d+\.\d+) (\w+)\((?:\d+<|(?:AT_FDCWD\S* )?")[\w/]*\/version-2\/([\w.]+)(?:>, "([^"]*)")?.* = (\d+)$/;
+  /^\d+ +(\d+\.\d+) (\w+)\((?:\d+<|(?:AT_FDCWD\S* )?")[\w/]*\/version-2\/([\w.]+)(?:>, "([^"]*)")?.* = (\d+)(?: <([\d.]+)>)?$/;
 
 const fileHeaderBytes = 16;
 /** A record is a checksum (8 bytes), a length (4), a session (8), a cxid (4), a zxid (8), the rest, and one byte at its end. */
@@ -27,10 +27,10 @@ export class DiskEventReader {
   readonly #logs = new Map<string, { readonly begun: Buffer; readonly left: number }>();
 
   read(line: string): readonly DiskEvent[] {
-    const [, seconds, call, file = "", data = "", count] = form.exec(line) ?? [];
+    const [, seconds, call, file = "", data = "", count, took = "0"] = form.exec(line) ?? [];
     if (call === undefined) return [];
     return this.#events(call, file, data, Number(count)).map((what) => ({
-      timeMs: 1000 * Number(seconds),
+      timeMs: 1000 * (Number(seconds) + Number(took)),
       what,
     }));
   }

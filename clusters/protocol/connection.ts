@@ -4,8 +4,9 @@ import {
   InputError,
   type WatchEvent,
   type ZnodeAnswer,
-  type ZnodeRequest,
+  type ClientRequest,
   type ServerName,
+  brokeProtocol,
 } from "../../model/index.ts";
 import type { ClusterClient, ConnectOptions, RequestOutcome, SessionCredentials } from "../cluster.ts";
 import { type Dialect, opCode, specialXid } from "./codes.ts";
@@ -43,7 +44,7 @@ const unsentBytesMax = 16 * 1024 * 1024;
 
 /** A request, from `request()` until its outcome is known. */
 interface OpenRequest {
-  readonly request: ZnodeRequest;
+  readonly request: ClientRequest;
   readonly type: number;
   readonly xid: number;
   /** In ms, as in performance.now(). */
@@ -117,7 +118,7 @@ export class ServerConnection implements ClusterClient {
     return { session, password, timeoutMs, lastZxidSeen: this.#lastZxidSeen, lastXid: this.#xid };
   }
 
-  request(request: ZnodeRequest): Promise<RequestOutcome> {
+  request(request: ClientRequest): Promise<RequestOutcome> {
     const refusal = this.#refusal(request);
     if (refusal !== undefined) return Promise.resolve({ outcome: "unsent", reason: refusal });
     const xid = fixedXid(request) ?? this.#nextXid();
@@ -148,7 +149,7 @@ export class ServerConnection implements ClusterClient {
     this.#end("disconnected by the client");
   }
 
-  #refusal(request: ZnodeRequest): string | undefined {
+  #refusal(request: ClientRequest): string | undefined {
     if (!this.connected) return `not connected: ${this.#closed ?? this.#closeAfterFrames}`;
     if (this.#closing) return "the session is being closed";
     const openMax = this.#options.openRequestsMax ?? openRequestsMaxDefault;
@@ -214,7 +215,7 @@ export class ServerConnection implements ClusterClient {
       step();
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
-      this.#end(`${this.server} broke the protocol: ${error.message}`);
+      this.#end(`${this.server} ${brokeProtocol}: ${error.message}`);
     }
   }
 

@@ -1,17 +1,74 @@
 import type { QueryRequest, ReadResult, SubRead, ZnodeResult } from "../../model/index.ts";
-import { errorNumbers, opCode, watcherKinds } from "./codes.ts";
+import { errorNumbers, opCode, watcherKinds, errorNames, watcherKindNumbers } from "./codes.ts";
 import { ProtocolError } from "./errors.ts";
 import type { JuteReader } from "./jute-reader.ts";
 import type { JuteWriter } from "./jute-writer.ts";
-import { writeStat, writeStrings } from "./records.ts";
+import {
+  writeStat,
+  writeStrings,
+  readMultiParts,
+  readStat,
+  readStrings,
+  writeMultiEnd,
+  writeMultiHeader,
+} from "./records.ts";
 
-// Reads that our own client does not send, as a server reads and answers them.
+/** Writes a query after its header. */
+export function writeQuery(writer: JuteWriter, request: QueryRequest): void {
+  switch (request.op) {
+    case "multiRead":
+      for (const { op, path } of request.operations) {
+        writeMultiHeader(writer, opCode[op], -1);
+        writer.string(path);
+        writer.bool(false);
+      }
+      return writeMultiEnd(writer);
+    case "getEphemerals":
+      return writer.string(request.prefix);
+    case "getAllChildrenNumber":
+      return writer.string(request.path);
+    case "checkWatches":
+      writer.string(request.path);
+      return writer.i32(watcherKindNumbers[request.kind]);
+    case "whoAmI":
+      return;
+  }
+}
+
+/** Reads the answer to a query; undefined if the type belongs to another request. Throws ProtocolError. */
+export function readQueryResult(reader: JuteReader, type: number): ZnodeResult | undefined {
+  switch (type) {
+    case opCode.multiRead:
+      return { reads: readMultiParts(reader, (part) => readRead(reader, part)) };
+    case opCode.getEphemerals:
+      return { ephemerals: readStrings(reader, "ephemerals") };
+    case opCode.getAllChildrenNumber:
+      return { count: reader.i32("totalNumber") };
+    case opCode.whoAmI:
+      return {
+        identities: reader.vector("clientInfo", 8, () => ({
+          scheme: reader.string("authScheme"),
+          id: reader.string("user"),
+        })),
+      };
+    default:
+      return undefined;
+  }
+}
+
+function readRead(reader: JuteReader, type: number): ReadResult {
+  if (type === opCode.getData) return { op: "getData", data: reader.data("data"), stat: readStat(reader) };
+  if (type === opCode.getChildren) return { op: "getChildren", children: readStrings(reader, "children") };
+  if (type === opCode.error)
+    return { op: "error", error: reader.named("err", errorNames, "the number of an error") };
+  throw new ProtocolError(`type: expected the type of a multiRead's result, found ${type}`);
+}
 
 /** Reads a query after its header; undefined if the type belongs to another request. Throws ProtocolError. */
 export function readQuery(reader: JuteReader, type: number): QueryRequest | undefined {
   switch (type) {
     case opCode.multiRead:
-      return { op: "multiRead", operations: readSubReads(reader) };
+      return { op: "multiRead", operations: readMultiParts(reader, (part) => readSubRead(reader, part)) };
     case opCode.getEphemerals:
       return { op: "getEphemerals", prefix: reader.text("prefixPath") ?? "" };
     case opCode.getAllChildrenNumber:
@@ -29,21 +86,14 @@ export function readQuery(reader: JuteReader, type: number): QueryRequest | unde
   }
 }
 
-function readSubReads(reader: JuteReader): SubRead[] {
-  const reads: SubRead[] = [];
-  for (;;) {
-    const type = reader.i32("type");
-    const done = reader.bool("done");
-    reader.i32("err");
-    if (done) return reads;
-    if (type !== opCode.getData && type !== opCode.getChildren) {
-      throw new ProtocolError(`type: expected the type of getData or getChildren, found ${type}`);
-    }
-    const path = reader.string("path");
-    // Only single reads can watch.
-    reader.bool("watch");
-    reads.push({ op: type === opCode.getData ? "getData" : "getChildren", path });
+function readSubRead(reader: JuteReader, type: number): SubRead {
+  if (type !== opCode.getData && type !== opCode.getChildren) {
+    throw new ProtocolError(`type: expected the type of getData or getChildren, found ${type}`);
   }
+  const path = reader.string("path");
+  // Only single reads can watch.
+  reader.bool("watch");
+  return { op: type === opCode.getData ? "getData" : "getChildren", path };
 }
 
 /** Writes the answer to a query. Returns false if the answer belongs to another request. */
@@ -64,9 +114,7 @@ export function writeQueryResult(writer: JuteWriter, result: ZnodeResult): boole
 function writeReads(writer: JuteWriter, reads: readonly ReadResult[]): void {
   for (const read of reads) {
     const error = read.op === "error" ? errorNumbers[read.error] : 0;
-    writer.i32(opCode[read.op]);
-    writer.bool(false);
-    writer.i32(error);
+    writeMultiHeader(writer, opCode[read.op], error);
     if (read.op === "error") writer.i32(error);
     else if (read.op === "getChildren") writeStrings(writer, read.children);
     else {
@@ -74,7 +122,5 @@ function writeReads(writer: JuteWriter, reads: readonly ReadResult[]): void {
       writeStat(writer, read.stat);
     }
   }
-  writer.i32(-1);
-  writer.bool(true);
-  writer.i32(-1);
+  writeMultiEnd(writer);
 }

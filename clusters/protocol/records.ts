@@ -164,3 +164,28 @@ export function readStrings(reader: JuteReader, field: string): string[] {
 export function writeStrings(writer: JuteWriter, strings: readonly string[]): void {
   writer.vector(strings, (to, text) => to.string(text));
 }
+
+/** A MultiHeader {type, done, err} comes before each part of a multi or a multiRead, and of their answers. */
+export function writeMultiHeader(writer: JuteWriter, type: number, error: number): void {
+  writer.i32(type);
+  writer.bool(false);
+  writer.i32(error);
+}
+
+export function writeMultiEnd(writer: JuteWriter): void {
+  writer.i32(-1);
+  writer.bool(true);
+  writer.i32(-1);
+}
+
+/** Reads parts up to the MultiHeader that has `done` set. */
+export function readMultiParts<Part>(reader: JuteReader, readPart: (type: number) => Part): Part[] {
+  const parts: Part[] = [];
+  for (;;) {
+    const type = reader.i32("type");
+    const done = reader.bool("done");
+    reader.i32("err");
+    if (done) return parts;
+    parts.push(readPart(type));
+  }
+}

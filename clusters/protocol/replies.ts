@@ -1,9 +1,9 @@
-import type { ErrorCode, SubResult, ZnodeAnswer, ZnodeRequest, ZnodeResult } from "../../model/index.ts";
+import type { ErrorCode, SubResult, ZnodeAnswer, ClientRequest, ZnodeResult } from "../../model/index.ts";
 import { errorNames, errorNumbers, opCode } from "./codes.ts";
 import { ProtocolError } from "./errors.ts";
 import type { JuteReader } from "./jute-reader.ts";
 import type { JuteWriter } from "./jute-writer.ts";
-import { writeQueryResult } from "./queries.ts";
+import { writeQueryResult, readQueryResult } from "./queries.ts";
 import {
   readAcl,
   readStat,
@@ -13,6 +13,9 @@ import {
   writeReplyHeader,
   writeStat,
   writeStrings,
+  readMultiParts,
+  writeMultiEnd,
+  writeMultiHeader,
 } from "./records.ts";
 
 /**
@@ -22,7 +25,7 @@ import {
  */
 export function readAnswer(
   reader: JuteReader,
-  request: ZnodeRequest,
+  request: ClientRequest,
   type: number,
   header: ReplyHeader,
 ): ZnodeAnswer {
@@ -68,13 +71,13 @@ function readResult(reader: JuteReader, type: number): ZnodeResult {
     }
     default:
       // The replies to delete, removeWatches, setWatches, auth and closeSession have only a header.
-      return {};
+      return readQueryResult(reader, type) ?? {};
   }
 }
 
 /** The header of a multi contains 0 even if it failed. The results show which request failed. */
-function readMultiAnswer(reader: JuteReader, request: ZnodeRequest, header: ReplyHeader): ZnodeAnswer {
-  const results = readSubResults(reader);
+function readMultiAnswer(reader: JuteReader, request: ClientRequest, header: ReplyHeader): ZnodeAnswer {
+  const results = readMultiParts(reader, (type) => readSubResult(reader, type));
   const expected = request.op === "multi" ? request.operations.length : 1;
   if (results.length !== expected) {
     throw new ProtocolError(`results: expected ${expected} of the multi, found ${results.length}`);
@@ -89,17 +92,6 @@ function readMultiAnswer(reader: JuteReader, request: ZnodeRequest, header: Repl
     throw new ProtocolError("results: expected the error that made the multi fail, found none");
   }
   return request.op === "multi" ? { error: culprit, zxid, results } : { error: culprit, zxid };
-}
-
-function readSubResults(reader: JuteReader): SubResult[] {
-  const results: SubResult[] = [];
-  for (;;) {
-    const type = reader.i32("type");
-    const done = reader.bool("done");
-    reader.i32("err");
-    if (done) return results;
-    results.push(readSubResult(reader, type));
-  }
 }
 
 function readSubResult(reader: JuteReader, type: number): SubResult {
@@ -198,17 +190,13 @@ function writeSubResults(
     const isOldest = given.op === "create" && partTypes[i] === opCode.create;
     const result: SubResult = isOldest ? { op: "create", path: given.path } : given;
     const error = result.op === "error" ? (result.error === "ok" ? 0 : errorNumbers[result.error]) : 0;
-    writer.i32(subResultType(result));
-    writer.bool(false);
-    writer.i32(error);
+    writeMultiHeader(writer, subResultType(result), error);
     if (result.op === "error") writer.i32(error);
     if (result.op === "create") writer.string(result.path);
     if (result.op === "create" && result.stat !== undefined) writeStat(writer, result.stat);
     if (result.op === "setData") writeStat(writer, result.stat);
   }
-  writer.i32(-1);
-  writer.bool(true);
-  writer.i32(-1);
+  writeMultiEnd(writer);
 }
 
 function subResultType(result: SubResult): number {

@@ -1,4 +1,4 @@
-import type { Acl, CreateRequest, QueryRequest, SubRequest, ZnodeRequest } from "../../model/index.ts";
+import type { Acl, CreateRequest, SubRequest, ZnodeRequest, ClientRequest } from "../../model/index.ts";
 import {
   createFlags,
   createModes,
@@ -11,14 +11,22 @@ import {
 import { ProtocolError } from "./errors.ts";
 import type { JuteReader } from "./jute-reader.ts";
 import type { JuteWriter } from "./jute-writer.ts";
-import { readQuery } from "./queries.ts";
-import { readAcl, readStrings, writeAcl, writeStrings } from "./records.ts";
+import { readQuery, writeQuery } from "./queries.ts";
+import {
+  readAcl,
+  readStrings,
+  writeAcl,
+  writeStrings,
+  readMultiParts,
+  writeMultiEnd,
+  writeMultiHeader,
+} from "./records.ts";
 
 /** The ACL that ZooKeeper's own client sends by default. It allows everything to everyone. */
 export const openAcl: readonly Acl[] = [{ permissions: 31, scheme: "world", id: "anyone" }];
 
 /** The reason why a dialect does not support a request; undefined if it does. */
-export function unsupported(request: ZnodeRequest, dialect: Dialect): string | undefined {
+export function unsupported(request: ClientRequest, dialect: Dialect): string | undefined {
   if (dialect === "3.6") return undefined;
   const lacks = (what: string): string => `ZooKeeper ${dialect} has no ${what}`;
   switch (request.op) {
@@ -30,11 +38,16 @@ export function unsupported(request: ZnodeRequest, dialect: Dialect): string | u
         .map((sub) => unsupported(sub, dialect))
         .find((reason) => reason !== undefined);
     case "addWatch":
-      return lacks("addWatch");
+    case "multiRead":
+    case "getEphemerals":
+    case "getAllChildrenNumber":
+    case "whoAmI":
+      return lacks(request.op);
     case "setWatches":
       return request.persistent.length + request.persistentRecursive.length > 0
         ? lacks("persistent watches")
         : undefined;
+    case "checkWatches":
     case "removeWatches":
     case "reconfig":
       return dialect === "3.4" ? lacks(request.op) : undefined;
@@ -44,7 +57,7 @@ export function unsupported(request: ZnodeRequest, dialect: Dialect): string | u
 }
 
 /** The xid of the reply to a request, if it is not the request's own. */
-export function fixedXid(request: ZnodeRequest): number | undefined {
+export function fixedXid(request: ClientRequest): number | undefined {
   if (request.op === "addAuth") return specialXid.auth;
   if (request.op === "setWatches") return specialXid.setWatches;
   return undefined;
@@ -54,7 +67,7 @@ export function fixedXid(request: ZnodeRequest): number | undefined {
  * The type under which a request is sent. A single check is sent as a multi of one. Differs: the API has a separate
  * type for it, but servers fail to serialize the answer and never send it.
  */
-export function requestType(request: ZnodeRequest, dialect: Dialect): number {
+export function requestType(request: ClientRequest, dialect: Dialect): number {
   switch (request.op) {
     case "create":
       return createType(request, dialect);
@@ -80,13 +93,18 @@ function createType(request: CreateRequest, dialect: Dialect): number {
 }
 
 /** Writes a request with its header. Throws InputError for text that cannot be sent. */
-export function writeRequest(writer: JuteWriter, request: ZnodeRequest, xid: number, dialect: Dialect): void {
+export function writeRequest(
+  writer: JuteWriter,
+  request: ClientRequest,
+  xid: number,
+  dialect: Dialect,
+): void {
   writer.i32(xid);
   writer.i32(requestType(request, dialect));
   writeRequestRecord(writer, request, dialect);
 }
 
-function writeRequestRecord(writer: JuteWriter, request: ZnodeRequest, dialect: Dialect): void {
+function writeRequestRecord(writer: JuteWriter, request: ClientRequest, dialect: Dialect): void {
   switch (request.op) {
     case "create":
     case "delete":
@@ -133,6 +151,8 @@ function writeRequestRecord(writer: JuteWriter, request: ZnodeRequest, dialect: 
       return writer.i64(request.version);
     case "closeSession":
       return;
+    default:
+      return writeQuery(writer, request);
   }
 }
 
@@ -154,17 +174,16 @@ function writeSubRequest(writer: JuteWriter, request: SubRequest): void {
   }
 }
 
-/** There is a MultiHeader {type, done, err} before each record, and one with `done` set at the end. */
 function writeMulti(writer: JuteWriter, operations: readonly SubRequest[], dialect: Dialect): void {
   for (const operation of operations) {
-    writer.i32(operation.op === "create" ? createType(operation, dialect) : opCode[operation.op]);
-    writer.bool(false);
-    writer.i32(-1);
+    writeMultiHeader(
+      writer,
+      operation.op === "create" ? createType(operation, dialect) : opCode[operation.op],
+      -1,
+    );
     writeSubRequest(writer, operation);
   }
-  writer.i32(-1);
-  writer.bool(true);
-  writer.i32(-1);
+  writeMultiEnd(writer);
 }
 
 /** A request as a server reads it. */
@@ -172,7 +191,7 @@ export interface ReceivedRequest {
   readonly xid: number;
   readonly type: number;
   /** Undefined for a ping. */
-  readonly request: ZnodeRequest | QueryRequest | undefined;
+  readonly request: ClientRequest | undefined;
   /** The types of a multi's parts, which determine the form of its results. */
   readonly partTypes: readonly number[];
 }
@@ -292,13 +311,8 @@ function readSubRequest(reader: JuteReader, type: number): SubRequest {
 }
 
 function readMulti(reader: JuteReader, types: number[]): SubRequest[] {
-  const operations: SubRequest[] = [];
-  for (;;) {
-    const type = reader.i32("type");
-    const done = reader.bool("done");
-    reader.i32("err");
-    if (done) return operations;
+  return readMultiParts(reader, (type) => {
     types.push(type);
-    operations.push(readSubRequest(reader, type));
-  }
+    return readSubRequest(reader, type);
+  });
 }

@@ -8,6 +8,7 @@ import {
   znodeCompletion,
   znodeInvocation,
   type QueryRequest,
+  type ClientRequest,
 } from "../../model/sequential/znodes/index.ts";
 import type { SessionCredentials } from "../cluster.ts";
 import type { ToClient, ToServer } from "../embedded/client-connection.ts";
@@ -90,6 +91,6 @@ const queries: { readonly [op in QueryRequest["op"]]: true } = {
 };
 
 /** Clients such as Curator read `/zookeeper/config`, which no client has written, so no history explains it. Queries have no events. */
-function isAboutOwnZnodes(request: ZnodeRequest | QueryRequest): request is ZnodeRequest {
+function isAboutOwnZnodes(request: ClientRequest): request is ZnodeRequest {
   return !(request.op in queries) && !("path" in request && /^\/zookeeper(\/|$)/.test(request.path));
 }

@@ -1,8 +1,9 @@
 import type { Cluster } from "../../clusters/cluster.ts";
+import { type ServerTraits, ensembleTraits } from "../../model/index.ts";
+import { Random } from "../../model/random.ts";
 import { settlingDraft } from "../../model/recipes/index.ts";
 import type { HistoryRecorder, Recorded } from "../../results/index.ts";
 import type { ScriptedOperations } from "./scripted-operations.ts";
-import { Random } from "../../model/random.ts";
 
 export interface RunContextOptions {
   readonly cluster: Cluster;
@@ -28,6 +29,8 @@ export class RunContext {
   readonly cluster: Cluster;
   readonly recorder: HistoryRecorder;
   readonly options: RunContextOptions;
+  /** What all servers can do. In a mixed ensemble, that is what the oldest can. */
+  readonly traits: ServerTraits;
   /** The history's time 0 on the cluster's clock, and in real time. */
   readonly startNs: number;
   readonly startedAtMs: number = Date.now();
@@ -44,6 +47,7 @@ export class RunContext {
     this.options = options;
     this.cluster = options.cluster;
     this.recorder = options.recorder;
+    [this.traits] = ensembleTraits(options.cluster.version, options.cluster.build);
     this.startNs = options.cluster.clock.now();
   }
 

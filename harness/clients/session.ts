@@ -7,11 +7,13 @@ import {
   type InvocationOptions,
   type WatchEvent,
   type ZnodeAnswer,
-  type ZnodeRequest,
+  type ClientRequest,
   type ServerName,
   OperationError,
+  isWrite,
 } from "../../model/index.ts";
 import type { Random } from "../../model/random.ts";
+import { ClientWatches } from "./client-watches.ts";
 import type { RunContext } from "./run-context.ts";
 
 /**
@@ -35,6 +37,8 @@ export interface SessionOptions {
   readonly pausesAtExpiry?: boolean;
   /** Keep trying to connect until this time, in ns of the cluster's clock, even if the run is ending. */
   readonly untilNs?: number;
+  /** "user:password". Each connection begins with an addAuth of the scheme digest. */
+  readonly digest?: string | undefined;
   readonly onWatch?: (event: WatchEvent) => void;
   /** Called when the session has expired. Its ephemeral nodes and watches are gone. */
   readonly onExpired?: () => void;
@@ -82,31 +86,35 @@ interface Connection {
 }
 
 /**
- * A client's session across its connections. It performs one operation at a time, and records it before it is sent
- * and after it is answered. After a disconnection, the session moves to another server with its credentials. Its
- * one-shot watches are set again, as in ZooKeeper's own client.
+ * A client's session across its connections. It records each operation before it is sent and after it is answered. After a
+ * disconnection, the session moves to another server with its credentials. It authenticates and sets its watches again, like
+ * ZooKeeper's own client.
  */
 export class Session {
   readonly #context: RunContext;
   readonly #options: SessionOptions;
-  #process: number;
+  /** One for each request in flight. Without pipelining, only the first is used. */
+  readonly #processes: [number, ...number[]];
   #connection: Connection | undefined;
   #credentials: SessionCredentials | undefined;
   #lastServer: ServerName | undefined;
   #only: ServerName | undefined;
-  readonly #watches: { readonly [kind in "data" | "exists" | "children"]: Set<string> };
+  readonly #watches = new ClientWatches();
+  /** True while only the server that opened the session knows it. */
+  #isLocal = false;
+  /** The servers that have left a write of this session unanswered. */
+  readonly #unansweredAt = new Set<ServerName>();
 
   constructor(context: RunContext, options: SessionOptions) {
     this.#context = context;
     this.#options = options;
-    this.#process = options.process;
+    this.#processes = [options.process];
     this.#only = options.only;
-    this.#watches = { data: new Set(), exists: new Set(), children: new Set() };
   }
 
   /** Changes after each operation that ended with `info`: as in Jepsen, that process has no more events. */
   get process(): number {
-    return this.#process;
+    return this.#processes[0];
   }
 
   /** In hex; undefined before the first connection and after an expiry. */
@@ -124,20 +132,22 @@ export class Session {
   }
 
   /** Performs one operation, connecting first if necessary. With `synced`, a sync comes first, as part of the operation. */
-  async perform(request: ZnodeRequest, options: InvocationOptions = {}): Promise<Performed> {
-    if (this.#context.now() > this.#context.stoppedNs + overtimeNs)
-      throw new OperationError(
-        "workload",
-        "a client is still working long after the run's end",
-        "let it stop when worker.pace() returns false",
-      );
+  async perform(request: ClientRequest, options: InvocationOptions = {}): Promise<Performed> {
     const connection = await this.#connected();
     if (connection === undefined) return { type: "none" };
     return this.#performOn(connection, request, options);
   }
 
+  /** Sends the requests on one connection without waiting for answers in between. Returns their results, in order. */
+  async pipeline(requests: readonly ClientRequest[]): Promise<readonly Performed[]> {
+    const connection = await this.#connected();
+    if (connection === undefined) return requests.map(() => ({ type: "none" }));
+    while (this.#processes.length < requests.length) this.#renew(this.#processes.length);
+    return Promise.all(requests.map((request, lane) => this.#performOn(connection, request, {}, lane)));
+  }
+
   /** Performs one operation only if there is a connection. */
-  async performConnected(request: ZnodeRequest): Promise<Performed> {
+  async performConnected(request: ClientRequest): Promise<Performed> {
     const connection = this.#connection;
     return connection === undefined ? { type: "none" } : this.#performOn(connection, request, {});
   }
@@ -160,22 +170,24 @@ export class Session {
   crash(): void {
     this.#disconnect(departures.crash);
     this.#forget();
-    this.#process = this.#context.successor(this.#process);
+    this.#renew(0);
   }
 
   /** Closes the session if there is a connection, then the connection. */
   async close(): Promise<void> {
-    await this.performConnected({ op: "closeSession" });
+    // The end of a local session is no transaction, so its answer would have the zxid of another write.
+    if (!this.#isLocal) await this.performConnected({ op: "closeSession" });
     this.#disconnect(departures.close);
     this.#forget();
   }
 
   async #performOn(
     connection: Connection,
-    request: ZnodeRequest,
+    request: ClientRequest,
     options: InvocationOptions,
+    lane: number = 0,
   ): Promise<Performed> {
-    const process = this.#process;
+    const process = this.#processes[lane]!;
     const { client } = connection;
     const where = { server: client.server, session: client.credentials.session };
     this.#context.record({ ...znodeInvocation(process, request, options), ...where });
@@ -183,7 +195,8 @@ export class Session {
     const completion = znodeCompletion(process, request, outcome, where, options);
     this.#context.record(completion);
     if (outcome.outcome === "unknown") {
-      this.#process = this.#context.successor(process);
+      this.#renew(lane);
+      if (isWrite(request)) this.#unansweredAt.add(client.server);
       this.#ended(connection, outcome.reason);
       return { type: "info", reason: outcome.reason };
     }
@@ -192,23 +205,36 @@ export class Session {
       return { type: "fail", error: outcome.reason };
     }
     const { answer } = outcome;
-    this.#noteWatch(request, answer);
+    this.#watches.answered(request, answer);
+    if (answer.error === null && createsEphemeral(request)) this.#isLocal = false;
     if (answer.error === null) return { type: "ok", answer };
     if (answer.error === "SessionExpired") this.#expired();
     else if (answer.error === "SessionMoved") this.#ended(connection, "the session moved");
     return { type: "fail", error: answer.error };
   }
 
+  #renew(lane: number): void {
+    this.#processes[lane] = this.#context.successor(Math.max(...this.#processes));
+  }
+
   async #connected(): Promise<Connection | undefined> {
+    if (this.#context.now() > this.#context.stoppedNs + overtimeNs)
+      throw new OperationError(
+        "workload",
+        "a client is still working long after the run's end",
+        "let it stop when worker.pace() returns false",
+      );
     for (let attempt = 0; attempt < attemptsMax; attempt++) {
       if (this.#connection?.client.connected === true) return this.#connection;
       this.#disconnect("the connection was lost");
       if (this.#givesUp()) return undefined;
       const resume = this.#credentials;
-      const failure = await this.#connect(this.#nextServer(), resume);
+      // No other server knows a local session, and its own forgets it with its leader.
+      const isLost = resume !== undefined && this.#isLocal;
+      const failure = isLost ? "expired" : await this.#connect(this.#nextServer(), resume);
       if (failure === undefined) {
         const connection = this.#connection as Connection | undefined;
-        if (connection !== undefined && (await this.#watchAgain(connection, resume))) return connection;
+        if (connection !== undefined && (await this.#restore(connection, resume))) return connection;
       } else if (failure === "expired") {
         this.#expired();
         if (this.#options.pausesAtExpiry === true) return undefined;
@@ -239,7 +265,15 @@ export class Session {
         if (connection !== undefined) this.#ended(connection, reason);
       },
     });
-    if (!result.connected) return result.failure;
+    if (!result.connected) {
+      const mayHaveArrived = result.failure === "timeout" || result.failure === "closed";
+      if (resume !== undefined && mayHaveArrived && this.#unansweredAt.has(server))
+        this.#context.record(
+          sessionEventDraft({ f: "connect-failed", session: resume.session, process: this.process, server }),
+        );
+      return result.failure;
+    }
+    if (resume === undefined) this.#isLocal = this.#context.traits.localSessions;
     const { client } = result;
     connection = { client, live: true };
     this.#connection = connection;
@@ -249,7 +283,7 @@ export class Session {
       sessionEventDraft({
         f: "connect",
         session,
-        process: this.#process,
+        process: this.process,
         server,
         resumed: resume !== undefined,
         timeoutMs,
@@ -275,49 +309,35 @@ export class Session {
   }
 
   /** Returns false if the connection was lost in the meantime. */
-  async #watchAgain(connection: Connection, resume: SessionCredentials | undefined): Promise<boolean> {
-    const { data, exists, children } = this.#watches;
-    if (resume === undefined || data.size + exists.size + children.size === 0) return true;
-    const request = {
-      op: "setWatches",
-      relativeZxid: resume.lastZxidSeen,
-      data: [...data],
-      exists: [...exists],
-      children: [...children],
-      persistent: [],
-      persistentRecursive: [],
-    } as const;
-    return (await this.#performOn(connection, request, {})).type === "ok";
-  }
-
-  #noteWatch(request: ZnodeRequest, answer: ZnodeAnswer): void {
-    if (!("watch" in request) || request.watch !== true) return;
-    if (answer.error === null) {
-      this.#watches[request.op === "getChildren" ? "children" : "data"].add(request.path);
-    } else if (request.op === "exists" && answer.error === "NoNode") {
-      this.#watches.exists.add(request.path);
-    }
+  async #restore(connection: Connection, resume: SessionCredentials | undefined): Promise<boolean> {
+    const { digest } = this.#options;
+    const requests = [
+      digest === undefined ? undefined : ({ op: "addAuth", scheme: "digest", auth: digest } as const),
+      resume === undefined ? undefined : this.#watches.setWatches(resume.lastZxidSeen),
+    ];
+    for (const request of requests)
+      if (request !== undefined && (await this.#performOn(connection, request, {})).type !== "ok")
+        return false;
+    return true;
   }
 
   #watchFired(connection: Connection, event: WatchEvent): void {
     if (!connection.live) return;
     const { server, credentials } = connection.client;
     const { session } = credentials;
-    this.#context.record(watchEventDraft(event, { session, server, process: this.#process }));
-    const { data, exists, children } = this.#watches;
-    if (event.type !== "NodeChildrenChanged") for (const paths of [data, exists]) paths.delete(event.path);
-    if (event.type === "NodeChildrenChanged" || event.type === "NodeDeleted") children.delete(event.path);
+    this.#context.record(watchEventDraft(event, { session, server, process: this.process }));
+    this.#watches.fired(event);
     this.#options.onWatch?.(event);
   }
 
   #expired(): void {
     const session = this.#credentials?.session;
-    if (session !== undefined) {
-      this.#context.record(sessionEventDraft({ f: "session-expired", session, process: this.#process }));
+    if (session !== undefined && !this.#isLocal) {
+      this.#context.record(sessionEventDraft({ f: "session-expired", session, process: this.process }));
     }
     this.#disconnect("the session expired");
     this.#forget();
-    this.#process = this.#context.successor(this.#process);
+    this.#renew(0);
     this.#options.onExpired?.();
   }
 
@@ -336,7 +356,7 @@ export class Session {
       this.#credentials = client.credentials;
     }
     this.#context.record(
-      sessionEventDraft({ f: "disconnect", session, process: this.#process, server: client.server, reason }),
+      sessionEventDraft({ f: "disconnect", session, process: this.process, server: client.server, reason }),
     );
     client.disconnect();
     this.#options.onDisconnected?.();
@@ -344,7 +364,8 @@ export class Session {
 
   #forget(): void {
     this.#credentials = undefined;
-    for (const paths of Object.values(this.#watches)) paths.clear();
+    this.#watches.clear();
+    this.#unansweredAt.clear();
   }
 }
 
@@ -353,7 +374,7 @@ export class Session {
  */
 async function send(
   client: ClusterClient,
-  request: ZnodeRequest,
+  request: ClientRequest,
   options: InvocationOptions,
 ): Promise<RequestOutcome> {
   if (options.synced === true && "path" in request) {
@@ -367,4 +388,9 @@ function settled(outcome: RequestOutcome): RequestOutcome {
   if (outcome.outcome !== "answered" || outcome.answer.error === null) return outcome;
   const { error } = outcome.answer;
   return uncertainErrors.has(error) ? { outcome: "unknown", reason: error, xid: outcome.xid } : outcome;
+}
+
+function createsEphemeral(request: ClientRequest): boolean {
+  if (request.op === "multi") return request.operations.some(createsEphemeral);
+  return request.op === "create" && request.mode.startsWith("ephemeral");
 }

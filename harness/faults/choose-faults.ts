@@ -3,7 +3,7 @@ import { InputError } from "../../model/index.ts";
 import { named } from "../terminal/named.ts";
 import { type ClientFault, clientFaults } from "./client-faults.ts";
 import { aimedFamilies } from "./families/aimed.ts";
-import type { Family } from "./families/fault-family.ts";
+import { type Family, kindsOf } from "./families/fault-family.ts";
 import { allFamilies, families } from "./families/index.ts";
 
 /** The meaning of a list in the form of `--faults`. */
@@ -64,7 +64,8 @@ export async function tryFamilies(
   const observers = cluster.servers.length - voters;
   return await Promise.all(
     chosen.map(async (family): Promise<FamilySupport> => {
-      const support = await cluster.supports(family.needs);
+      const supports = await Promise.all(kindsOf(family).map((kind) => cluster.supports(kind)));
+      const support = supports.find(({ supported }) => !supported) ?? supports[0]!;
       if (!support.supported || family.plans(voters, observers) !== undefined) return { family, support };
       const reason = `it makes no sense for ${voters} ${voters === 1 ? "server" : "servers"}`;
       return { family, support: { supported: false, reason } };

@@ -5,7 +5,7 @@ import { type RunManifest, runFiles } from "../../results/index.ts";
 import { firstIssue } from "../input/json-file.ts";
 import { named } from "../terminal/named.ts";
 import { aimedFamilies } from "./families/aimed.ts";
-import type { AimedFamily, FaultPlan } from "./families/fault-family.ts";
+import { type AimedFamily, type FaultPlan, kindsOf } from "./families/fault-family.ts";
 import { allFamilies } from "./families/index.ts";
 import { formatStep, parseStep } from "./step-text.ts";
 import { type ScheduleStep, kindOfStep } from "./step.ts";
@@ -108,7 +108,7 @@ export function parseSchedule(written: unknown, where: string): Schedule {
 export function kindsOfFaults({ faults, steps }: Schedule): readonly FaultKind[] {
   const timed = allFamilies
     .filter(({ name }) => faults.some(({ family }) => family === name))
-    .map(({ needs }) => needs);
+    .flatMap(kindsOf);
   return [...new Set([...timed, ...steps.flatMap((step) => kindOfStep(step) ?? [])])];
 }
 

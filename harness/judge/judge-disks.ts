@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { checkTransactionLogs, type Verdict } from "../../checkers/index.ts";
+import { checkTransactionLogs, type Verdict, type AnswersInput, checkAnswers } from "../../checkers/index.ts";
 import { readServerDisks } from "../../clusters/protocol/index.ts";
 import { type Event, type ServerDisk, messageOf, type ServerName, faultEvents } from "../../model/index.ts";
 
@@ -10,6 +10,8 @@ export interface DiskInput {
   readonly folder: string;
   readonly events: readonly Event[];
   readonly voters: readonly ServerName[];
+  /** If given, the znode model also judges the clients' answers by the logs. */
+  readonly traits?: AnswersInput["traits"] | undefined;
   /** Receives the decoded disks, so that they need not be read again. */
   readonly onRead?: ((disks: readonly ServerDisk[]) => void) | undefined;
 }
@@ -23,7 +25,7 @@ const named = {
  * Judges the transaction logs and snapshots of a run's servers together with its history, like `diagnose`. Returns
  * a verdict for each property that does not hold. If all hold, it returns one verdict named `disks`.
  */
-export function judgeDisks({ folder, events, voters, onRead }: DiskInput): readonly Verdict[] {
+export function judgeDisks({ folder, events, voters, traits, onRead }: DiskInput): readonly Verdict[] {
   const directories = existsSync(folder) ? readdirSync(folder).map((name) => join(folder, name)) : [];
   if (directories.length === 0) {
     return [{ ...named, verdict: "unknown", detail: "The servers' disks could not be collected." }];
@@ -34,7 +36,10 @@ export function judgeDisks({ folder, events, voters, onRead }: DiskInput): reado
     onRead?.(disks);
     const verdicts = checkTransactionLogs(disks, { history: events, voters, damaged });
     const wrong = verdicts.filter(({ verdict }) => verdict !== "holds");
-    return wrong.length === 0 ? [agreement(verdicts, directories.length)] : wrong;
+    // Disks that disagree have no common log.
+    const hasLog = traits !== undefined && wrong.every(({ verdict }) => verdict !== "violated");
+    const answers = hasLog ? checkAnswers({ events, disks, traits }) : [];
+    return [...(wrong.length === 0 ? [agreement(verdicts, directories.length)] : wrong), ...answers];
   } catch (error) {
     // An error here must not hide the other verdicts.
     const reason = messageOf(error);

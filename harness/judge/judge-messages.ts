@@ -1,5 +1,10 @@
-import { existsSync } from "node:fs";
-import { checkConformance, type RecordEnd } from "../../checkers/conformance/index.ts";
+import { existsSync, readFileSync } from "node:fs";
+import {
+  checkConformance,
+  type RecordEnd,
+  type RecordedDiskEvent,
+  checkSyncedAcks,
+} from "../../checkers/conformance/index.ts";
 import type { Verdict } from "../../checkers/index.ts";
 import { readMessageRecord } from "../../clusters/interposer/index.ts";
 import { InputError, type Event, type Fault, faultEvents, serversOf } from "../../model/index.ts";
@@ -7,6 +12,8 @@ import { InputError, type Event, type Fault, faultEvents, serversOf } from "../.
 /** The record of what a run's servers sent each other. */
 export interface MessageInput {
   readonly path: string;
+  /** The record of `--disk-events`, which need not exist. */
+  readonly disks?: string;
   /** The history of the run, with its faults. */
   readonly events: readonly Event[];
   readonly voters: number;
@@ -15,16 +22,31 @@ export interface MessageInput {
 }
 
 /** Judges whether the servers followed Zab. Returns nothing for a run whose messages were not recorded. */
-export function judgeMessages({ path, events, voters, zeroMs }: MessageInput): readonly Verdict[] {
+export function judgeMessages({ path, disks, events, voters, zeroMs }: MessageInput): readonly Verdict[] {
   if (!existsSync(path)) return [];
   const end = endOfModel(events, zeroMs);
   try {
     const messages = readMessageRecord(path);
-    return [checkConformance(messages, { voters, zeroMs, ...(end === undefined ? {} : { end }) })];
+    return [
+      checkConformance(messages, { voters, zeroMs, ...(end === undefined ? {} : { end }) }),
+      ...(disks !== undefined && existsSync(disks)
+        ? [checkSyncedAcks(messages, readDiskRecord(disks), zeroMs)]
+        : []),
+    ];
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
     return [{ name: "follows-zab", verdict: "unknown", detail: `${path}: ${error.message}` }];
   }
+}
+
+function readDiskRecord(path: string): readonly RecordedDiskEvent[] {
+  return [...readFileSync(path, "utf8").matchAll(/^([\d.]+) server-(\d+) (.+)$/gm)].map(
+    ([, timeMs, server, what = ""]) => ({
+      timeMs: Number(timeMs),
+      server: Number(server),
+      what,
+    }),
+  );
 }
 
 /** For each kind of fault: the reason why the model of Zab does not cover it. */

@@ -7,8 +7,18 @@ import {
   withSameCauses,
   worst,
   checkLiveSessions,
+  checkWireProtocol,
+  checkAvailability,
 } from "../../checkers/index.ts";
-import { InputError, type ServerDisk, faultEvents, messageOf, type Event } from "../../model/index.ts";
+import { timingOf } from "../../clusters/index.ts";
+import {
+  InputError,
+  type ServerDisk,
+  faultEvents,
+  messageOf,
+  type Event,
+  ensembleTraits,
+} from "../../model/index.ts";
 import { programOf } from "../../model/recipes/index.ts";
 import {
   RunDirectory,
@@ -17,7 +27,7 @@ import {
   readRunManifest,
   runFiles,
 } from "../../results/index.ts";
-import { scheduleOfRun } from "../faults/schedule.ts";
+import { scheduleOfRun, scriptedClientsIn } from "../faults/schedule.ts";
 import { type Progress, noProgress } from "../terminal/progress.ts";
 import { judgesOf, runCheck, zookeeperPromises } from "../workloads/checks.ts";
 import { loadWorkload } from "../workloads/index.ts";
@@ -25,9 +35,14 @@ import type { Check, Workload } from "../workloads/workload.ts";
 import { judgeDisks } from "./judge-disks.ts";
 import { judgeMessages } from "./judge-messages.ts";
 import { judgeServers } from "./judge-servers.ts";
+import { withKnownCauses } from "./known-causes.ts";
 import { compilePatterns, readLogPatterns } from "./log-patterns.ts";
 import { runEvidence } from "./run-evidence.ts";
 import { testedVerdict } from "./tested.ts";
+import { longestWriteGap } from "./write-gap.ts";
+
+/** What a busy machine may add to an election. */
+const busyMachineMs = 10_000;
 
 /** The result of judging a run. */
 export interface RunJudgement {
@@ -64,13 +79,18 @@ export async function judgeRun(directory: string, options: JudgingOptions = {}):
   const events = options.events ?? (await readHistory(file("history"), "zabcheck")).events;
   const schedule = scheduleOfRun(manifest, directory);
   const operations = countOperations(events);
+  const stoppedNs = manifest.stoppedNs ?? events.at(-1)?.time ?? 0;
+  const isSteady = cluster.kind === "docker" && scriptedClientsIn(schedule) === 0;
 
   progress.stage(`checking ${operations} operations`);
   const history = await judgeHistory(manifest, events, file("history"), options);
   const hasDisks = cluster.kind === "embedded" || cluster.kind === "docker";
   if (hasDisks) progress.stage("comparing the servers' disks");
+  // Embedded servers are made of the znode model, so a comparison with it tells little.
+  const isCompared = (cluster.kind === "docker" && programOf(events) === undefined) || history.needsLogs;
+  const traits = isCompared ? ensembleTraits(cluster.version, manifest.build) : undefined;
   const disks = hasDisks
-    ? judgeDisks({ folder: file("servers"), events, voters: cluster.voters, onRead: onDisks })
+    ? judgeDisks({ folder: file("servers"), events, voters: cluster.voters, traits, onRead: onDisks })
     : [];
   if (messagesZeroMs !== undefined) progress.stage("comparing the servers' messages with the model of Zab");
   const messages =
@@ -78,6 +98,7 @@ export async function judgeRun(directory: string, options: JudgingOptions = {}):
       ? []
       : judgeMessages({
           path: file("messages"),
+          disks: file("disks"),
           events,
           voters: cluster.voters.length,
           zeroMs: messagesZeroMs,
@@ -95,7 +116,8 @@ export async function judgeRun(directory: string, options: JudgingOptions = {}):
     requestedFaults,
     durationMs,
     interrupted,
-    own: history.own,
+    writeGap: isSteady && schedule.steps.length === 0 ? longestWriteGap(events, stoppedNs) : undefined,
+    own: history.needsLogs ? disks.filter(({ name }) => name === "answers") : history.own,
   });
 
   const now = [
@@ -104,13 +126,27 @@ export async function judgeRun(directory: string, options: JudgingOptions = {}):
     ...history.verdicts,
     // It needs to know every fault, which only a run on our own servers does.
     ...(cluster.kind === "docker" ? [checkLiveSessions(events)] : []),
+    ...(cluster.kind === "docker" || cluster.kind === "connected" ? [checkWireProtocol(events)] : []),
+    ...(isSteady && manifest.build !== undefined
+      ? [
+          checkAvailability(events, {
+            voters: cluster.voters,
+            boundMs: timingOf(manifest.build.settings).electionMs + busyMachineMs,
+            untilNs: stoppedNs,
+          }),
+        ]
+      : []),
     ...disks,
     ...messages,
     ...servers.verdicts,
   ];
   const kept = history.problem === undefined ? [] : keptVerdicts(manifest, now, history.problem);
-  const verdicts = withLikelyIssues(withSameCauses([...now, ...kept]), servers.findings);
-  const stoppedNs = manifest.stoppedNs ?? events.at(-1)?.time ?? 0;
+  const named = withLikelyIssues(withSameCauses([...now, ...kept]), servers.findings);
+  const { seen, findings } = servers;
+  const verdicts =
+    cluster.kind === "docker"
+      ? withKnownCauses(named, { events, seen, releases: findings.releases, zeroMs: logsZeroMs })
+      : named;
   return {
     outcome: worst(verdicts.map(({ verdict }) => verdict)),
     verdicts,
@@ -151,6 +187,7 @@ interface JudgedHistory {
   readonly verdicts: readonly Verdict[];
   /** The verdicts of the first check that is specific to the workload. */
   readonly own: readonly Verdict[];
+  readonly needsLogs: boolean;
   /** Why the workload could not be loaded. Then only ZooKeeper's promises were checked. */
   readonly problem?: string;
 }
@@ -166,7 +203,12 @@ async function judgeHistory(
     workload = given ?? (await loadWorkload(spec.workload));
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
-    return { verdicts: await attempt(zookeeperPromises, events, file), own: [], problem: error.message };
+    return {
+      verdicts: await attempt(zookeeperPromises, events, file),
+      own: [],
+      needsLogs: false,
+      problem: error.message,
+    };
   }
   const { checks } = judgesOf(workload, events);
   const found: (readonly Verdict[])[] = [];
@@ -176,6 +218,7 @@ async function judgeHistory(
   }
   return {
     verdicts: found.flat(),
+    needsLogs: workload.needsLogs === true,
     own: found[checks.findIndex((check) => check !== zookeeperPromises)] ?? [],
   };
 }

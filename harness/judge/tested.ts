@@ -2,7 +2,7 @@ import type { Verdict } from "../../checkers/index.ts";
 import { workerOf } from "../../model/history/index.ts";
 import { type Event, isAnswer } from "../../model/index.ts";
 import { clientProcess, programOf } from "../../model/recipes/index.ts";
-import type { RunManifest } from "../../results/index.ts";
+import type { RunManifest, WriteGap } from "../../results/index.ts";
 import { type Schedule, faultsIn, stepFamily } from "../faults/schedule.ts";
 import { formatStep } from "../faults/step-text.ts";
 import { duration } from "../terminal/progress.ts";
@@ -16,6 +16,8 @@ export interface RunToTest {
   readonly requestedFaults: RunManifest["requestedFaults"];
   readonly durationMs: number;
   readonly interrupted: boolean;
+  /** The longest time without a write, if the run has tried to write all the time. */
+  readonly writeGap?: WriteGap | undefined;
   /** The verdicts of the workload's own check. */
   readonly own: readonly Verdict[];
 }
@@ -34,6 +36,7 @@ export function testedVerdict(run: RunToTest): Verdict {
   const applied = planned.filter(({ id }) => faults.get(id)?.outcome === "applied").length;
   const reasons = [
     ...missingAnswers(operations),
+    ...missingWork(run),
     ...missingFaults(run, faults),
     ...missingOwnProperties(run),
   ];
@@ -84,6 +87,17 @@ function missingAnswers(counts: ReadonlyMap<string, Answers>): readonly string[]
   return [...counts].flatMap(([f, { invoked, answered }]) =>
     answered === 0 && invoked > unluckyMax ? [`None of ${invoked} ${f} operations was answered.`] : [],
   );
+}
+
+/** The share of a run that one outage may take. Shorter runs can consist of a single fault. */
+const outage = { shareMax: 0.8, fromRunMs: 20_000 };
+
+function missingWork({ writeGap, durationMs }: RunToTest): readonly string[] {
+  if (writeGap === undefined || durationMs < outage.fromRunMs) return [];
+  const ranMs = Math.max(durationMs, writeGap.fromMs + writeGap.ms);
+  return writeGap.ms > outage.shareMax * ranMs
+    ? [`The run hardly worked: no write was acknowledged for ${duration(writeGap.ms)} of ${duration(ranMs)}.`]
+    : [];
 }
 
 function missingFaults(run: RunToTest, faults: ReadonlyMap<number, FaultResult>): readonly string[] {

@@ -12,8 +12,10 @@ import {
   parseSettings,
 } from "../../clusters/index.ts";
 import { defaultRelease } from "../../model/index.ts";
+import { readTextFile } from "../input/json-file.ts";
 import { named } from "../terminal/named.ts";
 import { askBefore, parseServers, readCredentials } from "./connected.ts";
+import { drawSettings } from "./drawn-settings.ts";
 import { type RunSpec, canUpgrade, clusterKindOf } from "./spec.ts";
 
 /** Creates an ensemble without starting it. Throws InputError, and OperationError if there is no Docker Engine or no image. */
@@ -39,7 +41,11 @@ export async function makeCluster(spec: RunSpec, tell: (line: string) => void): 
       ? new EmbeddedCluster(options)
       : new ServedCluster({ ...options, port: 0 });
   }
+  const drawn = spec.vary ? drawSettings(seed) : undefined;
   return createDockerCluster({
+    drawn,
+    bytemanRules:
+      spec.mutant === undefined ? undefined : readTextFile(spec.mutant, "expected a file of Byteman rules"),
     ...{ servers, observers, image, upgradeTo, release: release?.split("+"), publishPort: publish },
     ...{ distribution, settings: spec.set, jvmFlags: spec.jvm },
     configuration: config && parseSettings(config.join("\n"), "--config"),

@@ -136,8 +136,9 @@ export function wordsOfRun(spec: RunSpec): readonly string[] {
   const written = formatRunSpec(spec);
   const words = runOptions.flatMap(([name, { default: usual, placeholder }]) => {
     const [flag, value] = [flagOfOption(name), written[name]];
-    // Switches and counts of zero are left out while they have their default.
-    if (value === undefined || (value === usual && (placeholder === undefined || value === 0))) return [];
+    // Switches and observers are left out while they have their default.
+    if (value === undefined || (value === usual && placeholder === undefined)) return [];
+    if (name === "observers" && value === 0 && !spec.vary) return [];
     if (typeof value === "boolean") return [value ? flag : flag.replace("--", "--no-")];
     if (isRecord(value))
       return Object.entries(value).flatMap(([key, each]) => [flag, `${key}=${String(each)}`]);

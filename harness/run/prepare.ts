@@ -5,7 +5,7 @@ import type { RunManifest } from "../../results/index.ts";
 import { drawAimedPace, drawAimedSchedule } from "../faults/aimed-schedule.ts";
 import { chooseFaults, tryFamilies } from "../faults/choose-faults.ts";
 import { drawSchedule } from "../faults/draw-schedule.ts";
-import type { Family } from "../faults/families/fault-family.ts";
+import { type Family, kindsOf } from "../faults/families/fault-family.ts";
 import { allFamilies } from "../faults/families/index.ts";
 import { type Schedule, kindsOfFaults, scriptedClientsIn } from "../faults/schedule.ts";
 import { formatStep } from "../faults/step-text.ts";
@@ -131,6 +131,11 @@ export function prepareClients(spec: RunSpec, workload: Workload): PreparedWorkl
         "leave it out, or use the embedded ensemble",
       );
   }
+  if (workload.needsLogs === true && spec.connect !== undefined)
+    throw new InputError(
+      `the workload ${workload.name} is judged by the servers' transaction logs, which --connect cannot read`,
+      "choose another workload",
+    );
   if (!hasPrograms(spec))
     return { ...prepareWorkload(workload, options), variant: own.find((name) => name === variant) };
   const system = spec.system === undefined ? undefined : named("system", spec.system, systems);
@@ -236,6 +241,6 @@ async function prepareFaults(
     else if (isOpen) progress.note(`without ${family.name}: ${support.reason}`);
     else throw new InputError(`no ${family.name} here: ${support.reason}`, "leave it out of --faults");
   }
-  await cluster.prepare(usable.map(({ needs }) => needs));
+  await cluster.prepare([...new Set(usable.flatMap(kindsOf))]);
   return usable;
 }

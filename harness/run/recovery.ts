@@ -24,6 +24,9 @@ const settleMs = 30_000;
  */
 const settleTimeouts = 3;
 
+/** How often the final reads through one server are tried. */
+const readsMax = 50;
+
 /** Undoes the remaining faults, waits for a quorum, lets the workers finish, and reads through every server. */
 export async function recover(
   request: PreparedRun,
@@ -61,15 +64,21 @@ export async function recover(
   const silent: string[] = [];
   const readable = cluster.kind === "system" ? [] : cluster.servers;
   for (const [i, server] of readable.entries()) {
+    const untilNs = cluster.clock.now() + recoveryMs * 1e6;
     const session = new Session(context, {
       process: firstFinalProcess(spec.clients) + i,
       random: context.random(`read/${server}`),
       only: server,
-      untilNs: cluster.clock.now() + recoveryMs * 1e6,
+      untilNs,
     });
-    const before = context.recorder.events.length;
-    await workload.read(session, server);
-    if (!context.recorder.events.slice(before).some(isAnswer)) silent.push(server);
+    // A server can report its role for a while after it has lost its leader.
+    let isAnswered = false;
+    for (let attempt = 0; attempt < readsMax && !isAnswered && cluster.clock.now() < untilNs; attempt++) {
+      const before = context.recorder.events.length;
+      await workload.read(session, server);
+      isAnswered = context.recorder.events.slice(before).some(isAnswer);
+    }
+    if (!isAnswered) silent.push(server);
     await session.close();
   }
   if (silent.length > 0) {

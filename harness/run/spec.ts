@@ -26,6 +26,7 @@ import {
 } from "../faults/schedule.ts";
 import { readList, readTextFile } from "../input/json-file.ts";
 import { type WrittenLogPattern, readLogPatterns } from "../judge/log-patterns.ts";
+import { drawEnsemble } from "./drawn-settings.ts";
 import {
   type Assignments,
   type DecidingOptions,
@@ -143,19 +144,30 @@ export class RunOptionTable {
       derive: ({ system }) => (system === undefined ? "embedded" : "docker"),
     },
   };
+  readonly vary: RunOption<boolean> = {
+    ...onOrOff,
+    group: "Servers",
+    help: "let the seed also draw the size of the ensemble and its settings, such as snapCount or Netty",
+    clusters: zookeeperInDocker,
+    default: false,
+  };
   readonly servers: RunOption<number> = {
     ...whole(1, 9),
     group: "Servers",
     help: "number of servers with a vote",
     clusters: started,
-    default: 3,
+    default: { described: "3", derive: ({ vary, seed }) => (vary === true ? drawEnsemble(seed).servers : 3) },
   };
   readonly observers: RunOption<number> = {
     ...whole(0, 9),
     group: "Servers",
     help: "number of observers",
     clusters: ["embedded", "docker"],
-    default: 0,
+    default: {
+      described: "0",
+      derive: ({ vary, seed, servers }) =>
+        vary === true && servers !== 1 ? drawEnsemble(seed).observers : 0,
+    },
   };
   readonly release: RunOption<string | undefined> = {
     ...text(
@@ -218,6 +230,12 @@ export class RunOptionTable {
     ...repeated("flag"),
     group: "Servers",
     help: "a flag for the servers' JVM, such as --jvm=-Xmx512m; may be repeated",
+    clusters: zookeeperInDocker,
+  };
+  readonly mutant: RunOption<string | undefined> = {
+    ...text("file"),
+    group: "Servers",
+    help: "seed a defect into the servers: a file of Byteman rules (docs/mutants.md)",
     clusters: zookeeperInDocker,
   };
   readonly publish: RunOption<number | undefined> = {

@@ -7,6 +7,7 @@ import {
   judgeZookeeper,
   plainVerdict,
   readZookeeperFile,
+  checkOrderOfReplies,
 } from "../../checkers/index.ts";
 import { InputError, isRecord, type Event } from "../../model/index.ts";
 import { programOf } from "../../model/recipes/index.ts";
@@ -20,6 +21,9 @@ export const zookeeperPromises: Check = {
   run: (history, file) =>
     file === undefined ? checkZookeeper(history) : judgeZookeeper(readZookeeperFile(file).history),
 };
+
+/** Those of ZooKeeper's promises that the zxids of the replies decide alone. */
+const promisesOfOrder: Check = { name: "zookeeper", run: (history) => checkOrderOfReplies(history) };
 
 /** Nobody waits forever once all faults are undone. */
 export const progress: Check = { name: "progress", run: (history) => checkProgress(history) };
@@ -37,11 +41,12 @@ export interface Judges {
 
 /** How a history of this workload is judged. That depends on its clients: ours, or copies of a program. */
 export function judgesOf(
-  { functions = [], checks = [], programs }: Workload,
+  { functions = [], checks = [], programs, needsLogs }: Workload,
   history: readonly Event[],
 ): Judges {
   if (programs !== undefined && programOf(history) !== undefined)
     return { functions: ["start", ...programs.functions], checks: [programs.check, progress] };
+  if (needsLogs === true) return { functions, checks: [...checks, promisesOfOrder] };
   return { functions, checks: checks.includes(zookeeperPromises) ? checks : [...checks, zookeeperPromises] };
 }
 

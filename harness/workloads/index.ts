@@ -17,6 +17,7 @@ const builtIn: { readonly [name: string]: () => Promise<Workload> } = {
   configuration: async () => (await import("./configuration.ts")).configuration,
   "double-barrier": async () => (await import("./double-barrier.ts")).doubleBarrier,
   multi: async () => (await import("./multi.ts")).multi,
+  api: async () => (await import("./api.ts")).api,
   sessions: async () => (await import("./sessions.ts")).sessions,
 };
 

@@ -59,6 +59,11 @@ export interface Workload<Options extends object = object> {
     readonly functions: readonly string[];
     readonly check: Check;
   };
+  /**
+   * True if only the servers' transaction logs can tell what its unanswered writes did. Then the znode model judges its
+   * answers by these logs, and it cannot run with `--connect`.
+   */
+  readonly needsLogs?: true;
   /** True if it works just as well with a large option `keys`. A lost write then stays visible for longer. */
   readonly hasManyKeys?: true;
 }

@@ -80,6 +80,8 @@ export type Symptom =
   | "serves before it has caught up"
   // In a history.
   | "answers sync with old data"
+  | "leaves the Stat out of a multi"
+  | "applies a write of a session that has returned"
   | "keeps an ephemeral znode";
 
 /** Something that happened in a run, according to the servers' logs. */

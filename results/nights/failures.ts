@@ -27,7 +27,7 @@ export function failuresOf(
   for (const job of jobs) {
     const result = results.get(job.id);
     for (const failure of result === undefined ? [] : failuresOfJob(job, result, ending !== "finished")) {
-      const key = keyOf(failure.property, whereOf(job));
+      const key = keyOf(failure.property, placeOf(failure));
       groups.set(key, [...(groups.get(key) ?? []), failure]);
     }
   }
@@ -62,6 +62,11 @@ function whereOf({ topic }: PlannedJob): string {
   }
 }
 
+/** A known defect is one entry, whichever workloads have met it. */
+function placeOf({ job, verdict }: Failure): string {
+  return verdict === "known-defect" && job.topic.kind === "run" ? job.topic.where : whereOf(job);
+}
+
 function keyOf(property: string, where: string): string {
   return `${property} | ${where}`;
 }
@@ -79,7 +84,7 @@ function groupOf(
   return {
     key,
     property: worst.property,
-    where: whereOf(worst.job),
+    where: placeOf(worst),
     verdict: worst.verdict,
     summary: worst.summary,
     since: known?.since ?? startedAt,
@@ -101,8 +106,9 @@ export function goneSince(
   jobs: readonly PlannedJob[],
   results: ReadonlyMap<string, JobResult>,
 ): readonly GoneFailure[] {
-  const planned = new Set(jobs.map(whereOf));
-  const leftOpen = new Set(jobs.filter(({ id }) => results.get(id)?.status !== "done").map(whereOf));
+  const placesOf = (job: PlannedJob): readonly string[] => [whereOf(job), job.topic.where];
+  const planned = new Set(jobs.flatMap(placesOf));
+  const leftOpen = new Set(jobs.filter(({ id }) => results.get(id)?.status !== "done").flatMap(placesOf));
   return (before?.failures ?? [])
     .filter(({ where }) => planned.has(where) && !leftOpen.has(where))
     .filter(({ key }) => !failures.some((group) => group.key === key))

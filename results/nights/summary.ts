@@ -113,6 +113,10 @@ export interface FailureGroup {
   readonly since: string;
   readonly isNew: boolean;
   readonly jobs: readonly FailedJob[];
+  /** What a stock release did with the first job, in one sentence; absent without `--baseline`. */
+  readonly baseline?: string;
+  /** The command of a smaller run that fails in the same way, if the night had time to find one. */
+  readonly shrunk?: string;
 }
 
 export interface FailedJob {
@@ -215,6 +219,8 @@ export const nightSummarySchema: z.ZodType<NightSummary> = z.object({
       since: z.iso.datetime().describe("beginning of the first of the consecutive nights with this failure"),
       isNew: z.boolean(),
       jobs: z.array(failedJobSchema),
+      baseline: z.string().exactOptional().describe("what a stock release did with the first job"),
+      shrunk: z.string().exactOptional().describe("the command of a smaller run that fails in the same way"),
     }),
   ),
   gone: z.array(

@@ -27,6 +27,7 @@ export const verdictSchema: z.ZodType<Verdict> = z.object({
     .object({ summary: z.string(), events: z.array(eventSchema), earliest: eventSchema.exactOptional() })
     .exactOptional()
     .describe("present when and only when the verdict is violated"),
+  causedBy: z.string().exactOptional().describe("the known defect that evidence shows to be its cause"),
   sameCauseAs: z
     .string()
     .exactOptional()

@@ -125,7 +125,7 @@ export class StepReader {
 
   #lived(): void {
     const { index, life } = this.record;
-    if (life !== undefined) this.#sessions.push({ index, what: life });
+    if (life !== undefined && life.f !== "connect-failed") this.#sessions.push({ index, what: life });
   }
 
   #completed(step: Step): void {

@@ -136,11 +136,93 @@ export const aimedFamilies: readonly AimedFamily[] = [
       ];
     },
   },
+  {
+    name: "truncation",
+    summary: "has the leader log writes alone, and lets it join the next one before that commits any",
+    needs: "hold",
+    lastsMs: 6000,
+    plans: ofThree({ restarts: fc.boolean(), restMs: fc.integer({ min: 200, max: 1000 }) }),
+    steps(plan) {
+      // A leader that has committed a transaction of its own epoch sends a snapshot instead.
+      return [
+        step.hold(["PROPOSAL"], "all", "all"),
+        step.awaitMessage(["PROPOSAL"], "L", "A", 2000),
+        step.sleep(200),
+        step.fault("reset", "L"),
+        plan["restarts"] === true ? step.kill("L") : step.awaitRole("L", "is down", 3000),
+        step.awaitMessage(["UPTODATE"], "all", "all", 4000),
+        step.undo("reset", "L"),
+        step.start("L"),
+        step.awaitMessage(["TRUNC", "DIFF", "SNAP"], "all", "L", 6000),
+        step.releaseAll,
+        step.awaitRole("L", "serves", 4000),
+        wait(plan, "restMs"),
+      ];
+    },
+  },
+  {
+    name: "restarts",
+    summary: "kills all servers under load, twice, so that each must rebuild its tree from its own disk",
+    needs: "hold",
+    lastsMs: 8000,
+    plans: ofThree({ restMs: fc.integer({ min: 300, max: 1500 }) }),
+    steps(plan) {
+      const once = [
+        step.kill("all"),
+        step.start("all"),
+        step.awaitRole("all", "serves", 10_000),
+        wait(plan, "restMs"),
+      ];
+      return [...once, ...once];
+    },
+  },
+  {
+    name: "slow-power-cut",
+    summary: "slows down all disks, and then cuts the power of all servers",
+    needs: "hold",
+    alsoNeeds: ["slow-disk", "power-cut"],
+    lastsMs: 8000,
+    plans: ofThree({
+      delayMs: fc.integer({ min: 200, max: 900 }),
+      slowMs: fc.integer({ min: 1000, max: 2500 }),
+    }),
+    steps(plan) {
+      return [
+        step.fault("slow-disk", "all", Math.round(numberOf(plan, "delayMs", 500, [1, 60_000]))),
+        wait(plan, "slowMs"),
+        step.fault("power-cut", "all"),
+        step.undo("slow-disk", "all"),
+        step.start("all"),
+        step.awaitRole("all", "serves", 10_000),
+      ];
+    },
+  },
+  {
+    name: "late-requests",
+    summary: "delays the requests that a follower forwards, while its clients move to other servers",
+    needs: "hold",
+    lastsMs: 5000,
+    plans: ofThree({
+      firstMs: fc.integer({ min: 1400, max: 1900 }),
+      secondMs: fc.integer({ min: 1400, max: 2400 }),
+    }),
+    steps(plan) {
+      const [one, other] = followers(plan);
+      return [
+        step.hold(["REQUEST"], one, "L"),
+        wait(plan, "firstMs"),
+        step.releaseAll,
+        step.sleep(500),
+        step.hold(["REQUEST"], other, "L"),
+        wait(plan, "secondMs"),
+      ];
+    },
+  },
 ];
 
 /** With fewer than three servers there are not enough left to continue. */
 function ofThree(
-  parts: Readonly<Record<string, Arbitrary<string | number>>>,
+  parts: Readonly<Record<string, Arbitrary<string | number | boolean>>>,
 ): (voters: number) => Arbitrary<FaultPlan> | undefined {
   return (voters) => (voters < 3 ? undefined : fc.record({ ...parts, swapped: fc.boolean() }));
 }

@@ -27,6 +27,7 @@ export interface Family {
   readonly summary: string;
   /** The fault that a cluster must support. */
   readonly needs: FaultKind;
+  readonly alsoNeeds?: readonly FaultKind[];
   /** It appears only once in a schedule, because undoing it does not restore the earlier state. */
   readonly once?: true;
   /** The plans of this family for an ensemble of this size; undefined if it makes no sense for that size. */
@@ -45,6 +46,11 @@ export interface AimedFamily extends Family {
   readonly lastsMs: number;
   /** Throws InputError for a plan that it cannot read. */
   steps(plan: FaultPlan): readonly ScheduleStep[];
+}
+
+/** All faults that a cluster must support for a family. */
+export function kindsOf({ needs, alsoNeeds = [] }: Family): readonly FaultKind[] {
+  return [needs, ...alsoNeeds];
 }
 
 /** The size of the smallest majority. */

@@ -23,6 +23,7 @@ import { earlierSummaries } from "../summary/earlier-nights.ts";
 import { summaryLines } from "../summary/text.ts";
 import { writeSummary } from "../summary/write-summary.ts";
 import { makeDisplay, type Display } from "./display.ts";
+import { followUp } from "./follow-up.ts";
 import { summarize } from "./summarize.ts";
 
 /** The options of `zabcheck nightly`. */
@@ -36,6 +37,8 @@ export interface NightlyFlags {
   readonly seed?: number;
   readonly fresh?: boolean;
   readonly queue?: QueueAddress;
+  readonly baseline?: string;
+  readonly mutants?: string;
   readonly logPatterns?: string;
   readonly knownDefects?: KnownDefects;
   readonly results: string;
@@ -49,6 +52,17 @@ export interface NightlyFlags {
  */
 export async function nightlyCommand(word: string, flags: NightlyFlags, build: RunOptions): Promise<void> {
   refuseBoth(flags);
+  if (word === "mutants" && !existsSync(word)) {
+    const [flag] = [
+      ...Object.keys(build),
+      ...(["release", "queue", "baseline"] as const).filter((name) => name in flags),
+    ];
+    if (flag !== undefined)
+      throw new InputError(`--${flag} does not apply to the plan 'mutants'`, "leave it out");
+    return (await import("./mutants-command.ts")).mutantsCommand(flags);
+  }
+  if (flags.mutants !== undefined)
+    throw new InputError("--mutants needs the plan 'mutants'", "use: zabcheck nightly mutants");
   const { name, written } = withBuild(withPatterns(await planOf(word, flags, build), flags), build);
   if (flags.print === true) {
     await parsePlan(written, name);
@@ -156,19 +170,34 @@ async function carryOut(
   try {
     const earlier = earlierSummaries(results, night, display.note);
     const hunts = plan.hunts.map((planned) => new Hunt(planned, night, { results, note: display.note }));
+    const budgetMs = flags.time ?? plan.time;
+    const deadlineMs = performance.now() + (budgetMs ?? 0);
     const outcome = await withInterruption(
       (interruption) =>
         runJobs({
           ...{ night, state, interruption, makeRoom, executor, capacity },
-          budgetMs: flags.time ?? plan.time,
+          budgetMs,
           observer: display,
           followUp: (done, leftMs) => hunts.flatMap((hunt) => hunt.nextJobs(done, leftMs)),
         }),
       display.note,
     );
     const { knownDefects = "fail" } = flags;
-    const summary = { ...summarize(night, outcome, earlier, word), knownDefects };
+    let summary = { ...summarize(night, outcome, earlier, word), knownDefects };
     writeSummary(directory, summary);
+    if (outcome.ending === "finished" || outcome.ending === "out of time") {
+      const options = {
+        baseline: flags.baseline,
+        leftMs: deadlineMs - performance.now(),
+        note: display.note,
+      };
+      const failures = await withInterruption(
+        (stop) => followUp(night, summary.failures, { ...options, stop }),
+        display.note,
+      );
+      summary = { ...summary, failures };
+      writeSummary(directory, summary);
+    }
     const { runs } = retain(results, name, plan.keep, Date.now());
     if (runs > 0) display.note(`${runs} old passing runs were deleted`);
     return summary;

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { defaultRelease, previousRelease } from "../../../model/index.ts";
+import { defaultRelease, previousRelease, knownRelease, releases } from "../../../model/index.ts";
 import { addRunFlags } from "../../commands/run/flags.ts";
 import {
   integerBetween,
@@ -7,6 +7,7 @@ import {
   parseSeed,
   parseSizeBytes,
   resultsOption,
+  oneOf,
 } from "../../terminal/command-line.ts";
 import { knownDefectsOption } from "../../terminal/known-defects.ts";
 import { parseQueueAddress } from "../queue/address.ts";
@@ -18,7 +19,7 @@ export function defineNightly(command: Command): void {
   command
     .argument(
       "<plan>",
-      "a file, or a built-in plan: embedded (no Docker, a minute), docker, defects (known ones), hunt (new ones)",
+      "a file, or a built-in plan: embedded (no Docker, a minute), docker, defects (known ones), hunt (new ones), mutants (seeded ones)",
     )
     .option("--print", "print the plan without running it")
     .option(
@@ -45,6 +46,15 @@ export function defineNightly(command: Command): void {
       "seed from which the runs' seeds are drawn (default: a random one, printed)",
       parseSeed,
     )
+    .option(
+      "--baseline <release>",
+      "repeat each failing job on this stock release, to see whether only your build fails",
+      (given) => (knownRelease(given) === undefined ? oneOf("release", releases)(given) : given),
+    )
+    .option(
+      "--mutants <list>",
+      "for the plan mutants: names such as m07, or files of Byteman rules (default: all built-in ones)",
+    )
     .option("--fresh", "start a new night even if the last one was not finished")
     .option(
       "--queue <url>",
@@ -69,6 +79,7 @@ Examples:
   zabcheck nightly docker --time 30m --release 3.9.3
   zabcheck nightly docker --time 8h --distribution apache-zookeeper-3.10.0-SNAPSHOT-bin.tar.gz --config zoo.cfg
   zabcheck nightly hunt --time 8h
+  zabcheck nightly mutants --mutants m04,m14
   zabcheck nightly docker --print > plan.json      # a starting point
   zabcheck nightly plan.json
   zabcheck nightly plan.json --queue redis://10.0.0.7    # on every host with: zabcheck worker --queue ...`,

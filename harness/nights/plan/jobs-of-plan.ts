@@ -16,7 +16,7 @@ const processBytesMin = 1024 * mebibyte;
 const operationBytes = 12 * 1024;
 
 /** The time from the start to a quorum, and from the last operation to the report. */
-const dockerOverheadMs = 30_000;
+export const dockerOverheadMs = 25_000;
 /** One run of a reproduction. */
 const reproductionMs = 45_000;
 /** At the usual rate, virtual time passes about three times as fast as real time, and checking takes as long again. */
@@ -34,32 +34,42 @@ export function jobsOf(
   nightSeed: number,
   exercised: (topic: JobTopic) => number = () => 0,
 ): readonly Job[] {
-  const parts = new Map<string, { round: number; share: number; job: Job }[]>();
+  const parts = new Map<string, readonly PossibleRun[]>();
   for (const [i, matrix] of plan.runs.entries()) {
-    const key = [...new Set(matrix.combinations.map(({ options }) => options.faults))].join(" ");
-    const part = parts.get(key) ?? [];
-    parts.set(key, part);
-    for (const [k, { workload, name, options }] of matrix.combinations.entries()) {
-      for (const [round, seed] of seedsOf(matrix, nightSeed, `${i}/${k}`).entries()) {
+    const all = matrix.combinations.flatMap(({ workload, name, options }, k) =>
+      seedsOf(matrix, nightSeed, `${i}/${k}`).map((seed, round) => {
         const job = runJob(name, parseRunSpec(workload, { ...options, seed }), matrix.limit);
-        part.push({ round, share: exercised(job.topic), job });
-      }
+        return { round, share: exercised(job.topic), seed, job };
+      }),
+    );
+    if (matrix.runsMax !== undefined) {
+      parts.set(String(i), all.toSorted((a, b) => byNeed(a, b) || a.seed - b.seed).slice(0, matrix.runsMax));
+      continue;
     }
+    const key = [...new Set(matrix.combinations.map(({ options }) => options.faults))].join(" ");
+    parts.set(key, [...(parts.get(key) ?? []), ...all]);
   }
   const runs = [...parts.values()]
-    .flatMap((part) =>
-      part
-        .toSorted((a, b) => a.round - b.round || a.share - b.share)
-        .map(({ job }, at) => ({ job, turn: (at + 0.5) / part.length })),
-    )
+    .flatMap((part) => part.toSorted(byNeed).map(({ job }, at) => ({ job, turn: at / part.length })))
     .toSorted((a, b) => a.turn - b.turn)
-    .map(({ job }) => job)
-    .slice(0, plan.runsMax);
+    .map(({ job }) => job);
   return withUniqueIds([
     ...plan.explorations.map(explorationJob),
     ...plan.reproductions.map(reproductionJob),
     ...runs,
   ]);
+}
+
+interface PossibleRun {
+  readonly round: number;
+  /** How well earlier nights have exercised it. */
+  readonly share: number;
+  readonly seed: number;
+  readonly job: Job;
+}
+
+function byNeed(a: PossibleRun, b: PossibleRun): number {
+  return a.round - b.round || a.share - b.share;
 }
 
 /** Each combination draws its own seeds, because the same seed would give it the same faults as the others. */

@@ -32,8 +32,6 @@ export interface NightlyPlan {
   readonly time?: number;
   readonly memory?: number;
   readonly processors?: number;
-  /** A night has at most this many runs: those that earlier nights have exercised least. */
-  readonly runsMax?: number;
   /** How often to start a job that cannot start. */
   readonly attempts: number;
   /** How long, and up to which total size, passing runs are kept. Failed runs are always kept. */
@@ -54,6 +52,8 @@ export interface RunMatrix {
   readonly seeds: number | readonly number[];
   /** A run is ended if it takes longer than this. */
   readonly limit?: number | undefined;
+  /** A night has at most this many of them: those that earlier nights have exercised least. */
+  readonly runsMax?: number | undefined;
 }
 
 /** One workload with one release and one list of faults. */
@@ -134,6 +134,7 @@ const runMatrix = fields({
   faults: axis('["kill", "partition,pause", "all", "aimed", "none"]'),
   seeds: seeds.optional(),
   limit: time.optional(),
+  runsMax: z.int().min(1).optional(),
 });
 
 const explorationMemory = size.default(2 * 2 ** 30);
@@ -163,7 +164,6 @@ const planSchema = fields({
   time: time.exactOptional(),
   memory: size.exactOptional(),
   processors: z.int().min(1).max(1024).exactOptional(),
-  runsMax: z.int().min(1).exactOptional(),
   attempts: z.int().min(1).max(100).default(3),
   keep: fields({ days: z.number().positive().exactOptional(), size: size.exactOptional() }).default({}),
   /** For all runs on real servers. */
@@ -208,7 +208,7 @@ function withPathsFrom(folder: string, written: unknown, key: string = ""): unkn
   if (typeof written !== "string") return written;
   const isPath = ["workload", "workloads", "model"].includes(key)
     ? isModule(written)
-    : ["distribution", "config", "schedule", "credentials"].includes(key);
+    : ["distribution", "config", "schedule", "credentials", "mutant"].includes(key);
   if (!isPath) return written;
   return existsSync(resolve(folder, written.replace(/#.*/, ""))) ? resolve(folder, written) : written;
 }
@@ -257,6 +257,7 @@ async function parseMatrix(
     faults = [undefined],
     seed,
     limit,
+    runsMax,
     ...rest
   } = matrix;
   const { seeds: seedList = seed === undefined ? 1 : [seed], ...shared } = rest;
@@ -284,7 +285,7 @@ async function parseMatrix(
       }
     }
   }
-  return { combinations, seeds: seedList, limit };
+  return { combinations, seeds: seedList, limit, runsMax };
 }
 
 /** Turns `{ "servers": 3, "symmetry": true }` into command-line arguments. */

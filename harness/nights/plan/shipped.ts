@@ -4,6 +4,7 @@ import { reproductions } from "../../defects/reproductions.ts";
 import { families } from "../../faults/families/index.ts";
 import { formatDuration } from "../../terminal/command-line.ts";
 import { workloadNames } from "../../workloads/index.ts";
+import { dockerOverheadMs } from "./jobs-of-plan.ts";
 import type { WrittenPlan } from "./plan.ts";
 
 /** Makes a built-in plan. `parallel` is the number of Docker runs at a time; `docker` and `hunt` take releases. */
@@ -56,73 +57,46 @@ function kindsOf(known: readonly string[], run: number): readonly string[] {
 /** The two newest lines, and an old one that is still widely used. */
 const usualReleases = [defaultRelease, previousRelease, "3.6.4"];
 const dockerTimeMs = 3_600_000;
-const usualMs = 60_000;
-const shortestMs = 15_000;
-/** The time that a run takes in addition to its workload. */
-const overheadMs = 30_000;
+/** Short runs with different settings find more than long ones. */
+const runMs = 40_000;
 
-/** The share of the time for faults that aim at moments of the protocol. */
-const aimedShare = 1 / 3;
-/** The share for faults that break disks. */
-const disksShare = 1 / 8;
-/** Workloads that show every loss of a write. */
-const aimedWorkloads = ["register", "set"];
-
-/** As many as fit into the time, or none. */
-function runsThatFit(
-  faults: string,
-  availableMs: number,
-  releases: readonly string[],
-): readonly WrittenPlan[] {
-  const fitting = Math.floor(availableMs / (usualMs + overheadMs));
-  const rounds = Math.floor(fitting / releases.length / aimedWorkloads.length);
-  const common = { cluster: "docker", faults: [faults], time: seconds(usualMs) };
-  if (rounds > 0) return [{ workloads: aimedWorkloads, releases, ...common, seeds: Math.min(1000, rounds) }];
-  if (fitting === 0) return [];
-  return [{ workloads: ["register"], releases: releases.slice(0, fitting), ...common, seeds: 1 }];
-}
+/** The parts of the plan `docker`, with their shares of its runs. The first ones find the most. */
+const dockerParts = [
+  { share: 0.2, workloads: ["api"], faults: ["aimed"], rate: 600 },
+  { share: 0.2, workloads: ["api"], faults: ["no-disks"], rate: 1000 },
+  // These show every loss of a write or of a session, and few enough writes allow a DIFF.
+  { share: 0.15, workloads: ["register", "set", "sessions"], faults: ["aimed"] },
+  {
+    share: 0.35,
+    workloads: workloadNames.filter((name) => name !== "api"),
+    faults: ["no-disks"],
+    rate: 1000,
+  },
+  // Every release has open defects that these faults provoke.
+  { share: 0.1, workloads: ["register", "set"], faults: ["disks"], rate: 1000 },
+];
 
 /**
- * Every release, every workload, and every fault that works on this machine, with as many rounds as fit into the
- * time (an hour by default). If not even one round fits, runs become shorter. If that is not enough, each workload
- * runs on one release only, and a night takes as many workloads as fit.
+ * As many runs as fit into the time (an hour by default), each with drawn settings. Together, the nights of a plan cover every
+ * release, every workload, and every fault that works on this machine.
  */
 async function dockerPlan(
-  timeMs: number | undefined,
+  timeMs: number = dockerTimeMs,
   parallel: number,
   releases: readonly string[] = usualReleases,
 ): Promise<WrittenPlan> {
-  const totalMs = timeMs ?? dockerTimeMs;
-  const availableMs = (1 - aimedShare - disksShare) * totalMs * parallel;
-  const combinations = releases.length * workloadNames.length;
-  const fitting = Math.floor(availableMs / (usualMs + overheadMs) / combinations);
-  const common = { cluster: "docker", faults: ["no-disks"], seeds: Math.max(1, Math.min(1000, fitting)) };
-  const eachMs = Math.min(usualMs, Math.floor(availableMs / combinations - overheadMs));
-  const runs =
-    eachMs >= shortestMs
-      ? [{ workloads: "all", releases, ...common, time: seconds(eachMs) }]
-      : workloadNames.map((name, i) => ({
-          workloads: [name],
-          releases: [releases[i % releases.length]!],
-          ...common,
-          time: seconds(
-            Math.max(shortestMs, Math.min(usualMs, availableMs / workloadNames.length - overheadMs)),
-          ),
-        }));
-  const others = [
-    ...runsThatFit("aimed", aimedShare * totalMs * parallel, releases),
-    ...runsThatFit("disks", disksShare * totalMs * parallel, releases),
-  ];
-  const fitsAll = availableMs / workloadNames.length >= shortestMs + overheadMs;
-  return {
-    name: "docker",
-    ...budget(totalMs),
-    keep: { days: 30, size: "40g" },
-    ...(fitsAll
-      ? {}
-      : { runsMax: Math.max(1, others.length + Math.floor(availableMs / (shortestMs + overheadMs))) }),
-    runs: [...others, ...runs],
-  };
+  const total = Math.max(1, Math.floor(timeMs / (runMs + dockerOverheadMs))) * parallel;
+  let [shares, planned] = [0, 0];
+  const runs = dockerParts.flatMap(({ share, ...part }) => {
+    shares += share;
+    const runsMax = Math.min(total, Math.ceil(shares * total - 0.01)) - planned;
+    planned += runsMax;
+    const seeds = Math.min(1000, Math.ceil(runsMax / (releases.length * part.workloads.length)));
+    return runsMax === 0
+      ? []
+      : [{ ...part, releases, cluster: "docker", vary: true, time: formatDuration(runMs), seeds, runsMax }];
+  });
+  return { name: "docker", ...budget(timeMs), keep: { days: 30, size: "40g" }, runs };
 }
 
 /** Guards the harness: it must still find the defects that it has found before. */
@@ -151,8 +125,4 @@ async function huntPlan(
 
 function budget(timeMs: number | undefined): { readonly time?: string } {
   return timeMs === undefined ? {} : { time: formatDuration(timeMs) };
-}
-
-function seconds(ms: number): string {
-  return `${Math.floor(ms / 1000)}s`;
 }

@@ -95,7 +95,8 @@ function resultOf(
   run: KeptRun | undefined,
   { status, detail, ms }: Ended & { readonly ms: number },
 ): JobResult {
-  const verdicts = run?.manifest.verdicts ?? [];
+  const found = run?.manifest.verdicts ?? [];
+  const verdicts = job.topic.kind === "run" ? withoutKnownCauses(found) : found;
   const outcomes: readonly Outcome[] = [
     ...verdicts.map(({ verdict }) => verdict),
     ...(status === "done" && verdicts.length > 0 ? [] : (["unknown"] as const)),
@@ -127,6 +128,17 @@ function resultOf(
     seconds: Math.max(0, ms / 1000),
     evidence: (run?.manifest.kind === "run" ? run.manifest.evidence : undefined) ?? null,
   };
+}
+
+/** Replaces the violations that a known defect has caused by one entry for that defect. They are no news. */
+function withoutKnownCauses(verdicts: readonly Verdict[]): readonly Verdict[] {
+  const renamed = verdicts.map(({ causedBy, ...verdict }): Verdict =>
+    causedBy === undefined ? verdict : { name: causedBy, verdict: "known-defect", detail: verdict.detail },
+  );
+  return renamed.filter(
+    (verdict) =>
+      verdict.verdict !== "known-defect" || renamed.find(({ name }) => name === verdict.name) === verdict,
+  );
 }
 
 /** The length of a verdict's text in the summary. The run's report has all of it. */

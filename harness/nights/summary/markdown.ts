@@ -34,14 +34,16 @@ export function markdownOf(summary: NightSummary): string {
 }
 
 function failure(group: FailureGroup): string {
-  const { verdict, property, where, isNew, since, summary, jobs } = group;
+  const { verdict, property, where, isNew, since, summary, jobs, baseline, shrunk } = group;
   const when = isNew ? "**new**" : `since ${since.slice(0, 10)}`;
   const rest = jobs.length - commandsShown;
   return [
     `### ${mark[verdict]} ${text(property)}: ${text(where)} (${when}, ${jobs.length} ${jobs.length === 1 ? "job" : "jobs"})`,
     text(summary),
+    ...(baseline === undefined ? [] : [text(baseline)]),
     fence(
       [
+        ...(shrunk === undefined ? [] : [shrunk]),
         ...jobs.slice(0, commandsShown).map(({ command }) => command),
         ...(rest > 0 ? [`# and ${rest} more`] : []),
       ].join("\n"),

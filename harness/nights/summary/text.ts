@@ -4,6 +4,7 @@ import { verdictMarks } from "../../terminal/verdicts.ts";
 
 /** The number of failures that are listed. The page has all of them. */
 const groupsShown = 20;
+const gapsShown = 3;
 
 /** A night's summary for people. */
 export function summaryLines(summary: NightSummary, directory: string): readonly string[] {
@@ -12,14 +13,17 @@ export function summaryLines(summary: NightSummary, directory: string): readonly
   return [
     ...failures
       .slice(0, groupsShown)
-      .flatMap(({ verdict: each, property, where, isNew, since, summary: text, jobs }) => [
+      .flatMap(({ verdict: each, property, where, isNew, since, summary: text, jobs, baseline, shrunk }) => [
         `${verdictMarks[each]}  ${property}, ${where}: ${jobs.length} ${jobs.length === 1 ? "job" : "jobs"}, ${isNew ? "new" : `since ${since.slice(0, 10)}`}`,
         `          ${text}`,
-        `          reproduce: ${jobs[0]?.command ?? ""}`,
+        ...(baseline === undefined ? [] : [`          ${baseline}`]),
+        `          reproduce: ${shrunk ?? jobs[0]?.command ?? ""}`,
       ]),
     ...(more > 0 ? [`          and ${more} more`] : []),
     ...gone.map(({ property, where }) => `gone      ${property}, ${where}`),
-    ...coverage.never.map((words) => `not covered yet: ${words}`),
+    ...(coverage.never.length > gapsShown
+      ? [`not covered yet: ${coverage.never.length} combinations, which the summary lists`]
+      : coverage.never.map((words) => `not covered yet: ${words}`)),
     "",
     `${verdict}: nightly ${plan}: ${headline(summary)}${endingSentence(summary)}`,
     `summary: ${join(directory, nightFiles.page)}`,

@@ -35,6 +35,7 @@ export * from "./zookeeper-3023.ts";
 export * from "./zookeeper-3598.ts";
 export * from "./zookeeper-3642.ts";
 export * from "./zookeeper-3911.ts";
+export * from "./zookeeper-4026.ts";
 export * from "./zookeeper-4394.ts";
 export * from "./zookeeper-4643.ts";
 export * from "./zookeeper-4646.ts";

@@ -12,6 +12,7 @@ export const sessionReturns: ServerDefect = {
   seenOn: ["3.8.6", "3.9.5"],
   method: "LearnerHandler.run",
   fixedIn: [],
+  symptoms: ["applies a write of a session that has returned"],
   reproductions: [
     {
       shows: { violates: "client-order" },

@@ -2,14 +2,14 @@ import type { Event, Evidence } from "../../history/events.ts";
 import type { Json, JsonObject } from "../../json.ts";
 import type { Zxid } from "../../zxid.ts";
 import { integer, objectOf, synced, text } from "./history-fields.ts";
-import type { WatchEvent, WatchEventType, ZnodeAnswer, ZnodeRequest } from "./operations.ts";
+import type { WatchEvent, WatchEventType, ZnodeAnswer, ClientRequest } from "./operations.ts";
 
 /*
  * How a history records operations on znodes. Code that drives an ensemble writes this form, and the checkers of
  * ZooKeeper's promises read it.
  *
- * OPERATIONS are events of numbered processes. One process uses one session at a time, one session belongs to one
- * process at a time; a session moves from one connection to the next only together with its process.
+ * OPERATIONS are events of numbered processes. One process uses one session at a time. A session that pipelines has one
+ * process for each request in flight, and has sent its requests in the order of their invocations.
  *
  *   invoke  f = the request's `op` ("getData"), or `sync+getData`, `sync+exists`, `sync+getChildren` for a sync
  *           followed by that read on the same connection; value = the request's fields without `op`.
@@ -30,9 +30,14 @@ import type { WatchEvent, WatchEventType, ZnodeAnswer, ZnodeRequest } from "./op
  *   connect          {session, process, server, resumed, timeoutMs, lastZxidSeen}
  *   disconnect       {session, process, server, reason}: the connection is gone, and its watches with it
  *   session-expired  {session, process}: a server said so
+ *   connect-failed   {session, process, server}: the session tried to return to a server that has not answered one of its
+ *                    writes. That server may still tell the leader that it has the session again.
  */
 export const watchesProcess = "watches";
 export const sessionsProcess = "sessions";
+
+/** Part of the reason of a `disconnect` if the server sent something that no client can accept. */
+export const brokeProtocol = "broke the protocol";
 
 /** An event without what the recorder adds (index, time). */
 export type EventDraft = Omit<Event, "index" | "time">;
@@ -53,7 +58,7 @@ export interface InvocationOptions {
 /** The event that announces a request. */
 export function znodeInvocation(
   process: number,
-  request: ZnodeRequest,
+  request: ClientRequest,
   options: InvocationOptions = {},
 ): EventDraft {
   return { process, type: "invoke", f: functionOf(request, options), value: requestValue(request, options) };
@@ -62,7 +67,7 @@ export function znodeInvocation(
 /** The event that reports the outcome of a request. */
 export function znodeCompletion(
   process: number,
-  request: ZnodeRequest,
+  request: ClientRequest,
   outcome: ZnodeOutcome,
   connection: { readonly session: string; readonly server: string },
   options: InvocationOptions = {},
@@ -119,6 +124,12 @@ export type SessionEvent =
       readonly server: string;
       readonly reason: string;
     }
+  | {
+      readonly f: "connect-failed";
+      readonly session: string;
+      readonly process: number;
+      readonly server: string;
+    }
   | { readonly f: "session-expired"; readonly session: string; readonly process: number };
 
 /** A session lifecycle event. */
@@ -168,6 +179,8 @@ export function parseSessionEvent(event: Event): SessionEvent | undefined {
         server: text(event, fields, "server"),
         reason: typeof fields["reason"] === "string" ? fields["reason"] : "",
       };
+    case "connect-failed":
+      return { f: "connect-failed", session, process, server: text(event, fields, "server") };
     case "session-expired":
       return { f: "session-expired", session, process };
     default:
@@ -179,11 +192,11 @@ export function isFinalRead(invocation: Event): boolean {
   return (invocation.value as JsonObject | null)?.["final"] === true;
 }
 
-function functionOf(request: ZnodeRequest, options: InvocationOptions): string {
+function functionOf(request: ClientRequest, options: InvocationOptions): string {
   return options.synced === true ? `${synced}${request.op}` : request.op;
 }
 
-function requestValue(request: ZnodeRequest, options: InvocationOptions): JsonObject {
+function requestValue(request: ClientRequest, options: InvocationOptions): JsonObject {
   const { op: _, ...fields } = request;
   const value = fields as unknown as JsonObject;
   return options.final === true ? { ...value, final: true } : value;

@@ -12,3 +12,5 @@ export * from "./watches.ts";
 export * from "./znode.ts";
 export { checkAnswer, checkedOperation, createModes, isSynced } from "./history-fields.ts";
 export * from "./history-form.ts";
+
+export * from "./server-traits.ts";

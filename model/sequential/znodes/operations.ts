@@ -79,13 +79,16 @@ export type ZnodeRequest =
     }
   | { readonly op: "closeSession" };
 
-/** Client reads that the project's own workloads do not need, so they do not appear in histories. */
+/** Reads that only the servers' transaction logs can judge (checkers/answers). */
 export type QueryRequest =
   | { readonly op: "multiRead"; readonly operations: readonly SubRead[] }
   | { readonly op: "getEphemerals"; readonly prefix: string }
   | { readonly op: "getAllChildrenNumber"; readonly path: string }
   | { readonly op: "checkWatches"; readonly path: string; readonly kind: WatcherKind }
   | { readonly op: "whoAmI" };
+
+/** Everything that a client can ask. */
+export type ClientRequest = ZnodeRequest | QueryRequest;
 
 /** The operations allowed in a multiRead. */
 export interface SubRead {

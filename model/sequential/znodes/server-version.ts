@@ -7,12 +7,14 @@ export interface ServerFeatures {
   readonly version: string;
   /** create answers with a Stat; containers, TTL nodes, removeWatches, reconfig exist (3.5). */
   readonly extendedOperations: boolean;
-  /** addWatch and setWatches2 exist (3.6). */
+  /** addWatch, setWatches2, multiRead, getEphemerals and getAllChildrenNumber exist (3.6). */
   readonly persistentWatches: boolean;
   /** The transaction of a closed session lists the paths that it deletes (3.6). */
   readonly closeSessionListsPaths: boolean;
   /** delete checks the parent's ACL before it looks for the node: NoAuth rather than NoNode (3.6). */
   readonly deleteChecksAclFirst: boolean;
+  /** whoAmI and hard quotas exist (3.7). */
+  readonly hardQuotas: boolean;
   /** Watch events carry their trigger's zxid (3.9, ZOOKEEPER-4655). */
   readonly eventZxids: boolean;
   /**
@@ -22,6 +24,8 @@ export interface ServerFeatures {
   readonly watchModesCoexist: boolean;
   /** exists and watch events ask for READ on the node (3.8.4, 3.9.2; CVE-2024-23944). */
   readonly eventsNeedRead: boolean;
+  /** The same for the changes that setWatches reports, except deletions (3.8.7, 3.9.6). */
+  readonly missedEventsNeedRead: boolean;
   /** A version that wraps round skips -1 (3.10, ZOOKEEPER-4743). */
   readonly versionSkipsMinusOne: boolean;
 }
@@ -41,9 +45,11 @@ export function serverFeatures(version: string): ServerFeatures {
     persistentWatches: since("3.6.0"),
     closeSessionListsPaths: since("3.6.0"),
     deleteChecksAclFirst: since("3.6.0"),
+    hardQuotas: since("3.7.0"),
     eventZxids: since("3.9.0"),
     watchModesCoexist: since("3.9.0"),
     eventsNeedRead: since("3.8.4", "3.9.2"),
+    missedEventsNeedRead: since("3.8.7", "3.9.6"),
     versionSkipsMinusOne: since("3.10.0"),
   };
 }

@@ -10,6 +10,7 @@ import type {
   WatcherKind,
   ZnodeAnswer,
   ZnodeRequest,
+  ClientRequest,
 } from "./operations.ts";
 import type { WriteRequest } from "./prepare.ts";
 import { countBelow, ephemeralsBelow, shownIdentities } from "./queries.ts";
@@ -17,7 +18,7 @@ import { latestFeatures, type ServerFeatures } from "./server-version.ts";
 import type { Applied, TransactionBody, TransactionHeader } from "./transactions.ts";
 import { type TreeListener, ZnodeTree } from "./tree.ts";
 import { watchMode, WatchManager } from "./watches.ts";
-import { statOf, type Znode } from "./znode.ts";
+import { statOf, type Znode, ttlOf } from "./znode.ts";
 
 /** What a server answers from its own tree, without a transaction. */
 export type LocalRequest = Exclude<ZnodeRequest, WriteRequest> | QueryRequest;
@@ -33,7 +34,7 @@ export interface ZnodeServerOptions<Watcher> {
   readonly tree?: ZnodeTree;
 }
 
-export function isWrite(request: ZnodeRequest | QueryRequest): request is WriteRequest {
+export function isWrite(request: ClientRequest): request is WriteRequest {
   switch (request.op) {
     case "create":
     case "delete":
@@ -147,8 +148,9 @@ export class ZnodeServer<Watcher> implements TreeListener {
         });
       case "checkWatches": {
         const { path, kind } = request;
-        const children = kind !== "data" && this.#childWatches.has(path, watcher);
-        const found = children || (kind !== "children" && this.#dataWatches.has(path, watcher));
+        const mode = kind === "any" ? undefined : watchMode.standard;
+        const children = kind !== "data" && this.#childWatches.has(path, watcher, mode);
+        const found = children || (kind !== "children" && this.#dataWatches.has(path, watcher, mode));
         return found ? { error: null, zxid, result: {} } : { error: "NoWatcher", zxid };
       }
       case "whoAmI":
@@ -234,7 +236,8 @@ export class ZnodeServer<Watcher> implements TreeListener {
   /** What a client sends after a reconnection (DataTree.setWatches): missed changes fire now, without a zxid. */
   #setWatches(request: Extract<ZnodeRequest, { op: "setWatches" }>, watcher: Watcher): void {
     const tell = (type: WatchEvent["type"], path: string): void => {
-      this.#deliver(watcher, { type, path, zxid: -1 });
+      const acl = this.features.missedEventsNeedRead ? this.#tree.node(path)?.acl : undefined;
+      this.#notify(watcher, { type, path, zxid: -1 }, acl);
     };
     for (const path of request.data) {
       const node = this.#tree.node(path);
@@ -282,7 +285,7 @@ export function expiredNodes(tree: ZnodeTree, nowMs: number): readonly string[] 
   for (const path of tree.ttls) {
     const node = tree.node(path);
     if (node === undefined || (node.children?.size ?? 0) > 0) continue;
-    const ttlMs = Number.parseInt(node.ephemeralOwner.slice(8), 16);
+    const ttlMs = ttlOf(node.ephemeralOwner);
     if (ttlMs !== 0 && nowMs - node.mtime > ttlMs) expired.push(path);
   }
   return expired;

@@ -61,3 +61,24 @@ export interface Transaction {
 
 /** The result of applying a transaction: the reply to its client. */
 export type Applied = ZnodeAnswer;
+
+export interface RefusedPart {
+  readonly error: ErrorCode;
+  /** Its position in a multi; 0 for other transactions. */
+  readonly at: number;
+}
+
+/**
+ * Why a transaction has no effect; undefined if it has one. A server may log a failed multi after it has replaced the parts
+ * before the culprit, too.
+ */
+export function refusalIn(body: TransactionBody): RefusedPart | undefined {
+  const parts = body.type === "multi" ? body.transactions : [body];
+  let refused: RefusedPart | undefined;
+  for (const [at, part] of parts.entries()) {
+    if (part.type !== "error") continue;
+    if (part.error !== "RuntimeInconsistency") return { error: part.error, at };
+    refused ??= { error: part.error, at };
+  }
+  return refused;
+}

@@ -6,12 +6,14 @@ import { byteLength, nodeDigest } from "./digest.ts";
 import { bareNode, newNode, ownerOf } from "./new-node.ts";
 import type { Acl, ErrorCode, SubResult, ZnodeResult } from "./operations.ts";
 import { nodeName, parentPath } from "./paths.ts";
-import type {
-  Applied,
-  CreateBody,
-  SubTransactionBody,
-  TransactionBody,
-  TransactionHeader,
+import {
+  type Applied,
+  type CreateBody,
+  type SubTransactionBody,
+  type TransactionBody,
+  type TransactionHeader,
+  type RefusedPart,
+  refusalIn,
 } from "./transactions.ts";
 import { noOwner, ownerKind, type Znode, type PersistedZnode, statOf } from "./znode.ts";
 
@@ -257,10 +259,9 @@ export class ZnodeTree {
   }
 
   #applyMulti(header: TransactionHeader, transactions: readonly SubTransactionBody[]): Applied {
-    const culprit = transactions.find((body) => body.type === "error");
-    if (culprit !== undefined && culprit.type === "error") {
-      return { error: culprit.error, zxid: header.zxid, results: failedResults(transactions) };
-    }
+    const refusal = refusalIn({ type: "multi", transactions });
+    if (refusal !== undefined)
+      return { error: refusal.error, zxid: header.zxid, results: failedResults(transactions, refusal) };
     const results: SubResult[] = [];
     let error: ErrorCode | null = null;
     for (const body of transactions) {
@@ -406,15 +407,11 @@ const nothing: ZnodeResult = {};
 const emptyPaths: ReadonlySet<string> = new Set();
 
 /** In a failed multi, operations before the culprit are "ok", and those after it are RuntimeInconsistency. */
-function failedResults(transactions: readonly SubTransactionBody[]): SubResult[] {
-  let failed = false;
-  return transactions.map((body): SubResult => {
-    if (body.type === "error") {
-      failed = true;
-      return { op: "error", error: body.error };
-    }
-    return { op: "error", error: failed ? "RuntimeInconsistency" : "ok" };
-  });
+function failedResults(transactions: readonly SubTransactionBody[], { error, at }: RefusedPart): SubResult[] {
+  return transactions.map((_, i) => ({
+    op: "error",
+    error: i < at ? "ok" : i === at ? error : "RuntimeInconsistency",
+  }));
 }
 
 function resultOf(body: TransactionBody, node: Znode | undefined): ZnodeResult {

@@ -5,7 +5,7 @@ import { latestFeatures, type ServerFeatures } from "./server-version.ts";
 export const watchMode = { standard: 1, persistent: 2, recursive: 4 } as const;
 export type WatchMode = (typeof watchMode)[keyof typeof watchMode];
 
-/** Takes an event; `acl` is the triggering node's (undefined for events of setWatches, which no ACL filters). */
+/** Takes an event; `acl` is the triggering node's (undefined if no ACL filters the event). */
 export type Deliver<Watcher> = (watcher: Watcher, event: WatchEvent, acl: readonly Acl[] | undefined) => void;
 
 /**
@@ -42,8 +42,10 @@ export class WatchManager<Watcher> {
     paths.add(path);
   }
 
-  has(path: string, watcher: Watcher): boolean {
-    return this.#modes.get(path)?.has(watcher) === true;
+  /** Looks for any mode if `mode` is absent or the server's modes replace each other. */
+  has(path: string, watcher: Watcher, mode?: WatchMode): boolean {
+    const modes = this.#modes.get(path)?.get(watcher) ?? 0;
+    return (mode === undefined || !this.#features.watchModesCoexist ? modes : modes & mode) !== 0;
   }
 
   /** Removes all modes if `mode` is absent or the server's modes replace each other. False if there was no watch. */

@@ -12,6 +12,11 @@ export function ttlOwner(ttlMs: number): string {
   return `0xff${ttlMs.toString(16).padStart(14, "0")}`;
 }
 
+/** The time to live in such an owner, in ms. */
+export function ttlOf(ephemeralOwner: string): number {
+  return Number.parseInt(ephemeralOwner.slice(8), 16);
+}
+
 export type OwnerKind = "none" | "session" | "container" | "ttl";
 
 export function ownerKind(ephemeralOwner: string): OwnerKind {

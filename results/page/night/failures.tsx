@@ -38,7 +38,7 @@ function Group({
   readonly group: FailureGroup;
   readonly listing: Listing;
 }): ComponentChild {
-  const { verdict, isNew, property, where, since, jobs, summary } = group;
+  const { verdict, isNew, property, where, since, jobs, summary, baseline, shrunk } = group;
   const rest = jobs.slice(jobsShown);
   return (
     <div class="failure">
@@ -57,6 +57,19 @@ function Group({
       <p>
         <Data text={summary} max={600} />
       </p>
+      {baseline === undefined ? null : (
+        <p>
+          <Data text={baseline} max={600} />
+        </p>
+      )}
+      {shrunk === undefined ? null : (
+        <p>
+          A smaller run fails too:{" "}
+          <code>
+            <Data text={shrunk} max={1000} />
+          </code>
+        </p>
+      )}
       <Commands jobs={jobs.slice(0, jobsShown)} listing={listing} />
       {rest.length === 0 ? null : (
         <details>

@@ -1,0 +1,73 @@
+import type { Event } from "../../model/history/index.ts";
+import type { ServerTraits } from "../../model/sequential/znodes/index.ts";
+import type { ServerDisk } from "../../model/server-disk.ts";
+import { withShownDefect } from "../known-issues.ts";
+import { PromiseCheck } from "../promise-check.ts";
+import { committedLog } from "../transaction-logs/index.ts";
+import type { Verdict } from "../verdict.ts";
+import { exchangesOf } from "./exchanges.ts";
+import { type Mismatch, type Subject, replay } from "./replay.ts";
+import { checkRequestOrder } from "./request-order.ts";
+
+export interface AnswersInput {
+  /** A history of our own clients. */
+  readonly events: readonly Event[];
+  /** The disks of all servers. They must agree (`checkTransactionLogs`). */
+  readonly disks: readonly ServerDisk[];
+  /** One for each release in the ensemble. */
+  readonly traits: readonly [ServerTraits, ...ServerTraits[]];
+}
+
+const meanings: { readonly [subject in Subject]: readonly [meaning: string, held: string, unit: string] } = {
+  transactions: [
+    "The leader logs for each request the transaction that the znode model prepares.",
+    "the znode model prepares the same transactions",
+    "transactions",
+  ],
+  answers: [
+    "Every answer has all that the znode model answers at its zxid, and nothing else.",
+    "the znode model gives the same answers",
+    "answers",
+  ],
+  "watch-events": [
+    "Between two answers, a connection gets exactly the watch events that the znode model sends.",
+    "the znode model sends the same watch events",
+    "events",
+  ],
+};
+
+/**
+ * Compares transactions, answers and watch events with the znode model, in the order of the servers' logs (README.md). In an
+ * ensemble of several releases, something is wrong only if none of them does it. O(n log n) for each release.
+ */
+export function checkAnswers({ events, disks, traits }: AnswersInput): readonly Verdict[] {
+  const log = committedLog(disks);
+  const last = events.at(-1);
+  if (log === undefined || last === undefined) {
+    const detail = "The disks do not have an unbroken log that begins at a snapshot.";
+    return [{ name: "answers", meaning: meanings.answers[0], verdict: "holds", vacuous: true, detail }];
+  }
+  const exchanges = exchangesOf(events);
+  const [oldest, ...others] = traits;
+  const { mismatches, judged, skipped } = replay(log, exchanges, oldest);
+  const keyOf = ({ subject, key }: Mismatch): string => `${subject} ${key}`;
+  const elsewhere = others.map(
+    (each) => new Set(replay(log, exchangesOf(events), each).mismatches.map(keyOf)),
+  );
+  const certain = mismatches.filter((each) => elsewhere.every((keys) => keys.has(keyOf(each))));
+  const verdicts = (Object.keys(meanings) as Subject[]).map((subject) => {
+    const [meaning, held, unit] = meanings[subject];
+    const promise = new PromiseCheck(subject, meaning);
+    promise.checked(judged[subject]);
+    for (const [reason, count] of skipped[subject]) promise.notJudged(reason, count);
+    const found = certain.filter((each) => each.subject === subject);
+    // A known defect must not hide another finding.
+    const unexplained = found.filter(({ symptom }) => symptom === undefined);
+    for (const { summary, events: shown } of unexplained.length > 0 ? unexplained : found)
+      promise.broken(summary, shown.at(-1) ?? last, shown);
+    const verdict = promise.verdict(held, unit);
+    const symptom = unexplained.length === 0 ? found[0]?.symptom : undefined;
+    return symptom === undefined ? verdict : withShownDefect(verdict, symptom);
+  });
+  return [...verdicts, checkRequestOrder(log, exchanges, events)];
+}

@@ -1,0 +1,1 @@
+export { checkAnswers, type AnswersInput } from "./check.ts";

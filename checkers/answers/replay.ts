@@ -1,0 +1,246 @@
+import type { Symptom } from "../../model/defects/index.ts";
+import { type Event, isAnswer } from "../../model/history/index.ts";
+import { fieldsOf } from "../../model/json.ts";
+import {
+  type ClientRequest,
+  type ServerTraits,
+  type WatchEvent,
+  type ZnodeAnswer,
+  type ZnodeResult,
+  ZnodeServer,
+  digestVersion,
+  isWrite,
+  parseWatchEvent,
+} from "../../model/sequential/znodes/index.ts";
+import type { LoggedTransaction } from "../../model/server-disk.ts";
+import { type Zxid, counterOf, formatZxid } from "../../model/zxid.ts";
+import { groupBy } from "../group-by.ts";
+import type { CommittedLog } from "../transaction-logs/index.ts";
+import { differenceOf } from "./difference.ts";
+import { type Conversation, type Exchange, nameOf, superuser, writesByHeader } from "./exchanges.ts";
+import { Quotas } from "./quotas.ts";
+import { TransactionJudge, sessionErrors } from "./transactions.ts";
+
+export type Subject = "transactions" | "answers" | "watch-events";
+
+/** Something that the model does differently. */
+export interface Mismatch {
+  readonly subject: Subject;
+  /** Equal for the same transaction or answer in every replay. */
+  readonly key: number;
+  readonly summary: string;
+  /** The last one shows the mismatch. Empty for a transaction without a request. */
+  readonly events: readonly Event[];
+  readonly symptom?: Symptom | undefined;
+}
+
+export interface Replayed {
+  readonly mismatches: readonly Mismatch[];
+  readonly judged: Readonly<Record<Subject, number>>;
+  /** The number of cases that were left out, by reason. */
+  readonly skipped: Readonly<Record<Subject, ReadonlyMap<string, number>>>;
+}
+
+const purged = "their part of the logs was purged";
+
+/** Applies a log, and lets the model answer each request at the zxid of its reply. O(n log n). */
+export function replay(log: CommittedLog, exchanges: readonly Exchange[], traits: ServerTraits): Replayed {
+  return new LogReplay(log, traits).run(exchanges);
+}
+
+class LogReplay implements Replayed {
+  readonly mismatches: Mismatch[] = [];
+  readonly judged = { transactions: 0, answers: 0, "watch-events": 0 };
+  readonly skipped = { transactions: new Map(), answers: new Map(), "watch-events": new Map() };
+  readonly #log: CommittedLog;
+  readonly #traits: ServerTraits;
+  readonly #server: ZnodeServer<Conversation>;
+  readonly #quotas: Quotas;
+  readonly #transactions: TransactionJudge;
+  /** False while the tree may have effects of later transactions. */
+  #isExact: boolean;
+  /** Connections whose watches are unknown, because they began before that. */
+  readonly #older = new Set<Conversation>();
+  /** The last transaction's request, and its answer. */
+  #applied: readonly [Exchange | undefined, ZnodeAnswer] | undefined;
+  /** The transaction that is being applied; -1 between them. */
+  #cause: Zxid = -1;
+
+  constructor(log: CommittedLog, traits: ServerTraits) {
+    this.#log = log;
+    this.#traits = traits;
+    this.#isExact = log.start.lastProcessedZxid === 0;
+    this.#server = new ZnodeServer<Conversation>({
+      features: traits.features,
+      tree: log.start,
+      deliver: ({ due }, event) => due.push({ event, cause: this.#cause }),
+      identities: ({ identities }) => (traits.checksAcls ? identities : [...identities, ...superuser]),
+      session: ({ session }) => session,
+    });
+    this.#quotas = new Quotas(this.#server.tree);
+    this.#transactions = new TransactionJudge(this.#server.tree, traits, this.#quotas);
+  }
+
+  run(exchanges: readonly Exchange[]): Replayed {
+    const requestOf = writesByHeader(exchanges);
+    const zxidOf = ({ completion }: Exchange): Zxid => completion.zxid ?? 0;
+    const answered = exchanges
+      .filter(({ completion }) => isAnswer(completion))
+      .toSorted((a, b) => zxidOf(a) - zxidOf(b));
+    let next = 0;
+    for (const record of this.#log.records) {
+      const { header } = record.transaction;
+      while (next < answered.length && zxidOf(answered[next]!) < header.zxid) this.#answer(answered[next++]!);
+      this.#apply(record, requestOf(header));
+    }
+    for (const exchange of answered.slice(next)) this.#answer(exchange);
+    return this;
+  }
+
+  #apply({ transaction, digest }: LoggedTransaction, exchange: Exchange | undefined): void {
+    const { header, body } = transaction;
+    const judgement = this.#transactions.judge(transaction, exchange);
+    if (!this.#isExact) this.#skip("transactions", purged);
+    else if (judgement === "undecided")
+      this.#skip(
+        "transactions",
+        "the leader may not have applied a change of an ACL, a quota or a session yet",
+      );
+    else if (judgement !== undefined) this.judged.transactions++;
+    if (this.#isExact && typeof judgement === "object") {
+      const cause = exchange === undefined ? body.type : nameOf(exchange);
+      this.mismatches.push({
+        subject: "transactions",
+        key: header.zxid,
+        summary: `For ${cause}, the leader logged ${formatZxid(header.zxid)} with ${judgement.wrong}`,
+        events: exchange === undefined ? [] : [exchange.invocation, exchange.completion],
+      });
+    }
+    this.#cause = header.zxid;
+    this.#applied = [exchange, this.#server.apply(header, body)];
+    this.#cause = -1;
+    this.#isExact ||= digest?.version === digestVersion && Number(digest.value) === this.#server.tree.digest;
+  }
+
+  #answer(exchange: Exchange): void {
+    const { conversation, completion, invocation } = exchange;
+    conversation.identities = exchange.identities;
+    if (this.#isExact) {
+      const difference = this.#differenceOf(exchange);
+      if (difference !== undefined)
+        this.mismatches.push({
+          subject: "answers",
+          key: completion.index,
+          summary: `${completion.server} answered ${nameOf(exchange)} at ${formatZxid(completion.zxid ?? 0)} with ${difference}`,
+          events: [invocation, completion],
+          symptom: /^no results\.\d+\.stat$/.test(difference) ? "leaves the Stat out of a multi" : undefined,
+        });
+    } else {
+      this.#older.add(conversation);
+      this.#skip("answers", purged);
+    }
+    if (this.#older.has(conversation)) this.#skip("watch-events", purged, exchange.events.length);
+    else this.#compareEvents(exchange);
+    conversation.due = [];
+    if (conversation.last === exchange) this.#server.disconnect(conversation);
+  }
+
+  #differenceOf(exchange: Exchange): string | undefined {
+    const { request, completion, conversation } = exchange;
+    const { zxid = 0, error = "ok", value } = completion;
+    const found = { ...fieldsOf(value), outcome: error };
+    if (sessionErrors.has(error)) return undefined;
+    if (counterOf(zxid) > 0 && zxid !== this.#server.tree.lastProcessedZxid)
+      return "a zxid that the ensemble has not committed";
+    if (/^(check|remove)Watches$/.test(request.op) && this.#older.has(conversation)) return undefined;
+    const [written, applied] = this.#applied ?? [];
+    const expected = !isWrite(request)
+      ? this.#server.answer(request, conversation)
+      : written === exchange
+        ? applied
+        : undefined;
+    // `acknowledged-on-disk` finds a successful write that the log lacks.
+    if (expected === undefined) return error === "ok" ? undefined : `${error}, which is not in the log`;
+    // Servers write below /zookeeper without a transaction.
+    if ("path" in request && request.path.startsWith("/zookeeper"))
+      return this.#differenceOfCounters(exchange);
+    this.judged.answers++;
+    if (expected.error !== null)
+      return differenceOf(
+        { outcome: expected.error, results: request.op === "multi" ? expected.results : undefined },
+        found,
+      );
+    return differenceOf(
+      { outcome: "ok", ...this.#promised(request, expected.result) },
+      withoutAddresses(found),
+    );
+  }
+
+  #differenceOfCounters({ request, completion }: Exchange): string | undefined {
+    const isCounted =
+      request.op === "getData" && completion.type === "ok" && this.#traits.quotas !== "ignored";
+    const data = isCounted ? this.#quotas.countersOf(request.path) : undefined;
+    if (data === undefined) return undefined;
+    this.judged.answers++;
+    return differenceOf(
+      { data },
+      { data: /^count=-?\d+,bytes=-?\d+/.exec(String(fieldsOf(completion.value)["data"]))?.[0] },
+    );
+  }
+
+  /** The parts of the model's result that this request gets from this release. */
+  #promised({ op }: ClientRequest, result: ZnodeResult): object {
+    if (op === "check") return {};
+    if (this.#traits.features.extendedOperations) return withoutAddresses(result);
+    const results = result.results?.map((each) =>
+      each.op === "create" ? { ...each, stat: undefined } : each,
+    );
+    return op === "create" ? { path: result.path } : { ...result, results };
+  }
+
+  /** The events of one transaction may come in any order. */
+  #compareEvents(exchange: Exchange): void {
+    const { conversation, completion, events } = exchange;
+    if (conversation.due.length + events.length === 0) return;
+    this.judged["watch-events"] += Math.max(conversation.due.length, events.length);
+    const left = events.map((event) => ({ event, text: describeEvent(parseWatchEvent(event)!) }));
+    const report = (what: string, event?: Event): void => {
+      const summary = `Before it answered ${nameOf(exchange)}, ${completion.server} ${what}`;
+      this.mismatches.push({
+        subject: "watch-events",
+        key: completion.index,
+        summary,
+        events: [...(event === undefined ? [] : [event]), completion],
+      });
+    };
+    for (const group of groupBy(conversation.due, ({ cause }) => String(cause)).values()) {
+      const sent = left.splice(0, group.length);
+      for (const text of group.map(({ event }) => describeEvent(event))) {
+        const at = sent.findIndex((each) => each.text === text);
+        if (at === -1)
+          return report(
+            `did not send ${text}${sent[0] === undefined ? "" : `; it sent ${sent[0].text} in its place`}`,
+            sent[0]?.event,
+          );
+        sent.splice(at, 1);
+      }
+    }
+    if (left[0] !== undefined) report(`sent ${left[0].text}, which no watch explains`, left[0].event);
+  }
+
+  #skip(subject: Subject, reason: string, count: number = 1): void {
+    const counts = this.skipped[subject];
+    counts.set(reason, (counts.get(reason) ?? 0) + count);
+  }
+}
+
+function describeEvent({ type, path, zxid }: WatchEvent): string {
+  return `${type} ${path}${zxid < 0 ? "" : ` of ${formatZxid(zxid)}`}`;
+}
+
+function withoutAddresses(result: object): object {
+  const { identities } = result as ZnodeResult;
+  return identities === undefined
+    ? result
+    : { ...result, identities: identities.filter(({ scheme }) => scheme === "digest") };
+}

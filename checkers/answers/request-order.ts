@@ -1,0 +1,69 @@
+import { type Event, isAnswer } from "../../model/history/index.ts";
+import { sessionsProcess, refusalIn } from "../../model/sequential/znodes/index.ts";
+import { type Zxid, formatZxid } from "../../model/zxid.ts";
+import { withShownDefect } from "../known-issues.ts";
+import { PromiseCheck } from "../promise-check.ts";
+import type { CommittedLog } from "../transaction-logs/index.ts";
+import type { Verdict } from "../verdict.ts";
+import { type Exchange, nameOf, writesByHeader } from "./exchanges.ts";
+
+/**
+ * Checks that the writes of each session take effect in the order in which it sent them, and at most once. That includes
+ * unanswered writes. O(n).
+ */
+export function checkRequestOrder(
+  { records }: CommittedLog,
+  exchanges: readonly Exchange[],
+  events: readonly Event[],
+): Verdict {
+  const promise = new PromiseCheck(
+    "request-order",
+    "The log has the writes of each session in the order in which it sent them.",
+  );
+  const requestOf = writesByHeader(exchanges);
+  const newest = new Map<string, { readonly exchange: Exchange; readonly zxid: Zxid }>();
+  const late: { readonly exchange: Exchange; readonly zxid: Zxid; readonly after: Exchange }[] = [];
+  for (const { header, body } of records.map(({ transaction }) => transaction)) {
+    const exchange = requestOf(header);
+    if (exchange === undefined || refusalIn(body) !== undefined || body.type === "closeSession") continue;
+    const before = newest.get(header.session);
+    if (before !== undefined) promise.checked();
+    if (before !== undefined && before.exchange.invocation.index >= exchange.invocation.index)
+      late.push({ exchange, zxid: header.zxid, after: before.exchange });
+    else newest.set(header.session, { exchange, zxid: header.zxid });
+  }
+  const unexplained = late.filter(
+    ({ exchange, zxid, after }) => exchange === after || !hasReturned(exchange, zxid, events),
+  );
+  for (const { exchange, zxid, after } of unexplained.length > 0 ? unexplained : late)
+    promise.broken(
+      `${nameOf(exchange)} took effect at ${formatZxid(zxid)}, ${exchange === after ? "for the second time" : `after ${nameOf(after)}, which its session sent later`}`,
+      after.completion,
+      [exchange.invocation, exchange.completion, after.invocation],
+    );
+  const verdict = promise.verdict(
+    "the log has each session's writes in the order in which it sent them",
+    "pairs of writes",
+  );
+  return late.length > 0 && unexplained.length === 0
+    ? withShownDefect(verdict, "applies a write of a session that has returned")
+    : verdict;
+}
+
+/** True if the session contacted the server of its unanswered write again, before anybody had seen that write's zxid. */
+function hasReturned({ completion, conversation }: Exchange, zxid: Zxid, events: readonly Event[]): boolean {
+  if (isAnswer(completion)) return false;
+  for (let at = completion.index; at < events.length; at++) {
+    const event = events[at]!;
+    if (event.session !== conversation.session) continue;
+    if (
+      event.process === sessionsProcess &&
+      event.f.startsWith("connect") &&
+      event.server === completion.server
+    )
+      return true;
+    // The session has been served elsewhere since that transaction.
+    if ((event.zxid ?? 0) >= zxid) return false;
+  }
+  return false;
+}

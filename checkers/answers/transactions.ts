@@ -1,0 +1,132 @@
+import {
+  type AuthId,
+  RequestPreparation,
+  type ServerTraits,
+  type SubRequest,
+  type Transaction,
+  type TransactionBody,
+  type TransactionHeader,
+  ZnodeTree,
+  isWrite,
+  parentPath,
+  ttlOf,
+  type RefusedPart,
+  refusalIn,
+} from "../../model/sequential/znodes/index.ts";
+import { differenceOf } from "./difference.ts";
+import { type Exchange, superuser } from "./exchanges.ts";
+import { Quotas } from "./quotas.ts";
+
+/** What is wrong with a logged transaction; "undecided" if the leader may have seen an older state. */
+export type Judgement = { readonly wrong: string } | "right" | "undecided";
+
+/** They depend on who owns the session, which the log does not say. */
+export const sessionErrors: ReadonlySet<string | undefined> = new Set([
+  "SessionExpired",
+  "SessionMoved",
+  "UnknownSession",
+  "EphemeralOnLocalSession",
+  "ThrottledOp",
+]);
+
+/** Compares transactions with those that the model's leader prepares. Call it for each one, before the tree applies it. */
+export class TransactionJudge {
+  readonly #tree: ZnodeTree;
+  readonly #traits: ServerTraits;
+  readonly #quotas: Quotas;
+  readonly #preparation: RequestPreparation;
+  readonly #closed = new Set<string>();
+  /** Znodes that have lost a child with its session. */
+  readonly #bereaved = new Set<string>();
+
+  constructor(tree: ZnodeTree, traits: ServerTraits, quotas: Quotas) {
+    const { features, extendedTypes } = traits;
+    this.#tree = tree;
+    this.#traits = traits;
+    this.#quotas = quotas;
+    this.#preparation = new RequestPreparation(tree, {
+      features,
+      extendedTypes,
+      checkSessions: false,
+      appliesAtOnce: true,
+    });
+  }
+
+  /** Undefined if there is nothing to compare it with. */
+  judge({ header, body }: Transaction, exchange: Exchange | undefined): Judgement | undefined {
+    if (body.type === "deleteContainer") return this.#collection(header, body.path);
+    if (body.type === "closeSession") {
+      const own = [...this.#tree.ephemeralsOf(header.session)];
+      this.#closed.add(header.session);
+      for (const path of own) this.#bereaved.add(parentPath(path));
+      return judged(body.paths === null ? undefined : differenceOf({ paths: own }, body));
+    }
+    if (exchange === undefined || !isWrite(exchange.request)) return undefined;
+    const { request } = exchange;
+    const refusal = refusalIn(body);
+    if (request.op === "reconfig" || request.op === "closeSession" || sessionErrors.has(refusal?.error))
+      return undefined;
+    // With local sessions, a leader cannot tell a closed session of a follower from a local one.
+    if (refusal === undefined && this.#closed.has(header.session) && !this.#traits.localSessions)
+      return { wrong: "a change, although its session had ended" };
+    const parts = request.op === "multi" ? request.operations : [request];
+    const quota = this.#quota(parts, refusal);
+    if (quota !== undefined) return quota;
+    const differenceFor = (identities: readonly AuthId[]): string | undefined => {
+      const sent = request.op === "check" ? ({ op: "multi", operations: [request] } as const) : request;
+      return differenceOf(shown(this.#preparation.prepare(header, sent, identities)), shown(body));
+    };
+    const difference = differenceFor(
+      this.#traits.checksAcls ? exchange.identities : [...exchange.identities, ...superuser],
+    );
+    if (difference === undefined) return "right";
+    const culprits = refusal === undefined ? parts : parts.slice(0, refusal.at + 1);
+    if (refusal?.error === "NotEmpty" && this.#bereaved.has(culprits.at(-1)?.path ?? "")) return "undecided";
+    const hasNewAcl = culprits
+      .flatMap(({ path }) => [path, parentPath(path)])
+      .some((path) => (this.#tree.node(path)?.aversion ?? 0) > 0);
+    if (
+      hasNewAcl &&
+      (refusal?.error === "NoAuth" || differenceFor([...exchange.identities, ...superuser]) === undefined)
+    )
+      return "undecided";
+    return { wrong: difference };
+  }
+
+  #quota(
+    parts: readonly (SubRequest | { readonly op: "setACL" })[],
+    refusal: RefusedPart | undefined,
+  ): Judgement | undefined {
+    const refusals = parts.map((part) =>
+      this.#traits.quotas === "enforced" && part.op !== "setACL" ? this.#quotas.refuses(part) : "never",
+    );
+    if (refusal === undefined)
+      return refusals.includes("always") ? { wrong: "a change; expected QuotaExceeded" } : undefined;
+    if (refusal.error !== "QuotaExceeded" || refusals[refusal.at] === "never") return undefined;
+    return refusals[refusal.at] === "always" ? "right" : "undecided";
+  }
+
+  /** `ContainerManager` chooses its candidates earlier, so a TTL is counted from the znode's creation. */
+  #collection({ timeMs }: TransactionHeader, path: string): Judgement {
+    const node = this.#tree.node(path);
+    const wrong = (why: string): Judgement => ({ wrong: `the deletion of ${path}, which ${why}` });
+    if (node === undefined) return wrong("does not exist");
+    if ((node.children?.size ?? 0) > 0) return wrong("has children");
+    if (this.#tree.containers.has(path)) return node.creates > 0 ? "right" : wrong("never had a child");
+    if (!this.#tree.ttls.has(path)) return wrong("is neither a container nor has a TTL");
+    const [ageMs, ttlMs] = [timeMs - Math.min(node.ctime, node.mtime), ttlOf(node.ephemeralOwner)];
+    return ageMs >= ttlMs ? "right" : wrong(`is ${ageMs} ms old and has a TTL of ${ttlMs} ms`);
+  }
+}
+
+function judged(difference: string | undefined): Judgement {
+  return difference === undefined ? "right" : { wrong: difference };
+}
+
+/** A transaction with its outcome first, so that a difference in it is reported before those that follow from it. */
+function shown(body: TransactionBody): object {
+  const refusal = refusalIn(body);
+  return refusal === undefined
+    ? { outcome: "ok", ...body }
+    : { outcome: refusal.error, "refused part": refusal.at };
+}

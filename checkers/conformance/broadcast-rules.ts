@@ -1,0 +1,58 @@
+import type { MessageEvent } from "../../model/quorum/index.ts";
+import type { ZabZxid } from "../../model/zab/index.ts";
+import type { Deviation } from "./deviation.ts";
+import { type LearnerConnection, endOf, linksOf } from "./links.ts";
+import { later, showZxid, zxidOf } from "./zxids.ts";
+
+/**
+ * Judges messages from position `from` on by the rules of the broadcast alone. They need no history of the servers, so they
+ * still apply after the members have changed or a disk was replaced. Each learner acknowledges and commits in order, and a
+ * leader commits only what enough followers have acknowledged. O(n).
+ */
+export function checkBroadcast(
+  events: readonly MessageEvent[],
+  from: number,
+  voters: number,
+): { readonly judged: number; readonly deviation: Deviation | undefined } {
+  // The quorum without the leader, if one voter has left.
+  const followersMin = Math.floor((voters - 1) / 2);
+  const links = linksOf(events);
+  /** By epoch and follower: the newest transaction that it has acknowledged. */
+  const logged = new Map<number, Map<number, ZabZxid>>();
+  const problemOf = (
+    { type, zxid: hex = "0" }: MessageEvent,
+    link: LearnerConnection,
+    epoch: number,
+  ): string | undefined => {
+    const zxid = zxidOf(hex);
+    const acknowledged = logged.get(epoch) ?? new Map<number, ZabZxid>();
+    logged.set(epoch, acknowledged);
+    if (type === "PROPOSAL") link.order.proposed(zxid);
+    if (type === "UPTODATE") link.upToDate = true;
+    if (type === "ACK") {
+      const newest = zxid[1] === 0 ? endOf(link) : zxid;
+      if (later(newest, acknowledged.get(link.learner) ?? [0, 0])) acknowledged.set(link.learner, newest);
+      return zxid[1] === 0 ? undefined : link.order.acknowledged(zxid);
+    }
+    if (type !== "COMMIT") return undefined;
+    const followers = [...acknowledged.values()].filter((newest) => !later(zxid, newest)).length;
+    const lacksQuorum = link.upToDate && zxid[0] === epoch && followers < followersMin;
+    return (
+      link.order.committed(zxid) ??
+      (lacksQuorum ? `commits ${showZxid(zxid)}, which no quorum has acknowledged` : undefined)
+    );
+  };
+  let judged = 0;
+  for (const [at, event] of events.entries()) {
+    const link = links.get(event.link);
+    if (link?.epoch === undefined || event.action !== "pass") continue;
+    // It commits a reconfiguration, by the quorums of two configurations.
+    if (event.type === "COMMITANDACTIVATE") link.order.committed(zxidOf(event.zxid ?? "0"));
+    const text = problemOf(event, link, link.epoch);
+    if (at < from || !["PROPOSAL", "ACK", "COMMIT"].includes(event.type ?? "")) continue;
+    judged++;
+    if (text !== undefined)
+      return { judged, deviation: { at, event, server: event.from, text, symptom: undefined } };
+  }
+  return { judged, deviation: undefined };
+}

@@ -1,0 +1,56 @@
+import { ZnodeTree } from "../../model/sequential/znodes/index.ts";
+import type { LoggedTransaction, ServerDisk } from "../../model/server-disk.ts";
+import { type Zxid, counterOf, epochOf } from "../../model/zxid.ts";
+import { firstAtLeast } from "../ascending.ts";
+import { type ServerLog, serverLog } from "./server-log.ts";
+
+/** The transactions that an ensemble has committed, in order and without gaps. */
+export interface CommittedLog {
+  /** The tree before the first of them. It is a fuzzy snapshot if the beginning of the logs was purged. */
+  readonly start: ZnodeTree;
+  /** The last ones may have been proposed only. */
+  readonly records: readonly LoggedTransaction[];
+}
+
+/**
+ * Merges disks that agree into one log. No single disk has it: a server that got a snapshot lacks transactions, and keeps
+ * some that were never committed. So this walks back from the newest transaction. Undefined if no tree fits the point where
+ * that ends. O(records x servers).
+ */
+export function committedLog(disks: readonly ServerDisk[]): CommittedLog | undefined {
+  const servers = disks.map(serverLog);
+  const records: LoggedTransaction[] = [];
+  let zxid: Zxid | undefined = Math.max(0, ...servers.map(({ last }) => last));
+  while (zxid !== undefined && zxid !== 0) {
+    const wanted: Zxid = zxid;
+    const record = servers.find(({ byZxid }) => byZxid.has(wanted))?.byZxid.get(wanted)?.record;
+    if (record === undefined) break;
+    records.push(record);
+    zxid = counterOf(wanted) > 1 ? wanted - 1 : endOfPreviousEpoch(wanted, servers);
+  }
+  records.reverse();
+  if (zxid === 0) return { start: new ZnodeTree({ digests: true }), records };
+  const zxids = new Set([zxid, ...records.map(({ transaction }) => transaction.header.zxid)]);
+  const [oldest] = servers
+    .flatMap(({ snapshots }) => snapshots)
+    .filter((snapshot) => zxids.has(snapshot.zxid))
+    .toSorted((a, b) => a.zxid - b.zxid);
+  const start = oldest?.readTree?.();
+  if (oldest === undefined || start === undefined) return undefined;
+  return { start, records: records.filter(({ transaction }) => transaction.header.zxid > oldest.zxid) };
+}
+
+/** The transaction before the first one of an epoch; 0 if there is none, and undefined if no disk shows it. */
+function endOfPreviousEpoch(first: Zxid, servers: readonly ServerLog[]): Zxid | undefined {
+  if (epochOf(first) <= 1) return 0;
+  const witnesses = servers
+    .filter(({ byZxid, purgedTo }) => byZxid.has(first) && purgedTo < first)
+    .map(({ zxids, snapshots }) => {
+      const logged = zxids[firstAtLeast(zxids, first) - 1] ?? 0;
+      return { logged, received: snapshots.findLast(({ zxid }) => logged < zxid && zxid < first)?.zxid };
+    });
+  return (
+    witnesses.find(({ received }) => received === undefined)?.logged ??
+    witnesses.find(({ received = 0 }) => counterOf(received) > 0)?.received
+  );
+}

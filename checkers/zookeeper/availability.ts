@@ -1,0 +1,62 @@
+import { type ServerName, serversOf } from "../../model/fault.ts";
+import { type Event, parseFaultEvent } from "../../model/history/index.ts";
+import { PromiseCheck } from "../promise-check.ts";
+import type { Verdict } from "../verdict.ts";
+
+export interface AvailabilityOptions {
+  readonly voters: readonly ServerName[];
+  /** The longest time for which a server may leave all writes unanswered. */
+  readonly boundMs: number;
+  /** The end of the workload, in ns of the history's time. */
+  readonly untilNs: number;
+}
+
+/**
+ * Checks that a server without a fault keeps answering writes while a majority has no fault. The history must have steady writes
+ * through every server. After each change of the faults, the time counts from the server's first answer, because a restart can
+ * take any time on a busy machine; `recovery` judges that. O(n + faults²).
+ */
+export function checkAvailability(
+  events: readonly Event[],
+  { voters, boundMs, untilNs }: AvailabilityOptions,
+): Verdict {
+  const promise = new PromiseCheck(
+    "availability",
+    "A server without a fault answers writes while a majority has no fault.",
+  );
+  const inForce = new Map<number, readonly ServerName[]>();
+  const lastAnswers = new Map<ServerName, Event>();
+  const judge = (server: ServerName, now: Event): void => {
+    const last = lastAnswers.get(server);
+    const faulty = [...inForce.values()].flat();
+    if (
+      last === undefined ||
+      faulty.includes(server) ||
+      2 * voters.filter((each) => !faulty.includes(each)).length <= voters.length
+    )
+      return;
+    promise.checked();
+    const waitedMs = Math.round((Math.min(now.time, untilNs) - last.time) / 1e6);
+    if (waitedMs > boundMs)
+      promise.broken(
+        `${server} answered no write for ${waitedMs} ms, although it and a majority had no fault; elections take at most ${boundMs} ms`,
+        now,
+        [last],
+      );
+  };
+  for (const event of events) {
+    const { type, f, server, time } = event;
+    const change = parseFaultEvent(event);
+    if (change !== undefined || time > untilNs) {
+      for (const each of lastAnswers.keys()) judge(each, event);
+      lastAnswers.clear();
+      if (time > untilNs) break;
+      if (change?.fault !== undefined) inForce.set(change.id, serversOf(change.fault));
+      if (change?.action === "undone" || change?.action === "skipped") inForce.delete(change.id);
+    } else if (type === "ok" && f === "setData" && server !== undefined) {
+      judge(server, event);
+      lastAnswers.set(server, event);
+    }
+  }
+  return promise.verdict(`servers without a fault answer within ${boundMs} ms`, "waits");
+}

@@ -1,0 +1,48 @@
+import { basename } from "node:path";
+import type { ServerBuild } from "../cluster.ts";
+import { bytemanFlag } from "./byteman.ts";
+import { type Settings, ensembleSettings, jvmFlagsWith } from "./configuration.ts";
+import type { Engine } from "./engine.ts";
+import { settingsOfImage } from "./images/own-settings.ts";
+import type { DockerClusterOptions } from "./options.ts";
+import { labelsOf, thisOwner } from "./owner.ts";
+import { runLabel } from "./undo-killed-runs.ts";
+
+/** Adds the settings of the user's image and the drawn ones, and prints those that the user may not expect. */
+export async function withAllSettings(
+  engine: Engine,
+  options: DockerClusterOptions,
+  image: string,
+): Promise<DockerClusterOptions> {
+  const labels = { [runLabel]: "reading-an-image", ...labelsOf(thisOwner()) };
+  const own = options.image === undefined ? undefined : await settingsOfImage(engine, image, labels);
+  const configuration = options.configuration ?? own?.configuration;
+  const drawn = configuration === undefined ? options.drawn : undefined;
+  const settings = drawn === undefined ? options.settings : { ...drawn.settings, ...options.settings };
+  const { overridden } = ensembleSettings(configuration, settings);
+  if (overridden.length > 0)
+    options.progress?.(`zabcheck must override these settings: ${overridden.join("; ")}`);
+  if (drawn !== undefined) {
+    const words = [
+      ...Object.keys(drawn.settings).map((name) => `${name}=${settings?.[name]}`),
+      ...drawn.jvmFlags,
+    ];
+    options.progress?.(`drawn settings: ${words.join(" ") || "none"}`);
+  }
+  const agent = options.bytemanRules === undefined ? [] : [bytemanFlag];
+  const jvmFlags = [own?.jvmFlags, drawn?.jvmFlags, agent, options.jvmFlags].flatMap((flags) => flags ?? []);
+  return { ...options, configuration, settings, jvmFlags };
+}
+
+/** Describes the servers for a manifest. */
+export function buildOf(
+  { image, distribution, jvmFlags = [] }: DockerClusterOptions,
+  inForce: Settings,
+  imageIds: readonly string[],
+): ServerBuild {
+  const settings = Object.entries(inForce).map(
+    ([name, value]) => [name, /password|secret/i.test(name) ? "(left out)" : String(value)] as const,
+  );
+  const name = distribution === undefined ? (image?.toString() ?? null) : basename(distribution);
+  return { name, imageIds, settings: Object.fromEntries(settings), jvmFlags: jvmFlagsWith(jvmFlags) };
+}

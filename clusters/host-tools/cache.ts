@@ -1,0 +1,24 @@
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
+import { homedir } from "node:os";
+import { join } from "node:path";
+
+/** A folder in the user's cache. It gets its name only when it is complete. */
+export async function cachedFolder(
+  name: string,
+  tell: (line: string) => void,
+  fill: (into: string) => Promise<void>,
+): Promise<string> {
+  const cache = join(process.env["XDG_CACHE_HOME"] ?? join(homedir(), ".cache"), "zabcheck");
+  const folder = join(cache, name);
+  if (existsSync(folder)) return folder;
+  tell(`installing ${name} in ${cache}`);
+  mkdirSync(cache, { recursive: true });
+  const partial = mkdtempSync(`${folder}-partial-`);
+  try {
+    await fill(partial);
+    if (!existsSync(folder)) renameSync(partial, folder);
+  } finally {
+    rmSync(partial, { recursive: true, force: true });
+  }
+  return folder;
+}

@@ -1,0 +1,125 @@
+import { type Verdict, isPossibleIn } from "../../checkers/index.ts";
+import {
+  type Event,
+  type SeenDefect,
+  type ServerDefect,
+  type ServerName,
+  asIssue,
+  faultEvents,
+  hasDefect,
+  serverDefect,
+  serverDefects,
+} from "../../model/index.ts";
+
+/** A moment at which a server met the trigger of a defect. */
+interface Trigger {
+  readonly issue: string;
+  readonly server: ServerName;
+  /** In ns of the history's time. */
+  readonly time: number;
+}
+
+export interface CausesInput {
+  readonly events: readonly Event[];
+  /** The defects that servers showed in their logs, or when they were repaired. */
+  readonly seen: readonly SeenDefect[];
+  readonly releases: readonly string[];
+  /** The history's time 0 on the clock of the servers' logs, in ms. */
+  readonly zeroMs: number;
+}
+
+/** Violations that no lost or differing data explain. */
+const unrelated: ReadonlySet<string> = new Set([
+  "server-logs",
+  "wire-protocol",
+  "synced-acks",
+  "request-order",
+  "live-sessions",
+]);
+
+const needsDiskError = ({ suspectIf = [] }: ServerDefect): boolean => suspectIf.includes("a disk failed");
+
+/**
+ * Marks the violations that a known defect has caused. The evidence for that is a server that met the defect's trigger, and
+ * whose own disk or messages have its symptom. It then explains what clients saw after the trigger. Without such evidence, a
+ * defect that needs a disk error is not even named.
+ */
+export function withKnownCauses(verdicts: readonly Verdict[], input: CausesInput): readonly Verdict[] {
+  const trigger = triggersIn(input).find((each) => verdicts.some((verdict) => hasSymptom(verdict, each)));
+  const inOrder = verdicts.find(({ name }) => name === "request-order");
+  return verdicts.map((verdict) => {
+    if (verdict.verdict !== "violated") return verdict;
+    if (verdict.causedBy !== undefined)
+      return isPossibleIn(input.releases, verdict.causedBy) ? verdict : asRegression(verdict, input.releases);
+    // The logs show every write that the history shows to be out of order.
+    if (
+      verdict.name === "client-order" &&
+      inOrder?.causedBy !== undefined &&
+      isPossibleIn(input.releases, inOrder.causedBy)
+    )
+      return { ...verdict, causedBy: inOrder.causedBy, issues: inOrder.issues ?? [] };
+    const { issues = [], ...rest } = verdict;
+    const time = verdict.violation?.earliest?.time ?? Infinity;
+    if (
+      trigger !== undefined &&
+      !unrelated.has(verdict.name) &&
+      (time >= trigger.time || isAboutLoss(verdict))
+    ) {
+      const known =
+        issues.find(({ issue }) => issue === trigger.issue) ?? asIssue(serverDefect(trigger.issue)!);
+      return { ...rest, causedBy: trigger.issue, issues: [known] };
+    }
+    const kept = issues.filter(
+      ({ issue }) => !serverDefects.some((each) => each.id === issue && needsDiskError(each)),
+    );
+    return kept.length === 0 ? rest : { ...rest, issues: kept };
+  });
+}
+
+function asRegression({ causedBy, issues: _, ...verdict }: Verdict, releases: readonly string[]): Verdict {
+  return {
+    ...verdict,
+    detail: `${verdict.detail} (a regression: ${releases.join(", ")} has the fix of ${causedBy})`,
+  };
+}
+
+/** Their evidence is the lost write, which may be older than the trigger. */
+function isAboutLoss({ name, sameCauseAs }: Verdict): boolean {
+  return [name, sameCauseAs].some(
+    (each) => each === "acknowledged-writes" || each === "acknowledged-on-disk",
+  );
+}
+
+function triggersIn({ events, seen, releases, zeroMs }: CausesInput): readonly Trigger[] {
+  const possible = serverDefects.filter((defect) => releases.some((release) => hasDefect(release, defect)));
+  const byDisks = faultEvents(events).flatMap(({ fault, time }) =>
+    fault?.kind === "disk-full" || fault?.kind === "disk-error"
+      ? possible
+          .filter(needsDiskError)
+          .flatMap(({ id }) => fault.servers.map((server) => ({ issue: id, server, time })))
+      : [],
+  );
+  const shown = seen.flatMap(({ issue, server, timeMs }) =>
+    timeMs !== undefined &&
+    possible.some(
+      (each) =>
+        each.id === issue && !needsDiskError(each) && each.suspectIf?.includes("a server showed it") === true,
+    )
+      ? [{ issue, server, time: (timeMs - zeroMs) * 1e6 }]
+      : [],
+  );
+  return [...byDisks, ...shown].toSorted((a, b) => a.time - b.time);
+}
+
+/** True if the verdict is about that server's disk or messages, and names the defect by its symptom. */
+function hasSymptom(
+  { verdict, detail, issues = [], violation }: Verdict,
+  { issue, server }: Trigger,
+): boolean {
+  const isOfServers = verdict !== "holds" && violation?.earliest === undefined;
+  return (
+    isOfServers &&
+    new RegExp(`\\b${server.replace("-", "[- ]")}\\b`).test(detail) &&
+    issues.some((each) => each.issue === issue)
+  );
+}

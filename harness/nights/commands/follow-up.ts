@@ -1,0 +1,112 @@
+import type { FailureGroup, JobResult } from "../../../results/nights/index.ts";
+import { specOfRun } from "../../run/parse-spec.ts";
+import { type RunSpec, clusterKindOf } from "../../run/spec.ts";
+import { formatDuration, quoted } from "../../terminal/command-line.ts";
+import { ownCommand } from "../../terminal/own-command.ts";
+import type { Job } from "../plan/job.ts";
+import { jobId, runJob } from "../plan/jobs-of-plan.ts";
+import { doJob } from "../scheduler/do-job.ts";
+import { newestRun } from "../scheduler/job-result.ts";
+import type { Night } from "../scheduler/night.ts";
+
+export interface FollowUpOptions {
+  /** The release that repeats each failure. */
+  readonly baseline: string | undefined;
+  /** The time that remains for shrinking, in ms. */
+  readonly leftMs: number;
+  readonly stop: AbortSignal;
+  readonly note: (line: string) => void;
+}
+
+/** Real servers do not repeat a run exactly, so one pass proves little. */
+const baselineRuns = 3;
+/** A search on real servers needs a few runs to find anything. */
+const shrinkingMsMin = 180_000;
+const shrinkingMsMax = 1_800_000;
+
+/** Repeats the first job of each violation on a stock release, and shrinks it if time remains. Only the summary changes. */
+export async function followUp(
+  night: Night,
+  failures: readonly FailureGroup[],
+  options: FollowUpOptions,
+): Promise<readonly FailureGroup[]> {
+  const { baseline, stop, note } = options;
+  const deadlineMs = performance.now() + options.leftMs;
+  const followed: FailureGroup[] = [];
+  /** A job that broke several properties is followed up once. */
+  const done = new Map<string, Pick<FailureGroup, "baseline" | "shrunk">>();
+  for (const group of failures) {
+    const job = night.jobs.find(({ id }) => id === group.jobs[0]?.id);
+    const run =
+      job?.topic.kind === "run" && group.verdict === "violated" ? newestRun(night.directory, job) : undefined;
+    if (job === undefined || run?.manifest.kind !== "run" || stop.aborted) {
+      followed.push(group);
+      continue;
+    }
+    if (!done.has(job.id)) {
+      const spec = specOfRun(run.manifest, run.directory);
+      const perform = async (other: Job): Promise<JobResult> => {
+        note(`${group.property} in ${job.id}: ${other.id.split("-")[0]}`);
+        return (await doJob(other, { directory: night.directory, command: ownCommand() }, stop)).result;
+      };
+      const isCompared = baseline !== undefined && clusterKindOf(spec) === "docker";
+      const compared = isCompared
+        ? { baseline: await onBaseline(job, spec, baseline, group.property, perform) }
+        : {};
+      const leftMs = Math.floor(deadlineMs - performance.now() - job.expectedMs);
+      const shrunk =
+        leftMs < shrinkingMsMin
+          ? undefined
+          : await shrink(job, run.directory, group.property, leftMs, night, perform);
+      done.set(job.id, { ...compared, ...(shrunk === undefined ? {} : { shrunk }) });
+    }
+    followed.push({ ...group, ...done.get(job.id) });
+  }
+  return followed;
+}
+
+/** The sentence that says whether the property also breaks on the stock release. */
+export async function onBaseline(
+  job: Job,
+  spec: RunSpec,
+  release: string,
+  property: string,
+  perform: (job: Job) => Promise<JobResult>,
+): Promise<string> {
+  const stock = runJob(job.topic.name, {
+    ...spec,
+    release,
+    image: undefined,
+    distribution: undefined,
+    mutant: undefined,
+  });
+  for (let run = 1; run <= baselineRuns; run++) {
+    const { status, detail, failed } = await perform({
+      ...stock,
+      id: jobId("baseline", job.id, String(run)),
+    });
+    if (failed.some(({ name, verdict }) => name === property && verdict === "violated"))
+      return `Stock too: ${release} breaks it in run ${run} of the same job.`;
+    if (status !== "done") return `The job did not run to its end on ${release}: ${detail}`;
+  }
+  return `Only your build: ${release} does not break it in ${baselineRuns} runs of the same job.`;
+}
+
+/** The command of the smallest run that was found; undefined if none failed again. */
+async function shrink(
+  job: Job,
+  directory: string,
+  property: string,
+  leftMs: number,
+  night: Night,
+  perform: (job: Job) => Promise<JobResult>,
+): Promise<string | undefined> {
+  const timeMs = Math.min(leftMs, shrinkingMsMax);
+  const words = ["shrink", directory, "--property", property, "--time", formatDuration(timeMs)];
+  const search = { ...job, id: jobId("shrink", job.id), words, limitMs: timeMs + job.limitMs };
+  await perform(search);
+  const smallest = newestRun(night.directory, search);
+  return smallest?.manifest.outcome === "violated"
+    ? `zabcheck replay ${quoted(smallest.directory)}`
+    : undefined;
+}

@@ -1,0 +1,245 @@
+import {
+  type Acl,
+  type CheckRequest,
+  type ClientRequest,
+  type CreateRequest,
+  type QueryRequest,
+  Random,
+  type ServerTraits,
+  type SubRead,
+  type SubRequest,
+  type ZnodeResult,
+  digestIdentity,
+  openAcl,
+  permission,
+} from "../../model/index.ts";
+import { filled, root } from "./workload.ts";
+
+export const apiRoot: string = `${root}/api`;
+
+/** The znodes below which the workload `api` works. */
+export const places: {
+  readonly [name in "tree" | "queue" | "leases" | "counted" | "full" | "large" | "ballast"]: string;
+} = {
+  tree: `${apiRoot}/tree`,
+  queue: `${apiRoot}/queue`,
+  leases: `${apiRoot}/leases`,
+  counted: `${apiRoot}/counted`,
+  full: `${apiRoot}/full`,
+  large: `${apiRoot}/large`,
+  ballast: `${apiRoot}/ballast`,
+};
+
+/** By path, in the format of StatsTrack. Releases before 3.7 read no hard limits from it. */
+export const quotas: { readonly [path: string]: string } = {
+  [places.counted]: "count=3,bytes=100",
+  [places.full]: "count=-1,bytes=-1=;byteHardLimit=-1;countHardLimit=1",
+};
+
+const [alice, bob] = [digestIdentity("alice:a"), digestIdentity("bob:b")];
+const anyone = { scheme: "world", id: "anyone" };
+const { read, write, create, delete: remove, admin } = permission;
+const all = read | write | create | remove | admin;
+
+/** With each of them, some client can still delete the children. */
+const acls: readonly (readonly Acl[])[] = [
+  [{ permissions: all, ...alice }],
+  [
+    { permissions: all, ...bob },
+    { permissions: read, ...anyone },
+  ],
+  [
+    { permissions: all, ...alice },
+    { permissions: read | write, ...bob },
+    { permissions: create, ...anyone },
+  ],
+  [
+    { permissions: admin | remove, ...bob },
+    { permissions: write | create, ...alice },
+  ],
+  [{ permissions: all, scheme: "auth", id: "" }],
+  [{ permissions: all & ~write, scheme: "ip", id: "0.0.0.0/0" }],
+  [{ permissions: all, scheme: "digest", id: "without a hash" }],
+];
+
+/** The number of its own znodes with unique names that a client remembers. */
+const rememberedMax = 8;
+
+/** Draws the requests of one client. It draws only what the servers have. */
+export class ApiRequests {
+  readonly #random: Random;
+  readonly #traits: ServerTraits;
+  readonly #name: string;
+  readonly #largeBytes: number;
+  readonly #versions = new Map<string, number>();
+  readonly #items: string[] = [];
+  readonly #leases: string[] = [];
+  #made = 0;
+
+  constructor(random: Random, traits: ServerTraits, name: string, largeBytes: number) {
+    this.#random = random;
+    this.#traits = traits;
+    this.#name = name;
+    this.#largeBytes = largeBytes;
+  }
+
+  /** Takes note of a successful answer, so that later requests can name its version or its znode. */
+  learn(request: ClientRequest, { path: created, stat }: ZnodeResult): void {
+    if ("path" in request && request.path.startsWith(places.tree) && stat !== undefined)
+      this.#versions.set(request.path, stat.version);
+    if (request.op === "create" && created?.startsWith(places.queue) === true) this.#items.push(created);
+  }
+
+  draw(): ClientRequest {
+    const random = this.#random;
+    const { features, persistentWatches } = this.#traits;
+    const given = (isThere: boolean, weight: number): number => (isThere ? weight : 0);
+    const path = this.#path();
+    const choice = random.weighted({
+      write: 300,
+      multi: 80,
+      read: 300,
+      sync: 40,
+      getACL: 20,
+      setACL: 15,
+      queue: 40,
+      quota: 30,
+      large: 0.5,
+      lease: given(features.extendedOperations, 30),
+      removeWatches: given(features.extendedOperations, 30),
+      checkWatches: given(features.extendedOperations, 15),
+      addWatch: given(persistentWatches, 15),
+      query: given(features.persistentWatches, 40),
+      whoAmI: given(features.hardQuotas, 2),
+    });
+    switch (choice) {
+      case "write":
+        return this.#write(path);
+      case "multi":
+        return { op: "multi", operations: Array.from({ length: random.between(1, 4) }, () => this.#part()) };
+      case "read":
+        return {
+          op: random.pick(["getData", "exists", "getChildren"] as const),
+          path,
+          watch: random.chance(0.4),
+        };
+      case "sync":
+      case "getACL":
+        return { op: choice, path };
+      case "setACL":
+        return path === places.tree
+          ? { op: "getACL", path }
+          : { op: choice, path, acl: random.pick([openAcl, ...acls]), version: random.between(-1, 1) };
+      case "queue":
+        return this.#queue();
+      case "quota":
+        return this.#quota();
+      case "large":
+        return random.chance(0.5)
+          ? { op: "getData", path: places.large }
+          : {
+              op: "setData",
+              path: places.large,
+              data: filled(this.#unique(), this.#largeBytes),
+              version: -1,
+            };
+      case "lease":
+        return this.#lease();
+      case "removeWatches":
+      case "checkWatches":
+        return { op: choice, path, kind: random.pick(["data", "children", "any"] as const) };
+      case "addWatch":
+        return { op: choice, path, mode: random.pick(["persistent", "persistent-recursive"] as const) };
+      case "query":
+        return this.#query(path);
+      case "whoAmI":
+        return { op: choice };
+    }
+  }
+
+  /** One of 15 paths. The name "a" is a prefix of "ab", which a careless comparison of paths confuses. */
+  #path(): string {
+    const names = Array.from({ length: this.#random.pick([0, 1, 1, 1, 2, 2, 2, 3, 3]) }, () =>
+      this.#random.pick(["a", "ab"]),
+    );
+    return [places.tree, ...names].join("/");
+  }
+
+  #write(path: string): Exclude<SubRequest, CheckRequest> {
+    const random = this.#random;
+    const data = random.chance(0.05) ? null : this.#unique();
+    const op = path === places.tree ? "setData" : random.weighted({ create: 4, delete: 3, setData: 4 });
+    if (op === "delete") return { op, path, version: this.#version(path) };
+    if (op === "setData") return { op, path, data, version: this.#version(path) };
+    const mode = random.chance(0.25) ? "ephemeral" : "persistent";
+    return { op, path, data, mode, ...(random.chance(0.3) ? { acl: random.pick(acls) } : {}) };
+  }
+
+  #part(): SubRequest {
+    const path = this.#path();
+    switch (this.#random.weighted({ write: 6, check: 2, item: 1, counted: 1 })) {
+      case "write":
+        return this.#write(path);
+      case "check":
+        return { op: "check", path, version: this.#version(path) };
+      case "item":
+        return { op: "create", path: `${places.queue}/multi-`, data: "", mode: "ephemeral-sequential" };
+      case "counted":
+        return this.#write(`${places.counted}/a`);
+    }
+  }
+
+  #version(path: string): number {
+    return this.#random.chance(0.6) ? -1 : (this.#versions.get(path) ?? 0);
+  }
+
+  #queue(): ClientRequest {
+    if (this.#random.chance(0.1)) return { op: "getChildren", path: places.queue, watch: true };
+    const oldest = this.#items.length > rememberedMax ? this.#items.shift() : undefined;
+    if (oldest !== undefined) return { op: "delete", path: oldest, version: -1 };
+    const mode = this.#random.pick(["persistent-sequential", "ephemeral-sequential"] as const);
+    return { op: "create", path: `${places.queue}/item-`, data: this.#unique(), mode };
+  }
+
+  #quota(): ClientRequest {
+    const random = this.#random;
+    if (random.chance(0.3))
+      return { op: "getData", path: `/zookeeper/quota${places.counted}/zookeeper_stats` };
+    return this.#write(
+      `${random.chance(0.2) ? places.full : places.counted}/${random.pick(["a", "b", "a/a"])}`,
+    );
+  }
+
+  /** Containers and TTL znodes have unique names, because the leader deletes by name what it has chosen earlier. */
+  #lease(): ClientRequest {
+    const random = this.#random;
+    if (this.#leases.length === 0 || random.chance(0.2)) {
+      const path = `${places.leases}/${this.#unique()}`;
+      if (this.#leases.push(path) > rememberedMax / 2) this.#leases.shift();
+      const lease: CreateRequest =
+        this.#traits.extendedTypes && random.chance(0.5)
+          ? { op: "create", path, data: "", mode: "persistent-ttl", ttlMs: random.between(100, 3000) }
+          : { op: "create", path, data: "", mode: "container" };
+      return random.chance(0.3) ? { op: "multi", operations: [lease] } : lease;
+    }
+    const path = random.pick(this.#leases);
+    return random.pick<ClientRequest>([
+      { op: "create", path: `${path}/child`, data: "", mode: "ephemeral" },
+      { op: "delete", path: `${path}/child`, version: -1 },
+      { op: "setData", path, data: this.#unique(), version: -1 },
+      { op: "exists", path, watch: true },
+    ]);
+  }
+
+  #query(path: string): QueryRequest {
+    const random = this.#random;
+    const one = (): SubRead => ({ op: random.pick(["getData", "getChildren"] as const), path: this.#path() });
+    const op = random.pick(["multiRead", "multiRead", "getEphemerals", "getAllChildrenNumber"] as const);
+    if (op === "multiRead") return { op, operations: Array.from({ length: random.between(1, 4) }, one) };
+    return op === "getEphemerals" ? { op, prefix: random.pick([path, "/"]) } : { op, path };
+  }
+
+  #unique(): string {
+    return `${this.#name}.${this.#made++}`;
+  }
+}

@@ -1,0 +1,122 @@
+import { faultEvents } from "../../model/index.ts";
+import { ClientOperations } from "../clients/client-operations.ts";
+import { createIfAbsent } from "../clients/create-if-absent.ts";
+import { Session } from "../clients/session.ts";
+import type { Worker } from "../clients/worker.ts";
+import { ApiRequests, apiRoot, places, quotas } from "./api-requests.ts";
+import { progress } from "./checks.ts";
+import { count } from "./options.ts";
+import { type Workload, root } from "./workload.ts";
+
+export interface ApiOptions {
+  /** The number of znodes that only make the tree large, so that a snapshot takes time. */
+  readonly nodes: number;
+  /** The most requests that a client sends without waiting. */
+  readonly pipeline: number;
+  /** The size of a large value in bytes. */
+  readonly size: number;
+}
+
+/** The first clients have these identities; every third has none. */
+const digests = ["alice:a", "bob:b", undefined];
+
+const creationsPerMulti = 100;
+const lookAgainMs = 100;
+
+/** Short, because every client waits for it at the end. */
+const lastTtlMs = 200;
+
+/**
+ * Pipelined requests from the whole API, on few paths, so that they collide. The workload expects nothing. The znode model
+ * judges every answer by the servers' logs (checkers/answers).
+ */
+export const api: Workload<ApiOptions> = {
+  name: "api",
+  summary: "pipelined requests from the whole API: ACLs, all kinds of watches and znodes, quotas, multis",
+  options: {
+    nodes: count(1000, 0, 1_000_000),
+    pipeline: count(6, 1, 1000),
+    size: count(100_000, 0, 1_000_000),
+  },
+
+  async setup(session, { nodes }) {
+    for (const path of [root, apiRoot, ...Object.values(places)]) await createIfAbsent(session, path, "");
+    await createIfAbsent(session, `/zookeeper/quota${root}`, "");
+    await createIfAbsent(session, `/zookeeper/quota${apiRoot}`, "");
+    for (const [path, limits] of Object.entries(quotas)) {
+      await createIfAbsent(session, `/zookeeper/quota${path}`, "");
+      await createIfAbsent(session, `/zookeeper/quota${path}/zookeeper_limits`, limits);
+      await createIfAbsent(session, `/zookeeper/quota${path}/zookeeper_stats`, "count=0,bytes=0");
+    }
+    for (let made = 0; made < nodes; made += creationsPerMulti) {
+      const create = {
+        op: "create",
+        path: `${places.ballast}/`,
+        data: "",
+        mode: "persistent-sequential",
+      } as const;
+      const operations = Array.from({ length: Math.min(creationsPerMulti, nodes - made) }, () => create);
+      await session.perform({ op: "multi", operations });
+    }
+  },
+
+  async work(worker, { pipeline, size }) {
+    const { random, number, context } = worker;
+    const session = worker.session({ digest: digests[number % digests.length] });
+    const requests = new ApiRequests(random, context.traits, String(number), size);
+    while (await worker.pace()) {
+      // Some bursts are long enough to meet the servers' throttling.
+      const length = random.between(1, random.chance(0.01) ? 10 * pipeline : pipeline);
+      for (let paced = 1; paced < length; paced++) await worker.pace();
+      const burst = Array.from({ length }, () => requests.draw());
+      for (const [i, performed] of (await session.pipeline(burst)).entries())
+        if (performed.type === "ok") requests.learn(burst[i]!, performed.answer.result);
+      const next = random.weighted({ stay: 940, move: 50, close: 8, crash: 2 });
+      if (next !== "stay") await session[next]();
+    }
+    return () => awaitCollection(worker, session);
+  },
+
+  async read(session) {
+    for (const path of [places.tree, places.queue])
+      await session.perform({ op: "getChildren", path }, { synced: true });
+  },
+
+  functions: ["await-collection"],
+  checks: [progress],
+  needsLogs: true,
+};
+
+/** Waits until the leader has deleted an emptied container and an expired TTL znode. */
+async function awaitCollection(worker: Worker, session: Session): Promise<void> {
+  const { context, number } = worker;
+  const { features, extendedTypes } = context.traits;
+  const [container, ttl] = [
+    `${places.leases}/last-container-${number}`,
+    `${places.leases}/last-ttl-${number}`,
+  ];
+  const operations = new ClientOperations(worker);
+  operations.invoke("await-collection");
+  // The leader's timer for this follows the wall clock. After a jump back, it rests until the clock has caught up.
+  const isTimerSure = faultEvents(context.recorder.events).every(({ fault }) => fault?.kind !== "clock");
+  if (features.extendedOperations && isTimerSure) {
+    await session.perform({ op: "create", path: container, data: "", mode: "container" });
+    const child = { path: `${container}/child`, version: -1 };
+    const create = { op: "create", path: child.path, data: "", mode: "persistent" } as const;
+    const isEmptied =
+      (await session.perform({ op: "multi", operations: [create, { op: "delete", ...child }] })).type ===
+      "ok";
+    if (extendedTypes)
+      await session.perform({ op: "create", path: ttl, data: "", mode: "persistent-ttl", ttlMs: lastTtlMs });
+    for (const path of isEmptied ? [container, ttl] : [ttl]) {
+      for (;;) {
+        if (context.stopping) return session.close();
+        const found = await session.perform({ op: "exists", path });
+        if (found.type === "fail" && found.error === "NoNode") break;
+        await context.sleep(lookAgainMs);
+      }
+    }
+  }
+  operations.ok(session.id);
+  await session.close();
+}

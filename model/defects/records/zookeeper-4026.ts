@@ -1,0 +1,12 @@
+import type { ServerDefect } from "../defect.ts";
+
+export const zookeeper4026: ServerDefect = {
+  id: "ZOOKEEPER-4026",
+  summary: "A create in a multi gets no Stat, although its client has asked for one.",
+  loses: "nothing that was promised",
+  needs: "a multi with create2",
+  method: "MultiOperationRecord.deserialize",
+  since: ["3.5.3"],
+  fixedIn: ["3.7.2", "3.8.2"],
+  symptoms: ["leaves the Stat out of a multi"],
+};
