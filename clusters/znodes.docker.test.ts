@@ -27,7 +27,7 @@ const docker = await dockerForTests();
 
 const releases: readonly (readonly [release: string, lists: number])[] = [
   ["3.9.5", 60],
-  ["3.8.6", 20],
+  ["3.8.7", 20],
   ["3.6.4", 20],
   ["3.4.14", 20],
 ];

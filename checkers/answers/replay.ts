@@ -198,40 +198,55 @@ class LogReplay implements Replayed {
     return op === "create" ? { path: result.path } : { ...result, results };
   }
 
-  /** The events of one transaction may come in any order. */
   #compareEvents(exchange: Exchange): void {
-    const { conversation, completion, events } = exchange;
-    if (conversation.due.length + events.length === 0) return;
-    this.judged["watch-events"] += Math.max(conversation.due.length, events.length);
-    const left = events.map((event) => ({ event, text: describeEvent(parseWatchEvent(event)!) }));
-    const report = (what: string, event?: Event): void => {
-      const summary = `Before it answered ${nameOf(exchange)}, ${completion.server} ${what}`;
-      this.mismatches.push({
-        subject: "watch-events",
-        key: completion.index,
-        summary,
-        events: [...(event === undefined ? [] : [event]), completion],
-      });
-    };
-    for (const group of groupBy(conversation.due, ({ cause }) => String(cause)).values()) {
-      const sent = left.splice(0, group.length);
-      for (const text of group.map(({ event }) => describeEvent(event))) {
-        const at = sent.findIndex((each) => each.text === text);
-        if (at === -1)
-          return report(
-            `did not send ${text}${sent[0] === undefined ? "" : `; it sent ${sent[0].text} in its place`}`,
-            sent[0]?.event,
-          );
-        sent.splice(at, 1);
-      }
-    }
-    if (left[0] !== undefined) report(`sent ${left[0].text}, which no watch explains`, left[0].event);
+    const {
+      conversation: { due },
+      completion,
+      events,
+    } = exchange;
+    this.judged["watch-events"] += Math.max(due.length, events.length);
+    const difference = differenceOfEvents(due, events);
+    if (difference === undefined) return;
+    const isKnown =
+      this.#traits.optimizedWatches &&
+      differenceOfEvents(
+        due.filter(({ event }) => event.type !== "NodeDeleted"),
+        events.filter(({ f }) => f !== "NodeDeleted"),
+      ) === undefined;
+    this.mismatches.push({
+      subject: "watch-events",
+      key: completion.index,
+      summary: `Before it answered ${nameOf(exchange)}, ${completion.server} ${difference.text}`,
+      events: [...(difference.event === undefined ? [] : [difference.event]), completion],
+      symptom: isKnown ? "sends NodeDeleted to the wrong child watches" : undefined,
+    });
   }
 
   #skip(subject: Subject, reason: string, count: number = 1): void {
     const counts = this.skipped[subject];
     counts.set(reason, (counts.get(reason) ?? 0) + count);
   }
+}
+
+/** What a server did instead of sending the due events. Those of one transaction may come in any order. */
+function differenceOfEvents(
+  due: Conversation["due"],
+  events: readonly Event[],
+): { readonly text: string; readonly event: Event | undefined } | undefined {
+  const left = events.map((event) => ({ event, text: describeEvent(parseWatchEvent(event)!) }));
+  for (const group of groupBy(due, ({ cause }) => String(cause)).values()) {
+    const sent = left.splice(0, group.length);
+    for (const text of group.map(({ event }) => describeEvent(event))) {
+      const at = sent.findIndex((each) => each.text === text);
+      if (at === -1)
+        return {
+          text: `did not send ${text}${sent[0] === undefined ? "" : `; it sent ${sent[0].text} in its place`}`,
+          event: sent[0]?.event,
+        };
+      sent.splice(at, 1);
+    }
+  }
+  return left[0] && { text: `sent ${left[0].text}, which no watch explains`, event: left[0].event };
 }
 
 function describeEvent({ type, path, zxid }: WatchEvent): string {

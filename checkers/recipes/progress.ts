@@ -1,7 +1,7 @@
+import { type Event, pairOperations, fieldsOf, noOwner, nodeName } from "../../model/index.ts";
 import { clientOfProgram, programOf, hindranceOf, isSettling } from "../../model/recipes/index.ts";
-import { type Event, pairOperations } from "../../model/index.ts";
-import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../promise-check.ts";
+import type { Verdict } from "../verdict.ts";
 
 /**
  * Checks that nobody waits forever, as far as a run can show. Operations begun before or after all faults were undone must
@@ -16,6 +16,7 @@ export function checkProgress(events: readonly Event[]): Verdict {
   const what = "once all faults are undone, nobody waits forever";
   if (begin === undefined || end === undefined) return promise.verdict(what, "operations");
   const hindrance = hindranceOf(events);
+  const znodes = ephemeralsAfter(events, end);
   const allNs = end.time - begin.time;
   for (const { process, f, invocation, completion } of pairOperations(events)) {
     if (typeof process !== "string") continue;
@@ -25,7 +26,7 @@ export function checkProgress(events: readonly Event[]): Verdict {
     const waitedNs = end.time - Math.max(begin.time, invocation.time);
     const late = 2 * waitedNs < allNs ? "its client was still busy when the time was up" : undefined;
     const what = `${process}'s ${f}, begun at event ${invocation.index}, has not ended after ${Math.round(waitedNs / 1e6)} ms without a fault`;
-    promise.broken(what + whatProgramOwes(events, process, f), end, [invocation], hindrance ?? late);
+    promise.broken(what + whatProgramOwes(events, process, f) + znodes, end, [invocation], hindrance ?? late);
   }
   return promise.verdict(what, "operations");
 }
@@ -39,4 +40,27 @@ function whatProgramOwes(events: readonly Event[], client: string, operation: st
   const what =
     open === undefined ? "has joined, and never says that it leads" : `does not answer ${String(open.value)}`;
   return `: '${program.command}' ${what} (see ${client}.txt)`;
+}
+
+const znodesShown = 8;
+
+/** A sentence with the ephemeral znodes that the final reads show, and their owners; empty if there are none. */
+function ephemeralsAfter(events: readonly Event[], end: Event): string {
+  const clients = new Map(
+    events.flatMap(({ f, process, value }) =>
+      f === "session" ? [[value, clientOfProgram(process)] as const] : [],
+    ),
+  );
+  const owners = new Map<string, string>();
+  for (const { type, value } of events.filter(({ index }) => index > end.index)) {
+    const { path, stat } = fieldsOf(value);
+    const owner = fieldsOf(stat)["ephemeralOwner"];
+    if (type === "ok" && typeof path === "string" && typeof owner === "string" && owner !== noOwner)
+      owners.set(path, `${clients.get(owner) ?? "a client"}, session ${owner}`);
+  }
+  const lines = [...owners].map(([path, owner]) => `${nodeName(path)} (${owner})`).toSorted();
+  const more = lines.length > znodesShown ? `, and ${lines.length - znodesShown} more` : "";
+  return lines.length === 0
+    ? ""
+    : `. Ephemeral znodes at the end: ${lines.slice(0, znodesShown).join(", ")}${more}`;
 }

@@ -39,7 +39,8 @@ const table: readonly Ordinary[] = [
   },
   {
     cause: "damaged files",
-    pattern: /^Last transaction was partial|\bCRC check failed\b|\bInvalid magic number\b/,
+    pattern:
+      /^Last transaction was partial|\bCRC check failed\b|\bInvalid magic number\b|^Read incorrect number of bytes from snapshot/,
   },
   {
     cause: "reconfiguration",

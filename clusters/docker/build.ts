@@ -1,4 +1,6 @@
-import { basename } from "node:path";
+import { existsSync, readFileSync } from "node:fs";
+import { basename, isAbsolute } from "node:path";
+import { InputError } from "../../model/errors.ts";
 import type { ServerBuild } from "../cluster.ts";
 import { bytemanFlag } from "./byteman.ts";
 import { type Settings, ensembleSettings, jvmFlagsWith } from "./configuration.ts";
@@ -19,7 +21,8 @@ export async function withAllSettings(
   const configuration = options.configuration ?? own?.configuration;
   const drawn = configuration === undefined ? options.drawn : undefined;
   const settings = drawn === undefined ? options.settings : { ...drawn.settings, ...options.settings };
-  const { overridden } = ensembleSettings(configuration, settings);
+  const { inForce, overridden } = ensembleSettings(configuration, settings);
+  if (options.image === undefined) refuseMissingKeyStores(inForce);
   if (overridden.length > 0)
     options.progress?.(`zabcheck must override these settings: ${overridden.join("; ")}`);
   if (drawn !== undefined) {
@@ -45,4 +48,32 @@ export function buildOf(
   );
   const name = distribution === undefined ? (image?.toString() ?? null) : basename(distribution);
   return { name, imageIds, settings: Object.fromEntries(settings), jvmFlags: jvmFlagsWith(jvmFlags) };
+}
+
+function keyStorePaths(settings: Settings): readonly (readonly [name: string, path: string])[] {
+  return Object.entries(settings).flatMap(([name, path]) =>
+    /^ssl\..*Store\.location$/.test(name) ? [[name, String(path)] as const] : [],
+  );
+}
+
+const isHere = (path: string): boolean => isAbsolute(path) && existsSync(path);
+
+/** Key stores and trust stores that this machine has go to the same place in the container. An image may have the others. */
+export function keyStoresOf(settings: Settings): Record<string, Buffer> {
+  const paths = keyStorePaths(settings).map(([, path]) => path);
+  return Object.fromEntries(paths.filter(isHere).map((path) => [path.slice(1), readFileSync(path)]));
+}
+
+/** A server without its key store starts, and fails only when somebody connects. */
+function refuseMissingKeyStores(settings: Settings): void {
+  const isUsed = (name: string): boolean =>
+    name.startsWith("ssl.quorum.")
+      ? String(settings["sslQuorum"]) === "true"
+      : "secureClientPort" in settings;
+  const [name, path] = keyStorePaths(settings).find(([each, file]) => isUsed(each) && !isHere(file)) ?? [];
+  if (name !== undefined)
+    throw new InputError(
+      `the setting ${name}: there is no file ${path}`,
+      "expected an absolute path on this machine",
+    );
 }

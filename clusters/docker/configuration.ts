@@ -36,6 +36,7 @@ const required: Settings = {
   maxClientCnxns: 0,
   "4lw.commands.whitelist": "*",
 };
+const forClientTls: Settings = { "ssl.clientAuth": "none" };
 const forTls: Settings = { "ssl.quorum.hostnameVerification": false };
 
 /** They describe the hosts of another ensemble. */
@@ -63,11 +64,17 @@ export function ensembleSettings(
     if (name in asked && !/^([1-9]\d{0,8}|-1)$/.test(String(asked[name])))
       throw new InputError(`the setting ${name} is '${asked[name]}'`, "expected a whole number above 0");
   }
-  const forced = { ...required, ...(String(asked["sslQuorum"]) === "true" ? forTls : {}) };
+  const forced = {
+    ...required,
+    ...("secureClientPort" in asked ? forClientTls : {}),
+    ...(String(asked["sslQuorum"]) === "true" ? forTls : {}),
+  };
   const base = own === undefined ? { ...forTests, ...(holdsMessages ? patience : {}) } : {};
   const kept = Object.entries(asked).filter(([name]) => !ofOtherHosts.test(name));
   const overridden = Object.entries(asked).flatMap(([name, value]) => {
     if (ofOtherHosts.test(name)) return [`without ${name}`];
+    if (name === "secureClientPort" && !("ssl.clientAuth" in asked))
+      return ["ssl.clientAuth=none, because its clients have no certificates"];
     return name in forced && String(forced[name]) !== String(value)
       ? [`${name}=${forced[name]} instead of ${value}`]
       : [];

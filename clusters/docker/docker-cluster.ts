@@ -23,6 +23,7 @@ import type {
 } from "../cluster.ts";
 import type { ProgressListener } from "../host-tools/tool.ts";
 import { type InterposedServer, Interposer } from "../interposer/interposer.ts";
+import type { ConnectionOptions } from "../protocol/connection.ts";
 import { connectToServer, dialectOf, type ServerStatus } from "../protocol/index.ts";
 import { realClock } from "../real-clock.ts";
 import { faultsOfSystems } from "../systems/index.ts";
@@ -345,6 +346,7 @@ export class DockerCluster implements Cluster {
     const result = await connectToServer({
       ...options,
       ...this.#reach(member),
+      ...this.#clientTls,
       dialect: dialectOf(this.#releases.get(member.image) ?? ""),
     });
     if (result.connected) {
@@ -352,6 +354,13 @@ export class DockerCluster implements Cluster {
       this.#clients.add(result.client);
     }
     return result;
+  }
+
+  /** Our clients use the secure port if there is one. The certificates cannot name the containers, so they are not verified. */
+  get #clientTls(): Partial<Pick<ConnectionOptions, "port" | "tls">> {
+    const { configuration, settings, publishPort } = this.#options;
+    const port = Number(settings?.["secureClientPort"] ?? configuration?.["secureClientPort"]);
+    return port > 0 && publishPort === undefined ? { port, tls: { rejectUnauthorized: false } } : {};
   }
 
   async roles(): Promise<ReadonlyMap<ServerName, ServerRole>> {

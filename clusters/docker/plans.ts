@@ -1,9 +1,8 @@
-import { existsSync, readFileSync } from "node:fs";
-import { isAbsolute } from "node:path";
 import type { ServerName } from "../../model/fault.ts";
 import { bundleRelay, relayPath } from "../interposer/bundle-relay.ts";
 import { all } from "./all.ts";
 import { archiveOf } from "./archive.ts";
+import { keyStoresOf } from "./build.ts";
 import { bytemanFiles } from "./byteman.ts";
 import {
   clientPort,
@@ -144,17 +143,5 @@ async function falseClockLibraries(place: TrialEnvironment): Promise<ReadonlyMap
       const library = found[i]!;
       return "library" in library ? [[image, library.library] as const] : [];
     }),
-  );
-}
-
-/** Key stores and trust stores that this machine has go to the same place in the container. An image may have the others. */
-function keyStoresOf(settings: Settings): Record<string, Buffer> {
-  const paths = Object.entries(settings).flatMap(([name, path]) =>
-    /^ssl\..*Store\.location$/.test(name) ? [String(path)] : [],
-  );
-  return Object.fromEntries(
-    paths
-      .filter((path) => isAbsolute(path) && existsSync(path))
-      .map((path) => [path.slice(1), readFileSync(path)]),
   );
 }

@@ -19,7 +19,7 @@ const timeoutMs = 120_000;
  * Shorter than the contract, for releases that differ from the newest in their features, but not in how they are run.
  */
 describe.skipIf(docker.reason !== undefined)(docker.title("older releases"), () => {
-  test.for(["3.8.6", "3.6.4", "3.4.14"])(
+  test.for(["3.8.7", "3.6.4", "3.4.14"])(
     "%s serves, loses its leader and elects another",
     { timeout: timeoutMs },
     async (release) => {
@@ -50,10 +50,10 @@ describe.skipIf(docker.reason !== undefined)(docker.title("older releases"), () 
   );
 
   test("servers of two releases form one ensemble, with an observer", { timeout: timeoutMs }, async () => {
-    const cluster = await createDockerCluster({ release: ["3.8.6", "3.9.5"], servers: 3, observers: 1 });
+    const cluster = await createDockerCluster({ release: ["3.8.7", "3.9.5"], servers: 3, observers: 1 });
     try {
       await cluster.start();
-      expect(cluster.version).toBe("zookeeper 3.8.6 and 3.9.5 (mixed)");
+      expect(cluster.version).toBe("zookeeper 3.8.7 and 3.9.5 (mixed)");
       expect([...(await cluster.roles()).values()].toSorted()).toEqual([
         ...["follower", "follower", "leader", "observer"],
       ]);

@@ -20,7 +20,26 @@ const excluded = ["org.apache.directory.jdbm", "com.github.spotbugs"];
  * Copies artifacts and their dependencies into `directory/lib`, with Maven and the machine's repository. Throws
  * OperationError "no-tool" without Maven, and "class-path" if it cannot resolve them.
  */
-export async function copyJars({ name, artifacts, otherwise }: JarsWanted, directory: string): Promise<void> {
+export async function copyJars({ artifacts, ...wanted }: JarsWanted, directory: string): Promise<void> {
+  const goal = ["dependency:copy-dependencies", "-DincludeScope=runtime"];
+  await runMaven(wanted, artifacts, goal, directory);
+}
+
+/** Like `copyJars`, for one artifact without its dependencies. */
+export async function copyJar(
+  wanted: Omit<JarsWanted, "artifacts">,
+  artifact: string,
+  directory: string,
+): Promise<void> {
+  await runMaven(wanted, [], ["dependency:copy", `-Dartifact=${artifact}`], directory);
+}
+
+async function runMaven(
+  { name, otherwise }: Omit<JarsWanted, "artifacts">,
+  artifacts: readonly string[],
+  goal: readonly string[],
+  directory: string,
+): Promise<void> {
   needTool("mvn", `getting ${name}`, "maven", otherwise);
   const [jars, pom] = [join(directory, "lib"), join(directory, "pom.xml")];
   mkdirSync(jars, { recursive: true });
@@ -28,7 +47,7 @@ export async function copyJars({ name, artifacts, otherwise }: JarsWanted, direc
   const { code, output } = await runTool("mvn", [
     // With -U, Maven asks again for files that were missing the last time.
     ...["-q", "-B", "-U", "-f", pom],
-    ...["dependency:copy-dependencies", "-DincludeScope=runtime", `-DoutputDirectory=${jars}`],
+    ...[...goal, `-DoutputDirectory=${jars}`],
   ]);
   if (code === 0) return;
   throw new OperationError(

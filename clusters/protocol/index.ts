@@ -4,4 +4,4 @@ export { ProtocolError } from "./errors.ts";
 export { askServer, parseServerStatus, type ServerStatus } from "./four-letter-words.ts";
 export * from "./disk/index.ts";
 
-export { writeDetector, type WriteKind } from "./write-detector.ts";
+export { grantedSession, writeDetector, type WriteKind } from "./write-detector.ts";

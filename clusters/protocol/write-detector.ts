@@ -1,6 +1,8 @@
 import { opCode } from "./codes.ts";
 import { ProtocolError } from "./errors.ts";
 import { FrameReader } from "./frames.ts";
+import { JuteReader } from "./jute-reader.ts";
+import { readConnectResponse } from "./records.ts";
 
 const { create, create2, createContainer, createTTL, setData, multi } = opCode;
 const creates: ReadonlySet<number> = new Set([create, create2, createContainer, createTTL]);
@@ -30,4 +32,18 @@ export function writeDetector(): (bytes: Buffer) => readonly WriteKind[] {
     }
     return found;
   };
+}
+
+/** The session in the first bytes that a server sends on a connection; undefined if they are not a whole handshake that grants one. */
+export function grantedSession(bytes: Buffer): string | undefined {
+  try {
+    const frames = new FrameReader();
+    frames.push(bytes);
+    const frame = frames.next();
+    const session = frame && readConnectResponse(new JuteReader(frame)).session;
+    return session === "0x0" ? undefined : session;
+  } catch (error) {
+    if (error instanceof ProtocolError) return undefined;
+    throw error;
+  }
 }

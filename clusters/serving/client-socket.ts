@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import type { Zxid } from "../../model/index.ts";
+import { type Zxid, isWrite } from "../../model/index.ts";
 import type { ClientConnection, ToClient, ToServer } from "../embedded/client-connection.ts";
 import { Pipe } from "../embedded/network.ts";
 import type { EmbeddedServer } from "../embedded/server.ts";
@@ -46,6 +46,7 @@ export class ClientSocket {
   readonly #record: ConnectionRecord | undefined;
   #state: "new" | "connecting" | "connected" | "ended" = "new";
   #count = 0;
+  #losesReply = false;
   /** Packet counts, as four-letter words report them. */
   received = 0;
   sent = 0;
@@ -105,6 +106,11 @@ export class ClientSocket {
     }
   }
 
+  /** Hangs up when the next successful write would be answered. */
+  loseNextReply(): void {
+    this.#losesReply = true;
+  }
+
   /** The connection has ended, on the client's side or on ours. */
   end(): void {
     if (this.#state === "ended") return;
@@ -151,6 +157,10 @@ export class ClientSocket {
 
   #send(message: ToClient): void {
     if (this.#state === "ended") return;
+    if (this.#losesReply && message.type === "reply" && message.answer.error === null) {
+      const { request } = this.#open.get(message.xid) ?? {};
+      if (request !== undefined && isWrite(request) && request.op !== "closeSession") return this.end();
+    }
     this.sent++;
     this.#record?.toClient(message);
     switch (message.type) {

@@ -30,6 +30,8 @@ export interface ServedClient {
   readonly session: string;
   /** Hangs up. The session stays, and the client can come back. */
   disconnect(): void;
+  /** The server applies its next write, and hangs up instead of answering. */
+  loseNextReply(): void;
 }
 
 /**
@@ -37,7 +39,6 @@ export interface ServedClient {
  * need not wait.
  */
 const timing: Partial<Timing> = {
-  containerCheckMs: 1000,
   bootMs: 10,
   finalizeWaitMs: 20,
   serverLatencyUs: [5, 20],
@@ -164,6 +165,7 @@ class Reception {
       address: client.address,
       session: client.session,
       disconnect: () => client.end(),
+      loseNextReply: () => client.loseNextReply(),
     }));
   }
 

@@ -8,6 +8,7 @@ import {
 } from "../../model/index.ts";
 import type { FaultContext } from "../clients/run-context.ts";
 import type { ScriptedOperations } from "../clients/scripted-operations.ts";
+import { type StrikeClients, isClientFault } from "./client-faults.ts";
 import type { AimedFamily } from "./families/fault-family.ts";
 import { plainFamilies } from "./families/index.ts";
 import { aimedFamily, faultsMax, type Schedule, type TimedFault, stepFamily } from "./schedule.ts";
@@ -41,6 +42,13 @@ interface Part {
   readonly handle: AppliedFault;
 }
 
+/** What a schedule can do with the clients of a run. */
+interface FaultClients {
+  readonly scripted?: ScriptedOperations | undefined;
+  /** Absent unless they are programs. */
+  readonly strike?: StrikeClients | undefined;
+}
+
 interface Resolved {
   readonly fault: Fault;
   readonly leader: ServerName | undefined;
@@ -59,7 +67,7 @@ export class FaultRunner {
   #recorded = 0;
 
   readonly #seen: SeenMessages | undefined;
-  readonly #scripted: ScriptedOperations | undefined;
+  readonly #clients: FaultClients;
   /** Resolves when the last of the queued aimed faults has ended. */
   #aiming: Promise<void> = Promise.resolve();
   /** The next number for a part of an aimed fault. */
@@ -68,10 +76,10 @@ export class FaultRunner {
   #missed = Infinity;
 
   /** `seen` is needed for schedules with steps, or with aimed faults. */
-  constructor(context: FaultContext, schedule: Schedule, seen?: SeenMessages, scripted?: ScriptedOperations) {
+  constructor(context: FaultContext, schedule: Schedule, seen?: SeenMessages, clients: FaultClients = {}) {
     this.#context = context;
     this.#seen = seen;
-    this.#scripted = scripted;
+    this.#clients = clients;
     this.#schedule = schedule;
   }
 
@@ -112,7 +120,7 @@ export class FaultRunner {
     const script = new Script({
       run: this.#context,
       seen: this.#seen,
-      scripted: this.#scripted,
+      scripted: this.#clients.scripted,
       apply: async (id, fault) => {
         const handle = await this.#begin(entryOf(id), id, { fault, leader: undefined });
         if (handle === undefined) miss(id);
@@ -134,6 +142,7 @@ export class FaultRunner {
 
   async #one(entry: TimedFault, id: number, startNs: number): Promise<void> {
     if (!(await this.#sleepUntil(startNs + entry.startMs * 1e6))) return;
+    if (isClientFault(entry.family)) return this.#strike({ ...entry, family: entry.family }, id);
     const aimed = aimedFamily(entry.family);
     if (aimed !== undefined) {
       // Each aimed fault needs the servers in the state in which the previous one left them.
@@ -150,6 +159,22 @@ export class FaultRunner {
     this.#applied++;
     await this.#sleepUntil(this.#context.cluster.clock.now() + entry.holdMs * 1e6);
     await this.#undo(entry, id, handle);
+  }
+
+  async #strike(fault: Parameters<StrikeClients>[0], id: number): Promise<void> {
+    const { family, plan } = fault;
+    let hasBegun = false;
+    await this.#clients.strike?.(fault, () => {
+      if (hasBegun) return;
+      hasBegun = true;
+      this.#applied++;
+      this.#record({ family, id, action: "apply", plan });
+      this.#record({ family, id, action: "applied" });
+    });
+    const error = family === "lose-reply" ? "the client sent no such write" : "no such program was running";
+    this.#record(
+      hasBegun ? { family, id, action: "undone" } : { family, id, action: "skipped", plan, error },
+    );
   }
 
   /** Takes the steps of an aimed fault, and undoes what they leave. */

@@ -4,6 +4,7 @@ import { type FaultKind, InputError, locatingErrors } from "../../model/index.ts
 import { type RunManifest, runFiles } from "../../results/index.ts";
 import { firstIssue } from "../input/json-file.ts";
 import { named } from "../terminal/named.ts";
+import { isClientFault } from "./client-faults.ts";
 import { aimedFamilies } from "./families/aimed.ts";
 import { type AimedFamily, type FaultPlan, kindsOf } from "./families/fault-family.ts";
 import { allFamilies } from "./families/index.ts";
@@ -113,7 +114,7 @@ export function kindsOfFaults({ faults, steps }: Schedule): readonly FaultKind[]
 }
 
 function checked(fault: TimedFault): TimedFault {
-  named("fault", fault.family, allFamilies);
+  if (!isClientFault(fault.family)) named("fault", fault.family, allFamilies);
   aimedFamily(fault.family)?.steps(fault.plan);
   return fault;
 }

@@ -165,6 +165,7 @@ export class Script {
         return this.#pass(step);
       case "expire":
       case "disconnect":
+      case "lose-reply":
         return this.#hitClients(step);
       case "write":
       case "read":
@@ -294,6 +295,7 @@ export class Script {
       throw new OperationError("step", `no client with session ${wanted} is connected`, "");
     for (const client of hit) {
       if (what === "disconnect") client.disconnect();
+      else if (what === "lose-reply") client.loseNextReply();
       else if (client.session !== "") cluster.expireSession(client.session);
     }
   }

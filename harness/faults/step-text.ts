@@ -104,6 +104,7 @@ const forms: readonly (readonly [example: string, pattern: string, parse: (parts
     ["read at A", `read at ${server}`, ([target]) => ({ do: "read", server: target })],
     ["expire all", "expire (all|0x[0-9a-f]{1,16})", ([session]) => ({ do: "expire", session })],
     ["disconnect all", "disconnect (all|0x[0-9a-f]{1,16})", ([session]) => ({ do: "disconnect", session })],
+    ["lose-reply all", "lose-reply (all|0x[0-9a-f]{1,16})", ([session]) => ({ do: "lose-reply", session })],
     ["heal", "heal", () => ({ do: "heal" })],
     ["end", "end", () => step.end],
   ];
@@ -179,6 +180,7 @@ export function formatStep(given: ScheduleStep): string {
       return `wait until quiet${or}`;
     case "expire":
     case "disconnect":
+    case "lose-reply":
       return `${given.do} ${given.session}`;
     case "sleep":
       return `wait ${formatDuration(given.ms)}`;

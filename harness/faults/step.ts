@@ -21,7 +21,7 @@ export type ScheduleStep =
   | ({ readonly do: "await answer"; readonly number: number } & Patience)
   | ({ readonly do: "await quiet" } & Patience)
   /** `session` is in hex, or `all`. */
-  | { readonly do: "expire" | "disconnect"; readonly session: string }
+  | { readonly do: "expire" | "disconnect" | "lose-reply"; readonly session: string }
   | { readonly do: "sleep"; readonly ms: number }
   | { readonly do: "release all" | "heal" | "end" };
 

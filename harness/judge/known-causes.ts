@@ -37,6 +37,12 @@ const unrelated: ReadonlySet<string> = new Set([
   "live-sessions",
 ]);
 
+/** The checks that judge by the logs whatever these judge by the history, and more. */
+const byLogs: ReadonlyMap<string, string> = new Map([
+  ["client-order", "request-order"],
+  ["watches", "watch-events"],
+]);
+
 const needsDiskError = ({ suspectIf = [] }: ServerDefect): boolean => suspectIf.includes("a disk failed");
 
 /**
@@ -46,18 +52,13 @@ const needsDiskError = ({ suspectIf = [] }: ServerDefect): boolean => suspectIf.
  */
 export function withKnownCauses(verdicts: readonly Verdict[], input: CausesInput): readonly Verdict[] {
   const trigger = triggersIn(input).find((each) => verdicts.some((verdict) => hasSymptom(verdict, each)));
-  const inOrder = verdicts.find(({ name }) => name === "request-order");
   return verdicts.map((verdict) => {
     if (verdict.verdict !== "violated") return verdict;
     if (verdict.causedBy !== undefined)
       return isPossibleIn(input.releases, verdict.causedBy) ? verdict : asRegression(verdict, input.releases);
-    // The logs show every write that the history shows to be out of order.
-    if (
-      verdict.name === "client-order" &&
-      inOrder?.causedBy !== undefined &&
-      isPossibleIn(input.releases, inOrder.causedBy)
-    )
-      return { ...verdict, causedBy: inOrder.causedBy, issues: inOrder.issues ?? [] };
+    const twin = verdicts.find(({ name }) => name === byLogs.get(verdict.name));
+    if (twin?.causedBy !== undefined && isPossibleIn(input.releases, twin.causedBy))
+      return { ...verdict, causedBy: twin.causedBy, issues: twin.issues ?? [] };
     const { issues = [], ...rest } = verdict;
     const time = verdict.violation?.earliest?.time ?? Infinity;
     if (

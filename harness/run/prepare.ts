@@ -4,6 +4,7 @@ import { InputError, Random } from "../../model/index.ts";
 import type { RunManifest } from "../../results/index.ts";
 import { drawAimedPace, drawAimedSchedule } from "../faults/aimed-schedule.ts";
 import { chooseFaults, tryFamilies } from "../faults/choose-faults.ts";
+import { drawClientFaults } from "../faults/client-faults.ts";
 import { drawSchedule } from "../faults/draw-schedule.ts";
 import { type Family, kindsOf } from "../faults/families/fault-family.ts";
 import { allFamilies } from "../faults/families/index.ts";
@@ -67,7 +68,7 @@ export async function prepareRun(
 ): Promise<PreparedRun> {
   const workload = overrides.workload ?? (await loadWorkload(asked.workload));
   const given = overrides.schedule ?? asked.schedule;
-  const { families, isOpen } = chooseFaults(asked.faults);
+  const { families, clientFaults, isOpen } = chooseFaults(asked.faults);
   const fitted = given === undefined ? withAimedKeys(asked, workload) : withScriptedClients(asked, given);
   const drawsUpgrade =
     given === undefined &&
@@ -95,13 +96,26 @@ export async function prepareRun(
       wholeRound: !isOpen,
       ...paceOf(cluster),
     };
-    const schedule =
+    const ofServers =
       given ?? (spec.faults === "aimed" ? drawAimedSchedule : drawSchedule)(spec.seed, usable, bounds);
-    // A run that is repeated or shrunk must try the families that remain in its schedule.
-    const requestedFaults = isOpen && chosen.length > 0 ? "any" : chosen.map(({ name }) => name);
+    const kept = withKeptSessions(spec, cluster, progress);
+    // A run that is repeated has them in its schedule.
+    const drawsForClients = hasPrograms(spec) && overrides.schedule === undefined;
+    const among = clientFaults.filter(
+      (name) => drawsForClients && (name !== "lose-reply" || spec.system === undefined),
+    );
+    const schedule = {
+      ...ofServers,
+      faults: [...ofServers.faults, ...drawClientFaults(among, kept)].toSorted(
+        (a, b) => a.startMs - b.startMs,
+      ),
+    };
+    // A run that is repeated or shrunk must try the families that remain in its schedule. A program may never write.
+    const names = [...chosen.map(({ name }) => name), ...among.filter((name) => name !== "lose-reply")];
+    const requestedFaults = isOpen && chosen.length > 0 ? "any" : names;
     const recordsMessages = spec.messages && (await canRecordMessages(cluster, progress));
     return {
-      spec: withKeptSessions(spec, cluster, progress),
+      spec: kept,
       workload,
       clients,
       cluster,
@@ -144,12 +158,10 @@ export function prepareClients(spec: RunSpec, workload: Workload): PreparedWorkl
       `${system.name} has no ${workload.name}`,
       `its workloads are: ${system.workloads.join(", ")}`,
     );
-  const { clientFaults } = chooseFaults(spec.faults);
   return withPrograms(workload, {
     command: spec.subject,
     image: spec.subjectImage,
     system,
-    clientFaults,
     options,
   });
 }

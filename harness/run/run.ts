@@ -146,7 +146,7 @@ async function record(
     endingWhen(context, () => isTimeUp),
     request.schedule,
     seen,
-    context.options.scripted,
+    { scripted: context.options.scripted, strike: workload.strike },
   );
   const interrupted = (): void => context.stop();
   interruption.addEventListener("abort", interrupted);

@@ -1,5 +1,5 @@
 import { createServer, connect, type Server, type Socket } from "node:net";
-import { type Endpoint, writeDetector, type WriteKind } from "../../clusters/index.ts";
+import { type Endpoint, writeDetector, type WriteKind, grantedSession } from "../../clusters/index.ts";
 import type { ServerName } from "../../model/index.ts";
 
 /** A client's connection, and the connection that forwards it to the server. */
@@ -16,6 +16,8 @@ export class ClientNetwork {
   readonly #listeners: Server[] = [];
   readonly #ports: number[] = [];
   readonly #pairs = new Set<Pair>();
+  /** Called with the id of each session that a server grants. */
+  onSession: ((session: string) => void) | undefined;
   #isCut = false;
   #losing: { readonly kind: WriteKind; readonly onLost: () => void } | undefined;
 
@@ -54,8 +56,9 @@ export class ClientNetwork {
     this.#losing = { kind, onLost };
   }
 
-  keepReplies(): void {
-    this.#losing = undefined;
+  /** Cancels that, unless a later call has replaced it. */
+  keepReplies(onLost: () => void): void {
+    if (this.#losing?.onLost === onLost) this.#losing = undefined;
   }
 
   async close(): Promise<void> {
@@ -67,11 +70,15 @@ export class ClientNetwork {
     const pair: Pair = [client, connect({ host, port })];
     this.#pairs.add(pair);
     const writesIn = writeDetector();
+    pair[1].once("data", (bytes: Buffer) => {
+      const session = grantedSession(bytes);
+      if (session !== undefined) this.onSession?.(session);
+    });
     let isLosing = false;
     client.on("data", (bytes: Buffer) => {
       if (!writesIn(bytes).some((kind) => kind === this.#losing?.kind)) return;
       this.#losing?.onLost();
-      this.keepReplies();
+      this.#losing = undefined;
       isLosing = true;
       setTimeout(() => this.#end(pair), applyingMs);
     });

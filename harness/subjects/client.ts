@@ -1,11 +1,10 @@
 import { dirname, join } from "node:path";
 import type { Endpoint } from "../../clusters/cluster.ts";
 import { OperationError, type Json, type ServerName } from "../../model/index.ts";
-import type { Random } from "../../model/random.ts";
 import { type ProgramEvent, programProcess } from "../../model/recipes/index.ts";
 import { ClientOperations } from "../clients/client-operations.ts";
 import type { Worker } from "../clients/worker.ts";
-import { drawClientFault, type ClientFault } from "../faults/client-faults.ts";
+import type { StrikeClients } from "../faults/client-faults.ts";
 import { ClientNetwork } from "./client-network.ts";
 import type { AnswerShape, SubjectAnswer } from "./lines.ts";
 import { SubjectProgram } from "./program.ts";
@@ -20,7 +19,6 @@ export interface SubjectOptions {
   /** The znode below which the program keeps everything. */
   readonly path: string;
   readonly endpoints: ReadonlyMap<ServerName, Endpoint>;
-  readonly clientFaults: readonly ClientFault[];
   /** How long a client holds an exclusive resource, or stays a candidate; 0 for a random time. */
   readonly keepMs: number;
 }
@@ -66,6 +64,7 @@ export class SubjectClient {
     this.#worker = worker;
     this.#options = options;
     this.#network = network;
+    network.onSession = (session) => this.#tell("session", session);
     this.#operations = new ClientOperations(worker);
   }
 
@@ -76,6 +75,11 @@ export class SubjectClient {
   /** The operation that waits for its answer. `start` does not count, because nobody requested it. */
   get operation(): string | undefined {
     return this.#operations.open === "start" ? undefined : this.#operations.open;
+  }
+
+  /** "client-0". */
+  get name(): string {
+    return this.#operations.process;
   }
 
   get hasStarted(): boolean {
@@ -182,12 +186,12 @@ export class SubjectClient {
   }
 
   /** Sleeps, but not beyond the end of the run. */
-  async pause(ms: number): Promise<void> {
+  async pause(ms: number, isOver: () => boolean = () => false): Promise<void> {
     const { context } = this.#worker;
     const untilNs = context.cluster.clock.now() + ms * 1e6;
     for (
       let leftMs = ms;
-      leftMs > 0 && !context.stopping;
+      leftMs > 0 && !context.stopping && !isOver();
       leftMs = (untilNs - context.cluster.clock.now()) / 1e6
     )
       await context.sleep(Math.min(leftMs, 100));
@@ -205,42 +209,37 @@ export class SubjectClient {
     await program?.kill();
   }
 
-  /** Injects faults into this client at random moments, until the run ends. */
-  async injectFaults(): Promise<void> {
-    const { random, context } = this.#worker;
-    const { clientFaults } = this.#options;
-    const common = clientFaults.filter((fault) => fault === "freeze-clients");
-    // A seed gives other faults if these streams get other names.
-    await Promise.all([
-      this.#inject(
-        clientFaults.filter((fault) => fault !== "freeze-clients" && fault !== "lose-reply"),
-        random.fork("mishaps"),
-      ),
-      // The same draws for every client.
-      this.#inject(common, context.random("mishaps of all")),
-      this.#inject(
-        clientFaults.filter((fault) => fault === "lose-reply"),
-        random.fork("lost replies"),
-      ),
-    ]);
-    this.#network.keepReplies();
-  }
-
-  async #inject(clientFaults: readonly ClientFault[], random: Random): Promise<void> {
-    const { context } = this.#worker;
-    while (!context.stopping) {
-      const drawn = drawClientFault(random, clientFaults, context.options.sessionTimeoutMs);
-      if (drawn === undefined) return;
-      await this.pause(drawn.afterMs);
-      if (context.stopping) return;
-      if (!this.#hasStarted) continue;
-      if (drawn.fault === "kill-client") await this.restart();
-      // A client mostly waits for something that it holds or will hold, so its next write would rarely be a create.
-      else if (drawn.fault === "lose-reply")
-        this.#network.loseNextReply(random.chance(0.6) ? "create" : "other", () => this.#tell("reply-lost"));
-      else await this.#suspend(drawn.fault, drawn.forMs);
+  /** Applies a fault to this client, and undoes it after its time or at the end of the run. */
+  readonly suffer: StrikeClients = async ({ family, holdMs, plan }, begun) => {
+    const program = this.#program;
+    if (program === undefined) return;
+    if (family === "lose-reply") {
+      let isLost = false;
+      const onLost = (): void => {
+        isLost = true;
+        begun();
+        this.#tell("reply-lost");
+      };
+      this.#network.loseNextReply(plan["write"] === "other" ? "other" : "create", onLost);
+      await this.pause(holdMs, () => isLost);
+      this.#network.keepReplies(onLost);
+      return;
     }
-  }
+    begun();
+    if (family === "kill-client") return this.restart();
+    if (family === "cut-client") {
+      this.#network.cut();
+      this.#tell("cut");
+      await this.pause(holdMs);
+      this.#network.mend();
+      return this.#tell("mended");
+    }
+    program.freeze();
+    this.#tell("frozen");
+    await this.pause(holdMs);
+    this.#tell("awake");
+    program.thaw();
+  };
 
   /** Records the request that the program has not answered, if there is one. */
   noteUnanswered(): void {
@@ -254,24 +253,6 @@ export class SubjectClient {
     this.#program = undefined;
     await program?.close();
     await this.#network.close();
-  }
-
-  async #suspend(fault: Exclude<ClientFault, "kill-client" | "lose-reply">, forMs: number): Promise<void> {
-    const program = this.#program;
-    if (fault === "cut-client") {
-      this.#network.cut();
-      this.#tell("cut");
-      await this.pause(forMs);
-      this.#network.mend();
-      this.#tell("mended");
-      return;
-    }
-    if (program === undefined) return;
-    program.freeze();
-    this.#tell("frozen");
-    await this.pause(forMs);
-    this.#tell("awake");
-    program.thaw();
   }
 
   /** The program has died. */

@@ -9,6 +9,9 @@ const longHoldTimeouts = 6;
 /** The share of candidates that do not wait for their turn. Some give up only when others are waiting behind them. */
 const impatience = 0.7;
 
+/** The pace alternates, in session timeouts. Some defects need a long hold, and others a fault in the middle of a request. */
+const phases = { slow: 7, both: 11 };
+
 /** Acquires an exclusive resource, holds it for a while, and releases it. */
 export function oneAtATime(take: "acquire" | "lead", give: "release" | "leave"): SubjectTask {
   const giveBack = async (client: SubjectClient): Promise<void> => {
@@ -17,11 +20,13 @@ export function oneAtATime(take: "acquire" | "lead", give: "release" | "leave"):
   };
   return {
     async turn(client, { random, context }) {
-      await context.sleep(random.between(0, turnRestMs));
+      const isFast = (context.now() / 1e6 / context.options.sessionTimeoutMs) % phases.both >= phases.slow;
+      if (!isFast) await context.sleep(random.between(0, turnRestMs));
       const longMs = longHoldTimeouts * context.options.sessionTimeoutMs;
-      const someMs = (): number => random.between(1, random.chance(longHolds) ? longMs : holdMs);
+      const someMs = (): number =>
+        isFast ? 1 : random.between(1, random.chance(longHolds) ? longMs : holdMs);
       const forMs = client.keepMs === 0 ? someMs() : client.keepMs;
-      const isImpatient = take === "lead" && client.keepMs === 0 && random.chance(impatience);
+      const isImpatient = take === "lead" && !isFast && client.keepMs === 0 && random.chance(impatience);
       const taken = isImpatient ? client.leadWithin(someMs()) : client.perform(take);
       if ((await taken) === undefined) return;
       // A client that has lost it may get it back.

@@ -92,7 +92,7 @@ export class ApiRequests {
 
   draw(): ClientRequest {
     const random = this.#random;
-    const { features, persistentWatches } = this.#traits;
+    const { features, optimizedWatches } = this.#traits;
     const given = (isThere: boolean, weight: number): number => (isThere ? weight : 0);
     const path = this.#path();
     const choice = random.weighted({
@@ -108,7 +108,7 @@ export class ApiRequests {
       lease: given(features.extendedOperations, 30),
       removeWatches: given(features.extendedOperations, 30),
       checkWatches: given(features.extendedOperations, 15),
-      addWatch: given(persistentWatches, 15),
+      addWatch: given(features.persistentWatches && !optimizedWatches, 15),
       query: given(features.persistentWatches, 40),
       whoAmI: given(features.hardQuotas, 2),
     });

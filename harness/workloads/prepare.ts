@@ -2,6 +2,7 @@ import { InputError, type ServerName } from "../../model/index.ts";
 import { RunContext } from "../clients/run-context.ts";
 import { Session } from "../clients/session.ts";
 import type { Worker } from "../clients/worker.ts";
+import type { StrikeClients } from "../faults/client-faults.ts";
 import { fields, firstIssue } from "../input/json-file.ts";
 import type { Settle, Workload } from "./workload.ts";
 
@@ -15,6 +16,8 @@ export interface PreparedWorkload {
   read(session: Session, server: ServerName): Promise<void>;
   /** True if the clients are third-party programs. */
   readonly hasPrograms?: true;
+  /** Applies the faults that strike such programs. */
+  readonly strike?: StrikeClients;
   /** Resolves when all workers have begun, if that takes time. Faults wait for it. */
   begun?(context: RunContext): Promise<void>;
   /** Ends what the workload has started besides sessions. Called no matter how the run ends. */

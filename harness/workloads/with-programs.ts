@@ -2,7 +2,6 @@ import { z } from "zod";
 import { clientCommand, type System } from "../../clusters/index.ts";
 import { InputError } from "../../model/index.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
-import type { ClientFault } from "../faults/client-faults.ts";
 import { SubjectClient } from "../subjects/client.ts";
 import { milliseconds, choice } from "./options.ts";
 import { type PreparedWorkload, prepareWorkload } from "./prepare.ts";
@@ -22,6 +21,8 @@ function optionsFor(system: System | undefined): { readonly keepMs: z.ZodType<nu
 }
 
 const pollMs = 50;
+/** The number of znodes that the final reads look at. */
+const listedMax = 50;
 
 export interface ProgramClients {
   /** The command line that starts the program: "python my_election.py". By default, it is our client of the system. */
@@ -29,7 +30,6 @@ export interface ProgramClients {
   readonly image?: string | undefined;
   /** What the program is a client of; by default, ZooKeeper. */
   readonly system?: System | undefined;
-  readonly clientFaults: readonly ClientFault[];
   /** The texts of `--option name=value`. */
   readonly options: Readonly<Record<string, string>>;
 }
@@ -40,7 +40,6 @@ export interface ProgramClients {
  */
 export function withPrograms({ name, programs }: Workload, given: ProgramClients): PreparedWorkload {
   const { image, system } = given;
-  const clientFaults = given.clientFaults.filter((fault) => fault !== "lose-reply" || system === undefined);
   const own = given.command === undefined ? system : undefined;
   const command = own === undefined ? (given.command ?? "") : clientCommand(own);
   if (programs === undefined)
@@ -63,28 +62,36 @@ export function withPrograms({ name, programs }: Workload, given: ProgramClients
       const client = await SubjectClient.open(worker, {
         command,
         path: `${worker.context.cluster.folder ?? ""}${path}`,
-        clientFaults,
         keepMs,
         endpoints: worker.context.cluster.endpoints?.() ?? new Map(),
         ...(image === undefined ? {} : { image }),
         ...(own === undefined ? {} : { system: { name: own.name, settings } }),
       });
       clients.push(client);
-      const injecting = client.injectFaults();
       while (!worker.context.stopping) await task.turn(client, worker);
-      await injecting;
       return async () => {
         await task.settle(client, worker);
         client.noteUnanswered();
       };
     },
     async read(session) {
-      await session.perform({ op: "getChildren", path }, { synced: true });
+      // A verdict about clients that wait forever shows these znodes.
+      const paths = [path];
+      for (const each of paths) {
+        const list = await session.perform({ op: "getChildren", path: each }, { synced: each === path });
+        const children = list.type === "ok" ? (list.answer.result.children ?? []) : [];
+        paths.push(...children.slice(0, listedMax - paths.length).map((child) => `${each}/${child}`));
+      }
     },
   };
   return {
     ...prepareWorkload(workload, given.options),
     hasPrograms: true,
+    async strike(fault, begun) {
+      const { target } = fault.plan;
+      const hit = clients.filter(({ name: client }) => target === undefined || client === target);
+      await Promise.all(hit.map((client) => client.suffer(fault, begun)));
+    },
     async begun(context) {
       const isReady = (): boolean =>
         clients.length === context.options.workers && clients.every(({ hasStarted }) => hasStarted);

@@ -52,6 +52,7 @@ export const losses = [
   "writes that clients have read",
   "agreement",
   "the order of a client's writes",
+  "watch events",
   "a server",
   "time",
   "nothing that was promised",
@@ -80,6 +81,7 @@ export type Symptom =
   | "serves before it has caught up"
   // In a history.
   | "answers sync with old data"
+  | "sends NodeDeleted to the wrong child watches"
   | "leaves the Stat out of a multi"
   | "applies a write of a session that has returned"
   | "keeps an ephemeral znode";

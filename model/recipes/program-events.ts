@@ -10,6 +10,7 @@ import type { Json } from "../json.ts";
  *   believes-no-more  it says that it has lost that, or it was asked to give it back
  *   frozen, awake     its process was stopped, and was resumed
  *   cut, mended       it lost its network, and has it again
+ *   session           a ZooKeeper server has granted it a session, or accepted it again; value: its id
  *   killed            its process has ended, and it believes nothing
  *   unanswered        the run is over, and it has not answered a request; value: that line
  */
@@ -23,6 +24,7 @@ export type ProgramEvent =
   | "mended"
   /** A server got a write of the program, and hung up instead of answering. */
   | "reply-lost"
+  | "session"
   | "killed"
   | "unanswered";
 

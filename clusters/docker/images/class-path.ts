@@ -1,7 +1,7 @@
-import { readdirSync } from "node:fs";
+import { readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { InputError } from "../../../model/index.ts";
-import { copyJars } from "../../host-tools/maven.ts";
+import { InputError, messageOf, releaseLine, releases } from "../../../model/index.ts";
+import { copyJars, copyJar } from "../../host-tools/maven.ts";
 import type { ProgressListener } from "../../host-tools/tool.ts";
 
 /**
@@ -15,7 +15,22 @@ export async function resolveClassPath(
 ): Promise<void> {
   const wanted = { name: `ZooKeeper ${release}`, otherwise: "give the jars by --jars DIR" };
   progress(`resolving the class path of ZooKeeper ${release} by Maven`);
-  await copyJars({ ...wanted, artifacts: artifactsOf(release) }, directory);
+  try {
+    await copyJars({ ...wanted, artifacts: artifactsOf(release) }, directory);
+  } catch (error) {
+    const previous = releases[releases.indexOf(release) - 1];
+    const lacksParent = messageOf(error).includes(`org.apache.zookeeper:parent:pom:${release}`);
+    if (!lacksParent || previous === undefined || releaseLine(previous) !== releaseLine(release)) throw error;
+    // Mirrors can have the jars of a new release before they have its list of dependencies.
+    progress(
+      `the repository does not list the dependencies of ${release}: taking its own jars, with those of ${previous}`,
+    );
+    await copyJars({ ...wanted, artifacts: artifactsOf(previous) }, directory);
+    for (const artifact of ["zookeeper", "zookeeper-jute"]) {
+      rmSync(join(directory, "lib", `${artifact}-${previous}.jar`));
+      await copyJar(wanted, `org.apache.zookeeper:${artifact}:${release}`, directory);
+    }
+  }
   const names = readdirSync(join(directory, "lib"));
   if (names.some((name) => /^(logback-classic|slf4j-log4j12|slf4j-reload4j)-/.test(name))) return;
   // Some releases name no logger. They get the simple one of the slf4j version with which they were built.

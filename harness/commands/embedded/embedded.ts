@@ -38,7 +38,7 @@ export function defineEmbedded(command: Command): void {
     .option("--observers <number>", "number of observers", integerBetween(0, 9), 0)
     .option(
       "--faults <list>",
-      "apply random faults, such as partition,kill,pause (see zabcheck docker faults --cluster embedded)",
+      "apply random faults, such as partition,kill,lose-reply (see zabcheck docker faults --cluster embedded)",
     )
     .option("--seed <number>", "seed of the random faults (default: a random one, printed)", parseSeed)
     .option("--json", "print the addresses as one JSON object")

@@ -1,5 +1,12 @@
-import type { Cluster } from "../../../clusters/index.ts";
-import { InputError, linksOf, type Fault, type FaultEvent, parseFaultEvent } from "../../../model/index.ts";
+import { ServedCluster } from "../../../clusters/index.ts";
+import {
+  InputError,
+  linksOf,
+  type Fault,
+  type FaultEvent,
+  parseFaultEvent,
+  Random,
+} from "../../../model/index.ts";
 import type { FaultContext } from "../../clients/run-context.ts";
 import { tryFamilies } from "../../faults/choose-faults.ts";
 import { drawSchedule } from "../../faults/draw-schedule.ts";
@@ -17,7 +24,7 @@ export interface SeededFaults {
   /** Comma-separated names of families. */
   readonly list: string;
   readonly seed: number;
-  readonly cluster: Cluster;
+  readonly cluster: ServedCluster;
   readonly isStopping: () => boolean;
   readonly tell: (line: string) => void;
 }
@@ -28,7 +35,8 @@ export interface SeededFaults {
  */
 export async function seededFaults(options: SeededFaults): Promise<() => Promise<void>> {
   const { cluster, seed, tell } = options;
-  const chosen = options.list.split(",").map((name) => named("fault", name.trim(), families));
+  const names = options.list.split(",").map((name) => name.trim());
+  const chosen = names.filter((name) => name !== "lose-reply").map((name) => named("fault", name, families));
   for (const { family, support } of await tryFamilies(cluster, chosen)) {
     if (!support.supported)
       throw new InputError(
@@ -58,13 +66,25 @@ export async function seededFaults(options: SeededFaults): Promise<() => Promise
     observers: cluster.servers.length - voters,
     ...pace,
   };
-  return async () => {
+  const loseReplies = async (): Promise<void> => {
+    const random = new Random(seed).fork("lose-reply");
+    while (names.includes("lose-reply") && !context.stopping) {
+      await context.sleep(random.between(...pace.gapMs));
+      const clients = cluster.clients().filter(({ session }) => session !== "");
+      if (clients.length === 0) continue;
+      const client = random.pick(clients);
+      client.loseNextReply();
+      tell(`${(now() / 1e9).toFixed(1)} s: session ${client.session} will lose the reply to its next write`);
+    }
+  };
+  const strikeServers = async (): Promise<void> => {
     for (let round = 0; !context.stopping; round++) {
       await new FaultRunner(context, drawSchedule(seed + round, chosen, bounds)).run();
       const restMs = (round + 1) * roundMs - now() / 1e6;
       if (!context.stopping) await context.sleep(Math.max(1, restMs));
     }
   };
+  return async () => void (await Promise.all([strikeServers(), loseReplies()]));
 }
 
 /** Describes a fault event; undefined for events that need not be shown. */

@@ -12,6 +12,7 @@ export * from "./kazoo-lock.ts";
 export * from "./kept-ack.ts";
 export * from "./leader-zxid.ts";
 export * from "./observer-sync.ts";
+export * from "./optimized-watches.ts";
 export * from "./read-only.ts";
 export * from "./redis-lock.ts";
 export * from "./session-returns.ts";

@@ -6,8 +6,8 @@ export interface ServerTraits {
   readonly features: ServerFeatures;
   /** TTL znodes can be created. */
   readonly extendedTypes: boolean;
-  /** False with WatchManagerOptimized, and before 3.6. */
-  readonly persistentWatches: boolean;
+  /** WatchManagerOptimized, which has no persistent watches. */
+  readonly optimizedWatches: boolean;
   readonly checksAcls: boolean;
   /** A session is known only to its server until it creates an ephemeral znode. */
   readonly localSessions: boolean;
@@ -32,8 +32,8 @@ export function serverTraits(release: string, configuration?: ServerConfiguratio
     extendedTypes:
       features.extendedOperations &&
       (configuration === undefined || setting("extendedTypesEnabled") === "true"),
-    persistentWatches:
-      features.persistentWatches && setting("watchManagerName")?.endsWith("Optimized") !== true,
+    optimizedWatches:
+      features.persistentWatches && setting("watchManagerName")?.endsWith("Optimized") === true,
     checksAcls: setting("skipACL") !== "yes",
     localSessions: features.extendedOperations && setting("localSessionsEnabled") === "true",
     quotas: configuration === undefined ? "ignored" : isEnforced ? "enforced" : "counted",

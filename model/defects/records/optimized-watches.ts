@@ -1,0 +1,28 @@
+import type { ServerDefect } from "../defect.ts";
+
+/**
+ * The manager of data watches tells the manager of child watches whom it has notified, by numbers. Each of the two has given
+ * the connections its own numbers.
+ */
+export const optimizedWatches: ServerDefect = {
+  id: "optimized-watches",
+  summary:
+    "With WatchManagerOptimized, a child watch can miss the deletion of its znode, or report it a second time.",
+  loses: "watch events",
+  needs: "WatchManagerOptimized, and a znode that is deleted while it has data watches and child watches",
+  method: "WatchManagerOptimized.triggerWatch",
+  since: ["3.6.0"],
+  fixedIn: [],
+  symptoms: ["sends NodeDeleted to the wrong child watches"],
+  reproductions: [
+    {
+      shows: { namedBy: "violated" },
+      affected: ["3.9.6"],
+      run: {
+        workload: "api",
+        time: "15s",
+        set: { watchManagerName: "org.apache.zookeeper.server.watch.WatchManagerOptimized" },
+      },
+    },
+  ],
+};
