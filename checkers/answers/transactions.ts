@@ -18,7 +18,7 @@ import { type Exchange, superuser } from "./exchanges.ts";
 import { Quotas } from "./quotas.ts";
 
 /** What is wrong with a logged transaction; "undecided" if the leader may have seen an older state. */
-export type Judgement = { readonly wrong: string } | "right" | "undecided";
+export type TransactionFit = { readonly wrong: string } | "right" | "undecided";
 
 /** They depend on who owns the session, which the log does not say. */
 export const sessionErrors: ReadonlySet<string | undefined> = new Set([
@@ -53,7 +53,7 @@ export class TransactionJudge {
   }
 
   /** Undefined if there is nothing to compare it with. */
-  judge({ header, body }: Transaction, exchange: Exchange | undefined): Judgement | undefined {
+  judge({ header, body }: Transaction, exchange: Exchange | undefined): TransactionFit | undefined {
     if (body.type === "deleteContainer") return this.#collection(header, body.path);
     if (body.type === "closeSession") {
       const own = [...this.#tree.ephemeralsOf(header.session)];
@@ -96,7 +96,7 @@ export class TransactionJudge {
   #quota(
     parts: readonly (SubRequest | { readonly op: "setACL" })[],
     refusal: RefusedPart | undefined,
-  ): Judgement | undefined {
+  ): TransactionFit | undefined {
     const refusals = parts.map((part) =>
       this.#traits.quotas === "enforced" && part.op !== "setACL" ? this.#quotas.refuses(part) : "never",
     );
@@ -107,9 +107,9 @@ export class TransactionJudge {
   }
 
   /** `ContainerManager` chooses its candidates earlier, so a TTL is counted from the znode's creation. */
-  #collection({ timeMs }: TransactionHeader, path: string): Judgement {
+  #collection({ timeMs }: TransactionHeader, path: string): TransactionFit {
     const node = this.#tree.node(path);
-    const wrong = (why: string): Judgement => ({ wrong: `the deletion of ${path}, which ${why}` });
+    const wrong = (why: string): TransactionFit => ({ wrong: `the deletion of ${path}, which ${why}` });
     if (node === undefined) return wrong("does not exist");
     if ((node.children?.size ?? 0) > 0) return wrong("has children");
     if (this.#tree.containers.has(path)) return node.creates > 0 ? "right" : wrong("never had a child");
@@ -119,7 +119,7 @@ export class TransactionJudge {
   }
 }
 
-function judged(difference: string | undefined): Judgement {
+function judged(difference: string | undefined): TransactionFit {
   return difference === undefined ? "right" : { wrong: difference };
 }
 

@@ -3,6 +3,7 @@ import { expect, it } from "vitest";
 import { parseMessageLine, type MessageEvent, issuesWith, readMessages } from "../../model/index.ts";
 import { checkConformance } from "./check.ts";
 import { SaidHistories } from "./said-histories.ts";
+import { checkSyncedAcks } from "./synced-acks.ts";
 import { walk } from "./walk.ts";
 
 /** What three servers of 3.9.5 sent each other while single ones were killed three times; pings and requests left out. */
@@ -452,4 +453,38 @@ it("lets a server lead one that has a later zxid in an older epoch", () => {
       { voters: 3 },
     ).verdict,
   ).toBe("holds");
+});
+
+it("keeps judging the broadcast after the ensemble has changed, and says how much", () => {
+  const end = {
+    timeMs: recorded[indexOf(({ type }) => type === "COMMIT")]!.timeMs,
+    reason: "server 4 joined",
+  };
+  const verdict = checkConformance(recorded, { voters: 3, end });
+  expect(verdict.verdict).toBe("holds");
+  expect(verdict.detail).toMatch(/That is \d+ % of all\. Another \d+ % keep the rules of the broadcast/);
+  const { zxid } = recorded.filter(({ type }) => type === "PROPOSAL")[20]!;
+  const without = recorded.filter((event) => event.type !== "ACK" || event.zxid !== zxid);
+  expect(checkConformance(without, { voters: 3, end }).verdict).toBe("violated");
+});
+
+it("wants a follower to sync a transaction before it acknowledges it", () => {
+  const ack = {
+    ...recorded[indexOf(({ type, zxid }) => type === "ACK" && zxid === "100000002")]!,
+    timeMs: 100,
+  };
+  const verdictAfter = (what: string, timeMs: number): string => {
+    const server = ack.from;
+    return checkSyncedAcks(
+      [ack],
+      [
+        { timeMs: 90, server, what: "logged log.1 100000002" },
+        { timeMs, server, what },
+      ],
+      0,
+    ).verdict;
+  };
+  expect(verdictAfter("synced log.1", 99)).toBe("holds");
+  expect(verdictAfter("synced log.1", 110)).toBe("violated");
+  expect(verdictAfter("unwatched", 500)).toBe("violated");
 });

@@ -72,7 +72,7 @@ const table: readonly Ordinary[] = [
   {
     cause: "connections",
     pattern:
-      /^java\.io\.IOException: (ZooKeeperServer not running|Connection |Failed connect to |Broken pipe|Unreasonable length|Len error)/,
+      /^java\.io\.IOException: (ZooKeeperServer not running|ZK down|Connection |Failed connect to |Broken pipe|Unreasonable length|Len error)/,
   },
   {
     // A leader and a learner find that they are incompatible, and look for a leader again.

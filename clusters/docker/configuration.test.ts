@@ -66,7 +66,7 @@ test("a user's zoo.cfg is kept, except for what zabcheck needs, which is listed"
   expect(inForce).toMatchObject({ tickTime: "2000", forceSync: "no", snapCount: 50, dataDir: "/data" });
   expect(Object.keys(inForce)).not.toEqual(expect.arrayContaining(["commitLogCount"]));
   expect(overridden).toEqual(["dataDir=/data instead of /var/zk", "without server.1"]);
-  expect(timingOf(inForce)).toEqual({ detectionMs: 10_000, sessionMs: [4000, 40_000] });
+  expect(timingOf(inForce)).toEqual({ detectionMs: 10_000, electionMs: 30_000, sessionMs: [4000, 40_000] });
 });
 
 test("refuses what is not a zoo.cfg, and a time that is not a number", () => {

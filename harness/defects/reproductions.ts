@@ -77,7 +77,12 @@ export async function specOfReproduction(
     compares === undefined
       ? // At a low rate, servers are synchronized by DIFF. With 20 keys, clients read a write before it is lost, and
         // rarely overwrite it before the end.
-        { ...runWithSteps, release: choice, rate: 30, options: { keys: 20, ...fieldsOf(options) } }
+        {
+          ...runWithSteps,
+          release: choice,
+          rate: 30,
+          options: { ...(workload === "register" ? { keys: 20 } : {}), ...fieldsOf(options) },
+        }
       : compares === "option"
         ? { options: { ...fieldsOf(options), [name]: value } }
         : {

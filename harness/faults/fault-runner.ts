@@ -26,6 +26,9 @@ const sliceMs = 200;
  */
 const refusedMsMax = 20_000;
 
+/** The least time between two aimed faults. */
+const workMs = 3000;
+
 /** On a busy machine, servers take this many times as long to start and to join. */
 const busyFactor = 3;
 
@@ -146,7 +149,11 @@ export class FaultRunner {
     const aimed = aimedFamily(entry.family);
     if (aimed !== undefined) {
       // Each aimed fault needs the servers in the state in which the previous one left them.
-      this.#aiming = this.#aiming.then(() => this.#aim(aimed, entry, id));
+      const dueNs = this.#context.cluster.clock.now();
+      this.#aiming = this.#aiming.then(async () => {
+        if (this.#context.cluster.clock.now() > dueNs + sliceMs * 1e6) await this.#letClientsWork();
+        await this.#aim(aimed, entry, id);
+      });
       return this.#aiming;
     }
     const resolved = await this.#resolve(entry);
@@ -159,6 +166,16 @@ export class FaultRunner {
     this.#applied++;
     await this.#sleepUntil(this.#context.cluster.clock.now() + entry.holdMs * 1e6);
     await this.#undo(entry, id, handle);
+  }
+
+  /** On a busy machine, aimed faults fall behind their schedule. Without a gap, clients would hardly get an answer. */
+  async #letClientsWork(): Promise<void> {
+    const { cluster } = this.#context;
+    for (let attempt = 0; attempt < leaderAttempts && !this.#context.stopping; attempt++) {
+      if ([...(await cluster.roles()).values()].includes("leader")) break;
+      await this.#context.sleep(sliceMs);
+    }
+    await this.#sleepUntil(cluster.clock.now() + workMs * 1e6);
   }
 
   async #strike(fault: Parameters<StrikeClients>[0], id: number): Promise<void> {

@@ -30,6 +30,9 @@ export const places: {
   ballast: `${apiRoot}/ballast`,
 };
 
+/** The children of `places.queue` with this prefix are ephemeral. */
+export const ephemeralPrefix = "multi-";
+
 /** By path, in the format of StatsTrack. Releases before 3.7 read no hard limits from it. */
 export const quotas: { readonly [path: string]: string } = {
   [places.counted]: "count=3,bytes=100",
@@ -99,7 +102,7 @@ export class ApiRequests {
       write: 300,
       multi: 80,
       read: 300,
-      sync: 40,
+      sync: 80,
       getACL: 20,
       setACL: 15,
       queue: 40,
@@ -183,7 +186,12 @@ export class ApiRequests {
       case "check":
         return { op: "check", path, version: this.#version(path) };
       case "item":
-        return { op: "create", path: `${places.queue}/multi-`, data: "", mode: "ephemeral-sequential" };
+        return {
+          op: "create",
+          path: `${places.queue}/${ephemeralPrefix}`,
+          data: "",
+          mode: "ephemeral-sequential",
+        };
       case "counted":
         return this.#write(`${places.counted}/a`);
     }

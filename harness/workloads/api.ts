@@ -3,7 +3,7 @@ import { ClientOperations } from "../clients/client-operations.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
 import { Session } from "../clients/session.ts";
 import type { Worker } from "../clients/worker.ts";
-import { ApiRequests, apiRoot, places, quotas } from "./api-requests.ts";
+import { ApiRequests, apiRoot, places, quotas, ephemeralPrefix } from "./api-requests.ts";
 import { progress } from "./checks.ts";
 import { count } from "./options.ts";
 import { type Workload, root } from "./workload.ts";
@@ -87,36 +87,54 @@ export const api: Workload<ApiOptions> = {
   needsLogs: true,
 };
 
-/** Waits until the leader has deleted an emptied container and an expired TTL znode. */
+/** Waits until the leader has deleted an emptied container, an expired TTL znode, and the ephemeral znodes of all sessions. */
 async function awaitCollection(worker: Worker, session: Session): Promise<void> {
-  const { context, number } = worker;
-  const { features, extendedTypes } = context.traits;
-  const [container, ttl] = [
-    `${places.leases}/last-container-${number}`,
-    `${places.leases}/last-ttl-${number}`,
-  ];
+  const { context } = worker;
   const operations = new ClientOperations(worker);
+  await session.close();
   operations.invoke("await-collection");
+  const doomed = [`${places.queue}/${ephemeralPrefix}`, ...(await createDoomed(worker, session))];
+  while (!context.stopping) {
+    const parents = [places.queue, places.leases];
+    const lists = await session.pipeline(parents.map((path) => ({ op: "getChildren", path })));
+    const isLeft = lists.some(
+      (list, i) =>
+        list.type !== "ok" ||
+        list.answer.result.children?.some((name) =>
+          doomed.some((path) => `${parents[i]}/${name}`.startsWith(path)),
+        ),
+    );
+    if (!isLeft) {
+      operations.ok(session.id);
+      break;
+    }
+    await context.sleep(lookAgainMs);
+  }
+  await session.close();
+}
+
+/** Creates znodes that the leader has to delete soon, and returns their paths. */
+async function createDoomed({ context, number }: Worker, session: Session): Promise<readonly string[]> {
+  const { features, extendedTypes } = context.traits;
   // The leader's timer for this follows the wall clock. After a jump back, it rests until the clock has caught up.
   const isTimerSure = faultEvents(context.recorder.events).every(({ fault }) => fault?.kind !== "clock");
-  if (features.extendedOperations && isTimerSure) {
-    await session.perform({ op: "create", path: container, data: "", mode: "container" });
-    const child = { path: `${container}/child`, version: -1 };
-    const create = { op: "create", path: child.path, data: "", mode: "persistent" } as const;
-    const isEmptied =
-      (await session.perform({ op: "multi", operations: [create, { op: "delete", ...child }] })).type ===
-      "ok";
-    if (extendedTypes)
-      await session.perform({ op: "create", path: ttl, data: "", mode: "persistent-ttl", ttlMs: lastTtlMs });
-    for (const path of isEmptied ? [container, ttl] : [ttl]) {
-      for (;;) {
-        if (context.stopping) return session.close();
-        const found = await session.perform({ op: "exists", path });
-        if (found.type === "fail" && found.error === "NoNode") break;
-        await context.sleep(lookAgainMs);
-      }
-    }
-  }
-  operations.ok(session.id);
-  await session.close();
+  if (!features.extendedOperations || !isTimerSure) return [];
+  const [container, ttl] = [
+    `${places.leases}/last-${number}-container`,
+    `${places.leases}/last-${number}-ttl`,
+  ];
+  const child = `${container}/child`;
+  const [, emptied] = await session.pipeline([
+    { op: "create", path: container, data: "", mode: "container" },
+    {
+      op: "multi",
+      operations: [
+        { op: "create", path: child, data: "", mode: "persistent" },
+        { op: "delete", path: child, version: -1 },
+      ],
+    },
+  ]);
+  if (extendedTypes)
+    await session.perform({ op: "create", path: ttl, data: "", mode: "persistent-ttl", ttlMs: lastTtlMs });
+  return emptied?.type === "ok" ? [container, ttl] : [ttl];
 }

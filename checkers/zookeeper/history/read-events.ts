@@ -170,7 +170,10 @@ function noteSyncs(steps: readonly Step[]): void {
 }
 
 function syncBefore(sync: Step | undefined, { invokedAt, process, server }: Step): number | undefined {
-  if (sync === undefined || sync.completedAt > invokedAt) return undefined;
+  if (sync === undefined) return undefined;
+  // A connection answers in order, so a pipelined read need not wait for the answer to its sync.
+  if (server !== "" && sync.server === server && sync.completedAt > invokedAt) return sync.invokedAt;
+  if (sync.completedAt > invokedAt) return undefined;
   const sameServer = server === "" || sync.server === "" || sync.server === server;
   return sameServer && sync.process === process ? sync.invokedAt : undefined;
 }

@@ -51,6 +51,7 @@ export function jobsOf(
   }
   const runs = [...parts.values()]
     .flatMap((part) => part.toSorted(byNeed).map(({ job }, at) => ({ job, turn: at / part.length })))
+    .map(({ job, turn }) => ({ job, turn: isSmokeTest(job) ? -1 : turn }))
     .toSorted((a, b) => a.turn - b.turn)
     .map(({ job }) => job);
   return withUniqueIds([
@@ -66,6 +67,11 @@ interface PossibleRun {
   readonly share: number;
   readonly seed: number;
   readonly job: Job;
+}
+
+/** A short run without faults finds a broken build soonest. */
+function isSmokeTest({ topic, expectedMs }: Job): boolean {
+  return topic.faults === "none" && topic.where !== "embedded" && expectedMs <= dockerOverheadMs + 10_000;
 }
 
 function byNeed(a: PossibleRun, b: PossibleRun): number {

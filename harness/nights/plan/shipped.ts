@@ -59,6 +59,9 @@ const usualReleases = [defaultRelease, previousRelease, "3.6.4"];
 const dockerTimeMs = 3_600_000;
 /** Short runs with different settings find more than long ones. */
 const runMs = 40_000;
+const quietMs = 6000;
+/** The share of the time for runs without faults. */
+const quietShare = 0.2;
 
 /** The parts of the plan `docker`, with their shares of its runs. The first ones find the most. */
 const dockerParts = [
@@ -85,18 +88,32 @@ async function dockerPlan(
   parallel: number,
   releases: readonly string[] = usualReleases,
 ): Promise<WrittenPlan> {
-  const total = Math.max(1, Math.floor(timeMs / (runMs + dockerOverheadMs))) * parallel;
+  const common = { releases, cluster: "docker", vary: true };
+  // Most defects need no fault, and a busy machine does not hide them in a run without one.
+  const quietRuns = Math.max(1, Math.floor((quietShare * timeMs * parallel) / (quietMs + dockerOverheadMs)));
+  const quiet = {
+    workloads: ["api"],
+    faults: ["none"],
+    ...common,
+    time: formatDuration(quietMs),
+    seeds: seedsFor(quietRuns, releases.length),
+    runsMax: quietRuns,
+  };
+  const leftMs = timeMs - (quietRuns / parallel) * (quietMs + dockerOverheadMs);
+  const total = Math.max(0, Math.floor(leftMs / (runMs + dockerOverheadMs))) * parallel;
   let [shares, planned] = [0, 0];
   const runs = dockerParts.flatMap(({ share, ...part }) => {
     shares += share;
     const runsMax = Math.min(total, Math.ceil(shares * total - 0.01)) - planned;
     planned += runsMax;
-    const seeds = Math.min(1000, Math.ceil(runsMax / (releases.length * part.workloads.length)));
-    return runsMax === 0
-      ? []
-      : [{ ...part, releases, cluster: "docker", vary: true, time: formatDuration(runMs), seeds, runsMax }];
+    const seeds = seedsFor(runsMax, releases.length * part.workloads.length);
+    return runsMax === 0 ? [] : [{ ...part, ...common, time: formatDuration(runMs), seeds, runsMax }];
   });
-  return { name: "docker", ...budget(timeMs), keep: { days: 30, size: "40g" }, runs };
+  return { name: "docker", ...budget(timeMs), keep: { days: 30, size: "40g" }, runs: [quiet, ...runs] };
+}
+
+function seedsFor(runs: number, combinations: number): number {
+  return Math.min(1000, Math.ceil(runs / combinations));
 }
 
 /** Guards the harness: it must still find the defects that it has found before. */

@@ -9,7 +9,7 @@ export const optimizedWatches: ServerDefect = {
   summary:
     "With WatchManagerOptimized, a child watch can miss the deletion of its znode, or report it a second time.",
   loses: "watch events",
-  needs: "WatchManagerOptimized, and a znode that is deleted while it has data watches and child watches",
+  needs: "WatchManagerOptimized, and the deletion of a znode with both kinds of watches",
   method: "WatchManagerOptimized.triggerWatch",
   since: ["3.6.0"],
   fixedIn: [],
@@ -21,6 +21,7 @@ export const optimizedWatches: ServerDefect = {
       run: {
         workload: "api",
         time: "15s",
+        rate: 1000,
         set: { watchManagerName: "org.apache.zookeeper.server.watch.WatchManagerOptimized" },
       },
     },

@@ -1,0 +1,74 @@
+import { expect, test } from "vitest";
+import {
+  HistoryBuilder,
+  sessionEventDraft,
+  znodeCompletion,
+  znodeInvocation,
+  ZnodeTree,
+  type LoggedTransaction,
+} from "../../model/index.ts";
+import type { Verdict } from "../verdict.ts";
+import { exchangesOf } from "./exchanges.ts";
+import { checkRequestOrder } from "./request-order.ts";
+
+const session = "0x1";
+const request = { op: "setData", path: "/a", data: "", version: -1 } as const;
+
+/** Write 1 stays unanswered on server-1, and write 2 is answered by server-2. Then the session may go to `next`. */
+function verdictOn(logged: readonly number[], next?: string): Verdict {
+  const history = new HistoryBuilder();
+  const connect = (server: string): unknown =>
+    history.add(
+      sessionEventDraft({
+        f: "connect",
+        session,
+        server,
+        process: 0,
+        resumed: true,
+        timeoutMs: 2000,
+        lastZxidSeen: 0,
+      }),
+    );
+  for (const xid of [1, 2]) {
+    const where = { session, server: `server-${xid}` };
+    const answer = { error: null, zxid: logged.indexOf(2) + 1, result: {} };
+    connect(where.server);
+    history.add({ ...znodeInvocation(xid, request), ...where });
+    history.add(
+      znodeCompletion(
+        xid,
+        request,
+        xid === 1 ? { outcome: "unknown", reason: "timeout", xid } : { outcome: "answered", answer, xid },
+        where,
+      ),
+    );
+  }
+  if (next !== undefined) connect(next);
+  const records = logged.map((cxid, at): LoggedTransaction => ({
+    transaction: {
+      header: { session, cxid, zxid: at + 1, timeMs: 0 },
+      body: { type: "setData", path: "/a", data: "", version: at },
+    },
+    offset: 0,
+    content: "",
+  }));
+  const { events } = history;
+  return checkRequestOrder({ start: new ZnodeTree(), records }, exchangesOf(events), events);
+}
+
+test("an unanswered write may take effect before the next one, or never", () => {
+  expect(verdictOn([1, 2]).verdict).toBe("holds");
+  expect(verdictOn([2]).verdict).toBe("holds");
+});
+
+test("a late write is the known defect only if its session has returned to that server", () => {
+  expect(verdictOn([2, 1], "server-1")).toMatchObject({ verdict: "violated", causedBy: "session-returns" });
+  for (const verdict of [
+    verdictOn([2, 1]),
+    verdictOn([2, 1], "server-3"),
+    verdictOn([1, 1, 2], "server-1"),
+  ]) {
+    expect(verdict.verdict).toBe("violated");
+    expect(verdict.causedBy).toBeUndefined();
+  }
+});

@@ -1,0 +1,45 @@
+import { expect, test } from "vitest";
+import { faultEventDraft, HistoryBuilder, sessionEventDraft } from "../../model/index.ts";
+import { checkAvailability } from "./availability.ts";
+import { checkWireProtocol } from "./wire-protocol.ts";
+
+const voters = ["server-1", "server-2", "server-3"];
+
+/** While these servers are paused, server-1 answers writes at these seconds. The run ends at 30 s. */
+function verdictOn(paused: readonly string[], seconds: readonly number[]): string {
+  const history = new HistoryBuilder();
+  history.add(
+    faultEventDraft({ family: "pause", id: 0, action: "apply", fault: { kind: "pause", servers: paused } }),
+  );
+  for (const second of seconds) {
+    history.at(second * 1e9).add({ process: 0, type: "invoke", f: "setData", value: {} });
+    history.add({ process: 0, type: "ok", f: "setData", value: {}, server: "server-1" });
+  }
+  history.at(31e9).add({ process: "run", type: "info", f: "settling", value: null });
+  const { verdict, vacuous } = checkAvailability(history.events, { voters, boundMs: 15_000, untilNs: 30e9 });
+  return vacuous === true ? "vacuous" : verdict;
+}
+
+test("a healthy server of a healthy majority must not fall silent, also at the end", () => {
+  expect(verdictOn(["server-2"], [1, 15, 29])).toBe("holds");
+  expect(verdictOn(["server-2"], [1, 20, 29])).toBe("violated");
+  expect(verdictOn([], [1, 2])).toBe("violated");
+});
+
+test("a fault of the server or of a majority is an excuse", () => {
+  expect(verdictOn(["server-1"], [1, 20])).toBe("vacuous");
+  expect(verdictOn(["server-2", "server-3"], [1, 20])).toBe("vacuous");
+});
+
+test("a reply out of order is a violation, and a lost connection is not", () => {
+  const verdictFor = (reason: string): string =>
+    checkWireProtocol(
+      new HistoryBuilder().add(
+        sessionEventDraft({ f: "disconnect", session: "0x1", process: 0, server: "server-1", reason }),
+      ).events,
+    ).verdict;
+  expect(verdictFor("server-1 broke the protocol: xid: expected 4, the oldest open request's, found 5")).toBe(
+    "violated",
+  );
+  expect(verdictFor("the server closed the connection")).toBe("holds");
+});

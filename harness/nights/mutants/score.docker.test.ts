@@ -1,0 +1,40 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import { dockerForTests } from "../../../clusters/testing/index.ts";
+import { parseRunSpec } from "../../run/parse-spec.ts";
+import { installed } from "../../testing/index.ts";
+import { runJob } from "../plan/jobs-of-plan.ts";
+import { doJob } from "../scheduler/do-job.ts";
+import { findMutants, scoreMutant } from "./score.ts";
+
+const { zabcheck } = await installed();
+const docker = await dockerForTests();
+
+describe.skipIf(docker.reason !== undefined)(docker.title("the workload api on real servers"), () => {
+  const place = { directory: mkdtempSync(join(tmpdir(), "zabcheck-mutants-")), command: [zabcheck] };
+  afterAll(() => rmSync(place.directory, { recursive: true, force: true }));
+  const job = runJob(
+    "api",
+    parseRunSpec("api", { cluster: "docker", time: "4s", rate: 1000, seed: 1, set: { snapCount: 400 } }),
+  );
+  const { signal } = new AbortController();
+
+  test("a stock server answers like the znode model", { timeout: 120_000 }, async () => {
+    const { result } = await doJob(job, place, signal);
+    expect(result.failed).toEqual([]);
+    expect(result.held).toEqual(
+      expect.arrayContaining(["transactions", "answers", "watch-events", "request-order", "wire-protocol"]),
+    );
+  });
+
+  test("a server that checks no ACLs is caught", { timeout: 180_000 }, async () => {
+    const score = await scoreMutant(findMutants("m14")[0]!, [job], 60_000, place, signal);
+    expect(score).toMatchObject({
+      tookEffect: true,
+      caughtBy: expect.arrayContaining(["transactions", "answers"]),
+      blamedOn: [],
+    });
+  });
+});

@@ -1,0 +1,188 @@
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, test } from "vitest";
+import { checkAnswers, readHistory, type AnswersInput, type Verdict } from "../../checkers/index.ts";
+import { readServerDisks } from "../../clusters/index.ts";
+import {
+  defaultRelease,
+  fieldsOf,
+  serverTraits,
+  type Event,
+  type JsonObject,
+  type LoggedTransaction,
+  type ServerDisk,
+} from "../../model/index.ts";
+import { performIn } from "../testing/trial.ts";
+
+const results = mkdtempSync(join(tmpdir(), "zabcheck-api-"));
+afterAll(() => rmSync(results, { recursive: true, force: true }));
+
+const run = await performIn(results, "api", {
+  time: "12s",
+  rate: 500,
+  clients: 6,
+  faults: "kill,partition",
+  options: { nodes: 0, size: 100 },
+});
+const { events } = await readHistory(run.history, "zabcheck");
+const servers = join(run.directory, "servers");
+const disks = readServerDisks(readdirSync(servers).map((name) => join(servers, name)));
+const traits = serverTraits(defaultRelease);
+
+function violations(change: Partial<AnswersInput>): readonly Verdict[] {
+  return checkAnswers({ events, disks, traits: [traits], ...change }).filter(
+    ({ verdict }) => verdict !== "holds",
+  );
+}
+
+/** The history with a change of the first event that matches. */
+function planted(
+  matches: (event: Event) => boolean,
+  change: (event: Event, value: JsonObject) => readonly Event[],
+): Partial<AnswersInput> {
+  const at = events.findIndex(matches);
+  expect(at).not.toBe(-1);
+  return { events: events.toSpliced(at, 1, ...change(events[at]!, fieldsOf(events[at]!.value))) };
+}
+
+const answer =
+  (f: string, error?: string) =>
+  (event: Event): boolean =>
+    event.f === f &&
+    event.zxid !== undefined &&
+    event.error === error &&
+    !String(fieldsOf(event.value)["path"]).startsWith("/zookeeper");
+
+function withRecords(change: (record: LoggedTransaction) => LoggedTransaction): readonly ServerDisk[] {
+  return disks.map((disk) => ({
+    ...disk,
+    logs: disk.logs.map((log) => ({ ...log, records: log.records.map(change) })),
+  }));
+}
+
+test("pipelined requests of every kind hold on the embedded ensemble, under faults", () => {
+  expect(run.manifest.outcome).toBe("holds");
+  for (const name of ["transactions", "answers", "watch-events", "request-order"])
+    expect(
+      run.manifest.verdicts.find((each) => each.name === name)?.counts?.["checked"],
+      name,
+    ).toBeGreaterThan(500);
+  const asked = new Set(events.filter(({ type }) => type === "ok").map(({ f }) => f));
+  for (const f of [
+    "addAuth",
+    "addWatch",
+    "removeWatches",
+    "setACL",
+    "multiRead",
+    "getEphemerals",
+    "checkWatches",
+  ])
+    expect(asked).toContain(f);
+  const isPipelined = (event: Event, at: number): boolean =>
+    event.type === "invoke" && events[at + 1]?.type === "invoke" && events[at + 1]?.session === event.session;
+  expect(events.filter(isPipelined).length).toBeGreaterThan(1000);
+});
+
+describe("the log shows", () => {
+  test.for([
+    ["getData", { data: "other" }, /getData .* with data "other"/],
+    ["getChildren", { children: ["stranger"] }, /children with/],
+    ["getACL", { acl: [] }, /with 0 acl; expected/],
+    ["create", { stat: undefined }, /with no stat/],
+    ["multiRead", { reads: [] }, /with 0 reads/],
+    ["getAllChildrenNumber", { count: 99 }, /count 99/],
+    ["getEphemerals", { ephemerals: ["/x"] }, /ephemerals with/],
+  ] as const)("a wrong answer to %s", ([f, wrong, text]) => {
+    const change = planted(answer(f), (event, value) => [
+      { ...event, value: { ...value, ...wrong } as JsonObject },
+    ]);
+    expect(violations(change)).toMatchObject([{ name: "answers", detail: expect.stringMatching(text) }]);
+  });
+
+  test("a read that an ACL forbids", () => {
+    const change = planted(answer("getData", "NoAuth"), ({ error: _, ...event }) => [
+      { ...event, type: "ok" },
+    ]);
+    expect(violations(change)[0]?.detail).toContain('outcome "ok"; expected "NoAuth"');
+  });
+
+  test("an answer at a zxid that was never committed", () => {
+    const change = planted(answer("exists"), (event) => [{ ...event, zxid: event.zxid! + 1_000_000 }]);
+    expect(violations(change).find(({ name }) => name === "answers")?.detail).toContain("has not committed");
+  });
+
+  test("a missing and a repeated event", () => {
+    const isEvent = ({ f }: Event): boolean => f === "NodeDataChanged";
+    expect(violations(planted(isEvent, () => []))).toMatchObject([
+      { detail: expect.stringContaining("did not send NodeDataChanged") },
+    ]);
+    expect(violations(planted(isEvent, (event) => [event, event]))).toMatchObject([{ name: "watch-events" }]);
+  });
+
+  test("a write that was accepted against its version, also if nobody heard the answer", () => {
+    const { process, index } = events.find(answer("setData"))!;
+    const changed = events.map((event): Event => {
+      if (event.index === index) {
+        const { zxid: _, ...rest } = event;
+        return { ...rest, type: "info" };
+      }
+      const isRequest =
+        event ===
+        events.findLast(
+          (each) =>
+            each.index < index &&
+            each.process === process &&
+            event.process === process &&
+            event.index < index,
+        );
+      return isRequest ? { ...event, value: { ...fieldsOf(event.value), version: 77 } } : event;
+    });
+    expect(violations({ events: changed })[0]).toMatchObject({
+      name: "transactions",
+      detail: expect.stringContaining('expected "BadVersion"'),
+    });
+  });
+
+  test("a TTL znode that is deleted early", () => {
+    const early = withRecords((record) => {
+      const { header, body } = record.transaction;
+      return body.type === "deleteContainer"
+        ? { ...record, transaction: { header: { ...header, timeMs: 0 }, body } }
+        : record;
+    });
+    expect(violations({ disks: early })[0]?.detail).toMatch(/has a TTL of \d+ ms/);
+  });
+
+  test("a hard quota that is not enforced, and counters that are not kept", () => {
+    const found = violations({ traits: [{ ...traits, quotas: "enforced" }] }).map(({ detail }) => detail);
+    expect(found).toEqual([
+      expect.stringContaining("expected QuotaExceeded"),
+      expect.stringContaining('expected "count='),
+    ]);
+  });
+});
+
+describe("a known defect", () => {
+  const isDeletion = ({ f }: Event): boolean => f === "NodeDeleted";
+  const optimized = [{ ...traits, optimizedWatches: true }] as const;
+
+  test("is named only with its setting", () => {
+    const change = planted(isDeletion, (event) => [event, event]);
+    expect(violations({ ...change, traits: optimized })[0]?.causedBy).toBe("optimized-watches");
+    expect(violations(change)[0]?.causedBy).toBeUndefined();
+  });
+
+  test("does not hide another finding", () => {
+    const twice = planted(isDeletion, (event) => [event, event]).events!;
+    const [verdict] = violations({ events: twice.filter(({ f }) => f !== "NodeCreated"), traits: optimized });
+    expect(verdict?.verdict).toBe("violated");
+    expect(verdict?.causedBy).toBeUndefined();
+  });
+});
+
+test("in a mixed ensemble, an answer is wrong only if no release gives it", () => {
+  const old = serverTraits("3.8.0");
+  expect(violations({ traits: [old] })).not.toEqual([]);
+  expect(violations({ traits: [old, traits] })).toEqual([]);
+});
