@@ -17,3 +17,5 @@ export { checkWireProtocol } from "./zookeeper/wire-protocol.ts";
 export * from "./answers/index.ts";
 
 export { checkAvailability } from "./zookeeper/availability.ts";
+
+export { checkPartial } from "./zookeeper/partial/check.ts";

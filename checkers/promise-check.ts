@@ -27,7 +27,8 @@ export class PromiseCheck {
   #doubtful = 0;
   readonly #findings: BrokenPromise[] = [];
   readonly #counts: { [name: string]: number } = {};
-  readonly #notJudged = { count: 0, why: "" };
+  /** By reason. */
+  readonly #notJudged = new Map<string, number>();
 
   constructor(name: string, meaning: string) {
     this.meaning = meaning;
@@ -41,8 +42,7 @@ export class PromiseCheck {
 
   /** Notes a case that could not be judged because the history lacks information. */
   notJudged(why: string, times = 1): void {
-    this.#notJudged.count += times;
-    this.#notJudged.why = why;
+    if (times > 0) this.#notJudged.set(why, (this.#notJudged.get(why) ?? 0) + times);
   }
 
   count(name: string, by = 1): void {
@@ -102,7 +102,8 @@ export class PromiseCheck {
         ...more,
       };
     }
-    const { count: left, why } = this.#notJudged;
+    const left = [...this.#notJudged.values()].reduce((sum, count) => sum + count, 0);
+    const why = [...this.#notJudged.keys()].join("; or ");
     const leftOut = `${left} ${unit} could not be judged: ${why}`;
     if (left > 0) counts["not judged"] = left;
     if (this.#checked === 0 && left > 0)

@@ -1,4 +1,4 @@
-import type { Event, TornLine } from "../../model/index.ts";
+import type { Event, TornLine, Partiality } from "../../model/index.ts";
 
 /** The formats that histories come in. */
 export const formats = ["zabcheck", "jepsen-edn", "jepsen-json", "jepsen-log", "etcd-report"] as const;
@@ -15,7 +15,9 @@ export interface HistoryReader {
 
 /** A parsed history, with warnings about oddities that its format allows. */
 export interface ParsedHistory {
-  readonly format: Format;
+  readonly format: Format | "pcap";
+  /** Present if the history may lack writes. */
+  readonly partial?: Partiality | undefined;
   /** The indexes are the file's own if it has any; otherwise they count from 0. */
   readonly events: readonly Event[];
   readonly warnings: readonly string[];

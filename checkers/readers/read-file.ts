@@ -1,7 +1,7 @@
 import { closeSync, existsSync, fstatSync, readSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { InputError } from "../../model/errors.ts";
-import type { Json } from "../../model/index.ts";
+import { type Json, isCapture } from "../../model/index.ts";
 import { etcdClientsIn, historiesIn } from "./directory.ts";
 import type { Format, ParsedHistory, HistoryReader } from "./history-reader.ts";
 import { bytesAt, openFile, unreadable } from "./open-file.ts";
@@ -44,11 +44,11 @@ export async function readEdnValue(text: string): Promise<Json> {
 }
 
 /** The header and the first event, with index 0. */
-const wholeBeginning = /^\uFEFF?\{\s*"format"[^\n]*\n\{\s*"index"\s*:\s*0\b/;
+const wholeBeginning = /^\uFEFF?\{\s*"format"(?![^\n]*"partial")[^\n]*\n\{\s*"index"\s*:\s*0\b/;
 
 /**
  * Whether this is a file of this project's own JSON lines that begins with the first event: such a history can be judged
- * while its events stay in the file. Compressed files and excerpts have to be read whole.
+ * while its events stay in the file. Compressed files, excerpts and partial histories have to be read whole.
  */
 export function isWholeHistory(path: string, format: Format | "auto"): boolean {
   if (format !== "auto" && format !== "zabcheck") return false;
@@ -131,7 +131,8 @@ async function readReport(directory: string, clients: readonly string[]): Promis
   return { ...reader.end(), file: directory };
 }
 
-function unpackedChunksOf(path: string): AsyncIterable<Uint8Array> | Iterable<Uint8Array> {
+/** Like `chunksOf`, for a file that may be compressed by gzip. */
+export function unpackedChunksOf(path: string): AsyncIterable<Uint8Array> | Iterable<Uint8Array> {
   return isPacked(path) ? unpackChunks(path) : chunksOf(path);
 }
 
@@ -164,4 +165,17 @@ export function* chunksOf(path: string): Generator<Uint8Array, void, undefined> 
   } finally {
     closeSync(descriptor);
   }
+}
+
+/** True for a regular file with a packet capture, which may be compressed. */
+export async function isCaptureFile(path: string): Promise<boolean> {
+  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) return false;
+  try {
+    if (!isPacked(path)) return isCapture(bytesAt(path, 0, 4));
+    for await (const chunk of unpackChunks(path)) return isCapture(chunk);
+  } catch (error) {
+    // Reading it as a history reports that.
+    if (!(error instanceof InputError)) throw error;
+  }
+  return false;
 }

@@ -43,12 +43,14 @@ export class ZabcheckReader implements HistoryReader {
 
   end(): ParsedHistory {
     const warnings = tornWarnings(this.#file, this.#lines.end());
-    if (this.#excerpt !== undefined) return this.#excerpt.end("zabcheck", warnings);
+    const { partial } = this.#lines;
+    const more = partial === undefined ? {} : { partial };
+    if (this.#excerpt !== undefined) return { ...this.#excerpt.end("zabcheck", warnings), ...more };
     const [events, places] = [this.#events, this.#places];
     const locate = ({ index }: Pick<Event, "index">): string => {
       const at = firstThat(events.length, (other) => (events[other] as Event).index >= index);
       return `${this.#file}:${String(places[at] ?? "?")}`;
     };
-    return { format: "zabcheck", events, warnings, isExcerpt: false, locate };
+    return { format: "zabcheck", events, warnings, isExcerpt: false, locate, ...more };
   }
 }

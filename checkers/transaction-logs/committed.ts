@@ -13,11 +13,14 @@ export interface CommittedLog {
 }
 
 /**
- * Merges disks that agree into one log. No single disk has it: a server that got a snapshot lacks transactions, and keeps
- * some that were never committed. So this walks back from the newest transaction. Undefined if no tree fits the point where
- * that ends. O(records x servers).
+ * Merges disks that agree into one log, as far back as it has no gap. No single disk has it all: a server that got a snapshot
+ * lacks transactions, and keeps some that were never committed. So this walks back from the newest transaction. `after` is the
+ * transaction before the first, 0 if there is none, and undefined if it is unknown. O(records x servers).
  */
-export function committedLog(disks: readonly ServerDisk[]): CommittedLog | undefined {
+export function unbrokenLog(disks: readonly ServerDisk[]): {
+  readonly records: readonly LoggedTransaction[];
+  readonly after: Zxid | undefined;
+} {
   const servers = disks.map(serverLog);
   const records: LoggedTransaction[] = [];
   let zxid: Zxid | undefined = Math.max(0, ...servers.map(({ last }) => last));
@@ -28,12 +31,17 @@ export function committedLog(disks: readonly ServerDisk[]): CommittedLog | undef
     records.push(record);
     zxid = counterOf(wanted) > 1 ? wanted - 1 : endOfPreviousEpoch(wanted, servers);
   }
-  records.reverse();
+  return { records: records.reverse(), after: zxid };
+}
+
+/** That log, from the first point at which a tree fits it; undefined if none does. */
+export function committedLog(disks: readonly ServerDisk[]): CommittedLog | undefined {
+  const { records, after: zxid } = unbrokenLog(disks);
   if (zxid === 0) return { start: new ZnodeTree({ digests: true }), records };
   const zxids = new Set([zxid, ...records.map(({ transaction }) => transaction.header.zxid)]);
-  const [oldest] = servers
+  const [oldest] = disks
     .flatMap(({ snapshots }) => snapshots)
-    .filter((snapshot) => zxids.has(snapshot.zxid))
+    .filter((snapshot) => snapshot.readTree !== undefined && zxids.has(snapshot.zxid))
     .toSorted((a, b) => a.zxid - b.zxid);
   const start = oldest?.readTree?.();
   if (oldest === undefined || start === undefined) return undefined;

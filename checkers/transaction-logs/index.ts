@@ -1,3 +1,3 @@
 export { checkTransactionLogs, type TransactionLogOptions } from "./check.ts";
 
-export { committedLog, type CommittedLog } from "./committed.ts";
+export { committedLog, unbrokenLog, type CommittedLog } from "./committed.ts";

@@ -1,9 +1,10 @@
 import type { Event } from "../../model/index.ts";
 import { type Zxid, formatZxid } from "../../model/zxid.ts";
+import { PromiseCheck } from "../promise-check.ts";
+import { EventReference } from "../recorded-events.ts";
 import type { Verdict } from "../verdict.ts";
 import { unknownOperation } from "./history/operation-kinds.ts";
 import { readEvents } from "./history/read-events.ts";
-import { EventReference } from "../recorded-events.ts";
 import { showSteps } from "./history/show-steps.ts";
 import type { Step } from "./history/steps.ts";
 import type { ZookeeperHistory } from "./history/zookeeper-history.ts";
@@ -13,7 +14,6 @@ import { nameOf } from "./promises/describe.ts";
 import { checkFinalReads } from "./promises/final-agreement.ts";
 import { findLostWrites, type LostWrites } from "./promises/lost-writes.ts";
 import { FutureCheck } from "./promises/never-from-the-future.ts";
-import { PromiseCheck } from "../promise-check.ts";
 import { checkSequentialNodes } from "./promises/sequential-nodes.ts";
 import { SessionEndCheck } from "./promises/session-end.ts";
 import { SessionOrderCheck, VersionOrderCheck } from "./promises/session-order.ts";
@@ -21,7 +21,7 @@ import { StalenessCheck } from "./promises/staleness.ts";
 import { StatFieldsCheck } from "./promises/stat-fields.ts";
 import { checkSyncedReads } from "./promises/synced-reads.ts";
 import { writeOrder } from "./promises/write-order.ts";
-import type { Contradiction } from "./replay/attempt.ts";
+import { type Contradiction, isPredictable, isServersOwn } from "./replay/attempt.ts";
 import { eachSighting } from "./replay/implied-transactions.ts";
 import { KnownWrites } from "./replay/known-writes.ts";
 import { replayHistory } from "./replay/replay.ts";
@@ -105,12 +105,20 @@ export function judgeZookeeper(history: ZookeeperHistory, options: ZookeeperOpti
   showSteps(history.steps, [
     (step) => {
       if (step.readsTree && step.isAnswered) {
+        if (isServersOwn(step.path))
+          reads.count("compared with their own Stat only, as servers write them without a transaction");
         if (step.zxid >= history.floor) reads.checked();
         else if (step.zxid > 0) reads.count("older than the first write");
         else reads.notJudged("their replies have no zxid");
       }
       if (step.op === "multi" && step.hasPosition) multi.checked();
-      if (step.outcome === "ok" && step.createsEphemeral) ephemerals.checked();
+      if (step.hasPosition && !isPredictable(step)) writes.notJudged("a quota or a setting has refused them");
+      if (step.outcome !== "ok") return;
+      if (step.createsEphemeral) ephemerals.checked();
+      else if (step.op === "multi")
+        ephemerals.checked(
+          step.operations.filter((part) => part.op === "create" && part.mode.startsWith("ephemeral")).length,
+        );
     },
     sessionOrder.see,
     versionOrder.see,

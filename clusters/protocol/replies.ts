@@ -60,6 +60,8 @@ function readResult(reader: JuteReader, type: number): ZnodeResult {
     case opCode.getData:
     case opCode.reconfig:
       return { data: reader.data("data"), stat: readStat(reader) };
+    case opCode.getChildren:
+      return { children: readStrings(reader, "children") };
     case opCode.getChildren2:
       return { children: readStrings(reader, "children"), stat: readStat(reader) };
     case opCode.getACL:

@@ -1,6 +1,12 @@
 import { InputError } from "../errors.ts";
 import { isRecord } from "../json.ts";
-import { encodeHeader, historyFormat, historyLineBytesMax, historyVersion } from "./encode.ts";
+import {
+  encodeHeader,
+  historyFormat,
+  historyLineBytesMax,
+  historyVersion,
+  type Partiality,
+} from "./encode.ts";
 import { isStat, type Event, type EventType } from "./events.ts";
 import { integerOf, parseExactJson } from "./long-integers.ts";
 import { HistoryRules } from "./operations.ts";
@@ -38,6 +44,8 @@ const lineFeed = 10;
  * not an error: `end` returns it.
  */
 export class HistoryLines {
+  /** Known after the header; undefined if the history has all writes. */
+  partial: Partiality | undefined;
   readonly #file: string;
   readonly #lineBytesMax: number;
   readonly #sink: LineSink;
@@ -204,6 +212,7 @@ export class HistoryLines {
       const shown = JSON.stringify(version) ?? "none";
       throw this.#broken(1, `version ${shown} of the format; expected version ${historyVersion}`);
     }
+    if (header["partial"] === true) this.partial = { hasOneClock: header["clocks"] === undefined };
   }
 
   #noHeader(): InputError {

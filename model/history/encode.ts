@@ -10,9 +10,17 @@ export const historyVersion = 1;
 /** The longest line that is read, in bytes. */
 export const historyLineBytesMax: number = 32 * 1024 * 1024;
 
+/** What a history says about itself if other clients may have written, too: `"partial": true` in its header. */
+export interface Partiality {
+  /** False if each server's events have their own clock: `"clocks": "per-server"`. */
+  readonly hasOneClock: boolean;
+}
+
 /** The first line, with its line feed. */
-export function encodeHeader(): string {
-  return `{"format":"${historyFormat}","version":${historyVersion}}\n`;
+export function encodeHeader(partial?: Partiality): string {
+  const more =
+    partial === undefined ? {} : { partial: true, ...(partial.hasOneClock ? {} : { clocks: "per-server" }) };
+  return `${JSON.stringify({ format: historyFormat, version: historyVersion, ...more })}\n`;
 }
 
 /** An event's line, with its line feed. */

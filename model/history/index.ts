@@ -7,3 +7,5 @@ export * from "./operations.ts";
 export * from "./processes.ts";
 
 export * from "./fault-events.ts";
+
+export * from "./captures.ts";

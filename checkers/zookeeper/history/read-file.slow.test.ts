@@ -42,11 +42,11 @@ function told(step: Step): unknown {
 
 /** Everything that checks use. */
 function whole(history: ZookeeperHistory): unknown {
-  const { steps, watches, sessions, floor, lastAlive, deletedPaths, mortalPaths, usesAcls } = history;
+  const { steps, watches, sessions, floor, lastAlive, deletedPaths, mortalPaths } = history;
   const { completed, answered, determined, positioned, open, creates, closings, watching, synced } = history;
   const lists = [completed, answered, determined, positioned, open, creates, closings, watching, synced];
   const places = lists.map((list) => list.map((step) => step.invokedAt));
-  return [steps.map(told), watches, sessions, floor, lastAlive, deletedPaths, mortalPaths, usesAcls, places];
+  return [steps.map(told), watches, sessions, floor, lastAlive, deletedPaths, mortalPaths, places];
 }
 
 /** The slow twin. It decodes every line. */

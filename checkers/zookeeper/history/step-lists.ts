@@ -1,6 +1,7 @@
-import type { SubRequest, Zxid } from "../../../model/index.ts";
+import { type SubRequest, type Zxid, type Acl, isSequential } from "../../../model/index.ts";
 import { NewestReplies } from "./newest-replies.ts";
 import { isUnknownSession, type Step } from "./steps.ts";
+import { UnreadablePaths } from "./unreadable-paths.ts";
 
 /**
  * The operations of a history, grouped by what checks need, so that each check visits only those. By default a list
@@ -32,8 +33,7 @@ export interface StepLists {
   readonly deletedPaths: ReadonlySet<string>;
   /** Paths at which several nodes may have existed, one after the other. */
   readonly mortalPaths: ReadonlySet<string>;
-  /** True if a client created a node with its own ACL. */
-  readonly usesAcls: boolean;
+  readonly unreadable: UnreadablePaths;
 }
 
 /**
@@ -56,7 +56,7 @@ export class Lists implements StepLists {
   readonly synced: Step[] = [];
   readonly deletedPaths: Set<string> = new Set();
   readonly mortalPaths: Set<string> = new Set();
-  usesAcls = false;
+  readonly unreadable: UnreadablePaths = new UnreadablePaths();
 
   get floor(): Zxid {
     // The last transaction that the first read shows may also be older than the history.
@@ -90,11 +90,15 @@ export class Lists implements StepLists {
     if (op === "create") {
       this.creates.push(step);
       if (step.mode !== "persistent") this.mortalPaths.add(step.path);
-      this.usesAcls ||= step.hasAcl;
+      if (step.hasAcl) this.#acl(step);
     } else if (op === "delete") this.#deleted(step.path);
     else if (op === "multi") this.#multi(step.operations);
     else if (op === "closeSession") this.closings.push(step);
-    else if (op === "setACL") this.usesAcls = true;
+    else if (op === "setACL") this.#acl(step);
+  }
+
+  #acl({ path, request, createsSequential }: Step): void {
+    this.unreadable.note(path, request["acl"] as unknown as readonly Acl[], createsSequential);
   }
 
   #multi(parts: readonly SubRequest[]): void {
@@ -102,7 +106,7 @@ export class Lists implements StepLists {
       if (part.op === "delete") this.#deleted(part.path);
       if (part.op !== "create") continue;
       this.mortalPaths.add(part.path);
-      this.usesAcls ||= part.acl !== undefined;
+      this.unreadable.note(part.path, part.acl, isSequential(part.mode));
     }
   }
 

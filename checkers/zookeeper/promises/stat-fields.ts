@@ -26,8 +26,7 @@ export class StatFieldsCheck {
 
   readonly #seeStat = (path: string, stat: Stat, step: Step): void => {
     // Servers write below /zookeeper without a transaction.
-    if (path.startsWith("/zookeeper")) return;
-    const last = this.#last.get(path);
+    const last = path.startsWith("/zookeeper") ? undefined : this.#last.get(path);
     // Equal consecutive Stats are one object.
     const isNew = last?.stat !== stat;
     const wrong =

@@ -8,6 +8,7 @@ import {
   statOf,
   type Znode,
   type ZnodeTree,
+  refusalIn,
 } from "../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../model/zxid.ts";
 import { anybody, isUnknownSession, type Step } from "../history/steps.ts";
@@ -28,6 +29,7 @@ import {
 } from "./differences.ts";
 import { eachSighting, type ImpliedChange, type ImpliedTransaction } from "./implied-transactions.ts";
 import { headerOf, type TransactionPlace, type InferenceSources } from "./inference.ts";
+import { hasDoubtfulAcl, hasDoubtfulPermission, unrestricted, withKnownSchemes } from "./permissions.ts";
 import { adoptRead, adoptWrite, repairRead, repairWrite } from "./repairs.ts";
 import {
   type ZnodeChange,
@@ -304,10 +306,24 @@ export class Replay {
       this.#state.apply(step, header, this.#state.preparation.closeSession(header));
       return;
     }
-    if (this.#refusedAsOver(step) || (step.error === "NoAuth" && step.identities === anybody)) return;
-    const request = step.writeRequest;
+    if (this.#refusedAsOver(step) || !isPredictable(step)) return;
+    const { unanswered } = this.#input;
+    let request =
+      step.error === "InvalidACL" ? step.writeRequest : withKnownSchemes(step.writeRequest, step.identities);
+    if (request.op === "setACL" && unanswered.maySetAcl(request.path)) {
+      if (step.error === "BadVersion") return;
+      request = { ...request, version: -1 };
+    }
     for (let repairs = 0; ; repairs++) {
-      const body = this.#state.preparation.prepare(header, request, step.identities);
+      let body = this.#state.preparation.prepare(header, request, step.identities);
+      const isAboutAcl = step.error === "NoAuth" || refusalIn(body)?.error === "NoAuth";
+      if (
+        isAboutAcl &&
+        (step.identities === anybody || hasDoubtfulPermission(this.#state, unanswered, request))
+      ) {
+        if (step.error === "NoAuth") return;
+        body = this.#state.preparation.prepare(header, request, unrestricted(step));
+      }
       const difference = differenceOf(step, request, body);
       if (difference === undefined) {
         this.#state.apply(step, header, body);
@@ -317,6 +333,13 @@ export class Replay {
         return;
       }
       if (repairs < repairsMax && repairWrite(this.#state, step, difference)) continue;
+      // A leader keeps counting the children that went with a session, while other changes of their parent are outstanding.
+      if (
+        step.error === "NotEmpty" &&
+        difference.predicted === undefined &&
+        this.#state.mayChangeChildren(difference.path)
+      )
+        return;
       this.#contradict(step, difference.path, difference.expected, difference.found);
       adoptWrite(this.#state, step);
       return;
@@ -334,7 +357,7 @@ export class Replay {
   // ---- reads
 
   #read(step: Step): void {
-    if (step.op === "setWatches") return;
+    if (step.op === "setWatches" || isServersOwn(step.path)) return;
     for (let repairs = 0; ; repairs++) {
       const difference = this.#compareRead(step);
       if (difference === undefined) return;
@@ -358,7 +381,8 @@ export class Replay {
     if (
       step.op !== "exists" &&
       step.op !== "getACL" &&
-      !isPermitted(node.acl, permission.read, step.identities)
+      !isPermitted(node.acl, permission.read, step.identities) &&
+      !hasDoubtfulAcl(this.#state, this.#input.unanswered, path)
     ) {
       return { path, kind: "acl", expected: "NoAuth", found: "ok" };
     }
@@ -401,7 +425,9 @@ export class Replay {
 
   /** If the history does not name the session of a node, it is the session in the first Stat. */
   #nodeDifference(path: string, node: Readonly<Znode>, seen: Stat): Told | undefined {
-    const own = statOf(node);
+    if (node.aversion !== seen.aversion && this.#input.unanswered.maySetAcl(path))
+      this.#state.tree.observe(path, { ...statOf(node), aversion: seen.aversion }, undefined);
+    const own = statOf(this.#state.tree.node(path) ?? node);
     const { ephemeralOwner } = seen;
     if (!isUnknownSession(own.ephemeralOwner) || ephemeralOwner === noOwner) return nodeDifference(own, seen);
     this.#state.tree.observe(path, { ...own, ephemeralOwner }, undefined);
@@ -427,7 +453,8 @@ export class Replay {
   #compareStat(step: Step, path: string, stat: Stat): void {
     const { tree } = this.#state;
     const node = tree.node(path);
-    if (node === undefined || (showsNode(node, stat) && showsChildren(node, stat))) return;
+    if (node === undefined || (showsNode(node, stat) && showsChildren(node, stat)) || isServersOwn(path))
+      return;
     const difference = this.#nodeDifference(path, node, stat);
     const own = statOf(node);
     if (difference !== undefined) {
@@ -462,4 +489,17 @@ export class Replay {
     const { isDoubtful } = this.#attempt;
     this.#contradictions.push({ step, path, expected, found, because, ephemeralOwner, isDoubtful });
   }
+}
+
+/** Servers write the configuration and the counters of quotas without a transaction. */
+export function isServersOwn(path: string): boolean {
+  return (
+    path === "/zookeeper/config" ||
+    (path.startsWith("/zookeeper/quota/") && path.endsWith("/zookeeper_stats"))
+  );
+}
+
+/** False if the answer to a write depends on the servers' settings. */
+export function isPredictable({ error, mode }: Step): boolean {
+  return error !== "QuotaExceeded" && !(error === "Unimplemented" && mode?.endsWith("ttl") !== false);
 }

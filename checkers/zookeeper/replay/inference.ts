@@ -41,6 +41,7 @@ export interface InferenceListener {
 export interface InferenceHost {
   readonly tree: ZnodeTree;
   readonly preparation: RequestPreparation;
+  readonly unanswered: UnansweredWrites;
   readonly trail: UndoLog;
   /** Assumes that a node is older than the history. Returns false if it cannot be. */
   assumeThere(path: string): boolean;

@@ -132,6 +132,11 @@ export class InferredWrites {
   delete(path: string, place: TransactionPlace): boolean {
     const node = this.#host.tree.node(path);
     if (node === undefined) return false;
+    // The children of a container may have disappeared as silently as the container itself.
+    const isCollected = this.#host.tree.containers.has(path) || this.#host.tree.ttls.has(path);
+    const before: TransactionPlace = { zxid: place.zxid - 0.25, exact: false, seenAt: place.seenAt };
+    for (const name of isCollected ? [...(node.children ?? [])] : [])
+      if (!this.delete(childPath(path, name), before)) return false;
     return this.#take(
       path,
       this.#refinedOptions(path, place, (at) => this.#deletions(path, node, at)),

@@ -8,9 +8,10 @@ import {
 } from "../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../model/zxid.ts";
 import { headerOf, type InferenceHost, type TransactionPlace } from "./inference.ts";
+import { hasDoubtfulPermission, unrestricted, withKnownSchemes } from "./permissions.ts";
 import type { UnansweredWrite } from "./unanswered-writes.ts";
 
-type Replayed = Pick<InferenceHost, "tree" | "preparation">;
+type Replayed = Pick<InferenceHost, "tree" | "preparation" | "unanswered">;
 
 /** The transaction of an unanswered write, if it took effect there; undefined if the leader would have refused it. */
 export function bodyFor(
@@ -56,7 +57,14 @@ function prepared(
   zxid: Zxid,
 ): TransactionBody | undefined {
   const { step } = candidate;
-  const body = host.preparation.prepare(headerOf(step.session, zxid), request, step.identities);
+  const identities = hasDoubtfulPermission(host, host.unanswered, request)
+    ? unrestricted(step)
+    : step.identities;
+  const body = host.preparation.prepare(
+    headerOf(step.session, zxid),
+    withKnownSchemes(request, step.identities),
+    identities,
+  );
   if (body.type === "error") return undefined;
   return body.type === "multi" && body.transactions.some((part) => part.type === "error") ? undefined : body;
 }

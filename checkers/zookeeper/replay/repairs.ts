@@ -6,6 +6,7 @@ import {
   sequenceNumber,
   sequenceSuffix,
   statOf,
+  childPath,
 } from "../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../model/zxid.ts";
 import { isUnknownSession, type Step } from "../history/steps.ts";
@@ -31,8 +32,12 @@ export function repairWrite(state: ReplayState, step: Step, difference: Differen
   if (predicted === "NodeExists") return unseen.delete(createdPath(state, difference), place);
   if (predicted === "NoChildrenForEphemerals") return learnOwner(state, target);
   if (predicted === "NotEmpty") {
-    const [child] = tree.node(path)?.children ?? [];
-    return child !== undefined && unseen.delete(`${path}/${child}`, place);
+    // A multi may delete some children itself.
+    const own =
+      step.op === "multi" ? step.operations.filter(({ op }) => op === "delete").map((part) => part.path) : [];
+    const children = [...(tree.node(path)?.children ?? [])].map((name) => childPath(path, name));
+    const other = children.find((child) => !own.includes(child));
+    return other !== undefined && unseen.delete(other, place);
   }
   if (predicted === "BadVersion" && "version" in request) {
     return unseen.fillVersions(path, countFrom(current, request.version), place);
@@ -44,7 +49,11 @@ export function repairWrite(state: ReplayState, step: Step, difference: Differen
     const there = createdPath(state, difference);
     return unseen.create(there, place) || assumeChild(state, there);
   }
-  if (actual === "NotEmpty") return state.isPartial(path) && state.assumeThere(`${path}/unknown`);
+  if (actual === "NotEmpty")
+    return (
+      state.unanswered.childrenOf(path).some((child) => unseen.create(child, place)) ||
+      (state.isPartial(path) && state.assumeThere(`${path}/unknown`))
+    );
   if (version === undefined) return false;
   return (
     state.learnRelease(current, version) || unseen.fillVersions(path, countFrom(current, version) - 1, place)

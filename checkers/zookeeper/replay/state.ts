@@ -20,7 +20,7 @@ import { unknownData, unknownStat } from "./differences.ts";
 import type { ChangeType } from "./implied-transactions.ts";
 import type { TransactionPlace, InferenceSources } from "./inference.ts";
 import { InferredWrites } from "./inferred-writes.ts";
-import type { UnansweredWrite } from "./unanswered-writes.ts";
+import { type UnansweredWrite, UnansweredWrites } from "./unanswered-writes.ts";
 import { UndoLog } from "./undo-log.ts";
 
 /** A change of the replayed tree that can trigger a watch. If `exact` is false, only its order is known. */
@@ -86,7 +86,8 @@ export class ReplayState implements TreeListener {
     ["/", true],
     ["/zookeeper", true],
   ]);
-  readonly #ephemeralParents = new Set<string>();
+  /** Nodes with children that can disappear without a request: with their session, as empty containers, or by their TTL. */
+  readonly #mortalParents = new Set<string>();
   /** Nodes that disappeared with their session, and that session. */
   readonly #goneWith = new Map<string, string>();
   #exact = true;
@@ -106,6 +107,10 @@ export class ReplayState implements TreeListener {
       ending: (session) => this.#noteEphemerals(session),
       expired: (session, place) => this.trail.push(this.expired, { session, place }),
     });
+  }
+
+  get unanswered(): UnansweredWrites {
+    return this.#sources.unanswered;
   }
 
   save(): SavedState {
@@ -171,7 +176,7 @@ export class ReplayState implements TreeListener {
   /** It may disappear with an unknown session. */
   #observeOlder(path: string): void {
     this.observe(path, { ...unknownStat, ephemeralOwner: unknownOwner(path) }, undefined);
-    this.trail.add(this.#ephemeralParents, parentPath(path));
+    this.trail.add(this.#mortalParents, parentPath(path));
   }
 
   /** From now on, all children of the node are known, and so is the number of creates below it. */
@@ -198,7 +203,7 @@ export class ReplayState implements TreeListener {
   }
 
   mayChangeChildren(path: string): boolean {
-    return this.#sources.unanswered.mayChangeChildren(path) || this.#ephemeralParents.has(path);
+    return this.#sources.unanswered.mayChangeChildren(path) || this.#mortalParents.has(path);
   }
 
   /**
@@ -238,8 +243,12 @@ export class ReplayState implements TreeListener {
   }
 
   #noteParent(body: TransactionBody): void {
-    if (body.type === "create" && body.ephemeral)
-      this.trail.add(this.#ephemeralParents, parentPath(body.path));
+    if (
+      body.type === "createContainer" ||
+      body.type === "createTTL" ||
+      (body.type === "create" && body.ephemeral)
+    )
+      this.trail.add(this.#mortalParents, parentPath(body.path));
   }
 
   #noteHappening(candidate: UnansweredWrite, place: TransactionPlace): void {
@@ -247,8 +256,8 @@ export class ReplayState implements TreeListener {
     // This would break the order of its session's writes, so other explanations are tried first.
     if (place.exact && place.zxid >= candidate.below) this.disorder ??= candidate.requests[0]?.path;
     for (const part of candidate.requests) {
-      if (part.op === "create" && part.mode.startsWith("ephemeral"))
-        this.trail.add(this.#ephemeralParents, parentPath(part.path));
+      if (part.op === "create" && /^ephemeral|^container|ttl$/.test(part.mode))
+        this.trail.add(this.#mortalParents, parentPath(part.path));
     }
   }
 

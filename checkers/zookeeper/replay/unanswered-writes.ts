@@ -37,9 +37,14 @@ export class UnansweredWrites {
   readonly #parents = new Set<string>();
   /** Creates of ephemeral nodes, by session. */
   readonly #ephemerals = new Map<string, UnansweredWrite[]>();
+  readonly #acls: ReadonlySet<string>;
   readonly candidates: readonly UnansweredWrite[];
+  /** Transactions below this zxid may be older than the history. */
+  readonly floor: Zxid;
 
-  constructor(history: Pick<ZookeeperHistory, "open" | "positioned" | "answered">) {
+  constructor(history: Pick<ZookeeperHistory, "open" | "positioned" | "answered" | "floor">) {
+    this.floor = history.floor;
+    this.#acls = new Set(history.open.flatMap(({ op, path }) => (op === "setACL" ? [path] : [])));
     const open = history.open.filter((step) => requestsOf(step).length > 0);
     const above = newestSeen(open, history.answered);
     const below = nextWrites(open, history.positioned);
@@ -56,6 +61,18 @@ export class UnansweredWrites {
   /** Writes that would create ephemeral nodes of the session. */
   ephemeralsOf(session: string): readonly UnansweredWrite[] {
     return this.#ephemerals.get(session) ?? none;
+  }
+
+  /** The children of the path that unanswered writes would create. */
+  childrenOf(path: string): readonly string[] {
+    return this.#parents.has(path)
+      ? [...this.#byPath.create.keys()].filter((each) => parentPath(each) === path)
+      : [];
+  }
+
+  /** True if an unanswered setACL names the path. Such writes are not placed, so its `aversion` is taken as it is seen. */
+  maySetAcl(path: string): boolean {
+    return this.#acls.has(path);
   }
 
   /** True if an unanswered write may have changed the children of the path. */

@@ -13,8 +13,8 @@ import { covers, type Registration, reports } from "./watch-table.ts";
 export interface ConnectionContext {
   readonly changes: WatchedChanges;
   readonly missed: ReadonlyMap<Step, readonly MissedChange[]>;
-  /** True if ACLs may hide events. Then no event can be demanded. */
-  readonly mayHide: boolean;
+  /** True if an ACL may hide the events of this path. Then none can be demanded. */
+  readonly mayHide: (path: string) => boolean;
   readonly found: WatchViolations;
   /** True if the server of the session's connection at an event sends the zxids of watch events. */
   readonly sendsZxids: (session: string, index: number) => boolean;
@@ -128,7 +128,7 @@ export class Connection {
   delivered(watch: WatchStep): void {
     if (watch.zxid > 0) this.#deliveredAt(watch, watch.zxid);
     else if (this.#sendsZxids) this.#deliveredMissed(watch);
-    else if (this.#facts.mayHide || this.#facts.changes.isUncertain(watch.path))
+    else if (this.#facts.mayHide(watch.path) || this.#facts.changes.isUncertain(watch.path))
       this.#deliveredSometime(watch);
     else this.#deliveredNext(watch);
   }
@@ -166,7 +166,7 @@ export class Connection {
     for (const maybe of this.#held.maybes(type, path))
       if (this.#held.isFrom(maybe, watch, zxid) && this.#held.certain.take(watch) !== undefined) return;
     // The events of a watch are known, unless ACLs may hide something or the transaction is unknown.
-    const sources = mayHide || made === undefined ? this.#held.sourcesOf(watch) : [];
+    const sources = mayHide(path) || made === undefined ? this.#held.sourcesOf(watch) : [];
     if (sources.length === 0) return found.noWatch(watch);
     const mayRepeat = made === undefined && (type === "NodeChildrenChanged" || changes.unanswered.mayRepeat);
     if (times > (made ?? 1) && !mayRepeat) return found.tooOften(watch);

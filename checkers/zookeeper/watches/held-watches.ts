@@ -13,8 +13,6 @@ const nobody: readonly Registration[] = [];
 
 export interface HeldWatchesOptions {
   readonly changes: WatchedChanges;
-  /** True if ACLs may hide events. Then no event can be demanded. */
-  readonly mayHide: boolean;
   readonly found: WatchViolations;
   /** True if watches of several modes coexist on the server, as they do since 3.9. */
   readonly modesCoexist: () => boolean;
@@ -56,14 +54,14 @@ export class HeldWatches {
 
   /** Adds a watch that a request sets. If that is doubtful, the watch only may exist. */
   register(kind: WatchKind, path: string, step: Step, isDoubtful: boolean): void {
-    const { changes, mayHide } = this.#options;
+    const { changes } = this.#options;
     const modesCoexist = this.#options.modesCoexist();
     if (!kinds[kind].isOneShot) this.#hasLasting = true;
     if (kind === "recursive-children" && modesCoexist) return;
     if (this.#hasLasting && !modesCoexist)
       for (const other of kinds[kind].manager) this.#replace(other, kind, path, isDoubtful);
     if (isDoubtful) return this.setMaybe([{ kinds: [kind], path }], step);
-    const told = mayHide ? nothing : changes.of(kind, path);
+    const told = changes.visible(kind, path);
     this.certain.set(new Registration(kind, path, step, step.zxid, told));
   }
 
@@ -131,7 +129,7 @@ export class HeldWatches {
     if (type === "NodeCreated" && step.op === "getData") return false;
     const together = this.#setTogether(maybe);
     const watches = together.map(({ kind, path: at }) => {
-      return new Registration(kind, at, step, zxid - 1, this.#options.changes.of(kind, at));
+      return new Registration(kind, at, step, zxid - 1, this.#options.changes.visible(kind, at));
     });
     const next = watches.flatMap((watch) => watch.changes.slice(watch.next, firstAfter(watch.changes, zxid)));
     next.sort((a, b) => a.order - b.order);

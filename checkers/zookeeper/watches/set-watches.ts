@@ -32,18 +32,18 @@ export class AnsweredSetWatches {
     step: Step,
     missed: readonly MissedChange[] | undefined,
     changes: WatchedChanges,
-    mayHide: boolean,
+    mayHide: (path: string) => boolean,
   ) {
     this.step = step;
     for (const each of missed ?? []) {
       const { list, path } = each;
-      if (changes.isUncertain(path)) continue;
-      this.#add({ list, path, type: each.type, isOwed: !mayHide, isTold: false });
+      if (changes.isUncertain(path) || mayHide(path)) continue;
+      this.#add({ list, path, type: each.type, isOwed: true, isTold: false });
     }
     for (const list of ["data", "exists", "children"] as const) {
       for (const path of pathsOf(step, list)) {
-        if (missed !== undefined && !changes.isUncertain(path)) continue;
-        const isOwed = !mayHide && list !== "exists" && hasChanged(step, list, path, changes);
+        if (missed !== undefined && !changes.isUncertain(path) && !mayHide(path)) continue;
+        const isOwed = !mayHide(path) && list !== "exists" && hasChanged(step, list, path, changes);
         this.#add({ list, path, type: undefined, isOwed, isTold: false });
       }
     }

@@ -2,6 +2,7 @@ import { parentPath, type WatchEventType } from "../../../model/sequential/znode
 import type { Zxid } from "../../../model/zxid.ts";
 import { firstThat } from "../../ascending.ts";
 import type { Step } from "../history/steps.ts";
+import { UnreadablePaths } from "../history/unreadable-paths.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import type { ChangeType } from "../replay/implied-transactions.ts";
 import type { ZnodeChange, SessionEnding, WantsChange } from "../replay/state.ts";
@@ -29,6 +30,8 @@ export class WatchedChanges {
   readonly #acknowledged: WritesByZxid;
   /** By kind and path: the changes that a watch reports. */
   readonly #told = new ByKind<readonly ZnodeChange[]>();
+  readonly #visible = new ByKind<readonly ZnodeChange[]>();
+  readonly #unreadable: UnreadablePaths;
   readonly #uncertain = new Map<string, boolean>();
   /** For each path, the changed paths below it. Filled if there are recursive watches. */
   readonly #byAncestor = new Map<string, string[]>();
@@ -39,9 +42,10 @@ export class WatchedChanges {
   /** `changes` contains the changes of each watched path (`watchedChanges`), as the replay made them, in order. */
   constructor(
     { changes, acknowledged, expired }: Pick<WatchedReplay, "changes" | "acknowledged" | "expired">,
-    history: Pick<ZookeeperHistory, "open">,
+    history: Pick<ZookeeperHistory, "open" | "unreadable">,
   ) {
     this.#changes = changes;
+    this.#unreadable = history.unreadable;
     this.#acknowledged = acknowledged;
     this.#endings = new Set(expired.map(({ place }) => place.zxid));
     this.unanswered = new UnansweredChanges(history.open);
@@ -63,6 +67,15 @@ export class WatchedChanges {
       (change) => change.exact && reports.has(change.type) && !this.#mayBeGoneBefore(change),
     );
     this.#told.set(kind, path, list);
+    return list;
+  }
+
+  /** Like `of`, without the changes that an ACL may hide. */
+  visible(kind: WatchKind, path: string): readonly ZnodeChange[] {
+    const list =
+      this.#visible.get(kind, path) ??
+      this.of(kind, path).filter((change) => !this.#unreadable.has(change.path));
+    this.#visible.set(kind, path, list);
     return list;
   }
 

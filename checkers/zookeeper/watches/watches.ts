@@ -34,7 +34,7 @@ import { pathsOf } from "./watch-kinds.ts";
  *
  * The check never blames a server for something that the history leaves open. It does not judge:
  * - the order of events of different paths of one transaction;
- * - missing events, if ACLs may hide them;
+ * - missing events of paths whose ACL may hide them, which the verdict counts;
  * - the answers of removeWatches.
  *
  * It is lenient where unknown changes are possible. An event still needs a watch that can have sent it. These cases
@@ -67,7 +67,7 @@ class WatchCheck {
     this.#facts = {
       changes: new WatchedChanges(replay, history),
       missed: replay.missed,
-      mayHide: history.usesAcls,
+      mayHide: (path) => history.unreadable.has(path),
       found: new WatchViolations(
         this.#promise,
         history.events,
@@ -98,6 +98,8 @@ class WatchCheck {
       return;
     }
     if (step.op === "setWatches" && step.outcome === "ok") this.#noteSettingAgain(step);
+    else if (step.setsWatches && this.#facts.mayHide(step.path))
+      this.#promise.notJudged("their znodes have ACLs that may hide them, so a missing one proves nothing");
     this.#of(step.session, step.completedAt).answered(step);
   }
 
@@ -118,7 +120,7 @@ class WatchCheck {
 
   #noteSettingAgain(step: Step): void {
     const { missed, changes, mayHide } = this.#facts;
-    if (!mayHide) this.#promise.checked(missed.get(step)?.length ?? 0);
+    this.#promise.checked(missed.get(step)?.filter(({ path }) => !mayHide(path)).length ?? 0);
     const relative = step.request["relativeZxid"] as number;
     let gap = 0;
     for (const list of ["persistent", "persistentRecursive"] as const)

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { type Format, isWholeHistory } from "../../../checkers/readers/index.ts";
+import { type Format, isWholeHistory, isCaptureFile } from "../../../checkers/readers/index.ts";
 import { plainVerdict, worst } from "../../../checkers/verdict.ts";
 import { InputError, OperationError } from "../../../model/errors.ts";
 import { complain, print, printJson } from "../../terminal/command-line.ts";
@@ -28,18 +28,25 @@ export async function checkFiles(names: readonly string[], flags: CheckFlags): P
   }
   const checked: FileOutcome[] = [];
   let failure: number | undefined;
-  for (const file of files) {
+  const captures = await capturesAmong(files, flags);
+  // The captures of an ensemble make one history.
+  const inputs = files.filter((file) => !captures.slice(1).includes(file));
+  for (const file of inputs) {
     try {
-      checked.push(await checkFile(file, flags));
+      checked.push(
+        await (captures.includes(file)
+          ? (await import("./check-captures.ts")).checkCaptures(captures, flags)
+          : checkFile(file, flags)),
+      );
     } catch (error) {
       const isExpected = error instanceof InputError || error instanceof OperationError;
-      if (!isExpected || files.length === 1) throw error;
+      if (!isExpected || inputs.length === 1) throw error;
       failure ??= error instanceof InputError ? exitCodes.usage : exitCodes.internal;
       complain(error.message, error.hint);
       const nothing = { seconds: 0, readSeconds: 0, operations: 0, warnings: [], checks: [] };
       checked.push({ file, verdict: "unknown", error: error.message, ...nothing });
     }
-    if (flags.json !== true) printChecked(checked.at(-1) as FileOutcome, files.length > 1);
+    if (flags.json !== true) printChecked(checked.at(-1) as FileOutcome, inputs.length > 1);
   }
   const verdict = worst(checked.map((one) => one.verdict));
   if (flags.json === true) {
@@ -51,7 +58,7 @@ export async function checkFiles(names: readonly string[], flags: CheckFlags): P
       ...(only === undefined ? {} : { file: only.file, format: only.format, operations: only.operations }),
       files: checked,
     });
-  } else if (files.length > 1) print(`verdict: ${verdict}`);
+  } else if (inputs.length > 1) print(`verdict: ${verdict}`);
   const outcomes = checked.flatMap((one) => [one.verdict, ...one.checks.map((check) => check.verdict)]);
   const deciding = worst(counted(outcomes, flags.knownDefects));
   process.exitCode = verdict === "violated" ? exitCodes.violated : (failure ?? exitCodeOf(deciding));
@@ -62,6 +69,22 @@ async function pathOf(name: string, results: string): Promise<string> {
   if (existsSync(name)) return name;
   const { findRun, isRun } = await import("../../../results/store/index.ts");
   return isRun(name, results) ? findRun(name, results) : name;
+}
+
+/** Throws InputError for an option that only captures have. */
+async function capturesAmong(
+  files: readonly string[],
+  { format, history, keepData }: CheckFlags,
+): Promise<readonly string[]> {
+  const captures: string[] = [];
+  for (const file of files)
+    if (format === "pcap" || (format === "auto" && (await isCaptureFile(file)))) captures.push(file);
+  if (captures.length === 0 && (history !== undefined || keepData === true))
+    throw new InputError(
+      `${history === undefined ? "--keep-data" : "--history"} is for packet captures`,
+      "leave it out",
+    );
+  return captures;
 }
 
 const zookeeperNames: ReadonlySet<string | undefined> = new Set(["zookeeper", "znodes"]);

@@ -12,7 +12,16 @@ import { judge } from "./judges.ts";
 /** Reads all events of a history into memory and judges them. Throws InputError if the file is not such a history. */
 export async function checkInMemory(file: string, flags: CheckFlags): Promise<FileOutcome> {
   const began = performance.now();
-  const history = await readHistory(file, flags.format as Format | "auto");
+  return checkRead(file, await readHistory(file, flags.format as Format | "auto"), flags, began);
+}
+
+/** Judges a history whose reading began at that time of `performance.now()`. */
+export async function checkRead(
+  file: string,
+  history: FileHistory,
+  flags: CheckFlags,
+  began: number,
+): Promise<FileOutcome> {
   const readSeconds = (performance.now() - began) / 1000;
   try {
     return {

@@ -7,7 +7,7 @@ export interface FileOutcome {
   readonly file: string;
   /** For a directory: the history file that was read. */
   readonly read?: string;
-  readonly format?: Format;
+  readonly format?: Format | "pcap";
   readonly verdict: Outcome;
   /** The reason why the file could not be judged. */
   readonly error?: string;

@@ -13,4 +13,7 @@ export interface CheckFlags {
   readonly report?: string;
   readonly results: string;
   readonly save?: boolean;
+  readonly logs?: readonly string[];
+  readonly history?: string;
+  readonly keepData?: boolean;
 }

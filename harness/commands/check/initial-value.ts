@@ -27,7 +27,10 @@ export async function parseInitial(text: string): Promise<Json> {
 }
 
 /** "initial value: nil, assumed; set it with --initial" */
-export function initialLine({ value, isAssumed, isNullAtFirst }: InitialValue, format: Format): string {
+export function initialLine(
+  { value, isAssumed, isNullAtFirst }: InitialValue,
+  format: Format | "pcap",
+): string {
   if (value === undefined)
     return "initial value: unknown, because the history begins in the middle; set it with --initial";
   const isClojure = format === "jepsen-edn" || format === "jepsen-log";

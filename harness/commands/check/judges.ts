@@ -1,7 +1,7 @@
 import { dirname } from "node:path";
 import type { FileHistory, NamedCheck, Verdict } from "../../../checkers/index.ts";
 import { InputError } from "../../../model/errors.ts";
-import type { Event } from "../../../model/index.ts";
+import type { Event, Partiality } from "../../../model/index.ts";
 import { hintOfNames, isModule } from "../../terminal/names.ts";
 import { loadWorkload, workloadNames } from "../../workloads/index.ts";
 import type { CheckFlags } from "./flags.ts";
@@ -20,6 +20,12 @@ export async function judge(history: FileHistory, flags: CheckFlags): Promise<Hi
     const { initial: _, ...others } = flags;
     return judge({ ...history, isExcerpt: true }, others);
   }
+  if (history.partial !== undefined) return judgePartial(history, history.partial, flags);
+  if (flags.logs !== undefined)
+    throw new InputError(
+      `--logs: ${history.file} has all writes`,
+      "to compare it with the servers' disks, use zabcheck diagnose",
+    );
   const name = flags.as ?? (history.format === "etcd-report" ? "etcd" : workloadOfRun(dirname(history.file)));
   if (name === undefined) {
     throw new InputError(
@@ -42,6 +48,23 @@ export async function judge(history: FileHistory, flags: CheckFlags): Promise<Hi
       leftOut(history.events, (f) => check.judges(f)),
     ),
   };
+}
+
+async function judgePartial(
+  history: FileHistory,
+  partial: Partiality,
+  { as = "zookeeper", logs }: CheckFlags,
+): Promise<HistoryJudgement> {
+  if (as !== "zookeeper" && as !== "znodes")
+    throw new InputError(
+      `${history.file}:1: a partial history cannot be judged as ${as}`,
+      "use --as zookeeper",
+    );
+  const { checkPartial, judgesRequest } = await import("../../../checkers/index.ts");
+  const logged =
+    logs === undefined ? undefined : (await import("./logged-transactions.ts")).loggedTransactions(logs);
+  const verdicts = await inFile(history, () => checkPartial(history.events, { ...partial, logged }));
+  return { verdicts, warnings: notJudged(history.file, leftOut(history.events, judgesRequest)) };
 }
 
 interface Checks extends Pick<NamedCheck, "judges"> {

@@ -12,13 +12,14 @@ import { workloadNames } from "../../workloads/index.ts";
 import type { CheckFlags } from "./flags.ts";
 import { historyTypes } from "./history-types.ts";
 
-const formats: readonly (Format | "auto")[] = [
+const formats: readonly (Format | "auto" | "pcap")[] = [
   "auto",
   "zabcheck",
   "jepsen-edn",
   "jepsen-json",
   "jepsen-log",
   "etcd-report",
+  "pcap",
 ];
 
 /** `zabcheck check FILE...`: judges recorded histories. */
@@ -26,7 +27,7 @@ export function defineCheck(command: Command): void {
   command
     .argument(
       "<file...>",
-      "histories, may be compressed with gzip, or a run: its directory, or latest; - is the standard input",
+      "histories or packet captures, may be compressed with gzip, or a run: its directory, or latest; - is the standard input",
     )
     .option("--as <type>", "the type of the history: one of the types below")
     .option(
@@ -45,6 +46,13 @@ export function defineCheck(command: Command): void {
       ),
     )
     .addOption(optionWithDefault("--memory <size>", "memory for the search", parseSizeBytes, "2g"))
+    .option(
+      "--logs <folder>",
+      "for captures and partial histories: a server's data, whose log has the other writes; may be repeated",
+      (folder: string, before: readonly string[] = []) => [...before, folder],
+    )
+    .option("--history <file>", "write the history that captures show")
+    .option("--keep-data", "do not replace the data of captured znodes by hashes")
     .option("--all-keys", "judge every key, even after a violation")
     .option("--save", "store the verdicts in the run's manifest and report, as for a run that was killed")
     .addOption(knownDefectsOption())
@@ -68,7 +76,8 @@ function help(): string {
   );
   return `Files: zabcheck's history.jsonl; Jepsen's history.edn, history.txt and jepsen.log; the same events in
 JSON; reports of etcd's robustness tests. For a directory, such as Jepsen's store/TEST/latest, the best
-history in it is read.
+history in it is read. Packet captures (pcap, pcapng) of one ensemble are judged together; for one on the standard
+input, add --format pcap. See docs/captures.md.
 
 Operations: an operation that failed never happened, as in Jepsen. One without an answer may have
 happened at any later time, or never.
@@ -84,6 +93,7 @@ from being judged; else 3 for a known defect, 2 if a verdict is unknown, 0 if al
 
 Examples:
   zabcheck check latest
+  zabcheck check zk1.pcap zk2.pcap zk3.pcap
   zabcheck check store/etcd/latest --as cas-register
   zabcheck check c50-bad.txt --as kv --all-keys --json`;
 }

@@ -209,9 +209,12 @@ test("each run has its own faults, and a night for one release alternates betwee
   const seeds = new Set(expanded.map(({ topic }) => topic.seed));
   expect(seeds.size).toBe(expanded.length);
   expect(new Set(expanded.map(({ topic }) => topic.where))).toEqual(new Set(["zookeeper 3.8.4"]));
-  const aimed = expanded.map(({ topic }) => topic.faults === "aimed");
+  expect(expanded[0]?.topic.faults).toBe("none");
+  const aimed = expanded
+    .filter(({ topic }) => topic.faults !== "none")
+    .map(({ topic }) => topic.faults === "aimed");
   const half = aimed.slice(0, aimed.length / 2).filter(Boolean).length;
-  expect(half).toBe(aimed.filter(Boolean).length / 2);
+  expect(Math.abs(half - aimed.filter(Boolean).length / 2)).toBeLessThanOrEqual(1);
 });
 
 test("every job has a unique and stable name that is valid for a file", async () => {

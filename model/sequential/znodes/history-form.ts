@@ -39,6 +39,9 @@ export const sessionsProcess = "sessions";
 /** Part of the reason of a `disconnect` if the server sent something that no client can accept. */
 export const brokeProtocol = "broke the protocol";
 
+/** The reason of a `disconnect` that stands for a gap in a recording. The connection itself may have continued. */
+export const missingPackets = "packets are missing";
+
 /** An event without what the recorder adds (index, time). */
 export type EventDraft = Omit<Event, "index" | "time">;
 

@@ -1,0 +1,193 @@
+import { countFrom, nodeName, parentPath } from "../../../model/sequential/znodes/index.ts";
+import { type Zxid, formatZxid } from "../../../model/zxid.ts";
+import { firstThat } from "../../ascending.ts";
+import { PromiseCheck } from "../../promise-check.ts";
+import { EventReference } from "../../recorded-events.ts";
+import { Step } from "../history/steps.ts";
+import { nameOf } from "../promises/describe.ts";
+import {
+  HistoryFacts,
+  type KnownChange,
+  PathFacts,
+  type Presence,
+  type SeenStat,
+  changeAfter,
+} from "./facts.ts";
+
+/** Names a change: "its deletion at 0x100000007 (event 12)". */
+export function describeChange({ type, zxid, shownBy }: KnownChange): string {
+  const what = {
+    created: "its creation",
+    deleted: "its deletion",
+    data: "a write",
+    children: "a change of its children",
+  };
+  return `${what[type]} at ${formatZxid(zxid)} (${shownBy === undefined ? "in the log" : `event ${shownBy.index}`})`;
+}
+
+/** Finds facts about znodes that cannot all be true, whatever the transactions outside the history did. O(n log n). */
+export function checkFacts(facts: HistoryFacts): PromiseCheck {
+  const promise = new PromiseCheck(
+    "consistent-facts",
+    "What answers and events show of a znode at a zxid never contradicts what others show.",
+  );
+  for (const [path, own] of facts.byPath) {
+    promise.checked(own.sightings.length + own.presences.length + own.lists.length);
+    checkChanges(path, own, facts, promise);
+    checkSightings(path, own, promise);
+    checkPresences(path, own, facts, promise);
+    checkLists(path, own, promise);
+  }
+  return promise;
+}
+
+function checkChanges(
+  path: string,
+  { changes, childChanges }: PathFacts,
+  facts: HistoryFacts,
+  promise: PromiseCheck,
+): void {
+  for (const change of [...changes, ...childChanges]) {
+    if (change.shownBy !== undefined && facts.rulesOut(path, change))
+      promise.broken(
+        `${path} shows ${describeChange(change)}, but that transaction did something else`,
+        change.shownBy,
+      );
+  }
+}
+
+/** A Stat has every change up to the zxid of its answer, and each write of a znode makes the next version. */
+function checkSightings(
+  path: string,
+  { sightings, changes, childChanges }: PathFacts,
+  promise: PromiseCheck,
+): void {
+  let before: SeenStat | undefined;
+  for (const sighting of sightings) {
+    const { stat, step } = sighting;
+    const report = (what: string, other: EventReference | undefined): void =>
+      promise.broken(`${nameOf(step)} at zxid ${formatZxid(step.zxid)} shows ${path} ${what}`, step.reply, [
+        step.invocation,
+        other,
+      ]);
+    // The parts of a multi show states in the middle of their transaction.
+    const upTo = step.op === "multi" ? step.zxid - 1 : step.zxid;
+    const missed = [changeAfter(changes, stat.mzxid), changeAfter(childChanges, stat.pzxid)].find(
+      (change) => change !== undefined && change.zxid <= upTo,
+    );
+    if (missed !== undefined) {
+      report(`without ${describeChange(missed)}`, missed.shownBy);
+      continue;
+    }
+    if (step.op === "multi") continue;
+    if (
+      step.op === "setData" &&
+      step.version !== -1 &&
+      countFrom(step.version, stat.version) !== 1 &&
+      step.version !== -2
+    )
+      report(`in version ${stat.version}, although it replaced version ${step.version}`, undefined);
+    if (before?.stat.czxid === stat.czxid) {
+      const [gap, isSame] = [countFrom(before.stat.version, stat.version), before.stat.mzxid === stat.mzxid];
+      const [old, data] = [dataOf(before.step), dataOf(step)];
+      if (isSame ? gap !== 0 : gap <= 0)
+        report(
+          `in version ${stat.version}, after ${nameOf(before.step)} showed version ${before.stat.version}`,
+          before.step.reply,
+        );
+      else if (isSame && old !== undefined && data !== undefined && old !== data)
+        report(`with other data than ${nameOf(before.step)}, in the same version`, before.step.reply);
+    }
+    if (before?.stat.mzxid !== stat.mzxid || dataOf(step) !== undefined) before = sighting;
+  }
+}
+
+function dataOf({ op, data }: Step): string | null | undefined {
+  return op === "getData" || op === "setData" || op === "create" ? data : undefined;
+}
+
+/** A znode exists from its czxid to each answer that shows it. It appears and disappears only where a transaction can have done that. */
+function checkPresences(
+  path: string,
+  { presences, sightings, changes }: PathFacts,
+  facts: HistoryFacts,
+  promise: PromiseCheck,
+): void {
+  const parent = facts.byPath.get(parentPath(path));
+  const inLists = listedAfterChanges(nodeName(path), changes, parent?.lists ?? []);
+  const all = [...presences, ...inLists].sort((a, b) => a.zxid - b.zxid);
+  const word = ({ exists, zxid, shownBy }: Presence): string =>
+    `${exists ? "exists" : "is missing"} at ${formatZxid(zxid)} (${shownBy === undefined ? "in the log" : `event ${shownBy.index}`})`;
+  let before: Presence | undefined;
+  for (const now of all) {
+    const next = firstFrom(sightings, now.zxid + 1);
+    const isAlive = next !== undefined && next.stat.czxid <= now.zxid;
+    if (!now.exists && isAlive)
+      promise.broken(
+        `${path} ${word(now)}, although ${nameOf(next.step)} shows that it has existed since ${formatZxid(next.stat.czxid)}`,
+        now.shownBy ?? next.step.reply,
+        [next.step.reply],
+      );
+    else if (before !== undefined && before.exists !== now.exists && !mayChange(before.zxid, now.zxid)) {
+      const event = now.shownBy ?? before.shownBy;
+      if (event !== undefined)
+        promise.broken(
+          `${path} ${word(before)} and ${word(now)}, although nothing created or deleted it in between`,
+          event,
+          [before.shownBy],
+        );
+    }
+    before = now;
+  }
+
+  function mayChange(after: Zxid, upTo: Zxid): boolean {
+    for (
+      let at = firstThat(changes.length, (i) => changes[i]!.zxid > after);
+      (changes[at]?.zxid ?? Infinity) <= upTo;
+      at++
+    )
+      if (changes[at]!.type !== "data") return true;
+    const above = firstFrom(parent?.sightings ?? [], upTo + 1);
+    const isParentUnchanged = above !== undefined && above.stat.czxid <= after && above.stat.pzxid <= after;
+    return after !== upTo && !isParentUnchanged && !facts.knowsAll(after, upTo);
+  }
+}
+
+function firstFrom(sightings: readonly SeenStat[], zxid: Zxid): SeenStat | undefined {
+  return sightings[firstThat(sightings.length, (at) => sightings[at]!.step.zxid >= zxid)];
+}
+
+/** What the first list after each change says about a child. Later lists are compared with that one. */
+function listedAfterChanges(
+  name: string,
+  changes: readonly KnownChange[],
+  lists: readonly Step[],
+): readonly Presence[] {
+  const next = changes.flatMap(({ zxid, type }) =>
+    type === "data" ? [] : (lists[firstThat(lists.length, (at) => lists[at]!.zxid >= zxid)] ?? []),
+  );
+  return [...new Set(next)].map(({ zxid, children = [], reply }) => ({
+    zxid,
+    exists: children.includes(name),
+    shownBy: reply,
+  }));
+}
+
+/** Lists with the same pzxid have the same names. */
+function checkLists(path: string, { lists }: PathFacts, promise: PromiseCheck): void {
+  for (const [at, step] of lists.entries()) {
+    const before = lists[at - 1];
+    if (
+      before === undefined ||
+      (before.zxid !== step.zxid && (step.stat === undefined || step.stat.pzxid > before.zxid))
+    )
+      continue;
+    const names = new Set(before.children);
+    if (names.size !== step.children?.length || step.children.some((name) => !names.has(name)))
+      promise.broken(
+        `${nameOf(step)} and ${nameOf(before)} list different children of ${path}, although none was created or deleted in between`,
+        step.reply,
+        [before.reply],
+      );
+  }
+}

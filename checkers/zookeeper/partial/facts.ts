@@ -1,0 +1,195 @@
+import type { Stat } from "../../../model/history/index.ts";
+import {
+  type Transaction,
+  type TransactionBody,
+  parentPath,
+  refusalIn,
+} from "../../../model/sequential/znodes/index.ts";
+import { type Zxid, epochOf } from "../../../model/zxid.ts";
+import { firstAtLeast, firstThat } from "../../ascending.ts";
+import { EventReference } from "../../recorded-events.ts";
+import { Step } from "../history/steps.ts";
+import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
+import { isServersOwn } from "../replay/attempt.ts";
+import { type ChangeType, eachSighting } from "../replay/implied-transactions.ts";
+import { changeOf } from "../watches/watch-kinds.ts";
+
+/** Something that a transaction did to a znode. */
+export interface KnownChange {
+  readonly zxid: Zxid;
+  readonly type: ChangeType;
+  /** The event that shows it; undefined if only a log does. */
+  readonly shownBy: EventReference | undefined;
+}
+
+/** An answer that says whether a znode exists. */
+export interface Presence {
+  readonly zxid: Zxid;
+  readonly exists: boolean;
+  readonly shownBy: EventReference | undefined;
+}
+
+/** A Stat in an answer. */
+export interface SeenStat {
+  readonly stat: Stat;
+  readonly step: Step;
+}
+
+/** All that is known about one path. Each list is in the order of the zxids. */
+export class PathFacts {
+  /** Of the znode itself. */
+  readonly changes: KnownChange[] = [];
+  readonly childChanges: KnownChange[] = [];
+  readonly presences: Presence[] = [];
+  readonly sightings: SeenStat[] = [];
+  /** The answers to getChildren. */
+  readonly lists: Step[] = [];
+}
+
+/** The first of the changes that come after a zxid. */
+export function changeAfter(changes: readonly KnownChange[], zxid: Zxid): KnownChange | undefined {
+  return changes[firstThat(changes.length, (at) => changes[at]!.zxid > zxid)];
+}
+
+const typeOf = { create: "created", delete: "deleted", setData: "data" } as const;
+const typeOfBody: { readonly [type in TransactionBody["type"]]?: ChangeType } = {
+  ...typeOf,
+  createContainer: "created",
+  createTTL: "created",
+  deleteContainer: "deleted",
+};
+
+/** Collects the facts of a history by path: each Stat, write and watch event says something about one znode at one zxid. */
+export class HistoryFacts {
+  readonly byPath: Map<string, PathFacts> = new Map();
+  /** For each transaction of which all is known: what it changed, as "type path". */
+  readonly #effects = new Map<Zxid, Set<string>>();
+  readonly #known: Float64Array;
+  #loggedRange: readonly [Zxid, Zxid] = [Infinity, -Infinity];
+
+  /** `logged` are committed transactions from a server's log. */
+  constructor({ answered, watches, events }: ZookeeperHistory, logged: readonly Transaction[]) {
+    for (const transaction of logged) this.#logged(transaction);
+    for (const step of answered) if (step.zxid > 0 && !isServersOwn(step.path)) this.#answered(step);
+    for (const { type, path, zxid, index } of watches) {
+      const change = changeOf[type];
+      if (change !== undefined && zxid > 0)
+        this.#change(path, { zxid, type: change, shownBy: new EventReference(events, index) });
+    }
+    for (const own of this.byPath.values()) {
+      for (const list of [own.changes, own.childChanges, own.presences, own.lists])
+        list.sort((a, b) => a.zxid - b.zxid);
+      own.sightings.sort((a, b) => a.step.zxid - b.step.zxid);
+    }
+    this.#known = Float64Array.from(this.#effects.keys()).sort();
+  }
+
+  /** The number of transactions of which all is known. */
+  get known(): number {
+    return this.#known.length;
+  }
+
+  /** True if that transaction is known, and did not make this change. */
+  rulesOut(path: string, { zxid, type }: KnownChange): boolean {
+    return this.#effects.get(zxid)?.has(`${type} ${path}`) === false;
+  }
+
+  /** True if every transaction after one zxid and up to the other is known. */
+  knowsAll(after: Zxid, upTo: Zxid): boolean {
+    const count = firstAtLeast(this.#known, upTo + 1) - firstAtLeast(this.#known, after + 1);
+    return epochOf(after) === epochOf(upTo)
+      ? count === upTo - after
+      : this.#isLogged(after) && this.#isLogged(upTo);
+  }
+
+  #isLogged(zxid: Zxid): boolean {
+    return this.#loggedRange[0] <= zxid && zxid <= this.#loggedRange[1];
+  }
+
+  #of(path: string): PathFacts {
+    let own = this.byPath.get(path);
+    if (own === undefined) this.byPath.set(path, (own = new PathFacts()));
+    return own;
+  }
+
+  #change(path: string, change: KnownChange): void {
+    const { changes, childChanges } = this.#of(path);
+    const list = change.type === "children" ? childChanges : changes;
+    const last = list.at(-1);
+    if (last?.zxid === change.zxid && last.type === change.type) return;
+    list.push(change);
+    if (change.type === "created" || change.type === "deleted")
+      this.#change(parentPath(path), { ...change, type: "children" });
+  }
+
+  /** Notes all changes of one transaction, in their order. */
+  #transaction(
+    zxid: Zxid,
+    changes: readonly (readonly [ChangeType, string])[],
+    shownBy: EventReference | undefined,
+  ): void {
+    const effects = new Set<string>();
+    for (const [type, path] of changes) {
+      this.#change(path, { zxid, type, shownBy });
+      effects.add(`${type} ${path}`);
+      if (type !== "data") effects.add(`children ${parentPath(path)}`);
+    }
+    for (const [path, type] of new Map(changes.map(([each, at]) => [at, each])))
+      this.#of(path).presences.push({ zxid, exists: type !== "deleted", shownBy });
+    // If a log disagrees with an answer, the answer is the one to be refuted.
+    if (!this.#effects.has(zxid)) this.#effects.set(zxid, effects);
+  }
+
+  #logged({ header: { zxid }, body }: Transaction): void {
+    const [from, to] = this.#loggedRange;
+    // Before 3.6, the end of a session does not list its znodes. So the range without surprises begins again.
+    const isUnlisted = body.type === "closeSession" && body.paths === null;
+    this.#loggedRange = [isUnlisted ? zxid : Math.min(from, zxid), Math.max(to, zxid)];
+    if (body.type === "closeSession") {
+      if (body.paths !== null)
+        this.#transaction(
+          zxid,
+          body.paths.map((path) => ["deleted", path]),
+          undefined,
+        );
+      return;
+    }
+    const parts = refusalIn(body) !== undefined ? [] : body.type === "multi" ? body.transactions : [body];
+    const changes = parts.flatMap((part) => {
+      const type = typeOfBody[part.type];
+      return type === undefined || !("path" in part) ? [] : [[type, part.path] as const];
+    });
+    this.#transaction(zxid, changes, undefined);
+  }
+
+  #answered(step: Step): void {
+    const { op, path, zxid, error, reply } = step;
+    if (step.outcome === "ok" && (op === "multi" || op in typeOf || op === "setACL")) {
+      const parts = op === "multi" ? step.operations : [{ op, path }];
+      const changes = parts.flatMap((part, i) => {
+        const result = step.results?.[i];
+        const created = op === "multi" ? (result?.op === "create" ? result.path : "") : step.created;
+        return part.op in typeOf
+          ? [[typeOf[part.op as keyof typeof typeOf], part.op === "create" ? created : part.path] as const]
+          : [];
+      });
+      this.#transaction(zxid, changes, reply);
+    } else if (step.hasPosition && error !== undefined) this.#transaction(zxid, [], reply);
+    const isAboutPath = step.readsTree || ["getACL", "setData", "delete", "setACL", "check"].includes(op);
+    if (isAboutPath && error === "NoNode")
+      this.#of(path).presences.push({ zxid, exists: false, shownBy: reply });
+    const isThere =
+      (step.readsTree && error === undefined) ||
+      (error === "NodeExists" && op === "create" && !step.createsSequential) ||
+      (isAboutPath && error === "BadVersion");
+    if (isThere) this.#of(path).presences.push({ zxid, exists: true, shownBy: reply });
+    if (step.children !== undefined) this.#of(path).lists.push(step);
+    eachSighting(step, (seen, stat) => {
+      if (isServersOwn(seen)) return;
+      this.#of(seen).sightings.push({ stat, step });
+      if (stat.czxid > 0) this.#change(seen, { zxid: stat.czxid, type: "created", shownBy: reply });
+      if (stat.mzxid > stat.czxid) this.#change(seen, { zxid: stat.mzxid, type: "data", shownBy: reply });
+      if (stat.pzxid > stat.czxid) this.#change(seen, { zxid: stat.pzxid, type: "children", shownBy: reply });
+    });
+  }
+}

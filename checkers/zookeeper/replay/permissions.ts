@@ -1,0 +1,67 @@
+import {
+  type Acl,
+  type AuthId,
+  type WriteRequest,
+  parentPath,
+} from "../../../model/sequential/znodes/index.ts";
+import { Step, anybody } from "../history/steps.ts";
+import type { InferenceHost } from "./inference.ts";
+import { UnansweredWrites } from "./unanswered-writes.ts";
+
+/* What a history can say about ACLs. It knows the digests that a connection has sent, and no address, principal or certificate. */
+
+const knownSchemes: ReadonlySet<string> = new Set(["world", "digest"]);
+
+/** True if the history cannot say who may do what with this znode. */
+export function hasDoubtfulAcl(
+  { tree }: Pick<InferenceHost, "tree">,
+  unanswered: UnansweredWrites,
+  path: string,
+): boolean {
+  const node = tree.node(path);
+  if (node === undefined) return false;
+  return (
+    node.acl.some(({ scheme }) => !knownSchemes.has(scheme)) ||
+    unanswered.maySetAcl(path) ||
+    (node.czxid !== 0 && node.czxid < unanswered.floor)
+  );
+}
+
+/** The same for a write. A leader keeps using an old ACL for as long as other changes of that znode are outstanding. */
+export function hasDoubtfulPermission(
+  host: Pick<InferenceHost, "tree">,
+  unanswered: UnansweredWrites,
+  request: WriteRequest,
+): boolean {
+  const parts = request.op === "multi" ? request.operations : "path" in request ? [request] : [];
+  return parts
+    .flatMap(({ path }) => [path, parentPath(path)])
+    .some((path) => hasDoubtfulAcl(host, unanswered, path) || (host.tree.node(path)?.aversion ?? 0) > 0);
+}
+
+/** The identities of a step, and the permission to do anything. */
+export function unrestricted({ identities }: Step): readonly AuthId[] {
+  return [...identities, ...anybody];
+}
+
+/**
+ * The request with ACLs that the znode model accepts, for a server that has accepted the real ones. Entries of other schemes
+ * become entries for an address, which the history does not know either.
+ */
+export function withKnownSchemes<Request extends WriteRequest>(
+  request: Request,
+  identities: readonly AuthId[],
+): Request {
+  if (request.op === "multi")
+    return { ...request, operations: request.operations.map((part) => withKnownSchemes(part, identities)) };
+  const acl = request.op === "create" || request.op === "setACL" ? request.acl : undefined;
+  const isKnown = ({ scheme }: Acl): boolean =>
+    knownSchemes.has(scheme) ||
+    scheme === "ip" ||
+    (scheme === "auth" && identities.some((each) => each.scheme === "digest"));
+  if (acl === undefined || acl.every(isKnown)) return request;
+  return {
+    ...request,
+    acl: acl.map((entry) => (isKnown(entry) ? entry : { ...entry, scheme: "ip", id: "0.0.0.0" })),
+  };
+}

@@ -1,0 +1,75 @@
+import type { Segment } from "./segments.ts";
+
+/** Receives what one end of a TCP connection has sent. */
+export interface StreamListener {
+  /** The next bytes. They begin where a segment does, and stay valid. */
+  data(bytes: Buffer): void;
+  /** The capture lacks some bytes here. */
+  gap(): void;
+}
+
+/** Segments behind a hole wait for a retransmission until there are this many. */
+const waitingMax = 4096;
+
+/** Sequence numbers wrap around. */
+const distance = (from: number, to: number): number => (to - from) | 0;
+
+/** Puts the segments of one direction of a TCP connection in order. */
+export class ByteStream {
+  readonly #listener: StreamListener;
+  #next: number | undefined;
+  #waiting: { readonly sequence: number; readonly bytes: Buffer }[] = [];
+  #hasChecksums = false;
+
+  constructor(listener: StreamListener) {
+    this.#listener = listener;
+  }
+
+  /** True if the segment is damaged. Some network cards leave any number in the checksum, so a right one must come first. */
+  isDamaged({ checksum }: Segment): boolean {
+    this.#hasChecksums ||= checksum === "right";
+    return checksum === "wrong" && this.#hasChecksums;
+  }
+
+  take({ sequence, isSyn, payload }: Segment): void {
+    if (isSyn) this.#next ??= sequence + 1;
+    if (payload === undefined || payload.length === 0 || isSyn) return;
+    this.#next ??= sequence;
+    const at = this.#waiting.findLastIndex((each) => distance(each.sequence, sequence) >= 0);
+    this.#waiting.splice(at + 1, 0, { sequence, bytes: Buffer.from(payload) });
+    this.#deliver();
+    if (this.#waiting.length > waitingMax) this.flush();
+  }
+
+  /** The other end has received everything before this number. What the capture lacks of that will not be sent again. */
+  acknowledged(number: number): void {
+    // A FIN takes one number.
+    while (this.#next !== undefined && distance(this.#next, number) > 1) {
+      const first = this.#waiting[0]?.sequence;
+      this.#skipTo(first !== undefined && distance(first, number) > 0 ? first : number);
+    }
+  }
+
+  /** Gives up on all holes. */
+  flush(): void {
+    for (let first = this.#waiting[0]; first !== undefined; first = this.#waiting[0])
+      this.#skipTo(first.sequence);
+  }
+
+  #skipTo(sequence: number): void {
+    this.#next = sequence;
+    this.#listener.gap();
+    this.#deliver();
+  }
+
+  #deliver(): void {
+    for (let first = this.#waiting[0]; first !== undefined; first = this.#waiting[0]) {
+      const seen = distance(first.sequence, this.#next!);
+      if (seen < 0) return;
+      this.#waiting.shift();
+      if (seen >= first.bytes.length) continue;
+      this.#next = (first.sequence + first.bytes.length) >>> 0;
+      this.#listener.data(first.bytes.subarray(seen));
+    }
+  }
+}

@@ -1,0 +1,133 @@
+import { InputError } from "../../model/errors.ts";
+import { type EventDraft, missingPackets } from "../../model/sequential/znodes/index.ts";
+import { ProtocolError } from "../protocol/index.ts";
+import { ByteStream } from "./byte-stream.ts";
+import { Dialogue, type DialogueContext, beginsWithRequest } from "./dialogue.ts";
+import { type Packet, PacketReader } from "./packets.ts";
+import { type Segment, isKnownLinkType, segmentOf } from "./segments.ts";
+
+/** The client traffic in one capture. */
+export interface CapturedHistory {
+  /** In the order of their packets. Their times are in µs since 1970, and never decrease. */
+  readonly events: readonly (EventDraft & { readonly timeUs: number })[];
+  /** What the capture could not show, each as a sentence without the file's name. */
+  readonly warnings: readonly string[];
+}
+
+/** One TCP connection. Its ends are unknown until one of them sends something that only a ZooKeeper client would. */
+interface Flow {
+  readonly streams: ReadonlyMap<string, ByteStream>;
+  /** The sequence number of its SYN, if the capture has it. */
+  readonly opening: number | undefined;
+  known?: { readonly client: string; readonly dialogue: Dialogue };
+  /** True for the same connection with translated addresses, as `tcpdump -i any` sees it on the host of a container. */
+  readonly isCopy: boolean;
+}
+
+/** A copy of a packet comes within this many packets. */
+const recentMax = 256;
+
+/**
+ * Reads a packet capture in the format pcap or pcapng as a stream, and decodes the connections of ZooKeeper's clients on any
+ * port. Its bytes are hostile: whatever they are, it throws nothing but the InputError of `end`.
+ */
+export class CaptureReader {
+  readonly #packets = new PacketReader((packet) => this.#take(packet));
+  readonly #context: DialogueContext;
+  readonly #flows = new Map<string, Flow>();
+  readonly #recent = new Map<string, string>();
+  readonly #events: CapturedHistory["events"][number][] = [];
+  readonly #counts = { packets: 0, shortened: 0, damaged: 0, encrypted: 0, foreign: 0 };
+  #timeUs = 0;
+  #broken: string | undefined;
+
+  /** `disguise` replaces the data of znodes. `processes` counts the process numbers that all captures of a history have used. */
+  constructor(disguise: (data: string) => string, processes: { used: number } = { used: 0 }) {
+    const free: number[] = [];
+    this.#context = {
+      record: (event) => void this.#events.push({ ...event, timeUs: this.#timeUs }),
+      takeProcess: () => free.pop() ?? processes.used++,
+      releaseProcess: (process) => void free.push(process),
+      disguise,
+    };
+  }
+
+  write(chunk: Uint8Array): void {
+    try {
+      if (this.#broken === undefined) this.#packets.write(chunk);
+    } catch (error) {
+      if (!(error instanceof ProtocolError)) throw error;
+      this.#broken = `it is damaged at byte ${this.#packets.offset}, and the rest was left out: ${error.message}`;
+    }
+  }
+
+  /** Throws InputError if no server has answered a client in the capture. `file` names it. */
+  end(file: string): CapturedHistory {
+    for (const flow of this.#flows.values()) this.#close(flow, "the capture ended");
+    const { packets, shortened, damaged, encrypted, foreign } = this.#counts;
+    const warnings = [
+      this.#broken ?? (this.#packets.isTorn ? "its last packet is cut off" : undefined),
+      shortened > 0 ? `${shortened} of ${packets} packets are shortened; capture without -s` : undefined,
+      damaged > 0 ? `${damaged} of ${packets} packets have a wrong checksum` : undefined,
+      encrypted > 0 ? `${encrypted} of ${packets} packets are encrypted with TLS` : undefined,
+      foreign > 0 ? `${foreign} of ${packets} packets have an unknown link type` : undefined,
+    ].filter((each) => each !== undefined);
+    if (!this.#events.some(({ zxid }) => zxid !== undefined))
+      throw new InputError(
+        `${file}: no ZooKeeper server answers a client in its ${packets} packets${warnings.map((each) => `; ${each}`).join("")}`,
+        "capture both directions of a plain client port: tcpdump -i any -w zk.pcap port 2181",
+      );
+    return { events: this.#events, warnings };
+  }
+
+  #take(packet: Packet): void {
+    this.#counts.packets++;
+    if (!isKnownLinkType(packet.linkType)) this.#counts.foreign++;
+    const segment = segmentOf(packet);
+    if (segment === undefined) return;
+    const { from, to, payload, acknowledged } = segment;
+    const flow = this.#flowOf(segment);
+    const [own, other] = [flow.streams.get(from)!, flow.streams.get(to)!];
+    if (flow.isCopy) return;
+    if (own.isDamaged(segment)) return void this.#counts.damaged++;
+    if (payload === undefined) this.#counts.shortened++;
+    else if (flow.known === undefined && payload[0] === 0x17 && payload[1] === 3) this.#counts.encrypted++;
+    this.#timeUs = Math.max(this.#timeUs, packet.timeUs);
+    if (acknowledged !== undefined) other.acknowledged(acknowledged);
+    own.take(segment);
+    // The other end may still answer, so only the server's end counts.
+    if (segment.isEnd && flow.known?.client !== from) this.#close(flow, "the connection was closed");
+  }
+
+  #flowOf({ from, to, isSyn, sequence, acknowledged }: Segment): Flow {
+    const key = from < to ? `${from} ${to}` : `${to} ${from}`;
+    const numbers = `${sequence} ${acknowledged}`;
+    const isCopy = (this.#recent.get(numbers) ?? key) !== key;
+    if (!isCopy) this.#recent.set(numbers, key);
+    if (this.#recent.size > recentMax) this.#recent.delete(this.#recent.keys().next().value!);
+    const opening = isSyn && acknowledged === undefined ? sequence : undefined;
+    const old = this.#flows.get(key);
+    if (old !== undefined && (opening === undefined || opening === old.opening)) return old;
+    if (old !== undefined) this.#close(old, "the connection was closed");
+    const streamFrom = (sender: string, receiver: string): readonly [string, ByteStream] => [
+      sender,
+      new ByteStream({
+        data: (bytes) => {
+          if (flow.known === undefined && beginsWithRequest(bytes))
+            flow.known = { client: sender, dialogue: new Dialogue(this.#context, sender, receiver) };
+          if (flow.known?.client === sender) flow.known.dialogue.fromClient(bytes);
+          else flow.known?.dialogue.fromServer(bytes);
+        },
+        gap: () => flow.known?.dialogue.end(missingPackets),
+      }),
+    ];
+    const flow: Flow = { streams: new Map([streamFrom(from, to), streamFrom(to, from)]), opening, isCopy };
+    this.#flows.set(key, flow);
+    return flow;
+  }
+
+  #close({ streams, known }: Flow, reason: string): void {
+    for (const stream of streams.values()) stream.flush();
+    known?.dialogue.end(reason);
+  }
+}

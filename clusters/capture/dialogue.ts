@@ -1,0 +1,224 @@
+import {
+  type Acl,
+  type ClientRequest,
+  type EventDraft,
+  type ZnodeOutcome,
+  maskedAcl,
+  missingPackets,
+  sessionEventDraft,
+  watchEventDraft,
+  znodeCompletion,
+  znodeInvocation,
+} from "../../model/sequential/znodes/index.ts";
+import { specialXid } from "../protocol/codes.ts";
+import { FrameReader } from "../protocol/frames.ts";
+import { ProtocolError } from "../protocol/index.ts";
+import { JuteReader } from "../protocol/jute-reader.ts";
+import {
+  type ConnectRequest,
+  type ConnectResponse,
+  readConnectRequest,
+  readConnectResponse,
+  readReplyHeader,
+  readWatchEvent,
+} from "../protocol/records.ts";
+import { readAnswer } from "../protocol/replies.ts";
+import { readRequest } from "../protocol/requests.ts";
+
+/** What the connections of a capture share. */
+export interface DialogueContext {
+  /** Appends an event to the history. */
+  record(event: EventDraft): void;
+  /** A process number that no operation in flight has. */
+  takeProcess(): number;
+  releaseProcess(process: number): void;
+  /** Replaces the data of a znode. */
+  disguise(data: string): string;
+}
+
+interface InFlight {
+  readonly xid: number;
+  readonly type: number;
+  readonly request: ClientRequest;
+  readonly process: number;
+}
+
+const sasl = 102;
+/** Far above jute.maxbuffer's default, which installations raise. */
+const frameBytesMax = 64 * 1024 * 1024;
+
+/** True if these bytes begin with a whole handshake or request of a client. */
+export function beginsWithRequest(bytes: Buffer): boolean {
+  const frame = firstFrame(bytes);
+  return frame !== undefined && (attempt(frame, readRequest) ?? attempt(frame, readHandshake)) !== undefined;
+}
+
+function firstFrame(bytes: Buffer): Buffer | undefined {
+  const length = bytes.length < 12 ? -1 : bytes.readInt32BE(0);
+  return length < 8 || length > bytes.length - 4 ? undefined : bytes.subarray(4, 4 + length);
+}
+
+function readHandshake(reader: JuteReader): ConnectRequest {
+  const request = readConnectRequest(reader);
+  if (request.protocolVersion !== 0) throw new ProtocolError("protocolVersion: expected 0");
+  return request;
+}
+
+function attempt<Result>(frame: Buffer, read: (reader: JuteReader) => Result): Result | undefined {
+  try {
+    return read(new JuteReader(frame));
+  } catch (error) {
+    if (error instanceof ProtocolError) return undefined;
+    throw error;
+  }
+}
+
+/**
+ * Turns the bytes of one client connection into events. After a gap, or after bytes that make no sense, the history has the end
+ * of the connection. Each direction then continues at the next segment that begins with a message.
+ */
+export class Dialogue {
+  readonly #context: DialogueContext;
+  readonly #server: string;
+  /** The session, or a name for the connection if its handshake is not in the capture. */
+  #session: string;
+  #requests: FrameReader | undefined;
+  #replies: FrameReader | undefined;
+  #handshake: ConnectRequest | undefined;
+  #inFlight: InFlight[] = [];
+  /** True if the history has something of this connection since its last gap. */
+  #isOpen = false;
+
+  constructor(context: DialogueContext, client: string, server: string) {
+    this.#context = context;
+    this.#server = server;
+    this.#session = `from ${client} to ${server}`;
+  }
+
+  fromClient(bytes: Buffer): void {
+    if (this.#requests === undefined && !beginsWithRequest(bytes)) return;
+    this.#read((this.#requests ??= new FrameReader(frameBytesMax)), bytes, (frame) => this.#request(frame));
+  }
+
+  fromServer(bytes: Buffer): void {
+    if (this.#replies === undefined && !this.#beginsWithReply(bytes)) return;
+    this.#read((this.#replies ??= new FrameReader(frameBytesMax)), bytes, (frame) => this.#reply(frame));
+  }
+
+  /** Requests in flight stay unanswered. */
+  end(reason: string): void {
+    const [session, server] = [this.#session, this.#server];
+    for (const each of this.#inFlight.splice(0))
+      this.#complete(each, { outcome: "unknown", reason, xid: each.xid });
+    if (this.#isOpen)
+      this.#context.record(sessionEventDraft({ f: "disconnect", session, process: 0, server, reason }));
+    this.#isOpen = false;
+    this.#requests = this.#replies = this.#handshake = undefined;
+  }
+
+  #beginsWithReply(bytes: Buffer): boolean {
+    if (this.#handshake !== undefined) return true;
+    const xid = bytes.length >= 20 && bytes.readInt32BE(0) >= 16 ? bytes.readInt32BE(4) : undefined;
+    // A reply that was sent while its request was being skipped is skipped, too.
+    return (
+      this.#inFlight.some((each) => each.xid === xid) ||
+      (xid === specialXid.event && bytes.readInt32BE(16) === 0) ||
+      (xid === specialXid.ping && bytes.readInt32BE(0) === 16)
+    );
+  }
+
+  #read(frames: FrameReader, bytes: Buffer, take: (frame: Buffer) => void): void {
+    try {
+      frames.push(bytes);
+      for (let frame = frames.next(); frame !== undefined; frame = frames.next()) take(frame);
+    } catch (error) {
+      if (!(error instanceof ProtocolError)) throw error;
+      this.end(missingPackets);
+    }
+  }
+
+  #request(frame: Buffer): void {
+    const handshake = this.#isOpen ? undefined : attempt(frame, readHandshake);
+    if (handshake !== undefined) return void (this.#handshake = handshake);
+    if (frame.length >= 8 && frame.readInt32BE(4) === sasl) return;
+    const { xid, type, request: sent } = readRequest(new JuteReader(frame));
+    if (sent === undefined) return;
+    const request = this.#disguised(sent.op === "addAuth" ? { ...sent, auth: "" } : sent);
+    const process = this.#context.takeProcess();
+    this.#isOpen = true;
+    this.#inFlight.push({ xid, type, request, process });
+    this.#context.record({
+      ...znodeInvocation(process, request),
+      session: this.#session,
+      server: this.#server,
+    });
+  }
+
+  #reply(frame: Buffer): void {
+    const reader = new JuteReader(frame);
+    if (this.#handshake !== undefined) return this.#greeted(this.#handshake, readConnectResponse(reader));
+    const header = readReplyHeader(reader);
+    if (header.xid === specialXid.event) {
+      const event = readWatchEvent(reader, header.zxid);
+      this.#isOpen = true;
+      return this.#context.record(
+        watchEventDraft(event, { session: this.#session, server: this.#server, process: 0 }),
+      );
+    }
+    const at = this.#inFlight.findIndex(({ xid }) => xid === header.xid);
+    const asked = this.#inFlight[at];
+    if (asked === undefined) return;
+    const read = readAnswer(reader, asked.request, asked.type, header);
+    const answer = read.error === null ? { ...read, result: this.#disguised(read.result) } : read;
+    this.#inFlight.splice(at, 1);
+    // The end of a local session is answered with the zxid of another transaction.
+    this.#complete(asked, {
+      outcome: "answered",
+      xid: asked.xid,
+      answer: asked.request.op === "closeSession" ? { ...answer, zxid: 0 } : answer,
+    });
+  }
+
+  #greeted({ session: asked, lastZxidSeen }: ConnectRequest, { session, timeoutMs }: ConnectResponse): void {
+    this.#handshake = undefined;
+    // A wrong password gets the same answer as an expired session, so it proves nothing.
+    if (timeoutMs <= 0) return;
+    this.#session = session;
+    this.#isOpen = true;
+    this.#context.record(
+      sessionEventDraft({
+        f: "connect",
+        session,
+        process: 0,
+        server: this.#server,
+        resumed: asked !== "0x0",
+        timeoutMs,
+        lastZxidSeen,
+      }),
+    );
+  }
+
+  #complete({ process, request }: InFlight, outcome: ZnodeOutcome): void {
+    this.#context.record(
+      znodeCompletion(process, request, outcome, { session: this.#session, server: this.#server }),
+    );
+    if (outcome.outcome === "answered") this.#context.releaseProcess(process);
+  }
+
+  /** A request or a result without the data of its znodes, and without the hashes of passwords. */
+  #disguised<Part extends object>(part: Part): Part {
+    const { data, acl, operations, reads } = part as {
+      data?: unknown;
+      acl?: readonly Acl[];
+      operations?: readonly object[];
+      reads?: readonly object[];
+    };
+    return {
+      ...part,
+      ...(typeof data === "string" ? { data: this.#context.disguise(data) } : {}),
+      ...(acl === undefined ? {} : { acl: maskedAcl(acl) }),
+      ...(operations === undefined ? {} : { operations: operations.map((each) => this.#disguised(each)) }),
+      ...(reads === undefined ? {} : { reads: reads.map((each) => this.#disguised(each)) }),
+    };
+  }
+}

@@ -1,0 +1,1 @@
+export { CaptureReader, type CapturedHistory } from "./capture-reader.ts";

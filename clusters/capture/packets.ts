@@ -1,0 +1,143 @@
+import { isCapture } from "../../model/history/index.ts";
+import { ProtocolError } from "../protocol/index.ts";
+
+/* The file formats pcap and pcapng: draft-ietf-opsawg-pcap and draft-ietf-opsawg-pcapng. */
+
+/** One captured frame. Its bytes are valid only during the call that receives it. */
+export interface Packet {
+  /** LINKTYPE_ETHERNET is 1. */
+  readonly linkType: number;
+  /** In µs since 1970. */
+  readonly timeUs: number;
+  readonly bytes: Buffer;
+}
+
+const magic = { nanoseconds: 0xa1b23c4d, section: 0x0a0d0d0a, byteOrder: 0x1a2b3c4d };
+const block = { interface: 1, simplePacket: 3, packet: 6 };
+/** tcpdump captures at most 256 KiB of a packet. Blocks that are not packets can be larger. */
+const recordBytesMax = 16 * 1024 * 1024;
+
+interface Interface {
+  readonly linkType: number;
+  readonly ticksPerUs: number;
+}
+
+/** Splits a capture into packets, from chunks that may end anywhere. */
+export class PacketReader {
+  readonly #take: (packet: Packet) => void;
+  #rest = Buffer.alloc(0);
+  #format: "pcap" | "pcapng" | undefined;
+  #isLittleEndian = false;
+  #interfaces: Interface[] = [];
+  #timeUs = 0;
+  #offset = 0;
+
+  constructor(take: (packet: Packet) => void) {
+    this.#take = take;
+  }
+
+  /** The position of the first byte that is not read yet. */
+  get offset(): number {
+    return this.#offset;
+  }
+
+  /** True if the bytes so far end in the middle of a record. */
+  get isTorn(): boolean {
+    return this.#rest.length > 0;
+  }
+
+  /** Throws ProtocolError at a record whose length is impossible. Nothing after it can be found. */
+  write(chunk: Uint8Array): void {
+    let bytes = Buffer.concat([this.#rest, chunk]);
+    for (let length = this.#next(bytes); length > 0; length = this.#next(bytes)) {
+      bytes = bytes.subarray(length);
+      this.#offset += length;
+    }
+    this.#rest = bytes;
+  }
+
+  /** Reads one record, and returns its length; 0 if it is not complete. */
+  #next(bytes: Buffer): number {
+    if (bytes.length < 12) return 0;
+    if (this.#format === undefined && !isCapture(bytes))
+      throw new ProtocolError("expected the beginning of a pcap or pcapng file");
+    if (this.#format === "pcap") return this.#pcapRecord(bytes);
+    return this.#format === "pcapng" || bytes.readUInt32BE() === magic.section
+      ? this.#block(bytes)
+      : this.#pcapHeader(bytes);
+  }
+
+  #u32(bytes: Buffer, at: number): number {
+    return this.#isLittleEndian ? bytes.readUInt32LE(at) : bytes.readUInt32BE(at);
+  }
+
+  #u16(bytes: Buffer, at: number): number {
+    return this.#isLittleEndian ? bytes.readUInt16LE(at) : bytes.readUInt16BE(at);
+  }
+
+  #pcapHeader(bytes: Buffer): number {
+    if (bytes.length < 24) return 0;
+    this.#format = "pcap";
+    this.#isLittleEndian = bytes[0] !== 0xa1;
+    const ticksPerUs = this.#u32(bytes, 0) === magic.nanoseconds ? 1000 : 1;
+    this.#interfaces = [{ linkType: this.#u32(bytes, 20) & 0xffff, ticksPerUs }];
+    return 24;
+  }
+
+  #pcapRecord(bytes: Buffer): number {
+    const length = 16 + this.#u32(bytes, 8);
+    if (length > recordBytesMax)
+      throw new ProtocolError(`expected the length of a packet, found ${length - 16}`);
+    if (bytes.length < length) return 0;
+    const { linkType, ticksPerUs } = this.#interfaces[0]!;
+    this.#take({
+      linkType,
+      timeUs: 1e6 * this.#u32(bytes, 0) + this.#u32(bytes, 4) / ticksPerUs,
+      bytes: bytes.subarray(16, length),
+    });
+    return length;
+  }
+
+  #block(bytes: Buffer): number {
+    this.#format = "pcapng";
+    if (bytes.readUInt32BE() === magic.section) {
+      this.#isLittleEndian = bytes.readUInt32LE(8) === magic.byteOrder;
+      this.#interfaces = [];
+    }
+    const [type, length] = [this.#u32(bytes, 0), this.#u32(bytes, 4)];
+    if (
+      length < 12 ||
+      length > recordBytesMax ||
+      (bytes.length >= length && this.#u32(bytes, length - 4) !== length)
+    )
+      throw new ProtocolError(`expected the length of a block, found ${length}`);
+    if (bytes.length < length) return 0;
+    const body = bytes.subarray(8, length - 4);
+    if (type === block.interface && body.length >= 8)
+      this.#interfaces.push({ linkType: this.#u16(body, 0), ticksPerUs: this.#ticksPerUs(body.subarray(8)) });
+    const isTimed = type === block.packet && body.length >= 20;
+    const from = isTimed
+      ? this.#interfaces[this.#u32(body, 0)]
+      : type === block.simplePacket
+        ? this.#interfaces[0]
+        : undefined;
+    if (from === undefined) return length;
+    if (isTimed) this.#timeUs = (this.#u32(body, 4) * 2 ** 32 + this.#u32(body, 8)) / from.ticksPerUs;
+    this.#take({
+      linkType: from.linkType,
+      timeUs: this.#timeUs,
+      bytes: isTimed ? body.subarray(20, 20 + this.#u32(body, 12)) : body.subarray(4),
+    });
+    return length;
+  }
+
+  /** From the option if_tsresol; 1 by default. */
+  #ticksPerUs(options: Buffer): number {
+    for (let at = 0; at + 5 <= options.length; at += 4 + 4 * Math.ceil(this.#u16(options, at + 2) / 4)) {
+      const resolution = options[at + 4]!;
+      if (this.#u16(options, at) === 9)
+        return (resolution < 128 ? 10 ** resolution : 2 ** (resolution - 128)) / 1e6;
+    }
+    return 1;
+  }
+}
