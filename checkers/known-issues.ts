@@ -47,8 +47,8 @@ export function isPossibleIn(releases: readonly string[], issue: string): boolea
   );
 }
 
-/** Names the defect with this symptom as the cause of a violation. Only one defect may have that symptom. */
-export function withShownDefect(verdict: Verdict, symptom: Symptom): Verdict {
-  const issues = issuesWith(symptom);
+/** Names the defects with these symptoms, and the first as the cause of a violation. Only one defect may have each symptom. */
+export function withShownDefect(verdict: Verdict, ...symptoms: readonly Symptom[]): Verdict {
+  const issues = symptoms.flatMap((symptom) => issuesWith(symptom));
   return issues[0] === undefined ? verdict : { ...verdict, issues, causedBy: issues[0].issue };
 }

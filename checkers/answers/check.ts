@@ -66,8 +66,9 @@ export function checkAnswers({ events, disks, traits }: AnswersInput): readonly 
     for (const { summary, events: shown } of unexplained.length > 0 ? unexplained : found)
       promise.broken(summary, shown.at(-1) ?? last, shown);
     const verdict = promise.verdict(held, unit);
-    const symptom = unexplained.length === 0 ? found[0]?.symptom : undefined;
-    return symptom === undefined ? verdict : withShownDefect(verdict, symptom);
+    return unexplained.length > 0
+      ? verdict
+      : withShownDefect(verdict, ...new Set(found.flatMap(({ symptom }) => symptom ?? [])));
   });
   return [...verdicts, checkRequestOrder(log, exchanges, events)];
 }

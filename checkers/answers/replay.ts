@@ -126,14 +126,16 @@ class LogReplay implements Replayed {
     const { conversation, completion, invocation } = exchange;
     conversation.identities = exchange.identities;
     if (this.#isExact) {
-      const difference = this.#differenceOf(exchange);
+      const quirk = this.#quirkOf(exchange);
+      const unexpected = this.#differenceOf(exchange);
+      const difference = unexpected ?? quirk?.difference;
       if (difference !== undefined)
         this.mismatches.push({
           subject: "answers",
           key: completion.index,
           summary: `${completion.server} answered ${nameOf(exchange)} at ${formatZxid(completion.zxid ?? 0)} with ${difference}`,
           events: [invocation, completion],
-          symptom: /^no results\.\d+\.stat$/.test(difference) ? "leaves the Stat out of a multi" : undefined,
+          symptom: unexpected === undefined ? quirk?.symptom : this.#symptomOf(exchange, unexpected),
         });
     } else {
       this.#older.add(conversation);
@@ -143,6 +145,43 @@ class LogReplay implements Replayed {
     else this.#compareEvents(exchange);
     conversation.due = [];
     if (conversation.last === exchange) this.#server.disconnect(conversation);
+  }
+
+  /** The model imitates some defects of old releases, so that it can judge what follows. They are findings all the same. */
+  #quirkOf({
+    request,
+    completion,
+    conversation,
+  }: Exchange): { readonly difference: string; readonly symptom: Symptom } | undefined {
+    const { eventsNeedRead, watchModesCoexist } = this.#traits.features;
+    if (completion.type !== "ok") return undefined;
+    if (
+      request.op === "exists" &&
+      !eventsNeedRead &&
+      this.#server.answer({ op: "getData", path: request.path }, conversation).error === "NoAuth"
+    )
+      return {
+        difference: "a Stat, although the client may not read the znode",
+        symptom: "answers exists without the permission to read",
+      };
+    if (
+      request.op === "removeWatches" &&
+      request.kind !== "any" &&
+      !watchModesCoexist &&
+      this.#server.hasPersistentWatch(request.path, conversation)
+    )
+      return {
+        difference: `"ok" for the kind "${request.kind}", although its watch was persistent`,
+        symptom: "removes half of a persistent watch",
+      };
+    return undefined;
+  }
+
+  #symptomOf({ request, completion }: Exchange, difference: string): Symptom | undefined {
+    const { persistentWatches, watchModesCoexist } = this.#traits.features;
+    if (request.op === "checkWatches" && completion.type === "ok" && persistentWatches && !watchModesCoexist)
+      return "confirms the watch of another client";
+    return /^no results\.\d+\.stat$/.test(difference) ? "leaves the Stat out of a multi" : undefined;
   }
 
   #differenceOf(exchange: Exchange): string | undefined {

@@ -10,7 +10,6 @@ import {
   type ClientRequest,
   type ServerName,
   OperationError,
-  isWrite,
 } from "../../model/index.ts";
 import type { Random } from "../../model/random.ts";
 import { ClientWatches } from "./client-watches.ts";
@@ -102,8 +101,6 @@ export class Session {
   readonly #watches = new ClientWatches();
   /** True while only the server that opened the session knows it. */
   #isLocal = false;
-  /** The servers that have left a write of this session unanswered. */
-  readonly #unansweredAt = new Set<ServerName>();
 
   constructor(context: RunContext, options: SessionOptions) {
     this.#context = context;
@@ -196,7 +193,6 @@ export class Session {
     this.#context.record(completion);
     if (outcome.outcome === "unknown") {
       this.#renew(lane);
-      if (isWrite(request)) this.#unansweredAt.add(client.server);
       this.#ended(connection, outcome.reason);
       return { type: "info", reason: outcome.reason };
     }
@@ -267,7 +263,7 @@ export class Session {
     });
     if (!result.connected) {
       const mayHaveArrived = result.failure === "timeout" || result.failure === "closed";
-      if (resume !== undefined && mayHaveArrived && this.#unansweredAt.has(server))
+      if (resume !== undefined && mayHaveArrived)
         this.#context.record(
           sessionEventDraft({ f: "connect-failed", session: resume.session, process: this.process, server }),
         );
@@ -365,7 +361,6 @@ export class Session {
   #forget(): void {
     this.#credentials = undefined;
     this.#watches.clear();
-    this.#unansweredAt.clear();
   }
 }
 

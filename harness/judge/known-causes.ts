@@ -54,8 +54,13 @@ export function withKnownCauses(verdicts: readonly Verdict[], input: CausesInput
   const trigger = triggersIn(input).find((each) => verdicts.some((verdict) => hasSymptom(verdict, each)));
   return verdicts.map((verdict) => {
     if (verdict.verdict !== "violated") return verdict;
-    if (verdict.causedBy !== undefined)
-      return isPossibleIn(input.releases, verdict.causedBy) ? verdict : asRegression(verdict, input.releases);
+    if (verdict.causedBy !== undefined) {
+      const fixed = verdict.issues?.find(({ issue }) => !isPossibleIn(input.releases, issue))?.issue;
+      const causedBy = fixed ?? verdict.causedBy;
+      return isPossibleIn(input.releases, causedBy)
+        ? verdict
+        : asRegression({ ...verdict, causedBy }, input.releases);
+    }
     const twin = verdicts.find(({ name }) => name === byLogs.get(verdict.name));
     if (twin?.causedBy !== undefined && isPossibleIn(input.releases, twin.causedBy))
       return { ...verdict, causedBy: twin.causedBy, issues: twin.issues ?? [] };
@@ -71,7 +76,9 @@ export function withKnownCauses(verdicts: readonly Verdict[], input: CausesInput
       return { ...rest, causedBy: trigger.issue, issues: [known] };
     }
     const kept = issues.filter(
-      ({ issue }) => !serverDefects.some((each) => each.id === issue && needsDiskError(each)),
+      ({ issue, because }) =>
+        !(unrelated.has(verdict.name) && because !== undefined) &&
+        !serverDefects.some((each) => each.id === issue && needsDiskError(each)),
     );
     return kept.length === 0 ? rest : { ...rest, issues: kept };
   });

@@ -206,7 +206,7 @@ export class ApiRequests {
     const oldest = this.#items.length > rememberedMax ? this.#items.shift() : undefined;
     if (oldest !== undefined) return { op: "delete", path: oldest, version: -1 };
     const mode = this.#random.pick(["persistent-sequential", "ephemeral-sequential"] as const);
-    return { op: "create", path: `${places.queue}/item-`, data: this.#unique(), mode };
+    return { op: "create", path: `${places.queue}/item-`, data: this.#unique(), mode, acl: this.#newAcl() };
   }
 
   #quota(): ClientRequest {
@@ -228,7 +228,8 @@ export class ApiRequests {
         this.#traits.extendedTypes && random.chance(0.5)
           ? { op: "create", path, data: "", mode: "persistent-ttl", ttlMs: random.between(100, 3000) }
           : { op: "create", path, data: "", mode: "container" };
-      return random.chance(0.3) ? { op: "multi", operations: [lease] } : lease;
+      const guarded = { ...lease, acl: this.#newAcl() };
+      return random.chance(0.3) ? { op: "multi", operations: [guarded] } : guarded;
     }
     const path = random.pick(this.#leases);
     return random.pick<ClientRequest>([
@@ -245,6 +246,11 @@ export class ApiRequests {
     const op = random.pick(["multiRead", "multiRead", "getEphemerals", "getAllChildrenNumber"] as const);
     if (op === "multiRead") return { op, operations: Array.from({ length: random.between(1, 4) }, one) };
     return op === "getEphemerals" ? { op, prefix: random.pick([path, "/"]) } : { op, path };
+  }
+
+  /** Allows everything. A server keeps a table of distinct ACLs, and this one is new to it. */
+  #newAcl(): readonly Acl[] {
+    return [...openAcl, { permissions: read, ...digestIdentity(`${this.#unique()}:new`) }];
   }
 
   #unique(): string {

@@ -22,6 +22,7 @@ const digests = ["alice:a", "bob:b", undefined];
 
 const creationsPerMulti = 100;
 const lookAgainMs = 100;
+const patienceMs = 600;
 
 /** Short, because every client waits for it at the end. */
 const lastTtlMs = 200;
@@ -69,7 +70,9 @@ export const api: Workload<ApiOptions> = {
       const length = random.between(1, random.chance(0.01) ? 10 * pipeline : pipeline);
       for (let paced = 1; paced < length; paced++) await worker.pace();
       const burst = Array.from({ length }, () => requests.draw());
-      for (const [i, performed] of (await session.pipeline(burst)).entries())
+      const answers = session.pipeline(burst);
+      if (random.chance(0.5)) await leaveIfSlow(worker, session, answers);
+      for (const [i, performed] of (await answers).entries())
         if (performed.type === "ok") requests.learn(burst[i]!, performed.answer.result);
       const next = random.weighted({ stay: 940, move: 50, close: 8, crash: 2 });
       if (next !== "stay") await session[next]();
@@ -86,6 +89,13 @@ export const api: Workload<ApiOptions> = {
   checks: [progress],
   needsLogs: true,
 };
+
+/** A client that gives up early leaves writes behind, which may still reach the leader after its session has moved. */
+async function leaveIfSlow({ context }: Worker, session: Session, answers: Promise<unknown>): Promise<void> {
+  const server = session.connectedTo;
+  const isSlow = await Promise.race([answers.then(() => false), context.sleep(patienceMs).then(() => true)]);
+  if (isSlow && server !== undefined && session.connectedTo === server) session.move();
+}
 
 /** Waits until the leader has deleted an emptied container, an expired TTL znode, and the ephemeral znodes of all sessions. */
 async function awaitCollection(worker: Worker, session: Session): Promise<void> {

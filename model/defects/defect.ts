@@ -83,6 +83,10 @@ export type Symptom =
   | "answers sync with old data"
   | "sends NodeDeleted to the wrong child watches"
   | "leaves the Stat out of a multi"
+  | "answers exists without the permission to read"
+  | "removes half of a persistent watch"
+  | "skips an answer after a late handshake"
+  | "confirms the watch of another client"
   | "applies a write of a session that has returned"
   | "keeps an ephemeral znode";
 

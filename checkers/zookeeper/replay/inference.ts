@@ -45,6 +45,8 @@ export interface InferenceHost {
   readonly trail: UndoLog;
   /** Assumes that a node is older than the history. Returns false if it cannot be. */
   assumeThere(path: string): boolean;
+  /** True if the node may have unknown children. */
+  isPartial(path: string): boolean;
 }
 
 export function headerOf(

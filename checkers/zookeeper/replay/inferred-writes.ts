@@ -382,8 +382,15 @@ export class InferredWrites {
     // The owner of a node that is older than the history may be any session.
     const isOlder = (path: string): boolean =>
       isUnknownSession(this.#host.tree.node(path)?.ephemeralOwner ?? noOwner);
+    // A session that is older than the history may own nodes that no answer has shown.
+    const isOldSession = [...own].some(
+      (path) => (this.#host.tree.node(path)?.czxid ?? Infinity) < this.#sources.unanswered.floor,
+    );
     const explained = ({ type, path }: ImpliedChange): boolean => {
       if (type === "deleted" && isOlder(path)) return true;
+      const isUnknown =
+        this.#host.tree.node(path) === undefined || (type === "children" && this.#host.isPartial(path));
+      if (isOldSession && isUnknown && (type === "deleted" || type === "children")) return true;
       const children = type === "children" ? this.#host.tree.node(path)?.children : undefined;
       for (const name of children ?? []) if (isOlder(childPath(path, name))) return true;
       if (type === "deleted") return own.has(path) || mayOwn((request) => createsPath(request, path));

@@ -133,7 +133,7 @@ function learnOwner({ tree }: ReplayState, path: string): boolean {
 }
 
 function assumeChild(state: ReplayState, path: string): boolean {
-  return state.isPartial(parentPath(path)) && state.assumeThere(path);
+  return state.mayHold(path) && state.assumeThere(path);
 }
 
 /** The number of a sequential node reveals how many were created before it, including unanswered creates. */

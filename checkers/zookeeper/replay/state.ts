@@ -151,8 +151,10 @@ export class ReplayState implements TreeListener {
   /** Takes a node from an answer that shows it. Some of its children may be unknown. */
   observe(path: string, stat: Stat, data: string | null | undefined): void {
     const isNew = this.tree.node(path) === undefined;
+    if (isNew) this.assumeThere(parentPath(path));
     this.tree.observe(path, stat, isNew && data === undefined ? unknownData : data);
     this.trail.set(this.#partial, path, true);
+    if (ownerKind(stat.ephemeralOwner) !== "none") this.trail.add(this.#mortalParents, parentPath(path));
     this.isExcerpt ||= !path.startsWith("/zookeeper/");
   }
 
@@ -171,6 +173,12 @@ export class ReplayState implements TreeListener {
       if (known?.has(name) === true || !this.isOlder(child)) continue;
       this.#observeOlder(child);
     }
+  }
+
+  /** True if the nearest known node above the path may have unknown children. */
+  mayHold(path: string): boolean {
+    const parent = parentPath(path);
+    return this.tree.node(parent) === undefined ? this.mayHold(parent) : this.isPartial(parent);
   }
 
   /** It may disappear with an unknown session. */

@@ -30,6 +30,8 @@ export interface NightlyPlan {
   readonly name?: string;
   /** The time for all jobs together. */
   readonly time?: number;
+  /** True if the jobs only fill the time. On a slow machine, up to half of them are left out, and not `unknown`. */
+  readonly fillsTime?: boolean;
   readonly memory?: number;
   readonly processors?: number;
   /** How often to start a job that cannot start. */
@@ -162,6 +164,7 @@ const planSchema = fields({
     .regex(/^[a-z0-9][\w.-]*$/i, "expected letters, digits, dots and hyphens")
     .exactOptional(),
   time: time.exactOptional(),
+  fillsTime: z.boolean().exactOptional(),
   memory: size.exactOptional(),
   processors: z.int().min(1).max(1024).exactOptional(),
   attempts: z.int().min(1).max(100).default(3),

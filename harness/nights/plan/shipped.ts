@@ -109,7 +109,13 @@ async function dockerPlan(
     const seeds = seedsFor(runsMax, releases.length * part.workloads.length);
     return runsMax === 0 ? [] : [{ ...part, ...common, time: formatDuration(runMs), seeds, runsMax }];
   });
-  return { name: "docker", ...budget(timeMs), keep: { days: 30, size: "40g" }, runs: [quiet, ...runs] };
+  return {
+    name: "docker",
+    ...budget(timeMs),
+    fillsTime: true,
+    keep: { days: 30, size: "40g" },
+    runs: [quiet, ...runs],
+  };
 }
 
 function seedsFor(runs: number, combinations: number): number {

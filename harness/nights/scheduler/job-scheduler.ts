@@ -97,7 +97,8 @@ class JobScheduler {
     const leftMs = budgetMs === undefined ? undefined : Math.max(0, budgetMs - (state?.activeMs ?? 0));
     if (leftMs !== undefined) this.#deadlineMs = performance.now() + leftMs;
     const timer =
-      leftMs === undefined
+      // A job that only fills the time may run over, because half a run proves nothing.
+      leftMs === undefined || night.plan.fillsTime === true
         ? undefined
         : setTimeout(() => this.#end("out of time"), Math.min(timerMsMax, leftMs));
     try {
@@ -144,7 +145,8 @@ class JobScheduler {
   #startNext(): boolean {
     const { capacity } = this.#options;
     const nowMs = performance.now();
-    const inTime = this.#waiting.filter(({ job }) => nowMs + job.expectedMs <= this.#deadlineMs);
+    const slowness = this.#slowness();
+    const inTime = this.#waiting.filter(({ job }) => nowMs + slowness * job.expectedMs <= this.#deadlineMs);
     if (inTime.length === 0 && this.#waiting.length > 0 && this.#running.size === 0) this.#end("out of time");
     const ready = inTime.filter(({ notBeforeMs }) => notBeforeMs <= nowMs).map(({ job }) => job);
     const job = nextJob(ready, [...this.#running.keys()], capacity);
@@ -152,6 +154,21 @@ class JobScheduler {
     this.#waiting = this.#waiting.filter((each) => each.job !== job);
     this.#running.set(job, this.#do(job));
     return true;
+  }
+
+  /** How many times longer than expected the jobs so far have taken; at least 1. */
+  #slowness(): number {
+    const { jobs, plan } = this.#options.night;
+    const done = plan.fillsTime === true ? jobs.filter(({ id }) => this.#results.has(id)) : [];
+    const tookMs = done.reduce((sum, { id }) => sum + 1000 * this.#results.get(id)!.seconds, 0);
+    return Math.max(
+      1,
+      tookMs /
+        Math.max(
+          1,
+          done.reduce((sum, { expectedMs }) => sum + expectedMs, 0),
+        ),
+    );
   }
 
   async #do(job: Job): Promise<void> {
@@ -245,6 +262,10 @@ class JobScheduler {
     if (!this.#goesOn()) this.#write({ event: "finished", at: now() });
     const results = new Map(this.#results);
     const reason = ending === "out of time" ? "there was no time left" : ending;
+    if (ending === "out of time" && night.plan.fillsTime === true && 2 * results.size >= night.jobs.length) {
+      this.#options.observer.note(`this machine had time for ${results.size} of ${night.jobs.length} jobs`);
+      return { ending: "finished", results, starts: this.#starts };
+    }
     for (const job of night.jobs) {
       if (!results.has(job.id)) results.set(job.id, notRun(job, reason));
     }

@@ -30,8 +30,8 @@ import type { WatchEvent, WatchEventType, ZnodeAnswer, ClientRequest } from "./o
  *   connect          {session, process, server, resumed, timeoutMs, lastZxidSeen}
  *   disconnect       {session, process, server, reason}: the connection is gone, and its watches with it
  *   session-expired  {session, process}: a server said so
- *   connect-failed   {session, process, server}: the session tried to return to a server that has not answered one of its
- *                    writes. That server may still tell the leader that it has the session again.
+ *   connect-failed   {session, process, server}: a handshake that resumes the session got no answer. That server may still
+ *                    tell the leader that it has the session.
  */
 export const watchesProcess = "watches";
 export const sessionsProcess = "sessions";

@@ -158,6 +158,11 @@ export class ZnodeServer<Watcher> implements TreeListener {
     }
   }
 
+  /** True if the watcher has both halves of a persistent watch on the path: for its data and for its children. */
+  hasPersistentWatch(path: string, watcher: Watcher): boolean {
+    return this.#dataWatches.isPersistent(path, watcher) && this.#childWatches.isPersistent(path, watcher);
+  }
+
   created(path: string, parent: string, zxid: Zxid, acl: readonly Acl[], parentAcl: readonly Acl[]): void {
     this.#dataWatches.trigger(path, "NodeCreated", zxid, acl, this.#notify);
     this.#childWatches.trigger(parent, "NodeChildrenChanged", zxid, parentAcl, this.#notify);

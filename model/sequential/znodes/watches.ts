@@ -48,6 +48,11 @@ export class WatchManager<Watcher> {
     return (mode === undefined || !this.#features.watchModesCoexist ? modes : modes & mode) !== 0;
   }
 
+  /** True if the watcher has a persistent watch on the path that is not recursive. */
+  isPersistent(path: string, watcher: Watcher): boolean {
+    return ((this.#modes.get(path)?.get(watcher) ?? 0) & watchMode.persistent) !== 0;
+  }
+
   /** Removes all modes if `mode` is absent or the server's modes replace each other. False if there was no watch. */
   remove(path: string, watcher: Watcher, mode?: WatchMode): boolean {
     const watchers = this.#modes.get(path);

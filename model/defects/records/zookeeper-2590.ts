@@ -1,0 +1,11 @@
+import type { ServerDefect } from "../defect.ts";
+
+export const zookeeper2590: ServerDefect = {
+  id: "ZOOKEEPER-2590",
+  summary: "exists shows the Stat of a znode to a client that may not read the znode.",
+  loses: "nothing that was promised",
+  needs: "an ACL that forbids reading",
+  method: "FinalRequestProcessor.processRequest",
+  fixedIn: ["3.8.4", "3.9.2"],
+  symptoms: ["answers exists without the permission to read"],
+};
