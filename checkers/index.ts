@@ -18,4 +18,4 @@ export * from "./answers/index.ts";
 
 export { checkAvailability } from "./zookeeper/availability.ts";
 
-export { checkPartial } from "./zookeeper/partial/check.ts";
+export * from "./observations/index.ts";

@@ -68,13 +68,15 @@ export function likelyIssues(about: "data" | "ephemerals", findings: Findings): 
 
 /** Defects that the messages between the servers show directly. */
 const shownByMessages: ReadonlySet<string> = new Set(
-  issuesWith("acknowledges a proposal before NEWLEADER", "forgets its accepted epoch").map(
-    ({ issue }) => issue,
-  ),
+  issuesWith(
+    "acknowledges a proposal before NEWLEADER",
+    "forgets its accepted epoch",
+    "forgets its accepted epoch in a power cut",
+  ).map(({ issue }) => issue),
 );
 
 /** Violations that no lost write explains. */
-const unrelated: ReadonlySet<string> = new Set(["recovery", "server-logs"]);
+const unrelated: ReadonlySet<string> = new Set(["recovery", "server-logs", "epochs"]);
 /** Violations that a lost write explains only if the servers' disks show that one is lost. */
 const consequences: ReadonlySet<string> = new Set(["progress", "no-herd"]);
 const ofEphemerals: ReadonlySet<string> = new Set(["ephemerals", "ephemerals-go", "own-ephemerals-stay"]);
@@ -110,10 +112,15 @@ export function withLikelyIssues(verdicts: readonly Verdict[], findings: Finding
   });
 }
 
-/** True if only disk errors cause the defect and the servers' logs show none. */
+/** True if the defect needs a disk error, or always leaves a trace in a server's log, and the logs have neither. */
 function isWithoutCause({ issue }: KnownIssue, { disksFailed, servers, seen }: Findings): boolean {
-  const needsDiskError = serverDefect(issue)?.suspectIf?.includes("a disk failed") === true;
-  return needsDiskError && !disksFailed && servers.size > 0 && !seen.includes(issue);
+  const { suspectIf = [], symptoms = [] } = serverDefect(issue) ?? {};
+  const leavesTrace = symptoms.includes("keeps truncated transactions in its snapshot");
+  return (
+    ((suspectIf.includes("a disk failed") && !disksFailed) || leavesTrace) &&
+    servers.size > 0 &&
+    !seen.includes(issue)
+  );
 }
 
 /** A server that deviates from the protocol because of a known defect has not broken a promise to its clients yet. */

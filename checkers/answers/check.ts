@@ -6,12 +6,14 @@ import { PromiseCheck } from "../promise-check.ts";
 import { committedLog } from "../transaction-logs/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { exchangesOf } from "./exchanges.ts";
+import type { ForeignClients } from "./foreign-clients.ts";
 import { type Mismatch, type Subject, replay } from "./replay.ts";
 import { checkRequestOrder } from "./request-order.ts";
 
 export interface AnswersInput {
-  /** A history of our own clients. */
   readonly events: readonly Event[];
+  /** Present unless the history is that of our own clients. */
+  readonly foreign?: ForeignClients | undefined;
   /** The disks of all servers. They must agree (`checkTransactionLogs`). */
   readonly disks: readonly ServerDisk[];
   /** One for each release in the ensemble. */
@@ -40,19 +42,27 @@ const meanings: { readonly [subject in Subject]: readonly [meaning: string, held
  * Compares transactions, answers and watch events with the znode model, in the order of the servers' logs (README.md). In an
  * ensemble of several releases, something is wrong only if none of them does it. O(n log n) for each release.
  */
-export function checkAnswers({ events, disks, traits }: AnswersInput): readonly Verdict[] {
+export function checkAnswers({ events, disks, traits, foreign }: AnswersInput): readonly Verdict[] {
   const log = committedLog(disks);
   const last = events.at(-1);
   if (log === undefined || last === undefined) {
     const detail = "The disks do not have an unbroken log that begins at a snapshot.";
     return [{ name: "answers", meaning: meanings.answers[0], verdict: "holds", vacuous: true, detail }];
   }
-  const exchanges = exchangesOf(events);
+  const exchanges = exchangesOf(events, foreign !== undefined);
   const [oldest, ...others] = traits;
-  const { mismatches, judged, skipped } = replay(log, exchanges, oldest);
+  const { mismatches, judged, skipped } = replay(log, exchanges, oldest, foreign);
   const keyOf = ({ subject, key }: Mismatch): string => `${subject} ${key}`;
   const elsewhere = others.map(
-    (each) => new Set(replay(log, exchangesOf(events), each).mismatches.map(keyOf)),
+    (each) =>
+      new Set(
+        replay(
+          committedLog(disks)!,
+          exchangesOf(events, foreign !== undefined),
+          each,
+          foreign,
+        ).mismatches.map(keyOf),
+      ),
   );
   const certain = mismatches.filter((each) => elsewhere.every((keys) => keys.has(keyOf(each))));
   const verdicts = (Object.keys(meanings) as Subject[]).map((subject) => {
@@ -70,5 +80,5 @@ export function checkAnswers({ events, disks, traits }: AnswersInput): readonly 
       ? verdict
       : withShownDefect(verdict, ...new Set(found.flatMap(({ symptom }) => symptom ?? [])));
   });
-  return [...verdicts, checkRequestOrder(log, exchanges, events)];
+  return foreign !== undefined ? verdicts : [...verdicts, checkRequestOrder(log, exchanges, events)];
 }

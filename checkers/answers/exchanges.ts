@@ -12,12 +12,15 @@ import {
   watchesProcess,
 } from "../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../model/zxid.ts";
+import { groupBy } from "../group-by.ts";
 
 /** One session's connection to one server. */
 export interface Conversation {
   /** As of the request that the replay has answered last. */
   identities: readonly AuthId[];
   readonly session: string;
+  /** False if the history lacks some of it, so that its watches are unknown. */
+  isWhole: boolean;
   /** The events that the model has sent since that request, with the transaction that caused each. */
   due: { readonly event: WatchEvent; readonly cause: Zxid }[];
   /** Undefined if no request was answered. */
@@ -40,8 +43,8 @@ export interface Exchange {
 const anonymous: readonly AuthId[] = [{ scheme: "ip", id: "127.0.0.1" }];
 export const superuser: readonly AuthId[] = [{ scheme: "super", id: "" }];
 
-/** The requests of our own clients that were sent, in the order in which they ended. */
-export function exchangesOf(events: readonly Event[]): readonly Exchange[] {
+/** The requests that were sent, in the order in which they ended. Other people's clients count as allowed to do everything. */
+export function exchangesOf(events: readonly Event[], isForeign: boolean = false): readonly Exchange[] {
   interface Current {
     readonly conversation: Conversation;
     identities: readonly AuthId[];
@@ -51,14 +54,23 @@ export function exchangesOf(events: readonly Event[]): readonly Exchange[] {
   const open = new Map<Event["process"], readonly [Event, Current]>();
   const exchanges: Exchange[] = [];
   for (const event of events) {
-    const { process, type, session } = event;
-    if (process === sessionsProcess && event.f === "connect" && session !== undefined) {
-      const conversation = { session, identities: anonymous, due: [], last: undefined };
-      bySession.set(session, { conversation, identities: anonymous, events: [] });
-    } else if (process === watchesProcess) bySession.get(session)?.events.push(event);
+    const { process, type, session = "" } = event;
+    // Connections of one session may overlap in the traffic of several servers.
+    const key = isForeign ? `${session} ${event.server}` : session;
+    const isConnect = process === sessionsProcess && event.f === "connect";
+    if (isForeign && process === sessionsProcess) bySession.delete(key);
+    if (isConnect || (isForeign && !bySession.has(key))) {
+      const identities = isForeign ? superuser : anonymous;
+      bySession.set(key, {
+        conversation: { session, isWhole: isConnect, identities, due: [], last: undefined },
+        identities,
+        events: [],
+      });
+    }
+    if (process === watchesProcess) bySession.get(key)?.events.push(event);
     if (typeof process !== "number") continue;
     if (type === "invoke") {
-      const current = bySession.get(session);
+      const current = bySession.get(key);
       if (current !== undefined) open.set(process, [event, current]);
       continue;
     }
@@ -73,6 +85,7 @@ export function exchangesOf(events: readonly Event[]): readonly Exchange[] {
       if (identity !== undefined) current.identities = [...identities, identity];
       continue;
     }
+    if (isForeign && (event.zxid ?? 0) <= 0) continue;
     const before = isAnswer(event) ? current.events.splice(0) : [];
     const exchange = { request, invocation, completion: event, conversation, identities, events: before };
     if (isAnswer(event)) conversation.last = exchange;
@@ -100,4 +113,23 @@ export function writesByHeader(
       .map((each) => [`${each.conversation.session} ${each.completion.xid}`, each]),
   );
   return ({ session, cxid }) => writes.get(`${session} ${cxid}`);
+}
+
+/** Like `writesByHeader`, for clients whose session may be unknown, and that may count their xids again on each connection. */
+export function writesByZxid(
+  exchanges: readonly Exchange[],
+): (header: TransactionHeader) => Exchange | undefined {
+  const writes = groupBy(
+    exchanges.filter(({ request }) => isWrite(request)),
+    ({ completion }) => `${completion.zxid} ${completion.xid}`,
+  );
+  return ({ zxid, cxid, session }) =>
+    writes
+      .get(`${zxid} ${cxid}`)
+      ?.find(({ conversation }) => conversation.session === session || !isNamed(conversation));
+}
+
+/** False if the history has only the addresses of the connection. */
+export function isNamed({ session }: Conversation): boolean {
+  return session.startsWith("0x");
 }

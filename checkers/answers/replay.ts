@@ -17,7 +17,16 @@ import { type Zxid, counterOf, formatZxid } from "../../model/zxid.ts";
 import { groupBy } from "../group-by.ts";
 import type { CommittedLog } from "../transaction-logs/index.ts";
 import { differenceOf } from "./difference.ts";
-import { type Conversation, type Exchange, nameOf, superuser, writesByHeader } from "./exchanges.ts";
+import {
+  type Conversation,
+  type Exchange,
+  nameOf,
+  superuser,
+  writesByHeader,
+  isNamed,
+  writesByZxid,
+} from "./exchanges.ts";
+import { type ForeignClients, RestrictedPaths, circumstantialErrors, comparable } from "./foreign-clients.ts";
 import { Quotas } from "./quotas.ts";
 import { TransactionJudge, sessionErrors } from "./transactions.ts";
 
@@ -44,8 +53,13 @@ export interface Replayed {
 const purged = "their part of the logs was purged";
 
 /** Applies a log, and lets the model answer each request at the zxid of its reply. O(n log n). */
-export function replay(log: CommittedLog, exchanges: readonly Exchange[], traits: ServerTraits): Replayed {
-  return new LogReplay(log, traits).run(exchanges);
+export function replay(
+  log: CommittedLog,
+  exchanges: readonly Exchange[],
+  traits: ServerTraits,
+  foreign?: ForeignClients,
+): Replayed {
+  return new LogReplay(log, traits, foreign).run(exchanges);
 }
 
 class LogReplay implements Replayed {
@@ -59,14 +73,16 @@ class LogReplay implements Replayed {
   readonly #transactions: TransactionJudge;
   /** False while the tree may have effects of later transactions. */
   #isExact: boolean;
-  /** Connections whose watches are unknown, because they began before that. */
-  readonly #older = new Set<Conversation>();
+  readonly #foreign: ForeignClients | undefined;
+  readonly #restricted: RestrictedPaths | undefined;
   /** The last transaction's request, and its answer. */
   #applied: readonly [Exchange | undefined, ZnodeAnswer] | undefined;
   /** The transaction that is being applied; -1 between them. */
   #cause: Zxid = -1;
 
-  constructor(log: CommittedLog, traits: ServerTraits) {
+  constructor(log: CommittedLog, traits: ServerTraits, foreign: ForeignClients | undefined) {
+    this.#foreign = foreign;
+    this.#restricted = foreign && new RestrictedPaths(log.start);
     this.#log = log;
     this.#traits = traits;
     this.#isExact = log.start.lastProcessedZxid === 0;
@@ -78,11 +94,11 @@ class LogReplay implements Replayed {
       session: ({ session }) => session,
     });
     this.#quotas = new Quotas(this.#server.tree);
-    this.#transactions = new TransactionJudge(this.#server.tree, traits, this.#quotas);
+    this.#transactions = new TransactionJudge(this.#server.tree, traits, this.#quotas, foreign);
   }
 
   run(exchanges: readonly Exchange[]): Replayed {
-    const requestOf = writesByHeader(exchanges);
+    const requestOf = (this.#foreign === undefined ? writesByHeader : writesByZxid)(exchanges);
     const zxidOf = ({ completion }: Exchange): Zxid => completion.zxid ?? 0;
     const answered = exchanges
       .filter(({ completion }) => isAnswer(completion))
@@ -93,7 +109,11 @@ class LogReplay implements Replayed {
       while (next < answered.length && zxidOf(answered[next]!) < header.zxid) this.#answer(answered[next++]!);
       this.#apply(record, requestOf(header));
     }
-    for (const exchange of answered.slice(next)) this.#answer(exchange);
+    const end = this.#server.tree.lastProcessedZxid;
+    for (const exchange of answered.slice(next))
+      if (this.#foreign !== undefined && zxidOf(exchange) > end)
+        this.#skip("answers", "the log ends before them");
+      else this.#answer(exchange);
     return this;
   }
 
@@ -114,8 +134,10 @@ class LogReplay implements Replayed {
         key: header.zxid,
         summary: `For ${cause}, the leader logged ${formatZxid(header.zxid)} with ${judgement.wrong}`,
         events: exchange === undefined ? [] : [exchange.invocation, exchange.completion],
+        symptom: judgement.symptom,
       });
     }
+    this.#restricted?.note(body);
     this.#cause = header.zxid;
     this.#applied = [exchange, this.#server.apply(header, body)];
     this.#cause = -1;
@@ -138,10 +160,11 @@ class LogReplay implements Replayed {
           symptom: unexpected === undefined ? quirk?.symptom : this.#symptomOf(exchange, unexpected),
         });
     } else {
-      this.#older.add(conversation);
+      conversation.isWhole = false;
       this.#skip("answers", purged);
     }
-    if (this.#older.has(conversation)) this.#skip("watch-events", purged, exchange.events.length);
+    if (!conversation.isWhole)
+      this.#skip("watch-events", "the beginning of their connection is missing", exchange.events.length);
     else this.#compareEvents(exchange);
     conversation.due = [];
     if (conversation.last === exchange) this.#server.disconnect(conversation);
@@ -189,9 +212,18 @@ class LogReplay implements Replayed {
     const { zxid = 0, error = "ok", value } = completion;
     const found = { ...fieldsOf(value), outcome: error };
     if (sessionErrors.has(error)) return undefined;
+    if (
+      this.#foreign !== undefined &&
+      (circumstantialErrors.has(error) ||
+        request.op === "whoAmI" ||
+        (request.op === "getEphemerals" && !isNamed(conversation)))
+    ) {
+      this.#skip("answers", "they depend on who the client is");
+      return undefined;
+    }
     if (counterOf(zxid) > 0 && zxid !== this.#server.tree.lastProcessedZxid)
       return "a zxid that the ensemble has not committed";
-    if (/^(check|remove)Watches$/.test(request.op) && this.#older.has(conversation)) return undefined;
+    if (/^(check|remove)Watches$/.test(request.op) && !conversation.isWhole) return undefined;
     const [written, applied] = this.#applied ?? [];
     const expected = !isWrite(request)
       ? this.#server.answer(request, conversation)
@@ -208,6 +240,14 @@ class LogReplay implements Replayed {
       return differenceOf(
         { outcome: expected.error, results: request.op === "multi" ? expected.results : undefined },
         found,
+      );
+    if (this.#foreign !== undefined)
+      return differenceOf(
+        withStatsOf(
+          comparable({ outcome: "ok", ...this.#promised(request, expected.result) }, this.#foreign, true),
+          found,
+        ),
+        comparable(found, this.#foreign, false),
       );
     return differenceOf(
       { outcome: "ok", ...this.#promised(request, expected.result) },
@@ -238,11 +278,12 @@ class LogReplay implements Replayed {
   }
 
   #compareEvents(exchange: Exchange): void {
-    const {
-      conversation: { due },
-      completion,
-      events,
-    } = exchange;
+    const { completion } = exchange;
+    const isJudged = (path: string): boolean => this.#restricted?.has(path) !== true;
+    const due = exchange.conversation.due.filter(({ event }) => isJudged(event.path));
+    const events = exchange.events.filter((event) => isJudged(parseWatchEvent(event)!.path));
+    if (events.length < exchange.events.length)
+      this.#skip("watch-events", "an ACL may hide them", exchange.events.length - events.length);
     this.judged["watch-events"] += Math.max(due.length, events.length);
     const difference = differenceOfEvents(due, events);
     if (difference === undefined) return;
@@ -297,4 +338,14 @@ function withoutAddresses(result: object): object {
   return identities === undefined
     ? result
     : { ...result, identities: identities.filter(({ scheme }) => scheme === "digest") };
+}
+
+/** A client may send a create or a getChildren of the older kind, whose answer has no Stat. */
+function withStatsOf(expected: object, found: object): object {
+  const [wanted, given] = [expected as ZnodeResult, found as ZnodeResult];
+  const results = wanted.results?.map((each, i) =>
+    each.op === "create" ? withStatsOf(each, given.results?.[i] ?? {}) : each,
+  );
+  const isOptional = "path" in wanted || "children" in wanted;
+  return { ...wanted, results, stat: isOptional && given.stat === undefined ? undefined : wanted.stat };
 }

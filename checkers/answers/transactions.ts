@@ -1,3 +1,5 @@
+import type { Symptom } from "../../model/defects/index.ts";
+import { isAnswer } from "../../model/history/index.ts";
 import {
   type AuthId,
   RequestPreparation,
@@ -12,13 +14,15 @@ import {
   ttlOf,
   type RefusedPart,
   refusalIn,
+  createsEphemeral,
 } from "../../model/sequential/znodes/index.ts";
 import { differenceOf } from "./difference.ts";
 import { type Exchange, superuser } from "./exchanges.ts";
+import { type ForeignClients, circumstantialErrors, comparable } from "./foreign-clients.ts";
 import { Quotas } from "./quotas.ts";
 
 /** What is wrong with a logged transaction; "undecided" if the leader may have seen an older state. */
-export type TransactionFit = { readonly wrong: string } | "right" | "undecided";
+export type TransactionFit = { readonly wrong: string; readonly symptom?: Symptom } | "right" | "undecided";
 
 /** They depend on who owns the session, which the log does not say. */
 export const sessionErrors: ReadonlySet<string | undefined> = new Set([
@@ -34,14 +38,19 @@ export class TransactionJudge {
   readonly #tree: ZnodeTree;
   readonly #traits: ServerTraits;
   readonly #quotas: Quotas;
+  readonly #foreign: ForeignClients | undefined;
   readonly #preparation: RequestPreparation;
+  /** The global sessions; undefined if the log does not begin with the ensemble. */
+  readonly #opened: Set<string> | undefined;
   readonly #closed = new Set<string>();
   /** Znodes that have lost a child with its session. */
   readonly #bereaved = new Set<string>();
 
-  constructor(tree: ZnodeTree, traits: ServerTraits, quotas: Quotas) {
+  constructor(tree: ZnodeTree, traits: ServerTraits, quotas: Quotas, foreign?: ForeignClients) {
+    this.#foreign = foreign;
     const { features, extendedTypes } = traits;
     this.#tree = tree;
+    this.#opened = tree.lastProcessedZxid === 0 ? new Set() : undefined;
     this.#traits = traits;
     this.#quotas = quotas;
     this.#preparation = new RequestPreparation(tree, {
@@ -55,6 +64,7 @@ export class TransactionJudge {
   /** Undefined if there is nothing to compare it with. */
   judge({ header, body }: Transaction, exchange: Exchange | undefined): TransactionFit | undefined {
     if (body.type === "deleteContainer") return this.#collection(header, body.path);
+    if (body.type === "createSession") this.#opened?.add(header.session);
     if (body.type === "closeSession") {
       const own = [...this.#tree.ephemeralsOf(header.session)];
       this.#closed.add(header.session);
@@ -62,8 +72,23 @@ export class TransactionJudge {
       return judged(body.paths === null ? undefined : differenceOf({ paths: own }, body));
     }
     if (exchange === undefined || !isWrite(exchange.request)) return undefined;
-    const { request } = exchange;
+    const foreign = this.#foreign;
+    const request = foreign === undefined ? exchange.request : comparable(exchange.request, foreign, false);
     const refusal = refusalIn(body);
+    if (foreign !== undefined && circumstantialErrors.has(refusal?.error)) return "undecided";
+    const isStillLocal =
+      this.#traits.localSessions &&
+      this.#opened?.has(header.session) === false &&
+      isAnswer(exchange.completion);
+    if (
+      isStillLocal &&
+      createsEphemeral(request) &&
+      (refusal?.error === "SessionExpired" || refusal?.error === "UnknownSession")
+    )
+      return {
+        wrong: `${refusal.error}, because its server had not made the local session global`,
+        ...(request.op === "multi" ? { symptom: "does not upgrade a local session" } : {}),
+      };
     if (request.op === "reconfig" || request.op === "closeSession" || sessionErrors.has(refusal?.error))
       return undefined;
     // With local sessions, a leader cannot tell a closed session of a follower from a local one.
@@ -74,7 +99,10 @@ export class TransactionJudge {
     if (quota !== undefined) return quota;
     const differenceFor = (identities: readonly AuthId[]): string | undefined => {
       const sent = request.op === "check" ? ({ op: "multi", operations: [request] } as const) : request;
-      return differenceOf(shown(this.#preparation.prepare(header, sent, identities)), shown(body));
+      return differenceOf(
+        shown(this.#preparation.prepare(header, sent, identities)),
+        shown(foreign === undefined ? body : comparable(body, foreign, true)),
+      );
     };
     const difference = differenceFor(
       this.#traits.checksAcls ? exchange.identities : [...exchange.identities, ...superuser],
@@ -112,7 +140,8 @@ export class TransactionJudge {
     const wrong = (why: string): TransactionFit => ({ wrong: `the deletion of ${path}, which ${why}` });
     if (node === undefined) return wrong("does not exist");
     if ((node.children?.size ?? 0) > 0) return wrong("has children");
-    if (this.#tree.containers.has(path)) return node.creates > 0 ? "right" : wrong("never had a child");
+    if (this.#tree.containers.has(path))
+      return node.creates > 0 || this.#foreign !== undefined ? "right" : wrong("never had a child");
     if (!this.#tree.ttls.has(path)) return wrong("is neither a container nor has a TTL");
     const [ageMs, ttlMs] = [timeMs - Math.min(node.ctime, node.mtime), ttlOf(node.ephemeralOwner)];
     return ageMs >= ttlMs ? "right" : wrong(`is ${ageMs} ms old and has a TTL of ${ttlMs} ms`);

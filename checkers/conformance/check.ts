@@ -19,6 +19,8 @@ export interface ConformanceOptions {
   readonly zeroMs?: number;
   /** The point after which the model no longer applies, such as a change of the ensemble's members. */
   readonly end?: RecordEnd;
+  /** When servers lost their power, on the messages' clock. */
+  readonly powerCuts?: readonly { readonly server: number; readonly timeMs: number }[];
 }
 
 export interface RecordEnd {
@@ -63,7 +65,13 @@ export function checkConformance(events: readonly MessageEvent[], options: Confo
     ...Object.fromEntries(tolerated),
   };
   if (deviation !== undefined) {
-    const { server, text, event, symptom } = deviation;
+    const { server, text, event } = deviation;
+    const lostPower =
+      options.powerCuts?.some((cut) => cut.server === server && cut.timeMs < event.timeMs) === true;
+    const symptom =
+      deviation.symptom === "forgets its accepted epoch" && lostPower
+        ? "forgets its accepted epoch in a power cut"
+        : deviation.symptom;
     const summary = `At ${when(event.timeMs)} server ${server} ${text}`;
     return {
       name,

@@ -20,9 +20,10 @@ const withoutArgument: ReadonlySet<string> = new Set([
  */
 export function splitByIndependentKey(
   operations: readonly TimedOperation[],
+  isDeclared: boolean = false,
 ): ReadonlyMap<string, readonly TimedOperation[]> | undefined {
   const byKey = new Map<string, TimedOperation[]>();
-  let isCertain = false;
+  let isCertain = isDeclared;
   for (const operation of operations) {
     const { f, argument, result } = operation;
     if (!isTuple(argument)) return undefined;
@@ -30,6 +31,7 @@ export function splitByIndependentKey(
     const answer = isTuple(result) ? result : undefined;
     if (result !== undefined && (answer === undefined || JSON.stringify(answer[0]) !== key)) return undefined;
     isCertain ||= withoutArgument.has(f) && argument[1] === null;
+    isCertain ||= f === "cas" && isTuple(argument[1]) && !Array.isArray(argument[0]);
     const own = { ...operation, argument: argument[1] as Json, result: answer?.[1] };
     const others = byKey.get(key);
     if (others === undefined) byKey.set(key, [own]);

@@ -15,8 +15,8 @@ export interface LinearizabilityOptions {
   readonly allKeys?: boolean;
   /** "search" skips the specialised algorithms. */
   readonly algorithm?: "auto" | "search";
-  /** If all values are tuples `[key value]`, treat them as Jepsen's independent keys, each a separate object. */
-  readonly independentKeys?: boolean;
+  /** If all values are tuples `[key value]`, treat them as Jepsen's independent keys, each a separate object. `true` demands that a read or a cas shows it. */
+  readonly independentKeys?: boolean | "always";
   /** How events are named in messages about bad input. */
   readonly locate?: Locate;
 }
@@ -105,7 +105,15 @@ export function objectsOf<State>(
   specification: SequentialSpecification<State>,
   options: LinearizabilityOptions,
 ): readonly Obj<State>[] {
-  const independent = options.independentKeys === true ? splitByIndependentKey(operations) : undefined;
+  const independent =
+    options.independentKeys === undefined || options.independentKeys === false
+      ? undefined
+      : splitByIndependentKey(operations, options.independentKeys === "always");
+  if (independent === undefined && options.independentKeys === "always")
+    throw new InputError(
+      "--independent-keys: expected [key value] in every invocation and answer",
+      "leave it out",
+    );
   const useSpecialised = options.algorithm !== "search";
   return [...(independent ?? new Map([[undefined, operations]]))].flatMap(([outer, whole]) => {
     refuseUnknownCalls(whole, specification, options.locate);
@@ -269,6 +277,8 @@ function operationsText(count: number): string {
   return count === 1 ? "1 operation" : `${String(count)} operations`;
 }
 
+const keysNamedMax = 20;
+
 function verdictOf<State>(
   specification: SequentialSpecification<State>,
   objects: readonly ObjectVerdict[],
@@ -277,6 +287,9 @@ function verdictOf<State>(
 ): LinearizabilityVerdict {
   const outcome = worst(objects.map((object) => object.verdict));
   const broken = objects.find((object) => object.verdict === "violated");
+  const others = objects
+    .filter((object) => object.verdict === "violated" && object !== broken)
+    .map(({ key }) => key);
   const undecided = objects.filter((object) => object.verdict === "unknown");
   const algorithms = [...new Set(objects.map((object) => object.algorithm))].join(", ");
   const independent = objects.some(({ isIndependent }) => isIndependent) ? "independent " : "";
@@ -289,7 +302,7 @@ function verdictOf<State>(
     verdict: outcome,
     detail:
       broken !== undefined
-        ? `${specification.name}${independent === "" ? "" : `, ${keys}`}: ${named(broken)}${broken.detail}`
+        ? `${specification.name}${independent === "" ? "" : `, ${keys}`}: ${named(broken)}${broken.detail}${others.length === 0 ? "" : `; also violated: ${others.length === 1 ? "key" : "keys"} ${others.slice(0, keysNamedMax).join(", ")}${others.length > keysNamedMax ? ` and ${others.length - keysNamedMax} more` : ""}`}`
         : undecided.length > 0
           ? `${specification.name}: ${String(undecided.length)} of ${independent === "" ? String(objects.length) : keys} undecided; ${named(undecided[0] as ObjectVerdict)}${undecided[0]?.detail ?? ""}`
           : `${specification.name}: ${operationsText(operations)}${over} in one order each, found (${algorithms || "nothing to do"}) and verified`,
@@ -345,13 +358,16 @@ function violationOf(broken: ObjectVerdict): Violation {
   const explanation = broken.explanation as Explanation;
   return {
     summary: explanation.summary,
-    events: explanation.minimal
-      .flatMap((operation) =>
-        operation.completion === undefined
-          ? [operation.invocation]
-          : [operation.invocation, operation.completion],
-      )
-      .sort((a, b) => a.index - b.index),
+    // The parts of a drain share their events.
+    events: [
+      ...new Set(
+        explanation.minimal.flatMap((operation) =>
+          operation.completion === undefined
+            ? [operation.invocation]
+            : [operation.invocation, operation.completion],
+        ),
+      ),
+    ].sort((a, b) => a.index - b.index),
     earliest: explanation.earliest.completion ?? explanation.earliest.invocation,
   };
 }

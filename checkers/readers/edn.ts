@@ -192,7 +192,9 @@ class Parser {
   #set(depth: number): Json[] {
     const items = this.#sequence("}", depth);
     const byText = items.map((item) => ({ item, text: JSON.stringify(item) }));
-    return byText.sort((a, b) => (a.text < b.text ? -1 : 1)).map(({ item }) => item);
+    const sorted = byText.sort((a, b) => (a.text < b.text ? -1 : 1)).map(({ item }) => item);
+    sets.add(sorted);
+    return sorted;
   }
 
   /** ##Inf, ##-Inf or ##NaN, as text. */
@@ -339,4 +341,11 @@ function qualified(name: string, namespace: string | undefined): string {
   if (namespace === undefined) return name;
   if (name.startsWith("_/")) return name.slice(2);
   return name.includes("/") ? name : `${namespace}/${name}`;
+}
+
+const sets = new WeakSet<object>();
+
+/** True for an array that the text wrote as a set. */
+export function wasSet(value: Json): boolean {
+  return Array.isArray(value) && sets.has(value);
 }

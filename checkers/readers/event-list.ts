@@ -2,6 +2,7 @@ import { HistoryRules } from "../../model/history/index.ts";
 import type { Event, Evidence, EventType, Json } from "../../model/index.ts";
 import { firstAtLeast } from "../ascending.ts";
 import { inNanoseconds, type WrittenTime } from "./clock.ts";
+import { wasSet } from "./edn.ts";
 import type { Format, ParsedHistory } from "./history-reader.ts";
 import { inKeyOrder } from "./key-order.ts";
 
@@ -49,7 +50,11 @@ export class EventList {
   }
 
   add(event: ForeignEvent, place: Place): void {
-    this.#events.push({ index: 0, time: 0, ...event, value: inKeyOrder(event.value) });
+    // The array of a set would claim an order.
+    const value = inKeyOrder(
+      event.f === "drain" && wasSet(event.value) ? { unordered: event.value } : event.value,
+    );
+    this.#events.push({ index: 0, time: 0, ...event, value });
     this.#places.push(place);
   }
 

@@ -44,11 +44,11 @@ export async function readEdnValue(text: string): Promise<Json> {
 }
 
 /** The header and the first event, with index 0. */
-const wholeBeginning = /^\uFEFF?\{\s*"format"(?![^\n]*"partial")[^\n]*\n\{\s*"index"\s*:\s*0\b/;
+const wholeBeginning = /^\uFEFF?\{\s*"format"[^\n]*\n\{\s*"index"\s*:\s*0\b/;
 
 /**
  * Whether this is a file of this project's own JSON lines that begins with the first event: such a history can be judged
- * while its events stay in the file. Compressed files, excerpts and partial histories have to be read whole.
+ * while its events stay in the file. Compressed files and excerpts have to be read whole.
  */
 export function isWholeHistory(path: string, format: Format | "auto"): boolean {
   if (format !== "auto" && format !== "zabcheck") return false;

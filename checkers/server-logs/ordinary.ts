@@ -6,6 +6,7 @@ export const causes = [
   "connections",
   "elections",
   "shutdown",
+  "purges",
   "disk",
   "damaged files",
   "reconfiguration",
@@ -13,7 +14,7 @@ export const causes = [
 export type Cause = (typeof causes)[number];
 
 /** These need no fault to explain them. */
-export const everyday: ReadonlySet<Cause> = new Set(["connections", "elections", "shutdown"]);
+export const everyday: ReadonlySet<Cause> = new Set(["connections", "elections", "shutdown", "purges"]);
 
 interface Ordinary {
   readonly cause: Cause;
@@ -29,6 +30,12 @@ const table: readonly Ordinary[] = [
   {
     cause: "disk",
     pattern: /\b(No space left on device|Input\/output error|Read-only file system|Disk quota exceeded)\b/,
+  },
+  // With autopurge, a starting server deletes old snapshots while it looks for the newest ones.
+  {
+    cause: "purges",
+    pattern:
+      /^java\.[\w.]+\.(FileNotFound|NoSuchFile)Exception: \S+\/snapshot\.[0-9a-f]+\b.* at .*\bSnapStream\.isValid/,
   },
   // Java's `mkdirs` does not say why it failed.
   { cause: "disk", pattern: /\bUnable to create (data|snap) directory\b/ },

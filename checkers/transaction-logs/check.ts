@@ -34,16 +34,17 @@ export function checkTransactionLogs(
 ): Verdict[] {
   const ensemble = ensembleOf(disks.map(serverLog), options.voters);
   const { trees, findings } = compareTrees(ensemble);
+  const history = options.history && [...options.history];
   const all: DiskFinding[] = [
     ...ensemble.servers.flatMap((server) => [
       ...readability(server).map((finding) => excused(finding, options.damaged ?? [])),
-      ...epochs(server),
+      ...epochs(server, history),
       ...order(server, ensemble.replaced.get(server) ?? 0),
     ]),
     ...agreement(ensemble),
     ...findings,
   ];
-  const ofHistory = options.history === undefined ? [] : judgeHistory(options.history, ensemble, trees);
+  const ofHistory = history === undefined ? [] : judgeHistory(history, ensemble, trees);
   return withCauses([...diskVerdicts(ensemble, all, trees, options), ...ofHistory]);
 }
 

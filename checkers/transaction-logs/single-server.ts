@@ -1,4 +1,4 @@
-import { type LogFile, type Zxid, counterOf, epochOf, formatZxid } from "../../model/index.ts";
+import { type LogFile, type Zxid, counterOf, epochOf, formatZxid, type Event } from "../../model/index.ts";
 import {
   at,
   describeTransaction,
@@ -82,7 +82,7 @@ function behindTheEnd(server: ServerLog, file: LogFile): DiskFinding[] {
 }
 
 /** acceptedEpoch >= currentEpoch >= the epoch of everything logged (Zab: FollowerInfo, NEWLEADER; QuorumPeer.loadDataBase). */
-export function epochs(server: ServerLog): DiskFinding[] {
+export function epochs(server: ServerLog, history: readonly Event[] = []): DiskFinding[] {
   const findings: DiskFinding[] = [];
   const { name, disk } = server;
   const { currentEpoch: current, acceptedEpoch: accepted } = disk;
@@ -94,7 +94,17 @@ export function epochs(server: ServerLog): DiskFinding[] {
   const zxid = reached(server);
   if (current !== undefined && epochOf(zxid) > current.epoch) {
     const text = `${name}: currentEpoch is ${current.epoch}, below that of its newest transaction, ${formatZxid(zxid)}; the server refuses to start`;
-    findings.push({ ...found, file: current.path, zxid, text, symptom: "has an epoch below its last zxid" });
+    // The known defect needs a death before the server serves in that epoch.
+    const hasServed = history.some(
+      (event) => event.server === name && epochOf(event.zxid ?? 0) > current.epoch,
+    );
+    findings.push({
+      ...found,
+      file: current.path,
+      zxid,
+      text,
+      ...(hasServed ? {} : { symptom: "has an epoch below its last zxid" }),
+    });
   }
   return findings;
 }

@@ -175,7 +175,11 @@ export function judgeZookeeper(history: ZookeeperHistory, options: ZookeeperOpti
 
 /** The promises that need no tree, so that it does not matter what unanswered writes did. */
 export function checkOrderOfReplies(events: readonly Event[]): Verdict[] {
-  const history = readEvents(events);
+  return judgeOrderOfReplies(readEvents(events));
+}
+
+/** Like `checkOrderOfReplies`, for a history that was read before. */
+export function judgeOrderOfReplies(history: ZookeeperHistory): Verdict[] {
   const { writes } = promisesOfReplay();
   showSteps(history.positioned, [writeOrder(history, new WritesByZxid(history.positioned), writes)]);
   const [sessionOrder, future, staleness] = [

@@ -7,8 +7,13 @@
  *   promises/   one file for each promise: staleness, the order within a session, lost writes, and so on
  *   watches/    computes the events that each watch has to send; `missed-events.ts` finds those that were not sent
  *   check.ts    runs all checks and makes the verdicts
+ *   partial/    judges a history that lacks writes, by facts that must not contradict each other
  *   testing/    simulated ensembles, with defects that the checks have to find
  */
 export { checkOrderOfReplies, checkZookeeper, judgeZookeeper, type ZookeeperOptions } from "./check.ts";
 export { readZookeeperFile } from "./history/read-file.ts";
 export { judgesRequest } from "./history/operation-kinds.ts";
+
+export { checkPartial, judgePartial, type PartialOptions } from "./partial/check.ts";
+export { readEvents } from "./history/read-events.ts";
+export type { ZookeeperHistory } from "./history/zookeeper-history.ts";

@@ -44,18 +44,16 @@ export class ByteStream {
   /** The other end has received everything before this number. What the capture lacks of that will not be sent again. */
   acknowledged(number: number): void {
     // A FIN takes one number.
-    while (this.#next !== undefined && distance(this.#next, number) > 1) {
-      const first = this.#waiting[0]?.sequence;
-      this.#skipTo(first !== undefined && distance(first, number) > 0 ? first : number);
-    }
+    if (this.#next !== undefined && distance(this.#next, number) > 1) this.#skipTo(number);
   }
 
   /** Gives up on all holes. */
   flush(): void {
-    for (let first = this.#waiting[0]; first !== undefined; first = this.#waiting[0])
-      this.#skipTo(first.sequence);
+    const last = this.#waiting.at(-1);
+    if (last !== undefined) this.#skipTo((last.sequence + last.bytes.length) >>> 0);
   }
 
+  /** Also drops the segments that waited before that number. Their requests would seem later than they were. */
   #skipTo(sequence: number): void {
     this.#next = sequence;
     this.#listener.gap();

@@ -2,17 +2,28 @@ import { InputError } from "../../model/errors.ts";
 import { type EventDraft, missingPackets } from "../../model/sequential/znodes/index.ts";
 import { ProtocolError } from "../protocol/index.ts";
 import { ByteStream } from "./byte-stream.ts";
-import { Dialogue, type DialogueContext, beginsWithRequest } from "./dialogue.ts";
+import { Dialogue, Recording, type RecordingOptions, beginsWithRequest } from "./dialogue.ts";
 import { type Packet, PacketReader } from "./packets.ts";
 import { type Segment, isKnownLinkType, segmentOf } from "./segments.ts";
 
-/** The client traffic in one capture. */
-export interface CapturedHistory {
-  /** In the order of their packets. Their times are in µs since 1970, and never decrease. */
-  readonly events: readonly (EventDraft & { readonly timeUs: number })[];
-  /** What the capture could not show, each as a sentence without the file's name. */
-  readonly warnings: readonly string[];
+/** An event with the time of its packet, in µs since 1970. */
+export interface CapturedEvent {
+  readonly timeUs: number;
+  readonly event: EventDraft;
 }
+
+export interface CaptureOptions extends Pick<RecordingOptions, "disguise" | "processes"> {
+  /** Names the capture in messages. */
+  readonly file: string;
+  /** Present if the history has several captures. */
+  readonly shared?: SeenBytes | undefined;
+}
+
+/**
+ * For each direction of a connection: the sequence numbers that each capture has. Two hosts capture the same packets if a client
+ * on one talks to the server on the other.
+ */
+export type SeenBytes = Map<string, Map<string, { readonly from: number; to: number }>>;
 
 /** One TCP connection. Its ends are unknown until one of them sends something that only a ZooKeeper client would. */
 interface Flow {
@@ -33,36 +44,48 @@ const recentMax = 256;
  */
 export class CaptureReader {
   readonly #packets = new PacketReader((packet) => this.#take(packet));
-  readonly #context: DialogueContext;
+  readonly #options: CaptureOptions;
+  readonly #recording: Recording;
   readonly #flows = new Map<string, Flow>();
   readonly #recent = new Map<string, string>();
-  readonly #events: CapturedHistory["events"][number][] = [];
+  readonly #events: CapturedEvent[] = [];
+  #hasCopies = false;
+  #hasAnswers = false;
   readonly #counts = { packets: 0, shortened: 0, damaged: 0, encrypted: 0, foreign: 0 };
   #timeUs = 0;
   #broken: string | undefined;
 
-  /** `disguise` replaces the data of znodes. `processes` counts the process numbers that all captures of a history have used. */
-  constructor(disguise: (data: string) => string, processes: { used: number } = { used: 0 }) {
-    const free: number[] = [];
-    this.#context = {
-      record: (event) => void this.#events.push({ ...event, timeUs: this.#timeUs }),
-      takeProcess: () => free.pop() ?? processes.used++,
-      releaseProcess: (process) => void free.push(process),
-      disguise,
+  constructor(options: CaptureOptions) {
+    this.#options = options;
+    const record = (event: EventDraft): void => {
+      this.#hasAnswers ||= event.zxid !== undefined;
+      this.#events.push({ timeUs: this.#timeUs, event });
     };
+    this.#recording = new Recording({ ...options, record });
   }
 
-  write(chunk: Uint8Array): void {
+  /** True once a server has answered a client. */
+  get hasAnswers(): boolean {
+    return this.#hasAnswers;
+  }
+
+  /** Returns the events that this chunk completes. Their times never decrease. */
+  write(chunk: Uint8Array): readonly CapturedEvent[] {
     try {
       if (this.#broken === undefined) this.#packets.write(chunk);
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
       this.#broken = `it is damaged at byte ${this.#packets.offset}, and the rest was left out: ${error.message}`;
     }
+    return this.#events.splice(0);
   }
 
-  /** Throws InputError if no server has answered a client in the capture. `file` names it. */
-  end(file: string): CapturedHistory {
+  /**
+   * Returns the last events, and what the capture could not show, each as a sentence. Throws InputError if no server has answered
+   * a client in it.
+   */
+  end(): { readonly events: readonly CapturedEvent[]; readonly warnings: readonly string[] } {
+    const { file } = this.#options;
     for (const flow of this.#flows.values()) this.#close(flow, "the capture ended");
     const { packets, shortened, damaged, encrypted, foreign } = this.#counts;
     const warnings = [
@@ -72,12 +95,12 @@ export class CaptureReader {
       encrypted > 0 ? `${encrypted} of ${packets} packets are encrypted with TLS` : undefined,
       foreign > 0 ? `${foreign} of ${packets} packets have an unknown link type` : undefined,
     ].filter((each) => each !== undefined);
-    if (!this.#events.some(({ zxid }) => zxid !== undefined))
+    if (!this.#hasAnswers && !this.#hasCopies)
       throw new InputError(
         `${file}: no ZooKeeper server answers a client in its ${packets} packets${warnings.map((each) => `; ${each}`).join("")}`,
         "capture both directions of a plain client port: tcpdump -i any -w zk.pcap port 2181",
       );
-    return { events: this.#events, warnings };
+    return { events: this.#events.splice(0), warnings: warnings.map((each) => `${file}: ${each}`) };
   }
 
   #take(packet: Packet): void {
@@ -90,6 +113,7 @@ export class CaptureReader {
     const [own, other] = [flow.streams.get(from)!, flow.streams.get(to)!];
     if (flow.isCopy) return;
     if (own.isDamaged(segment)) return void this.#counts.damaged++;
+    if (this.#isInOtherCapture(segment)) return;
     if (payload === undefined) this.#counts.shortened++;
     else if (flow.known === undefined && payload[0] === 0x17 && payload[1] === 3) this.#counts.encrypted++;
     this.#timeUs = Math.max(this.#timeUs, packet.timeUs);
@@ -97,6 +121,20 @@ export class CaptureReader {
     own.take(segment);
     // The other end may still answer, so only the server's end counts.
     if (segment.isEnd && flow.known?.client !== from) this.#close(flow, "the connection was closed");
+  }
+
+  #isInOtherCapture({ from, to, sequence, payload }: Segment): boolean {
+    const { shared, file } = this.#options;
+    if (shared === undefined || payload === undefined || payload.length === 0) return false;
+    const ranges = shared.get(`${from} ${to}`) ?? new Map();
+    shared.set(`${from} ${to}`, ranges);
+    for (const [other, range] of ranges)
+      if (other !== file && (sequence - range.from) >>> 0 <= (range.to - range.from) >>> 0)
+        return (this.#hasCopies = true);
+    const own = ranges.get(file);
+    if (own === undefined) ranges.set(file, { from: sequence, to: sequence });
+    else if (((sequence - own.to) | 0) > 0) own.to = sequence;
+    return false;
   }
 
   #flowOf({ from, to, isSyn, sequence, acknowledged }: Segment): Flow {
@@ -114,7 +152,10 @@ export class CaptureReader {
       new ByteStream({
         data: (bytes) => {
           if (flow.known === undefined && beginsWithRequest(bytes))
-            flow.known = { client: sender, dialogue: new Dialogue(this.#context, sender, receiver) };
+            flow.known = {
+              client: sender,
+              dialogue: new Dialogue(this.#recording, sender, this.#nameOf(receiver)),
+            };
           if (flow.known?.client === sender) flow.known.dialogue.fromClient(bytes);
           else flow.known?.dialogue.fromServer(bytes);
         },
@@ -124,6 +165,12 @@ export class CaptureReader {
     const flow: Flow = { streams: new Map([streamFrom(from, to), streamFrom(to, from)]), opening, isCopy };
     this.#flows.set(key, flow);
     return flow;
+  }
+
+  /** Each capture has its own clock, and several hosts may have the same address. */
+  #nameOf(server: string): string {
+    const { shared, file } = this.#options;
+    return shared === undefined ? server : `${server} in ${file}`;
   }
 
   #close({ streams, known }: Flow, reason: string): void {

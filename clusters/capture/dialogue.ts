@@ -9,6 +9,7 @@ import {
   watchEventDraft,
   znodeCompletion,
   znodeInvocation,
+  createsEphemeral,
 } from "../../model/sequential/znodes/index.ts";
 import { specialXid } from "../protocol/codes.ts";
 import { FrameReader } from "../protocol/frames.ts";
@@ -25,15 +26,40 @@ import {
 import { readAnswer } from "../protocol/replies.ts";
 import { readRequest } from "../protocol/requests.ts";
 
-/** What the connections of a capture share. */
-export interface DialogueContext {
+/** Where the events of all connections go, and what these connections know of each other. */
+export class Recording {
+  /** The passwords that servers have given out, by session. They stay in memory. */
+  readonly passwords: Map<string, string> = new Map();
+  /** The sessions that have created an ephemeral znode. Such a session is not local to one server. */
+  readonly globalSessions: Set<string> = new Set();
+  readonly options: RecordingOptions;
+  readonly #free: number[] = [];
+  #processes = 0;
+
+  constructor(options: RecordingOptions) {
+    this.options = options;
+  }
+
+  /** A process that has no operation in flight. */
+  takeProcess(): number {
+    const { first = 0, step = 1 } = this.options.processes ?? {};
+    return this.#free.pop() ?? first + step * this.#processes++;
+  }
+
+  releaseProcess(process: number): void {
+    this.#free.push(process);
+  }
+}
+
+export interface RecordingOptions {
   /** Appends an event to the history. */
-  record(event: EventDraft): void;
-  /** A process number that no operation in flight has. */
-  takeProcess(): number;
-  releaseProcess(process: number): void;
-  /** Replaces the data of a znode. */
-  disguise(data: string): string;
+  readonly record: (event: EventDraft) => void;
+  /** Replaces the data of a znode. By default they are kept. */
+  readonly disguise?: ((data: string) => string) | undefined;
+  /** True for the embedded ensemble, whose history keeps credentials and whose sessions are never local. */
+  readonly isEmbedded?: boolean;
+  /** The numbers of the processes, if other recordings write to the same history. */
+  readonly processes?: { readonly first: number; readonly step: number };
 }
 
 interface InFlight {
@@ -78,7 +104,7 @@ function attempt<Result>(frame: Buffer, read: (reader: JuteReader) => Result): R
  * of the connection. Each direction then continues at the next segment that begins with a message.
  */
 export class Dialogue {
-  readonly #context: DialogueContext;
+  readonly #recording: Recording;
   readonly #server: string;
   /** The session, or a name for the connection if its handshake is not in the capture. */
   #session: string;
@@ -89,8 +115,11 @@ export class Dialogue {
   /** True if the history has something of this connection since its last gap. */
   #isOpen = false;
 
-  constructor(context: DialogueContext, client: string, server: string) {
-    this.#context = context;
+  /** `isWhole` is true if it gets the connection's bytes from the first one on. */
+  constructor(recording: Recording, client: string, server: string, isWhole: boolean = false) {
+    if (isWhole)
+      [this.#requests, this.#replies] = [new FrameReader(frameBytesMax), new FrameReader(frameBytesMax)];
+    this.#recording = recording;
     this.#server = server;
     this.#session = `from ${client} to ${server}`;
   }
@@ -111,7 +140,9 @@ export class Dialogue {
     for (const each of this.#inFlight.splice(0))
       this.#complete(each, { outcome: "unknown", reason, xid: each.xid });
     if (this.#isOpen)
-      this.#context.record(sessionEventDraft({ f: "disconnect", session, process: 0, server, reason }));
+      this.#recording.options.record(
+        sessionEventDraft({ f: "disconnect", session, process: 0, server, reason }),
+      );
     this.#isOpen = false;
     this.#requests = this.#replies = this.#handshake = undefined;
   }
@@ -143,11 +174,13 @@ export class Dialogue {
     if (frame.length >= 8 && frame.readInt32BE(4) === sasl) return;
     const { xid, type, request: sent } = readRequest(new JuteReader(frame));
     if (sent === undefined) return;
-    const request = this.#disguised(sent.op === "addAuth" ? { ...sent, auth: "" } : sent);
-    const process = this.#context.takeProcess();
+    const request = this.#disguised(
+      sent.op === "addAuth" && this.#recording.options.isEmbedded !== true ? { ...sent, auth: "" } : sent,
+    );
+    const process = this.#recording.takeProcess();
     this.#isOpen = true;
     this.#inFlight.push({ xid, type, request, process });
-    this.#context.record({
+    this.#recording.options.record({
       ...znodeInvocation(process, request),
       session: this.#session,
       server: this.#server,
@@ -161,7 +194,7 @@ export class Dialogue {
     if (header.xid === specialXid.event) {
       const event = readWatchEvent(reader, header.zxid);
       this.#isOpen = true;
-      return this.#context.record(
+      return this.#recording.options.record(
         watchEventDraft(event, { session: this.#session, server: this.#server, process: 0 }),
       );
     }
@@ -171,21 +204,36 @@ export class Dialogue {
     const read = readAnswer(reader, asked.request, asked.type, header);
     const answer = read.error === null ? { ...read, result: this.#disguised(read.result) } : read;
     this.#inFlight.splice(at, 1);
+    const { globalSessions, options } = this.#recording;
+    if (answer.error === null && createsEphemeral(asked.request)) globalSessions.add(this.#session);
     // The end of a local session is answered with the zxid of another transaction.
+    const isPlaceUnknown =
+      asked.request.op === "closeSession" &&
+      options.isEmbedded !== true &&
+      !globalSessions.has(this.#session);
     this.#complete(asked, {
       outcome: "answered",
       xid: asked.xid,
-      answer: asked.request.op === "closeSession" ? { ...answer, zxid: 0 } : answer,
+      answer: isPlaceUnknown ? { ...answer, zxid: 0 } : answer,
     });
   }
 
-  #greeted({ session: asked, lastZxidSeen }: ConnectRequest, { session, timeoutMs }: ConnectResponse): void {
+  #greeted(
+    { session: asked, password: given, lastZxidSeen }: ConnectRequest,
+    { session, password, timeoutMs }: ConnectResponse,
+  ): void {
+    const { passwords, options } = this.#recording;
     this.#handshake = undefined;
-    // A wrong password gets the same answer as an expired session, so it proves nothing.
-    if (timeoutMs <= 0) return;
+    if (timeoutMs <= 0) {
+      // A wrong password gets the same answer as an expired session.
+      if (passwords.get(asked) === given)
+        options.record(sessionEventDraft({ f: "session-expired", session: asked, process: 0 }));
+      return;
+    }
+    passwords.set(session, password);
     this.#session = session;
     this.#isOpen = true;
-    this.#context.record(
+    this.#recording.options.record(
       sessionEventDraft({
         f: "connect",
         session,
@@ -199,14 +247,16 @@ export class Dialogue {
   }
 
   #complete({ process, request }: InFlight, outcome: ZnodeOutcome): void {
-    this.#context.record(
+    this.#recording.options.record(
       znodeCompletion(process, request, outcome, { session: this.#session, server: this.#server }),
     );
-    if (outcome.outcome === "answered") this.#context.releaseProcess(process);
+    if (outcome.outcome === "answered") this.#recording.releaseProcess(process);
   }
 
   /** A request or a result without the data of its znodes, and without the hashes of passwords. */
   #disguised<Part extends object>(part: Part): Part {
+    const { disguise = String, isEmbedded } = this.#recording.options;
+    if (isEmbedded === true) return part;
     const { data, acl, operations, reads } = part as {
       data?: unknown;
       acl?: readonly Acl[];
@@ -215,7 +265,7 @@ export class Dialogue {
     };
     return {
       ...part,
-      ...(typeof data === "string" ? { data: this.#context.disguise(data) } : {}),
+      ...(typeof data === "string" ? { data: disguise(data) } : {}),
       ...(acl === undefined ? {} : { acl: maskedAcl(acl) }),
       ...(operations === undefined ? {} : { operations: operations.map((each) => this.#disguised(each)) }),
       ...(reads === undefined ? {} : { reads: reads.map((each) => this.#disguised(each)) }),

@@ -1,1 +1,2 @@
-export { CaptureReader, type CapturedHistory } from "./capture-reader.ts";
+export { CaptureReader, type CapturedEvent, type SeenBytes } from "./capture-reader.ts";
+export { Dialogue, Recording } from "./dialogue.ts";

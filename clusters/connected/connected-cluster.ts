@@ -7,6 +7,7 @@ import {
   type Fault,
   type FaultKind,
   type ServerName,
+  compareReleases,
 } from "../../model/index.ts";
 import type {
   AppliedFault,
@@ -20,7 +21,7 @@ import type {
   SessionCredentials,
   Support,
 } from "../cluster.ts";
-import { askServer, connectToServer, parseServerStatus } from "../protocol/index.ts";
+import { askServer, connectToServer, parseServerStatus, type Dialect, dialectOf } from "../protocol/index.ts";
 import { realClock } from "../real-clock.ts";
 import { FaultCommand } from "./fault-command.ts";
 import { eventFromInside, inFolder } from "./folder.ts";
@@ -48,6 +49,7 @@ const signOfLife = "running";
 const killedAfterDefaultMs = 3_600_000;
 
 const sessionMs = 10_000;
+const probeMs = 3000;
 const pollMs = 200;
 
 /**
@@ -68,6 +70,7 @@ export class ConnectedCluster implements Cluster {
   /** Its session keeps the run's liveness marker alive. */
   #keeper: Keeper | undefined;
   #version = "zookeeper";
+  #dialect: Dialect = "3.6";
 
   constructor(options: ConnectedOptions) {
     this.#options = options;
@@ -106,10 +109,12 @@ export class ConnectedCluster implements Cluster {
   async start(): Promise<void> {
     const dial = (server: ServerName, resume?: SessionCredentials): Promise<ConnectResult> =>
       this.#dial({ server, sessionTimeoutMs: sessionMs, ...(resume === undefined ? {} : { resume }) });
+    const statuses = await Promise.all(this.servers.map((server) => this.#status(server)));
+    const [oldest] = statuses.flatMap((status) => status?.release ?? []).toSorted(compareReleases);
+    if (oldest !== undefined) this.#version = `zookeeper ${oldest}`;
+    this.#dialect = oldest === undefined ? await this.#tryDialects() : dialectOf(oldest);
     const keeper = await Keeper.open(this.servers, dial);
     this.#keeper = keeper;
-    const status = await this.#status(this.servers[0]!);
-    if (status?.release !== undefined) this.#version = `zookeeper ${status.release}`;
     const client = await keeper.client();
     try {
       await expectDone(client, { op: "create", path: home, data: "", mode: "persistent" }, "NodeExists");
@@ -203,11 +208,37 @@ export class ConnectedCluster implements Cluster {
   async #dial(options: ConnectOptions): Promise<ConnectResult> {
     const { tls, digest, sasl } = this.#options;
     const secure = { ...(tls === undefined ? {} : { tls }), ...(sasl === undefined ? {} : { sasl }) };
-    const result = await connectToServer({ ...options, ...this.#endpoint(options.server), ...secure });
+    const result = await connectToServer({
+      ...options,
+      ...this.#endpoint(options.server),
+      ...secure,
+      dialect: this.#dialect,
+    });
     if (!result.connected || digest === undefined) return result;
     const outcome = await result.client.request({ op: "addAuth", scheme: "digest", auth: digest });
     if (outcome.outcome === "answered" && outcome.answer.error === null) return result;
     return { connected: false, failure: "closed", reason: "the server did not take the name and password" };
+  }
+
+  /** For servers that do not tell their release. A server hangs up on a request that it does not know, or calls it unimplemented. */
+  async #tryDialects(): Promise<Dialect> {
+    const probes = [
+      ["3.6", { op: "getAllChildrenNumber", path: "/zookeeper" }],
+      ["3.5", { op: "checkWatches", path: "/zookeeper", kind: "any" }],
+    ] as const;
+    for (const [dialect, request] of probes) {
+      const result = await this.#dial({
+        server: this.servers[0]!,
+        sessionTimeoutMs: sessionMs,
+        requestTimeoutMs: probeMs,
+      });
+      // The attempt to open the run's own session reports that.
+      if (!result.connected) return dialect;
+      const outcome = await result.client.request(request);
+      await result.client.close();
+      if (outcome.outcome === "answered" && outcome.answer.error !== "Unimplemented") return dialect;
+    }
+    return "3.4";
   }
 
   /** Undefined if the server does not answer four-letter words. */

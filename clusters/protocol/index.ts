@@ -1,4 +1,4 @@
-export { dialectOf } from "./codes.ts";
+export { type Dialect, dialectOf } from "./codes.ts";
 export { connectToServer } from "./handshake.ts";
 export { ProtocolError } from "./errors.ts";
 export { askServer, parseServerStatus, type ServerStatus } from "./four-letter-words.ts";

@@ -17,7 +17,7 @@ import {
 } from "../protocol/records.ts";
 import { writeAnswer } from "../protocol/replies.ts";
 import { type ReceivedRequest, readRequest } from "../protocol/requests.ts";
-import { ConnectionRecord } from "./connection-record.ts";
+import type { Dialogue } from "../capture/index.ts";
 
 /** ZooKeeper's default for jute.maxbuffer. A server hangs up on a longer request. */
 const requestBytesMax = 0xfffff;
@@ -39,11 +39,11 @@ export class ClientSocket {
   readonly #writer = new JuteWriter(1024);
   readonly #toServer: Pipe<ToServer>;
   readonly #connection: ClientConnection;
-  /** Unanswered requests, keyed by our own number because clients may reuse an xid. */
+  /** Unanswered requests, by their xid. A fixed or repeated xid is replaced by a negative number. */
   readonly #open = new Map<number, ReceivedRequest>();
-  /** Requests that wait: until the session is established, or for their turn. */
+  /** Requests that wait until the session is established. */
   #early: Buffer[] = [];
-  readonly #record: ConnectionRecord | undefined;
+  readonly #dialogue: Dialogue | undefined;
   #state: "new" | "connecting" | "connected" | "ended" = "new";
   #count = 0;
   #losesReply = false;
@@ -51,12 +51,9 @@ export class ClientSocket {
   received = 0;
   sent = 0;
 
-  /**
-   * With `record`, a request reaches the server only when the one before it is answered, because a process of a history has
-   * one operation at a time. To the client, this is a server that reads slowly.
-   */
-  constructor(socket: Socket, server: EmbeddedServer, clock: VirtualClock, record?: ConnectionRecord) {
-    this.#record = record;
+  /** `dialogue` records the connection. */
+  constructor(socket: Socket, server: EmbeddedServer, clock: VirtualClock, dialogue?: Dialogue) {
+    this.#dialogue = dialogue;
     this.#socket = socket;
     this.#server = server;
     // The network between a client and its server is the real one.
@@ -94,6 +91,7 @@ export class ClientSocket {
 
   receive(chunk: Buffer): void {
     if (this.#state === "ended") return;
+    this.#dialogue?.fromClient(chunk);
     try {
       this.#frames.push(chunk);
       for (let frame = this.#frames.next(); frame !== undefined; frame = this.#frames.next()) {
@@ -117,7 +115,8 @@ export class ClientSocket {
     this.#state = "ended";
     this.#early = [];
     this.#open.clear();
-    this.#forward({ type: "bye" });
+    this.#dialogue?.end("the connection was closed");
+    this.#toServer.send({ type: "bye" });
     this.#socket.end();
     this.#socket.destroySoon();
   }
@@ -125,34 +124,25 @@ export class ClientSocket {
   #take(frame: Buffer): void {
     this.received++;
     if (this.#state === "new") return this.#connect(frame);
-    if (this.#early.length === 0 && this.#isReady) this.#request(frame);
+    if (this.#early.length === 0 && this.#state === "connected") this.#request(frame);
     else if (this.#state !== "ended") this.#early.push(frame);
     if (this.#open.size + this.#early.length >= openMax) this.#socket.pause();
-  }
-
-  /** True if the next request may go to the server. */
-  get #isReady(): boolean {
-    return this.#state === "connected" && (this.#record === undefined || this.#open.size === 0);
-  }
-
-  #forward(message: ToServer): void {
-    this.#record?.toServer(message);
-    this.#toServer.send(message);
   }
 
   #connect(frame: Buffer): void {
     const { session, password, timeoutMs, lastZxidSeen } = readConnectRequest(new JuteReader(frame));
     this.#state = "connecting";
     const resume = session === "0x0" ? undefined : { session, password, timeoutMs, lastZxidSeen };
-    this.#forward({ type: "connect", timeoutMs, resume });
+    this.#toServer.send({ type: "connect", timeoutMs, resume });
   }
 
   #request(frame: Buffer): void {
     const received = readRequest(new JuteReader(frame));
-    if (received.request === undefined) return this.#forward({ type: "ping" });
-    const xid = ++this.#count;
+    if (received.request === undefined) return this.#toServer.send({ type: "ping" });
+    // The log shows the client's xid, as a real server's does.
+    const xid = received.xid > 0 && !this.#open.has(received.xid) ? received.xid : --this.#count;
     this.#open.set(xid, received);
-    this.#forward({ type: "request", xid, request: received.request });
+    this.#toServer.send({ type: "request", xid, request: received.request });
   }
 
   #send(message: ToClient): void {
@@ -162,7 +152,6 @@ export class ClientSocket {
       if (request !== undefined && isWrite(request) && request.op !== "closeSession") return this.end();
     }
     this.sent++;
-    this.#record?.toClient(message);
     switch (message.type) {
       case "connected":
         this.#greet(message);
@@ -182,7 +171,6 @@ export class ClientSocket {
         this.#writer.frame((writer) =>
           writeAnswer(writer, received.xid, received.type, message.answer, received.partTypes),
         );
-        this.#takeEarly();
         if (this.#socket.isPaused() && this.#open.size + this.#early.length < openMax / 2)
           this.#socket.resume();
         break;
@@ -211,7 +199,7 @@ export class ClientSocket {
 
   #takeEarly(): void {
     try {
-      while (this.#early.length > 0 && this.#isReady) this.#request(this.#early.shift()!);
+      while (this.#early.length > 0 && this.#state === "connected") this.#request(this.#early.shift()!);
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
       this.end();
@@ -226,7 +214,9 @@ export class ClientSocket {
 
   #flush(): void {
     if (this.#writer.length === 0) return;
-    this.#socket.write(this.#writer.take());
+    const bytes = this.#writer.take();
+    this.#dialogue?.fromServer(bytes);
+    this.#socket.write(bytes);
     if (this.#socket.writableLength > unreadBytesMax) this.#socket.destroy();
   }
 }

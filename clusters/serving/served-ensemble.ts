@@ -1,12 +1,12 @@
 import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
 import type { ServerName } from "../../model/fault.ts";
-import { znodeCompletion, znodeInvocation } from "../../model/sequential/znodes/index.ts";
+import { znodeCompletion, znodeInvocation, type EventDraft } from "../../model/sequential/znodes/index.ts";
+import { Dialogue, Recording } from "../capture/index.ts";
 import type { Endpoint } from "../cluster.ts";
 import { EmbeddedCluster, type ServerVariant, type Timing } from "../embedded/index.ts";
 import type { EmbeddedServer } from "../embedded/server.ts";
 import type { VirtualClock } from "../embedded/virtual-clock.ts";
 import { ClientSocket } from "./client-socket.ts";
-import { ConnectionRecord, type RecordEvent } from "./connection-record.ts";
 import { answerWord, isWord, wordBytes } from "./four-letter-answers.ts";
 
 export interface ServingOptions {
@@ -17,8 +17,8 @@ export interface ServingOptions {
   readonly variant?: ServerVariant;
   /** The first server's port; the other servers use the following ports. 0 picks free ports. */
   readonly port: number;
-  /** Receives the history of all clients. Each connection is one process. */
-  readonly record?: RecordEvent;
+  /** Receives the history of all clients. */
+  readonly record?: ((event: EventDraft) => void) | undefined;
 }
 
 /** A client in another program. */
@@ -55,28 +55,33 @@ export class ServedCluster extends EmbeddedCluster {
   readonly #sockets = new Set<Socket>();
   readonly #listeners: Server[] = [];
   readonly #receptions: readonly Reception[];
-  readonly #record: RecordEvent | undefined;
-  #processes = 0;
+  readonly #recording: Recording | undefined;
 
   constructor({ port, record, ...options }: ServingOptions) {
     super({ ...options, timing, epochMs: Date.now() });
     this.#port = port;
     const { servers, clock } = this.ensemble;
-    this.#record = record;
-    const recordOf = ({ name }: EmbeddedServer): ConnectionRecord | undefined =>
-      record && new ConnectionRecord(record, this.#processes++, name);
+    const recording = (this.#recording = record && new Recording({ record, isEmbedded: true }));
+    const dialogueWith = ({ name }: EmbeddedServer): Dialogue | undefined =>
+      recording && new Dialogue(recording, "a client", name, true);
     this.#receptions = servers.map(
       (server) =>
-        new Reception(server, (socket) => new ClientSocket(socket, server, clock, recordOf(server)), clock),
+        new Reception(
+          server,
+          (socket) => new ClientSocket(socket, server, clock, dialogueWith(server)),
+          clock,
+        ),
     );
   }
 
   /** In the history, somebody else closes the session. Otherwise the servers would be blamed for ending it too early. */
   override expireSession(session: string): void {
     super.expireSession(session);
-    const [process, request] = [this.#processes++, { op: "closeSession" } as const];
-    this.#record?.({ ...znodeInvocation(process, request), session });
-    this.#record?.(
+    if (this.#recording === undefined) return;
+    const { record } = this.#recording.options;
+    const [process, request] = [this.#recording.takeProcess(), { op: "closeSession" } as const];
+    record({ ...znodeInvocation(process, request), session });
+    record(
       znodeCompletion(
         process,
         request,

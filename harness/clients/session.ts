@@ -10,6 +10,7 @@ import {
   type ClientRequest,
   type ServerName,
   OperationError,
+  createsEphemeral,
 } from "../../model/index.ts";
 import type { Random } from "../../model/random.ts";
 import { ClientWatches } from "./client-watches.ts";
@@ -383,9 +384,4 @@ function settled(outcome: RequestOutcome): RequestOutcome {
   if (outcome.outcome !== "answered" || outcome.answer.error === null) return outcome;
   const { error } = outcome.answer;
   return uncertainErrors.has(error) ? { outcome: "unknown", reason: error, xid: outcome.xid } : outcome;
-}
-
-function createsEphemeral(request: ClientRequest): boolean {
-  if (request.op === "multi") return request.operations.some(createsEphemeral);
-  return request.op === "create" && request.mode.startsWith("ephemeral");
 }

@@ -12,6 +12,7 @@ export interface DiskInput {
   readonly voters: readonly ServerName[];
   /** If given, the znode model also judges the clients' answers by the logs. */
   readonly traits?: AnswersInput["traits"] | undefined;
+  readonly foreign?: AnswersInput["foreign"];
   /** Receives the decoded disks, so that they need not be read again. */
   readonly onRead?: ((disks: readonly ServerDisk[]) => void) | undefined;
 }
@@ -25,7 +26,14 @@ const named = {
  * Judges the transaction logs and snapshots of a run's servers together with its history, like `diagnose`. Returns
  * a verdict for each property that does not hold. If all hold, it returns one verdict named `disks`.
  */
-export function judgeDisks({ folder, events, voters, traits, onRead }: DiskInput): readonly Verdict[] {
+export function judgeDisks({
+  folder,
+  events,
+  voters,
+  traits,
+  foreign,
+  onRead,
+}: DiskInput): readonly Verdict[] {
   const directories = existsSync(folder) ? readdirSync(folder).map((name) => join(folder, name)) : [];
   if (directories.length === 0) {
     return [{ ...named, verdict: "unknown", detail: "The servers' disks could not be collected." }];
@@ -38,7 +46,7 @@ export function judgeDisks({ folder, events, voters, traits, onRead }: DiskInput
     const wrong = verdicts.filter(({ verdict }) => verdict !== "holds");
     // Disks that disagree have no common log.
     const hasLog = traits !== undefined && wrong.every(({ verdict }) => verdict !== "violated");
-    const answers = hasLog ? checkAnswers({ events, disks, traits }) : [];
+    const answers = hasLog ? checkAnswers({ events, disks, traits, foreign }) : [];
     return [...(wrong.length === 0 ? [agreement(verdicts, directories.length)] : wrong), ...answers];
   } catch (error) {
     // An error here must not hide the other verdicts.

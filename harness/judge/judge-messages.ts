@@ -25,10 +25,15 @@ export interface MessageInput {
 export function judgeMessages({ path, disks, events, voters, zeroMs }: MessageInput): readonly Verdict[] {
   if (!existsSync(path)) return [];
   const end = endOfModel(events, zeroMs);
+  const powerCuts = faultEvents(events).flatMap(({ fault, time }) =>
+    fault?.kind === "power-cut"
+      ? fault.servers.map((name) => ({ server: Number(name.split("-").at(-1)), timeMs: zeroMs + time / 1e6 }))
+      : [],
+  );
   try {
     const messages = readMessageRecord(path);
     return [
-      checkConformance(messages, { voters, zeroMs, ...(end === undefined ? {} : { end }) }),
+      checkConformance(messages, { voters, zeroMs, powerCuts, ...(end === undefined ? {} : { end }) }),
       ...(disks !== undefined && existsSync(disks)
         ? [checkSyncedAcks(messages, readDiskRecord(disks), zeroMs)]
         : []),

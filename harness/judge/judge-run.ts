@@ -9,6 +9,9 @@ import {
   checkLiveSessions,
   checkWireProtocol,
   checkAvailability,
+  type Observation,
+  observe,
+  readEvents,
 } from "../../checkers/index.ts";
 import { timingOf } from "../../clusters/index.ts";
 import {
@@ -28,6 +31,7 @@ import {
   runFiles,
 } from "../../results/index.ts";
 import { scheduleOfRun, scriptedClientsIn } from "../faults/schedule.ts";
+import { applicationProcess } from "../subjects/application.ts";
 import { type Progress, noProgress } from "../terminal/progress.ts";
 import { judgesOf, runCheck, zookeeperPromises } from "../workloads/checks.ts";
 import { loadWorkload } from "../workloads/index.ts";
@@ -51,6 +55,7 @@ export interface RunJudgement {
   readonly operations: number;
   /** What the run has exercised; absent for other systems, because it counts what happens to ZooKeeper. */
   readonly evidence?: RunEvidence;
+  readonly observations?: readonly Observation[];
   /** What was not judged now, and why. */
   readonly warnings: readonly string[];
 }
@@ -89,8 +94,17 @@ export async function judgeRun(directory: string, options: JudgingOptions = {}):
   // Embedded servers are made of the znode model, so a comparison with it tells little.
   const isCompared = (cluster.kind === "docker" && programOf(events) === undefined) || history.needsLogs;
   const traits = isCompared ? ensembleTraits(cluster.version, manifest.build) : undefined;
+  const isApplication = manifest.spec["app"] !== undefined;
+  const foreign = isApplication ? {} : undefined;
   const disks = hasDisks
-    ? judgeDisks({ folder: file("servers"), events, voters: cluster.voters, traits, onRead: onDisks })
+    ? judgeDisks({
+        folder: file("servers"),
+        events,
+        voters: cluster.voters,
+        traits,
+        foreign,
+        onRead: onDisks,
+      })
     : [];
   if (messagesZeroMs !== undefined) progress.stage("comparing the servers' messages with the model of Zab");
   const messages =
@@ -115,6 +129,7 @@ export async function judgeRun(directory: string, options: JudgingOptions = {}):
     schedule,
     requestedFaults,
     durationMs,
+    workedMs: stoppedNs / 1e6,
     interrupted,
     writeGap: isSteady && schedule.steps.length === 0 ? longestWriteGap(events, stoppedNs) : undefined,
     own: history.needsLogs ? disks.filter(({ name }) => name === "answers") : history.own,
@@ -123,6 +138,7 @@ export async function judgeRun(directory: string, options: JudgingOptions = {}):
   const now = [
     tested,
     manifest.recovery ?? neverRecovered(manifest),
+    ...(isApplication ? [applicationVerdict(events)] : []),
     ...history.verdicts,
     // It needs to know every fault, which only a run on our own servers does.
     ...(cluster.kind === "docker" ? [checkLiveSessions(events)] : []),
@@ -151,6 +167,7 @@ export async function judgeRun(directory: string, options: JudgingOptions = {}):
     outcome: worst(verdicts.map(({ verdict }) => verdict)),
     verdicts,
     operations,
+    ...(isApplication ? { observations: observe(readEvents(events)) } : {}),
     ...(cluster.kind === "system"
       ? {}
       : {
@@ -241,6 +258,19 @@ function keptVerdicts(
   if (outcome === null)
     return [{ name: "workload", verdict: "unknown", detail: `Its own checks never ran: ${problem}` }];
   return verdicts.filter(({ name }) => now.every((each) => each.name !== name));
+}
+
+/** An application that fails under faults has not shown a defect of the servers, but the rest of the run lacks it. */
+function applicationVerdict(events: readonly Event[]): Verdict {
+  const named = { name: "application", meaning: "The application does not fail during the run." };
+  const end = events.find(({ process, value }) => process === applicationProcess && value !== "exit code 0");
+  return end === undefined
+    ? { ...named, verdict: "holds", detail: "It did not fail." }
+    : {
+        ...named,
+        verdict: "unknown",
+        detail: `It ended with ${String(end.value)} at ${(end.time / 1e9).toFixed(1)} s; see app.log.`,
+      };
 }
 
 function neverRecovered({ error }: RunManifest): Verdict {

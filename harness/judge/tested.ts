@@ -15,6 +15,8 @@ export interface RunToTest {
   readonly schedule: Schedule;
   readonly requestedFaults: RunManifest["requestedFaults"];
   readonly durationMs: number;
+  /** How long the clients really worked, if that is known. */
+  readonly workedMs?: number;
   readonly interrupted: boolean;
   /** The longest time without a write, if the run has tried to write all the time. */
   readonly writeGap?: WriteGap | undefined;
@@ -90,11 +92,14 @@ function missingAnswers(counts: ReadonlyMap<string, Answers>): readonly string[]
 }
 
 /** The share of a run that one outage may take. Shorter runs can consist of a single fault. */
-const outage = { shareMax: 0.8, fromRunMs: 20_000 };
+export const outage: { readonly shareMax: number; readonly fromRunMs: number } = {
+  shareMax: 0.8,
+  fromRunMs: 20_000,
+};
 
-function missingWork({ writeGap, durationMs }: RunToTest): readonly string[] {
+function missingWork({ writeGap, durationMs, workedMs = 0 }: RunToTest): readonly string[] {
   if (writeGap === undefined || durationMs < outage.fromRunMs) return [];
-  const ranMs = Math.max(durationMs, writeGap.fromMs + writeGap.ms);
+  const ranMs = Math.max(durationMs, workedMs, writeGap.fromMs + writeGap.ms);
   return writeGap.ms > outage.shareMax * ranMs
     ? [`The run hardly worked: no write was acknowledged for ${duration(writeGap.ms)} of ${duration(ranMs)}.`]
     : [];

@@ -37,7 +37,7 @@ export async function makeCluster(spec: RunSpec, tell: (line: string) => void): 
   if (connect !== undefined) return connected(spec, connect);
   if (clusterKindOf(spec) === "embedded") {
     const options = { seed, servers, observers, ...(isServerVariant(variant) ? { variant } : {}) };
-    return spec.subject === undefined
+    return (spec.subject ?? spec.app) === undefined
       ? new EmbeddedCluster(options)
       : new ServedCluster({ ...options, port: 0 });
   }

@@ -81,6 +81,15 @@ function withoutConflicts(spec: RunSpec, spell: (name: string) => string): RunSp
     (name) => spec[name] !== undefined,
   );
   if (build !== undefined && otherBuild !== undefined) throw exclude(build, otherBuild);
+  if ((spec.app !== undefined) !== (spec.workload === "app"))
+    throw spec.app === undefined
+      ? new InputError("the workload app needs a command", `give it with ${spell("app")}`)
+      : new InputError(
+          `${spell("app")} replaces the workload ${spec.workload}`,
+          "leave the workload out, or name it app",
+        );
+  if (spec.app !== undefined && spec.subject !== undefined) throw exclude("app", "subject");
+  if (spec.app !== undefined && spec.clients !== 1) throw exclude("app", "clients");
   if (spec.schedule !== undefined && families.length > 0) throw exclude("schedule", "faults");
   if (!isOpen && clientFaults.length > 0 && !hasPrograms(spec))
     throw new InputError(

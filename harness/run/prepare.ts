@@ -16,6 +16,7 @@ import { hintOfNames } from "../terminal/names.ts";
 import { type Progress, duration } from "../terminal/progress.ts";
 import { loadWorkload } from "../workloads/index.ts";
 import { type PreparedWorkload, prepareWorkload } from "../workloads/prepare.ts";
+import { withApplication } from "../workloads/with-application.ts";
 import { withPrograms } from "../workloads/with-programs.ts";
 import type { Workload } from "../workloads/workload.ts";
 import { isServerVariant, makeCluster, withReadyUpgrade } from "./clusters.ts";
@@ -150,6 +151,7 @@ export function prepareClients(spec: RunSpec, workload: Workload): PreparedWorkl
       `the workload ${workload.name} is judged by the servers' transaction logs, which --connect cannot read`,
       "choose another workload",
     );
+  if (spec.app !== undefined) return withApplication(spec.app, options);
   if (!hasPrograms(spec))
     return { ...prepareWorkload(workload, options), variant: own.find((name) => name === variant) };
   const system = spec.system === undefined ? undefined : named("system", spec.system, systems);

@@ -14,6 +14,8 @@ import { SeenMessages } from "../faults/seen-messages.ts";
 import { formatStep } from "../faults/step-text.ts";
 import { judgeRun, saveJudgement } from "../judge/judge-run.ts";
 import { writeReadableLogs } from "../judge/readable-log.ts";
+import { outage } from "../judge/tested.ts";
+import { longestWriteGap } from "../judge/write-gap.ts";
 import { quoted } from "../terminal/command-line.ts";
 import { hostOf } from "../terminal/host.ts";
 import { isModule } from "../terminal/names.ts";
@@ -84,7 +86,8 @@ export async function performRun(
 const commandCharactersMax = 400;
 
 function repeatingCommand(spec: RunSpec, { path, manifest: { origin } }: RunDirectory): string | null {
-  if (!workloadNames.includes(spec.workload) && !isModule(spec.workload)) return null;
+  if (!workloadNames.includes(spec.workload) && !isModule(spec.workload) && spec.app === undefined)
+    return null;
   const command = ["zabcheck", ...wordsOfRun(spec)].map(quoted).join(" ");
   const isReplaced =
     origin?.kind === "replay" || origin?.kind === "shrink" || command.length > commandCharactersMax;
@@ -102,7 +105,10 @@ async function begin(request: PreparedRun, directory: RunDirectory, progress: Pr
     await cluster.start();
     // For a cluster with a given image, the release is only known now.
     directory.update({ cluster: { ...directory.manifest.cluster, version: cluster.version } });
-    const recorder = new HistoryRecorder(directory.file("history"), cluster.kind !== "embedded");
+    const recorder = new HistoryRecorder(
+      directory.file("history"),
+      cluster.kind !== "embedded" || spec.app !== undefined,
+    );
     const scriptedClients = scriptedClientsIn(request.schedule);
     const context = new RunContext({
       cluster,
@@ -178,6 +184,11 @@ async function record(
       isTimeUp = true;
       // Real servers can take long to finish a restart or an upgrade. That tests nothing unless clients see it.
       if (cluster.kind === "docker") await Promise.race([faulting, failure]);
+      if (isSteady)
+        await Promise.race([
+          timeUp(context, cluster.clock.now() + 1e6 * overtimeMs(context, spec.time)),
+          failure,
+        ]);
       context.stop();
       await faulting;
       settles = await Promise.all(workers);
@@ -207,6 +218,12 @@ async function record(
     await collect(cluster, directory);
   }
   directory.update({ status: interruption.aborted ? "interrupted" : "checking" });
+}
+
+/** If overlapping faults have kept the ensemble down for most of a run, clients get this long to test what came back. */
+function overtimeMs(context: RunContext, durationMs: number): number {
+  const gapMs = longestWriteGap(context.recorder.events, context.now())?.ms ?? 0;
+  return durationMs >= outage.fromRunMs && gapMs > 0.7 * durationMs ? 0.6 * gapMs : 0;
 }
 
 /** The run as its faults see it. It can end for them before it ends for the clients. */

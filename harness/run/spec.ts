@@ -95,7 +95,8 @@ export class RunOptionTable {
     // Each copy of a program needs memory.
     default: {
       described: "10; 3 programs",
-      derive: ({ subject, system }) => ((subject ?? system) === undefined ? 10 : 3),
+      derive: (spec) =>
+        spec["app"] !== undefined ? 1 : (spec.subject ?? spec.system) === undefined ? 10 : 3,
     },
   };
   readonly rate: RunOption<number> = {
@@ -127,6 +128,12 @@ export class RunOptionTable {
     ...text("command"),
     group: "Clients",
     help: "clients are copies of this program, such as 'python my_election.py' (docs/programs.md)",
+  };
+  readonly app: RunOption<string | undefined> = {
+    ...text("command"),
+    group: "Clients",
+    help: "instead of a workload: any application that connects to $ZABCHECK_SERVERS (docs/captures.md)",
+    clusters: ["embedded", "docker"],
   };
   readonly subjectImage: RunOption<string | undefined> = {
     ...text("name"),

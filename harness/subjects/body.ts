@@ -13,6 +13,8 @@ export interface Body {
   thaw(): void;
   /** Includes every process that it has started. */
   kill(): void;
+  /** Sends SIGTERM to these processes. */
+  terminate?(): void;
 }
 
 export interface BodyOptions {
@@ -66,6 +68,7 @@ function processBody(command: string, environment: Readonly<Record<string, strin
     freeze: () => signal("SIGSTOP"),
     thaw: () => signal("SIGCONT"),
     kill: () => signal("SIGKILL"),
+    terminate: () => signal("SIGTERM"),
   };
 }
 

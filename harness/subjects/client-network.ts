@@ -1,5 +1,11 @@
 import { createServer, connect, type Server, type Socket } from "node:net";
-import { type Endpoint, writeDetector, type WriteKind, grantedSession } from "../../clusters/index.ts";
+import {
+  type Endpoint,
+  writeDetector,
+  type WriteKind,
+  grantedSession,
+  Dialogue,
+} from "../../clusters/index.ts";
 import type { ServerName } from "../../model/index.ts";
 
 /** A client's connection, and the connection that forwards it to the server. */
@@ -21,10 +27,14 @@ export class ClientNetwork {
   #isCut = false;
   #losing: { readonly kind: WriteKind; readonly onLost: () => void } | undefined;
 
-  static async open(endpoints: ReadonlyMap<ServerName, Endpoint>): Promise<ClientNetwork> {
+  /** `record` makes the dialogue that records a new connection. */
+  static async open(
+    endpoints: ReadonlyMap<ServerName, Endpoint>,
+    record?: (server: ServerName) => Dialogue,
+  ): Promise<ClientNetwork> {
     const network = new ClientNetwork();
-    for (const endpoint of endpoints.values()) {
-      const listener = createServer((client) => network.#forward(client, endpoint));
+    for (const [server, endpoint] of endpoints) {
+      const listener = createServer((client) => network.#forward(client, endpoint, record?.(server)));
       network.#listeners.push(listener);
       network.#ports.push(await listen(listener));
     }
@@ -62,11 +72,14 @@ export class ClientNetwork {
   }
 
   async close(): Promise<void> {
-    for (const pair of this.#pairs) for (const socket of pair) socket.destroy();
+    const open = [...this.#pairs].flat().filter(({ closed }) => !closed);
+    await Promise.all(
+      open.map((socket) => new Promise((resolve) => socket.destroy().once("close", resolve))),
+    );
     await Promise.all(this.#listeners.map((listener) => new Promise((resolve) => listener.close(resolve))));
   }
 
-  #forward(client: Socket, { host, port }: Endpoint): void {
+  #forward(client: Socket, { host, port }: Endpoint, dialogue: Dialogue | undefined): void {
     const pair: Pair = [client, connect({ host, port })];
     this.#pairs.add(pair);
     const writesIn = writeDetector();
@@ -87,6 +100,9 @@ export class ClientNetwork {
       from.setNoDelay(true);
       from.on("data", (bytes) => {
         if (isLosing && to === client) return;
+        // A request is in the history before a server has it.
+        if (to === client) dialogue?.fromServer(bytes);
+        else dialogue?.fromClient(bytes);
         if (!to.write(bytes)) from.pause();
       });
       to.on("drain", () => {
@@ -94,6 +110,7 @@ export class ClientNetwork {
       });
       from.on("error", () => from.destroy());
       from.on("close", () => {
+        dialogue?.end("the connection was closed");
         if (!this.#isCut) this.#end(pair);
       });
       if (this.#isCut) from.pause();

@@ -1,4 +1,4 @@
-import type { Outcome, ServerMessage, Verdict } from "../../checkers/index.ts";
+import type { Outcome, ServerMessage, Verdict, Observation } from "../../checkers/index.ts";
 import { describeEachOnce } from "../../checkers/known-issues.ts";
 import { groupByCause } from "../../checkers/same-cause.ts";
 import type { KnownIssue } from "../../model/index.ts";
@@ -66,4 +66,9 @@ function messageLines(messages: readonly ServerMessage[]): readonly string[] {
     const here = isUnexplained === true ? ">" : " ";
     return `        ${here} ${time.toFixed(3)} s: ${from} to ${to}: ${text}`;
   });
+}
+
+/** One line for each thing that an application did. */
+export function observationLines(observations: readonly Observation[] = []): readonly string[] {
+  return observations.map(({ name, summary }) => `observed  ${name.padEnd(24)} ${summary}`);
 }

@@ -41,11 +41,12 @@ export interface Judges {
 
 /** How a history of this workload is judged. That depends on its clients: ours, or copies of a program. */
 export function judgesOf(
-  { functions = [], checks = [], programs, needsLogs }: Workload,
+  { functions = [], checks = [], programs, needsLogs, isForeign }: Workload,
   history: readonly Event[],
 ): Judges {
   if (programs !== undefined && programOf(history) !== undefined)
     return { functions: ["start", ...programs.functions], checks: [programs.check, progress] };
+  if (isForeign === true) return { functions, checks };
   if (needsLogs === true) return { functions, checks: [...checks, promisesOfOrder] };
   return { functions, checks: checks.includes(zookeeperPromises) ? checks : [...checks, zookeeperPromises] };
 }

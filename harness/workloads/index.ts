@@ -30,6 +30,7 @@ export function allWorkloads(): Promise<readonly Workload[]> {
 /** The built-in workload with this name, or the one that a module exports: `./my-workload.ts`. Throws InputError. */
 export async function loadWorkload(name: string): Promise<Workload> {
   if (workloadNames.includes(name)) return builtIn[name]!();
+  if (name === "app") return (await import("./application.ts")).application;
   if (isModule(name)) return (await import("./from-module.ts")).importWorkload(name);
   const hint = `${hintOfNames(name, workloadNames)}; or a file: ./my-workload.ts`;
   throw new InputError(`unknown workload '${name}'`, hint);

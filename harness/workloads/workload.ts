@@ -64,6 +64,8 @@ export interface Workload<Options extends object = object> {
    * answers by these logs, and it cannot run with `--connect`.
    */
   readonly needsLogs?: true;
+  /** True if its history is the traffic of an application. Then its own checks replace ZooKeeper's promises. */
+  readonly isForeign?: true;
   /** True if it works just as well with a large option `keys`. A lost write then stays visible for longer. */
   readonly hasManyKeys?: true;
 }

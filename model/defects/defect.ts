@@ -67,6 +67,7 @@ export type Symptom =
   | "leaves transactions out of a synchronization"
   | "acknowledges a proposal before NEWLEADER"
   | "forgets its accepted epoch"
+  | "forgets its accepted epoch in a power cut"
   | "keeps transactions through a synchronization"
   // On its disk.
   | "has a hole in its log"
@@ -86,6 +87,7 @@ export type Symptom =
   | "answers exists without the permission to read"
   | "removes half of a persistent watch"
   | "skips an answer after a late handshake"
+  | "does not upgrade a local session"
   | "confirms the watch of another client"
   | "applies a write of a session that has returned"
   | "keeps an ephemeral znode";

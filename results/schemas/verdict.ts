@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { Outcome, Verdict } from "../../checkers/index.ts";
+import type { Outcome, Verdict, Observation } from "../../checkers/index.ts";
 import type { Event } from "../../model/index.ts";
 
 /** Verdicts in `--json`, manifests and reports. */
@@ -63,3 +63,14 @@ export const verdictSchema: z.ZodType<Verdict> = z.object({
     .describe("what servers sent each other around the event that was found"),
   evidence: z.json().exactOptional(),
 });
+
+export const observationsSchema: z.ZodType<readonly Observation[]> = z
+  .array(
+    z.object({
+      name: z.string(),
+      summary: z.string(),
+      columns: z.array(z.string()),
+      rows: z.array(z.array(z.union([z.string(), z.number()]))),
+    }),
+  )
+  .describe("what an application did, guessed from its requests");

@@ -2,6 +2,7 @@ import { statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { pathLines } from "../../checkers/exploration/index.ts";
+import type { Observation } from "../../checkers/observations/index.ts";
 import { chunksOf } from "../../checkers/readers/index.ts";
 import { worst, type Verdict } from "../../checkers/verdict.ts";
 import { type Event, encodeEvent, encodeHeader } from "../../model/history/index.ts";
@@ -69,10 +70,11 @@ export interface CheckedHistory {
   readonly notes: readonly string[];
   readonly verdicts: readonly Verdict[];
   readonly events: readonly Event[];
+  readonly observations?: readonly Observation[] | undefined;
 }
 
 /** The page about a history that was judged without a run, as one self-contained file. */
-export function renderHistory({ title, notes, verdicts, events }: CheckedHistory): string {
+export function renderHistory({ title, notes, verdicts, events, observations }: CheckedHistory): string {
   const id = "history";
   const headline = headlineOf(verdicts);
   const entry: Entry = {
@@ -85,7 +87,7 @@ export function renderHistory({ title, notes, verdicts, events }: CheckedHistory
     startedAt: "",
     endedAt: null,
   };
-  const facts: CheckedFile = { verdicts, notes };
+  const facts: CheckedFile = { verdicts, notes, observations };
   const history = Buffer.concat(
     [encodeHeader(), ...events.map(encodeEvent)].map((line) => Buffer.from(line)),
   );

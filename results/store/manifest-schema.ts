@@ -1,7 +1,7 @@
 import { z } from "zod";
-import { outcomeSchema, verdictSchema } from "../schemas/verdict.ts";
-import type { Manifest } from "./manifest.ts";
 import { runEvidenceSchema } from "../schemas/run-evidence.ts";
+import { outcomeSchema, verdictSchema, observationsSchema } from "../schemas/verdict.ts";
+import type { Manifest } from "./manifest.ts";
 
 const base = {
   format: z.literal("zabcheck-run"),
@@ -64,6 +64,7 @@ export const manifestSchema: z.ZodType<Manifest> = z.discriminatedUnion("kind", 
       .array(z.object({ server: z.string(), issue: z.string(), summary: z.string() }))
       .exactOptional(),
     evidence: runEvidenceSchema.exactOptional(),
+    observations: observationsSchema.exactOptional(),
   }),
   z.object({
     kind: z.literal("exploration"),

@@ -1,4 +1,4 @@
-import type { Outcome, Verdict } from "../../checkers/index.ts";
+import type { Outcome, Verdict, Observation } from "../../checkers/index.ts";
 import type { Json, JsonObject, SeenDefect } from "../../model/index.ts";
 import type { RunEvidence } from "../schemas/run-evidence.ts";
 
@@ -85,6 +85,8 @@ export interface RunManifest extends ManifestBase {
 
   /** What the run has exercised; absent before it is judged. */
   readonly evidence?: RunEvidence;
+  /** What the application of `--app` did. */
+  readonly observations?: readonly Observation[];
 }
 
 /** An exploration of a model. `exploration.json` has its bounds and its result. */

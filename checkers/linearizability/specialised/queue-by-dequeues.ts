@@ -20,7 +20,8 @@ export const queueByDequeues: SpecialisedAlgorithm = {
   name: "queue by dequeues",
   source: "after Wing & Gong, JPDC 1993, and Lowe, Concurrency & Computation 29, 2017",
   decide: (operations, initial) => {
-    if ((initial as readonly Json[]).length > 0) return undefined;
+    if ((initial as readonly Json[]).length > 0 || operations.some((each) => partOfDrain(each)?.place === -1))
+      return undefined;
     const order = new DequeueOrder(operations, (dequeue) => partOfDrain(dequeue)?.drain);
     return decideByOrder(order, operations.length, stepsMax);
   },

@@ -119,8 +119,15 @@ export class StepReader {
   }
 
   #watched(): void {
-    const { index, f, path, ofSession, watchZxid } = this.record;
-    this.#watches.push({ index, type: f as WatchEventType, path, session: ofSession, zxid: watchZxid });
+    const { index, f, path, ofSession, server, watchZxid } = this.record;
+    this.#watches.push({
+      index,
+      type: f as WatchEventType,
+      path,
+      session: ofSession,
+      server,
+      zxid: watchZxid,
+    });
   }
 
   #lived(): void {

@@ -1,9 +1,9 @@
 import { InputError } from "../../../model/errors.ts";
-import { HistoryLines, type TornLine } from "../../../model/history/index.ts";
-import { chunksOf } from "../../readers/read-file.ts";
+import { HistoryLines, type TornLine, type Partiality } from "../../../model/history/index.ts";
 import { tornWarnings } from "../../readers/history-reader.ts";
-import { EventLines } from "./frequent-lines/event-lines.ts";
+import { chunksOf } from "../../readers/read-file.ts";
 import { FiledEvents } from "./filed-events.ts";
+import { EventLines } from "./frequent-lines/event-lines.ts";
 import { StepReader } from "./read-events.ts";
 import type { ZookeeperHistory } from "./zookeeper-history.ts";
 
@@ -20,6 +20,8 @@ export interface FiledHistory {
   /** The number of invocations. */
   readonly operations: number;
   readonly warnings: readonly string[];
+  /** Present if the history may lack writes. */
+  readonly partial: Partiality | undefined;
 }
 
 /**
@@ -57,5 +59,10 @@ export function readZookeeperFile(file: string): FiledHistory {
     // The checks of an operation's form know only its event.
     throw new InputError(`${lines.location}: ${error.message}`, error.hint, error);
   }
-  return { history: intake.end(), operations: intake.operations, warnings: tornWarnings(file, torn) };
+  return {
+    history: intake.end(),
+    operations: intake.operations,
+    warnings: tornWarnings(file, torn),
+    partial: lines.partial,
+  };
 }

@@ -9,6 +9,8 @@ export interface WatchStep {
   readonly type: WatchEventType;
   readonly path: string;
   readonly session: string;
+  /** "" if unknown. */
+  readonly server: string;
   /** -1 if the server does not send it. */
   readonly zxid: Zxid;
 }

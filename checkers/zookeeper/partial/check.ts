@@ -3,38 +3,64 @@ import { type Transaction, missingPackets } from "../../../model/sequential/znod
 import { type Zxid, counterOf, epochOf } from "../../../model/zxid.ts";
 import { groupBy } from "../../group-by.ts";
 import { type Verdict, worst } from "../../verdict.ts";
-import { checkOrderOfReplies } from "../check.ts";
+import { judgeOrderOfReplies } from "../check.ts";
 import { unknownOperation } from "../history/operation-kinds.ts";
 import { readEvents } from "../history/read-events.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { checkFacts } from "./contradictions.ts";
 import { HistoryFacts } from "./facts.ts";
-import { checkMissedEvents } from "./missed-events.ts";
+import { checkKnownWatches } from "./known-watches.ts";
+import { checkResumedSessions, checkWritesAcrossClocks } from "./across-servers.ts";
+import { Lists } from "../history/step-lists.ts";
 
 export interface PartialOptions extends Partiality {
   /** Committed transactions from a server's log, in order and without gaps. They are trusted. */
   readonly logged?: readonly Transaction[] | undefined;
+  /** How far the clocks of two servers differ at most, in ms. By default, only zxids order what different servers did. */
+  readonly clockErrorMs?: number | undefined;
 }
 
 /**
  * Judges a history that lacks writes, such as a packet capture (README.md). It finds only what no further writes could
  * explain. The verdict `coverage` says how much the history shows. O(n log n). Throws InputError like `checkZookeeper`.
  */
-export function checkPartial(
-  events: readonly Event[],
-  { hasOneClock, logged = [] }: PartialOptions,
-): readonly Verdict[] {
-  const history = readEvents(events);
+export function checkPartial(events: readonly Event[], options: PartialOptions): readonly Verdict[] {
+  return judgePartial(readEvents(events), options);
+}
+
+/** Like `checkPartial`, for a history that was read before. */
+export function judgePartial(history: ZookeeperHistory, options: PartialOptions): readonly Verdict[] {
+  const { hasOneClock, logged = [], clockErrorMs } = options;
   if (history.unknown !== undefined) throw unknownOperation(history.unknown);
   const facts = new HistoryFacts(history, logged);
-  const views = hasOneClock ? [events] : [...groupBy(events, ({ server = "" }) => server).values()];
-  const ofOrder = groupBy(views.flatMap(checkOrderOfReplies), ({ name }) => name);
+  const ofOrder = groupBy(
+    (hasOneClock ? [history] : byServer(history)).flatMap(judgeOrderOfReplies),
+    ({ name }) => name,
+  );
   return [
-    coverageOf(history, facts, logged.length, hasOneClock),
+    coverageOf(history, facts, options),
     checkFacts(facts).verdict("no fact about a znode contradicts another", "facts"),
-    checkMissedEvents(history, facts).verdict("one-shot watches report known changes in time", "events"),
+    checkKnownWatches(history, facts).verdict("watches report known changes, once and in time", "events"),
     ...[...ofOrder.values()].map(together),
+    checkResumedSessions(history).verdict(
+      "a server has all that a client saw before it came",
+      "resumed sessions",
+    ),
+    ...(hasOneClock || clockErrorMs === undefined ? [] : [checkWritesAcrossClocks(history, clockErrorMs)]),
   ];
+}
+
+/** What each server saw. */
+function byServer(history: ZookeeperHistory): readonly ZookeeperHistory[] {
+  const { events, watches, others, unknown } = history;
+  const completed = groupBy(history.completed, ({ server }) => server);
+  return [...groupBy(history.steps, ({ server }) => server)].map(([server, steps]) => {
+    const lists = new Lists();
+    for (const step of completed.get(server) ?? []) lists.completes(step);
+    for (const step of steps) lists.add(step);
+    const sessions = history.sessions.filter(({ what }) => "server" in what && what.server === server);
+    return Object.assign(lists, { events, steps, watches, sessions, others, unknown });
+  });
 }
 
 /** One verdict for a promise that was judged for each server. */
@@ -50,9 +76,10 @@ function together(verdicts: readonly Verdict[]): Verdict {
 function coverageOf(
   { steps, answered, sessions, others }: ZookeeperHistory,
   facts: HistoryFacts,
-  logged: number,
-  hasOneClock: boolean,
+  options: PartialOptions,
 ): Verdict {
+  const logged = options.logged?.length ?? 0;
+  const hasOneClock = options.hasOneClock || options.clockErrorMs !== undefined;
   const ranges = new Map<number, readonly [Zxid, Zxid]>();
   const written = new Set<Zxid>();
   for (const { zxid, hasPosition } of answered.filter((step) => counterOf(step.zxid) > 0 && step.zxid > 0)) {

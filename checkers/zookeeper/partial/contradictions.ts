@@ -34,7 +34,7 @@ export function checkFacts(facts: HistoryFacts): PromiseCheck {
   for (const [path, own] of facts.byPath) {
     promise.checked(own.sightings.length + own.presences.length + own.lists.length);
     checkChanges(path, own, facts, promise);
-    checkSightings(path, own, promise);
+    checkSightings(path, own, facts, promise);
     checkPresences(path, own, facts, promise);
     checkLists(path, own, promise);
   }
@@ -60,6 +60,7 @@ function checkChanges(
 function checkSightings(
   path: string,
   { sightings, changes, childChanges }: PathFacts,
+  facts: HistoryFacts,
   promise: PromiseCheck,
 ): void {
   let before: SeenStat | undefined;
@@ -72,9 +73,11 @@ function checkSightings(
       ]);
     // The parts of a multi show states in the middle of their transaction.
     const upTo = step.op === "multi" ? step.zxid - 1 : step.zxid;
-    const missed = [changeAfter(changes, stat.mzxid), changeAfter(childChanges, stat.pzxid)].find(
-      (change) => change !== undefined && change.zxid <= upTo,
-    );
+    const missed = [
+      changeAfter(changes, stat.mzxid),
+      changeAfter(childChanges, stat.pzxid),
+      facts.endOfOwner(stat),
+    ].find((change) => change !== undefined && change.zxid <= upTo);
     if (missed !== undefined) {
       report(`without ${describeChange(missed)}`, missed.shownBy);
       continue;

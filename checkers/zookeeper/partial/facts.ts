@@ -4,6 +4,10 @@ import {
   type TransactionBody,
   parentPath,
   refusalIn,
+  type Acl,
+  type WriteRequest,
+  isPermitted,
+  permission,
 } from "../../../model/sequential/znodes/index.ts";
 import { type Zxid, epochOf } from "../../../model/zxid.ts";
 import { firstAtLeast, firstThat } from "../../ascending.ts";
@@ -65,6 +69,11 @@ export class HistoryFacts {
   /** For each transaction of which all is known: what it changed, as "type path". */
   readonly #effects = new Map<Zxid, Set<string>>();
   readonly #known: Float64Array;
+  /** By session: its acknowledged end. */
+  readonly #ends = new Map<string, KnownChange>();
+  /** The creations whose ACL is known to let everybody read, as "zxid path". */
+  readonly #openlyCreated = new Set<string>();
+  readonly #withNewAcl = new Set<string>();
   #loggedRange: readonly [Zxid, Zxid] = [Infinity, -Infinity];
 
   /** `logged` are committed transactions from a server's log. */
@@ -87,6 +96,26 @@ export class HistoryFacts {
   /** The number of transactions of which all is known. */
   get known(): number {
     return this.#known.length;
+  }
+
+  /** For the Stat of an ephemeral znode: the end of its session, by which it is deleted. */
+  endOfOwner(stat: Stat | undefined): KnownChange | undefined {
+    return stat === undefined ? undefined : this.#ends.get(stat.ephemeralOwner);
+  }
+
+  isOpenlyCreated(path: string, zxid: Zxid): boolean {
+    return this.#openlyCreated.has(`${zxid} ${path}`);
+  }
+
+  /** True if a known transaction sets its ACL. */
+  hasNewAcl(path: string): boolean {
+    return this.#withNewAcl.has(path);
+  }
+
+  #noteAcl(zxid: Zxid, path: string, isCreation: boolean, acl: readonly Acl[] | undefined): void {
+    if (acl !== undefined && !isPermitted(acl, permission.read, [])) {
+      if (!isCreation) this.#withNewAcl.add(path);
+    } else if (isCreation) this.#openlyCreated.add(`${zxid} ${path}`);
   }
 
   /** True if that transaction is known, and did not make this change. */
@@ -157,6 +186,7 @@ export class HistoryFacts {
     const parts = refusalIn(body) !== undefined ? [] : body.type === "multi" ? body.transactions : [body];
     const changes = parts.flatMap((part) => {
       const type = typeOfBody[part.type];
+      if ("acl" in part) this.#noteAcl(zxid, part.path, part.type !== "setACL", part.acl);
       return type === undefined || !("path" in part) ? [] : [[type, part.path] as const];
     });
     this.#transaction(zxid, changes, undefined);
@@ -165,16 +195,23 @@ export class HistoryFacts {
   #answered(step: Step): void {
     const { op, path, zxid, error, reply } = step;
     if (step.outcome === "ok" && (op === "multi" || op in typeOf || op === "setACL")) {
-      const parts = op === "multi" ? step.operations : [{ op, path }];
+      const parts =
+        op === "multi"
+          ? step.operations
+          : [step.writeRequest as Exclude<WriteRequest, { op: "multi" | "reconfig" | "closeSession" }>];
       const changes = parts.flatMap((part, i) => {
         const result = step.results?.[i];
         const created = op === "multi" ? (result?.op === "create" ? result.path : "") : step.created;
+        if (part.op === "create" || part.op === "setACL")
+          this.#noteAcl(zxid, part.op === "create" ? created : part.path, part.op === "create", part.acl);
         return part.op in typeOf
           ? [[typeOf[part.op as keyof typeof typeOf], part.op === "create" ? created : part.path] as const]
           : [];
       });
       this.#transaction(zxid, changes, reply);
     } else if (step.hasPosition && error !== undefined) this.#transaction(zxid, [], reply);
+    if (op === "closeSession" && step.hasPosition && error === undefined)
+      this.#ends.set(step.session, { zxid, type: "deleted", shownBy: reply });
     const isAboutPath = step.readsTree || ["getACL", "setData", "delete", "setACL", "check"].includes(op);
     if (isAboutPath && error === "NoNode")
       this.#of(path).presences.push({ zxid, exists: false, shownBy: reply });

@@ -134,7 +134,10 @@ function isPartOfOne(path: string): boolean {
 /** The `version-2` folders in a directory, including itself. The limited depth also stops at cycles of links. */
 function versionFolders(directory: string, depth: number): string[] {
   if (basename(directory) === "version-2") return [directory];
-  const found: string[] = [];
+  // People also copy the files without their folder.
+  const found = list(directory, directory).some((name) => logName.test(name) || snapshotName.test(name))
+    ? [directory]
+    : [];
   for (const entry of list(directory, directory).sort()) {
     const path = join(directory, entry);
     if (!isDirectory(path)) continue;

@@ -1,76 +1,144 @@
 import { createHmac, randomBytes } from "node:crypto";
-import { closeSync, openSync, renameSync, rmSync, writeSync } from "node:fs";
-import { type FileHistory, unpackedChunksOf } from "../../../checkers/index.ts";
-import { CaptureReader, type CapturedHistory } from "../../../clusters/capture/index.ts";
-import {
-  type Event,
-  InputError,
-  OperationError,
-  type Partiality,
-  encodeEvent,
-  encodeHeader,
-} from "../../../model/index.ts";
-import { checkRead } from "./check-in-memory.ts";
+import { closeSync, mkdtempSync, openSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { unpackedChunksOf } from "../../../checkers/index.ts";
+import { CaptureReader, type CapturedEvent, type SeenBytes } from "../../../clusters/index.ts";
+import { InputError, OperationError, encodeEvent, encodeHeader } from "../../../model/index.ts";
 import type { FileOutcome } from "./file-outcome.ts";
 import type { CheckFlags } from "./flags.ts";
+
 /**
- * Judges packet captures of one ensemble together, as one partial history. Throws InputError for a file without ZooKeeper's
- * traffic, and OperationError if an output cannot be written.
+ * Turns packet captures of one ensemble into one partial history in a file, and lets `check` judge that. Throws InputError for a
+ * capture without ZooKeeper's traffic, and OperationError if the history cannot be written.
  */
-export async function checkCaptures(files: readonly string[], flags: CheckFlags): Promise<FileOutcome> {
+export async function checkCaptures(
+  files: readonly string[],
+  flags: CheckFlags,
+  check: (history: string, flags: CheckFlags) => Promise<FileOutcome>,
+): Promise<FileOutcome> {
   if (flags.as !== undefined && !["zookeeper", "znodes"].includes(flags.as))
     throw new InputError(`--as ${flags.as}: a capture is judged by ZooKeeper's promises`, "leave --as out");
   const began = performance.now();
-  // With a new key each time, nobody can guess a short secret from its hash.
-  const key = randomBytes(16);
-  const disguise = (data: string): string =>
-    data === "" ? "" : `#${createHmac("sha256", key).update(data).digest("base64url").slice(0, 16)}`;
-  const processes = { used: 0 };
-  const captured: CapturedHistory[] = [];
-  for (const file of files) {
-    const reader = new CaptureReader(flags.keepData === true ? (data) => data : disguise, processes);
-    for await (const chunk of unpackedChunksOf(file)) reader.write(chunk);
-    captured.push(reader.end(file));
-  }
-  const events = historyOf(captured);
-  const partial = { hasOneClock: files.length === 1 };
-  if (flags.history !== undefined) writeHistory(flags.history, events, partial);
-  const history: FileHistory = {
-    file: files.join(", "),
-    format: "pcap",
-    events,
-    warnings: captured.flatMap(({ warnings }, i) => warnings.map((warning) => `${files[i]}: ${warning}`)),
-    isExcerpt: false,
-    partial,
-    locate: ({ index }) => `${files.join(", ")}: event ${index}`,
-  };
-  return checkRead(history.file, history, { ...flags, as: "zookeeper" }, began);
-}
-
-/** Merges the events of several captures by their times. */
-export function historyOf(captured: readonly CapturedHistory[]): readonly Event[] {
-  const all = captured.flatMap(({ events }) => events).sort((a, b) => a.timeUs - b.timeUs);
-  const zeroUs = all[0]?.timeUs ?? 0;
-  return all.map(({ timeUs, ...event }, index) => ({
-    index,
-    time: Math.min(Number.MAX_SAFE_INTEGER, Math.round(1000 * (timeUs - zeroUs))),
-    ...event,
-  }));
-}
-
-function writeHistory(path: string, events: readonly Event[], partial: Partiality): void {
+  const disguise = flags.keepData === true ? undefined : newDisguise();
+  const folder = mkdtempSync(join(tmpdir(), "zabcheck-capture-"));
+  const path = flags.history ?? join(folder, "history.jsonl");
   try {
-    const descriptor = openSync(`${path}.partial`, "w");
-    writeSync(descriptor, encodeHeader(partial));
-    for (const event of events) writeSync(descriptor, encodeEvent(event));
+    const warnings = await writeHistory(path, [...new Set(files)], disguise);
+    const seconds = (performance.now() - began) / 1000;
+    const file = files.join(", ");
+    const outcome = await check(path, {
+      ...flags,
+      as: "zookeeper",
+      format: "zabcheck",
+      disguise,
+      title: file,
+    });
+    const later = outcome.warnings.map((warning) => warning.replace(path, file));
+    return {
+      ...outcome,
+      file,
+      format: "pcap",
+      readSeconds: seconds + outcome.readSeconds,
+      warnings: [...warnings, ...later],
+    };
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+/** With a new key each time, nobody can guess a short secret from its hash. */
+function newDisguise(): (data: string) => string {
+  const key = randomBytes(16);
+  // A znode is usually read many times between two writes.
+  const recent = new Map<string, string>([["", ""]]);
+  return (data) => {
+    const hash =
+      recent.get(data) ?? `#${createHmac("sha256", key).update(data).digest("base64url").slice(0, 16)}`;
+    if (recent.size > recentMax) recent.clear();
+    if (data.length < recentMax) recent.set(data, hash);
+    return data === "" ? "" : hash;
+  };
+}
+
+const recentMax = 4096;
+const textCharactersMax = 1 << 20;
+
+/** Merges the events of the captures by their times. Returns the warnings about the captures. */
+async function writeHistory(
+  path: string,
+  files: readonly string[],
+  disguise: ((data: string) => string) | undefined,
+): Promise<readonly string[]> {
+  const warnings: string[] = [];
+  const shared: SeenBytes | undefined = files.length === 1 ? undefined : new Map();
+  const sources = files.map((file, first) => {
+    const reader = new CaptureReader({ file, disguise, shared, processes: { first, step: files.length } });
+    return { batches: batchesOf(file, reader, warnings), waiting: [] as CapturedEvent[] };
+  });
+  const partial = `${path}.partial`;
+  const descriptor = writing(path, () => openSync(partial, "w"));
+  try {
+    let [text, index, zeroUs] = [encodeHeader({ hasOneClock: files.length === 1 }), 0, 0];
+    for (;;) {
+      for (const source of sources.filter(({ waiting }) => waiting.length === 0)) {
+        const { value } = await source.batches.next();
+        if (value === undefined) sources.splice(sources.indexOf(source), 1);
+        else source.waiting = value.toReversed();
+      }
+      if (sources.length === 0) break;
+      while (sources.every(({ waiting }) => waiting.length > 0)) {
+        const { waiting } = sources.reduce((a, b) =>
+          b.waiting.at(-1)!.timeUs < a.waiting.at(-1)!.timeUs ? b : a,
+        );
+        const { timeUs, event } = waiting.pop()!;
+        if (index === 0) zeroUs = timeUs;
+        text += encodeEvent({
+          index: index++,
+          time: Math.min(Number.MAX_SAFE_INTEGER, Math.round(1000 * (timeUs - zeroUs))),
+          ...event,
+        });
+        if (text.length < textCharactersMax) continue;
+        writing(path, () => writeFileSync(descriptor, text));
+        text = "";
+      }
+    }
+    writing(path, () => {
+      writeFileSync(descriptor, text);
+      renameSync(partial, path);
+    });
+    return warnings;
+  } finally {
     closeSync(descriptor);
-    renameSync(`${path}.partial`, path);
+    rmSync(partial, { force: true });
+  }
+}
+
+async function* batchesOf(
+  file: string,
+  reader: CaptureReader,
+  warnings: string[],
+): AsyncGenerator<readonly CapturedEvent[], undefined> {
+  try {
+    for await (const chunk of unpackedChunksOf(file)) yield reader.write(chunk);
   } catch (error) {
-    rmSync(`${path}.partial`, { force: true });
+    // A compressed file that is cut off has its first packets all the same.
+    if (!(error instanceof InputError) || !reader.hasAnswers) throw error;
+    warnings.push(error.message);
+  }
+  const end = reader.end();
+  warnings.push(...end.warnings);
+  yield end.events;
+}
+
+function writing<Result>(path: string, write: () => Result): Result {
+  try {
+    return write();
+  } catch (error) {
     throw new OperationError(
       "unwritable",
       `the history ${path} cannot be written`,
-      "choose a writable folder",
+      "free some space, or choose another place with --history",
       error,
     );
   }

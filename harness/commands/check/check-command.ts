@@ -7,7 +7,7 @@ import { complain, print, printJson } from "../../terminal/command-line.ts";
 import { exitCodeOf, exitCodes } from "../../terminal/exit-codes.ts";
 import { counted } from "../../terminal/known-defects.ts";
 import { withLargerHeap } from "../../terminal/larger-heap.ts";
-import { allVerdictLines } from "../../terminal/verdicts.ts";
+import { allVerdictLines, observationLines } from "../../terminal/verdicts.ts";
 import { outcomeOf, type FileOutcome } from "./file-outcome.ts";
 import type { CheckFlags } from "./flags.ts";
 import { initialLine } from "./initial-value.ts";
@@ -35,7 +35,7 @@ export async function checkFiles(names: readonly string[], flags: CheckFlags): P
     try {
       checked.push(
         await (captures.includes(file)
-          ? (await import("./check-captures.ts")).checkCaptures(captures, flags)
+          ? (await import("./check-captures.ts")).checkCaptures(captures, flags, checkFile)
           : checkFile(file, flags)),
       );
     } catch (error) {
@@ -102,19 +102,23 @@ async function checkFile(file: string, flags: CheckFlags): Promise<FileOutcome> 
       `--save: ${file} is not judged as a run`,
       "give the directory of a run, without --as",
     );
-  const isInPlace = zookeeperNames.has(flags.as) && flags.report === undefined && flags.initial === undefined;
+  const isInPlace =
+    zookeeperNames.has(flags.as) && (flags.report ?? flags.initial ?? flags.logs) === undefined;
   return isInPlace && isWholeHistory(file, flags.format as Format | "auto")
-    ? checkInPlace(file)
+    ? checkInPlace(file, flags)
     : (await import("./check-in-memory.ts")).checkInMemory(file, flags);
 }
 
-async function checkInPlace(file: string): Promise<FileOutcome> {
+async function checkInPlace(file: string, flags: CheckFlags): Promise<FileOutcome> {
   const { judgeZookeeper, readZookeeperFile } = await import("../../../checkers/zookeeper/index.ts");
   const began = performance.now();
-  const { history, operations, warnings: found } = readZookeeperFile(file);
+  const { history, operations, warnings: found, partial } = readZookeeperFile(file);
   const warnings = [...found, ...notJudged(file, history.others)];
   const start = performance.now();
-  const verdicts = judgeZookeeper(history);
+  const { verdicts, observations } =
+    partial === undefined
+      ? { verdicts: judgeZookeeper(history), observations: undefined }
+      : (await import("./judge-partial.ts")).judgeWithFacts({ ...partial, steps: history }, flags);
   const seconds = (performance.now() - start) / 1000;
   const readSeconds = (start - began) / 1000;
   return {
@@ -125,6 +129,7 @@ async function checkInPlace(file: string): Promise<FileOutcome> {
     readSeconds,
     operations,
     checks: verdicts.map(plainVerdict),
+    observations,
   };
 }
 
@@ -138,5 +143,6 @@ function printChecked(checked: FileOutcome, isOneOfMany: boolean): void {
   print(`${String(operations)} operations, judged in ${seconds.toFixed(3)} s`);
   if (initial !== undefined && format !== undefined) print(initialLine(initial, format));
   for (const warning of checked.warnings) print(`warning   ${warning}`);
+  for (const line of observationLines(checked.observations)) print(line);
   for (const line of allVerdictLines(checked.checks)) print(line);
 }

@@ -12,16 +12,7 @@ import { judge } from "./judges.ts";
 /** Reads all events of a history into memory and judges them. Throws InputError if the file is not such a history. */
 export async function checkInMemory(file: string, flags: CheckFlags): Promise<FileOutcome> {
   const began = performance.now();
-  return checkRead(file, await readHistory(file, flags.format as Format | "auto"), flags, began);
-}
-
-/** Judges a history whose reading began at that time of `performance.now()`. */
-export async function checkRead(
-  file: string,
-  history: FileHistory,
-  flags: CheckFlags,
-  began: number,
-): Promise<FileOutcome> {
+  const history = await readHistory(file, flags.format as Format | "auto");
   const readSeconds = (performance.now() - began) / 1000;
   try {
     return {
@@ -40,9 +31,9 @@ export async function checkRead(
 async function checkHistory(
   history: FileHistory,
   flags: CheckFlags,
-): Promise<Pick<FileOutcome, "verdict" | "seconds" | "initial" | "warnings" | "checks">> {
+): Promise<Pick<FileOutcome, "verdict" | "seconds" | "initial" | "warnings" | "checks" | "observations">> {
   const start = performance.now();
-  const { verdicts, initial, warnings: noted = [] } = await judge(history, flags);
+  const { verdicts, initial, warnings: noted = [], observations } = await judge(history, flags);
   const seconds = (performance.now() - start) / 1000;
   const tested = history.events.some(isAnswer) ? verdicts : verdicts.map(untested);
   const { verdict, warnings } = outcomeOf(history.file, tested, [...history.warnings, ...noted]);
@@ -51,9 +42,15 @@ async function checkHistory(
   if (flags.report !== undefined) {
     const { writeHistoryPage } = await import("./history-page.ts");
     const notes = initial === undefined ? warnings : [...warnings, initialLine(initial, history.format)];
-    await writeHistoryPage(flags.report, history, checks, notes);
+    await writeHistoryPage(
+      flags.report,
+      { ...history, file: flags.title ?? history.file },
+      checks,
+      notes,
+      observations,
+    );
   }
-  return { verdict, seconds, ...(initial === undefined ? {} : { initial }), warnings, checks };
+  return { verdict, seconds, ...(initial === undefined ? {} : { initial }), warnings, checks, observations };
 }
 
 function untested(verdict: Verdict): Verdict {

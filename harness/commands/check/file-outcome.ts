@@ -1,4 +1,4 @@
-import type { Format, Outcome, Verdict } from "../../../checkers/index.ts";
+import type { Format, Outcome, Verdict, Observation } from "../../../checkers/index.ts";
 import { worst } from "../../../checkers/verdict.ts";
 import type { InitialValue } from "./initial-value.ts";
 
@@ -18,6 +18,7 @@ export interface FileOutcome {
   readonly initial?: InitialValue;
   readonly warnings: readonly string[];
   readonly checks: readonly Verdict[];
+  readonly observations?: readonly Observation[] | undefined;
 }
 
 /** The worst of the verdicts; unknown if nothing was exercised. */

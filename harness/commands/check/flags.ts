@@ -7,6 +7,7 @@ export interface CheckFlags {
   readonly initial?: string;
   readonly time: number;
   readonly memory: number;
+  readonly independentKeys?: boolean;
   readonly allKeys?: boolean;
   readonly knownDefects?: KnownDefects;
   readonly json?: boolean;
@@ -16,4 +17,9 @@ export interface CheckFlags {
   readonly logs?: readonly string[];
   readonly history?: string;
   readonly keepData?: boolean;
+  /** In ms. */
+  readonly clockError?: number;
+  /** For a history that was made from captures: what has replaced its data, and its name in a report. */
+  readonly disguise?: ((data: string) => string) | undefined;
+  readonly title?: string;
 }

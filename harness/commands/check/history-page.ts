@@ -1,5 +1,5 @@
 import { writeFileSync } from "node:fs";
-import type { FileHistory, Verdict } from "../../../checkers/index.ts";
+import type { FileHistory, Verdict, Observation } from "../../../checkers/index.ts";
 import { OperationError } from "../../../model/errors.ts";
 import type { Event } from "../../../model/index.ts";
 
@@ -30,6 +30,7 @@ export async function writeHistoryPage(
   history: FileHistory,
   verdicts: readonly Verdict[],
   notes: readonly string[],
+  observations?: readonly Observation[],
 ): Promise<void> {
   const { renderHistory } = await import("../../../results/index.ts");
   const { events, clock } = drawable(history.events);
@@ -45,6 +46,7 @@ export async function writeHistoryPage(
   ];
   const page = renderHistory({
     title: history.file,
+    observations,
     notes: facts.map((note) => `${note}.`),
     verdicts: verdicts.map(({ violation, ...verdict }): Verdict => {
       if (violation === undefined) return verdict;

@@ -30,6 +30,11 @@ export const historyTypes: readonly HistoryType[] = [
     example: events("cas", "[nil 3]", "[nil 3]"),
   },
   {
+    name: "zookeeper-register",
+    operations: "the same with ZooKeeper's promise: a process may read stale values, but never goes back",
+    example: events("read", "nil", "nil"),
+  },
+  {
     name: "versioned-register",
     operations: "single znodes: create, delete, setData, getData, exists, check {path, data, version}",
     example: events("getData", '{:path "/a"}', '{:data "" :stat {:version 0}}'),

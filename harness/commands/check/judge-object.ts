@@ -1,4 +1,4 @@
-import type { FileHistory, Verdict } from "../../../checkers/index.ts";
+import type { FileHistory, Verdict, Observation, LinearizabilityVerdict } from "../../../checkers/index.ts";
 import { linearizable, linearizableInParallel } from "../../../checkers/linearizability/index.ts";
 import type { Event, Json, RecordedCall, SequentialSpecification } from "../../../model/index.ts";
 import {
@@ -23,6 +23,8 @@ export interface HistoryJudgement {
   /** Only for histories of one object. */
   readonly initial?: InitialValue;
   readonly warnings?: readonly string[];
+  /** Only for partial histories. */
+  readonly observations?: readonly Observation[] | undefined;
 }
 
 const registers: { readonly [name: string]: (initial: Json) => SequentialSpecification<Json> } = {
@@ -47,7 +49,7 @@ export async function judgeObject(
     timeMs: flags.time,
     memoryBytes: flags.memory,
     allKeys: flags.allKeys === true,
-    independentKeys: true,
+    independentKeys: flags.independentKeys === true ? ("always" as const) : true,
     locate: (event: Event): string => history.locate(event),
   };
   const unknown = unsureRegister(history, name, given);
@@ -60,14 +62,14 @@ export async function judgeObject(
       given === undefined
         ? judgeRegister(history, unknown, options)
         : linearizable(history.events, unknown, options);
-    return { verdicts: [verdict], initial, warnings };
+    return { verdicts: [withFailedWrite(verdict, history.events)], initial, warnings };
   }
-  const verdict = await linearizableInParallel(
-    history.events,
-    specification,
-    { name, initial: given },
-    options,
-  );
+  // That specification remembers the calls that it has interpreted, so another thread cannot use it.
+  const found =
+    name === "zookeeper-register"
+      ? linearizable(history.events, specification, options)
+      : await linearizableInParallel(history.events, specification, { name, initial: given }, options);
+  const verdict = withFailedWrite(found, history.events);
   const value = given ?? assumed;
   // For a semaphore, the given value is the number of permits, not who holds them.
   const isKnown = given !== undefined && name !== "semaphore";
@@ -102,4 +104,44 @@ function unsureRegister(
       type === "ok" && f === "read" && (value === null || (Array.isArray(value) && value[1] === null)),
   );
   return isJepsen && initial !== null && answersNull ? withNullAtFirst(make(initial)) : undefined;
+}
+
+/** If the unexplained answer shows what a failed operation would have written, that operation belongs to the evidence. */
+function withFailedWrite(verdict: Verdict, events: readonly Event[]): Verdict {
+  const { violation } = verdict;
+  const answer = violation?.earliest;
+  if (violation === undefined || answer === undefined || answer.value === null) return verdict;
+  const shown = new Set(
+    [
+      answer.value,
+      ...(Array.isArray(answer.value) && answer.f !== "cas" && !isKeyed(verdict) ? answer.value : []),
+    ].map((each) => JSON.stringify(each)),
+  );
+  const written = ({ f, value }: Event): Json => {
+    if (f !== "cas" || !Array.isArray(value)) return value;
+    return isKeyed(verdict) ? [value[0], value[1]?.[1]] : value[1];
+  };
+  const failure = events.findLast(
+    (event) =>
+      event.type === "fail" &&
+      event.index < answer.index &&
+      event.f !== answer.f &&
+      shown.has(JSON.stringify(written(event))),
+  );
+  const invocation =
+    failure && events.findLast(({ index, process }) => index < failure.index && process === failure.process);
+  if (failure === undefined || invocation === undefined) return verdict;
+  const summary = `${violation.summary}; the ${failure.f} of that value (process ${failure.process}, events ${invocation.index}-${failure.index}) has failed, so it must not take effect`;
+  return {
+    ...verdict,
+    violation: {
+      ...violation,
+      summary,
+      events: [invocation, failure, ...violation.events].sort((a, b) => a.index - b.index),
+    },
+  };
+}
+
+function isKeyed(verdict: Verdict): boolean {
+  return (verdict as Partial<LinearizabilityVerdict>).objects?.[0]?.isIndependent === true;
 }

@@ -53,18 +53,20 @@ export async function judge(history: FileHistory, flags: CheckFlags): Promise<Hi
 async function judgePartial(
   history: FileHistory,
   partial: Partiality,
-  { as = "zookeeper", logs }: CheckFlags,
+  flags: CheckFlags,
 ): Promise<HistoryJudgement> {
-  if (as !== "zookeeper" && as !== "znodes")
+  if (flags.as !== undefined && flags.as !== "zookeeper" && flags.as !== "znodes")
     throw new InputError(
-      `${history.file}:1: a partial history cannot be judged as ${as}`,
+      `${history.file}:1: a partial history cannot be judged as ${flags.as}`,
       "use --as zookeeper",
     );
-  const { checkPartial, judgesRequest } = await import("../../../checkers/index.ts");
-  const logged =
-    logs === undefined ? undefined : (await import("./logged-transactions.ts")).loggedTransactions(logs);
-  const verdicts = await inFile(history, () => checkPartial(history.events, { ...partial, logged }));
-  return { verdicts, warnings: notJudged(history.file, leftOut(history.events, judgesRequest)) };
+  const { readEvents } = await import("../../../checkers/index.ts");
+  const { judgeWithFacts } = await import("./judge-partial.ts");
+  const steps = await inFile(history, () => readEvents(history.events));
+  return {
+    ...judgeWithFacts({ ...partial, steps, events: history.events }, flags),
+    warnings: notJudged(history.file, steps.others),
+  };
 }
 
 interface Checks extends Pick<NamedCheck, "judges"> {

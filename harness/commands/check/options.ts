@@ -51,8 +51,17 @@ export function defineCheck(command: Command): void {
       "for captures and partial histories: a server's data, whose log has the other writes; may be repeated",
       (folder: string, before: readonly string[] = []) => [...before, folder],
     )
+    .option(
+      "--clock-error <duration>",
+      "for several captures: how far their clocks differ at most, so that times count across them",
+      parseDurationMs,
+    )
     .option("--history <file>", "write the history that captures show")
     .option("--keep-data", "do not replace the data of captured znodes by hashes")
+    .option(
+      "--independent-keys",
+      "each value is [key value], as with jepsen.independent (default: if the history shows it)",
+    )
     .option("--all-keys", "judge every key, even after a violation")
     .option("--save", "store the verdicts in the run's manifest and report, as for a run that was killed")
     .addOption(knownDefectsOption())

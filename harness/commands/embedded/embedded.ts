@@ -1,6 +1,9 @@
 import { randomBytes } from "node:crypto";
+import { existsSync } from "node:fs";
 import type { Command } from "commander";
 import { ServedCluster } from "../../../clusters/index.ts";
+import { type EventDraft, InputError } from "../../../model/index.ts";
+import type { HistoryRecorder } from "../../../results/index.ts";
 import { RequestedFaults } from "../../faults/requested-faults.ts";
 import { SeenMessages } from "../../faults/seen-messages.ts";
 import { integerBetween, parseSeed, printJson, print } from "../../terminal/command-line.ts";
@@ -16,6 +19,7 @@ interface EmbeddedFlags {
   readonly observers: number;
   readonly faults?: string;
   readonly seed?: number;
+  readonly record?: string;
   readonly json?: true;
 }
 
@@ -41,6 +45,7 @@ export function defineEmbedded(command: Command): void {
       "apply random faults, such as partition,kill,lose-reply (see zabcheck docker faults --cluster embedded)",
     )
     .option("--seed <number>", "seed of the random faults (default: a random one, printed)", parseSeed)
+    .option("--record <file>", "write the history of all clients, for zabcheck check FILE --as zookeeper")
     .option("--json", "print the addresses as one JSON object")
     .addHelpText(
       "after",
@@ -63,7 +68,10 @@ All of it: docs/embedded.md`,
 async function embeddedCommand(flags: EmbeddedFlags): Promise<void> {
   const { port, servers, observers } = flags;
   const seed = flags.seed ?? randomBytes(4).readUInt32BE();
-  const cluster = new ServedCluster({ seed, port, servers, observers });
+  const recorder = await recorderFor(flags.record);
+  const record =
+    recorder && ((event: EventDraft): void => void recorder.append({ time: cluster.clock.now(), ...event }));
+  const cluster: ServedCluster = new ServedCluster({ seed, port, servers, observers, record });
   const seen = new SeenMessages(cluster);
   await listening("--port", port, () => cluster.start());
   const faults = new RequestedFaults(cluster, seen);
@@ -86,6 +94,14 @@ async function embeddedCommand(flags: EmbeddedFlags): Promise<void> {
   } finally {
     await cluster.stop();
   }
+}
+
+/** It writes each event at once, so it needs no closing. */
+async function recorderFor(file: string | undefined): Promise<HistoryRecorder | undefined> {
+  if (file === undefined) return undefined;
+  if (existsSync(file))
+    throw new InputError(`--record: ${file} exists already`, "delete it, or choose another name");
+  return new (await import("../../../results/index.ts")).HistoryRecorder(file, true);
 }
 
 async function listening<T>(option: string, port: number, listen: () => Promise<T>): Promise<T> {

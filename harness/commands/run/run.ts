@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { defaultRelease, previousRelease } from "../../../model/index.ts";
+import { defaultRelease, previousRelease, InputError } from "../../../model/index.ts";
 import { findRun } from "../../../results/index.ts";
 import { formatSchedule } from "../../faults/schedule.ts";
 import { runOutputOf } from "../../run/library.ts";
@@ -27,7 +27,7 @@ export async function defineRun(command: Command, isHelp: boolean): Promise<void
   const given = addRunFlags(command);
   command
     .argument(
-      "<workload>",
+      "[workload]",
       "one of those below, a module of your own (./my-workload.ts), or a schedule (FILE.json) for register",
     )
     .optionsGroup("Output:")
@@ -37,11 +37,16 @@ export async function defineRun(command: Command, isHelp: boolean): Promise<void
     .option("--json", "print one JSON object")
     .helpOption("-h, --help", "show this help")
     .addHelpText("after", isHelp ? await workloadsAndExamples() : "")
-    .action((workload: string, flags: RunFlags) =>
-      workload.endsWith(".json")
+    .action((workload: string | undefined, flags: RunFlags) => {
+      if (workload === undefined && given().app === undefined)
+        throw new InputError(
+          "missing required argument 'workload'",
+          "name one, such as register, or give --app; see zabcheck run --help",
+        );
+      return workload?.endsWith(".json") === true
         ? runCommand("register", { ...given(), schedule: workload }, flags)
-        : runCommand(workload, given(), flags),
-    );
+        : runCommand(workload ?? "app", given(), flags);
+    });
 }
 
 async function workloadsAndExamples(): Promise<string> {
@@ -57,6 +62,7 @@ Examples:
   zabcheck run leader-election --cluster docker --release ${previousRelease}+${defaultRelease} --faults disk-full,power-cut
   zabcheck run register --variant commit-without-quorum --faults partition
   zabcheck run leader-election --subject 'python my_election.py' --faults partition,freeze-client
+  zabcheck run --app './start-my-cluster.sh' --cluster docker --faults kill,partition
   zabcheck run ./my-workload.ts --faults all`;
 }
 

@@ -13,7 +13,7 @@ import { faultsIn, parseSchedule } from "../../faults/schedule.ts";
 import type { RunResult } from "../../run/run.ts";
 import { type KnownDefects, counted } from "../../terminal/known-defects.ts";
 import { duration } from "../../terminal/progress.ts";
-import { allVerdictLines } from "../../terminal/verdicts.ts";
+import { allVerdictLines, observationLines } from "../../terminal/verdicts.ts";
 
 /** What a run has exercised, for people: a line of figures, and the faults that had no effect. */
 export function evidenceLines(evidence: RunEvidence): readonly string[] {
@@ -77,6 +77,7 @@ export function runLines({ manifest, directory }: RunResult): readonly string[] 
   const ended = status === "interrupted" ? "; ended early" : "";
   return [
     ...(outcome === "holds" ? [] : [headlineOf(verdicts), ""]),
+    ...observationLines(manifest.observations),
     ...allVerdictLines(verdicts),
     "",
     ...(evidence === undefined ? [] : evidenceLines(evidence)),

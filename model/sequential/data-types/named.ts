@@ -12,6 +12,7 @@ import { fifoQueue } from "./queue.ts";
 import { readWriteLock } from "./read-write-lock.ts";
 import { casRegister, register } from "./registers.ts";
 import { versionedRegister } from "./versioned-register.ts";
+import { zookeeperRegister } from "./zookeeper-register.ts";
 
 /** A specification that can be named on a command line. */
 export interface NamedSpecification {
@@ -38,6 +39,11 @@ export const namedSpecifications: readonly NamedSpecification[] = [
     name: "cas-register",
     initial: { assumed: null, form: "any value" },
     make: (initial = null) => whole(casRegister(initial)),
+  },
+  {
+    name: "zookeeper-register",
+    initial: { assumed: null, form: "any value" },
+    make: (initial = null) => whole(zookeeperRegister(initial)),
   },
   {
     name: "versioned-register",

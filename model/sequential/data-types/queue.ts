@@ -1,4 +1,4 @@
-import type { Json } from "../../json.ts";
+import { type Json, fieldsOf } from "../../json.ts";
 import type { Call, RecordedCall, SequentialSpecification } from "../specification.ts";
 import { refusal, withoutRefused } from "./refusal.ts";
 
@@ -11,12 +11,13 @@ export interface QueueState {
 /** The argument of a dequeue that is part of a drain: these come one after the other. */
 interface PartOfDrain {
   readonly drain: number;
+  /** -1 for any place but the last. */
   readonly place: number;
 }
 
 /**
  * A first-in first-out queue: `enqueue v`, `dequeue` -> v, or null when it was empty; `drain` -> the list of what it
- * dequeued, one after the other, until it found the queue empty.
+ * dequeued, one after the other, until it found the queue empty, or `{unordered: list}` if their order is unknown.
  */
 export function fifoQueue(initial: readonly Json[] = []): SequentialSpecification<QueueState> {
   return {
@@ -32,8 +33,9 @@ export function fifoQueue(initial: readonly Json[] = []): SequentialSpecificatio
       if (call.f === "enqueue") return [{ values: [...values, call.argument], drains }];
       if (call.f !== "dequeue") return [];
       const part = partOfDrain(call);
-      if (part !== undefined && part.place !== (drains[part.drain] ?? 0)) return [];
-      const taken = part === undefined ? drains : { ...drains, [part.drain]: part.place + 1 };
+      const done = part === undefined ? 0 : (drains[part.drain] ?? 0);
+      if (part !== undefined && part.place !== -1 && part.place !== done) return [];
+      const taken = part === undefined ? drains : { ...drains, [part.drain]: done + 1 };
       const [first, ...rest] = values;
       if (first === undefined)
         return call.result === undefined || call.result === null ? [{ values, drains: taken }] : [];
@@ -68,13 +70,16 @@ function withoutDrains<Recorded extends RecordedCall>(calls: readonly Recorded[]
     const dequeue = { ...call, f: "dequeue" };
     if (call.result === undefined)
       return Array.from({ length: enqueues }, () => ({ ...dequeue, argument: null }));
-    return [...(call.result as readonly Json[]), null].map((result, place) => {
+    const { unordered } = fieldsOf(call.result);
+    return [...((unordered ?? call.result) as readonly Json[]), null].map((result, at, all) => {
+      const place = unordered === undefined || at === all.length - 1 ? at : -1;
       return { ...dequeue, argument: { drain, place }, result };
     });
   });
 }
 
 function refuseNoDrained({ f, result }: Call): string | undefined {
-  if (f !== "drain" || result === undefined || Array.isArray(result)) return undefined;
+  if (f !== "drain" || result === undefined || Array.isArray(fieldsOf(result)["unordered"] ?? result))
+    return undefined;
   return `drain answers the list of what it took, not ${JSON.stringify(result)}`;
 }

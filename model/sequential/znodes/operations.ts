@@ -183,3 +183,9 @@ export interface WatchEvent {
   readonly path: string;
   readonly zxid: Zxid;
 }
+
+/** True for a create of an ephemeral znode, and for a multi with one. */
+export function createsEphemeral(request: ClientRequest): boolean {
+  if (request.op === "multi") return request.operations.some(createsEphemeral);
+  return request.op === "create" && request.mode.startsWith("ephemeral");
+}

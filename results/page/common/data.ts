@@ -1,3 +1,4 @@
+import type { Observation } from "../../../checkers/observations/observation.ts";
 import type { Outcome, Verdict } from "../../../checkers/verdict.ts";
 
 /**
@@ -65,6 +66,7 @@ export interface CheckedFile {
   readonly verdicts: readonly Verdict[];
   /** Sentences about the history and how it was read. */
   readonly notes: readonly string[];
+  readonly observations?: readonly Observation[] | undefined;
 }
 
 /** A message of the server: these parts of the store have changed. An entry's id, or "" for the index. */

@@ -11,6 +11,7 @@ import type { ViewProps } from "../common/view.ts";
 import { LiveRun } from "../live/run.tsx";
 import { Again, boundsOf } from "./facts/again.tsx";
 import { Exercised } from "./facts/exercised.tsx";
+import { Observations } from "./facts/observations.tsx";
 import { OtherRuns } from "./facts/other-runs.tsx";
 import { RunHistory } from "./run-history.tsx";
 
@@ -47,6 +48,9 @@ function Details({
             />
           ) : null}
           <VerdictSection verdicts={found.verdicts} />
+          {"observations" in found && found.observations !== undefined ? (
+            <Observations observations={found.observations} />
+          ) : null}
           {"notes" in found ? null : <RunFacts id={id} title={title} manifest={found} />}
           <Files listing={listing} />
         </>

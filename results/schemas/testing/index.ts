@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { nightSummarySchema } from "../../nights/summary.ts";
 import { runEvidenceSchema } from "../run-evidence.ts";
-import { outcomeSchema, verdictSchema } from "../verdict.ts";
+import { outcomeSchema, verdictSchema, observationsSchema } from "../verdict.ts";
 
 /** The objects that `--json` prints, one for each command. They are stable: fields may be added, but not changed. */
 
@@ -35,6 +35,7 @@ const checkOutput: z.ZodType = z.object({
           .describe("the object's initial value"),
         seconds: z.number().nonnegative().describe("time until the verdict, without reading the file"),
         checks: z.array(verdictSchema),
+        observations: observationsSchema.optional(),
       }),
     )
     .optional(),

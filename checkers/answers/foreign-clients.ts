@@ -1,0 +1,64 @@
+import { isRecord } from "../../model/json.ts";
+import {
+  type TransactionBody,
+  type ZnodeTree,
+  openAcl,
+  isPermitted,
+  permission,
+  childPath,
+} from "../../model/sequential/znodes/index.ts";
+
+/** What is known about a history that was taken from the traffic of other people's clients. */
+export interface ForeignClients {
+  /** The function that has replaced the data in the history; "unknown" if its key is lost. By default the data are there. */
+  readonly disguise?: ((data: string) => string) | "unknown" | undefined;
+}
+
+/** The errors that depend on identities, addresses and settings, which traffic does not show. */
+export const circumstantialErrors: ReadonlySet<string | undefined> = new Set([
+  "NoAuth",
+  "InvalidACL",
+  "QuotaExceeded",
+  "Unimplemented",
+  "NotReadOnly",
+]);
+
+/**
+ * A request, a transaction or a result with only what traffic shows reliably: every ACL becomes the open one. `isPlain` is true if
+ * its data come from a log, and not from the history.
+ */
+export function comparable<Value>(value: Value, { disguise }: ForeignClients, isPlain: boolean): Value {
+  const change = (part: unknown, name?: string): unknown => {
+    if (name === "acl" || name === "identities") return name === "acl" ? openAcl : undefined;
+    if (name === "data" && typeof part === "string")
+      return disguise === "unknown" ? "" : isPlain && disguise !== undefined ? disguise(part) : part;
+    if (Array.isArray(part)) return part.map((each) => change(each));
+    return isRecord(part)
+      ? Object.fromEntries(Object.entries(part).map(([key, each]) => [key, change(each, key)]))
+      : part;
+  };
+  return change(value) as Value;
+}
+
+/** The paths that not everybody could read at some time. Whether a client gets their events depends on who it is. */
+export class RestrictedPaths {
+  readonly #paths = new Set<string>();
+
+  constructor(tree: ZnodeTree) {
+    const waiting = ["/"];
+    for (let path = waiting.pop(); path !== undefined; path = waiting.pop()) {
+      const node = tree.node(path);
+      if (node !== undefined && !isPermitted(node.acl, permission.read, [])) this.#paths.add(path);
+      for (const name of node?.children ?? []) waiting.push(childPath(path, name));
+    }
+  }
+
+  note(body: TransactionBody): void {
+    for (const part of body.type === "multi" ? body.transactions : [body])
+      if ("acl" in part && !isPermitted(part.acl, permission.read, [])) this.#paths.add(part.path);
+  }
+
+  has(path: string): boolean {
+    return this.#paths.has(path);
+  }
+}

@@ -1,0 +1,16 @@
+import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
+import { observeHolders } from "./holders.ts";
+import type { Observation } from "./observation.ts";
+import { observeHerds, observeLoad, observeSessions } from "./traffic.ts";
+
+export type { Observation } from "./observation.ts";
+
+/** Says what the clients in a history did, without knowing their application. These are guesses, never verdicts. O(n log n). */
+export function observe(history: ZookeeperHistory): readonly Observation[] {
+  return [
+    ...observeHolders(history),
+    observeSessions(history),
+    observeHerds(history),
+    ...observeLoad(history),
+  ].filter(({ rows }) => rows.length > 0);
+}

@@ -1,0 +1,17 @@
+/** Something that an application did, as a sentence and a table. */
+export interface Observation {
+  /** "holders", "sessions". */
+  readonly name: string;
+  readonly summary: string;
+  readonly columns: readonly string[];
+  /** At most `rowsMax`. */
+  readonly rows: readonly (readonly (string | number)[])[];
+}
+
+export const rowsMax = 200;
+
+/** From ns, with three decimals. */
+export const seconds = (ns: number): number => Math.round(ns / 1e6) / 1000;
+
+/** "1 session", "2 sessions". */
+export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;

@@ -1,0 +1,28 @@
+import type { SessionEvent } from "../../../model/index.ts";
+import type { Step } from "./steps.ts";
+import type { WatchStep, ZookeeperHistory } from "./zookeeper-history.ts";
+
+/** Something that happened at one event of a history. */
+export type Moment = { readonly index: number } & (
+  | { readonly asked: Step }
+  | { readonly answered: Step }
+  | { readonly watch: WatchStep }
+  | { readonly life: SessionEvent }
+);
+
+/** All answers, watch events and events of sessions, and the invocations of the steps in `asked`, in order. */
+export function* inOrderOfEvents(
+  { answered, watches, sessions }: ZookeeperHistory,
+  asked: readonly Step[] = [],
+): Generator<Moment> {
+  const others: Moment[] = [
+    ...asked.map((step) => ({ index: step.invokedAt, asked: step })),
+    ...watches.map((watch) => ({ index: watch.index, watch })),
+    ...sessions.map(({ index, what }) => ({ index, life: what })),
+  ].sort((a, b) => b.index - a.index);
+  for (const step of answered) {
+    while ((others.at(-1)?.index ?? Infinity) < step.completedAt) yield others.pop()!;
+    yield { index: step.completedAt, answered: step };
+  }
+  yield* others.reverse();
+}

@@ -1,0 +1,70 @@
+import { type Zxid, formatZxid } from "../../../model/zxid.ts";
+import { PromiseCheck } from "../../promise-check.ts";
+import { EventReference } from "../../recorded-events.ts";
+import type { Verdict } from "../../verdict.ts";
+import type { Step } from "../history/steps.ts";
+import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
+import { nameOf } from "../promises/describe.ts";
+
+/** A handshake names the newest zxid that its client has seen, on whichever server. No answer after it may be older. O(n). */
+export function checkResumedSessions({ steps, sessions, events }: ZookeeperHistory): PromiseCheck {
+  const promise = new PromiseCheck(
+    "resumed-sessions",
+    "A server accepts a client only if it has all that the client has seen.",
+  );
+  const seen = new Map<string, { readonly zxid: Zxid; readonly index: number }>();
+  let next = 0;
+  for (const step of steps) {
+    for (
+      let life = sessions[next];
+      life !== undefined && life.index < step.invokedAt;
+      life = sessions[++next]
+    ) {
+      const { what, index } = life;
+      if (what.f === "connect" && what.lastZxidSeen > 0)
+        seen.set(`${what.session} ${what.server}`, { zxid: what.lastZxidSeen, index });
+    }
+    const before = seen.size > 0 && step.zxid > 0 ? seen.get(`${step.session} ${step.server}`) : undefined;
+    if (before === undefined) continue;
+    seen.delete(`${step.session} ${step.server}`);
+    promise.checked();
+    if (step.zxid < before.zxid)
+      promise.broken(
+        `${step.server} answered ${nameOf(step)} at ${formatZxid(step.zxid)}, although the client had seen ${formatZxid(before.zxid)}`,
+        step.reply,
+        [new EventReference(events, before.index)],
+      );
+  }
+  return promise;
+}
+
+/** A write that began more than the clocks' error after an answer has a greater zxid than that answer. O(n). */
+export function checkWritesAcrossClocks(
+  { positioned, answered, events }: ZookeeperHistory,
+  errorMs: number,
+): Verdict {
+  const promise = new PromiseCheck(
+    "writes-across-servers",
+    "A write follows everything that any server had answered before it began.",
+  );
+  let newest: Step | undefined;
+  let next = 0;
+  for (const step of positioned) {
+    const surelyBefore = events.timeAt(step.invokedAt) - 1e6 * errorMs;
+    for (
+      let old = answered[next];
+      old !== undefined && events.timeAt(old.completedAt) < surelyBefore;
+      old = answered[++next]
+    )
+      if (old.zxid > (newest?.zxid ?? 0)) newest = old;
+    if (newest === undefined) continue;
+    promise.checked();
+    if (step.zxid <= newest.zxid)
+      promise.broken(
+        `${nameOf(step)} got zxid ${formatZxid(step.zxid)}, not above ${formatZxid(newest.zxid)} of ${nameOf(newest)}, which was answered before it began`,
+        step.reply,
+        [newest.reply, step.invocation],
+      );
+  }
+  return promise.verdict(`writes fit real time, if the clocks differ by ${errorMs} ms at most`, "writes");
+}

@@ -1,0 +1,241 @@
+import { type Zxid, formatZxid } from "../../../model/zxid.ts";
+import { firstThat } from "../../ascending.ts";
+import { PromiseCheck } from "../../promise-check.ts";
+import { EventReference } from "../../recorded-events.ts";
+import { inOrderOfEvents } from "../history/moments.ts";
+import type { Step } from "../history/steps.ts";
+import type { WatchStep, ZookeeperHistory } from "../history/zookeeper-history.ts";
+import { nameOf } from "../promises/describe.ts";
+import { eventOf, isSet, pathsUpwards, watchesOf } from "../watches/watch-kinds.ts";
+import { describeChange } from "./contradictions.ts";
+import { type HistoryFacts, type KnownChange, changeAfter } from "./facts.ts";
+
+/** A known change that a watch has to report. */
+interface Owed {
+  readonly step: Step;
+  readonly path: string;
+  readonly change: KnownChange;
+}
+
+/** The changes that a persistent watch has to report, in order, and how many of them are past. */
+interface Standing {
+  readonly owed: readonly Owed[];
+  next: number;
+}
+
+/** What is known of the watches of one connection. Its keys are "data PATH" and "children PATH". */
+class ConnectionWatches {
+  /** True if the history has it from its handshake on. */
+  readonly isWhole: boolean;
+  readonly owed = new Map<string, Owed>();
+  /** The least zxid in `owed`, or a smaller one. */
+  firstOwed: Zxid = Infinity;
+  /** By path. */
+  readonly standing = new Map<string, Standing>();
+  /** The one-shot watches that may be set. */
+  readonly armed = new Set<string>();
+  /** The paths that may have a persistent watch. */
+  readonly persistent = new Set<string>();
+  /** The events since the last answer, as "type path". */
+  readonly received = new Set<string>();
+  /** The watches of requests without an answer yet, with the number of these requests. */
+  readonly asked = new Map<string, number>();
+
+  constructor(isWhole: boolean) {
+    this.isWhole = isWhole;
+  }
+}
+
+/**
+ * Finds watches that stayed silent although their connection got an answer from after a known change, and events without a
+ * watch. It judges only watches whose request is in the history. O(n log n) for one-shot watches.
+ */
+export function checkKnownWatches(history: ZookeeperHistory, facts: HistoryFacts): PromiseCheck {
+  return new KnownWatches(history, facts).check();
+}
+
+class KnownWatches {
+  readonly #promise = new PromiseCheck(
+    "watches",
+    "A watch reports a change once, and before its client can read the change.",
+  );
+  readonly #history: ZookeeperHistory;
+  readonly #facts: HistoryFacts;
+  /** By session and server. */
+  readonly #connections = new Map<string, ConnectionWatches>();
+  /** Before 3.9, a watch replaces one of another mode on its path. Only from 3.9 on do events have zxids. */
+  readonly #modesCoexist: boolean;
+
+  constructor(history: ZookeeperHistory, facts: HistoryFacts) {
+    this.#history = history;
+    this.#facts = facts;
+    this.#modesCoexist = history.watches.some(({ zxid }) => zxid > 0);
+  }
+
+  check(): PromiseCheck {
+    const { watching } = this.#history;
+    if (watching.length === 0) return this.#promise;
+    for (const moment of inOrderOfEvents(this.#history, watching)) {
+      if ("life" in moment) {
+        const { life } = moment;
+        if ("server" in life)
+          this.#connections.set(
+            `${life.session} ${life.server}`,
+            new ConnectionWatches(life.f === "connect"),
+          );
+      } else if ("watch" in moment)
+        this.#fired(this.#of(moment.watch.session, moment.watch.server), moment.watch);
+      else if ("asked" in moment) this.#ask(moment.asked, 1);
+      else this.#answered(moment.answered);
+    }
+    return this.#promise;
+  }
+
+  #of(session: string, server: string): ConnectionWatches {
+    let own = this.#connections.get(`${session} ${server}`);
+    if (own === undefined)
+      this.#connections.set(`${session} ${server}`, (own = new ConnectionWatches(false)));
+    return own;
+  }
+
+  /** An event may overtake the answer to the request that set its watch. */
+  #ask(step: Step, by: 1 | -1): void {
+    const own = this.#of(step.session, step.server);
+    for (const {
+      kinds: [kind],
+      path,
+    } of watchesOf(step)) {
+      const key = `${kind} ${path}`;
+      if (kind === "data" || kind === "children") own.asked.set(key, (own.asked.get(key) ?? 0) + by);
+      else own.persistent.add(path);
+      if (own.asked.get(key) === 0) own.asked.delete(key);
+    }
+  }
+
+  #fired(own: ConnectionWatches, { type, path, index }: WatchStep): void {
+    const keys = kindsEndedBy(type).map((kind) => `${kind} ${path}`);
+    const isExplained =
+      keys.some((key) => own.armed.has(key) || own.asked.has(key)) ||
+      pathsUpwards(path).some((above) => own.persistent.has(above));
+    if (own.isWhole && keys.length > 0 && !isExplained)
+      this.#promise.broken(
+        `event ${index} reports ${type} ${path} to a connection without such a watch`,
+        new EventReference(this.#history.events, index),
+      );
+    if (own.isWhole || keys.some((key) => own.owed.has(key))) this.#promise.checked();
+    for (const key of keys) own.owed.delete(key);
+    for (const key of keys) own.armed.delete(key);
+    own.received.add(`${type} ${path}`);
+  }
+
+  #answered(step: Step): void {
+    const own = this.#of(step.session, step.server);
+    const { op, path, zxid } = step;
+    // A server removes the watches of a session before it deletes its znodes.
+    if (zxid > 0 && op !== "closeSession") this.#findSilent(own, step);
+    if (op === "removeWatches" || (op === "addWatch" && !this.#modesCoexist))
+      for (const kind of ["data", "children"]) own.owed.delete(`${kind} ${path}`);
+    const wanted = watchesOf(step);
+    if (op === "removeWatches") own.standing.delete(path);
+    for (const {
+      kinds: [kind],
+      path: watched,
+      list,
+    } of isSet(step) ? wanted : []) {
+      const isOneShot = kind === "data" || kind === "children";
+      if (isOneShot) own.armed.add(`${kind} ${watched}`);
+      if (!this.#modesCoexist) own.standing.delete(watched);
+      if (zxid <= 0) continue;
+      // An old server reports the changes that setWatches finds with the mode that the path had last.
+      if (!isOneShot && (this.#modesCoexist || list === undefined))
+        own.standing.set(watched, this.#standing(step, watched, kind === "recursive"));
+      else if (isOneShot) this.#owe(own, step, kind, watched);
+    }
+    if (wanted.length > 0) this.#ask(step, -1);
+    if (zxid > 0) own.received.clear();
+  }
+
+  #findSilent(own: ConnectionWatches, step: Step): void {
+    const report = ({ step: setting, path, change }: Owed): void =>
+      this.#promise.broken(
+        `the watch that ${nameOf(setting)} set did not report for ${path} ${describeChange(change)} before ${nameOf(step)} was answered at ${formatZxid(step.zxid)}`,
+        step.reply,
+        [setting.reply, change.shownBy],
+      );
+    if (own.firstOwed <= step.zxid) {
+      own.firstOwed = Infinity;
+      for (const [key, owed] of own.owed) {
+        if (owed.change.zxid > step.zxid) own.firstOwed = Math.min(own.firstOwed, owed.change.zxid);
+        else if (own.owed.delete(key)) report(owed);
+      }
+    }
+    for (const watch of own.standing.values())
+      for (
+        let owed = watch.owed[watch.next];
+        owed !== undefined && owed.change.zxid <= step.zxid;
+        owed = watch.owed[++watch.next]
+      )
+        if (!own.received.has(`${eventOf[owed.change.type]} ${owed.path}`)) report(owed);
+  }
+
+  #owe(own: ConnectionWatches, step: Step, kind: "data" | "children", path: string): void {
+    const facts = this.#facts.byPath.get(path);
+    const key = `${kind} ${path}`;
+    // setWatches reports a missed change at once, instead of setting the watch.
+    if (
+      facts === undefined ||
+      own.owed.has(key) ||
+      (step.op === "setWatches" && [...own.received].some((each) => each.endsWith(` ${path}`)))
+    )
+      return;
+    const changes = [
+      changeAfter(kind === "children" ? facts.childChanges : facts.changes, step.zxid),
+      kind === "data" ? this.#facts.endOfOwner(step.stat) : undefined,
+    ];
+    const [change] = changes.filter((each) => each !== undefined).sort((a, b) => a.zxid - b.zxid);
+    if (change === undefined || change.zxid <= step.zxid) return;
+    if (this.#mayBeHidden(step, path, step.readsTree && step.outcome === "ok"))
+      return this.#promise.notJudged("an ACL may hide them");
+    own.owed.set(key, { step, path, change });
+    own.firstOwed = Math.min(own.firstOwed, change.zxid);
+  }
+
+  #standing(step: Step, watched: string, isRecursive: boolean): Standing {
+    const { byPath } = this.#facts;
+    const paths = isRecursive
+      ? [...byPath.keys()].filter(
+          (path) => path === watched || path.startsWith(watched === "/" ? watched : `${watched}/`),
+        )
+      : [watched];
+    const owed = paths.flatMap((path) => {
+      const { changes = [], childChanges = [] } = byPath.get(path) ?? {};
+      const later = [...changes, ...(isRecursive ? [] : childChanges)].filter(({ zxid }) => zxid > step.zxid);
+      if (later.length === 0 || !this.#mayBeHidden(step, path, false))
+        return later.map((change) => ({ step, path, change }));
+      this.#promise.notJudged("an ACL may hide them", later.length);
+      return [];
+    });
+    return { owed: owed.sort((a, b) => a.change.zxid - b.change.zxid), next: 0 };
+  }
+
+  /** A server sends an event only to a client that may read the znode. Somebody outside the history may have set its ACL. */
+  #mayBeHidden({ session, zxid }: Step, path: string, hasRead: boolean): boolean {
+    const { sightings = [], changes = [] } = this.#facts.byPath.get(path) ?? {};
+    const from = firstThat(sightings.length, (at) => sightings[at]!.step.zxid > zxid);
+    if ((sightings[from]?.stat.aversion ?? 0) > 0 || this.#facts.hasNewAcl(path)) return true;
+    if (hasRead) return false;
+    const isReadLater = sightings.some(
+      ({ step }, at) => at >= from && step.session === session && step.op === "getData",
+    );
+    const isCreatedOpenly = changes.some(
+      ({ type, zxid: at }) => type === "created" && this.#facts.isOpenlyCreated(path, at),
+    );
+    return !isReadLater && (!isCreatedOpenly || this.#history.unreadable.has(path));
+  }
+}
+
+function kindsEndedBy(type: string): readonly string[] {
+  if (type === "NodeChildrenChanged") return ["children"];
+  if (type === "NodeDeleted") return ["data", "children"];
+  return type === "NodeCreated" || type === "NodeDataChanged" ? ["data"] : [];
+}

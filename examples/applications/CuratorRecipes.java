@@ -1,0 +1,61 @@
+import java.util.concurrent.TimeUnit;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.framework.recipes.atomic.DistributedAtomicLong;
+import org.apache.curator.framework.recipes.cache.CuratorCache;
+import org.apache.curator.framework.recipes.leader.LeaderLatch;
+import org.apache.curator.framework.recipes.locks.InterProcessMutex;
+import org.apache.curator.retry.RetryNTimes;
+import org.apache.zookeeper.CreateMode;
+
+/** An ordinary Curator application. It knows nothing of zabcheck. */
+public class CuratorRecipes {
+  interface Task {
+    void run(int round) throws Exception;
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    for (int i = 0; i < 4; i++) start(arguments[0], "member-" + i);
+  }
+
+  static void start(String servers, String name) throws Exception {
+    CuratorFramework client = CuratorFrameworkFactory.newClient(servers, 4000, 4000, new RetryNTimes(10, 300));
+    client.start();
+    client.blockUntilConnected();
+    Runtime.getRuntime().addShutdownHook(new Thread(client::close));
+    CuratorCache.build(client, "/settings").start();
+    new LeaderLatch(client, "/leader", name).start();
+
+    InterProcessMutex lock = new InterProcessMutex(client, "/lock");
+    repeat(100, round -> {
+      if (!lock.acquire(3, TimeUnit.SECONDS)) return;
+      try {
+        client.create().orSetData().forPath("/ledger", (name + " " + round).getBytes());
+      } finally {
+        lock.release();
+      }
+    });
+
+    DistributedAtomicLong counter = new DistributedAtomicLong(client, "/counter", new RetryNTimes(3, 10));
+    repeat(100, round -> counter.increment());
+
+    repeat(500, round -> {
+      client.create().orSetData().creatingParentContainersIfNeeded().forPath("/settings/" + round % 3, name.getBytes());
+      client.create().creatingParentContainersIfNeeded().withMode(CreateMode.EPHEMERAL).forPath("/jobs/" + name + "/" + round);
+      client.delete().guaranteed().forPath("/jobs/" + name + "/" + round);
+    });
+  }
+
+  static void repeat(int pauseMs, Task task) {
+    new Thread(() -> {
+      for (int round = 0; ; round++) {
+        try {
+          Thread.sleep(pauseMs);
+          task.run(round);
+        } catch (Exception failure) {
+          System.err.println(failure);
+        }
+      }
+    }).start();
+  }
+}

@@ -1,0 +1,20 @@
+# Sourced by the other scripts. `jars NAME ARTIFACT...` prints a class path with these artifacts, which Maven fetches once.
+jars() {
+  folder="${XDG_CACHE_HOME:-$HOME/.cache}/zabcheck/application-$1"
+  shift
+  if [ ! -d "$folder/lib" ]; then
+    mkdir -p "$folder"
+    {
+      echo '<project><modelVersion>4.0.0</modelVersion><groupId>a</groupId><artifactId>a</artifactId><version>1</version><dependencies>'
+      for artifact in "$@"; do
+        echo "$artifact" | sed -E 's|(.*):(.*):(.*)|<dependency><groupId>\1</groupId><artifactId>\2</artifactId><version>\3</version></dependency>|'
+      done
+      echo '</dependencies></project>'
+    } >"$folder/pom.xml"
+    mvn -q -B -f "$folder/pom.xml" dependency:copy-dependencies -DincludeScope=runtime -DoutputDirectory="$folder/partial" >&2 || return 1
+    mv "$folder/partial" "$folder/lib"
+  fi
+  echo "$folder/lib/*"
+}
+
+small_java="java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC"

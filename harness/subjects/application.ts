@@ -1,0 +1,91 @@
+import { createWriteStream, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { Dialogue, Recording } from "../../clusters/index.ts";
+import { OperationError } from "../../model/index.ts";
+import type { RunContext } from "../clients/run-context.ts";
+import { type Body, startBody } from "./body.ts";
+import { ClientNetwork } from "./client-network.ts";
+
+/** How long an application may take to get its first answer. */
+const startMs = 180_000;
+/** How long it may take to end after SIGTERM. */
+const farewellMs = 10_000;
+const pollMs = 50;
+
+/** The process of the event that says how an application ended by itself. */
+export const applicationProcess = "application";
+
+/** An unmodified application as the only client of a run. It reaches each server through a relay, which records its traffic. */
+export class Application {
+  readonly #command: string;
+  readonly #context: RunContext;
+  readonly #log: string;
+  #network: ClientNetwork | undefined;
+  #body: Body | undefined;
+  #hasAnswers = false;
+  #ending: string | undefined;
+  #isOver = false;
+
+  constructor(command: string, context: RunContext) {
+    this.#command = command;
+    this.#context = context;
+    this.#log = join(dirname(context.recorder.path), "app.log");
+  }
+
+  async start(): Promise<void> {
+    const context = this.#context;
+    const recording = new Recording({
+      record: (event) => {
+        this.#hasAnswers ||= event.zxid !== undefined;
+        context.record(event);
+      },
+      processes: { first: 0, step: context.options.workers + 1 },
+    });
+    this.#network = await ClientNetwork.open(
+      context.cluster.endpoints?.() ?? new Map(),
+      (server) => new Dialogue(recording, "the application", server, true),
+    );
+    const environment = { ZABCHECK_SERVERS: this.#network.addresses, ZABCHECK_FOLDER: dirname(this.#log) };
+    const body = (this.#body = await startBody({ command: this.#command, environment }));
+    const log = createWriteStream(this.#log).on("error", () => undefined);
+    for (const output of [body.stdout, body.stderr]) output.pipe(log, { end: false });
+    void body.ended.then((how) => {
+      log.end(() => (this.#ending = how));
+      if (!this.#isOver)
+        context.record({ process: applicationProcess, type: "info", f: "ended", value: how });
+      return how;
+    });
+  }
+
+  /** Resolves after its first answer. Throws OperationError if it fails, or does not connect. */
+  async begun(): Promise<void> {
+    for (let waitedMs = 0; !this.#hasAnswers && !this.#context.stopping; waitedMs += pollMs) {
+      // A script may leave its programs running, and end.
+      const hasFailed = this.#ending !== undefined && this.#ending !== "exit code 0";
+      if (hasFailed || waitedMs > (this.#ending === undefined ? startMs : farewellMs)) {
+        const last = readFileSync(this.#log, "utf8").trim().split("\n").at(-1)!.slice(0, 200);
+        const what =
+          this.#ending === undefined
+            ? `got no answer in ${startMs / 1000} s`
+            : `ended with ${this.#ending} before it got an answer`;
+        throw new OperationError(
+          "program",
+          `'${this.#command}' ${what}${last === "" ? "" : `; it last wrote ${JSON.stringify(last)}`}`,
+          `let it connect to $ZABCHECK_SERVERS; all that it wrote is in ${this.#log}`,
+        );
+      }
+      await this.#context.sleep(pollMs);
+    }
+  }
+
+  /** Asks it to end, so that it can close its sessions, and then kills what is left. Idempotent. */
+  async stop(): Promise<void> {
+    if (this.#isOver) return;
+    this.#isOver = true;
+    this.#body?.terminate?.();
+    await Promise.race([this.#body?.ended, delay(farewellMs, undefined, { ref: false })]);
+    this.#body?.kill();
+    await this.#network?.close();
+  }
+}

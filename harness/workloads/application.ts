@@ -1,0 +1,15 @@
+import { checkPartial } from "../../checkers/index.ts";
+import { InputError } from "../../model/index.ts";
+import type { Workload } from "./workload.ts";
+
+/** How the traffic of `--app` is judged. Its clients are in `subjects/application.ts`. */
+export const application: Workload = {
+  name: "app",
+  work() {
+    throw new InputError("the workload app needs a command", "give it with --app");
+  },
+  // A client that learns the servers' own addresses can bypass the recording.
+  checks: [{ name: "zookeeper", run: (history) => checkPartial(history, { hasOneClock: true }) }],
+  needsLogs: true,
+  isForeign: true,
+};

@@ -1,0 +1,18 @@
+import type { ServerDefect } from "../defect.ts";
+
+export const zookeeper2332: ServerDefect = {
+  id: "ZOOKEEPER-2332",
+  summary: "A server whose last transaction log is empty refuses to start.",
+  loses: "a server",
+  needs: "a full disk, or a crash, when a new log begins",
+  seenOn: ["3.8.7"],
+  method: "FileTxnLog.FileTxnIterator.goToNextLog",
+  fixedIn: ["3.9.3"],
+  logPatterns: [
+    {
+      pattern: /Unable to run quorum server[\s\S]{0,900}?[Cc]aused by:? java\.io\.EOFException/,
+      summary: "A transaction log lacks its header, and it refuses to start.",
+      preventsStart: true,
+    },
+  ],
+};

@@ -1,0 +1,12 @@
+import type { ServerDefect } from "../defect.ts";
+
+export const zookeeper2725: ServerDefect = {
+  id: "ZOOKEEPER-2725",
+  summary: "A multi that creates an ephemeral znode does not upgrade its local session, and is refused.",
+  loses: "nothing that was promised",
+  needs: "local sessions",
+  method: "QuorumZooKeeperServer.checkUpgradeSession",
+  since: ["3.5.3"],
+  fixedIn: ["3.5.4"],
+  symptoms: ["does not upgrade a local session"],
+};

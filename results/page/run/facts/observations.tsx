@@ -1,0 +1,55 @@
+import type { ComponentChild } from "preact";
+import type { Observation } from "../../../../checkers/observations/observation.ts";
+import { Data } from "../../common/text.tsx";
+
+/** What an application did. */
+export function Observations({
+  observations,
+}: {
+  readonly observations: readonly Observation[];
+}): ComponentChild {
+  return (
+    <section id="observations">
+      <h2>
+        What the application did <span class="note">guessed from its requests; these are not verdicts</span>
+      </h2>
+      {observations.map(({ name, summary, columns, rows }, at) => (
+        <details key={name} open={at === 0}>
+          <summary>
+            <b>{name}</b> <Data text={summary} max={400} />
+          </summary>
+          <div class="scroll tall">
+            <table>
+              <thead>
+                <tr>
+                  {columns.map((column, i) => (
+                    <th key={column} class={typeof rows[0]?.[i] === "number" ? "number" : undefined}>
+                      {column}
+                    </th>
+                  ))}
+                </tr>
+              </thead>
+              <tbody>
+                {rows.map((row, i) => (
+                  <tr key={i}>
+                    {row.map((cell, k) =>
+                      typeof cell === "number" ? (
+                        <td key={k} class="number">
+                          {cell}
+                        </td>
+                      ) : (
+                        <td key={k}>
+                          <Data text={cell} />
+                        </td>
+                      ),
+                    )}
+                  </tr>
+                ))}
+              </tbody>
+            </table>
+          </div>
+        </details>
+      ))}
+    </section>
+  );
+}
