@@ -59,18 +59,20 @@ const usualReleases = [defaultRelease, previousRelease, "3.6.4"];
 const dockerTimeMs = 3_600_000;
 /** Short runs with different settings find more than long ones. */
 const runMs = 40_000;
+/** Long enough that each aimed fault has its turn. */
+const aimedMs = 90_000;
 const quietMs = 6000;
 /** The share of the time for runs without faults. */
 const quietShare = 0.2;
 
-/** The parts of the plan `docker`, with their shares of its runs. The first ones find the most. */
+/** The parts of the plan `docker`, with their shares of its time. The first ones find the most. */
 const dockerParts = [
-  { share: 0.2, workloads: ["api"], faults: ["aimed"], rate: 600 },
+  { share: 0.25, workloads: ["api"], faults: ["aimed"], rate: 600 },
   { share: 0.2, workloads: ["api"], faults: ["no-disks"], rate: 1000 },
   // These show every loss of a write or of a session, and few enough writes allow a DIFF.
-  { share: 0.15, workloads: ["register", "set", "sessions"], faults: ["aimed"] },
+  { share: 0.2, workloads: ["register", "set", "sessions"], faults: ["aimed"] },
   {
-    share: 0.35,
+    share: 0.25,
     workloads: workloadNames.filter((name) => name !== "api"),
     faults: ["no-disks"],
     rate: 1000,
@@ -96,25 +98,37 @@ async function dockerPlan(
     faults: ["none"],
     ...common,
     time: formatDuration(quietMs),
-    seeds: seedsFor(quietRuns, releases.length),
-    runsMax: quietRuns,
   };
+  // Watching the disks slows the servers down, so one run does it.
+  const watchedRuns = Math.min(1, quietRuns - 1);
+  const quietParts = [
+    { ...quiet, seeds: seedsFor(quietRuns, releases.length), runsMax: quietRuns - watchedRuns },
+    { ...quiet, diskEvents: true, seeds: 1, runsMax: watchedRuns },
+  ].filter(({ runsMax }) => runsMax > 0);
   const leftMs = timeMs - (quietRuns / parallel) * (quietMs + dockerOverheadMs);
-  const total = Math.max(0, Math.floor(leftMs / (runMs + dockerOverheadMs))) * parallel;
-  let [shares, planned] = [0, 0];
+  let [dueMs, plannedMs] = [0, 0];
   const runs = dockerParts.flatMap(({ share, ...part }) => {
-    shares += share;
-    const runsMax = Math.min(total, Math.ceil(shares * total - 0.01)) - planned;
-    planned += runsMax;
+    const time = part.faults[0] === "aimed" ? aimedMs : runMs;
+    const eachMs = time + dockerOverheadMs;
+    dueMs += share * leftMs;
+    const rounds = Math.max(
+      0,
+      Math.min(
+        Math.max(1, Math.round((dueMs - plannedMs) / eachMs)),
+        Math.floor((leftMs - plannedMs) / eachMs),
+      ),
+    );
+    plannedMs += rounds * eachMs;
+    const runsMax = rounds * parallel;
     const seeds = seedsFor(runsMax, releases.length * part.workloads.length);
-    return runsMax === 0 ? [] : [{ ...part, ...common, time: formatDuration(runMs), seeds, runsMax }];
+    return runsMax === 0 ? [] : [{ ...part, ...common, time: formatDuration(time), seeds, runsMax }];
   });
   return {
     name: "docker",
     ...budget(timeMs),
     fillsTime: true,
     keep: { days: 30, size: "40g" },
-    runs: [quiet, ...runs],
+    runs: [...quietParts, ...runs],
   };
 }
 
