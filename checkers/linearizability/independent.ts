@@ -23,13 +23,19 @@ export function splitByIndependentKey(
   isDeclared: boolean = false,
 ): ReadonlyMap<string, readonly TimedOperation[]> | undefined {
   const byKey = new Map<string, TimedOperation[]>();
+  const keys = new Map<Json, string>();
   let isCertain = isDeclared;
   for (const operation of operations) {
     const { f, argument, result } = operation;
     if (!isTuple(argument)) return undefined;
-    const key = JSON.stringify(argument[0]);
+    const key = keys.get(argument[0]) ?? JSON.stringify(argument[0]);
+    if (typeof argument[0] !== "object") keys.set(argument[0], key);
     const answer = isTuple(result) ? result : undefined;
-    if (result !== undefined && (answer === undefined || JSON.stringify(answer[0]) !== key)) return undefined;
+    if (
+      result !== undefined &&
+      (answer === undefined || (answer[0] !== argument[0] && JSON.stringify(answer[0]) !== key))
+    )
+      return undefined;
     isCertain ||= withoutArgument.has(f) && argument[1] === null;
     isCertain ||= f === "cas" && isTuple(argument[1]) && !Array.isArray(argument[0]);
     const own = { ...operation, argument: argument[1] as Json, result: answer?.[1] };

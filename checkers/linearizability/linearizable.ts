@@ -141,12 +141,14 @@ function untestedBy<State>(
   objects: readonly Obj<State>[],
   specification: SequentialSpecification<State>,
 ): Pick<Verdict, "vacuous" | "detail"> | Pick<Verdict, "verdict" | "detail"> | undefined {
+  const isTelling = (operation: TimedOperation): boolean =>
+    operation.return !== Infinity && specification.effect?.(operation) === undefined;
+  if (objects.some(({ check }) => check.operations.some(isTelling))) return undefined;
   const operations = objects.flatMap(({ check }) => check.operations);
   if (operations.length === 0) return { vacuous: true, detail: "the history has no operations" };
   const answered = operations.filter((operation) => operation.return !== Infinity);
   if (answered.length === 0)
     return { verdict: "unknown", detail: "no operation was answered, so nothing was tested" };
-  if (answered.some((operation) => specification.effect?.(operation) === undefined)) return undefined;
   const functions = [...new Set(answered.map(({ f }) => f))].join(" and ");
   const detail = `only ${functions} was answered, which is possible at any time, so nothing was tested`;
   return { vacuous: true, detail };

@@ -54,7 +54,8 @@ export class EventList {
     const value = inKeyOrder(
       event.f === "drain" && wasSet(event.value) ? { unordered: event.value } : event.value,
     );
-    this.#events.push({ index: 0, time: 0, ...event, value });
+    const { process, type, f } = event;
+    this.#events.push(Object.assign({ index: 0, time: 0, process, type, f, value }, event, { value }));
     this.#places.push(place);
   }
 

@@ -51,23 +51,21 @@ export class JepsenLogReader implements HistoryReader {
   }
 
   #line(coloured: string): void {
-    const text = stripVTControlCharacters(coloured);
-    const match = operation.exec(structured.test(text) ? messageOf(text) : text.replace(bracketed, "$1"));
+    const text = coloured.includes("\u001B") ? stripVTControlCharacters(coloured) : coloured;
+    const match = operation.exec(
+      structured.test(text) ? messageOf(text) : (bracketed.exec(text)?.[1] ?? text),
+    );
     if (match === null) return;
     const [, name, type, f, rest = ""] = match as unknown as [string, string, EventType, string, string?];
     const process = /^\d+$/.test(name) ? Number(name) : this.#texts.own(name.replace(/^:/, ""));
     const isAnswer = type === "invoke" || type === "ok";
     const { value, error } = this.#valueOf(rest, isAnswer && typeof process === "number");
-    this.#list.add(
-      {
-        process,
-        type: this.#texts.own(type) as EventType,
-        f: this.#texts.own(f),
-        value,
-        ...(error === "" ? {} : { error }),
-      },
-      { line: this.#lines.line, time: undefined, index: undefined },
-    );
+    const event = { process, type: this.#texts.own(type) as EventType, f: this.#texts.own(f), value };
+    this.#list.add(error === "" ? event : { ...event, error }, {
+      line: this.#lines.line,
+      time: undefined,
+      index: undefined,
+    });
   }
 
   /** The first form is the value; what follows it is the error. Only some values matter: others may be any text. */
@@ -75,7 +73,7 @@ export class JepsenLogReader implements HistoryReader {
     if (text.trim() === "") return { value: null, error: "" };
     try {
       const { value, end } = parseFirstEdn(text, this.#texts);
-      return { value, error: this.#texts.own(text.slice(end).trim()) };
+      return { value, error: end === text.length ? "" : this.#texts.own(text.slice(end).trim()) };
     } catch (error) {
       if (!(error instanceof EdnError)) throw error;
       if (!matters) return { value: this.#texts.own(text), error: "" };

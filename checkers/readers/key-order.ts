@@ -10,6 +10,7 @@ const depthMax = 50;
 export function inKeyOrder(value: Json, depth: number = 0): Json {
   if (typeof value !== "object" || value === null || depth > depthMax) return value;
   if (Array.isArray(value)) {
+    if (value.every((item) => typeof item !== "object" || item === null)) return value;
     const items = (value as readonly Json[]).map((item) => inKeyOrder(item, depth + 1));
     return items.some((item, at) => item !== value[at]) ? items : value;
   }

@@ -5,7 +5,7 @@ import { type Json, isCapture } from "../../model/index.ts";
 import { etcdClientsIn, historiesIn } from "./directory.ts";
 import type { Format, ParsedHistory, HistoryReader } from "./history-reader.ts";
 import { bytesAt, openFile, unreadable } from "./open-file.ts";
-import { isPacked, unpackChunks, unpackedBytesOf } from "./unpack.ts";
+import { isPacked, unpackChunks, unpackedBytesOf, isGzip } from "./unpack.ts";
 
 const chunkBytes = 1 << 20;
 /** The number of bytes at the beginning of a file from which its format is detected. */
@@ -133,7 +133,31 @@ async function readReport(directory: string, clients: readonly string[]): Promis
 
 /** Like `chunksOf`, for a file that may be compressed by gzip. */
 export function unpackedChunksOf(path: string): AsyncIterable<Uint8Array> | Iterable<Uint8Array> {
-  return isPacked(path) ? unpackChunks(path) : chunksOf(path);
+  const pipe = begunPipes.get(path);
+  begunPipes.delete(path);
+  return pipe ?? (isPacked(path) ? unpackChunks(path) : chunksOf(path));
+}
+
+/** A pipe can be read only once. These are all chunks of those whose beginning was looked at. */
+const begunPipes = new Map<string, AsyncIterable<Uint8Array>>();
+
+/** The first unpacked chunk of a pipe. `unpackedChunksOf` delivers it again. */
+async function peek(path: string): Promise<Uint8Array | undefined> {
+  const raw = await withFirst(chunksOf(path));
+  const { first, all } = isGzip(raw.first) ? await withFirst(unpackChunks(path, raw.all)) : raw;
+  begunPipes.set(path, all);
+  return first;
+}
+
+async function withFirst(
+  chunks: AsyncIterableIterator<Uint8Array> | IterableIterator<Uint8Array>,
+): Promise<{ readonly first: Uint8Array | undefined; readonly all: AsyncIterable<Uint8Array> }> {
+  const first = (await chunks.next()).value as Uint8Array | undefined;
+  async function* all(): AsyncGenerator<Uint8Array> {
+    if (first !== undefined) yield first.slice();
+    for await (const chunk of chunks) yield chunk.slice();
+  }
+  return { first, all: all() };
 }
 
 function isDirectory(path: string): boolean {
@@ -167,9 +191,11 @@ export function* chunksOf(path: string): Generator<Uint8Array, void, undefined> 
   }
 }
 
-/** True for a regular file with a packet capture, which may be compressed. */
+/** True for a file or a pipe with a packet capture, which may be compressed. */
 export async function isCaptureFile(path: string): Promise<boolean> {
-  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) return false;
+  const found = statSync(path, { throwIfNoEntry: false });
+  if (found === undefined || found.isDirectory()) return false;
+  if (!found.isFile()) return isCapture((await peek(path)) ?? new Uint8Array());
   try {
     if (!isPacked(path)) return isCapture(bytesAt(path, 0, 4));
     for await (const chunk of unpackChunks(path)) return isCapture(chunk);

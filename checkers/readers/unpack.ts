@@ -11,9 +11,11 @@ const hint = "if it really is a history, unpack it first: gunzip --keep";
 
 /** True if the file is compressed with gzip. */
 export function isPacked(path: string): boolean {
-  if (!statSync(path).isFile()) return false;
-  const [first, second] = bytesAt(path, 0, 2);
-  return first === 0x1f && second === 0x8b;
+  return statSync(path).isFile() && isGzip(bytesAt(path, 0, 2));
+}
+
+export function isGzip(beginning: Uint8Array | undefined): boolean {
+  return beginning?.[0] === 0x1f && beginning[1] === 0x8b;
 }
 
 /** The size of a file in bytes. For a compressed file, this is the unpacked size from the gzip trailer. */
@@ -26,13 +28,23 @@ export function unpackedBytesOf(path: string): number {
 
 /**
  * Delivers the unpacked bytes of a gzip file, piece by piece. Throws InputError for a damaged file, and for one that unpacks
- * to far more than a history would, before it fills the memory.
+ * to far more than a history would, before it fills the memory. For a pipe, `packed` has its bytes.
  */
-export async function* unpackChunks(path: string): AsyncGenerator<Uint8Array, void, undefined> {
-  const bytesMax = Math.max(harmlessBytes, Math.min(unpackedBytesOf(path), ratioMax * statSync(path).size));
+export async function* unpackChunks(
+  path: string,
+  packed?: AsyncIterable<Uint8Array>,
+): AsyncGenerator<Uint8Array, void, undefined> {
+  const bytesMax =
+    packed !== undefined
+      ? Infinity
+      : Math.max(harmlessBytes, Math.min(unpackedBytesOf(path), ratioMax * statSync(path).size));
   let bytes = 0;
   const [{ createGunzip }, { pipeline }] = await Promise.all([import("node:zlib"), import("node:stream")]);
-  const unpacked = pipeline(createReadStream(path), createGunzip({ chunkSize: chunkBytes }), () => {});
+  const unpacked = pipeline(
+    packed ?? createReadStream(path),
+    createGunzip({ chunkSize: chunkBytes }),
+    () => {},
+  );
   try {
     for await (const chunk of unpacked as AsyncIterable<Uint8Array>) {
       bytes += chunk.length;

@@ -19,16 +19,9 @@ export class ByteStream {
   readonly #listener: StreamListener;
   #next: number | undefined;
   #waiting: { readonly sequence: number; readonly bytes: Buffer }[] = [];
-  #hasChecksums = false;
 
   constructor(listener: StreamListener) {
     this.#listener = listener;
-  }
-
-  /** True if the segment is damaged. Some network cards leave any number in the checksum, so a right one must come first. */
-  isDamaged({ checksum }: Segment): boolean {
-    this.#hasChecksums ||= checksum === "right";
-    return checksum === "wrong" && this.#hasChecksums;
   }
 
   take({ sequence, isSyn, payload }: Segment): void {

@@ -37,6 +37,7 @@ interface Flow {
 
 /** A copy of a packet comes within this many packets. */
 const recentMax = 256;
+const wrongInARowMax = 4;
 
 /**
  * Reads a packet capture in the format pcap or pcapng as a stream, and decodes the connections of ZooKeeper's clients on any
@@ -47,8 +48,9 @@ export class CaptureReader {
   readonly #options: CaptureOptions;
   readonly #recording: Recording;
   readonly #flows = new Map<string, Flow>();
-  readonly #recent = new Map<string, string>();
+  readonly #recent: Segment[] = [];
   readonly #events: CapturedEvent[] = [];
+  readonly #wrongChecksums = new Map<string, number>();
   #hasCopies = false;
   #hasAnswers = false;
   readonly #counts = { packets: 0, shortened: 0, damaged: 0, encrypted: 0, foreign: 0 };
@@ -112,7 +114,7 @@ export class CaptureReader {
     const flow = this.#flowOf(segment);
     const [own, other] = [flow.streams.get(from)!, flow.streams.get(to)!];
     if (flow.isCopy) return;
-    if (own.isDamaged(segment)) return void this.#counts.damaged++;
+    if (this.#isDamaged(segment)) return void this.#counts.damaged++;
     if (this.#isInOtherCapture(segment)) return;
     if (payload === undefined) this.#counts.shortened++;
     else if (flow.known === undefined && payload[0] === 0x17 && payload[1] === 3) this.#counts.encrypted++;
@@ -121,6 +123,15 @@ export class CaptureReader {
     own.take(segment);
     // The other end may still answer, so only the server's end counts.
     if (segment.isEnd && flow.known?.client !== from) this.#close(flow, "the connection was closed");
+  }
+
+  /** Some network cards leave any number in the checksum. Their hosts send many wrong ones in a row. */
+  #isDamaged({ from, checksum }: Segment): boolean {
+    if (checksum === "none") return false;
+    const host = from.slice(0, from.lastIndexOf(":"));
+    const inARow = checksum === "right" ? 0 : (this.#wrongChecksums.get(host) ?? 0) + 1;
+    this.#wrongChecksums.set(host, inARow);
+    return inARow > 0 && inARow <= wrongInARowMax;
   }
 
   #isInOtherCapture({ from, to, sequence, payload }: Segment): boolean {
@@ -137,16 +148,21 @@ export class CaptureReader {
     return false;
   }
 
-  #flowOf({ from, to, isSyn, sequence, acknowledged }: Segment): Flow {
+  #flowOf(segment: Segment): Flow {
+    const { from, to, isSyn, sequence, acknowledged } = segment;
     const key = from < to ? `${from} ${to}` : `${to} ${from}`;
-    const numbers = `${sequence} ${acknowledged}`;
-    const isCopy = (this.#recent.get(numbers) ?? key) !== key;
-    if (!isCopy) this.#recent.set(numbers, key);
-    if (this.#recent.size > recentMax) this.#recent.delete(this.#recent.keys().next().value!);
+    const recent = this.#recent;
+    recent[this.#counts.packets % recentMax] = segment;
     const opening = isSyn && acknowledged === undefined ? sequence : undefined;
     const old = this.#flows.get(key);
     if (old !== undefined && (opening === undefined || opening === old.opening)) return old;
     if (old !== undefined) this.#close(old, "the connection was closed");
+    const isCopy = recent.some(
+      (other) =>
+        other.sequence === sequence &&
+        other.acknowledged === acknowledged &&
+        (other.from !== from || other.to !== to),
+    );
     const streamFrom = (sender: string, receiver: string): readonly [string, ByteStream] => [
       sender,
       new ByteStream({

@@ -180,11 +180,9 @@ export class Dialogue {
     const process = this.#recording.takeProcess();
     this.#isOpen = true;
     this.#inFlight.push({ xid, type, request, process });
-    this.#recording.options.record({
-      ...znodeInvocation(process, request),
-      session: this.#session,
-      server: this.#server,
-    });
+    this.#recording.options.record(
+      Object.assign(znodeInvocation(process, request), { session: this.#session, server: this.#server }),
+    );
   }
 
   #reply(frame: Buffer): void {

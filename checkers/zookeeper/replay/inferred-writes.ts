@@ -133,7 +133,10 @@ export class InferredWrites {
     const node = this.#host.tree.node(path);
     if (node === undefined) return false;
     // The children of a container may have disappeared as silently as the container itself.
-    const isCollected = this.#host.tree.containers.has(path) || this.#host.tree.ttls.has(path);
+    const isCollected =
+      this.#host.tree.containers.has(path) ||
+      this.#host.tree.ttls.has(path) ||
+      this.#mayBeOldContainer(path, node);
     const before: TransactionPlace = { zxid: place.zxid - 0.25, exact: false, seenAt: place.seenAt };
     for (const name of isCollected ? [...(node.children ?? [])] : [])
       if (!this.delete(childPath(path, name), before)) return false;
@@ -171,9 +174,16 @@ export class InferredWrites {
     const kind = ownerKind(owner);
     if (kind === "session" && this.#mayExpire(owner, place))
       options.push({ of: owner, rank: 1, take: () => this.#expire(owner, place) });
-    if ((kind === "container" || kind === "ttl") && childless)
-      options.push({ of: path, rank: 1, take: () => this.#collect(path, place) });
+    const isCollected = kind === "container" || kind === "ttl";
+    if ((isCollected || this.#mayBeOldContainer(path, node)) && childless)
+      options.push({ of: path, rank: isCollected ? 1 : 3, take: () => this.#collect(path, place) });
     return options;
+  }
+
+  /** A Stat shows a container and a TTL node as a persistent one, so only its creation tells them apart. */
+  #mayBeOldContainer(path: string, { czxid, ephemeralOwner }: Readonly<Znode>): boolean {
+    const isOld = czxid < this.#sources.unanswered.floor && path !== "/" && !/^\/zookeeper(\/|$)/.test(path);
+    return isOld && (ephemeralOwner === noOwner || isUnknownSession(ephemeralOwner));
   }
 
   #take(path: string, options: readonly Option[]): boolean {

@@ -154,7 +154,9 @@ export class ReplayState implements TreeListener {
     if (isNew) this.assumeThere(parentPath(path));
     this.tree.observe(path, stat, isNew && data === undefined ? unknownData : data);
     this.trail.set(this.#partial, path, true);
-    if (ownerKind(stat.ephemeralOwner) !== "none") this.trail.add(this.#mortalParents, parentPath(path));
+    // It may be a container or a TTL node, or belong to a session that the history does not have.
+    if (stat.czxid < this.unanswered.floor && !path.startsWith("/zookeeper"))
+      this.trail.add(this.#mortalParents, parentPath(path));
     this.isExcerpt ||= !path.startsWith("/zookeeper/");
   }
 
@@ -184,7 +186,6 @@ export class ReplayState implements TreeListener {
   /** It may disappear with an unknown session. */
   #observeOlder(path: string): void {
     this.observe(path, { ...unknownStat, ephemeralOwner: unknownOwner(path) }, undefined);
-    this.trail.add(this.#mortalParents, parentPath(path));
   }
 
   /** From now on, all children of the node are known, and so is the number of creates below it. */

@@ -1,4 +1,4 @@
-import { createHmac, randomBytes } from "node:crypto";
+import { hash, randomBytes } from "node:crypto";
 import { closeSync, mkdtempSync, openSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -49,19 +49,10 @@ export async function checkCaptures(
 
 /** With a new key each time, nobody can guess a short secret from its hash. */
 function newDisguise(): (data: string) => string {
-  const key = randomBytes(16);
-  // A znode is usually read many times between two writes.
-  const recent = new Map<string, string>([["", ""]]);
-  return (data) => {
-    const hash =
-      recent.get(data) ?? `#${createHmac("sha256", key).update(data).digest("base64url").slice(0, 16)}`;
-    if (recent.size > recentMax) recent.clear();
-    if (data.length < recentMax) recent.set(data, hash);
-    return data === "" ? "" : hash;
-  };
+  const key = randomBytes(16).toString("hex");
+  return (data) => (data === "" ? "" : `#${hash("sha256", key + data, "base64url").slice(0, 16)}`);
 }
 
-const recentMax = 4096;
 const textCharactersMax = 1 << 20;
 
 /** Merges the events of the captures by their times. Returns the warnings about the captures. */

@@ -32,7 +32,7 @@ export interface PartialHistory extends Partiality {
 /** Judges a partial history by its facts. With `--logs`, the znode model also answers each request. Throws InputError. */
 export function judgeWithFacts(
   { steps, events = [], hasOneClock }: PartialHistory,
-  { logs, clockError, disguise }: CheckFlags,
+  { logs, clockError, disguise }: Pick<CheckFlags, "logs" | "clockError" | "disguise">,
 ): HistoryJudgement {
   const disks = logs === undefined ? undefined : readServerDisks(logs);
   const logged = disks && loggedBeside(steps, disks, logs!.join(", "));

@@ -85,8 +85,7 @@ function help(): string {
   );
   return `Files: zabcheck's history.jsonl; Jepsen's history.edn, history.txt and jepsen.log; the same events in
 JSON; reports of etcd's robustness tests. For a directory, such as Jepsen's store/TEST/latest, the best
-history in it is read. Packet captures (pcap, pcapng) of one ensemble are judged together; for one on the standard
-input, add --format pcap. See docs/captures.md.
+history in it is read. Packet captures (pcap, pcapng) of one ensemble are judged together. See docs/captures.md.
 
 Operations: an operation that failed never happened, as in Jepsen. One without an answer may have
 happened at any later time, or never.

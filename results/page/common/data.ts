@@ -114,7 +114,7 @@ export function hrefOf(
 ): string {
   const query = new URLSearchParams(
     Object.entries(parameters).flatMap(([name, value]) =>
-      value === undefined ? [] : [[name, String(value)]],
+      value === undefined ? [] : [[name, String(value)] satisfies [string, string]],
     ),
   ).toString();
   return `#/${view}${path === "" ? "" : `/${encodePath(path)}`}${query === "" ? "" : `?${query}`}`;

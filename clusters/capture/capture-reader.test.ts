@@ -1,0 +1,87 @@
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import type { Event } from "../../model/index.ts";
+import { CaptureReader } from "./capture-reader.ts";
+import { type Framing, historyOf, packetOf, packetsOf, pcapOf, pcapngOf, recorded } from "./testing/index.ts";
+
+const kafka = recorded("kafka").bytes;
+const packets = packetsOf(kafka).slice(0, 900);
+const { events: expected } = historyOf(pcapOf(packets));
+
+const answers = (events: readonly Event[]): readonly string[] =>
+  events
+    .filter(({ zxid }) => zxid !== undefined)
+    .map(({ f, value, zxid }) => JSON.stringify([f, value, zxid]))
+    .toSorted();
+
+test("Kafka's capture has the operations and events that a proxy counted beside it", () => {
+  const { events, warnings } = historyOf(kafka);
+  expect(events.filter(({ type }) => type === "invoke")).toHaveLength(2309);
+  expect(events.filter(({ process }) => process === "watches")).toHaveLength(104);
+  expect(warnings).toEqual([]);
+});
+
+test.each<Framing>(["ethernet", "vlan", "cooked", "cooked2", "raw"])(
+  "%s gives the same answers, with IPv4 in pcap and IPv6 in pcapng",
+  (framing) => {
+    const framed = (isIpv6: boolean) =>
+      packets.map(({ segment, timeUs }) => packetOf(segment, timeUs, framing, isIpv6));
+    expect(answers(expected).length).toBeGreaterThan(200);
+    expect(answers(historyOf(pcapOf(framed(false))).events)).toEqual(answers(expected));
+    expect(answers(historyOf(pcapngOf(framed(true))).events)).toEqual(answers(expected));
+  },
+);
+
+test("segments may be split, repeated and swapped, and sequence numbers may wrap", () => {
+  const shift = 2 ** 32 - packets[20]!.segment.sequence;
+  fc.assert(
+    fc.property(fc.infiniteStream(fc.nat(30)), (draws) => {
+      const changed = packets.flatMap(({ segment, timeUs }) => {
+        const { payload = Buffer.alloc(0), sequence, acknowledged } = segment;
+        const part = (from: number, to?: number) =>
+          packetOf(
+            {
+              ...segment,
+              sequence: sequence + shift + from,
+              acknowledged: acknowledged && acknowledged + shift,
+              payload: payload.subarray(from, to),
+            },
+            timeUs,
+          );
+        const draw = draws.next().value as number;
+        // A connection is recognised by a whole handshake.
+        if (payload.length < 60 || draw > 10) return draw === 11 ? [part(0), part(0)] : [part(0)];
+        return draw % 2 === 0 ? [part(0, 20 + draw), part(draw)] : [part(draw), part(0, draw)];
+      });
+      expect(answers(historyOf(pcapOf(changed)).events)).toEqual(answers(expected));
+    }),
+    { numRuns: 5 },
+  );
+});
+
+test("chunks may end anywhere", () => {
+  const [reader, bytes] = [new CaptureReader({ file: "a.pcap" }), pcapngOf(packets)];
+  let count = 0;
+  for (let at = 0; at < bytes.length; at += 77) count += reader.write(bytes.subarray(at, at + 77)).length;
+  expect(count + reader.end().events.length).toBe(expected.length);
+});
+
+test("a history has no password, and no hash of one", () => {
+  const { bytes } = recorded("recipes");
+  expect(bytes.includes("demo:not-a-secret")).toBe(true);
+  const text = JSON.stringify(historyOf(bytes).events);
+  expect(text).toContain("addAuth");
+  expect(text).not.toContain("not-a-secret");
+});
+
+test("captures that cannot be read say why", () => {
+  const tls = packets.map(({ segment, timeUs }) =>
+    packetOf({ ...segment, payload: Buffer.alloc(segment.payload!.length, Buffer.from([0x17, 3])) }, timeUs),
+  );
+  expect(() => historyOf(pcapOf(tls))).toThrow(/no ZooKeeper server answers.*encrypted with TLS/);
+  expect(() => historyOf(pcapOf(packets.map((packet) => ({ ...packet, linkType: 127 }))))).toThrow(
+    /unknown link type/,
+  );
+  expect(historyOf(pcapOf(packets, 200)).warnings.join()).toMatch(/are shortened; capture without -s/);
+  expect(historyOf(pcapOf(packets).subarray(0, -3)).warnings.join()).toMatch(/last packet is cut off/);
+});

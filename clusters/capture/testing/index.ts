@@ -1,0 +1,195 @@
+import { closeSync, openSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { gunzipSync } from "node:zlib";
+import {
+  type Event,
+  Random,
+  RequestPreparation,
+  type ZnodeRequest,
+  ZnodeServer,
+} from "../../../model/index.ts";
+import { JuteWriter } from "../../protocol/jute-writer.ts";
+import { writeAnswer } from "../../protocol/replies.ts";
+import { requestType, writeRequest } from "../../protocol/requests.ts";
+import { CaptureReader } from "../capture-reader.ts";
+import { type Packet, PacketReader } from "../packets.ts";
+import { type Segment, segmentOf } from "../segments.ts";
+
+/**
+ * Folders with tcpdump's capture of three stock servers whose leader is killed, and one server's log. The clients of `kafka` are
+ * three brokers of Kafka 3.9.1. Those of `recipes` are Curator 5.9.0, kazoo 2.11.0 and zkCli, and each packet is in it twice.
+ */
+export function recorded(name: "kafka" | "recipes"): {
+  readonly folder: string;
+  readonly file: string;
+  readonly bytes: Buffer;
+} {
+  const folder = join(import.meta.dirname, name);
+  const file = join(folder, "capture.pcap.gz");
+  return { folder, file, bytes: gunzipSync(readFileSync(file)) };
+}
+
+export interface TcpPacket extends Packet {
+  readonly segment: Segment;
+}
+
+export function packetsOf(capture: Buffer): readonly TcpPacket[] {
+  const packets: TcpPacket[] = [];
+  new PacketReader((packet) => {
+    const segment = segmentOf(packet);
+    if (segment !== undefined) packets.push({ ...packet, segment });
+  }).write(capture);
+  return packets;
+}
+
+const words = (...values: readonly number[]): Buffer => Buffer.from(Uint32Array.from(values).buffer);
+
+/** A file in the format pcap. It has at most `snapBytes` of each packet. */
+export function pcapOf(packets: readonly Packet[], snapBytes: number = 262_144): Buffer {
+  return Buffer.concat([
+    words(0xa1b2c3d4, 0x40002, 0, 0, snapBytes, packets[0]?.linkType ?? 1),
+    ...packets.map((packet) => pcapRecordOf(packet, snapBytes)),
+  ]);
+}
+
+export function pcapRecordOf({ timeUs, bytes }: Packet, snapBytes: number = Infinity): Buffer {
+  const kept = bytes.subarray(0, Math.min(snapBytes, bytes.length));
+  return Buffer.concat([
+    words(Math.floor(timeUs / 1e6), Math.floor(timeUs % 1e6), kept.length, bytes.length),
+    kept,
+  ]);
+}
+
+export function pcapngOf(packets: readonly Packet[]): Buffer {
+  const block = (type: number, body: Buffer): Buffer => {
+    const padded = Buffer.concat([body], 4 * Math.ceil(body.length / 4));
+    return Buffer.concat([words(type, padded.length + 12), padded, words(padded.length + 12)]);
+  };
+  return Buffer.concat([
+    block(0x0a0d0d0a, words(0x1a2b3c4d, 1, -1, -1)),
+    block(1, words(packets[0]!.linkType, 0)),
+    ...packets.map(({ timeUs, bytes }) =>
+      block(
+        6,
+        Buffer.concat([
+          words(0, Math.floor(timeUs / 2 ** 32), timeUs % 2 ** 32, bytes.length, bytes.length),
+          bytes,
+        ]),
+      ),
+    ),
+  ]);
+}
+
+export type Framing = "ethernet" | "vlan" | "cooked" | "cooked2" | "raw";
+
+/** A packet with this segment and a right checksum. For IPv6, each address gets twelve zeros in front. */
+export function packetOf(
+  segment: Omit<Segment, "checksum">,
+  timeUs: number,
+  framing: Framing = "ethernet",
+  isIpv6: boolean = false,
+): Packet {
+  const ends = [segment.from, segment.to].map((end) => end.split(/[.:]/).map(Number));
+  const addresses = Buffer.from(
+    ends.flatMap((end) => [...Buffer.alloc(isIpv6 ? 12 : 0), ...end.slice(0, 4)]),
+  );
+  const tcp = Buffer.concat([Buffer.alloc(20), segment.payload ?? Buffer.alloc(0)]);
+  for (const [i, end] of ends.entries()) tcp.writeUInt16BE(end[4]!, 2 * i);
+  tcp.writeUInt32BE(segment.sequence >>> 0, 4);
+  tcp.writeUInt32BE((segment.acknowledged ?? 0) >>> 0, 8);
+  tcp.set(
+    [0x50, (segment.acknowledged === undefined ? 0 : 16) | (segment.isSyn ? 2 : 0) | (segment.isEnd ? 1 : 0)],
+    12,
+  );
+  const sum = Buffer.concat([addresses, tcp]).reduce(
+    (total, byte, at) => total + (at % 2 === 0 ? 256 : 1) * byte,
+    6 + tcp.length,
+  );
+  tcp.writeUInt16BE(0xffff - (sum % 0xffff), 16);
+  const length = isIpv6 ? tcp.length : 20 + tcp.length;
+  const ip = isIpv6
+    ? [0x60, 0, 0, 0, length >> 8, length, 6, 64]
+    : [0x45, 0, length >> 8, length, 0, 0, 0, 0, 64, 6, 0, 0];
+  const type = isIpv6 ? [0x86, 0xdd] : [8, 0];
+  const links = {
+    ethernet: [1, [...Buffer.alloc(12), ...type]],
+    vlan: [1, [...Buffer.alloc(12), 0x81, 0, 0, 7, ...type]],
+    cooked: [113, [...Buffer.alloc(14), ...type]],
+    cooked2: [276, [...type, ...Buffer.alloc(18)]],
+    raw: [101, []],
+  } as const;
+  const [linkType, link] = links[framing];
+  return { linkType, timeUs, bytes: Buffer.concat([Buffer.from([...link, ...ip]), addresses, tcp]) };
+}
+
+/** The history in a capture, with the data of its znodes. Throws InputError if it has none. */
+export function historyOf(capture: Buffer): {
+  readonly events: readonly Event[];
+  readonly warnings: readonly string[];
+} {
+  const reader = new CaptureReader({ file: "a.pcap" });
+  const first = reader.write(capture);
+  const { events, warnings } = reader.end();
+  const all = [...first, ...events];
+  return {
+    events: all.map(({ timeUs, event }, index) => ({
+      index,
+      time: Math.round(1000 * (timeUs - all[0]!.timeUs)),
+      ...event,
+    })),
+    warnings,
+  };
+}
+
+/** Writes a capture of sixteen connections that read and write a hundred znodes. */
+export function writeRegisterCapture(path: string, operations: number): void {
+  const [random, writer, file] = [new Random(1), new JuteWriter(), openSync(path, "w")];
+  const server = new ZnodeServer<number>({ deliver: () => undefined });
+  const { tree } = server;
+  const preparation = new RequestPreparation(tree, { checkSessions: false, appliesAtOnce: true });
+  const sent = Array.from({ length: 16 }, (_, i) => [1e6 * i, 2e9 + 1e6 * i]);
+  let records = [pcapOf([])];
+  for (let i = 0; i < operations; i++) {
+    const [client, znode, data] = [i % 16, `/r${i < 100 ? i : random.below(100)}`, String(i)];
+    const request: ZnodeRequest =
+      i < 100
+        ? { op: "create", path: znode, data, mode: "persistent" }
+        : random.chance(0.5)
+          ? { op: "getData", path: znode }
+          : { op: "setData", path: znode, data, version: -1 };
+    const header = {
+      session: "0x1",
+      cxid: i + 1,
+      zxid: Math.max(2 ** 32, tree.lastProcessedZxid) + 1,
+      timeMs: 1_800_000_000_000 + i,
+    };
+    const answer =
+      request.op === "getData"
+        ? server.answer(request, client)
+        : server.apply(header, preparation.prepare(header, request, []));
+    const ends = [`10.0.0.2:${40_000 + client}`, "10.0.0.1:2181"];
+    for (const side of [0, 1]) {
+      writer.frame(() =>
+        side === 0
+          ? writeRequest(writer, request, i + 1, "3.6")
+          : writeAnswer(writer, i + 1, requestType(request, "3.6"), answer),
+      );
+      const [payload, numbers] = [writer.take(), sent[client]!];
+      const segment = {
+        from: ends[side]!,
+        to: ends[1 - side]!,
+        sequence: numbers[side]!,
+        acknowledged: numbers[1 - side]!,
+        isSyn: false,
+        isEnd: false,
+        payload,
+      };
+      records.push(pcapRecordOf(packetOf(segment, 100 * i + 50 * side)));
+      numbers[side]! += payload.length;
+    }
+    if (records.length < 1000 && i < operations - 1) continue;
+    writeFileSync(file, Buffer.concat(records));
+    records = [];
+  }
+  closeSync(file);
+}

@@ -1,0 +1,96 @@
+import { spawn } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { historyOf, packetsOf, pcapOf, recorded } from "../../../clusters/capture/testing/index.ts";
+import { run } from "../../run/library.ts";
+import {
+  assertDamageIsHarmless,
+  assertViewsHold,
+  foundOf,
+  serversIn,
+  violationsIn,
+} from "./testing/capture-views.ts";
+
+/* These need Docker, Java, Maven and the right to run tcpdump. No other ensemble may use the port 2181 meanwhile. */
+
+const results = mkdtempSync(join(tmpdir(), "zabcheck-applications-"));
+afterAll(() => rmSync(results, { recursive: true }));
+
+/** Runs an example on stock servers whose leader is killed, and captures its traffic. */
+async function captured(example: string, mutant?: string) {
+  const file = join(results, `${example}.pcap`);
+  const tcpdump = spawn("tcpdump", ["-Z", "root", "-i", "any", "-U", "-w", file, "tcp port 2181"], {
+    stdio: "ignore",
+  });
+  const ended = new Promise((resolve, reject) => tcpdump.once("exit", resolve).once("error", reject));
+  try {
+    const schedule = ["wait 25s", "kill leader", "wait 3s", "start all"];
+    const report = await run({
+      workload: "app",
+      app: `examples/applications/${example}.sh`,
+      cluster: "docker",
+      time: "45s",
+      schedule,
+      mutant,
+      results,
+    });
+    return { report, file, logs: join(report.directory, "servers/server-1") };
+  } finally {
+    tcpdump.kill("SIGINT");
+    await ended;
+  }
+}
+
+function assertFaultsAreFound(capture: Buffer, logs: string): void {
+  const packets = packetsOf(capture);
+  const views = serversIn(packets).map(
+    (server) =>
+      historyOf(pcapOf(packets.filter(({ segment }) => [segment.from, segment.to].includes(server)))).events,
+  );
+  const sum = (all: readonly ReturnType<typeof foundOf>[]) => ({
+    found: all.reduce((n, { found }) => n + found, 0),
+    planted: all.reduce((n, { planted }) => n + planted, 0),
+  });
+  for (const fault of ["stale read", "lost write", "missed event"] as const) {
+    const [whole, withLog, alone] = [
+      foundOf(historyOf(capture).events, fault, 30),
+      sum(views.map((each) => foundOf(each, fault, 10, logs))),
+      sum(views.map((each) => foundOf(each, fault, 10))),
+    ];
+    process.stdout.write(`${fault}: ${JSON.stringify({ whole, withLog, alone })}\n`);
+    expect.soft([whole.found, withLog.found]).toEqual([whole.planted, withLog.planted]);
+    if (fault !== "missed event") expect.soft(alone.found).toBeGreaterThanOrEqual(0.9 * alone.planted);
+  }
+}
+
+test.each(["kafka", "recipes"] as const)(
+  "the recorded capture of %s holds in every view, and shows planted faults",
+  (name) => {
+    const { bytes, folder } = recorded(name);
+    assertViewsHold(bytes, folder, 200);
+    assertFaultsAreFound(bytes, folder);
+  },
+);
+
+test("100,000 damaged captures cause no crash and no violation", () =>
+  assertDamageIsHarmless(recorded("kafka").bytes, 100_000));
+
+test.each(["kafka", "curator"])(
+  "a fresh run of %s holds, and so does each view of its capture",
+  async (example) => {
+    const { report, file, logs } = await captured(example);
+    expect(report.verdict).toBe("holds");
+    assertViewsHold(readFileSync(file), logs, 100);
+    assertFaultsAreFound(readFileSync(file), logs);
+  },
+);
+
+test.each(["m09-watch-not-one-shot", "m11-version-off-by-one", "m15-response-cache-stale"])(
+  "a capture of Curator shows %s",
+  async (mutant) => {
+    const { file } = await captured("curator", `harness/nights/mutants/rules/${mutant}.btm`);
+    expect(violationsIn(historyOf(readFileSync(file)).events)).not.toEqual([]);
+  },
+);
