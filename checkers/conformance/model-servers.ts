@@ -86,6 +86,10 @@ export class ModelServers {
   cut(s: number, end: ZabZxid): void {
     const id = this.id(s);
     const kept = this.state.history[id].filter(({ zxid }) => !later(zxid, end));
+    // A learner can stop in the part of its synchronization that the model has forgotten.
+    const [first] = this.state.history[id];
+    if (kept.length === 0 && first !== undefined && this.#forgotten.has(end))
+      kept.push({ ...first, zxid: end });
     const last = { index: kept.length, zxid: kept.at(-1)?.zxid ?? [0, 0] };
     const lastCommitted = later(this.state.lastCommitted[id].zxid, last.zxid)
       ? { ...this.state.lastCommitted, [id]: last }

@@ -140,7 +140,7 @@ export class ClientSocket {
     const received = readRequest(new JuteReader(frame));
     if (received.request === undefined) return this.#toServer.send({ type: "ping" });
     // The log shows the client's xid, as a real server's does.
-    const xid = received.xid > 0 && !this.#open.has(received.xid) ? received.xid : --this.#count;
+    const xid = received.xid >= 0 && !this.#open.has(received.xid) ? received.xid : --this.#count;
     this.#open.set(xid, received);
     this.#toServer.send({ type: "request", xid, request: received.request });
   }

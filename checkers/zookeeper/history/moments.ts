@@ -3,7 +3,7 @@ import type { Step } from "./steps.ts";
 import type { WatchStep, ZookeeperHistory } from "./zookeeper-history.ts";
 
 /** Something that happened at one event of a history. */
-export type Moment = { readonly index: number } & (
+export type HistoryMoment = { readonly index: number } & (
   | { readonly asked: Step }
   | { readonly answered: Step }
   | { readonly watch: WatchStep }
@@ -14,8 +14,8 @@ export type Moment = { readonly index: number } & (
 export function* inOrderOfEvents(
   { answered, watches, sessions }: ZookeeperHistory,
   asked: readonly Step[] = [],
-): Generator<Moment> {
-  const others: Moment[] = [
+): Generator<HistoryMoment> {
+  const others: HistoryMoment[] = [
     ...asked.map((step) => ({ index: step.invokedAt, asked: step })),
     ...watches.map((watch) => ({ index: watch.index, watch })),
     ...sessions.map(({ index, what }) => ({ index, life: what })),

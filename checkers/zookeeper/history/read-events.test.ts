@@ -47,10 +47,10 @@ describe("a read", () => {
     expect(syncedSince(getData, getData)).toBeUndefined();
   });
 
-  test("is not synced if the sync had not been answered", () => {
+  test("is synced if it is pipelined behind the sync", () => {
     const builder = new HistoryBuilder().invoke(0, "sync", { path: "/a" }, here);
     builder.invoke(1, "getData", { path: "/a" }, here).ok(0, { path: "/a" }, { ...here, zxid: 1 });
-    expect(lastOf(builder).syncedSince).toBeUndefined();
+    expect(lastOf(builder).syncedSince).toBe(0);
   });
 });
 

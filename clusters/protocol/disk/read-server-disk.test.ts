@@ -70,8 +70,8 @@ describe("a server's directory", () => {
     ).toEqual(["a/server-1", "b/server-1"]);
   });
 
-  test("is refused in one line if there is no version-2 folder", () => {
-    put("data/log.1", "");
+  test("is refused in one line if there is no version-2 folder, and no file that belongs in one", () => {
+    put("data/notes.txt", "");
     const message = /expected a server's data directory, found no version-2 folder in it/;
     expect(() => readServerDisks([root])).toThrow(message);
     expect(() => readServerDisks([root])).toThrow(expect.objectContaining({ name: "InputError" }));

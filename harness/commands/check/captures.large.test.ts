@@ -1,5 +1,5 @@
 import { spawn } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
@@ -13,7 +13,7 @@ import {
   violationsIn,
 } from "./testing/capture-views.ts";
 
-/* These need Docker, Java, Maven and the right to run tcpdump. No other ensemble may use the port 2181 meanwhile. */
+/* These need Docker, Java, Maven and the right to run tcpdump. */
 
 const results = mkdtempSync(join(tmpdir(), "zabcheck-applications-"));
 afterAll(() => rmSync(results, { recursive: true }));
@@ -36,10 +36,18 @@ async function captured(example: string, mutant?: string) {
       mutant,
       results,
     });
-    return { report, file, logs: join(report.directory, "servers/server-1") };
-  } finally {
     tcpdump.kill("SIGINT");
     await ended;
+    // Other ensembles may run on this machine.
+    const logs = join(report.directory, "servers/server-1");
+    const [network] = /\b\d+\.\d+\.\d+\.(?=\d+:3888)/.exec(readFileSync(join(logs, "server.log"), "utf8"))!;
+    writeFileSync(
+      file,
+      pcapOf(packetsOf(readFileSync(file)).filter(({ segment }) => segment.from.startsWith(network))),
+    );
+    return { report, file, logs };
+  } finally {
+    tcpdump.kill("SIGINT");
   }
 }
 

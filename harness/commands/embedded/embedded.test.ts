@@ -1,4 +1,7 @@
 import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { createServer } from "node:net";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import {
@@ -144,4 +147,28 @@ test("says in one line that a port is in use", async () => {
   }
   expect(stdout).toBe("");
   other.close();
+});
+
+test("--record writes a history with pipelined requests, which check accepts", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "zabcheck-record-"));
+  const file = join(folder, "history.jsonl");
+  const { ports, ended } = await start("--record", file);
+  const result = await connectToServer({
+    server: "server-1",
+    host: "127.0.0.1",
+    port: ports[0]!,
+    sessionTimeoutMs: 4000,
+  });
+  if (!result.connected) throw new Error(result.reason);
+  await Promise.all([
+    result.client.request({ op: "create", path: "/a", data: "1", mode: "ephemeral" }),
+    result.client.request({ op: "getData", path: "/a" }),
+  ]);
+  await result.client.close();
+  process.emit("SIGINT", "SIGINT");
+  await ended;
+  expect(await main(["check", file, "--as", "zookeeper"])).toBe(0);
+  expect(stdout).toMatch(/reads show the tree at their zxid: 1 reads/);
+  expect(await main(["embedded", "--port", "0", "--record", file])).toBe(64);
+  rmSync(folder, { recursive: true });
 });

@@ -186,6 +186,23 @@ test("starts no job that would not end in time, and ends running jobs when the t
   expect(readJournal(join(folder, nightFiles.journal)).finished).toBe(true);
 });
 
+test("a plan that fills its time lets a job run over, and leaves out what does not fit, up to a half", async () => {
+  const filling = (jobs: readonly Job[]) =>
+    night(jobs, {
+      night: { ...nightOf(jobs), plan: { ...plan, fillsTime: true } },
+      budgetMs: 1000,
+      state: undefined,
+    });
+  const late = (id: string): Job => job(id, ["holds"], { expectedMs: 60_000 });
+  const outcome = await filling([job("long", ["sleeps", "1500"], { expectedMs: 10 }), late("a")]);
+  expect([outcome.ending, [...outcome.results.keys()], told(outcome, "long").status]).toEqual([
+    "finished",
+    ["long"],
+    "done",
+  ]);
+  expect(told(await filling([late("b")]), "b").status).toBe("not run");
+});
+
 test("ends early if only jobs are left that would take too long", async () => {
   const start = performance.now();
   const outcome = await night([job("late", ["holds"], { expectedMs: 60_000 })], { budgetMs: 50_000 });

@@ -8,9 +8,9 @@ type Line = readonly [f: string, argument: Json, result: Json | undefined];
 /** How many states are possible after the calls, one after the other. */
 function after(specification: SequentialSpecification<unknown>, ...lines: Line[]): number {
   let states: readonly unknown[] = [specification.initial];
-  for (const [f, argument, result] of lines) {
-    states = states.flatMap((state) => specification.step(state, { f, argument, result }));
-  }
+  const calls = lines.map(([f, argument, result]) => ({ process: 0, f, argument, result }));
+  for (const call of specification.name === "zookeeper-register" ? specification.interpret!(calls) : calls)
+    states = states.flatMap((state) => specification.step(state, call));
   return new Set(states.map((state) => specification.key(state))).size;
 }
 
@@ -33,6 +33,14 @@ const samples: { readonly [name: string]: { initial?: Json; good: Line[]; bad: L
       ["cas", [0, 2], false],
     ],
     bad: ["cas", [0, 1], true],
+  },
+  "zookeeper-register": {
+    initial: 0,
+    good: [
+      ["write", 1, 1],
+      ["read", null, 1],
+    ],
+    bad: ["read", null, 0],
   },
   "versioned-register": {
     initial: "x",
@@ -211,6 +219,7 @@ describe("specifications", () => {
   const begun: { readonly [name: string]: readonly [Json, Line] } = {
     register: [1, ["read", null, 1]],
     "cas-register": [1, ["cas", [1, 2], true]],
+    "zookeeper-register": [1, ["cas", [1, 2], true]],
     "versioned-register": [null, ["getData", { path: "/a" }, { error: "NoNode" }]],
     kv: [{ a: "1" }, ["get", { key: "a" }, { key: "a", value: "1" }]],
     set: [

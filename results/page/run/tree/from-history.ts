@@ -2,14 +2,14 @@ import { isStat, type Event } from "../../../../model/history/index.ts";
 import { type Json, isRecord } from "../../../../model/json.ts";
 import type { Zxid } from "../../../../model/zxid.ts";
 import type { Change, TimedWatch } from "../history/changes.ts";
-import { deletion, impliedChanges, type Observation } from "./implied-changes.ts";
+import { deletion, impliedChanges, type TreeSighting } from "./implied-changes.ts";
 
 type Fields = { readonly [name: string]: Json | undefined };
 type Watch = { path: string; session: string; setAt: Zxid; firedAt: Zxid };
 
 /** Gathers what clients' answers say about the znodes. What nobody wrote or read is missing. */
 export class ObservedTree {
-  readonly #observations: Observation[] = [];
+  readonly #observations: TreeSighting[] = [];
   readonly #watches: Watch[] = [];
   /** The watches that have not fired, by `keyOf`. */
   readonly #waiting = new Map<string, Watch>();

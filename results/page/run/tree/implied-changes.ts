@@ -4,7 +4,7 @@ import type { Zxid } from "../../../../model/zxid.ts";
 import type { Change } from "../history/changes.ts";
 
 /** What a client learned: a change of one znode, the children of one, or the end of a session. */
-export type Observation =
+export type TreeSighting =
   | Change
   | {
       readonly kind: "listed";
@@ -19,7 +19,7 @@ export type Observation =
  * The changes that observations imply, in the order of their zxids. A session takes its ephemerals with it, a znode that is
  * no longer listed is gone, and a parent counts its children.
  */
-export function impliedChanges(observations: readonly Observation[]): readonly Change[] {
+export function impliedChanges(observations: readonly TreeSighting[]): readonly Change[] {
   const changes: Change[] = [];
   const znodes = new Map<string, Change & { readonly stat: Stat }>();
   const children = new Map<string, Set<string>>();
@@ -53,7 +53,7 @@ export function impliedChanges(observations: readonly Observation[]): readonly C
     }));
   };
   // A write and a read of it have the same zxid. The write comes first.
-  const isRead = ({ kind }: Observation): number => Number(kind === "seen" || kind === "listed");
+  const isRead = ({ kind }: TreeSighting): number => Number(kind === "seen" || kind === "listed");
   for (const each of observations.toSorted(
     (one, other) => one.zxid - other.zxid || isRead(one) - isRead(other),
   )) {
