@@ -19,3 +19,5 @@ export * from "./answers/index.ts";
 export { checkAvailability } from "./zookeeper/availability.ts";
 
 export * from "./observations/index.ts";
+
+export * from "./diagnosis/index.ts";

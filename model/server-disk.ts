@@ -9,6 +9,12 @@ import type { Zxid } from "./zxid.ts";
 export interface ServerDisk {
   /** "server-1", or whatever its directory is called. */
   readonly name: string;
+  /** Equal for the paths of one server's files (`placeOfServer`). */
+  readonly place?: string;
+  /** The logs before `logs`, if there are too many transactions to keep them all. */
+  readonly skimmed?: readonly SkimmedLog[];
+  /** From currentEpoch.tmp, which a server left when it ended while it wrote its epoch. */
+  readonly unfinishedEpoch?: EpochFile;
   /** The server's number in the configuration, from its file `myid`; absent where there is no such file. */
   readonly id?: number;
   /** Texts that may name the ensemble's members (`server.1=...`): the server's zoo.cfg and its dynamic part. */
@@ -28,6 +34,8 @@ export interface StrangeFile {
   readonly path: string;
   /** The expected content, and the content found. */
   readonly reason: string;
+  /** True if zabcheck could not open it, so that its content may be right. */
+  readonly isUnread?: true;
 }
 
 export interface LogFile {
@@ -37,7 +45,35 @@ export interface LogFile {
   readonly firstZxid: Zxid;
   readonly records: readonly LoggedTransaction[];
   readonly end: LogEnd;
+  /** The records above ZooKeeper's default limit. */
+  readonly oversized?: readonly OversizedRecord[];
 }
+
+export interface OversizedRecord {
+  readonly offset: number;
+  readonly bytes: number;
+  /** No request limits the size of that transaction. */
+  readonly isSessionEnd: boolean;
+}
+
+/** Twice the default of jute.maxbuffer. A server refuses to read a longer record (BinaryInputArchive.checkLength). */
+export const recordBytesUsualMax: number = 2 * 0xfffff;
+
+/** A log whose checksums were verified, and of whose records only the headers were read. */
+export interface SkimmedLog extends Omit<LogFile, "records"> {
+  /** In the order of the file. */
+  readonly runs: readonly ZxidRun[];
+}
+
+/** Records with consecutive zxids. A run ends at the latest before a multiple of `runLengthMax`. */
+export interface ZxidRun {
+  readonly from: Zxid;
+  readonly to: Zxid;
+  /** The sum of the checksums of their headers. */
+  readonly sum: number;
+}
+
+export const runLengthMax = 4096;
 
 /** One record of a transaction log. */
 export interface LoggedTransaction {
@@ -65,6 +101,8 @@ export type LogEnd =
   /** In a record that was only partly written. */
   | {
       readonly kind: "torn";
+      /** The length that the record claims, if that much of it is there. */
+      readonly length?: number;
       readonly offset: number;
       readonly reason: string;
       readonly behind?: RecordsBehind;
@@ -97,6 +135,10 @@ export interface SnapshotFile {
   readonly zxid: Zxid;
   /** Why a server would not load it; undefined for a valid one. */
   readonly invalid: string | undefined;
+  /** True if a server does not even try it, because its end or its beginning is wrong (SnapStream.isValidSnapshot). */
+  readonly isSkipped?: boolean;
+  /** Why 3.9 and later would not load it, although earlier releases do. */
+  readonly invalidLastPart?: string;
   /** Why its validity is unknown: it could not be opened or read. */
   readonly unread?: string;
   readonly sessions: number;

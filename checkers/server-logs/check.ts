@@ -11,6 +11,7 @@ import { isPossibleIn } from "../known-issues.ts";
 import { likelyIssues, type Findings } from "../likely-issues.ts";
 import { worst, type Verdict } from "../verdict.ts";
 import type { Complaint } from "./complaints.ts";
+import { type Cause, everyday } from "./ordinary.ts";
 import type { ReadServerLog } from "./read-server-log.ts";
 import type { ServerEventKind } from "./server-events.ts";
 
@@ -193,8 +194,13 @@ function otherErrors(
     return { ...named, verdict: "holds", vacuous: true, detail: "No server's log could be read." };
   const counts = countsOf(logs);
   if (errors.length === 0) {
-    const ordinary = Object.entries(counts).map(([cause, count]) => `${cause} ${count}`);
-    const explained = ordinary.length === 0 ? "" : `; explained: ${ordinary.join(", ")}`;
+    const listed = (title: string, isRoutine: boolean): string => {
+      const own = Object.entries(counts).filter(([cause]) => everyday.has(cause as Cause) === isRoutine);
+      return own.length === 0
+        ? ""
+        : `; ${title}: ${own.map(([cause, count]) => `${cause} ${count}`).join(", ")}`;
+    };
+    const explained = listed("routine", true) + listed("explained by faults", false);
     return {
       ...named,
       verdict: "holds",

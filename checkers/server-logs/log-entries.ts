@@ -1,3 +1,5 @@
+import { type EntryHead, type LogLevel, headOf, unwrap } from "./layouts.ts";
+
 /** An exception as Java prints it, reduced to the parts that show its origin. */
 export interface LoggedException {
   /** Its first line: "java.io.IOException: No space left on device". */
@@ -26,9 +28,6 @@ export interface LogEntry {
   readonly exceptions: readonly LoggedException[];
 }
 
-const levels = ["TRACE", "DEBUG", "INFO", "WARN", "ERROR", "FATAL"] as const;
-export type LogLevel = (typeof levels)[number];
-
 const charactersMax = 2000;
 const exceptionsMax = 8;
 const framesMax = 4;
@@ -36,18 +35,6 @@ const causesMax = 4;
 
 /** The number of lines that an exception's message may span before its frames. */
 const messageLinesMax = 3;
-
-/** `docker compose logs` writes the container's name before each line. */
-const containerPrefix = /^[\w.-]+ *\| /;
-/** Containers' clocks show UTC. */
-const timeAtStart = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)[,.](\d{3})/;
-/** The layout of log4j and logback as ZooKeeper sets them up: `[myid:1] - WARN  [thread:class@line] - message`. */
-const withPlace = /^\s*\[myid:[^\]]*\] - ([A-Z]+) +\[.*?:[\w.$]+@(?:\d+|\?)\] - (.*)$/;
-/**
- * The layout of slf4j's simple logger: `[thread] WARN class - message`. Any other layout that has a level and a dash is read
- * the same way.
- */
-const withLevel = new RegExp(String.raw`^.*?\b(${levels.join("|")})\b.*? - (.*)$`);
 
 const exceptionLine =
   /^(?:Exception in thread "[^"]*" )?((?:[a-z][\w$]*\.)+[\w$]*(?:Exception|Error|Throwable)\b(?:: .*)?)$/;
@@ -57,6 +44,8 @@ const frameLine = /^\s+at (?:\S+\/)?([\w$.]+)\.([\w$]+)\.([\w$<>]+)\(/;
 /** Groups the lines of a server's log into entries. Emits each entry when the next begins, and the last at the end. */
 export class LogEntries {
   readonly #take: (entry: LogEntry) => void;
+  /** True once a line began with a time. */
+  hasEntries = false;
   #line = 0;
   #timeMs: number | undefined;
   #current: Draft | undefined;
@@ -65,19 +54,15 @@ export class LogEntries {
     this.#take = take;
   }
 
-  /** The time of the last line that had one. */
-  get timeMs(): number | undefined {
-    return this.#timeMs;
-  }
-
   write(text: string): void {
     this.#line++;
-    const line = text.slice(0, charactersMax).replace(containerPrefix, "");
-    const time = timeAtStart.exec(line);
-    if (time !== null) {
-      this.#begin(line, headOf(line.slice(time[0].length)), Date.parse(`${time[1]}T${time[2]}.${time[3]}Z`));
-    } else if (this.#current?.continues(line) !== true) {
-      this.#begin(line, { level: undefined, message: line }, this.#timeMs);
+    for (const whole of unwrap(text).lines) {
+      const line = whole.slice(0, charactersMax);
+      const head = headOf(line);
+      this.hasEntries ||= head !== undefined;
+      if (head !== undefined) this.#begin(line, head);
+      else if (this.#current?.continues(line) !== true)
+        this.#begin(line, { level: undefined, message: line, timeMs: this.#timeMs });
     }
   }
 
@@ -86,10 +71,10 @@ export class LogEntries {
     this.#current = undefined;
   }
 
-  #begin(text: string, head: Head, timeMs: number | undefined): void {
+  #begin(text: string, head: EntryHead): void {
     this.end();
-    this.#timeMs = timeMs;
-    this.#current = new Draft({ line: this.#line, timeMs, text, ...head });
+    this.#timeMs = head.timeMs;
+    this.#current = new Draft({ line: this.#line, text, ...head });
   }
 }
 
@@ -100,13 +85,6 @@ export class LogEntries {
 export function textOfException({ what, frames, causes }: LoggedException): string {
   const where = frames.length === 0 ? "" : ` at ${frames.join(", ")}`;
   return [`${what}${where}`, ...causes.map((cause) => `caused by ${cause}`)].join("; ");
-}
-
-type Head = Pick<LogEntry, "level" | "message">;
-
-function headOf(rest: string): Head {
-  const [, level, message] = withPlace.exec(rest) ?? withLevel.exec(rest) ?? [];
-  return { level: levels.find((each) => each === level), message: message ?? rest.trim() };
 }
 
 /** An entry whose lines are still being read. */

@@ -2,6 +2,7 @@ import { createReadStream, existsSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { Complaints, type Complaint, type Explains } from "./complaints.ts";
 import { LogEntries } from "./log-entries.ts";
+import { LogFacts } from "./log-facts.ts";
 import type { Cause } from "./ordinary.ts";
 import type { LogPattern } from "./patterns.ts";
 import { EmbeddedEvents, ZookeeperEvents, type ServerEvent } from "./server-events.ts";
@@ -14,6 +15,8 @@ export interface ReadServerLog {
   readonly events: readonly ServerEvent[];
   /** Signs of defects, and errors that nothing explains. Empty for embedded servers, which log no errors. */
   readonly complaints: readonly Complaint[];
+  /** Absent for embedded servers. */
+  readonly facts?: Readonly<LogFacts>;
   /** How many errors had an ordinary cause. */
   readonly ordinary: ReadonlyMap<Cause, number>;
 }
@@ -21,7 +24,7 @@ export interface ReadServerLog {
 export interface ServerLogOptions {
   /** How verdicts name the server. */
   readonly server: string;
-  /** "zookeeper" by default: releases 3.4 to 3.9, in any layout that begins a line with its time. */
+  /** "zookeeper" by default: releases 3.4 to 3.9, in any of the layouts in `layouts.ts`. */
   readonly kind?: "embedded" | "zookeeper";
   /** By default every error with a cause outside of the server is explained. */
   readonly explains?: Explains;
@@ -52,18 +55,21 @@ export async function readServerLines(
       : undefined;
   }
   const events = new ZookeeperEvents();
+  const facts = new LogFacts();
   const complaints = new Complaints(explains, patterns);
   const entries = new LogEntries((entry) => {
     events.take(entry);
+    facts.take(entry);
     complaints.take(entry);
   });
   for await (const line of lines) entries.write(line);
   entries.end();
-  if (entries.timeMs === undefined) return undefined;
+  if (!entries.hasEntries) return undefined;
   return {
     server,
     releases: [...events.releases],
     events: events.events,
+    facts,
     complaints: complaints.all,
     ordinary: complaints.ordinary,
   };

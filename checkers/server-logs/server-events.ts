@@ -105,6 +105,8 @@ export class ZookeeperEvents {
 
   take({ message, exceptions, timeMs }: LogEntry): void {
     const [, release] = /^Server environment:zookeeper\.version=(\d+\.\d+\.\d+)/.exec(message) ?? [];
+    // The last one is the one that it runs now.
+    if (release !== undefined) this.releases.delete(release);
     if (release !== undefined) this.releases.add(release);
     const [, zxid] = /^New election\. My id =\s*\d+, proposed zxid=0x([0-9a-f]+)/.exec(message) ?? [];
     if (zxid !== undefined) this.#ownZxid = zxid;

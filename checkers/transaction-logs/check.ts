@@ -6,6 +6,7 @@ import { type DiskFinding, type LogCheck, verdictOf } from "./findings.ts";
 import { judgeHistory } from "./joined.ts";
 import { serverLog } from "./server-log.ts";
 import { epochs, order, readability } from "./single-server.ts";
+import { checkSkimmedLogs, countOfRecords } from "./skimmed.ts";
 import { compareTrees, type RebuiltTree } from "./trees.ts";
 
 export interface TransactionLogOptions {
@@ -42,6 +43,7 @@ export function checkTransactionLogs(
       ...order(server, ensemble.replaced.get(server) ?? 0),
     ]),
     ...agreement(ensemble),
+    ...checkSkimmedLogs(disks),
     ...findings,
   ];
   const ofHistory = history === undefined ? [] : judgeHistory(history, ensemble, trees);
@@ -80,7 +82,7 @@ function diskVerdicts(
   trees: readonly RebuiltTree[],
   options: TransactionLogOptions,
 ): Verdict[] {
-  const transactions = logged.length;
+  const transactions = Math.max(logged.length, ...servers.map(({ disk }) => countOfRecords(disk)));
   const records = servers.reduce((sum, server) => sum + server.entries.length, 0);
   const files = servers.reduce((sum, { disk }) => sum + disk.logs.length + disk.snapshots.length, 0);
   const withLogs = servers.filter((server) => server.entries.length > 0);

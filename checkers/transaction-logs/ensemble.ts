@@ -88,7 +88,7 @@ function hasTakenPart(disk: ServerDisk): boolean {
 }
 
 /** The numbers of the voting servers in the newest configuration on the disks; undefined if there is none. */
-function configuredVoters(disks: readonly ServerDisk[]): ReadonlySet<number> | undefined {
+export function configuredVoters(disks: readonly ServerDisk[]): ReadonlySet<number> | undefined {
   const texts = disks.flatMap((disk) => [...(disk.configurations ?? []), ...configurationInTree(disk)]);
   const found = texts.map(parseConfiguration).filter(({ voters }) => voters.size > 0);
   const newest = Math.max(...found.map(({ version }) => version));
@@ -107,7 +107,7 @@ function configurationInTree(disk: ServerDisk): string[] {
   return [inSnapshot?.configuration ?? "", ...changes];
 }
 
-interface Configuration {
+export interface MemberConfiguration {
   readonly voters: ReadonlySet<number>;
   /** Equal for configurations with the same voters. */
   readonly key: string;
@@ -116,7 +116,7 @@ interface Configuration {
 }
 
 /** The lines `server.1=host:2888:3888:participant;2181`, `weight.1=1` and `version=100000007` of a configuration. */
-function parseConfiguration(text: string): Configuration {
+export function parseConfiguration(text: string): MemberConfiguration {
   const voters = new Set<number>();
   for (const [, id, address] of text.matchAll(/^\s*server\.(\d+)\s*[=:]\s*([^;\n]*)/gm)) {
     if (!/:observer\b/i.test(address ?? "")) voters.add(Number(id));

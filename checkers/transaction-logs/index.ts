@@ -1,3 +1,8 @@
 export { checkTransactionLogs, type TransactionLogOptions } from "./check.ts";
 
 export { committedLog, unbrokenLog, type CommittedLog } from "./committed.ts";
+
+export { configuredVoters, parseConfiguration } from "./ensemble.ts";
+export { fileName } from "./findings.ts";
+export { runsOf, type LogRuns } from "./skimmed.ts";
+export { treeDifferences } from "./tree-difference.ts";

@@ -50,11 +50,13 @@ export function serverLog(disk: ServerDisk): ServerLog {
   }
   const inOrder = [...byZxid.values()].sort((a, b) => a.zxid - b.zxid);
   const zxids = inOrder.map(({ zxid }) => zxid);
-  const snapshots = disk.snapshots.filter((snapshot) => snapshot.invalid === undefined);
+  // `checkSkimmedLogs` judges what came before.
+  const begin = disk.skimmed === undefined ? 0 : (disk.logs[0]?.firstZxid ?? Infinity);
+  const snapshots = disk.snapshots.filter(({ invalid, zxid }) => invalid === undefined && zxid >= begin - 1);
   // Snapshots and epochs are in one folder.
   const hasDataFolder =
     disk.snapshots.length > 0 || disk.currentEpoch !== undefined || disk.acceptedEpoch !== undefined;
-  const purgedTo = purgedUpTo(disk, snapshots);
+  const purgedTo = Math.max(begin, purgedUpTo(disk, snapshots));
   return {
     name: disk.name,
     disk,

@@ -53,7 +53,7 @@ function endOf(server: ServerLog, file: LogFile, next: LogFile | undefined): Dis
   }
   const text = `${place} is damaged at byte ${end.offset}: ${end.reason}`;
   // A server starts reading at the log file that holds the transactions after its newest snapshot.
-  const needed = (next?.firstZxid ?? Infinity) > (server.snapshots.at(-1)?.zxid ?? 0) + 1;
+  const needed = (next?.firstZxid ?? Infinity) > (server.snapshots.at(-1)?.zxid ?? 0);
   if (!needed) return [{ ...found, severity: "warning", text: `${text}; a snapshot covers it` }];
   return [{ ...found, severity: "violation", text: `${text}; the server refuses to start from it` }];
 }
@@ -92,7 +92,7 @@ export function epochs(server: ServerLog, history: readonly Event[] = []): DiskF
     findings.push({ ...found, file: accepted.path, text });
   }
   const zxid = reached(server);
-  if (current !== undefined && epochOf(zxid) > current.epoch) {
+  if (current !== undefined && epochOf(zxid) > (disk.unfinishedEpoch ?? current).epoch) {
     const text = `${name}: currentEpoch is ${current.epoch}, below that of its newest transaction, ${formatZxid(zxid)}; the server refuses to start`;
     // The known defect needs a death before the server serves in that epoch.
     const hasServed = history.some(

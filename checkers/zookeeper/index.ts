@@ -14,6 +14,6 @@ export { checkOrderOfReplies, checkZookeeper, judgeZookeeper, type ZookeeperOpti
 export { readZookeeperFile } from "./history/read-file.ts";
 export { judgesRequest } from "./history/operation-kinds.ts";
 
-export { checkPartial, judgePartial, type PartialOptions } from "./partial/check.ts";
+export { checkPartial, judgePartial } from "./partial/check.ts";
 export { readEvents } from "./history/read-events.ts";
 export type { ZookeeperHistory } from "./history/zookeeper-history.ts";

@@ -152,7 +152,7 @@ export class FaultRunner {
       const dueNs = this.#context.cluster.clock.now();
       this.#aiming = this.#aiming.then(async () => {
         if (this.#context.cluster.clock.now() > dueNs + sliceMs * 1e6) await this.#letClientsWork();
-        await this.#aim(aimed, entry, id);
+        return this.#aim(aimed, entry, id);
       });
       return this.#aiming;
     }

@@ -84,7 +84,8 @@ export function withKnownCauses(verdicts: readonly Verdict[], input: CausesInput
   });
 }
 
-function asRegression({ causedBy, issues: _, ...verdict }: Verdict, releases: readonly string[]): Verdict {
+function asRegression(blamed: Verdict, releases: readonly string[]): Verdict {
+  const { causedBy, issues: _, ...verdict } = blamed;
   return {
     ...verdict,
     detail: `${verdict.detail} (a regression: ${releases.join(", ")} has the fix of ${causedBy})`,

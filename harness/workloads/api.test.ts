@@ -101,9 +101,10 @@ describe("the log shows", () => {
   });
 
   test("a read that an ACL forbids", () => {
-    const change = planted(answer("getData", "NoAuth"), ({ error: _, ...event }) => [
-      { ...event, type: "ok" },
-    ]);
+    const change = planted(answer("getData", "NoAuth"), (refused) => {
+      const { error: _, ...event } = refused;
+      return [{ ...event, type: "ok" }];
+    });
     expect(violations(change)[0]?.detail).toContain('outcome "ok"; expected "NoAuth"');
   });
 

@@ -52,7 +52,7 @@ export function pcapOf(packets: readonly Packet[], snapBytes: number = 262_144):
   ]);
 }
 
-export function pcapRecordOf({ timeUs, bytes }: Packet, snapBytes: number = Infinity): Buffer {
+function pcapRecordOf({ timeUs, bytes }: Packet, snapBytes: number = Infinity): Buffer {
   const kept = bytes.subarray(0, Math.min(snapBytes, bytes.length));
   return Buffer.concat([
     words(Math.floor(timeUs / 1e6), Math.floor(timeUs % 1e6), kept.length, bytes.length),

@@ -2,11 +2,10 @@ const modulus = 65_521;
 /** The number of bytes that can be added before the sums exceed 32 bits (zlib's NMAX). */
 const blockBytes = 5_552;
 
-/** Adler-32 (RFC 1950, 8.2) of `bytes`, continuing from `start`: the checksum of ZooKeeper's logs and snapshots. */
-export function adler32(bytes: Uint8Array, start = 1): number {
+/** Adler-32 (RFC 1950, 8.2) of the first `length` bytes, continuing from `start`: the checksum of ZooKeeper's logs and snapshots. */
+export function adler32(bytes: Uint8Array, start = 1, length: number = bytes.length): number {
   let a = start & 0xffff;
   let b = start >>> 16;
-  const { length } = bytes;
   for (let at = 0; at < length;) {
     const end = Math.min(at + blockBytes, length);
     for (; at < end; at += 1) {

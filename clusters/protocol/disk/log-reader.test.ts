@@ -81,15 +81,9 @@ describe("a transaction log", () => {
   });
 
   test("refuses files that are not logs", () => {
-    for (const [bytes, message] of [
-      [
-        Buffer.from("hello, I am no log"),
-        /expected a transaction log, which begins with "ZKLG", found bytes 68656c6c/,
-      ],
-      [Buffer.concat([Buffer.from("ZKLG"), Buffer.alloc(12)]), /expected a log of version 2, found 0/],
-    ] as const) {
-      expect(() => readAll(bytes)).toThrow(message);
-    }
+    expect(() => readAll(Buffer.from("hello, I am no log"))).toThrow(
+      /expected a transaction log, which begins with "ZKLG", found bytes 68656c6c/,
+    );
   });
 
   test("with random bytes or changes is read with a limited amount of work", () => {

@@ -1,6 +1,15 @@
 import { createHash } from "node:crypto";
-
-import type { LogEnd, LoggedTransaction, RecordsBehind } from "../../../model/index.ts";
+import {
+  type LogEnd,
+  type LoggedTransaction,
+  type RecordsBehind,
+  type OversizedRecord,
+  type SkimmedLog,
+  type Zxid,
+  recordBytesUsualMax,
+  runLengthMax,
+} from "../../../model/index.ts";
+import { opCode } from "../codes.ts";
 import { ProtocolError } from "../errors.ts";
 import { adler32 } from "./adler32.ts";
 import type { ByteSource } from "./byte-source.ts";
@@ -22,6 +31,14 @@ export interface LogReaderOptions {
   readonly behindMax?: number;
   /** Records that were decoded before. Servers log the same ones, so one copy of each is kept. */
   readonly known?: KnownRecords;
+  readonly onOversized?: (record: OversizedRecord) => void;
+}
+
+/** The server has no such limit, so it must not be blamed. */
+export const ownLimit = "zabcheck cannot decode zxids with an epoch above 2,097,151";
+
+export function isOwnLimit(error: unknown): boolean {
+  return error instanceof ProtocolError && error.message.includes("a zxid with an epoch below 2^21");
 }
 
 export type KnownRecords = Map<string, Omit<LoggedTransaction, "offset">>;
@@ -40,6 +57,35 @@ export function* readLog(
   source: ByteSource,
   options: LogReaderOptions = {},
 ): Generator<LoggedTransaction, LogEnd> {
+  return yield* recordsOf(source, options, (payload, offset) => decode(payload, offset, options.known));
+}
+
+/** Like `readLog`, without decoding the records. */
+export function skimLog(
+  source: ByteSource,
+  options: LogReaderOptions = {},
+): Pick<SkimmedLog, "runs" | "end"> {
+  const runs: { from: Zxid; to: Zxid; sum: number }[] = [];
+  const records = recordsOf(source, options, (payload) => {
+    if (payload.length < payloadBytesMin)
+      return new ProtocolError(`expected a transaction, found ${payload.length} bytes`);
+    const zxid = payload.readUInt32BE(12) * 2 ** 32 + payload.readUInt32BE(16);
+    const [last, sum] = [runs.at(-1), adler32(payload, 1, payloadBytesMin)];
+    if (last?.to === zxid - 1 && zxid % runLengthMax !== 0) [last.to, last.sum] = [zxid, last.sum + sum];
+    else runs.push({ from: zxid, to: zxid, sum });
+    return undefined;
+  });
+  for (;;) {
+    const next = records.next();
+    if (next.done === true) return { runs, end: next.value };
+  }
+}
+
+function* recordsOf<Record>(
+  source: ByteSource,
+  options: LogReaderOptions,
+  read: (payload: Buffer, offset: number) => Record | undefined | ProtocolError,
+): Generator<Record, LogEnd> {
   const cut = readHeader(source);
   if (cut !== undefined) {
     return { kind: "torn", offset: 0, reason: cut, ...behind(source, logHeaderBytes, options) };
@@ -49,17 +95,24 @@ export function* readLog(
   for (;;) {
     const framed = frameAt(source, offset, recordBytesMax);
     if (framed.kind === "record") {
-      const record = decode(framed.payload, offset, options.known);
+      const { payload } = framed;
+      if (payload.length > recordBytesUsualMax)
+        options.onOversized?.({
+          offset,
+          bytes: payload.length,
+          isSessionEnd: payload.readInt32BE(28) === opCode.closeSession,
+        });
+      const record = read(payload, offset);
       if (record instanceof ProtocolError) {
+        if (isOwnLimit(record)) return { kind: "unread", offset, reason: ownLimit };
         return { kind: "damaged", offset, reason: record.message, ...behind(source, framed.next, options) };
       }
-      yield record;
+      if (record !== undefined) yield record;
       offset = framed.next;
     } else if (framed.kind === "end") {
       return { kind: "clean", offset, ...behind(source, offset, options) };
     } else {
-      const { kind, reason } = framed;
-      return { kind, offset, reason, ...behind(source, offset + 1, options) };
+      return { ...framed, offset, ...behind(source, offset + 1, options) };
     }
   }
 }
@@ -77,15 +130,14 @@ function readHeader(source: ByteSource): string | undefined {
     );
   }
   if (header.length < logHeaderBytes) return `the file ends ${header.length} bytes into its header`;
-  const version = header.readInt32BE(4);
-  if (version !== 2) throw new ProtocolError(`expected a log of version 2, found ${version}`);
   return undefined;
 }
 
 type Framed =
   | { readonly kind: "record"; readonly payload: Buffer; readonly next: number }
   | { readonly kind: "end" }
-  | { readonly kind: "torn" | "damaged"; readonly reason: string };
+  | { readonly kind: "torn"; readonly reason: string; readonly length?: number }
+  | { readonly kind: "damaged"; readonly reason: string };
 
 function frameAt(source: ByteSource, offset: number, recordBytesMax: number): Framed {
   const header = source.at(offset, recordHeaderBytes);
@@ -100,16 +152,17 @@ function frameAt(source: ByteSource, offset: number, recordBytesMax: number): Fr
   const length = header.readInt32BE(8);
   if (length === 0) return { kind: "end" };
   if (length < 0 || length > recordBytesMax) {
-    return { kind: "torn", reason: `expected a length from 0 to ${recordBytesMax}, found ${length}` };
+    return { kind: "torn", reason: `expected a length from 0 to ${recordBytesMax}, found ${length}`, length };
   }
   const body = source.at(offset + recordHeaderBytes, length + 1);
   if (body.length < length + 1) {
-    return { kind: "torn", reason: `the file ends ${body.length} bytes into a payload of ${length}` };
+    return { kind: "torn", reason: `the file ends ${body.length} bytes into a payload of ${length}`, length };
   }
   if (body[length] !== endOfRecord) {
     return {
       kind: "torn",
       reason: `expected 0x42 at the end of the record, found 0x${hexByte(body[length])}`,
+      length,
     };
   }
   const payload = body.subarray(0, length);

@@ -55,15 +55,13 @@ describe("a server's directory", () => {
     expect([server?.currentEpoch?.epoch, server?.acceptedEpoch?.epoch]).toEqual([1, 2]);
   });
 
-  test("stands for several servers if each of its folders is one, and is refused if they are ensembles", () => {
+  test("stands for several servers if each of its folders is one", () => {
     for (const ensemble of ["a", "b"]) {
       for (const server of [1, 2])
         put(`${ensemble}/server-${server}/version-2/log.100000001`, logFile([setData(1)]));
     }
     expect(readServerDisks([join(root, "a")]).map(({ name }) => name)).toEqual(["server-1", "server-2"]);
-    expect(() => readServerDisks([root])).toThrow(
-      /a: holds the disks of several servers, as log.100000001 is in it more than once/,
-    );
+    expect(readServerDisks([root])).toHaveLength(4);
     expect(() => readServerDisks([join(root, "a"), join(root, "a", "server-1")])).toThrow(/is given twice/);
     expect(
       readServerDisks([join(root, "a", "server-1"), join(root, "b", "server-1")]).map(({ name }) => name),

@@ -51,10 +51,12 @@ describe("a snapshot", () => {
 
   test("is refused if any byte is changed or missing, except for bytes that are not sealed", () => {
     const bytes = snapshotFile(small);
+    // Each seal ends with the text "/", which the server reads and does not compare.
+    const unsealed = [firstSealEnd(bytes) - 1, bytes.length - 1];
     for (let at = 0; at < bytes.length; at += 1) {
       const changed = Buffer.from(bytes);
       changed[at] = (changed[at] ?? 0) ^ 0x41;
-      expect(() => readSnapshot(changed)).toThrow(ProtocolError);
+      if (!unsealed.includes(at)) expect(() => readSnapshot(changed), `byte ${at}`).toThrow(ProtocolError);
       if (at !== firstSealEnd(bytes))
         expect(() => readSnapshot(bytes.subarray(0, at))).toThrow(ProtocolError);
     }

@@ -16,7 +16,7 @@ export const snapshotMagic = 0x5a4b534e; // "ZKSN"
 
 export type SnapshotContent = Pick<
   SnapshotFile,
-  "sessions" | "nodes" | "newestZxid" | "treeDigest" | "configuration" | "digest"
+  "sessions" | "nodes" | "newestZxid" | "treeDigest" | "configuration" | "digest" | "invalidLastPart"
 >;
 
 /**
@@ -48,11 +48,16 @@ export function readSnapshot(bytes: Buffer): SnapshotContent {
     value: reader.hex64("digest"),
   };
   seals.check();
-  if (reader.remaining > 0) {
-    reader.zxid("lastProcessedZxid");
-    seals.check();
+  try {
+    // A server takes a shorter rest for the end of an older snapshot, and does not look at what follows the last seal.
+    if (reader.remaining >= 8) {
+      reader.hex64("lastProcessedZxid");
+      seals.check();
+    }
+  } catch (error) {
+    if (!(error instanceof ProtocolError)) throw error;
+    content.invalidLastPart = error.message;
   }
-  reader.expectEnd("the snapshot");
   return digest.zxid > 0 ? { ...content, digest } : content;
 }
 
@@ -83,13 +88,16 @@ function readSessions(reader: JuteReader): ReadonlyMap<string, number> {
 
 function* readNodes(reader: JuteReader): Generator<readonly [path: string, node: PersistedZnode]> {
   const acls = new Map(reader.vector("acls", 12, () => [reader.i64("id"), readAcl(reader)] as const));
-  const parents = new Set<string>();
+  // A server writes the tree depth first, so only the ancestors of the last znode have to be kept.
+  const ancestors: string[] = [];
   for (let path = reader.string("path"); path !== "/"; path = reader.string("path")) {
     const slash = path.lastIndexOf("/");
-    if (slash !== -1 && !parents.has(path.slice(0, slash))) {
+    const parent = path.slice(0, slash);
+    while (slash !== -1 && ancestors.length > 0 && ancestors.at(-1) !== parent) ancestors.pop();
+    if (slash !== -1 && ancestors.length === 0) {
       throw new ProtocolError(`path: expected the parent of ${JSON.stringify(path)} before it`);
     }
-    parents.add(path);
+    ancestors.push(path);
     yield [path === "" ? "/" : path, readNode(reader, acls)];
   }
 }
@@ -131,7 +139,7 @@ class Seals {
         `seal: expected the checksum 0x${this.#sum.toString(16)}, found 0x${sealed.toString(16)}`,
       );
     }
-    const path = reader.string("seal");
-    if (path !== "/") throw new ProtocolError(`seal: expected "/", found ${JSON.stringify(path)}`);
+    // A server ignores this text, which is "/".
+    reader.buffer("seal");
   }
 }

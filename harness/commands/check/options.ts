@@ -49,7 +49,7 @@ export function defineCheck(command: Command): void {
     .option(
       "--logs <folder>",
       "for captures and partial histories: a server's data, whose log has the other writes; may be repeated",
-      (folder: string, before: readonly string[] = []) => [...before, folder],
+      (folder: string, before: readonly string[] | undefined) => [...(before ?? []), folder],
     )
     .option(
       "--clock-error <duration>",

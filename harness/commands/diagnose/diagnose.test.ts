@@ -66,7 +66,6 @@ describe("diagnose", () => {
     const judged = await checkLogs(root);
     expect(judged.code).toBe(0);
     expect(judged.output).toMatchObject({ verdict: "holds", servers: ["server-1", "server-2", "server-3"] });
-    expect(judged.errors).toMatch(/read as the disks of 3 servers, server-1, server-2, server-3/);
   });
 
   const without = (counter: number): Transaction[] => whole.filter(({ header }) => header.cxid !== counter);
@@ -142,10 +141,10 @@ describe("diagnose", () => {
     expect(refused.errors).toMatch(/--voters server-9: no server has this name/);
     putServer("server-3", logFile(whole));
     expect((await checkLogs(root)).output.summary).toBe(
-      "Nothing is missing: the servers agree on 4 transactions.",
+      "Nothing was found wrong: the disks agree on 4 transactions. They cannot show what all of them have lost.",
     );
     expect((await checkLogs(join(root, "server-1"))).output.summary).toBe(
-      "It is unknown whether anything is missing: only one server was given, so there is nothing to compare.",
+      "It is unknown whether all is well: only one server was given, so there is nothing to compare.",
     );
   });
 

@@ -1,27 +1,23 @@
-import { statSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, dirname, join, resolve } from "node:path";
 import type { Command } from "commander";
-import {
-  checkTransactionLogs,
-  judgeServerLogs,
-  readHistory,
-  withLikelyIssues,
-  worst,
-} from "../../../checkers/index.ts";
-import { readServerDisks } from "../../../clusters/index.ts";
+import { readHistory, worst, diagnose } from "../../../checkers/index.ts";
 import { InputError } from "../../../model/errors.ts";
-import { findRun, isRun, runFiles } from "../../../results/index.ts";
+import { faultEvents, parseRelease, releases } from "../../../model/index.ts";
+import { findRun, isRun, runFiles, readRunManifest } from "../../../results/index.ts";
 import { damagedOnPurpose } from "../../judge/judge-disks.ts";
 import { compilePatterns, readLogPatterns } from "../../judge/log-patterns.ts";
-import { exitWith, print, printJson, resultsOption } from "../../terminal/command-line.ts";
+import { exitWith, print, printJson, resultsOption, oneOf } from "../../terminal/command-line.ts";
 import { counted, knownDefectsOption, type KnownDefects } from "../../terminal/known-defects.ts";
 import { makeProgress } from "../../terminal/progress.ts";
-import { allVerdictLines } from "../../terminal/verdicts.ts";
-import { diskSummary, votersOfRun } from "./disk-summary.ts";
-import { readGivenServerLogs } from "./given-server-logs.ts";
+import { gather } from "./given-files.ts";
+import { diagnosisLines } from "./text.ts";
 
 interface DiagnoseFlags {
   readonly history?: string;
+  readonly release?: string;
+  readonly timeline?: boolean;
   readonly voters?: readonly string[];
   readonly serverLog?: readonly string[];
   readonly logPatterns?: string;
@@ -34,9 +30,15 @@ interface DiagnoseFlags {
 export function defineDiagnose(command: Command): void {
   command
     .argument(
-      "<dir...>",
-      "one directory for each server, with its version-2 folders at any depth, one directory that contains all of them, or a run: latest",
+      "<path...>",
+      "data directories, logs, and saved answers to srvr, mntr or conf: as files, folders or tar archives; or a run: latest",
     )
+    .option(
+      "--release <version>",
+      "the release that the servers will run (default: the last one in their logs, or the newest)",
+      (given) => (parseRelease(given) === undefined ? oneOf("release", releases)(given) : given),
+    )
+    .option("--timeline", "print every event of the logs, not only the last ones")
     .option("--history <file>", "a history of the clients; every acknowledged write must be on a quorum")
     .option(
       "--voters <list>",
@@ -55,6 +57,7 @@ export function defineDiagnose(command: Command): void {
       "after",
       `
 Pass the disks of all servers of the ensemble. A single server cannot be compared with others: the result is \`unknown\`.
+zabcheck never changes the files. See docs/diagnose.md.
 
 Your patterns take precedence over the built-in ones. Each is a regular expression. It matches a line, or an exception
 joined with the methods of its stack.
@@ -64,71 +67,82 @@ Its verdict is violated, unknown, known-defect (with an "issue") or holds, which
 
 Examples:
   zabcheck diagnose server-1 server-2 server-3
+  zabcheck diagnose zk1.tar.gz zk2.tar.gz zk3.tar.gz --release 3.8.4
   zabcheck diagnose latest
   zabcheck diagnose server-1 server-2 server-3 --server-log zookeeper-1.log zookeeper-2.log zookeeper-3.log`,
     )
-    .action(diagnose);
+    .action(diagnoseCommand);
 }
 
-async function diagnose(paths: readonly string[], asked: DiagnoseFlags): Promise<void> {
+async function diagnoseCommand(paths: readonly string[], asked: DiagnoseFlags): Promise<void> {
   const [only = ""] = paths;
   // The directory of a run has the disks of all its servers, and its history.
   const run = paths.length === 1 && isRun(only, asked.results) ? findRun(only, asked.results) : undefined;
   const given = run === undefined ? paths : [join(run, runFiles.servers)];
   const flags = run === undefined ? asked : { history: join(run, runFiles.history), ...asked };
-  const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
-  const directories = given.filter((path) => !isFile(path));
-  const serverLogs = [...(flags.serverLog ?? []), ...given.filter(isFile)];
   const progress = await makeProgress();
+  const scratch = mkdtempSync(join(tmpdir(), "zabcheck-diagnose-"));
   try {
     const patterns =
       flags.logPatterns === undefined ? [] : compilePatterns(readLogPatterns(flags.logPatterns));
-    const history = flags.history === undefined ? undefined : await readHistory(flags.history);
-    let files = 0;
-    const onFile = (path: string): void => {
-      if (files++ === 0) progress.stage("reading the disks");
-      progress.update(0, path);
-    };
-    const disks = readServerDisks(directories, { onFile });
-    const servers = disks.map((disk) => disk.name);
-    const names = servers.join(", ");
-    if (disks.length !== directories.length) {
-      progress.note(`${directories.join(", ")}: read as the disks of ${disks.length} servers, ${names}`);
-    }
-    const logs = await readGivenServerLogs(directories, serverLogs, patterns);
-    const judged = judgeServerLogs(logs);
-    const unknown = flags.voters?.find((name) => !servers.includes(name));
-    if (unknown !== undefined) {
-      throw new InputError(`--voters ${unknown}: no server has this name`, `the servers are ${names}`);
-    }
-    const voters = flags.voters ?? votersOfRun(directories);
-    const ofDisks = checkTransactionLogs(disks, {
-      ...(history === undefined
-        ? {}
-        : { history: history.events, damaged: damagedOnPurpose(history.events) }),
-      ...(voters === undefined ? {} : { voters }),
+    const history = flags.history === undefined ? undefined : (await readHistory(flags.history)).events;
+    // Only a fault that was recorded explains an error.
+    const hasFaults = faultEvents(history ?? []).length > 0;
+    const files = await gather([...given, ...(flags.serverLog ?? [])], {
+      scratch,
+      progress,
+      patterns,
+      explains: () => hasFaults,
     });
-    const ofLogs = logs.length === 0 ? [] : judged.verdicts;
-    const checks = withLikelyIssues([...ofDisks, ...ofLogs], judged.findings);
-    const verdict = worst(checks.map((check) => check.verdict));
-    const summary = diskSummary(checks);
-    if (flags.json === true) {
-      printJson({ verdict, summary, checks, servers });
-    } else {
-      print(summary);
-      print(`${disks.length === 1 ? "1 server" : `${disks.length} servers`}: ${names}`);
-      for (const line of allVerdictLines(checks)) print(line);
-      print(`verdict: ${verdict}`);
-    }
-    exitWith(
-      worst(
-        counted(
-          checks.map((check) => check.verdict),
-          flags.knownDefects,
-        ),
-      ),
-    );
+    const servers = files.servers.map(({ name }) => name);
+    const unknown = flags.voters?.find((name) => !servers.includes(name));
+    if (unknown !== undefined)
+      throw new InputError(
+        `--voters ${unknown}: no server has this name`,
+        `the servers are ${servers.join(", ")}`,
+      );
+    const voters = flags.voters ?? votersOfRun(given);
+    progress.stage("comparing the servers");
+    const diagnosis = diagnose(files.servers, {
+      ...(history === undefined ? {} : { history, damaged: damagedOnPurpose(history) }),
+      ...(voters === undefined ? {} : { voters }),
+      release: flags.release,
+      isRun: hasFaults,
+      unread: files.unread
+        .filter(({ couldMatter }) => couldMatter)
+        .map(({ file, reason }) => `${file} was not read: ${reason}`),
+    });
+    const outcomes = diagnosis.checks.map((check) => check.verdict);
+    progress.done();
+    if (flags.json === true)
+      printJson({
+        verdict: worst(outcomes),
+        ...diagnosis,
+        servers,
+        filesOfServers: Object.fromEntries(files.files),
+        unread: files.unread,
+      });
+    else
+      for (const line of [
+        ...diagnosisLines(diagnosis, files, flags.timeline === true),
+        "",
+        `verdict: ${worst(outcomes)}`,
+      ])
+        print(line);
+    exitWith(worst(counted(outcomes, flags.knownDefects)));
   } finally {
     progress.done();
+    rmSync(scratch, { recursive: true, force: true });
   }
+}
+
+/** The servers with a vote, if the directories belong to a run whose manifest names them. */
+function votersOfRun(directories: readonly string[]): readonly string[] | undefined {
+  const run = directories
+    .map((path) => resolve(path))
+    .flatMap((path) => [path, dirname(path)])
+    .find(
+      (path) => basename(path) === runFiles.servers && existsSync(join(dirname(path), runFiles.manifest)),
+    );
+  return run === undefined ? undefined : readRunManifest(dirname(run)).cluster.voters;
 }

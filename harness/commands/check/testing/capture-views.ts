@@ -126,10 +126,7 @@ export function assertDamageIsHarmless(capture: Buffer, numRuns: number): void {
 export type PlantedFault = "stale read" | "lost write" | "missed event";
 
 /** Each way to plant one such fault in a history so that the history shows it. */
-export function plantings(
-  events: readonly Event[],
-  fault: PlantedFault,
-): readonly (() => readonly Event[])[] {
+function plantings(events: readonly Event[], fault: PlantedFault): readonly (() => readonly Event[])[] {
   if (fault === "missed event")
     return events.flatMap(({ process, session, server }, at) => {
       const next =

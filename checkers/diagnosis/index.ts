@@ -1,0 +1,238 @@
+import { type Json, defaultRelease, fieldsOf, formatZxid, serverDefect } from "../../model/index.ts";
+import { withLikelyIssues } from "../likely-issues.ts";
+import { judgeServerLogs } from "../server-logs/index.ts";
+import {
+  checkTransactionLogs,
+  configuredVoters,
+  type TransactionLogOptions,
+} from "../transaction-logs/index.ts";
+import { type Verdict, worst } from "../verdict.ts";
+import { type Advice, adviceOn } from "./advice.ts";
+import { checkNothingForgotten, differingZnodes, treeAtStart } from "./loss.ts";
+import { checkOneEnsemble, checkServes, checkStarts, remediesFor, roleOf } from "./members.ts";
+import { type ExaminedServer, type GivenServer, newestOnDisk } from "./server.ts";
+import { predictStart } from "./start.ts";
+
+export { type GivenServer, type SavedStatus, parseSavedStatus } from "./server.ts";
+
+export interface DiagnosisOptions extends TransactionLogOptions {
+  /** The release that the servers will run. By default each one's last, or else a guess from the disks. */
+  readonly release?: string | undefined;
+  /** True for the servers of a run. Its faults explain errors, and may have left servers dead. */
+  readonly isRun?: boolean;
+  /** The files that could matter and were not read, each with the reason. */
+  readonly unread?: readonly string[];
+}
+
+/** One row of the table of servers. What was not given is undefined. */
+export interface ServerOverview {
+  readonly name: string;
+  readonly id: number | undefined;
+  readonly currentEpoch: number | undefined;
+  readonly acceptedEpoch: number | undefined;
+  /** In hex. */
+  readonly lastZxid: string | undefined;
+  readonly znodes: number | undefined;
+  readonly lastRole: string | undefined;
+  readonly release: string;
+  readonly starts: "yes" | "no" | "unknown" | undefined;
+}
+
+export interface TimelineEntry {
+  /** In ms since 1970. */
+  readonly timeMs: number;
+  readonly server: string;
+  readonly text: string;
+}
+
+/** The answers of `zabcheck diagnose`, in their order. */
+export interface Diagnosis {
+  /** One sentence that says what is wrong. */
+  readonly summary: string;
+  readonly overview: readonly ServerOverview[];
+  readonly remedies: readonly string[];
+  readonly checks: readonly Verdict[];
+  readonly advice: Advice;
+  /** The znodes that differ, if something is wrong. */
+  readonly differences: readonly string[];
+  readonly timeline: readonly TimelineEntry[];
+}
+
+/** Says what is wrong with an ensemble, and what may safely be done (README.md). */
+export function diagnose(given: readonly GivenServer[], options: DiagnosisOptions = {}): Diagnosis {
+  const servers = given.map((server) => examined(server, given, options.release));
+  const disks = servers.flatMap(({ disk }) => disk ?? []);
+  const logs = servers.flatMap(({ log }) => log ?? []);
+  const voters = options.voters?.length ?? configuredVoters(disks)?.size;
+  const judged = judgeServerLogs(logs);
+  // A refusal to start has several causes, of which a log shows none.
+  const isGuess = ({ name }: Verdict): boolean =>
+    options.isRun !== true &&
+    serverDefect(name)?.logPatterns?.every(({ preventsStart }) => preventsStart === true) === true;
+  const [ensemble, ofDisks] = [
+    checkOneEnsemble(servers),
+    disks.length === 0 ? [] : checkTransactionLogs(disks, options),
+  ];
+  const { unread = [] } = options;
+  const checks = [
+    checkStarts(servers),
+    checkServes(servers),
+    ensemble,
+    checkNothingForgotten(servers, voters),
+    ...withLikelyIssues(
+      [...ofDisks, ...(logs.length === 0 ? [] : judged.verdicts.filter((each) => !isGuess(each)))],
+      judged.findings,
+    ),
+    ...(unread.length === 0
+      ? []
+      : [
+          {
+            name: "files-read",
+            meaning: "Every file that could matter was read.",
+            verdict: "unknown",
+            detail: unread.join("; "),
+          } as const,
+        ]),
+  ];
+  const advice = adviceOn(servers, suspectsIn(ofDisks), voters, ensemble.verdict === "holds");
+  const source = servers.find(({ name }) => name === (advice.source ?? advice.newest[0]));
+  const isWrong = checks.some(({ verdict }) => verdict === "violated");
+  return {
+    summary: summaryOf(checks, disks.length),
+    overview: servers.map(overviewOf),
+    remedies: remediesFor(servers),
+    checks,
+    advice,
+    differences: isWrong && source !== undefined ? differingZnodes(servers, source) : [],
+    timeline: timelineOf(servers),
+  };
+}
+
+function examined(
+  server: GivenServer,
+  all: readonly GivenServer[],
+  asked: string | undefined,
+): ExaminedServer {
+  const { disk, log, status } = server;
+  const lastOf = (each: GivenServer): string | undefined => each.status?.release ?? each.log?.releases.at(-1);
+  const release =
+    asked ?? lastOf(server) ?? all.map(lastOf).find((each) => each !== undefined) ?? likelyRelease(all);
+  const others = all.flatMap((each) => (each === server ? [] : (each.disk ?? [])));
+  const conditions = {
+    release,
+    needsId: others.length > 0 && others.every(({ id }) => id !== undefined),
+    maxBufferBytes: log?.facts?.maxBufferBytes,
+  };
+  return {
+    ...server,
+    id: disk?.id ?? status?.id ?? log?.facts?.id,
+    release,
+    start: disk && predictStart(disk, conditions),
+    newest: disk && newestOnDisk(disk),
+  };
+}
+
+/**
+ * For disks without logs. Since 3.5.3 a server writes snapshot.0 when it first starts, since 3.6 it logs digests, and its
+ * snapshots contain the configuration. Disks with none of these are most likely from 3.4, which needs no snapshot.
+ */
+function likelyRelease(all: readonly GivenServer[]): string {
+  const disks = all.flatMap(({ disk }) => disk ?? []);
+  const snapshots = disks.flatMap((disk) => disk.snapshots);
+  const isOld =
+    snapshots.length > 0 &&
+    snapshots.every(
+      ({ zxid, invalid, digest, configuration }) =>
+        zxid > 0 && (invalid ?? digest ?? configuration) === undefined,
+    ) &&
+    disks.every(({ logs }) => logs.every(({ records }) => records[0]?.digest === undefined));
+  return isOld ? "3.4.14" : defaultRelease;
+}
+
+/** The servers whose data are wrong. Their epochs and unreadable files show in whether they start. */
+function suspectsIn(verdicts: readonly Verdict[]): ReadonlySet<string> {
+  const findings = verdicts
+    .filter(({ name }) => name !== "epochs")
+    .flatMap(({ evidence }) => (fieldsOf(evidence)["findings"] ?? []) as readonly Json[])
+    .map(fieldsOf);
+  return new Set(
+    findings.filter(({ severity }) => severity === "violation").map(({ server }) => String(server)),
+  );
+}
+
+function overviewOf(server: ExaminedServer): ServerOverview {
+  const { name, id, release, disk, start, status, log, newest } = server;
+  const zxid =
+    (start?.starts === "yes" ? start.zxid : start?.starts === "no" ? newest : undefined) ??
+    status?.zxid ??
+    log?.facts?.zxid;
+  const state = log?.facts?.last.state;
+  const isUnchanged = start?.starts === "yes" && start.zxid === start.snapshot?.zxid;
+  return {
+    ...{
+      name,
+      id,
+      release,
+      currentEpoch: disk?.currentEpoch?.epoch,
+      acceptedEpoch: disk?.acceptedEpoch?.epoch,
+    },
+    lastZxid: zxid === undefined ? undefined : formatZxid(zxid),
+    znodes: (isUnchanged ? start.snapshot?.nodes : treeAtStart(server)?.size) ?? status?.nodes,
+    lastRole: roleOf(server) ?? (state === "unknown" ? undefined : state),
+    starts: start?.starts,
+  };
+}
+
+/** The properties that matter most, in this order: the first violated one gives the summary. */
+const byWeight = [
+  "nothing-forgotten",
+  "nothing-missing",
+  "acknowledged-on-disk",
+  "starts",
+  "one-ensemble",
+  "serves",
+  "nothing-kept",
+  "zxid-order",
+  "files-read",
+];
+
+function summaryOf(checks: readonly Verdict[], disks: number): string {
+  const outcome = worst(checks.map(({ verdict }) => verdict));
+  const rank = ({ name }: Verdict): number =>
+    byWeight.includes(name) ? byWeight.indexOf(name) : byWeight.length;
+  const [first] = checks.filter(({ verdict }) => verdict === outcome).toSorted((a, b) => rank(a) - rank(b));
+  if (first === undefined || outcome === "holds") {
+    const transactions = checks.find(({ name }) => name === "nothing-missing")?.counts?.["transactions"] ?? 0;
+    return disks === 0
+      ? "What was given shows nothing wrong, but no disk was given."
+      : `Nothing was found wrong: the disks agree on ${transactions} transactions. They cannot show what all of them have lost.`;
+  }
+  const missing = first.counts?.["missing"] ?? 0;
+  const lead = {
+    violated:
+      missing === 0 ? "" : `${missing} ${missing === 1 ? "transaction is" : "transactions are"} missing: `,
+    "known-defect": "A server showed a known defect: ",
+    unknown: "It is unknown whether all is well: ",
+  }[outcome];
+  return `${lead}${(first.violation?.summary ?? first.detail).replace(/^transactions/, "Transactions").replace(/\.$/, "")}.`;
+}
+
+function timelineOf(servers: readonly ExaminedServer[]): readonly TimelineEntry[] {
+  const entries = servers.flatMap(({ name: server, log }) => {
+    const { last } = log?.facts ?? {};
+    return [
+      ...(log?.events ?? []).map(({ kind, timeMs, details }) => ({
+        timeMs,
+        text: `${/^[A-Z]/.test(kind) ? "is synchronized by " : ""}${kind}${details === undefined ? "" : ` (${details})`}`,
+      })),
+      ...(log?.complaints ?? []).map(({ timeMs, text, count }) => ({
+        timeMs,
+        text: `logs ${count === 1 ? "" : `${count} times: `}${text}`,
+      })),
+      ...(last?.state === "has failed" || last?.state === "has stopped"
+        ? [{ timeMs: last.sinceMs, text: last.state === "has failed" ? "exits with an error" : "stops" }]
+        : []),
+    ].flatMap(({ timeMs, text }) => (timeMs === undefined ? [] : [{ timeMs, server, text }]));
+  });
+  return entries.toSorted((a, b) => a.timeMs - b.timeMs);
+}

@@ -1,0 +1,96 @@
+import { type ServerDisk, ZnodeTree, type Zxid, formatZxid } from "../../model/index.ts";
+import { treeDifferences } from "../transaction-logs/index.ts";
+import type { Verdict } from "../verdict.ts";
+import { verdictOnProblems } from "./members.ts";
+import { type ExaminedServer, namesOf } from "./server.ts";
+
+/** A client or a server that had a later zxid than any server has now proves a loss. `voters` is their number, if it is known. */
+export function checkNothingForgotten(
+  servers: readonly ExaminedServer[],
+  voters: number | undefined,
+): Verdict {
+  const known = servers.flatMap((server) => {
+    const zxids = [server.newest, server.status?.zxid, server.log?.facts?.zxid].filter(
+      (zxid) => zxid !== undefined,
+    );
+    return zxids.length === 0 ? [] : [Math.max(...zxids)];
+  });
+  const newest = Math.max(0, ...known);
+  const claims = servers.flatMap((server) => {
+    const { refused, appliedBeforeStart = 0 } = server.log?.facts ?? {};
+    return [
+      ...(refused === undefined
+        ? []
+        : [{ zxid: refused.seen, text: `${server.name} refused a client that had seen` }]),
+      ...(appliedBeforeStart === 0
+        ? []
+        : [{ zxid: appliedBeforeStart, text: `before its last start, ${server.name} had applied` }]),
+    ];
+  });
+  const [worst] = claims.filter(({ zxid }) => zxid > newest).sort((a, b) => b.zxid - a.zxid);
+  const verdict = verdictOnProblems(
+    "nothing-forgotten",
+    "No client or log shows a later zxid than the servers have.",
+    worst === undefined
+      ? []
+      : [
+          `transactions were lost: ${worst.text} ${formatZxid(worst.zxid)}, and no server has more than ${formatZxid(newest)}`,
+        ],
+    claims.length,
+    `no log names a zxid after ${formatZxid(newest)}`,
+  );
+  // A committed transaction is on a majority, so a majority of the servers must show it.
+  const isMajority =
+    servers.filter(({ disk }) => disk !== undefined).length > (voters ?? Math.max(2, servers.length)) / 2;
+  const doAllRefuse =
+    servers.length > 1 && servers.every(({ log }) => log?.facts?.refused?.seen === worst?.zxid);
+  if (worst === undefined || isMajority || doAllRefuse) return verdict;
+  const { violation: _, ...rest } = verdict;
+  return {
+    ...rest,
+    verdict: "unknown",
+    detail: `${worst.text} ${formatZxid(worst.zxid)}, and what was given ends at ${formatZxid(newest)}; another server may have the rest`,
+  };
+}
+
+/** The tree with which a server starts; undefined if that takes logs that were only skimmed, or a snapshot that is too large. */
+export function treeAtStart({ disk, start }: ExaminedServer): ZnodeTree | undefined {
+  if (disk === undefined || start?.starts !== "yes") return undefined;
+  const after = start.snapshot?.zxid ?? 0;
+  const tree = isSkimmedAfter(disk, after)
+    ? undefined
+    : start.snapshot === undefined
+      ? new ZnodeTree()
+      : start.snapshot.readTree?.();
+  for (const {
+    transaction: { header, body },
+  } of tree === undefined ? [] : disk.logs.flatMap(({ records }) => records))
+    if (header.zxid > after) tree?.applyUnasked(header, body);
+  return tree;
+}
+
+function isSkimmedAfter({ skimmed = [] }: ServerDisk, zxid: Zxid): boolean {
+  return skimmed.some(({ runs }) => runs.some(({ to }) => to > zxid));
+}
+
+const shownMax = 5;
+
+/** How the znodes of each server differ from those of the newest, in sentences. */
+export function differingZnodes(
+  servers: readonly ExaminedServer[],
+  newest: ExaminedServer,
+): readonly string[] {
+  const tree = treeAtStart(newest);
+  return servers.flatMap((server) => {
+    const own = server === newest || tree === undefined ? undefined : treeAtStart(server);
+    const all =
+      own === undefined
+        ? []
+        : [...treeDifferences({ name: newest.name, tree: tree! }, { name: server.name, tree: own })];
+    const plain = all.filter(({ field }) => field === "missing" || field === "data");
+    const shown = (plain.length > 0 ? plain : all).slice(0, shownMax).map(({ text }) => text);
+    return all.length > shown.length
+      ? [...shown, `${all.length - shown.length} more znodes differ between ${namesOf([newest, server])}`]
+      : shown;
+  });
+}

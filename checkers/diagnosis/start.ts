@@ -1,0 +1,181 @@
+import {
+  type ServerDisk,
+  type SnapshotFile,
+  type Zxid,
+  epochOf,
+  formatZxid,
+  includesChange,
+  recordBytesUsualMax,
+} from "../../model/index.ts";
+import { type LogRuns, fileName, runsOf } from "../transaction-logs/index.ts";
+import type { RefusalName } from "./refusals.ts";
+
+/** Whether a server starts from its disk. */
+export type StartOutlook =
+  | { readonly starts: "yes"; readonly zxid: Zxid; readonly snapshot: SnapshotFile | undefined }
+  | {
+      readonly starts: "no";
+      readonly kind: RefusalName;
+      readonly file: string | undefined;
+      readonly offset?: number;
+      readonly reason: string;
+    }
+  | { readonly starts: "unknown"; readonly reason: string };
+
+export interface StartConditions {
+  readonly release: string;
+  /** True if other servers were given with their myid, so that this one lacks it on its disk. */
+  readonly needsId: boolean;
+  /** The setting jute.maxbuffer, if it is known. */
+  readonly maxBufferBytes?: number | undefined;
+}
+
+type Problem = Exclude<StartOutlook, { starts: "yes" }>;
+
+/** Follows QuorumPeerConfig.setupMyId, FileTxnSnapLog.restore and QuorumPeer.loadDataBase. O(records). */
+export function predictStart(disk: ServerDisk, conditions: StartConditions): StartOutlook {
+  const { release, needsId } = conditions;
+  const logs = allLogs(disk);
+  const strange = (name: string) => disk.strange?.find(({ path }) => fileName(path) === name);
+  const refusedFor = (name: string, kind: RefusalName): Problem | undefined => {
+    const found = strange(name);
+    return (
+      found &&
+      (found.isUnread === true
+        ? { starts: "unknown", reason: found.reason }
+        : { starts: "no", kind, file: found.path, reason: found.reason })
+    );
+  };
+  const hasDataFolder =
+    disk.snapshots.length > 0 ||
+    (disk.currentEpoch ?? disk.acceptedEpoch ?? disk.id ?? strange("myid") ?? strange("currentEpoch")) !==
+      undefined;
+  if (!hasDataFolder) return { starts: "unknown", reason: "only its transaction logs were given" };
+  const ofId = refusedFor("myid", "myid");
+  if (ofId !== undefined) return ofId;
+  if (disk.id === undefined && needsId)
+    return { starts: "no", kind: "myid", file: undefined, reason: "it has no file myid" };
+
+  const tried = disk.snapshots.filter(({ isSkipped }) => isSkipped !== true);
+  const snapshot = tried.findLast(
+    ({ invalid, invalidLastPart }) =>
+      invalid === undefined && (invalidLastPart === undefined || !includesChange(release, ["3.9.0"])),
+  );
+  if (snapshot?.unread !== undefined)
+    return { starts: "unknown", reason: `${fileName(snapshot.path)}: ${snapshot.unread}` };
+  const newest = tried.at(-1) ?? disk.snapshots.at(-1);
+  const reason =
+    newest === undefined
+      ? "it has transaction logs and no snapshot"
+      : `no snapshot is valid: ${newest.invalid ?? newest.invalidLastPart}`;
+  if (snapshot === undefined && tried.length > 0)
+    return { starts: "no", kind: "bad-snapshots", file: newest?.path, reason };
+  if (snapshot === undefined && logs.length > 0 && includesChange(release, ["3.5.3"]))
+    return { starts: "no", kind: "no-snapshot", file: newest?.path, reason };
+
+  const zxid = replayLogs(logs, snapshot?.zxid ?? 0, conditions);
+  if (typeof zxid !== "number") return zxid;
+  const written = disk.currentEpoch?.epoch ?? epochOf(zxid);
+  const current = written < epochOf(zxid) ? disk.unfinishedEpoch?.epoch : written;
+  const accepted = disk.acceptedEpoch?.epoch ?? epochOf(zxid);
+  return (
+    refusedFor("currentEpoch", "epoch") ??
+    (current === undefined
+      ? {
+          starts: "no",
+          kind: "epoch",
+          file: disk.currentEpoch?.path,
+          reason: `its epoch ${written} is older than its last zxid, ${formatZxid(zxid)}`,
+        }
+      : undefined) ??
+    refusedFor("acceptedEpoch", "epoch") ??
+    (accepted < current!
+      ? {
+          starts: "no",
+          kind: "epoch",
+          file: disk.acceptedEpoch?.path,
+          reason: `its accepted epoch ${accepted} is below its current epoch ${current}`,
+        }
+      : { starts: "yes", zxid, snapshot })
+  );
+}
+
+/** Including the files that only have the name of a log. */
+function allLogs(disk: ServerDisk): readonly LogRuns[] {
+  const others = (disk.strange ?? []).flatMap(({ path, reason }): readonly LogRuns[] => {
+    const hex = /^log\.([0-9a-f]+)/.exec(fileName(path))?.[1];
+    return hex === undefined
+      ? []
+      : [
+          {
+            path,
+            firstZxid: Number.parseInt(hex, 16),
+            runs: [],
+            end: { kind: "damaged", offset: 0, reason },
+          },
+        ];
+  });
+  return [...runsOf(disk), ...others].toSorted((a, b) => a.firstZxid - b.firstZxid);
+}
+
+/** FileTxnIterator and ZKDatabase.addCommittedProposal. Returns the last zxid. */
+function replayLogs(
+  logs: readonly LogRuns[],
+  after: Zxid,
+  { release, maxBufferBytes }: StartConditions,
+): Zxid | Problem {
+  // No request can be that long by default, so such a record shows that the limit was raised.
+  const isRaised = logs.some(({ oversized = [] }) => oversized.some(({ isSessionEnd }) => !isSessionEnd));
+  const bytesMax =
+    maxBufferBytes === undefined ? (isRaised ? Infinity : recordBytesUsualMax) : 2 * maxBufferBytes;
+  let last: Zxid | undefined;
+  for (const log of logs.slice(
+    Math.max(
+      0,
+      logs.findLastIndex(({ firstZxid }) => firstZxid <= after),
+    ),
+  )) {
+    const { path: file, end, runs, oversized = [] } = log;
+    const long = oversized.find(({ bytes }) => bytes > bytesMax);
+    if (long !== undefined)
+      return {
+        starts: "no",
+        kind: "long-record",
+        file,
+        offset: long.offset,
+        reason: `a record has ${long.bytes} bytes, and it reads at most ${bytesMax}`,
+      };
+    for (const { from, to } of runs.filter((run) => run.to > after)) {
+      if (
+        last !== undefined &&
+        from > last + 1 &&
+        epochOf(from) === epochOf(last) &&
+        includesChange(release, ["3.9.4"])
+      )
+        return {
+          starts: "no",
+          kind: "hole",
+          file,
+          reason: `${formatZxid(from)} follows ${formatZxid(last)}`,
+        };
+      last = Math.max(last ?? 0, to);
+    }
+    if (end.kind === "clean") continue;
+    const { offset, reason } = end;
+    if (end.kind === "unread") return { starts: "unknown", reason: `${fileName(file)}: ${reason}` };
+    if (end.kind === "torn" && offset === 0) {
+      const isDeleted =
+        log === logs.at(-1) && reason.endsWith("is empty") && includesChange(release, ["3.9.3"]);
+      if (!isDeleted)
+        return {
+          starts: "no",
+          kind: end.behind === undefined ? "empty-log" : "bad-log",
+          file,
+          offset,
+          reason,
+        };
+    } else if (end.kind === "damaged" || (end.length ?? 0) < 0 || (end.length ?? 0) > bytesMax)
+      return { starts: "no", kind: "bad-log", file, offset, reason };
+  }
+  return last ?? after;
+}

@@ -1,0 +1,114 @@
+import { fieldsOf, type Json } from "../../model/index.ts";
+
+const levels = ["TRACE", "DEBUG", "INFO", "WARN", "ERROR", "FATAL"] as const;
+export type LogLevel = (typeof levels)[number];
+
+/** The beginning of a log entry. */
+export interface EntryHead {
+  /** In ms since 1970; undefined if the layout has only the time of day. A time without a zone counts as UTC. */
+  readonly timeMs: number | undefined;
+  readonly level: LogLevel | undefined;
+  /** Without time, thread and class. */
+  readonly message: string;
+}
+
+/** What a server wrote, without what carried it. */
+export interface UnwrappedLine {
+  /** The container or pod, if the line names it. A file may mix the lines of several. */
+  readonly source: string | undefined;
+  /** Several for an entry in JSON with a stack trace. */
+  readonly lines: readonly string[];
+}
+
+/** `docker compose logs`, and `kubectl logs --prefix`. */
+const sourcePrefix = /^(?:([\w.-]+) *\| ?|\[pod\/([^/\]]+)\/[^\]]*\] )/;
+const carrierPrefixes: readonly RegExp[] = [
+  // journalctl and syslog, with either kind of time.
+  /^(?:[A-Z][a-z]{2} +\d+ \d\d:\d\d:\d\d(?:\.\d+)?|\d{4}-\d\d-\d\dT[\d:.]+[+-]\d\d:?\d\d) \S+ [\w.@-]+(?:\[\d+\])?: /,
+  // `--timestamps` of Docker and kubectl, and the files of a container runtime.
+  /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6,9}(?:Z|[+-]\d\d:\d\d) (?:std(?:out|err) [FP] )?/,
+];
+
+/** Removes the prefixes of Docker, kubectl and journald, and turns a line of JSON into a plain one. */
+export function unwrap(raw: string): UnwrappedLine {
+  const text = raw.includes("\u001B") ? raw.replaceAll(/\p{Cc}\[[\d;]*m/gu, "") : raw;
+  const [prefix = "", container, source = container] = sourcePrefix.exec(text) ?? [];
+  let line = text.slice(prefix.length);
+  for (const carrier of carrierPrefixes) {
+    const rest = line.replace(carrier, "");
+    // The server's own time may look like a carrier's.
+    if (!ownAfterTime.test(rest)) line = rest;
+  }
+  return { source, lines: line.startsWith("{") ? linesOfJson(line) : [line] };
+}
+
+const ownAfterTime = new RegExp(String.raw`^(\[[^\]]*\] +(- )?)?(${levels.join("|")})\b`);
+
+function linesOfJson(line: string): readonly string[] {
+  let fields: ReturnType<typeof fieldsOf>;
+  try {
+    fields = fieldsOf(JSON.parse(line) as Json);
+  } catch {
+    return [line];
+  }
+  const first = (...names: readonly string[]): Json | undefined =>
+    names.map((name) => fields[name]).find((value) => value !== undefined);
+  const carried = first("log", "MESSAGE");
+  if (typeof carried === "string") return unwrap(carried.trimEnd()).lines;
+  const message = first("message", "msg", "formattedMessage");
+  const time =
+    first("@timestamp", "timestamp", "time", "timeMillis", "ts") ??
+    1000 * Number(fieldsOf(fields["instant"])["epochSecond"]);
+  const date = new Date(
+    typeof time === "string" && !/^\d+$/.test(time) ? (timeOf(time)?.timeMs ?? NaN) : Number(time),
+  );
+  if (typeof message !== "string" || Number.isNaN(date.getTime())) return [line];
+  const thrown = first("stack_trace", "error.stack_trace", "exception", "thrown", "throwable", "stacktrace");
+  const { stacktrace, name, message: why } = fieldsOf(thrown);
+  const trace =
+    typeof thrown === "string"
+      ? thrown
+      : (stacktrace ?? (name === undefined ? "" : `${String(name)}: ${String(why)}`));
+  const level = String(first("level", "log.level", "severity") ?? fieldsOf(fields["log"])["level"] ?? "INFO")
+    .toUpperCase()
+    .replace("WARNING", "WARN");
+  return `${date.toISOString()} ${level} json - ${message}\n${String(trace)}`.trimEnd().split("\n");
+}
+
+const timeAtStart = /^\[?(?:(\d{4}-\d\d-\d\d)[T ])?(\d\d:\d\d:\d\d)(?:[,.](\d{3})\d*)?(Z|[+-]\d\d:?\d\d)?\]?/;
+
+function timeOf(line: string): { readonly timeMs: number | undefined; readonly rest: string } | undefined {
+  const [whole, date, time, ms = "000", zone = "Z"] = timeAtStart.exec(line) ?? [];
+  if (whole === undefined) return undefined;
+  const timeMs =
+    date === undefined ? NaN : Date.parse(`${date}T${time}.${ms}${zone.replace(/(\d\d)(\d\d)$/, "$1:$2")}`);
+  return { timeMs: Number.isNaN(timeMs) ? undefined : timeMs, rest: line.slice(whole.length) };
+}
+
+const level = `(${levels.join("|")})`;
+
+/** What follows the time. The groups are the level and the message. */
+const layouts: readonly RegExp[] = [
+  // Apache's: `[myid:1] - WARN  [thread:class@line] - message`.
+  /^\s*\[myid:[^\]]*\] - ([A-Z]+) +\[.*?:[\w.$]+@(?:\d+|\?)\] - (.*)$/,
+  // Kafka's and Strimzi's: `WARN message (logger) [thread]`.
+  new RegExp(String.raw`^\s*${level} +(.*) \((?:[\w$]+\.)+[\w$]+\)(?: \[.*\])?$`),
+  // Solr's: `WARN  (thread) [context] class message`.
+  new RegExp(String.raw`^\s*${level} +\(.*?\) \[.*?\] [\w.$]+ (.*)$`),
+  // Pulsar's, slf4j's and many others: `[thread] WARN class - message`.
+  new RegExp(String.raw`^.*?\b${level}\b.*? - (.*)$`),
+  // Hadoop's, `WARN class: message`, and the first line of a longer message of Kafka's.
+  new RegExp(String.raw`^.*?\b${level}\b +(?:\[.*?\] +)?(?:[\w$]+(?:\.[\w$]+)+: )?(.*)$`),
+];
+
+/** Undefined for a line that does not begin with a time. */
+export function headOf(line: string): EntryHead | undefined {
+  const time = timeOf(line);
+  if (time === undefined) return undefined;
+  for (const layout of layouts) {
+    const [, found, message] = layout.exec(time.rest) ?? [];
+    if (message !== undefined)
+      return { timeMs: time.timeMs, level: levels.find((each) => each === found), message };
+  }
+  return { timeMs: time.timeMs, level: undefined, message: time.rest.trim() };
+}

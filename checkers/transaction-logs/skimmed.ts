@@ -1,0 +1,119 @@
+import {
+  type ServerDisk,
+  type SkimmedLog,
+  type Zxid,
+  type ZxidRun,
+  counterOf,
+  epochOf,
+  formatZxid,
+  runLengthMax,
+} from "../../model/index.ts";
+import { type DiskFinding, fileName, hexRange } from "./findings.ts";
+
+/** A log as the zxids in it. */
+export type LogRuns = Omit<SkimmedLog, "runs"> & { readonly runs: readonly Omit<ZxidRun, "sum">[] };
+
+/** All logs of a disk in their order, whether they were skimmed or not. */
+export function runsOf({ skimmed = [], logs }: ServerDisk): readonly LogRuns[] {
+  const whole = logs.map(({ records, ...log }) => {
+    const runs: { from: Zxid; to: Zxid }[] = [];
+    for (const { zxid } of records.map(({ transaction }) => transaction.header)) {
+      const last = runs.at(-1);
+      if (last?.to === zxid - 1) last.to = zxid;
+      else runs.push({ from: zxid, to: zxid });
+    }
+    return { ...log, runs };
+  });
+  return [...skimmed, ...whole];
+}
+
+/** 0 for a disk that was read whole. */
+export function countOfRecords(disk: ServerDisk): number {
+  return disk.skimmed === undefined
+    ? 0
+    : runsOf(disk)
+        .flatMap(({ runs }) => runs)
+        .reduce((sum, { from, to }) => sum + to - from + 1, 0);
+}
+
+/**
+ * Judges the logs that were only skimmed, and their seam with the others: damage, holes, and blocks of transactions whose
+ * headers differ between servers. O(records / `runLengthMax`).
+ */
+export function checkSkimmedLogs(disks: readonly ServerDisk[]): readonly DiskFinding[] {
+  const large = disks.filter(({ skimmed }) => skimmed !== undefined);
+  return [...large.flatMap((disk) => [...damageIn(disk), ...holesIn(disk)]), ...differingBlocks(large)];
+}
+
+function damageIn({ name, skimmed = [] }: ServerDisk): readonly DiskFinding[] {
+  return skimmed.flatMap(({ path, end }) => {
+    if (end.kind === "clean") return [];
+    const text = `${name}: ${fileName(path)} ${end.kind === "unread" ? "could not be read" : `is ${end.kind} at byte ${end.offset}`}: ${end.reason}`;
+    return [
+      {
+        check: "logs-readable",
+        severity: end.kind === "unread" ? "undecided" : "warning",
+        server: name,
+        file: path,
+        text,
+      },
+    ];
+  });
+}
+
+function holesIn(disk: ServerDisk): readonly DiskFinding[] {
+  const { name, snapshots, logs } = disk;
+  const runs = runsOf(disk).flatMap((log) => log.runs);
+  const findings: DiskFinding[] = [];
+  let highest = 0;
+  for (const { from, to } of runs) {
+    if (from > (logs[0]?.firstZxid ?? Infinity)) break;
+    const expected = epochOf(from) === epochOf(highest) ? highest + 1 : from - counterOf(from) + 1;
+    // A leader's snapshot may stand in for them. After a purge, that snapshot may be gone.
+    const isCovered =
+      highest === 0 ||
+      snapshots.some(({ zxid }) => expected <= zxid && zxid < from) ||
+      from <= (snapshots[0]?.zxid ?? Infinity);
+    if (from > expected && !isCovered) {
+      const text = `${name} lacks ${hexRange(expected, from - 1)}, though it has ${formatZxid(from)} of the same epoch`;
+      findings.push({
+        check: "nothing-missing",
+        severity: "violation",
+        server: name,
+        zxid: expected,
+        to: from - 1,
+        count: from - expected,
+        text,
+      });
+    }
+    highest = Math.max(highest, to);
+  }
+  return findings;
+}
+
+function differingBlocks(disks: readonly ServerDisk[]): readonly DiskFinding[] {
+  const first = new Map<Zxid, { readonly name: string; readonly sum: number }>();
+  return disks.flatMap(({ name, skimmed = [] }) => {
+    // Servers begin new files at different zxids.
+    const blocks = new Map<Zxid, { count: number; sum: number; next: Zxid }>();
+    for (const { from, to, sum } of skimmed.flatMap(({ runs }) => runs)) {
+      const start = from - (from % runLengthMax);
+      const block = blocks.get(start) ?? { count: 0, sum: 0, next: from };
+      blocks.set(
+        start,
+        block.next === from
+          ? { count: block.count + to - from + 1, sum: block.sum + sum, next: to + 1 }
+          : { ...block, count: NaN },
+      );
+    }
+    return [...blocks].flatMap(([start, { count, sum }]): readonly DiskFinding[] => {
+      if (count !== runLengthMax - (counterOf(start) === 0 ? 1 : 0)) return [];
+      const other = first.get(start) ?? { name, sum };
+      first.set(start, other);
+      const text = `${name} and ${other.name} logged different transactions among ${hexRange(start, start + runLengthMax - 1)}`;
+      return other.sum === sum
+        ? []
+        : [{ check: "same-transaction", severity: "violation", server: name, zxid: start, text }];
+    });
+  });
+}

@@ -1,0 +1,121 @@
+import { readdirSync, statSync } from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
+import { InputError, messageOf } from "../../../model/index.ts";
+
+export const snapshotName: RegExp = /^snapshot\.([0-9a-f]{1,16})(\.gz|\.snappy)?$/;
+export const logName: RegExp = /^log\.([0-9a-f]{1,16})(\.gz)?$/;
+export const configurationName: RegExp = /^(zoo.*\.cfg|zookeeper\.properties)(\.dynamic.*)?$/;
+const epochName = /^(current|accepted)Epoch(\.tmp)?$/;
+
+/** True for the files of which a disk consists. Rotated message logs can be named log.1, too. */
+export function isDiskFile(path: string): boolean {
+  const name = basename(path);
+  return logName.test(name) || snapshotName.test(name) || epochName.test(name);
+}
+
+/** The files of one server. */
+export interface ServerFolder {
+  /** The shortest ending of its place that distinguishes it. */
+  readonly name: string;
+  readonly place: string;
+  /** Its disk's, its myid, and its configurations. */
+  readonly files: readonly string[];
+}
+
+/** Words in the names of folders that say what is in them, and not whose it is. */
+const partWords =
+  /^(data|datadir|datalog|datalogdir|log|logs|txn|txnlog|txnlogs|txlog|snap|snapshot|snapshots|conf|config|etc|var|lib|opt|dir)(?=\d*$)/i;
+
+/** The path of a folder without such words. It is the same for "zk1/data/version-2" and "zk1/datalog", and for "data/1" and "log/1". */
+export function placeOfServer(folder: string): string {
+  const parts = resolve(folder)
+    .split("/")
+    .filter((part) => !["version-2", "zookeeper"].includes(part));
+  const own = (part: string): string =>
+    part
+      .split("-")
+      .map((word) => word.replace(partWords, ""))
+      .filter((word) => word !== "")
+      .join("-");
+  return parts
+    .map((part) => (part.replace(partWords, "") === part && !part.includes("-") ? part : own(part)))
+    .filter((part) => part !== "")
+    .join("/");
+}
+
+/** The depth of the search for files. It also stops at cycles of links. */
+const depthMax = 10;
+
+/** Every entry below a directory but the folders, in order. A folder with the name of a disk's file counts. Throws InputError. */
+export function filesBelow(directory: string, depth: number = depthMax): readonly string[] {
+  let names: readonly string[];
+  try {
+    names = readdirSync(directory).sort();
+  } catch (error) {
+    throw new InputError(
+      `${directory}: cannot be read: ${messageOf(error)}`,
+      "give an existing, readable directory",
+      error,
+    );
+  }
+  return names.flatMap((name) => {
+    const path = resolve(directory, name);
+    if (isDiskFile(path) || statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return [path];
+    return depth > 1 ? filesBelow(path, depth - 1) : [];
+  });
+}
+
+/** Sorts the files in these directories by server. Throws InputError if one has no disk, or if a server would have a file twice. */
+export function serverFolders(directories: readonly string[]): readonly ServerFolder[] {
+  const all = new Set<string>();
+  for (const directory of directories) {
+    const own = filesBelow(directory);
+    // The myid is beside version-2.
+    const beside =
+      basename(resolve(directory)) === "version-2"
+        ? [join(resolve(directory, ".."), "myid")].filter((path) =>
+            statSync(path, { throwIfNoEntry: false })?.isFile(),
+          )
+        : [];
+    if (!own.some((path) => isDiskFile(path) || basename(path) === "myid"))
+      throw new InputError(
+        `${directory}: expected a server's data directory, found no version-2 folder in it`,
+        "give the folders that hold each server's snapshot.* and log.* files",
+      );
+    const twice = own.find((path) => isDiskFile(path) && all.has(path));
+    if (twice !== undefined)
+      throw new InputError(`${dirname(twice)}: is given twice`, "give each server's directory once");
+    for (const path of [...own, ...beside]) all.add(path);
+  }
+  const byPlace = new Map<string, string[]>();
+  for (const path of [...all].filter((each) => isDiskFile(each) || basename(each) === "myid")) {
+    const place = placeOfServer(dirname(path));
+    const own = byPlace.get(place) ?? [];
+    if (own.some((other) => basename(other) === basename(path)))
+      throw new InputError(
+        `${dirname(path)}: holds the disks of several servers, as ${basename(path)} is in it more than once`,
+        "put each server's files into a folder with its name",
+      );
+    byPlace.set(place, [...own, path]);
+  }
+  const names = distinctNames([...byPlace.keys()]);
+  const configurations = [...all].filter((path) => configurationName.test(basename(path)));
+  return [...byPlace].map(([place, files], at) => ({
+    name: names[at]!,
+    place,
+    // A configuration above several servers is that of each.
+    files: [
+      ...files,
+      ...configurations.filter((path) => `${place}/`.startsWith(`${placeOfServer(dirname(path))}/`)),
+    ],
+  }));
+}
+
+/** "server-1", or "a/server-1" and "b/server-1". */
+export function distinctNames(places: readonly string[]): readonly string[] {
+  for (let count = 1; count < 32; count += 1) {
+    const names = places.map((place) => place.split("/").slice(-count).join("/") || "server");
+    if (new Set(names).size === names.length) return names;
+  }
+  return places;
+}

@@ -1,0 +1,281 @@
+import { createReadStream, createWriteStream, mkdirSync, statSync } from "node:fs";
+import { basename, dirname, join, relative, resolve } from "node:path";
+import { pipeline } from "node:stream/promises";
+import { createGunzip } from "node:zlib";
+import { extract } from "tar-stream";
+import {
+  type GivenServer,
+  type ReadServerLog,
+  type SavedStatus,
+  type ServerLogOptions,
+  headOf,
+  parseSavedStatus,
+  readServerLines,
+  unpackedChunksOf,
+  unwrap,
+} from "../../../checkers/index.ts";
+import {
+  configurationName,
+  distinctNames,
+  filesBelow,
+  isDiskFile,
+  placeOfServer,
+  readServerDisks,
+} from "../../../clusters/index.ts";
+import { InputError, messageOf } from "../../../model/index.ts";
+import type { Progress } from "../../terminal/progress.ts";
+
+/** The files of an ensemble, sorted by server. */
+export interface GivenFiles {
+  readonly servers: readonly GivenServer[];
+  /** By server. */
+  readonly files: ReadonlyMap<string, readonly string[]>;
+  readonly unread: readonly {
+    readonly file: string;
+    readonly reason: string;
+    readonly couldMatter: boolean;
+  }[];
+}
+
+export interface GatheringOptions extends Pick<ServerLogOptions, "patterns" | "explains"> {
+  /** An empty folder into which archives are unpacked. */
+  readonly scratch: string;
+  readonly progress: Progress;
+}
+
+/** What is kept in memory of each disk. Older logs are only skimmed. */
+const limits = { recordsMax: 150_000, nodesMax: 300_000 };
+
+/** Reads disks, message logs and saved answers from files, folders and tar archives. Throws InputError for a named file that is none of them. */
+export async function gather(paths: readonly string[], options: GatheringOptions): Promise<GivenFiles> {
+  const { scratch, progress } = options;
+  const named = paths
+    .filter((path) => statSync(path, { throwIfNoEntry: false })?.isFile() === true)
+    .map((path) => resolve(path));
+  const roots = paths.filter((path) => !named.includes(resolve(path)));
+  const found = [...new Set([...named, ...roots.flatMap((root) => filesBelow(root))])];
+  for (const archive of found.filter(isArchive))
+    roots.push(await unpack(archive, join(scratch, basename(archive).replace(archiveName, ""))));
+  const all = [...new Set([...found.filter((path) => !isArchive(path)), ...filesBelow(scratch)])];
+  const isOfDisk = (path: string): boolean => isDiskFile(path) || basename(path) === "myid";
+  const loose = named.find(isOfDisk);
+  if (loose !== undefined)
+    throw new InputError(`${loose}: is a part of a disk`, "give the folder that holds it");
+  progress.stage("reading the disks");
+  const withDisks = roots.filter((root) => filesBelow(root).some(isOfDisk));
+  const bytes = all
+    .filter(isDiskFile)
+    .reduce((sum, path) => sum + (statSync(path, { throwIfNoEntry: false })?.size ?? 0), 0);
+  let read = 0;
+  const disks = readServerDisks(withDisks, {
+    ...limits,
+    onFile: (path, size) => progress.update(Math.min(1, (read += size) / bytes), basename(path)),
+  });
+  const servers = new Servers(
+    disks.map((disk) => ({
+      place: disk.place!,
+      disk,
+      files: all.filter(
+        (path) =>
+          (isOfDisk(path) || configurationName.test(basename(path))) &&
+          placeOfServer(dirname(path)) === disk.place,
+      ),
+    })),
+  );
+  const shown = (path: string): string =>
+    path.startsWith(scratch)
+      ? relative(scratch, path)
+      : relative(".", path).startsWith("..")
+        ? path
+        : relative(".", path);
+  const unread = await readTexts(
+    all.filter((path) => !isOfDisk(path) && !configurationName.test(basename(path))),
+    servers,
+    options,
+  );
+  const refused = unread.find(({ file }) => named.includes(file));
+  if (refused !== undefined)
+    throw new InputError(
+      `${shown(refused.file)}: expected the log of a ZooKeeper server, but ${refused.reason}`,
+      "use the server's console output or its zookeeper.log, or a saved answer to srvr, mntr or conf",
+    );
+  if (servers.all.length === 0)
+    throw new InputError(
+      `${paths.join(", ")}: expected a server's data directory or log, found no version-2 folder and no log in it`,
+      "see docs/diagnose.md for how to collect them",
+    );
+  const names = distinctNames(servers.all.map(({ place }) => place));
+  return {
+    servers: servers.all.map(({ disk, log, status }, at) => ({
+      name: names[at]!,
+      status,
+      disk: disk && { ...disk, name: names[at]! },
+      log: log && { ...log, server: names[at]! },
+    })),
+    files: new Map(servers.all.map(({ files }, at) => [names[at]!, files.map(shown)])),
+    unread: unread.map((each) => ({ ...each, file: shown(each.file) })),
+  };
+}
+
+interface Collected extends Pick<GivenServer, "disk"> {
+  readonly place: string;
+  readonly files: string[];
+  log?: ReadServerLog;
+  status?: SavedStatus;
+}
+
+/** Finds the server to which a file belongs. */
+class Servers {
+  readonly all: Collected[];
+
+  constructor(withDisks: Collected[]) {
+    this.all = withDisks;
+  }
+
+  /** The server at that place, or the one with that number or name, if it has no such file yet; otherwise a new one. */
+  find(place: string, id: number | undefined, isFree: (server: Collected) => boolean): Collected {
+    const word = (text: string): string => basename(text).replace(/^zookeeper-(?=\D)/, "");
+    const number = (text: string): string | undefined => /(\d+)\D*$/.exec(basename(text))?.[1];
+    const fits: readonly ((server: Collected) => boolean)[] = [
+      (server) => server.place === place,
+      (server) => place.startsWith(`${server.place}/`) && server.disk !== undefined,
+      (server) => word(server.place) === word(place),
+      (server) => id !== undefined && (server.disk?.id ?? server.log?.facts?.id) === id,
+      (server) => number(place) !== undefined && number(server.place) === number(place),
+    ];
+    const only = fits
+      .map((fit) => this.all.filter((server) => fit(server) && isFree(server)))
+      .find(({ length }) => length === 1)?.[0];
+    return only ?? this.all[this.all.push({ place, files: [] }) - 1]!;
+  }
+}
+
+/** The name of a file without endings, dates, numbers of rotation, and words that say what it is. */
+function placeOfText(path: string): string {
+  const stem = basename(path)
+    .replace(/\.(log|out|txt|json|jsonl|srvr|stat|mntr|conf|gz)\b.*$/, "")
+    .replaceAll(/[-_.]?\d{4}-\d\d-\d\d.*$|(^|[-_.])(srvr|stat|mntr|conf|previous|json)(?=$|[-_.])/g, "")
+    .replace(/^[-_.]/, "");
+  const folder = placeOfServer(dirname(path));
+  return /^(|server|zookeeper|console|stdout|stderr|output|journal|syslog)$/.test(stem)
+    ? folder
+    : `${folder}/${stem}`;
+}
+
+const beginningCharacters = 1 << 18;
+
+/** Reads logs and saved answers into `servers`, and returns the other files. */
+async function readTexts(
+  paths: readonly string[],
+  servers: Servers,
+  options: GatheringOptions,
+): Promise<GivenFiles["unread"]> {
+  const unread: GivenFiles["unread"][number][] = [];
+  const rotations = new Map<
+    string,
+    { readonly path: string; readonly source: string | undefined; readonly timeMs: number }[]
+  >();
+  for (const path of paths) {
+    const couldMatter =
+      /\.(log|out)\b/.test(basename(path)) &&
+      !/\b(gc|audit|messages|disks|app)\b|\.jsonl$/.test(basename(path).replaceAll("_", "-"));
+    try {
+      const { sources, beginning } = await sourcesIn(path);
+      const status = sources.size === 0 ? parseSavedStatus(beginning) : undefined;
+      for (const [source, timeMs] of sources) {
+        const place =
+          source === undefined || sources.size === 1
+            ? placeOfText(path)
+            : `${placeOfServer(dirname(path))}/${source}`;
+        rotations.set(place, [
+          ...(rotations.get(place) ?? []),
+          { path, source: sources.size === 1 ? undefined : source, timeMs },
+        ]);
+      }
+      if (status !== undefined) {
+        const server = servers.find(placeOfText(path), status.id, () => true);
+        server.status = { ...server.status, ...status };
+        server.files.push(path);
+      } else if (sources.size === 0)
+        unread.push({
+          file: path,
+          reason: beginning === "" ? "it is empty" : "no line in it has a time and a level",
+          couldMatter: couldMatter && beginning !== "",
+        });
+    } catch (error) {
+      unread.push({ file: path, reason: messageOf(error), couldMatter });
+    }
+  }
+  options.progress.stage("reading the logs");
+  for (const [place, files] of rotations) {
+    const inOrder = files.toSorted((a, b) => a.timeMs - b.timeMs);
+    async function* lines(): AsyncGenerator<string> {
+      for (const { path, source } of inOrder)
+        for await (const line of linesOf(path))
+          if (source === undefined || unwrap(line).source === source) yield line;
+    }
+    const log = (await readServerLines(lines(), { ...options, server: place }))!;
+    const server = servers.find(place, log.facts?.id, (each) => each.log === undefined);
+    server.log = log;
+    server.files.push(...inOrder.map(({ path }) => path));
+  }
+  return unread;
+}
+
+/** The first time of each container whose entries are in a file. Only a file that names containers is read to its end. */
+async function sourcesIn(
+  path: string,
+): Promise<{ readonly sources: ReadonlyMap<string | undefined, number>; readonly beginning: string }> {
+  const sources = new Map<string | undefined, number>();
+  let beginning = "";
+  for await (const line of linesOf(path)) {
+    const { source, lines } = unwrap(line);
+    const head = sources.has(source) ? undefined : headOf(lines[0] ?? "");
+    if (head?.level !== undefined) sources.set(source, head.timeMs ?? statSync(path).mtimeMs);
+    if (sources.size === 0) beginning += `${line}\n`;
+    if (sources.has(undefined) || beginning.length > beginningCharacters) break;
+  }
+  return { sources, beginning: beginning.trim() };
+}
+
+async function* linesOf(path: string): AsyncGenerator<string> {
+  const decoder = new TextDecoder();
+  let rest = "";
+  for await (const chunk of unpackedChunksOf(path)) {
+    const lines = (rest + decoder.decode(chunk, { stream: true })).split(/\r?\n/);
+    rest = lines.pop()!.slice(0, beginningCharacters);
+    yield* lines;
+  }
+  if (rest !== "") yield rest;
+}
+
+const archiveName = /\.(tar|tar\.gz|tgz)$/;
+const isArchive = (path: string): boolean => archiveName.test(path);
+
+/** Unpacks the regular files of an archive, and returns their folder. Throws InputError. */
+async function unpack(archive: string, folder: string): Promise<string> {
+  const entries = extract();
+  try {
+    mkdirSync(folder, { recursive: true });
+    const feeding = archive.endsWith("gz")
+      ? pipeline(createReadStream(archive), createGunzip(), entries)
+      : pipeline(createReadStream(archive), entries);
+    const writing = async (): Promise<void> => {
+      for await (const entry of entries) {
+        // A name cannot leave the folder.
+        const path = join(folder, resolve("/", entry.header.name));
+        if (entry.header.type === "file") mkdirSync(dirname(path), { recursive: true });
+        if (entry.header.type === "file") await pipeline(entry, createWriteStream(path));
+        else entry.resume();
+      }
+    };
+    await Promise.all([feeding, writing()]);
+    return folder;
+  } catch (error) {
+    throw new InputError(
+      `${archive}: cannot be unpacked: ${messageOf(error)}`,
+      "copy it again, or unpack it yourself",
+      error,
+    );
+  }
+}

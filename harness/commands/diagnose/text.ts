@@ -1,0 +1,85 @@
+import { basename } from "node:path";
+import type { Diagnosis } from "../../../checkers/index.ts";
+import { isDiskFile } from "../../../clusters/index.ts";
+import { allVerdictLines } from "../../terminal/verdicts.ts";
+import type { GivenFiles } from "./given-files.ts";
+
+const timelineMax = 20;
+
+/** A diagnosis for people. */
+export function diagnosisLines(
+  diagnosis: Diagnosis,
+  { files, unread }: GivenFiles,
+  isWhole: boolean,
+): readonly string[] {
+  const { summary, overview, remedies, checks, advice, differences, timeline } = diagnosis;
+  const section = (title: string, lines: readonly string[]): readonly string[] =>
+    lines.length === 0 ? [] : ["", title, ...lines.map((line) => `  ${line}`)];
+  const rows = overview.map(
+    ({ name, id, currentEpoch, acceptedEpoch, lastZxid, znodes, lastRole, starts, release }) =>
+      [
+        name,
+        id,
+        currentEpoch,
+        acceptedEpoch,
+        lastZxid,
+        znodes,
+        lastRole,
+        starts && `${starts === "no" ? "NO" : starts} (${release})`,
+      ].map((cell) => String(cell ?? "-")),
+  );
+  const recent = isWhole ? timeline : timeline.slice(-timelineMax);
+  const listed = (paths: readonly string[]): string => {
+    const ofDisk = paths.filter((path) => isDiskFile(path) || basename(path) === "myid");
+    const folders = [
+      ...new Set(ofDisk.filter(isDiskFile).map((path) => path.replace(/\/?[^/]*$/, "") || ".")),
+    ];
+    return [
+      ...(ofDisk.length === 0 ? [] : [`${ofDisk.length} files in ${folders.join(" and ")}`]),
+      ...paths.filter((path) => !ofDisk.includes(path)),
+    ].join(", ");
+  };
+  return [
+    summary,
+    "",
+    ...table([
+      ["server", "id", "epoch", "accepted", "last zxid", "znodes", "last role", "will it start"],
+      ...rows,
+    ]),
+    ...section("Remedies", remedies),
+    "",
+    ...allVerdictLines(checks),
+    ...section("What is safe", [
+      ...advice.sentences,
+      ...advice.steps.map((step, at) => `${at + 1}. ${step}`),
+    ]),
+    ...section("Znodes that differ", differences),
+    ...section(
+      recent.length < timeline.length
+        ? `The last ${recent.length} of ${timeline.length} events (--timeline shows all)`
+        : "Timeline",
+      table(
+        recent.map(({ timeMs, server, text }) => [
+          new Date(timeMs).toISOString().replace("T", " ").slice(0, -1),
+          server,
+          text.slice(0, 160),
+        ]),
+      ),
+    ),
+    ...section("Files", table([...files].map(([name, paths]) => [name, listed(paths)]))),
+    ...section(
+      "Not read",
+      unread.map(({ file, reason }) => `${file}: ${reason}`),
+    ),
+  ];
+}
+
+function table(rows: readonly (readonly string[])[]): readonly string[] {
+  const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]!.length)));
+  return rows.map((row) =>
+    row
+      .map((cell, column) => cell.padEnd(widths[column]!))
+      .join("  ")
+      .trimEnd(),
+  );
+}
