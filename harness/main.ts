@@ -49,7 +49,7 @@ const commands: { readonly [heading: string]: readonly Row[] } = {
     ],
     [
       "diagnose",
-      "judge the disks and logs of an ensemble: was anything lost?",
+      "say what is wrong with an ensemble, from its disks and logs",
       async () => (await import("./commands/diagnose/diagnose.ts")).defineDiagnose,
     ],
   ],

@@ -81,7 +81,7 @@ export function adviceOn(
             : [
                 `On ${namesOf(broken)}, replace the version-2 folders with copies of those of ${source.name}. Keep each server's own myid, and correct it if it is wrong.`,
               ]),
-          "Start all servers.",
+          `Start ${source.name} first, so that it takes part in the first election. Then start the others.`,
         ];
   return {
     ...named,

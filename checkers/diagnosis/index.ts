@@ -11,7 +11,7 @@ import { type Advice, adviceOn } from "./advice.ts";
 import { checkNothingForgotten, differingZnodes, treeAtStart } from "./loss.ts";
 import { checkOneEnsemble, checkServes, checkStarts, remediesFor, roleOf } from "./members.ts";
 import { type ExaminedServer, type GivenServer, newestOnDisk } from "./server.ts";
-import { predictStart } from "./start.ts";
+import { predictStart, reasonOf } from "./start.ts";
 
 export { type GivenServer, type SavedStatus, parseSavedStatus } from "./server.ts";
 
@@ -36,6 +36,8 @@ export interface ServerOverview {
   readonly lastRole: string | undefined;
   readonly release: string;
   readonly starts: "yes" | "no" | "unknown" | undefined;
+  /** Why it does not start, or why that is unknown. */
+  readonly reason: string | undefined;
 }
 
 export interface TimelineEntry {
@@ -180,6 +182,7 @@ function overviewOf(server: ExaminedServer): ServerOverview {
     znodes: (isUnchanged ? start.snapshot?.nodes : treeAtStart(server)?.size) ?? status?.nodes,
     lastRole: roleOf(server) ?? (state === "unknown" ? undefined : state),
     starts: start?.starts,
+    reason: start === undefined || start.starts === "yes" ? undefined : reasonOf(start),
   };
 }
 
@@ -193,13 +196,13 @@ const byWeight = [
   "serves",
   "nothing-kept",
   "zxid-order",
-  "files-read",
 ];
 
 function summaryOf(checks: readonly Verdict[], disks: number): string {
   const outcome = worst(checks.map(({ verdict }) => verdict));
-  const rank = ({ name }: Verdict): number =>
-    byWeight.includes(name) ? byWeight.indexOf(name) : byWeight.length;
+  // A file that could not be read is the reason for every other `unknown`.
+  const order = outcome === "unknown" ? ["files-read", "logs-readable", ...byWeight] : byWeight;
+  const rank = ({ name }: Verdict): number => (order.includes(name) ? order.indexOf(name) : order.length);
   const [first] = checks.filter(({ verdict }) => verdict === outcome).toSorted((a, b) => rank(a) - rank(b));
   if (first === undefined || outcome === "holds") {
     const transactions = checks.find(({ name }) => name === "nothing-missing")?.counts?.["transactions"] ?? 0;

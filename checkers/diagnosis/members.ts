@@ -1,8 +1,9 @@
 import { groupBy } from "../group-by.ts";
-import { fileName, parseConfiguration } from "../transaction-logs/index.ts";
+import { parseConfiguration } from "../transaction-logs/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { refusalKinds } from "./refusals.ts";
 import { type ExaminedServer, namesOf } from "./server.ts";
+import { reasonOf } from "./start.ts";
 
 /** A verdict that is violated if there are any problems, and vacuous if nothing could be examined. */
 export function verdictOnProblems(
@@ -22,12 +23,7 @@ export function verdictOnProblems(
 
 export function checkStarts(servers: readonly ExaminedServer[]): Verdict {
   const problems = servers.flatMap(({ name, start, release }) => {
-    if (start?.starts !== "no") return [];
-    const place =
-      start.file === undefined
-        ? ""
-        : `${fileName(start.file)}${start.offset === undefined ? "" : `, byte ${start.offset}`}: `;
-    return [`${name} will not start on ${release}: ${place}${start.reason}`];
+    return start?.starts === "no" ? [`${name} will not start on ${release}: ${reasonOf(start)}`] : [];
   });
   const starting = servers.filter(({ start }) => start?.starts === "yes");
   return verdictOnProblems(

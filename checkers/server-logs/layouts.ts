@@ -42,7 +42,7 @@ export function unwrap(raw: string): UnwrappedLine {
   return { source, lines: line.startsWith("{") ? linesOfJson(line) : [line] };
 }
 
-const ownAfterTime = new RegExp(String.raw`^(\[[^\]]*\] +(- )?)?(${levels.join("|")})\b`);
+const ownAfterTime = new RegExp(String.raw`^(\[(?!\d+[-:]\d)[^\]]*\] +(- )?)?(${levels.join("|")})\b`);
 
 function linesOfJson(line: string): readonly string[] {
   let fields: ReturnType<typeof fieldsOf>;

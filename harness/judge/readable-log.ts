@@ -7,12 +7,17 @@ const transactionsMax = 100_000;
 
 /** Writes each server's `log.jsonl`, from which the page builds the tree. */
 export function writeReadableLogs(folder: string, disks: readonly ServerDisk[]): void {
-  for (const disk of disks) {
+  for (const [path, text] of readableLogs(disks)) writeAtomically(join(folder, path), text);
+}
+
+/** The path and the text of each `log.jsonl`. */
+export function readableLogs(disks: readonly ServerDisk[]): readonly (readonly [string, string])[] {
+  return disks.flatMap((disk) => {
     const lines = unbrokenLog(disk)
       .slice(0, transactionsMax)
       .map(({ header, body }) => `${JSON.stringify({ ...header, zxid: formatZxid(header.zxid), body })}\n`);
-    if (lines.length > 0) writeAtomically(join(folder, disk.name, "log.jsonl"), lines.join(""));
-  }
+    return lines.length === 0 ? [] : [[`${disk.name}/log.jsonl`, lines.join("")] as const];
+  });
 }
 
 /** A server's transactions up to the first gap, such as the one that a SNAP leaves. */

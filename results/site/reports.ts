@@ -71,12 +71,18 @@ export interface CheckedHistory {
   readonly verdicts: readonly Verdict[];
   readonly events: readonly Event[];
   readonly observations?: readonly Observation[] | undefined;
+  /** By default, the worst verdict gives it. */
+  readonly headline?: string;
+  readonly tables?: CheckedFile["tables"];
+  /** More files of the entry, by their paths. */
+  readonly files?: { readonly [path: string]: string };
 }
 
 /** The page about a history that was judged without a run, as one self-contained file. */
-export function renderHistory({ title, notes, verdicts, events, observations }: CheckedHistory): string {
+export function renderHistory(checked: CheckedHistory): string {
+  const { title, notes, verdicts, events, observations, tables, files = {} } = checked;
   const id = "history";
-  const headline = headlineOf(verdicts);
+  const headline = checked.headline ?? headlineOf(verdicts);
   const entry: Entry = {
     id,
     kind: "run",
@@ -87,13 +93,14 @@ export function renderHistory({ title, notes, verdicts, events, observations }: 
     startedAt: "",
     endedAt: null,
   };
-  const facts: CheckedFile = { verdicts, notes, observations };
+  const facts: CheckedFile = { verdicts, notes, observations, tables };
   const history = Buffer.concat(
     [encodeHeader(), ...events.map(encodeEvent)].map((line) => Buffer.from(line)),
   );
   const contents = {
     [runFiles.manifest]: Buffer.from(JSON.stringify(facts)),
     [runFiles.history]: history,
+    ...Object.fromEntries(Object.entries(files).map(([path, text]) => [path, Buffer.from(text)])),
     ...(history.length >= largeHistoryBytes ? { [columnFile]: columnsOf([history]) } : {}),
   };
   const packed = Object.entries(contents).map(([path, bytes]) => ({

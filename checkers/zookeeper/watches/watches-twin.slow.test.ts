@@ -157,7 +157,7 @@ describe("with little information", () => {
     return fast === "violated" ? detail : fast;
   };
   const read: ZnodeRequest = { op: "getData", path: "/c", watch: false };
-  const hidden: ZnodeRequest = { op: "setACL", path: "/a", acl: [], version: -1 };
+  const hidden: ZnodeRequest = { op: "setACL", path: "/c", acl: [], version: -1 };
   const silent = (toOld: boolean, ...meanwhile: ZnodeRequest[]): readonly WatchMove[] => [
     ...ask(read),
     { what: "cut", session: 0, isLost: true, isUntold: true, toOld, meanwhile },

@@ -62,6 +62,11 @@ export async function writeHistoryPage(
     }),
     events: events.map(byLine),
   });
+  writeReport(path, page);
+}
+
+/** Throws OperationError if the file cannot be written. */
+export function writeReport(path: string, page: string): void {
   try {
     writeFileSync(path, page);
   } catch (error) {

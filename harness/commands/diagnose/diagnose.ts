@@ -11,6 +11,7 @@ import { compilePatterns, readLogPatterns } from "../../judge/log-patterns.ts";
 import { exitWith, print, printJson, resultsOption, oneOf } from "../../terminal/command-line.ts";
 import { counted, knownDefectsOption, type KnownDefects } from "../../terminal/known-defects.ts";
 import { makeProgress } from "../../terminal/progress.ts";
+import { writeReport } from "../check/history-page.ts";
 import { gather } from "./given-files.ts";
 import { diagnosisLines } from "./text.ts";
 
@@ -18,6 +19,7 @@ interface DiagnoseFlags {
   readonly history?: string;
   readonly release?: string;
   readonly timeline?: boolean;
+  readonly report?: string;
   readonly voters?: readonly string[];
   readonly serverLog?: readonly string[];
   readonly logPatterns?: string;
@@ -39,6 +41,7 @@ export function defineDiagnose(command: Command): void {
       (given) => (parseRelease(given) === undefined ? oneOf("release", releases)(given) : given),
     )
     .option("--timeline", "print every event of the logs, not only the last ones")
+    .option("--report <file>", "write an HTML page with the timeline and the znodes at any zxid")
     .option("--history <file>", "a history of the clients; every acknowledged write must be on a quorum")
     .option(
       "--voters <list>",
@@ -129,6 +132,10 @@ async function diagnoseCommand(paths: readonly string[], asked: DiagnoseFlags): 
         `verdict: ${worst(outcomes)}`,
       ])
         print(line);
+    if (flags.report !== undefined) {
+      const { diagnosisPage } = await import("./page.ts");
+      writeReport(flags.report, diagnosisPage(diagnosis, files.servers, paths.join(" ")));
+    }
     exitWith(worst(counted(outcomes, flags.knownDefects)));
   } finally {
     progress.done();

@@ -12,22 +12,9 @@ export function diagnosisLines(
   { files, unread }: GivenFiles,
   isWhole: boolean,
 ): readonly string[] {
-  const { summary, overview, remedies, checks, advice, differences, timeline } = diagnosis;
+  const { summary, remedies, checks, advice, differences, timeline } = diagnosis;
   const section = (title: string, lines: readonly string[]): readonly string[] =>
     lines.length === 0 ? [] : ["", title, ...lines.map((line) => `  ${line}`)];
-  const rows = overview.map(
-    ({ name, id, currentEpoch, acceptedEpoch, lastZxid, znodes, lastRole, starts, release }) =>
-      [
-        name,
-        id,
-        currentEpoch,
-        acceptedEpoch,
-        lastZxid,
-        znodes,
-        lastRole,
-        starts && `${starts === "no" ? "NO" : starts} (${release})`,
-      ].map((cell) => String(cell ?? "-")),
-  );
   const recent = isWhole ? timeline : timeline.slice(-timelineMax);
   const listed = (paths: readonly string[]): string => {
     const ofDisk = paths.filter((path) => isDiskFile(path) || basename(path) === "myid");
@@ -42,10 +29,7 @@ export function diagnosisLines(
   return [
     summary,
     "",
-    ...table([
-      ["server", "id", "epoch", "accepted", "last zxid", "znodes", "last role", "will it start"],
-      ...rows,
-    ]),
+    ...table(serverTable(diagnosis)),
     ...section("Remedies", remedies),
     "",
     ...allVerdictLines(checks),
@@ -58,13 +42,7 @@ export function diagnosisLines(
       recent.length < timeline.length
         ? `The last ${recent.length} of ${timeline.length} events (--timeline shows all)`
         : "Timeline",
-      table(
-        recent.map(({ timeMs, server, text }) => [
-          new Date(timeMs).toISOString().replace("T", " ").slice(0, -1),
-          server,
-          text.slice(0, 160),
-        ]),
-      ),
+      table(timelineRows(recent)),
     ),
     ...section("Files", table([...files].map(([name, paths]) => [name, listed(paths)]))),
     ...section(
@@ -72,6 +50,34 @@ export function diagnosisLines(
       unread.map(({ file, reason }) => `${file}: ${reason}`),
     ),
   ];
+}
+
+/** The first row has the names of the columns. */
+export function serverTable({ overview }: Diagnosis): readonly (readonly string[])[] {
+  return [
+    ["server", "id", "epoch", "accepted", "last zxid", "znodes", "last role", "will it start"],
+    ...overview.map(
+      ({ name, id, currentEpoch, acceptedEpoch, lastZxid, znodes, lastRole, starts, release }) =>
+        [
+          name,
+          id,
+          currentEpoch,
+          acceptedEpoch,
+          lastZxid,
+          znodes,
+          lastRole,
+          starts && `${starts === "no" ? "NO" : starts} (${release})`,
+        ].map((cell) => String(cell ?? "-")),
+    ),
+  ];
+}
+
+export function timelineRows(timeline: Diagnosis["timeline"]): readonly (readonly string[])[] {
+  return timeline.map(({ timeMs, server, text }) => [
+    new Date(timeMs).toISOString().replace("T", " ").slice(0, -1),
+    server,
+    text.slice(0, 160),
+  ]);
 }
 
 function table(rows: readonly (readonly string[])[]): readonly string[] {

@@ -67,6 +67,8 @@ export interface CheckedFile {
   /** Sentences about the history and how it was read. */
   readonly notes: readonly string[];
   readonly observations?: readonly Observation[] | undefined;
+  /** The parts of a diagnosis. Its history is empty. */
+  readonly tables?: readonly Observation[] | undefined;
 }
 
 /** A message of the server: these parts of the store have changed. An entry's id, or "" for the index. */

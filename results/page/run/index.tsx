@@ -10,6 +10,7 @@ import { VerdictSection } from "../common/verdicts.tsx";
 import type { ViewProps } from "../common/view.ts";
 import { LiveRun } from "../live/run.tsx";
 import { Again, boundsOf } from "./facts/again.tsx";
+import { Diagnosis } from "./facts/diagnosis.tsx";
 import { Exercised } from "./facts/exercised.tsx";
 import { Observations } from "./facts/observations.tsx";
 import { OtherRuns } from "./facts/other-runs.tsx";
@@ -40,7 +41,9 @@ function Details({
         <>
           <p class="lead">{"notes" in found ? found.notes.join(" ") : leadOf(found)}</p>
           {isLive ? <LiveRun id={id} /> : null}
-          {hasHistory ? (
+          {"tables" in found && found.tables !== undefined ? (
+            <Diagnosis tables={found.tables} listing={listing} parameters={parameters} />
+          ) : hasHistory ? (
             <RunHistory
               verdicts={found.verdicts}
               parameters={parameters}

@@ -7,11 +7,45 @@ import { outcomeSchema, verdictSchema, observationsSchema } from "../verdict.ts"
 
 const common = { verdict: outcomeSchema, checks: z.array(verdictSchema) };
 
-/** `zabcheck check --json` and `zabcheck diagnose --json`. */
+const sentences = z.array(z.string());
+
+/** `zabcheck diagnose --json`. */
+const diagnoseOutput: z.ZodType = z.object({
+  ...common,
+  summary: z.string().describe("what is wrong, in one sentence"),
+  servers: z.array(z.string()),
+  overview: z.array(
+    z.object({
+      name: z.string(),
+      id: z.int().optional(),
+      currentEpoch: z.int().optional(),
+      acceptedEpoch: z.int().optional(),
+      lastZxid: z.string().optional().describe("in hex"),
+      znodes: z.int().optional(),
+      lastRole: z.string().optional(),
+      release: z.string().describe("the release for which `starts` was predicted"),
+      starts: z.enum(["yes", "no", "unknown"]).optional().describe("absent without a disk"),
+      reason: z.string().optional().describe("why it does not start, or why that is unknown"),
+    }),
+  ),
+  remedies: sentences,
+  advice: z.object({
+    newest: z.array(z.string()).describe("the servers with the newest zxid"),
+    source: z.string().optional().describe("the server whose disk may replace others"),
+    replaceable: z.array(z.string()),
+    broken: z.array(z.string()).describe("the servers that need another disk"),
+    sentences,
+    steps: sentences,
+  }),
+  differences: sentences,
+  timeline: z.array(z.object({ timeMs: z.number(), server: z.string(), text: z.string() })),
+  filesOfServers: z.record(z.string(), z.array(z.string())),
+  unread: z.array(z.object({ file: z.string(), reason: z.string(), couldMatter: z.boolean() })),
+});
+
+/** `zabcheck check --json`. */
 const checkOutput: z.ZodType = z.object({
   ...common,
-  summary: z.string().optional().describe("diagnose: what was lost, in one sentence"),
-  servers: z.array(z.string()).optional().describe("diagnose: the servers whose disks were read"),
   file: z.string().optional(),
   format: z.string().optional(),
   operations: z.int().nonnegative().optional(),
@@ -180,7 +214,7 @@ const demoOutput: z.ZodType = z.object({
 
 export const outputs: { readonly [command: string]: z.ZodType } = {
   check: checkOutput,
-  diagnose: checkOutput,
+  diagnose: diagnoseOutput,
   run: runOutput,
   replay: replayOutput,
   shrink: shrinkOutput,

@@ -13,43 +13,56 @@ export function Observations({
       <h2>
         What the application did <span class="note">guessed from its requests; these are not verdicts</span>
       </h2>
-      {observations.map(({ name, summary, columns, rows }, at) => (
-        <details key={name} open={at === 0}>
-          <summary>
-            <b>{name}</b> <Data text={summary} max={400} />
-          </summary>
-          <div class="scroll tall">
-            <table>
-              <thead>
-                <tr>
-                  {columns.map((column, i) => (
-                    <th key={column} class={typeof rows[0]?.[i] === "number" ? "number" : undefined}>
-                      {column}
-                    </th>
-                  ))}
-                </tr>
-              </thead>
-              <tbody>
-                {rows.map((row, i) => (
-                  <tr key={i}>
-                    {row.map((cell, k) =>
-                      typeof cell === "number" ? (
-                        <td key={k} class="number">
-                          {cell}
-                        </td>
-                      ) : (
-                        <td key={k}>
-                          <Data text={cell} />
-                        </td>
-                      ),
-                    )}
-                  </tr>
-                ))}
-              </tbody>
-            </table>
-          </div>
-        </details>
+      {observations.map((each, at) => (
+        <Table key={each.name} table={each} isOpen={at === 0} />
       ))}
     </section>
+  );
+}
+
+/** A table that the reader can fold. */
+export function Table({
+  table: { name, summary, columns, rows },
+  isOpen,
+}: {
+  readonly table: Observation;
+  readonly isOpen: boolean;
+}): ComponentChild {
+  return (
+    <details open={isOpen}>
+      <summary>
+        <b>{name}</b> <Data text={summary} max={400} />
+      </summary>
+      <div class="scroll tall">
+        <table>
+          <thead>
+            <tr>
+              {columns.map((column, i) => (
+                <th key={column} class={typeof rows[0]?.[i] === "number" ? "number" : undefined}>
+                  {column}
+                </th>
+              ))}
+            </tr>
+          </thead>
+          <tbody>
+            {rows.map((row, i) => (
+              <tr key={i}>
+                {row.map((cell, k) =>
+                  typeof cell === "number" ? (
+                    <td key={k} class="number">
+                      {cell}
+                    </td>
+                  ) : (
+                    <td key={k}>
+                      <Data text={cell} max={400} />
+                    </td>
+                  ),
+                )}
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </div>
+    </details>
   );
 }

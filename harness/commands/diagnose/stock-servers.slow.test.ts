@@ -1,0 +1,154 @@
+import { spawnSync } from "node:child_process";
+import { cpSync, mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import fc from "fast-check";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { type Diagnosis, diagnose } from "../../../checkers/index.ts";
+import { readServerDisks } from "../../../clusters/index.ts";
+import {
+  type StockServers,
+  damage,
+  damages,
+  disksOf,
+  emptyEnsemble,
+  stockServers,
+} from "./testing/stock-servers.ts";
+
+const [older, newer] = ["3.8.7", "3.9.6"] as const;
+const root = mkdtempSync(join(tmpdir(), "zabcheck-stock-servers-"));
+const stock: { [release: string]: StockServers } = {};
+const soundOf = (release: string): string => join(root, `sound-${release}`);
+const seed = Number(process.env["ZABCHECK_SEED"] ?? 1);
+
+beforeAll(async () => {
+  for (const release of [older, newer]) {
+    stock[release] = await stockServers(release, join(root, `jars-${release}`));
+    const sound = emptyEnsemble(soundOf(release));
+    expect(await stock[release]("write", [sound, sound])).toEqual(["written", "written"]);
+  }
+}, 600_000);
+afterAll(() => rmSync(root, { recursive: true, force: true }));
+
+function copyOf(folder: string): string {
+  const copy = mkdtempSync(join(root, "copy-"));
+  cpSync(folder, copy, { recursive: true });
+  return copy;
+}
+
+function diagnosisOf(disks: readonly string[], release: string): Diagnosis {
+  return diagnose(
+    readServerDisks(disks).map((disk) => ({ name: disk.name, disk })),
+    { release },
+  );
+}
+
+test.each([older, newer])(
+  "predicts which of 500 damaged disks a stock %s loads, and with which zxid",
+  async (release) => {
+    const cases = fc.sample(damages, { numRuns: 500, seed, unbiased: true }).map((list, at) => {
+      const disk = copyOf(disksOf(soundOf(release))[at % 3]!);
+      const how = list.map((each) => damage(disk, each)).join(", ");
+      const { starts, lastZxid } = diagnosisOf([disk], release).overview[0]!;
+      return { disk, how, predicted: starts === "yes" ? lastZxid : starts };
+    });
+    const loaded = await stock[release]!(
+      "load",
+      cases.map(({ disk }) => disk),
+    );
+    const found = cases.map((each, at) => ({ ...each, loaded: loaded[at]! }));
+    expect(found.filter((each) => each.predicted !== each.loaded.split(/[ :]/)[0])).toEqual([]);
+    const refused = found.filter(({ predicted }) => predicted === "no").length;
+    expect(Math.min(refused, cases.length - refused)).toBeGreaterThan(50);
+  },
+  600_000,
+);
+
+/** Does what the steps say. Of the remedies, a source can need only these two. */
+function follow({ advice, overview, remedies }: Diagnosis, ensemble: string): void {
+  const data = (name: string): string => join(ensemble, name, "version-2");
+  const source = advice.source!;
+  const remedy = remedies.find((each) => each.startsWith(source)) ?? "";
+  const { lastZxid, reason = "" } = overview.find(({ name }) => name === source)!;
+  if (remedy.includes("Delete that log file")) {
+    const empty = join(data(source), /log\.\w+/.exec(reason)![0]);
+    expect(statSync(empty).size).toBeLessThan(16);
+    rmSync(empty);
+  } else if (remedy.includes("Write the epoch")) {
+    const epoch = Number(BigInt(lastZxid!) >> 32n);
+    writeFileSync(join(data(source), "currentEpoch"), String(epoch));
+    const accepted = Math.max(epoch, ...overview.map(({ acceptedEpoch = 0 }) => acceptedEpoch));
+    writeFileSync(join(data(source), "acceptedEpoch"), String(accepted));
+  }
+  for (const name of advice.broken) {
+    rmSync(data(name), { recursive: true });
+    cpSync(data(source), data(name), { recursive: true });
+  }
+}
+
+test("a damaged ensemble that follows the advice comes back, with every znode that some disk had", async () => {
+  const numRuns = Number(process.env["ZABCHECK_ENSEMBLES"] ?? 10);
+  const cases = fc
+    .sample(fc.tuple(damages, damages, damages), { numRuns, seed, unbiased: true })
+    .flatMap((lists) => {
+      const ensemble = copyOf(soundOf(newer));
+      const how = disksOf(ensemble).map((disk, at) =>
+        lists[at]!.map((each) => damage(disk, each)).join(", "),
+      );
+      const before = copyOf(ensemble);
+      const diagnosis = diagnosisOf(disksOf(ensemble), newer);
+      if (diagnosis.advice.source === undefined) return [];
+      follow(diagnosis, ensemble);
+      return [{ ensemble, before, how, advice: diagnosis.advice.steps }];
+    });
+  const had = await stock[newer]!(
+    "load",
+    cases.flatMap(({ before }) => disksOf(before)),
+  );
+  const served = await stock[newer]!(
+    "serve",
+    cases.map(({ ensemble }) => ensemble),
+  );
+  const outcomes = cases.map(({ how, advice }, at) => {
+    const znodes = had
+      .slice(3 * at, 3 * at + 3)
+      .flatMap((each) => (each.startsWith("0x") ? each.split(" ").slice(1) : []));
+    const [outcome, ...kept] = served[at]!.split(" ");
+    return {
+      how,
+      advice,
+      outcome,
+      lost: znodes.filter((name) => name !== "" && !kept.includes(name)).join(),
+    };
+  });
+  expect(outcomes.filter(({ outcome, lost }) => outcome !== "serves" || lost !== "")).toEqual([]);
+  expect(cases.length).toBeGreaterThan(numRuns / 3);
+}, 1_800_000);
+
+test("no alarm for copies under load, compressed snapshots, a purge, or an upgrade", async () => {
+  const alarms = (disks: readonly string[]): readonly string[] =>
+    diagnosisOf(disks, newer).checks.flatMap(({ verdict, detail }) => (verdict === "holds" ? [] : [detail]));
+  const ensemble = copyOf(soundOf(older));
+  const copies: string[] = [];
+  const state = { isWriting: true };
+  const writing = stock[newer]!(
+    "write",
+    [ensemble],
+    ["znodes=400", "zookeeper.snapCount=100", "zookeeper.snapshot.compression.method=gz"],
+  ).finally(() => (state.isWriting = false));
+  while (state.isWriting && copies.length < 100) {
+    const copy = join(root, `live-${copies.length}`);
+    mkdirSync(copy);
+    // Files can be renamed while cp reads the folder. An operator would copy again.
+    if (spawnSync("cp", ["-r", ...disksOf(ensemble), copy]).status === 0) copies.push(copy);
+    else rmSync(copy, { recursive: true });
+    await sleep(300);
+  }
+  expect(await writing).toEqual(["written"]);
+  expect(copies.flatMap((copy) => alarms(disksOf(copy)))).toEqual([]);
+  await stock[newer]!("write", [ensemble], ["zookeeper.snapshot.compression.method=snappy"]);
+  expect(alarms([disksOf(soundOf(older))[0]!, ...disksOf(ensemble).slice(1)])).toEqual([]);
+  await stock[newer]!("purge", disksOf(ensemble));
+  expect(alarms(disksOf(ensemble))).toEqual([]);
+}, 600_000);

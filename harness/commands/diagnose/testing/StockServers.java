@@ -1,0 +1,147 @@
+import java.io.File;
+import java.net.ServerSocket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Properties;
+import java.util.concurrent.CountDownLatch;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.server.PurgeTxnLog;
+import org.apache.zookeeper.server.ZKDatabase;
+import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
+import org.apache.zookeeper.server.quorum.QuorumPeer;
+import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
+import org.apache.zookeeper.server.quorum.QuorumPeerMain;
+import org.apache.zookeeper.util.ServiceUtils;
+
+/** Runs stock servers in one JVM, as ZooKeeper's own tests do. An ensemble is a folder with zk1, zk2 and zk3. */
+public class StockServers {
+  /** `write|serve ENSEMBLE...` or `load|purge DISK...`. Prints one line for each folder. */
+  public static void main(String[] args) {
+    ServiceUtils.setSystemExitProcedure(code -> {
+      throw new IllegalStateException("exit " + code);
+    });
+    for (int at = 1; at < args.length; at++) {
+      File folder = new File(args[at]);
+      String answer;
+      try {
+        answer = switch (args[0]) {
+          case "write" -> write(folder);
+          case "serve" -> serve(folder);
+          case "purge" -> purge(folder);
+          default -> load(folder);
+        };
+      } catch (Throwable error) {
+        while (error.getCause() != null) error = error.getCause();
+        answer = "no: " + error;
+      }
+      System.out.println("answer " + answer);
+    }
+    Runtime.getRuntime().halt(0);
+  }
+
+  /** Adds an epoch. zk1 misses its last writes. */
+  static String write(File ensemble) throws Exception {
+    List<Member> members = start(ensemble);
+    CountDownLatch connected = new CountDownLatch(1);
+    String address = "127.0.0.1:" + members.get(2).peer().getClientPort();
+    int count = Integer.getInteger("znodes", 12);
+    try (ZooKeeper client = new ZooKeeper(address, 20_000, event -> connected.countDown())) {
+      connected.await();
+      for (int made = 0; made < count; made++) {
+        if (made == count - 3 && members.get(0).peer().leader == null) members.get(0).peer().shutdown();
+        CreateMode mode = made % 4 == 0 ? CreateMode.EPHEMERAL_SEQUENTIAL : CreateMode.PERSISTENT_SEQUENTIAL;
+        String path = client.create(mode.isEphemeral() ? "/e" : "/n", new byte[made % 50], ZooDefs.Ids.OPEN_ACL_UNSAFE, mode);
+        client.setData(path, "changed".getBytes(), 0);
+      }
+    }
+    for (Member member : members) member.peer().shutdown();
+    return "written";
+  }
+
+  /** Waits until all three serve. Returns the znodes that all of them have. */
+  static String serve(File ensemble) throws Exception {
+    List<Member> members = start(ensemble);
+    List<String> common = children(members.get(0).peer().getActiveServer().getZKDatabase());
+    for (Member member : members) common.retainAll(children(member.peer().getActiveServer().getZKDatabase()));
+    for (Member member : members) member.peer().shutdown();
+    return "serves " + String.join(" ", common);
+  }
+
+  /** The step of QuorumPeer.start that reads the disk. Returns the last zxid and the znodes. */
+  static String load(File disk) throws Exception {
+    QuorumPeer peer = new QuorumPeer();
+    peer.setTxnFactory(new FileTxnSnapLog(disk, disk));
+    ZKDatabase database = new ZKDatabase(peer.getTxnFactory());
+    peer.setZKDatabase(database);
+    var method = QuorumPeer.class.getDeclaredMethod("loadDataBase");
+    method.setAccessible(true);
+    method.invoke(peer);
+    return "0x" + Long.toHexString(peer.getLastLoggedZxid()) + " " + String.join(" ", children(database));
+  }
+
+  static String purge(File disk) throws Exception {
+    PurgeTxnLog.purge(disk, disk, 3);
+    return "purged";
+  }
+
+  static List<String> children(ZKDatabase database) throws Exception {
+    List<String> names = new ArrayList<>(database.getChildren("/", null, null));
+    names.removeIf(name -> !name.startsWith("n"));
+    return names;
+  }
+
+  static List<Member> start(File ensemble) throws Exception {
+    Properties settings = new Properties();
+    settings.put("tickTime", "1000");
+    settings.put("initLimit", "20");
+    settings.put("syncLimit", "20");
+    List<ServerSocket> reserved = new ArrayList<>();
+    for (int id = 1; id <= 3; id++) {
+      int[] ports = new int[3];
+      for (int at = 0; at < 3; at++) {
+        reserved.add(new ServerSocket(0));
+        ports[at] = reserved.get(reserved.size() - 1).getLocalPort();
+      }
+      settings.put("server." + id, "127.0.0.1:" + ports[0] + ":" + ports[1] + ";127.0.0.1:" + ports[2]);
+    }
+    for (ServerSocket socket : reserved) socket.close();
+    List<Member> members = new ArrayList<>();
+    for (int id = 1; id <= 3; id++) {
+      settings.put("dataDir", new File(ensemble, "zk" + id).getPath());
+      QuorumPeerConfig config = new QuorumPeerConfig();
+      config.parseProperties(settings);
+      Member member = new Member();
+      members.add(member);
+      new Thread(() -> member.run(config)).start();
+    }
+    for (int waits = 0; !members.stream().allMatch(Member::serves); waits++) {
+      if (waits == 3000) {
+        for (Member member : members) member.peer().shutdown();
+        throw new IllegalStateException("not all servers serve after a minute");
+      }
+      Thread.sleep(20);
+    }
+    return members;
+  }
+
+  static class Member extends QuorumPeerMain {
+    QuorumPeer peer() {
+      return quorumPeer;
+    }
+
+    boolean serves() {
+      var server = quorumPeer == null ? null : quorumPeer.getActiveServer();
+      return server != null && server.isRunning();
+    }
+
+    void run(QuorumPeerConfig config) {
+      try {
+        runFromConfig(config);
+      } catch (Exception error) {
+        error.printStackTrace();
+      }
+    }
+  }
+}

@@ -1,0 +1,91 @@
+import { execFile } from "node:child_process";
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import fc from "fast-check";
+import { resolveClassPath } from "../../../../clusters/docker/images/class-path.ts";
+
+/** From the project's root, because benchmarks run a compiled copy of this file. */
+const program = "harness/commands/diagnose/testing/StockServers.java";
+
+/** Runs a command of StockServers.java on each folder, and returns the answers. */
+export type StockServers = (
+  command: "write" | "serve" | "load" | "purge",
+  folders: readonly string[],
+  properties?: readonly string[],
+) => Promise<readonly string[]>;
+
+/** Puts the jars of a release into a new folder. Its servers take a snapshot every 10 to 20 transactions. */
+export async function stockServers(release: string, jars: string): Promise<StockServers> {
+  mkdirSync(jars);
+  await resolveClassPath(release, jars, () => undefined);
+  writeFileSync(join(jars, "logback.xml"), '<configuration><root level="OFF"/></configuration>');
+  const usual = ["snapCount=20", "preAllocSize=8", "admin.enableServer=false"].map(
+    (each) => `zookeeper.${each}`,
+  );
+  return async (command, folders, properties = []) => {
+    const { stdout } = await promisify(execFile)(
+      "java",
+      [
+        ...["-cp", `${jars}:${jars}/lib/*`, "-XX:TieredStopAtLevel=1"],
+        ...[...usual, ...properties].map((each) => `-D${each}`),
+        ...[program, command, ...folders],
+      ],
+      { maxBuffer: 2 ** 28, timeout: 600_000 },
+    );
+    return [...stdout.matchAll(/^answer (.*)$/gm)].map((match) => match[1]!);
+  };
+}
+
+export function disksOf(ensemble: string): readonly string[] {
+  return [1, 2, 3].map((id) => join(ensemble, `zk${id}`));
+}
+
+/** Makes three data directories that have only their myid. */
+export function emptyEnsemble(ensemble: string): string {
+  disksOf(ensemble).forEach((disk, at) => {
+    mkdirSync(disk, { recursive: true });
+    writeFileSync(join(disk, "myid"), `${at + 1}\n`);
+  });
+  return ensemble;
+}
+
+/** The numbers choose among the files and their bytes. */
+export interface Damage {
+  readonly kind: "cut" | "flip" | "zero" | "delete" | "swap" | "empty";
+  readonly file: number;
+  readonly other: number;
+  readonly at: number;
+  readonly bit: number;
+}
+
+export const damages: fc.Arbitrary<readonly Damage[]> = fc.array(
+  fc.record({
+    kind: fc.constantFrom("cut", "flip", "flip", "zero", "delete", "swap", "empty"),
+    ...{ file: fc.nat(), other: fc.nat(), at: fc.nat(), bit: fc.nat(7) },
+  }),
+  { minLength: 1, maxLength: 4 },
+);
+
+/** Damages one file of a data directory, and says how. */
+export function damage(disk: string, { kind, file, other, at, bit }: Damage): string {
+  const folder = join(disk, "version-2");
+  const names = readdirSync(folder).toSorted();
+  const [name, second] = [names[file % names.length]!, names[other % names.length]!];
+  const path = join(folder, name);
+  const bytes = readFileSync(path);
+  // Most of a log is padding.
+  const offset = at % (bytes.findLastIndex((byte) => byte !== 0) + 16);
+  if (kind === "delete") rmSync(path);
+  else if (kind === "swap") {
+    writeFileSync(path, readFileSync(join(folder, second)));
+    writeFileSync(join(folder, second), bytes);
+  } else if (kind === "cut" || kind === "empty")
+    writeFileSync(path, bytes.subarray(0, kind === "cut" ? offset : 0));
+  else if (offset < bytes.length) {
+    if (kind === "flip") bytes[offset]! ^= 1 << bit;
+    else bytes.fill(0, offset, Math.min(bytes.length, offset + (4 << bit)));
+    writeFileSync(path, bytes);
+  }
+  return `${kind} ${name} ${kind === "swap" ? second : `at ${offset} (${bit})`}`;
+}
