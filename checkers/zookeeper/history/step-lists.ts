@@ -1,4 +1,5 @@
-import { type SubRequest, type Zxid, type Acl, isSequential } from "../../../model/index.ts";
+import { type SubRequest, type Acl, isSequential } from "../../../model/sequential/znodes/index.ts";
+import type { Zxid } from "../../../model/zxid.ts";
 import { NewestReplies } from "./newest-replies.ts";
 import { isUnknownSession, type Step } from "./steps.ts";
 import { UnreadablePaths } from "./unreadable-paths.ts";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { ZnodeRequest } from "../../../model/index.ts";
+import { type ZnodeRequest, openAcl } from "../../../model/index.ts";
 import { type WatchMove, plan, type Plan } from "../testing/watched-histories.ts";
 import { compare, compareMany, neverBlames, neverBlamesLosses } from "../testing/watches-comparison.ts";
 
@@ -157,7 +157,13 @@ describe("with little information", () => {
     return fast === "violated" ? detail : fast;
   };
   const read: ZnodeRequest = { op: "getData", path: "/c", watch: false };
-  const hidden: ZnodeRequest = { op: "setACL", path: "/c", acl: [], version: -1 };
+  // It fails, but the checker distrusts every path for which a client has asked for such an ACL.
+  const hidden: ZnodeRequest = {
+    op: "setACL",
+    path: "/c",
+    acl: [{ ...openAcl[0]!, permissions: 2 }],
+    version: 99,
+  };
   const silent = (toOld: boolean, ...meanwhile: ZnodeRequest[]): readonly WatchMove[] => [
     ...ask(read),
     { what: "cut", session: 0, isLost: true, isUntold: true, toOld, meanwhile },

@@ -183,7 +183,7 @@ function TreeAt({
           </button>
         )}
       </div>
-      <p>
+      <p hidden={history.operations.count === 0}>
         {moment === undefined
           ? "No client saw this zxid."
           : `A client first saw it at ${timeText(moment, 1e3)}.`}{" "}
