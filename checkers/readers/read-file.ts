@@ -1,7 +1,7 @@
 import { closeSync, existsSync, fstatSync, readSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { InputError } from "../../model/errors.ts";
-import { isCapture } from "../../model/history/captures.ts";
+import { isCapture } from "../../model/history/index.ts";
 import type { Json } from "../../model/json.ts";
 import { etcdClientsIn, historiesIn } from "./directory.ts";
 import type { Format, ParsedHistory, HistoryReader } from "./history-reader.ts";

@@ -1,1 +1,3 @@
 export { dockerForTests } from "./docker.ts";
+export { stat } from "./disk-contents.ts";
+export { resolveClassPath } from "../docker/images/class-path.ts";

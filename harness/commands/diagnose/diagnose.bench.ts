@@ -3,7 +3,7 @@ import { linkSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { logFile, snapshotFile } from "../../../clusters/protocol/disk/testing/index.ts";
-import { stat } from "../../../clusters/testing/disk-contents.ts";
+import { stat } from "../../../clusters/testing/index.ts";
 import { type Transaction, defaultRelease } from "../../../model/index.ts";
 import { main } from "../../main.ts";
 import { disksOf, emptyEnsemble, stockServers } from "./testing/stock-servers.ts";
@@ -71,7 +71,7 @@ function writeDisks(disks: readonly string[], transactions: number, znodes: numb
     data: zxid === 0 ? "" : "x".repeat(40),
     stat: { ...stat, czxid: zxid, mzxid: zxid, pzxid: zxid },
   });
-  const nodes = ["/", "/zookeeper", "/zookeeper/config", "/zookeeper/quota", "/a"]
+  const nodes = ["", "/zookeeper", "/zookeeper/config", "/zookeeper/quota", "/a"]
     .map((path) => node(path))
     .concat(
       Array.from({ length: znodes }, (_, at) =>

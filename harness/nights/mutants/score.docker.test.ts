@@ -15,22 +15,25 @@ const docker = await dockerForTests();
 describe.skipIf(docker.reason !== undefined)(docker.title("the workload api on real servers"), () => {
   const place = { directory: mkdtempSync(join(tmpdir(), "zabcheck-mutants-")), command: [zabcheck] };
   afterAll(() => rmSync(place.directory, { recursive: true, force: true }));
-  const job = runJob(
-    "api",
-    parseRunSpec("api", { cluster: "docker", time: "4s", rate: 1000, seed: 1, set: { snapCount: 400 } }),
-  );
+  const jobFor = (time: string) =>
+    runJob(
+      `api-${time}`,
+      parseRunSpec("api", { cluster: "docker", time, rate: 1000, seed: 1, set: { snapCount: 400 } }),
+    );
   const { signal } = new AbortController();
 
   test("a stock server answers like the znode model", { timeout: 120_000 }, async () => {
-    const { result } = await doJob(job, place, signal);
+    const { result } = await doJob(jobFor("4s"), place, signal);
     expect(result.failed).toEqual([]);
     expect(result.held).toEqual(
       expect.arrayContaining(["transactions", "answers", "watch-events", "request-order", "wire-protocol"]),
     );
   });
 
-  test("a server that checks no ACLs is caught", { timeout: 180_000 }, async () => {
-    const score = await scoreMutant(findMutants("m14")[0]!, [job], 60_000, place, signal);
+  test("a server that checks no ACLs is caught", { timeout: 300_000 }, async () => {
+    // On a busy machine, a short run may end before any request that an ACL forbids.
+    const jobs = ["6s", "30s"].map(jobFor);
+    const score = await scoreMutant(findMutants("m14")[0]!, jobs, 240_000, place, signal);
     expect(score).toMatchObject({
       tookEffect: true,
       caughtBy: expect.arrayContaining(["transactions", "answers"]),

@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "nod
 import { join } from "node:path";
 import { promisify } from "node:util";
 import fc from "fast-check";
-import { resolveClassPath } from "../../../../clusters/docker/images/class-path.ts";
+import { resolveClassPath } from "../../../../clusters/testing/index.ts";
 
 /** From the project's root, because benchmarks run a compiled copy of this file. */
 const program = "harness/commands/diagnose/testing/StockServers.java";
