@@ -33,7 +33,7 @@ async function compare(transactions: number, znodes: number): Promise<void> {
       secondsFor("three disks", disks);
       const ours = secondsFor("one disk", disks.slice(0, 1));
       const began = performance.now();
-      const [loaded] = await stock("load", disks.slice(0, 1));
+      const [loaded] = await stock("load", disks.slice(0, 1), ["-XX:TieredStopAtLevel=4"]);
       const theirs = (performance.now() - began) / 1000;
       process.stdout.write(
         `  stock server: ${theirs.toFixed(1)} s, ${loaded}\n  ratio: ${(ours / theirs).toFixed(2)}\n`,

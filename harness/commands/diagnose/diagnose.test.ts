@@ -148,6 +148,50 @@ describe("diagnose", () => {
     );
   });
 
+  test("finds equal ids, and then advises against wiping", async () => {
+    for (const [at, id] of [1, 2, 2].entries()) {
+      putServer(`server-${at + 1}`, logFile(whole));
+      writeFileSync(join(root, `server-${at + 1}`, "myid"), `${id}\n`);
+    }
+    const judged = await checkLogs(root, "--release", "3.4.14");
+    expect(judged.output.summary).toBe("server-2 and server-3 have the same id, 2.");
+    expect(judged.output).toMatchObject({ advice: { replaceable: [] } });
+  });
+
+  const srvr = (mode: string): string =>
+    `Zookeeper version: 3.8.4-9316c2a, built on 2024-02-12 22:16 UTC\nLatency min/avg/max: 0/0.0/0\nZxid: 0x100000004\nMode: ${mode}\nNode count: 5\n`;
+  const mntr = (mode: string): string =>
+    `zk_version\t3.8.4-9316c2a, built on 2024-02-12 22:16 UTC\nzk_server_state\t${mode}\nzk_znode_count\t5\n`;
+  const conf = (last: number): string =>
+    `clientPort=2181\ndataDir=/data/version-2\nserverId=${last - 2}\nmembership: \n${[1, 2, last].map((id) => `server.${id}=zk${id}:2888:3888:participant\n`).join("")}version=0\n`;
+  test.each<[string, string[], RegExp]>([
+    ["one leader", [srvr("leader"), mntr("follower")], /shows nothing wrong/],
+    ["two leaders", [srvr("leader"), mntr("leader")], /zk1 and zk2 each lead/],
+    ["a standalone server", [srvr("leader"), srvr("standalone")], /zk2 runs standalone/],
+    [
+      "a server without a quorum",
+      [srvr("leader"), "This ZooKeeper instance is not currently serving requests\n"],
+      /zk2 says that it does not serve/,
+    ],
+    ["different members", [conf(3), conf(4)], /configurations differ/],
+  ])("saved answers show %s", async (_, answers, summary) => {
+    answers.forEach((text, at) => writeFileSync(join(root, `zk${at + 1}.txt`), text));
+    expect((await checkLogs(root)).output.summary).toMatch(summary);
+  });
+
+  test("joins data/N with log/N, and does not pass over a log that it cannot read", async () => {
+    for (const id of ["1", "2", "3"]) {
+      putServer(join("log", id), logFile(whole));
+      putServer(join("data", id), Buffer.from("1"), "currentEpoch");
+    }
+    const joined = await checkLogs(root, "--release", "3.4.14");
+    expect([joined.code, joined.output.servers.length]).toEqual([0, 3]);
+    writeFileSync(join(root, "data", "1", "zookeeper.log"), "ERROR in a layout without a time\n");
+    const { code, output } = await checkLogs(root, "--release", "3.4.14");
+    expect(code).toBe(2);
+    expect(output.summary).toMatch(/zookeeper\.log was not read/);
+  });
+
   test("refuses bad input with one line", async () => {
     const judged = await checkLogs(join(root, "nowhere"));
     expect(judged.code).toBe(64);

@@ -135,7 +135,7 @@ test("no alarm for copies under load, compressed snapshots, a purge, or an upgra
   const writing = stock[newer]!(
     "write",
     [ensemble],
-    ["znodes=400", "zookeeper.snapCount=100", "zookeeper.snapshot.compression.method=gz"],
+    ["-Dznodes=400", "-Dzookeeper.snapCount=100", "-Dzookeeper.snapshot.compression.method=gz"],
   ).finally(() => (state.isWriting = false));
   while (state.isWriting && copies.length < 100) {
     const copy = join(root, `live-${copies.length}`);
@@ -147,7 +147,7 @@ test("no alarm for copies under load, compressed snapshots, a purge, or an upgra
   }
   expect(await writing).toEqual(["written"]);
   expect(copies.flatMap((copy) => alarms(disksOf(copy)))).toEqual([]);
-  await stock[newer]!("write", [ensemble], ["zookeeper.snapshot.compression.method=snappy"]);
+  await stock[newer]!("write", [ensemble], ["-Dzookeeper.snapshot.compression.method=snappy"]);
   expect(alarms([disksOf(soundOf(older))[0]!, ...disksOf(ensemble).slice(1)])).toEqual([]);
   await stock[newer]!("purge", disksOf(ensemble));
   expect(alarms(disksOf(ensemble))).toEqual([]);

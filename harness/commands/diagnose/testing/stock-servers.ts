@@ -12,7 +12,7 @@ const program = "harness/commands/diagnose/testing/StockServers.java";
 export type StockServers = (
   command: "write" | "serve" | "load" | "purge",
   folders: readonly string[],
-  properties?: readonly string[],
+  jvmOptions?: readonly string[],
 ) => Promise<readonly string[]>;
 
 /** Puts the jars of a release into a new folder. Its servers take a snapshot every 10 to 20 transactions. */
@@ -21,14 +21,15 @@ export async function stockServers(release: string, jars: string): Promise<Stock
   await resolveClassPath(release, jars, () => undefined);
   writeFileSync(join(jars, "logback.xml"), '<configuration><root level="OFF"/></configuration>');
   const usual = ["snapCount=20", "preAllocSize=8", "admin.enableServer=false"].map(
-    (each) => `zookeeper.${each}`,
+    (each) => `-Dzookeeper.${each}`,
   );
-  return async (command, folders, properties = []) => {
+  return async (command, folders, jvmOptions = []) => {
     const { stdout } = await promisify(execFile)(
       "java",
       [
         ...["-cp", `${jars}:${jars}/lib/*`, "-XX:TieredStopAtLevel=1"],
-        ...[...usual, ...properties].map((each) => `-D${each}`),
+        ...usual,
+        ...jvmOptions,
         ...[program, command, ...folders],
       ],
       { maxBuffer: 2 ** 28, timeout: 600_000 },
