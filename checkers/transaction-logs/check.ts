@@ -124,7 +124,7 @@ function diskVerdicts(
     verdictOf(
       "same-transaction",
       findings,
-      `${shared} zxids that several servers logged name equal transactions${disks.some(({ skimmed }) => skimmed !== undefined) ? "; of the older logs, only the headers of the transactions were compared" : ""}`,
+      `${shared} zxids that several servers logged name equal transactions${servers.some(({ disk }) => disk.skimmed !== undefined) ? "; of the older logs, only the headers of the transactions were compared" : ""}`,
       { transactions, shared },
       alone,
     ),

@@ -52,7 +52,7 @@ export function emptyEnsemble(ensemble: string): string {
 }
 
 /** The numbers choose among the files and their bytes. */
-export interface Damage {
+export interface FileDamage {
   readonly kind: "cut" | "flip" | "zero" | "delete" | "swap" | "empty";
   readonly file: number;
   readonly other: number;
@@ -60,7 +60,7 @@ export interface Damage {
   readonly bit: number;
 }
 
-export const damages: fc.Arbitrary<readonly Damage[]> = fc.array(
+export const damages: fc.Arbitrary<readonly FileDamage[]> = fc.array(
   fc.record({
     kind: fc.constantFrom("cut", "flip", "flip", "zero", "delete", "swap", "empty"),
     ...{ file: fc.nat(), other: fc.nat(), at: fc.nat(), bit: fc.nat(7) },
@@ -69,7 +69,7 @@ export const damages: fc.Arbitrary<readonly Damage[]> = fc.array(
 );
 
 /** Damages one file of a data directory, and says how. */
-export function damage(disk: string, { kind, file, other, at, bit }: Damage): string {
+export function damage(disk: string, { kind, file, other, at, bit }: FileDamage): string {
   const folder = join(disk, "version-2");
   const names = readdirSync(folder).toSorted();
   const [name, second] = [names[file % names.length]!, names[other % names.length]!];
