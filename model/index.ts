@@ -9,6 +9,7 @@ export * from "./quorum/index.ts";
 export * from "./history/index.ts";
 export * from "./json.ts";
 export * from "./releases.ts";
+export * from "./plural.ts";
 export * from "./zxid.ts";
 
 export * from "./fault.ts";

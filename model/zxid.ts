@@ -18,7 +18,20 @@ export function counterOf(zxid: Zxid): number {
   return zxid % countersPerEpoch;
 }
 
-/** A zxid as ZooKeeper logs it: "0x100000003". */
+/** A zxid as every sentence and every picture writes it, epoch and counter: "1:10". */
 export function formatZxid(zxid: Zxid): string {
+  return zxid < 0 ? String(zxid) : `${epochOf(zxid)}:${counterOf(zxid)}`;
+}
+
+/** A zxid as ZooKeeper logs it, for files and JSON: "0x10000000a". */
+export function hexZxid(zxid: Zxid): string {
   return `0x${zxid.toString(16)}`;
+}
+
+/** Reads what `formatZxid` or `hexZxid` wrote; NaN for anything else. */
+export function parseZxid(text: string): Zxid {
+  const [, epoch, counter] = /^(\d{1,6}):(\d{1,10})$/.exec(text) ?? [];
+  if (epoch !== undefined && Number(counter) < countersPerEpoch)
+    return makeZxid(Number(epoch), Number(counter));
+  return /^0x[0-9a-f]{1,14}$/i.test(text) ? Number(text) : Number.NaN;
 }

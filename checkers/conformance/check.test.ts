@@ -40,7 +40,7 @@ it("reports which transaction a synchronization leaves out", () => {
   const verdict = checkConformance(hole, { voters: 3 });
   expect(verdict.verdict).toBe("violated");
   expect(verdict.detail).toMatch(
-    /synchronizes server \d by DIFF without \d+:\d+, which is in its own history/,
+    /synchronizes server-\d by DIFF without \d+:\d+, which is in its own history/,
   );
   const shown = verdict.messages!;
   expect(shown.find(({ isUnexplained }) => isUnexplained)?.text).toMatch(/^NEWLEADER \d+:0$/);
@@ -80,7 +80,7 @@ it("judges up to the first message that was dropped on purpose", () => {
   const verdict = checkConformance(recorded.with(at, { ...recorded[at]!, action: "drop" }), { voters: 3 });
   expect(verdict.verdict).toBe("holds");
   expect(verdict.detail).toMatch(
-    /up to \d+\.\d s, when a message from server \d to \d was dropped on purpose/,
+    /up to \d+\.\d s, when a message from server-\d to server-\d was dropped on purpose/,
   );
 });
 
@@ -220,7 +220,7 @@ it("lets a leader synchronize a learner that is ahead of it once it has a quorum
     return walk(record, 3).deviation?.text;
   };
   expect(deviationWith("1>3 3.1 ACKEPOCH 0 epoch=0")).toBeUndefined();
-  expect(deviationWith()).toBe("sends NEWLEADER to server 2 without a quorum");
+  expect(deviationWith()).toBe("sends NEWLEADER to server-2 without a quorum");
 });
 
 /** A learner joins server 5 in epoch 1, up to its acknowledgement of NEWLEADER. */
@@ -440,7 +440,7 @@ it("rejects a leader that announces an epoch that it did not propose, or has not
     "sends NEWLEADER with 1:1, which is not an epoch",
   );
   expect(deviationWith((line) => (line.includes("DIFF") ? [] : [line]))).toMatch(
-    /^sends NEWLEADER without having synchronized server \d$/,
+    /^sends NEWLEADER without having synchronized server-\d$/,
   );
 });
 

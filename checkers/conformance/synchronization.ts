@@ -14,7 +14,7 @@ export function refuseWrongSync(servers: ModelServers, link: LearnerConnection, 
   if (wanted === undefined) {
     throw new Impossible(
       i,
-      `leaves ${showZxid(kept)} in the history of server ${j} by ${mode}; its own history lacks it`,
+      `leaves ${showZxid(kept)} in the history of server-${j} by ${mode}; its own history lacks it`,
       "keeps transactions through a synchronization",
     );
   }
@@ -23,14 +23,14 @@ export function refuseWrongSync(servers: ModelServers, link: LearnerConnection, 
   if (lacking !== undefined) {
     throw new Impossible(
       i,
-      `synchronizes server ${j} by ${mode} without ${showZxid(lacking)}, which is in its own history`,
+      `synchronizes server-${j} by ${mode} without ${showZxid(lacking)}, which is in its own history`,
       "leaves transactions out of a synchronization",
     );
   }
   if (given.length > wanted.length) {
     throw new Impossible(
       i,
-      `gives ${showZxid(given[wanted.length]!)} to server ${j}; its own history lacks it`,
+      `gives ${showZxid(given[wanted.length]!)} to server-${j}; its own history lacks it`,
       "keeps transactions through a synchronization",
     );
   }

@@ -201,7 +201,7 @@ class Walker {
       throw new Impossible(link.leader, `is the leader of epoch ${epoch}; it proposed epoch ${link.epoch}`);
     }
     if (link.sync.mode === undefined) {
-      throw new Impossible(link.leader, `sends NEWLEADER without having synchronized server ${link.learner}`);
+      throw new Impossible(link.leader, `sends NEWLEADER without having synchronized server-${link.learner}`);
     }
     this.#reach(link.leader, this.#endAt(link));
     this.#synchronize(link);
@@ -443,7 +443,7 @@ class Walker {
           break;
       }
     }
-    if (!sent()) throw new Impossible(i, `sends ${wanted} to server ${j} without a quorum`);
+    if (!sent()) throw new Impossible(i, `sends ${wanted} to server-${j} without a quorum`);
   }
 
   #tolerate(name: string): void {

@@ -1,4 +1,4 @@
-import { type Json, defaultRelease, fieldsOf, formatZxid, serverDefect } from "../../model/index.ts";
+import { type Json, defaultRelease, fieldsOf, hexZxid, serverDefect } from "../../model/index.ts";
 import { withLikelyIssues } from "../likely-issues.ts";
 import { judgeServerLogs } from "../server-logs/index.ts";
 import {
@@ -178,7 +178,7 @@ function overviewOf(server: ExaminedServer): ServerOverview {
       currentEpoch: disk?.currentEpoch?.epoch,
       acceptedEpoch: disk?.acceptedEpoch?.epoch,
     },
-    lastZxid: zxid === undefined ? undefined : formatZxid(zxid),
+    lastZxid: zxid === undefined ? undefined : hexZxid(zxid),
     znodes: (isUnchanged ? start.snapshot?.nodes : treeAtStart(server)?.size) ?? status?.nodes,
     lastRole: roleOf(server) ?? (state === "unknown" ? undefined : state),
     starts: start?.starts,

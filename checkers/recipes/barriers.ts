@@ -1,4 +1,5 @@
 import { type Event, isRefusal, type Json, type Operation, pairOperations } from "../../model/index.ts";
+import { nameOfProcess } from "../../model/history/index.ts";
 import { MinHeap } from "../min-heap.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../promise-check.ts";
@@ -94,7 +95,7 @@ function deal(
       for (const other of absent) excused.add(other);
       continue;
     }
-    const what = `process ${operation.process} is through ${key} at event ${through}`;
+    const what = `${nameOfProcess(operation.process)} is through ${key} at event ${through}`;
     const late = operations.slice(begun, begun + lateShown).map(({ invocation }) => invocation);
     const text = `${what}, when ${there} of ${size} had begun`;
     const mayBeBack = operations.some((other) => isFollowedBy(other, operation)) ? comesBack : undefined;

@@ -1,5 +1,5 @@
 import { clientOfProgram, programOf, type ProgramEvent } from "../../model/recipes/index.ts";
-import type { Event, Json } from "../../model/index.ts";
+import { type Event, type Json, nameOfProcess } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../promise-check.ts";
 
@@ -51,15 +51,15 @@ export function checkHolders(events: readonly Event[]): Verdict[] {
       if (program === by.program) continue;
       const span = { from: by.begin.time, to: Math.min(end?.time ?? endNs, by.end?.time ?? endNs) };
       const awakeMs = awakeFor(span, frozen.get(program) ?? []) / 1e6;
-      const had = `${program} had it when ${by.program} got it`;
+      const had = `${nameOfProcess(program)} still had the role when ${nameOfProcess(by.program)} got it`;
       const hindered = [...(frozen.get(program) ?? []), ...(cut.get(program) ?? [])];
       if (isTooSoon(begin.time, by.begin.time, sessionMs * 1e6, hindered)) {
         const afterMs = Math.round((by.begin.time - begin.time) / 1e6);
-        const why = `only ${afterMs} ms after it, when its session of ${seconds(sessionMs)} cannot have expired`;
-        promise.broken(`${had}, ${why}. ${who} lets in two at a time`, by.begin, [begin, end]);
+        const why = `it had got the role ${afterMs} ms before, so its session of ${seconds(sessionMs)} cannot have expired`;
+        promise.broken(`${had}; ${why}. ${who} lets in two at a time`, by.begin, [begin, end]);
       } else if (awakeMs > graceTimeouts * sessionMs) {
         const until = end === undefined && by.end === undefined ? " and to the end" : "";
-        const how = `both believed it for ${seconds(awakeMs)}${until}, with ${program} awake; its session timeout is ${seconds(sessionMs)}`;
+        const how = `both believed it for ${seconds(awakeMs)}${until}, with ${nameOfProcess(program)} awake; its session timeout is ${seconds(sessionMs)}`;
         const hint =
           system === undefined
             ? `${who} does not notice that it has lost its session, or ignores it`
@@ -74,7 +74,7 @@ export function checkHolders(events: readonly Event[]): Verdict[] {
   }
   promise.count("overlaps while frozen", unaware);
   promise.count("brief overlaps while awake", brief);
-  const verdict = promise.verdict("one at a time, as far as clients can know", "times of possession");
+  const verdict = promise.verdict("one at a time, as far as clients can know", "acquisitions");
   const times = (count: number): string => (count === 1 ? "1 time" : `${count} times`);
   const grades = [
     unaware === 0
@@ -120,11 +120,17 @@ function checkTokens(events: readonly Event[]): Verdict {
     const floor = known.get(clientOfProgram(process)) ?? -Infinity;
     const same = seen.get(token);
     if (same !== undefined)
-      promise.broken(`${process} and ${same.process} have the token ${token}`, event, [same]);
+      promise.broken(
+        `${nameOfProcess(process)} and ${nameOfProcess(same.process)} have the token ${token}`,
+        event,
+        [same],
+      );
     else if (token < floor)
-      promise.broken(`${process} has the token ${token}, and asked after ${floor} was given`, event, [
-        seen.get(floor),
-      ]);
+      promise.broken(
+        `${nameOfProcess(process)} has the token ${token}, and asked after ${floor} was given`,
+        event,
+        [seen.get(floor)],
+      );
     seen.set(token, event);
     greatest = Math.max(greatest, token);
   }

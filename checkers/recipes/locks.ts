@@ -11,6 +11,7 @@ import {
   unclearValues,
   withPlainRefusals,
 } from "../../model/index.ts";
+import { nameOfProcess } from "../../model/history/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../promise-check.ts";
 import { groupBy } from "../group-by.ts";
@@ -79,10 +80,7 @@ export function checkLocks(
   const kept = new Set(certain);
   const doubtful = believed.filter((hold) => !kept.has(hold)).length;
   if (doubtful > 0) promise.count("held beyond the last sign of life", doubtful);
-  const verdict = promise.verdict(
-    "no two clients hold a lock that excludes each other",
-    "times of possession",
-  );
+  const verdict = promise.verdict("no two clients hold a lock that excludes each other", "acquisitions");
   return [verdict, ...checkFences(operations)];
 }
 
@@ -177,7 +175,7 @@ function checkFences(operations: readonly LockOperation[]): readonly Verdict[] {
       const order = greatest === undefined ? 1 : compareFences(operation, greatest);
       if (order > 0 || greatest === undefined || (order === 0 && operation.owner === greatest.owner))
         continue;
-      const what = `process ${operation.process} was given the token ${operation.fence}`;
+      const what = `${nameOfProcess(operation.process)} was given the token ${operation.fence}`;
       const before = `after process ${greatest.process} was given ${greatest.fence}`;
       promise.broken(`${what} ${before}`, operation.completion as Event, [
         operation.invocation,
@@ -266,8 +264,8 @@ function sweep(
     const other = holder ?? possible.excluding(hold);
     if (other !== undefined) {
       const name = hold.lock === "null" ? "the lock" : `the lock ${hold.lock}`;
-      const what = `process ${hold.process} was given ${name} (event ${hold.from.index})`;
-      const since = `while process ${other.process} held it since event ${other.from.index}`;
+      const what = `${nameOfProcess(hold.process)} was given ${name} (event ${hold.from.index})`;
+      const since = `while ${nameOfProcess(other.process)} held it since event ${other.from.index}`;
       const unsure = "it had released it before, though not as often as acquired";
       const evidence = [other.from, other.released, other.end];
       promise.broken(`${what} ${since}${note}`, hold.from, evidence, holder === undefined ? unsure : doubt);

@@ -1,7 +1,7 @@
 import { type Zxid, epochOf, formatZxid } from "../../model/index.ts";
 import { firstAtLeast } from "../ascending.ts";
 import { type LoggedEnsemble, type ZxidHolders, loggedAnywhere } from "./ensemble.ts";
-import { at, describeTransaction, type DiskFinding, hexRange, placeOf } from "./findings.ts";
+import { at, describeTransaction, type DiskFinding, zxidRange, placeOf } from "./findings.ts";
 import { TransactionRanges } from "./ranges.ts";
 import { absence, reached, type ServerLog } from "./server-log.ts";
 import { counterGaps } from "./single-server.ts";
@@ -156,7 +156,7 @@ function skippedByAll({ servers, logged }: LoggedEnsemble): DiskFinding[] {
         // Transactions that other servers logged are already reported as missing on this one.
         if (nextLogged === zxid || absence(server, zxid) !== "lost") continue;
         const to = Math.min(next, nextLogged) - 1;
-        const text = `${server.name} lacks ${hexRange(zxid, to)}, which nobody logged, though it has ${formatZxid(next)} of the same epoch`;
+        const text = `${server.name} lacks ${zxidRange(zxid, to)}, which nobody logged, though it has ${formatZxid(next)} of the same epoch`;
         const found = { check: "nothing-missing", severity: "violation", server: server.name } as const;
         findings.push({ ...found, zxid, to, count: to - zxid + 1, text, symptom: "has a hole in its log" });
         zxid = to;

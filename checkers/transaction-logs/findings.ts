@@ -5,6 +5,7 @@ import {
   type TransactionBody,
   type Zxid,
   formatZxid,
+  hexZxid,
   type Symptom,
   issuesWith,
 } from "../../model/index.ts";
@@ -70,8 +71,8 @@ export interface LoggedRecord {
   readonly file: LogFile;
 }
 
-/** "0x100000003", or "0x100000003 to 0x100000007". */
-export function hexRange(from: Zxid, to: Zxid): string {
+/** "1:3", or "1:3 to 1:7". */
+export function zxidRange(from: Zxid, to: Zxid): string {
   return from === to ? formatZxid(from) : `${formatZxid(from)} to ${formatZxid(to)}`;
 }
 
@@ -166,8 +167,8 @@ function jsonOf(finding: DiskFinding): Json {
     severity,
     server,
     text: example === undefined ? text : `${text}; ${example}`,
-    ...(zxid === undefined ? {} : { zxid: formatZxid(zxid) }),
-    ...(to === undefined || to === zxid ? {} : { to: formatZxid(to) }),
+    ...(zxid === undefined ? {} : { zxid: hexZxid(zxid) }),
+    ...(to === undefined || to === zxid ? {} : { to: hexZxid(to) }),
     ...(file === undefined ? {} : { file }),
     ...(offset === undefined ? {} : { offset }),
   };

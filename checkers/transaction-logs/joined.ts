@@ -8,6 +8,7 @@ import {
   pairOperations,
   type Zxid,
   formatZxid,
+  hexZxid,
   counterOf,
   refusalIn,
 } from "../../model/index.ts";
@@ -254,7 +255,7 @@ function unanswered(joined: readonly JoinedWrite[], servers: readonly ServerLog[
           : "happened";
     counts[became] += 1;
     if (resolutions.length >= resolvedMax) continue;
-    const zxid = entry === undefined ? {} : { zxid: formatZxid(entry.zxid) };
+    const zxid = entry === undefined ? {} : { zxid: hexZxid(entry.zxid) };
     const holders =
       entry === undefined
         ? {}

@@ -54,7 +54,7 @@ describe("what is legal", () => {
 
   test("is reported as a warning if users should know about it", () => {
     expect(detailOf("zxid-order", three([at(11), at(11)], [at(11)]))).toMatch(
-      /warning: server-1 logged 0x100000001 twice, with the same content/,
+      /warning: server-1 logged 1:1 twice, with the same content/,
     );
     const torn = disk("server-1", [at(11)], { end: { kind: "torn", offset: 60, reason: "cut" } });
     expect(detailOf("logs-readable", [torn])).toMatch(
@@ -80,7 +80,7 @@ describe("a gap in a log", () => {
   test("is one finding, however many transactions are missing", () => {
     const later = disk("c", holed, { snapshots: [0, zxidOf(2, 1)] });
     expect(detailOf("nothing-missing", ensemble(later))).toMatch(
-      /^c lacks 0x100000002 to 0x100000003, which a and b logged, a quorum; the first of these 2 is setData/,
+      /^c lacks 1:2 to 1:3, which a and b logged, a quorum; the first of these 2 is setData/,
     );
   });
 
@@ -106,7 +106,7 @@ describe("a gap in a log", () => {
     const third = { ...disk("c", []), logs: [first!, unread, second!] };
     expect(outcomeOf(ensemble(third))).toBe("unknown");
     expect(detailOf("nothing-missing", ensemble(third))).toMatch(
-      /^c lacks 0x100000002 to 0x100000003, .*may be in a log file that could not be read/,
+      /^c lacks 1:2 to 1:3, .*may be in a log file that could not be read/,
     );
     const logOnly = disk("c", [at(11), at(21)], { snapshots: [] });
     expect(detailOf("nothing-missing", ensemble(logOnly))).toMatch(/may be in a snapshot that was not given/);
@@ -172,7 +172,7 @@ describe("the set of voters", () => {
       { ...two!, logs: disk("server-2", [at(11)]).logs },
       { ...three!, logs: disk("server-3", [at(11), at(21)]).logs },
     ];
-    // It is unknown whether 0x100000002 was committed: two more servers may have had it.
+    // It is unknown whether 1:2 was committed: two more servers may have had it.
     expect(violatedChecks(disks)).toEqual([]);
   });
 });

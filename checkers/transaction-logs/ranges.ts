@@ -2,7 +2,7 @@ import type { Zxid, Symptom } from "../../model/index.ts";
 import {
   describeTransaction,
   type DiskFinding,
-  hexRange,
+  zxidRange,
   type LogCheck,
   type LoggedRecord,
   placeOf,
@@ -63,7 +63,7 @@ export class TransactionRanges {
         check,
         severity,
         server,
-        text: first.text(hexRange(zxid, to)),
+        text: first.text(zxidRange(zxid, to)),
         zxid,
         to,
         count,

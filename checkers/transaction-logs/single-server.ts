@@ -4,7 +4,7 @@ import {
   describeTransaction,
   fileName,
   type DiskFinding,
-  hexRange,
+  zxidRange,
   type LoggedRecord,
   placeOf,
 } from "./findings.ts";
@@ -154,7 +154,7 @@ function loggedAgain(server: ServerLog, again: readonly LoggedRecord[]): DiskFin
   if (first === undefined) return [];
   const last = again.at(-1) as LoggedRecord;
   const original = server.byZxid.get(first.zxid) as LoggedRecord;
-  const range = hexRange(first.zxid, last.zxid);
+  const range = zxidRange(first.zxid, last.zxid);
   const places = `(${placeOf(original)} and ${placeOf(first)})`;
   const before = server.entries[server.entries.indexOf(first) - 1];
   if (before === undefined || before.zxid <= first.zxid) {

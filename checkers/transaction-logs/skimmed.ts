@@ -8,7 +8,7 @@ import {
   formatZxid,
   runLengthMax,
 } from "../../model/index.ts";
-import { type DiskFinding, fileName, hexRange } from "./findings.ts";
+import { type DiskFinding, fileName, zxidRange } from "./findings.ts";
 
 /** A log as the zxids in it. */
 export type LogRuns = Omit<SkimmedLog, "runs"> & { readonly runs: readonly Omit<ZxidRun, "sum">[] };
@@ -75,7 +75,7 @@ function holesIn(disk: ServerDisk): readonly DiskFinding[] {
       snapshots.some(({ zxid }) => expected <= zxid && zxid < from) ||
       from <= (snapshots[0]?.zxid ?? Infinity);
     if (from > expected && !isCovered) {
-      const text = `${name} lacks ${hexRange(expected, from - 1)}, though it has ${formatZxid(from)} of the same epoch`;
+      const text = `${name} lacks ${zxidRange(expected, from - 1)}, though it has ${formatZxid(from)} of the same epoch`;
       findings.push({
         check: "nothing-missing",
         severity: "violation",
@@ -110,7 +110,7 @@ function differingBlocks(disks: readonly ServerDisk[]): readonly DiskFinding[] {
       if (count !== runLengthMax - (counterOf(start) === 0 ? 1 : 0)) return [];
       const other = first.get(start) ?? { name, sum };
       first.set(start, other);
-      const text = `${name} and ${other.name} logged different transactions among ${hexRange(start, start + runLengthMax - 1)}`;
+      const text = `${name} and ${other.name} logged different transactions among ${zxidRange(start, start + runLengthMax - 1)}`;
       return other.sum === sum
         ? []
         : [{ check: "same-transaction", severity: "violation", server: name, zxid: start, text }];

@@ -59,7 +59,7 @@ describe("a server's trees", () => {
     const third = disk("server-3", [...begin, log.at(-1)!], { snapshots: [empty, wrong] });
     expect(verdictOf("nothing-missing", beside(third, log))?.verdict).toBe("holds");
     expect(verdictOf("digests", beside(third, log))?.detail).toMatch(
-      /server-3 and server-1 have different znodes behind 0x200000001: \/a has the data "y" .* and "x"/,
+      /server-3 and server-1 have different znodes behind 2:1: \/a has the data "y" .* and "x"/,
     );
   });
 
@@ -75,7 +75,7 @@ describe("a server's trees", () => {
     ];
     expect(verdictOf("digests", disks("0xabc"))?.verdict).toBe("holds");
     expect(verdictOf("digests", disks("0xdef"))?.detail).toMatch(
-      /0x100000003 leaves the tree with digest 0xdef on server-1 .* and 0xabc on server-2 \(snapshot.100000003\)/,
+      /1:3 leaves the tree with digest 0xdef on server-1 .* and 0xabc on server-2 \(snapshot.100000003\)/,
     );
   });
 
@@ -131,7 +131,7 @@ describe("an acknowledged write", () => {
     const disks = [1, 2, 3].map((server) => disk(`server-${server}`, log, { snapshots }));
     expect(worst(checkTransactionLogs(disks).map(({ verdict }) => verdict))).toBe("holds");
     expect(verdictOf("acknowledged-on-disk", disks, events)?.detail).toMatch(
-      /is gone from the znodes of server-1 and server-2 and server-3: \/a was last written by 0x100000002/,
+      /is gone from the znodes of server-1 and server-2 and server-3: \/a was last written by 1:2/,
     );
     expect(verdictOf("acknowledged-on-disk", beside(disk("server-3", history)), events)?.verdict).toBe(
       "holds",

@@ -49,7 +49,7 @@ describe("joined with a history", () => {
       "acknowledged-on-disk",
       three([at(11), at(12)], [at(11)], [at(11)]),
       ok(0, 12),
-      /setData of event 1, acknowledged as 0x100000002, is on server-1; a quorum is 2 of 3/,
+      /setData of event 1, acknowledged as 1:2, is on server-1; a quorum is 2 of 3/,
     ],
     [
       "an acknowledged write on no server",
@@ -77,7 +77,7 @@ describe("joined with a history", () => {
       "failed-writes",
       three([at(11)], [at(11)]),
       write("fail", 0, { zxid: 1, session: "0x1", xid: zxidOf(1, 1) % 1000, error: "BadVersion" }),
-      /was answered BadVersion, yet logged as 0x100000001/,
+      /was answered BadVersion, yet logged as 1:1/,
     ],
   ])("%s is found", (_, check, disks, history, detail) => {
     const verdict = checkTransactionLogs(disks, { history }).find(({ name }) => name === check);

@@ -14,7 +14,7 @@ interface Effect {
 }
 
 /**
- * Finds effects of an acknowledged write that are missing from a tree that is past it: "/a was last written by 0x100000002".
+ * Finds effects of an acknowledged write that are missing from a tree that is past it: "/a was last written by 1:2".
  * `body` is the logged transaction, if a log still has it. Effects on ACLs leave no zxid and are not checked.
  */
 export function whereGone(

@@ -1,6 +1,6 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { formatZxid } from "../../model/zxid.ts";
+import { hexZxid } from "../../model/zxid.ts";
 import { logHeader, logRecord } from "../protocol/disk/index.ts";
 import type { EmbeddedServer } from "./server.ts";
 import type { Logged } from "./zab-state.ts";
@@ -45,5 +45,5 @@ export async function collectServer(server: EmbeddedServer, folder: string): Pro
 }
 
 function line({ header, body, zxid }: Logged, committed: boolean): string {
-  return `${JSON.stringify({ ...header, zxid: formatZxid(zxid), committed, body })}\n`;
+  return `${JSON.stringify({ ...header, zxid: hexZxid(zxid), committed, body })}\n`;
 }

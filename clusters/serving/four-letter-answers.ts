@@ -1,4 +1,4 @@
-import { latestFeatures, formatZxid } from "../../model/index.ts";
+import { latestFeatures, hexZxid } from "../../model/index.ts";
 import type { EmbeddedServer } from "../embedded/server.ts";
 import type { ClientSocket } from "./client-socket.ts";
 
@@ -52,7 +52,7 @@ function status(context: WordContext, clients = ""): string {
     `Sent: ${total(context, "sent")}`,
     `Connections: ${context.clients.size}`,
     `Outstanding: ${total(context, "queued")}`,
-    `Zxid: ${formatZxid(server.tree.tree.lastProcessedZxid)}`,
+    `Zxid: ${hexZxid(server.tree.tree.lastProcessedZxid)}`,
     `Mode: ${server.role}`,
     `Node count: ${nodeCount(server)}`,
   ];

@@ -70,9 +70,7 @@ test("reports missing transactions with their consequences", () => {
     ["nothing-missing", undefined],
     ["acknowledged-on-disk", "nothing-missing"],
   ]);
-  expect(verdicts[1]?.detail).toMatch(
-    /^server-1 lacks 0x100000002 to 0x100000003, which server-2 and server-3/,
-  );
+  expect(verdicts[1]?.detail).toMatch(/^server-1 lacks 1:2 to 1:3, which server-2 and server-3/);
 });
 
 test("does not blame a server for a log that a fault has damaged", () => {

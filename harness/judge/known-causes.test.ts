@@ -27,7 +27,7 @@ function judged(verdicts: readonly Verdict[], release: string = "3.9.6"): readon
 
 test("a hole on the server whose disk failed explains what clients saw afterwards, and nothing before", () => {
   const verdicts = judged([
-    violated("nothing-missing", "server-3 lacks 0x100000007"),
+    violated("nothing-missing", "server-3 lacks 1:7"),
     violated("reads-from-snapshot", "", 20),
     violated("watches", "", 5),
     violated("wire-protocol", "", 20),
@@ -42,7 +42,7 @@ test("a hole on the server whose disk failed explains what clients saw afterward
 
 test("a hole on another server is a new finding", () => {
   for (const verdict of judged([
-    violated("nothing-missing", "server-1 lacks 0x100000007"),
+    violated("nothing-missing", "server-1 lacks 1:7"),
     violated("multi", "", 20),
   ])) {
     expect(verdict.causedBy).toBeUndefined();

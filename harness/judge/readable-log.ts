@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { type ServerDisk, type Transaction, counterOf, formatZxid } from "../../model/index.ts";
+import { type ServerDisk, type Transaction, counterOf, hexZxid } from "../../model/index.ts";
 import { writeAtomically } from "../../results/index.ts";
 
 /** A browser replays them all when the reader opens the tree. */
@@ -15,7 +15,7 @@ export function readableLogs(disks: readonly ServerDisk[]): readonly (readonly [
   return disks.flatMap((disk) => {
     const lines = unbrokenLog(disk)
       .slice(0, transactionsMax)
-      .map(({ header, body }) => `${JSON.stringify({ ...header, zxid: formatZxid(header.zxid), body })}\n`);
+      .map(({ header, body }) => `${JSON.stringify({ ...header, zxid: hexZxid(header.zxid), body })}\n`);
     return lines.length === 0 ? [] : [[`${disk.name}/log.jsonl`, lines.join("")] as const];
   });
 }

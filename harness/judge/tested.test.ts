@@ -52,7 +52,7 @@ const detailOf = (tested: RunToTest): string => {
 
 test("holds if operations were answered and faults took effect", () => {
   const tested = { ...run(3, "ok", [["applied"]]), schedule: of(kill), requestedFaults: ["kill"] };
-  expect(detailOf(tested)).toBe("holds: 3 of 3 operations were answered, and 1 of 1 faults took effect");
+  expect(detailOf(tested)).toBe("holds: 3 of 3 operations were answered, and 1 of 1 fault took effect");
   expect(detailOf(run(3, "ok"))).toBe("holds: 3 of 3 operations were answered");
 });
 

@@ -1,6 +1,6 @@
 import type { Verdict } from "../../checkers/index.ts";
 import { workerOf } from "../../model/history/index.ts";
-import { type Event, isAnswer } from "../../model/index.ts";
+import { plural, type Event, isAnswer } from "../../model/index.ts";
 import { clientProcess, programOf } from "../../model/recipes/index.ts";
 import type { RunManifest, WriteGap } from "../../results/index.ts";
 import { type Schedule, faultsIn, stepFamily } from "../faults/schedule.ts";
@@ -46,7 +46,8 @@ export function testedVerdict(run: RunToTest): Verdict {
   const named = { name: "tested", meaning: "The run tried what it was asked to try." };
   const counts = { operations: invoked, answered, faults: planned.length, applied };
   if (reasons.length > 0) return { ...named, verdict: "unknown", detail: reasons.join(" "), counts };
-  const struck = planned.length === 0 ? "" : `, and ${applied} of ${planned.length} faults took effect`;
+  const struck =
+    planned.length === 0 ? "" : `, and ${applied} of ${plural(planned.length, "fault")} took effect`;
   return {
     ...named,
     verdict: "holds",

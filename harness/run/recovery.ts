@@ -1,7 +1,7 @@
 import type { Verdict } from "../../checkers/index.ts";
 import type { Cluster } from "../../clusters/index.ts";
 import { firstFinalProcess } from "../../model/history/index.ts";
-import { OperationError, isAnswer } from "../../model/index.ts";
+import { plural, OperationError, isAnswer } from "../../model/index.ts";
 import type { RunContext } from "../clients/run-context.ts";
 import { Session } from "../clients/session.ts";
 import type { FaultRunner } from "../faults/fault-runner.ts";
@@ -85,7 +85,7 @@ export async function recover(
     const detail = `No final read succeeded on ${silent.join(", ")}.`;
     return { ...named, verdict: "unknown", detail, counts };
   }
-  const done = `${faults.applied} of ${counts.planned} faults took effect`;
+  const done = `${faults.applied} of ${plural(counts.planned, "fault")} took effect`;
   const detail = `Every server served ${duration(tookMs)} after the last fault was undone; ${done}.`;
   return { ...named, verdict: "holds", detail, ...vacuous, counts };
 }

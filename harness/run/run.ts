@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { thisOwner, type Cluster } from "../../clusters/index.ts";
-import { messageOf, type ServerDisk } from "../../model/index.ts";
+import { plural, messageOf, type ServerDisk } from "../../model/index.ts";
 import { HistoryRecorder, RunDirectory, type RunManifest, renderRun } from "../../results/index.ts";
 import { RunContext, type FaultContext } from "../clients/run-context.ts";
 import { ScriptedOperations } from "../clients/scripted-operations.ts";
@@ -164,7 +164,10 @@ async function record(
     let settles: readonly (Settle | void)[] = [];
     const telling = setInterval(() => {
       const elapsedMs = (cluster.clock.now() - startNs) / 1e6;
-      progress.update(elapsedMs / spec.time, `${context.operations} operations, ${faults.applied} faults`);
+      progress.update(
+        elapsedMs / spec.time,
+        `${context.operations} operations, ${plural(faults.applied, "fault")}`,
+      );
     }, 250);
     try {
       const workers = Array.from({ length: spec.clients }, (_, i) =>

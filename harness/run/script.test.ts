@@ -49,7 +49,7 @@ test("an aimed fault is one entry of the schedule, and its kills have their own 
   expect(result.manifest.outcome).toBe("holds");
   expect(result.manifest.evidence?.faults).toMatchObject([{ family: "left-behind", outcome: "applied" }]);
   const tested = result.manifest.verdicts.find(({ name }) => name === "tested");
-  expect(tested?.detail).toMatch(/1 of 1 faults took effect/);
+  expect(tested?.detail).toMatch(/1 of 1 fault took effect/);
   const kills = (await stepsOf(result)).filter(({ f, value }) => f === "kill" && "fault" in Object(value));
   expect(new Set(kills.map(({ value }) => JSON.stringify(Object(value).fault.servers))).size).toBe(3);
 });

@@ -11,3 +11,11 @@ export function workerOf(process: number, clients: number): number | undefined {
   const worker = process % (clients + 1);
   return worker < clients && process < firstFinalProcess(clients) ? worker : undefined;
 }
+
+/**
+ * A process as sentences and pictures name it. A client and its program are both "client-0". A numbered process, which sends
+ * requests until one stays unanswered, is "process 7".
+ */
+export function nameOfProcess(process: number | string): string {
+  return typeof process === "number" ? `process ${process}` : process.replace(/^program-/, "client-");
+}

@@ -14,7 +14,7 @@ import {
   changeAfter,
 } from "./facts.ts";
 
-/** Names a change: "its deletion at 0x100000007 (event 12)". */
+/** Names a change: "its deletion at 1:7 (event 12)". */
 export function describeChange({ type, zxid, shownBy }: KnownChange): string {
   const what = {
     created: "its creation",

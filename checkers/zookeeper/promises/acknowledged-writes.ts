@@ -1,6 +1,6 @@
 import type { Event } from "../../../model/index.ts";
 import type { Json } from "../../../model/json.ts";
-import { formatZxid } from "../../../model/zxid.ts";
+import { hexZxid } from "../../../model/zxid.ts";
 import type { Verdict } from "../../verdict.ts";
 import { EventReference, type RecordedEvents } from "../../recorded-events.ts";
 import type { Step } from "../history/steps.ts";
@@ -33,7 +33,7 @@ export function acknowledgedWrites(history: ZookeeperHistory, { lost }: LostWrit
   const earliest = first.first.reply.read();
   const evidence: Json = lost.slice(0, evidenceMax).map((each) => ({
     write: whatOf(each.write),
-    zxid: each.write.exact ? formatZxid(each.write.zxid) : null,
+    zxid: each.write.exact ? hexZxid(each.write.zxid) : null,
     events: [each.write.step.invokedAt, each.write.knownAt],
     missingFrom: each.first.completedAt,
     missingOn: [...each.missing.keys()],

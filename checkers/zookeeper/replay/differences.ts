@@ -210,7 +210,7 @@ function listsInOrder(children: ReadonlySet<string>, names: readonly string[]): 
   return true;
 }
 
-/** "mzxid 0x100000003", with zxids as ZooKeeper logs them. */
+/** "mzxid 1:3". */
 export function showField(field: keyof Stat, value: number | string): string {
   const isZxid = field.endsWith("zxid") && typeof value === "number" && value >= 2 ** 32;
   return `${field} ${isZxid ? formatZxid(value) : value}`;

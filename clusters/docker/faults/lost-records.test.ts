@@ -45,7 +45,7 @@ test("complete records after a torn one are lost, unless another log has them", 
   const zxids = [1, 2, 3, 4, 5].map((counter) => zxid(1, counter));
   const logs = { "log.1": torn(zxids, 2) };
   expect(lostRecords(logs, [])).toBe(
-    "2 records stand behind one that was not written to its end, from 0x100000004 on",
+    "2 records stand behind one that was not written to its end, from 1:4 on",
   );
   expect(lostRecords({ ...logs, "log.3": log(zxids.slice(2)) }, [])).toBeUndefined();
 });
@@ -57,8 +57,8 @@ test("a torn record at the end of a log loses nothing", () => {
 test("logs may lack what the newest snapshot contains, but nothing after it", () => {
   const later = [7, 8, 9].map((counter) => zxid(3, counter));
   expect(lostRecords({ "log.1": log([zxid(1, 1)]), "log.2": log(later) }, [0, zxid(3, 6)])).toBeUndefined();
-  expect(lostRecords({ "log.2": log(later) }, [zxid(3, 5)])).toBe("0x300000007 follows 0x300000005");
-  expect(lostRecords({ "log.2": log(later) }, [])).toBe("0x300000007 follows 0x0");
+  expect(lostRecords({ "log.2": log(later) }, [zxid(3, 5)])).toBe("3:7 follows 3:5");
+  expect(lostRecords({ "log.2": log(later) }, [])).toBe("3:7 follows 0:0");
 });
 
 test("other files, and an empty folder, have nothing to lose", () => {

@@ -132,7 +132,7 @@ describe("diagnose", () => {
     putServer("server-3", logFile(without(3)));
     const lost = await checkLogs(root);
     expect(lost.output.summary).toBe(
-      "1 transaction is missing: server-3 lacks 0x100000003, which server-1 and server-2 logged, a quorum.",
+      "1 transaction is missing: server-3 lacks 1:3, which server-1 and server-2 logged, a quorum.",
     );
     const { output } = await checkLogs(root, "--voters", "server-1,server-2");
     expect(output.checks.find(({ name }) => name === "nothing-missing")?.verdict).toBe("violated");
@@ -159,7 +159,7 @@ describe("diagnose", () => {
   });
 
   const srvr = (mode: string): string =>
-    `Zookeeper version: 3.8.4-9316c2a, built on 2024-02-12 22:16 UTC\nLatency min/avg/max: 0/0.0/0\nZxid: 0x100000004\nMode: ${mode}\nNode count: 5\n`;
+    `Zookeeper version: 3.8.4-9316c2a, built on 2024-02-12 22:16 UTC\nLatency min/avg/max: 0/0.0/0\nZxid: 1:4\nMode: ${mode}\nNode count: 5\n`;
   const mntr = (mode: string): string =>
     `zk_version\t3.8.4-9316c2a, built on 2024-02-12 22:16 UTC\nzk_server_state\t${mode}\nzk_znode_count\t5\n`;
   const conf = (last: number): string =>
@@ -213,8 +213,8 @@ describe.skipIf(!existsSync(join(cases, "servers")))(
       const judged = await checkLogs(join(cases, "servers/4925-on-3.9.3"));
       expect(judged.code).toBe(1);
       const detail = detailOf(judged, "nothing-missing");
-      expect(detail).toMatch(/server-2 lacks 0x1000000a8 to 0x1000000ab, which server-1 and server-3 logged/);
-      expect(detail).toMatch(/server-3 lacks 0x3000000da to 0x3000000dd, which server-1 and server-2 logged/);
+      expect(detail).toMatch(/server-2 lacks 1:168 to 1:171, which server-1 and server-3 logged/);
+      expect(detail).toMatch(/server-3 lacks 3:218 to 3:221, which server-1 and server-2 logged/);
       const { issues } = judged.output.checks.find(({ name }) => name === "nothing-missing")!;
       expect(issues?.[0]?.issue).toBe("ZOOKEEPER-4925");
     });
@@ -242,15 +242,15 @@ describe.skipIf(!existsSync(recorded))(
   `disks of real ensembles (in ${recorded}; set ZABCHECK_TRANSACTION_LOGS)`,
   () => {
     const verdicts: { readonly [name: string]: readonly [string, RegExp] } = {
-      "3.4.11-2845": ["violated", /server-3 keeps 0x100000003/],
+      "3.4.11-2845": ["violated", /server-3 keeps 1:3/],
       "3.4.12-2845": ["holds", /^/],
       "3.8.4-4643": ["holds", /^/],
-      "3.8.6-4394": ["holds", /warning: server-1 logged 0x100000003 twice, with the same content/],
-      "3.8.6-4712": ["violated", /server-1 logged 0x100000003 .* behind 0x200000002/],
+      "3.8.6-4394": ["holds", /warning: server-1 logged 1:3 twice, with the same content/],
+      "3.8.6-4712": ["violated", /server-1 logged 1:3 .* behind 2:2/],
       "3.9.3-4712": ["holds", /^/],
-      "3.9.3-4925": ["violated", /server-1 lacks 0x100000003/],
+      "3.9.3-4925": ["violated", /server-1 lacks 1:3/],
       "3.9.4-4925": ["holds", /^/],
-      "3.9.5-4882": ["violated", /server-1 lacks 0x100000004/],
+      "3.9.5-4882": ["violated", /server-1 lacks 1:4/],
     };
     test.each(Object.entries(verdicts))("%s has the expected verdicts", async (name, [verdict, detail]) => {
       const { output } = await checkLogs(join(recorded, name));
@@ -282,7 +282,7 @@ describe.skipIf(!existsSync(recorded))(
       const judged = await checkLogs(join(recorded, "3.8.4-4643"), "--history", history);
       expect(broken(judged)).toEqual(["acknowledged-on-disk"]);
       expect(judged.output.checks.find(({ name }) => name === "acknowledged-on-disk")?.detail).toMatch(
-        /acknowledged as 0x100000003, is on server-3; a quorum is 2 of 3/,
+        /acknowledged as 1:3, is on server-3; a quorum is 2 of 3/,
       );
     });
 

@@ -1,6 +1,7 @@
 import { basename } from "node:path";
 import type { Diagnosis } from "../../../checkers/index.ts";
 import { isDiskFile } from "../../../clusters/index.ts";
+import { formatZxid, parseZxid } from "../../../model/index.ts";
 import { allVerdictLines } from "../../terminal/verdicts.ts";
 import type { GivenFiles } from "./given-files.ts";
 
@@ -63,7 +64,7 @@ export function serverTable({ overview }: Diagnosis): readonly (readonly string[
           id,
           currentEpoch,
           acceptedEpoch,
-          lastZxid,
+          lastZxid && `${formatZxid(parseZxid(lastZxid))} (${lastZxid})`,
           znodes,
           lastRole,
           starts && `${starts === "no" ? "NO" : starts} (${release})`,

@@ -207,7 +207,7 @@ test("messages between servers are arrows that say what they carry", async () =>
       if (type === "PING") return;
       const { width, height } = (await canvas.boundingBox())!;
       await canvas.hover({ position: { x: width - 3, y: height - 5 } });
-      await text("server-2 to server-1: COMMIT 0x100000001");
+      await text("server-2 to server-1: COMMIT 1:1");
       await page.getByText("in view, as text").press("Enter");
       await page.locator("details").getByText("server-2 to server-1: COMMIT").waitFor();
     });

@@ -39,7 +39,7 @@ test("a trace for Perfetto has a thread for each row, and times in µs", async (
     tid: 2,
     ts: 5,
     dur: 4,
-    args: { key: "/a", zxid: "0x5" },
+    args: { key: "/a", zxid: "0:5" },
   });
   expect(bars[2]).toMatchObject({ name: "kill", pid: 2, ts: 1, dur: 2 });
 });

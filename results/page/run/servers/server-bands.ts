@@ -1,7 +1,7 @@
 import { readServerLines, type ServerEvent } from "../../../../checkers/server-logs/index.ts";
 import { serversOf } from "../../../../model/fault.ts";
 import { type Event, faultEvents } from "../../../../model/history/index.ts";
-import { epochOf } from "../../../../model/zxid.ts";
+import { epochOf, parseZxid } from "../../../../model/zxid.ts";
 import { faultIntervals } from "../../../text/fault-intervals.ts";
 import type { Arrow, Band, Span } from "../timeline/bands.ts";
 
@@ -137,14 +137,14 @@ function hitsOf(server: string, events: readonly Event[], originNs: number, span
  * may not name the epoch. Its leader is then the sender of LEADERINFO.
  */
 export function withLeaders(bands: readonly Band[], messages: readonly Arrow[]): readonly Band[] {
-  const greetings = messages.filter(({ label }) => label.startsWith("LEADERINFO 0x"));
+  const greetings = messages.filter(({ label }) => label.startsWith("LEADERINFO "));
   const termOf = (server: string, span: Span, epoch: string | undefined): string | undefined => {
     const leader = bands.find(({ spans }) => spans.some(({ label }) => label === `${words.leads}, ${epoch}`));
     if (leader !== undefined) return `${leader.label}, ${epoch}`;
     const last = greetings.findLast(
       ({ to, at }) => to === server && at < span.to && Math.max(0, at) >= span.from,
     );
-    return last && `${last.from}, epoch ${epochOf(Number(last.label.split(" ")[1]))}`;
+    return last && `${last.from}, epoch ${epochOf(parseZxid(last.label.split(" ")[1] ?? ""))}`;
   };
   const named = (server: string, span: Span): Span => {
     const [role, epoch] = span.label.split(", ");

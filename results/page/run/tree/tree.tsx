@@ -1,7 +1,7 @@
 import type { ComponentChild } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { firstThat } from "../../../../checkers/ascending.ts";
-import { formatZxid } from "../../../../model/zxid.ts";
+import { formatZxid, parseZxid } from "../../../../model/zxid.ts";
 import { count } from "../../common/format.ts";
 import { Show, useLoaded } from "../../common/loading.tsx";
 import { setParameters } from "../../common/route.ts";
@@ -115,11 +115,6 @@ function OpenTree({
   );
 }
 
-/** "0x100000007"; NaN for anything else. */
-function zxidIn(text: string | null): number {
-  return /^0x[0-9a-f]{1,14}$/i.test(text ?? "") ? Number(text) : Number.NaN;
-}
-
 function TreeAt({
   tree: { changes, watches, source, zxids },
   history,
@@ -129,9 +124,9 @@ function TreeAt({
   readonly history: History;
   readonly parameters: URLSearchParams;
 }): ComponentChild {
-  const asked = zxidIn(parameters.get("zxid"));
+  const asked = parseZxid(parameters.get("zxid") ?? "");
   const zxid = Number.isNaN(asked) ? zxids.at(-1)! : asked;
-  const since = zxidIn(parameters.get("since"));
+  const since = parseZxid(parameters.get("since") ?? "");
   const isComparing = !Number.isNaN(since);
   const moment = momentOf(history.operations, zxid);
   const place = Math.max(0, firstThat(zxids.length, (at) => zxids[at]! > zxid) - 1);
@@ -233,7 +228,7 @@ function ZxidField({
         type="text"
         class="mono"
         value={formatZxid(zxid)}
-        pattern="0x[0-9a-fA-F]+"
+        pattern="[0-9]+:[0-9]+|0x[0-9a-fA-F]+"
         onChange={({ currentTarget }) =>
           currentTarget.checkValidity() && setParameters({ [name]: currentTarget.value })
         }
