@@ -8,6 +8,7 @@ export { pathLines, stepLines, type ShownExpressions, type StepDetails } from ".
 export * from "./input/definitions.ts";
 export * from "./findings/dot.ts";
 export * from "./findings/described-path.ts";
+export { findingOf } from "./findings/finding.ts";
 export * from "./findings/path-details.ts";
 export * from "./explore.ts";
 export { withDefects } from "./defects-behind.ts";

@@ -55,6 +55,7 @@ export const dieHard: ModelDefinition = {
       identities: [],
       initial: [{ big: 0, small: 0 }],
       actions: jugs(big, small),
+      presentation: { finding: ({ now }) => ({ sentence: `The big jug holds ${now.big} gallons` }) },
       invariants: [
         invariant(
           {

@@ -7,6 +7,8 @@ import {
   table,
   vacuous,
   vocabulary,
+  inWords,
+  nameOf,
   type Client,
   type FiniteSet,
   type Model,
@@ -133,6 +135,16 @@ function build(count: number, variant: string | undefined): Model<FencingLock> {
       ClientWroteData,
       ClientReleaseLock,
     ],
+    presentation: {
+      finding({ property, before, now }) {
+        if (property === "TokensInOrder")
+          return {
+            sentence: `The storage accepts token ${now.storageLastToken} after token ${before.storageLastToken}`,
+          };
+        const marked = Client.members.filter((c) => now.clientState[c] === "WritingData").map(nameOf);
+        return { sentence: `${inWords(marked)} write to the storage at the same time`, marked };
+      },
+    },
     invariants: [
       /** `Consistent2` */
       invariant(

@@ -16,7 +16,7 @@ import {
   type Table,
 } from "../specification/index.ts";
 import { minimalMajorities } from "./paxos.ts";
-import { consistent, decided } from "./two-phase-commit.ts";
+import { consistent, decided, commitFinding } from "./two-phase-commit.ts";
 
 /**
  * Paxos Commit: the decision of each resource manager is an instance of Paxos, so that no single process can block
@@ -194,6 +194,7 @@ function build(
       Phase1b,
       Phase2b,
     ],
+    presentation: { finding: ({ now }) => commitFinding(now.rmState) },
     invariants: [consistent(RM.members) as unknown as Invariant<PaxosCommit>],
     witnesses: [
       witness({ name: "AllCommit", meaning: "All resource managers commit." }, (now) =>

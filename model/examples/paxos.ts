@@ -8,6 +8,8 @@ import {
   table,
   vacuous,
   vocabulary,
+  inWords,
+  nameOf,
   type Client,
   type FiniteSet,
   type Model,
@@ -155,6 +157,14 @@ function build(
       },
     ],
     actions: [Phase1a, Phase2a, Phase1b, Phase2b],
+    presentation: {
+      finding: ({ property, now }) => ({
+        sentence:
+          property === "Consistency"
+            ? `${inWords(chosen(now).map(nameOf))} are both chosen`
+            : "No value can be chosen any more",
+      }),
+    },
     invariants: [
       invariant({ name: "Consistency", meaning: "At most one value is chosen." }, (now) => {
         const values = chosen(now);

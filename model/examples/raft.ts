@@ -12,6 +12,8 @@ import {
   table,
   vacuous,
   vocabulary,
+  inWords,
+  nameOf,
   type FiniteSet,
   type Model,
   type ModelDefinition,
@@ -338,6 +340,26 @@ function build(bounds: Bounds, variant: string | undefined): Model<Raft> {
       AcceptAppendEntriesRequest,
       HandleAppendEntriesResponse,
     ],
+    presentation: {
+      finding({ property, now }) {
+        if (property === "NoLogDivergence")
+          return { sentence: "Two servers have committed different entries at the same index" };
+        const leaders = all.filter((i) => now.state[i] === "Leader");
+        const term = (i: Server): number => now.currentTerm[i];
+        if (property === "LeaderHasAllAckedValues") {
+          const marked = leaders
+            .toSorted((a, b) => term(b) - term(a))
+            .slice(0, 1)
+            .map(nameOf);
+          return { sentence: `${marked[0]} leads without a value that was acknowledged`, marked };
+        }
+        const rivals = leaders.filter((i) => leaders.some((j) => i !== j && term(i) === term(j)));
+        return {
+          sentence: `${inWords(rivals.map(nameOf))} both lead term ${term(rivals[0]!)}`,
+          marked: rivals.map(nameOf),
+        };
+      },
+    },
     invariants: [
       /** Any two servers agree on the entries that they have committed. */
       invariant(

@@ -10,6 +10,8 @@ import {
   table,
   vacuous,
   vocabulary,
+  inWords,
+  nameOf,
   type Client,
   type FiniteSet,
   type Model,
@@ -150,6 +152,12 @@ function build(bounds: Bounds, variant: string | undefined): Model<Redlock> {
       FailAcquire,
       ReleaseLock,
     ],
+    presentation: {
+      finding({ now }) {
+        const marked = Clients.members.filter((c) => now.clientState[c] === "holding").map(nameOf);
+        return { sentence: `${inWords(marked)} both hold the lock`, marked };
+      },
+    },
     invariants: [
       invariant({ name: "MutualExclusion", meaning: "At most one client holds the lock." }, (now) => {
         const holding = Clients.members.filter((c) => now.clientState[c] === "holding").length;

@@ -12,6 +12,7 @@ import {
   type Now,
   type PerServer,
 } from "../specification/index.ts";
+import { commitFinding } from "./two-phase-commit.ts";
 
 /**
  * Three-phase commit: the third phase keeps processes from blocking, but a partition can split the decision.
@@ -219,6 +220,7 @@ function build(managers: number, partitions: boolean): Model<ThreePhase> {
       },
     ],
     actions: [...transactionManager, ...resourceManagers, Terminating],
+    presentation: { finding: ({ now }) => commitFinding(now.rmStates) },
     invariants: [
       /** `Inv`: if some resource manager aborts, none commits. */
       invariant({ name: "Inv", meaning: "No resource manager aborts while another one commits." }, (now) =>

@@ -8,12 +8,15 @@ import {
   table,
   vacuous,
   vocabulary,
+  inWords,
+  nameOf,
   type FiniteSet,
   type Invariant,
   type Model,
   type ModelDefinition,
   type PerServer,
   type Server,
+  type Finding,
 } from "../specification/index.ts";
 
 /**
@@ -108,6 +111,7 @@ function build(managers: number, variant: string | undefined): Model<TwoPhase> {
       RMRcvAbortMsg,
       ...(variant === "manager-crashes" ? [TMCrash] : []),
     ],
+    presentation: { finding: ({ now }) => commitFinding(now.rmState) },
     invariants: [consistent(all) as Invariant<TwoPhase>],
     witnesses: [
       witness({ name: "AllCommit", meaning: "All resource managers commit." }, (now) =>
@@ -137,6 +141,22 @@ export function consistent(all: readonly Server[]): Invariant<{ rmState: PerServ
         return all.every((other) => now.rmState[other] !== "aborted");
       }),
   );
+}
+
+/** The resource managers that disagree; or, if none do, those that are blocked. */
+export function commitFinding(states: { readonly [rm in Server]: string }): Finding {
+  const those = (isMeant: (state: string) => boolean): readonly string[] =>
+    Object.entries<string>(states).flatMap(([rm, state]) =>
+      isMeant(state) ? [nameOf(rm as unknown as Server)] : [],
+    );
+  const [[commits], [aborts]] = [
+    those((state) => /^committed/i.test(state)),
+    those((state) => /^aborted/i.test(state)),
+  ];
+  if (commits !== undefined && aborts !== undefined)
+    return { sentence: `${commits} commits, but ${aborts} aborts`, marked: [commits, aborts] };
+  const marked = those((state) => !/^(committed|aborted)/i.test(state));
+  return { sentence: `${inWords(marked)} can neither commit nor abort`, marked };
 }
 
 /** Whether a resource manager has committed or aborted. */

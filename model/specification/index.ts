@@ -6,6 +6,7 @@ export * from "./measure.ts";
 export * from "./model.ts";
 export * from "./model-error.ts";
 export * from "./permute.ts";
+export * from "./picture.ts";
 export * from "./recorded-history.ts";
 export * from "./refinement.ts";
 export * from "./returned.ts";

@@ -1,5 +1,6 @@
 import type { KnownIssue } from "../defects/index.ts";
 import type { Identity, IdentitySet } from "./identity.ts";
+import type { Breach, Finding, Picture } from "./picture.ts";
 import type { HistoryDeclaration } from "./recorded-history.ts";
 import { judgementOf, listsOf, vacuous, type disabled, type Judgement } from "./returned.ts";
 import type { FiniteSet, Value } from "./value.ts";
@@ -154,6 +155,10 @@ export interface Presentation<State> {
   readonly step?: (before: Now<State>, after: Now<State>, taken: Taken) => string | undefined;
   /** One sentence that says what a step does and why it matters, for people who do not know the system. */
   readonly explanation?: (before: Now<State>, after: Now<State>, taken: Taken) => string | undefined;
+  /** A state as a picture. `earlier` has the states before it on the path. By default, the variables are drawn. */
+  readonly picture?: (now: Now<State>, earlier: readonly Now<State>[]) => Picture;
+  /** What happened, in one sentence. Undefined if the property's name must do. */
+  readonly finding?: (breach: Breach<Now<State>>) => Finding | undefined;
   /** By the action's name: where it is described or implemented. */
   readonly sources?: { readonly [action: string]: readonly Source[] };
 }

@@ -1,4 +1,11 @@
-import { nameOf, type FiniteSet, type Server, type Source, type Taken } from "../specification/index.ts";
+import {
+  inWords,
+  nameOf,
+  type FiniteSet,
+  type Server,
+  type Source,
+  type Taken,
+} from "../specification/index.ts";
 import { javaSource, tlaSource, zabPaper } from "../zookeeper-sources.ts";
 import { sids, type Read } from "./state.ts";
 
@@ -62,8 +69,7 @@ export function explanation(before: Read, after: Read, { action, parameters }: T
 /** "s1 and s2 (2 of 4 servers)" */
 function among(some: FiniteSet<Server>, { role }: Read): string {
   const names = [...some].map(nameOf);
-  const listed = names.length < 2 ? names.join("") : `${names.slice(0, -1).join(", ")} and ${names.at(-1)}`;
-  return `${listed} (${names.length} of ${Object.keys(role).length} servers)`;
+  return `${inWords(names)} (${names.length} of ${Object.keys(role).length} servers)`;
 }
 
 const { discovery, synchronization, broadcast } = zabPaper;

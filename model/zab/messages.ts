@@ -19,7 +19,7 @@ export type ZabMessageType = Message["mtype"];
 /** What one server has sent to another and the other has not processed, in order. */
 export type Channel = readonly Message[];
 
-/** A message in a few words: "NEWLEADER epoch 2, history (1,1) (2,1)". */
+/** A message in a few words: "NEWLEADER epoch 2, history 1:1 2:1". */
 export function describeMessage(message: Message): string {
   switch (message.mtype) {
     case "CEPOCH":
@@ -35,6 +35,7 @@ export function describeMessage(message: Message): string {
   }
 }
 
-function describeZxid(zxid: ZabZxid): string {
-  return `(${zxid[0]},${zxid[1]})`;
+/** A zxid as messages and pictures show it. */
+export function describeZxid(zxid: ZabZxid): string {
+  return `${zxid[0]}:${zxid[1]}`;
 }

@@ -7,6 +7,7 @@ import { explanation, sources } from "./explanations.ts";
 import { cuts, faults } from "./faults.ts";
 import { fairness, temporalProperties } from "./liveness.ts";
 import { describeMessage, type Message } from "./messages.ts";
+import { finding, picture } from "./picture.ts";
 import { invariants } from "./properties.ts";
 import { redundantMessages } from "./redundant-messages.ts";
 import { init, type Zab } from "./state.ts";
@@ -71,6 +72,8 @@ export const zabModel: ModelDefinition = {
         message: (message: Value) => describeMessage(message as unknown as Message),
         traffic: cuts,
         explanation,
+        picture,
+        finding,
         sources,
       },
     };

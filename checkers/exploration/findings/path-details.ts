@@ -1,9 +1,11 @@
 import {
   judgementOf,
   vacuous,
+  type Finding,
   type Judgement,
   type Model,
   type Now,
+  type Picture,
   type Source,
   type Value,
 } from "../../../model/specification/index.ts";
@@ -12,6 +14,7 @@ import { whyFalse, type FalsePart } from "../conditions/why-false.ts";
 import { showValue } from "../states/show-value.ts";
 import { decodeValue, encodeValue } from "../states/value-codec.ts";
 import type { Counterexample } from "./counterexample.ts";
+import { findingOf } from "./finding.ts";
 
 /** Why a property is false in a state: for whom, and what is false if that can be said. */
 export interface BrokenFor extends Partial<FalsePart> {
@@ -44,18 +47,23 @@ export interface StepDetail {
 export interface PathDetails {
   readonly steps: readonly StepDetail[];
   readonly properties: readonly JudgedProperty[];
+  /** The model's own picture of the initial state and of the state after each step. */
+  readonly pictures?: readonly Picture[];
+  /** What happened; absent for a walk that breaks nothing. */
+  readonly finding?: Finding;
 }
 
 type Condition = (...given: readonly unknown[]) => unknown;
 type Lists = readonly (readonly Value[])[];
 
 /** Judges every state of a path, and says why each step was possible. */
-export function detailsOf(model: Model<unknown>, { initial, steps }: Counterexample): PathDetails {
+export function detailsOf(model: Model<unknown>, path: Counterexample): PathDetails {
+  const { initial, steps } = path;
   const states = [initial, ...steps.map(({ state }) => state)].map(
     (state) => decodeValue(state) as Now<unknown>,
   );
   const taken = steps.map(({ action, parameters }) => ({ action, parameters: parameters.map(decodeValue) }));
-  const { explanation, sources = {} } = model.presentation ?? {};
+  const { explanation, picture, sources = {} } = model.presentation ?? {};
   const stepDetails = taken.map((step, index) => {
     const action = model.actions.find(({ name }) => name === step.action);
     return {
@@ -85,7 +93,12 @@ export function detailsOf(model: Model<unknown>, { initial, steps }: Counterexam
     recoverable = [],
     temporalProperties = [],
   } = model;
+  const finding = findingOf(model, path);
   return {
+    ...(picture === undefined
+      ? {}
+      : { pictures: states.map((now, step) => picture(now, states.slice(0, step))) }),
+    ...(finding === undefined ? {} : { finding }),
     steps: stepDetails,
     properties: [
       ...invariants.map((each) =>

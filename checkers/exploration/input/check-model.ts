@@ -122,6 +122,8 @@ const fields = {
     traffic: "function?",
     step: "function?",
     explanation: "function?",
+    picture: "function?",
+    finding: "function?",
     sources: "record?",
   } satisfies Fields<Presentation<unknown>>,
 } as const;

@@ -23,6 +23,7 @@ import {
   clientsOf,
   recipePresentation,
   unnumberedTreeOf,
+  serviceFinding,
   type Players,
   type ServiceState,
 } from "../service/index.ts";
@@ -163,7 +164,17 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
         to: (now) => all.members.every((client) => through.includes(now.client[client].phase)),
       },
     ],
-    presentation: recipePresentation("Double Barriers", "sc_doubleBarriers"),
+    presentation: {
+      ...recipePresentation("Double Barriers", "sc_doubleBarriers"),
+      finding(breach) {
+        const marked = (breach.parameters as readonly Client[]).map(nameOf);
+        const sentence = {
+          EnterTogether: `A client starts to work before ${marked[0]} has entered`,
+          LeaveTogether: `A client leaves while ${marked[0]} still works`,
+        }[breach.property];
+        return sentence === undefined ? serviceFinding(breach) : { sentence, marked };
+      },
+    },
   };
   return opaque(model);
 }

@@ -2,6 +2,7 @@ import {
   opaque,
   vacuous,
   vocabulary,
+  nameOf,
   type Client,
   type Model,
   type ModelDefinition,
@@ -117,7 +118,14 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
         readers.members.some((reader) => (versionAt(now, reader) ?? Infinity) < lastVersion(now)),
       ),
     ],
-    presentation: recipePresentation("Configuration", "sc_outOfTheBox"),
+    presentation: {
+      ...recipePresentation("Configuration", "sc_outOfTheBox"),
+      finding({ parameters: [reader], now }) {
+        const [name, version] = [nameOf(reader as Client), versionAt(now, reader as Client)];
+        const sentence = `${name} has ${version === -1 ? "no value" : `version ${version}`}, and will never hear of version ${lastVersion(now)}`;
+        return { sentence, marked: [name] };
+      },
+    },
   };
   return opaque(model);
 }

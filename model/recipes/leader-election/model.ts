@@ -15,6 +15,8 @@ import {
   type Parameters,
   type PerClient,
   type Taken,
+  type Breach,
+  type Finding,
 } from "../../specification/index.ts";
 import { childPath } from "../../sequential/index.ts";
 import {
@@ -23,6 +25,7 @@ import {
   recipePresentation,
   serviceWords,
   treeOf,
+  serviceFinding,
   type Players,
   type ServiceState,
 } from "../service/index.ts";
@@ -231,9 +234,17 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
       ),
     ],
     measures: [woken],
-    presentation: { ...recipePresentation("Leader Election", "sc_leaderElection"), step: words },
+    presentation: { ...recipePresentation("Leader Election", "sc_leaderElection"), step: words, finding },
   };
   return opaque(judged(model, elections, parameters));
+}
+
+function finding(breach: Breach<Now<Election>>): Finding | undefined {
+  if (breach.property !== "ZombieWritesRefused") return serviceFinding(breach);
+  const { before, now } = breach;
+  return {
+    sentence: `A former leader writes with token ${now.resource}, after its successor wrote with ${before.resource}`,
+  };
 }
 
 function words(before: Now<Election>, after: Now<Election>, taken: Taken): string | undefined {

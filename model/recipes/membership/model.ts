@@ -3,6 +3,8 @@ import {
   opaque,
   vacuous,
   vocabulary,
+  inWords,
+  nameOf,
   type Client,
   type Model,
   type ModelDefinition,
@@ -27,6 +29,7 @@ import {
   firstAndOthers,
   recipePresentation,
   treeOf,
+  shortName,
   type Players,
   type ServiceState,
 } from "../service/index.ts";
@@ -143,7 +146,20 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
         (now) => (listOf(now, consumer) ?? []).some((name) => !childrenOf(now.tree, path).includes(name)),
       ),
     ],
-    presentation: recipePresentation("Group Membership", "sc_outOfTheBox"),
+    presentation: {
+      ...recipePresentation("Group Membership", "sc_outOfTheBox"),
+      finding({ property, parameters: [member], now }) {
+        const name = nameOf(consumer);
+        if (property === "NoDeadMember") {
+          const dead = nameOf(member as Client);
+          return { sentence: `${name} still lists ${dead}, whose session has expired`, marked: [name, dead] };
+        }
+        const [believed, actual] = [listOf(now, consumer) ?? [], childrenOf(now.tree, path)].map(
+          (list) => inWords(list.map(shortName)) || "nobody",
+        );
+        return { sentence: `${name} lists ${believed}, but the group has ${actual}`, marked: [name] };
+      },
+    },
   };
   return opaque(model);
 }

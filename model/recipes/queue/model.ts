@@ -12,6 +12,8 @@ import {
   type Now,
   type Parameters,
   type PerClient,
+  type Breach,
+  type Finding,
 } from "../../specification/index.ts";
 import { nodeName, sequenceNumber } from "../../sequential/index.ts";
 import {
@@ -31,6 +33,8 @@ import {
   find,
   recipePresentation,
   treeOf,
+  departed,
+  shortName,
   type Players,
   type ServiceState,
 } from "../service/index.ts";
@@ -56,6 +60,32 @@ interface QueueChange {
 function processed(now: Now<Queue>, all: IdentitySet<Client>, { delivery }: QueueChange): readonly string[] {
   if (delivery === "multi") return childrenOf(now.tree, paths.done);
   return all.members.flatMap((client) => now.processed[client]);
+}
+
+function finding(
+  { property, before, now }: Breach<Now<Queue>>,
+  all: IdentitySet<Client>,
+  change: QueueChange,
+): Finding | undefined {
+  const elements = processed(now, all, change);
+  const about = (element: string | undefined, what: string): Finding | undefined =>
+    element === undefined
+      ? undefined
+      : { sentence: `Element ${shortName(element)} ${what}`, marked: [shortName(element)] };
+  if (property === "NothingTwice")
+    return about(
+      elements.find((element, index) => elements.indexOf(element) < index),
+      "is processed twice",
+    );
+  if (property === "NothingLost") {
+    const dropped = all.members.flatMap((client) => {
+      const [was, is] = [before.client[client], now.client[client]];
+      return was.phase === "processing" && is.phase !== "processing" ? [was.element] : [];
+    });
+    return about(departed(before, now)[0] ?? dropped[0], "has left the queue, and nobody will process it");
+  }
+  const late = all.members.find((client) => now.processed[client].length > before.processed[client].length);
+  return about(late && now.processed[late].at(-1), "is processed after an element that was added later");
 }
 
 function promises(all: IdentitySet<Client>, change: QueueChange): Invariant<Queue>[] {
@@ -178,7 +208,10 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
         (now) => processed(now, all, change).length > 1,
       ),
     ],
-    presentation: recipePresentation("Queues", "sc_recipes_Queues"),
+    presentation: {
+      ...recipePresentation("Queues", "sc_recipes_Queues"),
+      finding: (breach) => finding(breach, all, change),
+    },
   };
   return opaque(model);
 }

@@ -1,4 +1,5 @@
 import {
+  inWords,
   nameOf,
   type Client,
   type Now,
@@ -6,9 +7,10 @@ import {
   type Source,
   type Taken,
 } from "../../specification/index.ts";
-import { requestWords, type RecipeRequest } from "./requests.ts";
-import type { ServiceState } from "./service.ts";
-import { serviceTraffic, serviceWords } from "./words.ts";
+import { serviceFinding, servicePicture, shortName } from "./picture.ts";
+import type { RecipeAnswer, RecipeRequest } from "./requests.ts";
+import { departed, wokenBy, type ServiceState } from "./service.ts";
+import { answerTo, eventTold, phaseOf, sentBy, serviceTraffic, serviceWords } from "./words.ts";
 
 type State = Now<ServiceState>;
 
@@ -21,7 +23,7 @@ const recipes = "https://zookeeper.apache.org/doc/r3.9.4/recipes.html";
 export function recipePresentation(
   title: string,
   section: string,
-): Required<Pick<Presentation<ServiceState>, "step" | "traffic" | "explanation" | "sources">> {
+): Required<Omit<Presentation<ServiceState>, "channel" | "message">> {
   const recipe: Source = { title: `ZooKeeper Recipes: ${title}`, url: `${recipes}#${section}` };
   const errors: Source = {
     title: "ZooKeeper Recipes: Recoverable Errors and the GUID",
@@ -32,39 +34,81 @@ export function recipePresentation(
     step: serviceWords,
     traffic: serviceTraffic,
     explanation: serviceExplanation,
+    picture: servicePicture,
+    finding: serviceFinding,
     sources: { ...ofRecipe, LoseRequest: [errors, recipe], LoseReply: [errors, recipe] },
   };
 }
 
-/** What a client cannot know, and what it waits for. Other steps need no explanation. */
-function serviceExplanation(before: State, after: State, { action, parameters }: Taken): string | undefined {
+/** A step in plain sentences. Znodes have the short names that the picture gives them. */
+function serviceExplanation(before: State, after: State, taken: Taken): string | undefined {
+  const client = taken.parameters[0] as Client;
+  const what = happening(before, after, taken);
+  if (what === undefined) return undefined;
+  const woken = new Set(departed(before, after).flatMap((path) => wokenBy(before, path)));
+  const others = [...woken].filter((other) => other !== client).map(nameOf);
+  const wakes = others.length === 0 ? "" : ` That wakes ${inWords(others)}.`;
+  const sent = sentBy(before, after, taken.action, client);
+  if (sent !== null) {
+    const isAgain = taken.action.startsWith("Lose") && before.request[client]?.op === sent.op;
+    return `${what}${wakes} ${nameOf(client)} sends ${sent.op}${isAgain ? " again" : ""}.`;
+  }
+  const phase = phaseOf(after, client);
+  const isNew = phase !== undefined && phase !== phaseOf(before, client);
+  return `${what}${wakes}${isNew ? ` ${nameOf(client)} is now ${phase}.` : ""}`;
+}
+
+function happening(before: State, after: State, { action, parameters }: Taken): string | undefined {
   const client = parameters[0] as Client;
   const name = nameOf(client);
   const request = before.request[client] as RecipeRequest | null;
   switch (action) {
-    case "LoseReply":
-      return request === null
-        ? undefined
-        : `ZooKeeper does it, but the reply is lost, so ${name} does not know that it was done: ${requestWords(request)}.`;
-    case "LoseRequest":
-      return request === null
-        ? undefined
-        : `ZooKeeper never receives ${requestWords(request)}. ${name} cannot know whether it was done.`;
+    case "Command":
+      return `The program of ${name} calls ${String(parameters[1])}.`;
     case "Answer": {
-      const isWaiting =
-        request !== null && "watch" in request && request.watch && after.request[client] === null;
-      return isWaiting && after.watches[client].size > before.watches[client].size
-        ? `${name} now waits until ${request.path}${ownerOf(request.path, client)} changes.`
-        : undefined;
+      const { answer, behind } = answerTo(before, client, request!, Number(parameters[1] ?? 0));
+      return `${done(name, request!, answer)}${behind === 0 ? "" : ", at a server that lags"}.`;
     }
+    case "LoseReply":
+      return `${done(name, request!, answerTo(before, client, request!, 0).answer)}, but the reply is lost.`;
+    case "LoseRequest":
+      return `${name} loses its connection${request === null ? "" : `, and its ${request.op} never arrives`}.`;
+    case "Notify": {
+      const event = eventTold(before, after, client);
+      return event && `${name} is told of ${event.type} for ${shortName(event.path)}.`;
+    }
+    case "Reconnect":
+      return `${name} connects again.`;
+    case "Expire": {
+      const gone = departed(before, after).map(shortName);
+      const removed = gone.length === 0 ? "" : `, which deletes ${inWords(gone)}`;
+      return `The session of ${name} expires${removed}.${after.session[client] === "expired" ? ` ${name} does not know.` : ""}`;
+    }
+    case "LearnExpiry":
+      return `${name} learns that its session has expired.`;
     default:
       return undefined;
   }
 }
 
-/** ", which c2 created": a client's znode has the client's name in its path. */
-function ownerOf(path: string, client: Client): string {
-  const [, owner] = /<([^<>]+)>/.exec(path) ?? [];
-  if (owner === undefined) return "";
-  return owner === nameOf(client) ? ", its own znode," : `, which ${owner} created,`;
+/** What ZooKeeper does for a request, or what the client reads. */
+function done(name: string, request: RecipeRequest, answer: RecipeAnswer): string {
+  if (request.op === "multi")
+    return `The multi of ${name} ${answer.error === null ? "succeeds" : `fails with ${answer.error}`}`;
+  const node = shortName(request.path);
+  if (answer.error !== null) return `${name} gets ${answer.error} for its ${request.op} of ${node}`;
+  switch (request.op) {
+    case "create":
+      return `ZooKeeper creates ${shortName(answer.path)} for ${name}`;
+    case "delete":
+      return `ZooKeeper deletes ${node} for ${name}`;
+    case "setData":
+      return `ZooKeeper writes version ${answer.version} of ${node} for ${name}`;
+    case "getChildren":
+      return `${name} ${request.watch ? "reads and watches" : "reads"} the list: ${answer.children.map(shortName).join(", ") || "empty"}`;
+    case "getData":
+      return `${name} ${request.watch ? "reads and watches" : "reads"} version ${answer.version} of ${node}`;
+    case "exists":
+      return request.watch ? `${name} sets a watch on ${node}` : `${name} sees that ${node} exists`;
+  }
 }

@@ -1,4 +1,5 @@
 export * from "./explanations.ts";
+export * from "./picture.ts";
 export * from "./plain-service.ts";
 export * from "./requests.ts";
 export * from "./service.ts";

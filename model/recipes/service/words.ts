@@ -8,7 +8,14 @@ import {
   type Traffic,
   type Value,
 } from "../../specification/index.ts";
-import { answerWords, isRead, requestWords, type RecipeRequest, type RecipeWatchEvent } from "./requests.ts";
+import {
+  answerWords,
+  isRead,
+  requestWords,
+  type RecipeAnswer,
+  type RecipeRequest,
+  type RecipeWatchEvent,
+} from "./requests.ts";
 import { departed, wokenBy, type ServiceState } from "./service.ts";
 import { apply, endOfSession, prepare, prepareMulti, read, type TreeChanges, type Tree } from "./tree.ts";
 import { trigger, type Watch } from "./watches.ts";
@@ -54,7 +61,7 @@ export function serviceTraffic(
 }
 
 /** The request that a client sends in a step; null if it sends none. */
-function sentBy(before: State, after: State, action: string, client: Client): RecipeRequest | null {
+export function sentBy(before: State, after: State, action: string, client: Client): RecipeRequest | null {
   const old = before.request[client] as RecipeRequest | null;
   const sent = after.request[client] as RecipeRequest | null;
   const isAnswered = action === "Answer" || action === "LoseRequest" || action === "LoseReply";
@@ -110,27 +117,36 @@ function happening(
 }
 
 function answered(before: State, client: Client, request: RecipeRequest, applied: number): string {
+  const { answer, behind } = answerTo(before, client, request, applied);
+  return `${answerWords(request, answer)}${behind === 0 ? "" : `, from a server that is ${behind} behind`}`;
+}
+
+/** The answer to a request, and how many transactions the server that gives it lags behind. */
+export function answerTo(
+  before: State,
+  client: Client,
+  request: RecipeRequest,
+  applied: number,
+): { readonly answer: RecipeAnswer; readonly behind: number } {
   const backlog = before.backlog[client] as readonly TreeChanges[];
   if (isRead(request)) {
     const seen = backlog.slice(0, request.sync ? backlog.length : applied);
     const tree = seen.reduce(apply, before.replica[client] as Tree);
-    const behind = backlog.length - seen.length;
-    const stale = behind === 0 ? "" : `, from a server that is ${behind} behind`;
-    return `${answerWords(request, read(tree, request))}${stale}`;
+    return { answer: read(tree, request), behind: backlog.length - seen.length };
   }
   const tree = before.tree as Tree;
   const { answer } =
     request.op === "multi"
       ? prepareMulti(tree, request.operations, mention(client))
       : prepare(tree, request, mention(client));
-  return answerWords(request, answer);
+  return { answer, behind: 0 };
 }
 
 /**
  * The event that a notification delivers: the first pending one, or else the one that its server's next transaction
  * raises.
  */
-function eventTold(before: State, after: State, client: Client): RecipeWatchEvent | undefined {
+export function eventTold(before: State, after: State, client: Client): RecipeWatchEvent | undefined {
   const [first] = before.events[client] as readonly RecipeWatchEvent[];
   if (first !== undefined) return first;
   const backlog = before.backlog[client] as readonly TreeChanges[];
@@ -160,7 +176,8 @@ function sequel(before: State, after: State, action: string, client: Client): st
   return was === is || is === undefined ? "" : `; it is ${is}`;
 }
 
-function phaseOf(state: State, client: Client): string | undefined {
+/** What a client is doing, if its state says so: "waiting". */
+export function phaseOf(state: State, client: Client): string | undefined {
   const phase = (state.client[client] as { readonly phase?: unknown } | null)?.phase;
   return typeof phase === "string" ? phase : undefined;
 }

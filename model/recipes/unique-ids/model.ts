@@ -3,6 +3,8 @@ import {
   table,
   vacuous,
   vocabulary,
+  inWords,
+  nameOf,
   type Model,
   type ModelDefinition,
   type Parameters,
@@ -19,7 +21,7 @@ import {
   serviceParameters,
   type Variants,
 } from "../recipe.ts";
-import { clientsOf, serviceWords, treeOf, type Players, type ServiceState } from "../service/index.ts";
+import { clientsOf, recipePresentation, treeOf, type Players, type ServiceState } from "../service/index.ts";
 import { sequentialIds, versionIds, type TakerDecisions, type TakerState } from "./decisions.ts";
 import { readThenWrite } from "./mistakes.ts";
 
@@ -87,7 +89,15 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
         (now) => all.members.filter((client) => now.given[client].length > 0).length > 1,
       ),
     ],
-    presentation: { step: serviceWords },
+    presentation: {
+      ...recipePresentation("Name Service", "sc_outOfTheBox"),
+      finding({ now }) {
+        const ids = all.members.flatMap((client) => now.given[client]);
+        const twice = ids.find((id, index) => ids.indexOf(id) < index)!;
+        const marked = all.members.filter((client) => now.given[client].includes(twice)).map(nameOf);
+        return { sentence: `The id ${twice} is given twice, to ${inWords(marked)}`, marked };
+      },
+    },
   };
   return opaque(model);
 }

@@ -1,0 +1,57 @@
+import { expect, it } from "vitest";
+import { dieHard, twoPhaseCommit } from "../../../model/examples/index.ts";
+import type { ModelDefinition, Parameters } from "../../../model/index.ts";
+import { leaderElectionModel } from "../../../model/recipes/index.ts";
+import { zabModel } from "../../../model/zab/index.ts";
+import { zookeeperModel } from "../../../model/zookeeper/index.ts";
+import { buildModel, explore } from "../explore.ts";
+import { findingOf } from "../index.ts";
+import { detailsOf, type PathDetails } from "./path-details.ts";
+
+async function detailsFor(
+  definition: ModelDefinition,
+  choice: { readonly variant?: string; readonly parameters?: Parameters },
+): Promise<PathDetails> {
+  const { counterexample } = await explore(definition, choice);
+  return detailsOf(buildModel(definition, choice), counterexample!);
+}
+
+it("names the two leaders of an epoch, and the picture shows them", async () => {
+  const { finding, pictures } = await detailsFor(zabModel, { variant: "half-quorum" });
+  expect(finding).toEqual({ sentence: "s1 and s4 both lead epoch 1", marked: ["s1", "s4"] });
+  const leaders = pictures?.at(-1)?.filter(({ role, epoch }) => role === "leader" && epoch === 1);
+  expect(leaders?.map(({ name }) => name)).toEqual(["s1", "s4"]);
+});
+
+it("names the znode that blocks an election, from the step that creates it", async () => {
+  const { finding, pictures, steps } = await detailsFor(leaderElectionModel, { variant: "no-protection" });
+  expect(finding?.sentence).toBe(
+    "Nobody can ever lead: candidate-0 blocks the queue, and its owner c1 does not know of it",
+  );
+  expect(steps[1]?.explanation).toBe(
+    "ZooKeeper creates candidate-0 for c1, but the reply is lost. c1 sends create again.",
+  );
+  expect(pictures?.at(-1)?.[0]?.rows?.[0]?.items[0]).toEqual({
+    text: "candidate-0",
+    notes: ["owner c1", "watched by c1"],
+  });
+});
+
+it("shows the write that ZOOKEEPER-4925 leaves out as lost", { timeout: 60_000 }, async () => {
+  const parameters = { release: "3.9.3", with: "1653,1549" };
+  const { finding, pictures } = await detailsFor(zookeeperModel, { parameters });
+  expect(finding?.sentence).toBe("s2 serves the write 1:2, but s3 serves without it");
+  expect(pictures?.at(-1)?.[2]?.rows?.[0]?.items).toContainEqual({ text: "1:2", state: "lost" });
+});
+
+it("names the resource managers that disagree", async () => {
+  const { finding } = await detailsFor(twoPhaseCommit, { variant: "unprepared-commit" });
+  expect(finding?.sentence).toMatch(/^rm\d commits, but rm\d aborts$/);
+});
+
+it("names the property if the model has no sentence, and says nothing of a walk that breaks none", async () => {
+  const model = { ...buildModel(dieHard, {}), presentation: {} };
+  const path = (await explore(dieHard)).counterexample!;
+  expect(findingOf(model, path)?.sentence).toBe("NotSolved is broken");
+  expect(findingOf(model, { ...path, kind: "walk", steps: path.steps.slice(0, 2) })).toBeUndefined();
+});

@@ -1,0 +1,70 @@
+import {
+  inWords,
+  judgementOf,
+  type Finding,
+  type Model,
+  type Now,
+  type Value,
+} from "../../../model/specification/index.ts";
+import { showValue } from "../states/show-value.ts";
+import { decodeValue, encodeValue } from "../states/value-codec.ts";
+import type { Counterexample } from "./counterexample.ts";
+
+/**
+ * What happened on a path, in one sentence without a full stop: "s1 and s4 both lead epoch 1". If the model has no
+ * sentence, it names the property. For a walk, it is about the first property that the last step breaks; undefined if
+ * there is none.
+ */
+export function findingOf(model: Model<unknown>, path: Counterexample): Finding | undefined {
+  const { kind, initial, steps, loop } = path;
+  if (kind === "deadlock") return { sentence: "Nothing can happen any more" };
+  if (kind === "witness") {
+    const meaning = model.witnesses?.find(({ name }) => name === path.property)?.meaning;
+    return { sentence: meaning?.replace(/\.$/, "") ?? `${path.property} is seen` };
+  }
+  const [before, now] = [-2, -1].map((at) => decodeValue(steps.at(at)?.state ?? initial) as Now<unknown>);
+  const falsehoods = brokenAtEnd(model, path, before, now);
+  const broken =
+    kind === "walk"
+      ? falsehoods[0]
+      : (falsehoods.find(({ property }) => property === path.property) ?? {
+          property: path.property,
+          parameters: loop?.parameters.map(decodeValue) ?? [],
+        });
+  if (broken === undefined) return undefined;
+  const marked = broken.parameters.map((value) => showValue(encodeValue(value)));
+  const what = kind === "recoverable" ? "cannot be reached any more" : "is broken";
+  return (
+    model.presentation?.finding?.({ ...broken, before: before!, now: now! }) ?? {
+      sentence: `${broken.property} ${what}${marked.length === 0 ? "" : ` for ${inWords(marked)}`}`,
+      marked,
+    }
+  );
+}
+
+/** The properties that are false in the last state or for the last step, each with its first false parameter list. */
+function brokenAtEnd(
+  { invariants = [], stepProperties = [] }: Model<unknown>,
+  { steps }: Counterexample,
+  before: Now<unknown> | undefined,
+  now: Now<unknown> | undefined,
+): readonly { readonly property: string; readonly parameters: readonly Value[] }[] {
+  const last = steps.at(-1);
+  const taken = last && { action: last.action, parameters: last.parameters.map(decodeValue) };
+  const first = (
+    property: string,
+    lists: readonly (readonly Value[])[],
+    holds: (list: readonly Value[]) => unknown,
+  ) => {
+    const parameters = lists.find((list) => judgementOf(holds(list)) === false);
+    return parameters === undefined ? [] : [{ property, parameters }];
+  };
+  return [
+    ...invariants.flatMap(({ name, parameters, holds }) =>
+      first(name, parameters, (list) => holds(now!, ...list)),
+    ),
+    ...stepProperties.flatMap(({ name, parameters, holds }) =>
+      taken === undefined ? [] : first(name, parameters, (list) => holds(before!, now!, ...list, taken)),
+    ),
+  ];
+}
