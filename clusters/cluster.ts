@@ -1,4 +1,5 @@
 import type {
+  Breakpoint,
   MessageEvent,
   SeenDefect,
   WatchEvent,
@@ -132,6 +133,8 @@ export interface Cluster {
    * servers are not separate processes.
    */
   letPass?(link: Link): void;
+  /** Whether a thread of the server has got to a breakpoint since a fault set it. Absent if the servers are not Java processes. */
+  hasReached?(server: ServerName, breakpoint: Breakpoint): Promise<boolean>;
   /** Starts every server and waits until a quorum serves. */
   start(): Promise<void>;
   connect(options: ConnectOptions): Promise<ConnectResult>;

@@ -1,3 +1,4 @@
+import type { Breakpoint } from "./breakpoint.ts";
 import type { MessageType } from "./quorum/index.ts";
 
 /** "server-1", "server-2", ... */
@@ -38,6 +39,8 @@ export type Fault =
    * running. A thread that replaces it later is not held.
    */
   | { readonly kind: "hold-thread"; readonly servers: readonly ServerName[]; readonly thread: string }
+  /** The first thread that gets to a line of Java waits there until the fault is undone, or gets the error of a full disk. */
+  | ({ readonly kind: "breakpoint"; readonly servers: readonly ServerName[] } & Breakpoint)
   /** SIGKILL: what the process had written survives. */
   | { readonly kind: "kill"; readonly servers: readonly ServerName[] }
   | { readonly kind: "pause"; readonly servers: readonly ServerName[] }
@@ -89,6 +92,7 @@ export const faultKinds: readonly FaultKind[] = Object.keys({
   reset: true,
   hold: true,
   "hold-thread": true,
+  breakpoint: true,
   kill: true,
   pause: true,
   "power-cut": true,
@@ -124,6 +128,11 @@ export function linksOf(fault: Fault): readonly Link[] {
     default:
       return [];
   }
+}
+
+/** True if the fault makes writes to a disk fail. */
+export function failsDisk(fault: Fault): boolean {
+  return fault.kind === "disk-full" || fault.kind === "disk-error" || "fails" in fault;
 }
 
 /** Every server that a fault affects, without duplicates. It need not serve while the fault is in force. */

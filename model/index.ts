@@ -12,4 +12,5 @@ export * from "./releases.ts";
 export * from "./plural.ts";
 export * from "./zxid.ts";
 
+export * from "./breakpoint.ts";
 export * from "./fault.ts";

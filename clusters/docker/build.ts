@@ -5,6 +5,7 @@ import type { ServerBuild } from "../cluster.ts";
 import { bytemanFlag } from "./byteman.ts";
 import { type Settings, ensembleSettings, jvmFlagsWith } from "./configuration.ts";
 import type { Engine } from "./engine.ts";
+import { breakpointRules } from "./faults/index.ts";
 import { settingsOfImage } from "./images/own-settings.ts";
 import type { DockerClusterOptions } from "./options.ts";
 import { labelsOf, thisOwner } from "./owner.ts";
@@ -32,9 +33,11 @@ export async function withAllSettings(
     ];
     options.progress?.(`drawn settings: ${words.join(" ") || "none"}`);
   }
-  const agent = options.bytemanRules === undefined ? [] : [bytemanFlag];
+  const rules = [options.bytemanRules, breakpointRules(options.breakpoints ?? [])].filter(Boolean);
+  const bytemanRules = rules.length === 0 ? undefined : rules.join("\n");
+  const agent = bytemanRules === undefined ? [] : [bytemanFlag];
   const jvmFlags = [own?.jvmFlags, drawn?.jvmFlags, agent, options.jvmFlags].flatMap((flags) => flags ?? []);
-  return { ...options, configuration, settings, jvmFlags };
+  return { ...options, configuration, settings, jvmFlags, bytemanRules };
 }
 
 /** Describes the servers for a manifest. */

@@ -18,7 +18,7 @@ export async function bytemanFiles(
   const wanted = {
     name: `Byteman ${version}`,
     artifacts: [`org.jboss.byteman:byteman:${version}`],
-    otherwise: "leave out --mutant",
+    otherwise: "leave out --mutant, and the steps that set breakpoints",
   };
   const folder = await cachedFolder(`byteman-${version}`, tell, (into) => copyJars(wanted, into));
   return { [agentPath]: readFileSync(join(folder, "lib", `byteman-${version}.jar`)), [rulesPath]: rules };

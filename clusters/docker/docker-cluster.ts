@@ -2,6 +2,7 @@ import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Fault, FaultKind, Link, ServerName } from "../../model/fault.ts";
 import {
+  type Breakpoint,
   InputError,
   type MessageEvent,
   OperationError,
@@ -40,6 +41,7 @@ import { FaultControl } from "./fault-control.ts";
 import { hindranceIn } from "./faults/hindrance.ts";
 import {
   entries,
+  hasReached,
   type DockerEnsemble,
   type FaultEntry,
   type TrialEnvironment,
@@ -214,6 +216,10 @@ export class DockerCluster implements Cluster {
 
   letPass([from, to]: Link): void {
     this.#interposer?.step(this.#member(from).plan.number, this.#member(to).plan.number);
+  }
+
+  hasReached(server: ServerName, breakpoint: Breakpoint): Promise<boolean> {
+    return hasReached(this.#member(server), breakpoint);
   }
 
   #interpose(): Interposer {

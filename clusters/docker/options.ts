@@ -1,4 +1,4 @@
-import { InputError } from "../../model/index.ts";
+import { type Breakpoint, InputError } from "../../model/index.ts";
 import type { Settings } from "./configuration.ts";
 import type { System } from "../systems/index.ts";
 import type { ProgressListener } from "../host-tools/tool.ts";
@@ -30,6 +30,8 @@ export interface DockerClusterOptions {
   readonly drawn?: { readonly settings: Settings; readonly jvmFlags: readonly string[] } | undefined;
   /** The text of Byteman rules that change what the servers do. */
   readonly bytemanRules?: string | undefined;
+  /** The breakpoints that faults may set. A server must know them when its process starts. */
+  readonly breakpoints?: readonly Breakpoint[] | undefined;
   /** The memory limit of each server's container; 768 MiB by default. */
   readonly memoryBytes?: number | undefined;
   /** An IPv4 range for the run's network; by default, one that is not in use. */

@@ -20,6 +20,7 @@ export function refusal(kind: FaultKind, voters: number): string | undefined {
     case "reconfig":
       return "the embedded ensemble runs Zab as in DSN 2011, which has no reconfiguration";
     case "hold-thread":
+    case "breakpoint":
       return "the embedded ensemble's servers have no threads";
     case "command":
       return "your command is for an ensemble of your own (--connect)";

@@ -125,6 +125,8 @@ function sampleOf(kind: FaultKind, cluster: Cluster, server: ServerName): Fault 
       return { kind, links, types: ["PROPOSAL"] };
     case "hold-thread":
       return { kind, servers, thread: "SyncThread" };
+    case "breakpoint":
+      return { kind, servers, method: "FileTxnLog.commit" };
     case "starve":
       return { kind, servers, share: 0.05 };
     case "disk-error":

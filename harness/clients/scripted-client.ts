@@ -19,10 +19,10 @@ export async function performScripted(
   scripted.ready();
   const perform = async (operation: ScriptedOperation): Promise<void> => {
     const paths =
-      operation.do === "write"
-        ? [pathOf(number)]
-        : Array.from({ length: scripted.clients - 1 }, (_, i) => pathOf(i + 1));
-    const isDone = await (operation.do === "write" ? write(session, paths) : read(session, paths));
+      operation.do === "read"
+        ? Array.from({ length: scripted.clients - 1 }, (_, i) => pathOf(i + 1))
+        : [pathOf(operation.do === "write" ? number : number - 1)];
+    const isDone = await (operation.do === "read" ? read(session, paths) : write(session, paths));
     if (isDone) scripted.done(operation);
   };
   let last: ScriptedOperation | undefined;

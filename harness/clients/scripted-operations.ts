@@ -1,10 +1,11 @@
 import type { ServerName } from "../../model/index.ts";
 
 /**
- * What a step of a schedule asks a client to do: one write of a znode that nobody else writes, or a read of all such znodes.
+ * What a step of a schedule asks a client to do: a write of a znode of its own, a write of the previous writer's znode, or a
+ * read of all these znodes.
  */
 export interface ScriptedOperation {
-  readonly do: "write" | "read";
+  readonly do: "write" | "overwrite" | "read";
   readonly server: ServerName;
 }
 
@@ -35,7 +36,7 @@ export class ScriptedOperations {
   }
 
   give(operation: ScriptedOperation): void {
-    const writes = this.#given.filter((each) => each.operation.do === "write").length;
+    const writes = this.#given.filter((each) => each.operation.do !== "read").length;
     this.#given.push({ operation, client: operation.do === "read" ? reader : 1 + writes });
   }
 

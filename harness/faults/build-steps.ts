@@ -1,4 +1,4 @@
-import type { MessageType } from "../../model/index.ts";
+import type { Breakpoint, MessageType } from "../../model/index.ts";
 import type { AwaitedRole, ScheduleStep, StepFault } from "./step.ts";
 
 /* Makes steps, for code that writes schedules: `import * as step`, then `step.kill("L")`. */
@@ -41,6 +41,14 @@ export function awaitMessage(
   orMs?: number,
 ): ScheduleStep {
   return { do: "await message", types, from, to, ...patience(orMs) };
+}
+
+export function breakAt(breakpoint: Breakpoint, server: string): ScheduleStep {
+  return { do: "break", breakpoint, server };
+}
+
+export function awaitBreak(server: string, orMs?: number): ScheduleStep {
+  return { do: "await break", server, ...patience(orMs) };
 }
 
 export function awaitRole(server: string, role: AwaitedRole, orMs?: number): ScheduleStep {

@@ -65,8 +65,8 @@ export function needsMessages({ faults, steps }: Schedule): boolean {
 
 /** The clients that the steps `write at` and `read at` need: one for each write, and one for all reads. 0 without such steps. */
 export function scriptedClientsIn({ steps }: Schedule): number {
-  const count = (what: "write" | "read"): number => steps.filter((step) => step.do === what).length;
-  return count("write") + count("read") === 0 ? 0 : 1 + count("write");
+  const writes = steps.filter((step) => step.do === "write" || step.do === "overwrite").length;
+  return writes > 0 || steps.some((step) => step.do === "read") ? 1 + writes : 0;
 }
 
 /** The family with this name, if its plans are scripts. */

@@ -6,6 +6,7 @@ import {
   type Link,
   type ServerName,
   assert,
+  placeOf,
 } from "../../model/index.ts";
 import type { FaultContext } from "../clients/run-context.ts";
 import type { ScriptedOperations } from "../clients/scripted-operations.ts";
@@ -161,6 +162,22 @@ export class Script {
             fault.servers.every((server) => named.includes(server)),
         );
       }
+      case "break": {
+        this.#seen.events = [];
+        const servers = await this.#servers(step.server);
+        return this.#apply(id, { kind: "breakpoint", servers, ...step.breakpoint }, servers);
+      }
+      case "await break":
+        return this.#awaitBreak(step);
+      case "continue": {
+        const named = await this.#servers(step.server);
+        return this.#undo(
+          ({ fault, hit }) =>
+            fault.kind === "breakpoint" &&
+            fault.fails === undefined &&
+            hit.some((each) => named.includes(each)),
+        );
+      }
       case "pass":
         return this.#pass(step);
       case "expire":
@@ -168,6 +185,7 @@ export class Script {
       case "lose-reply":
         return this.#hitClients(step);
       case "write":
+      case "overwrite":
       case "read":
         this.#seen.events = [];
         this.#context.scripted?.give({ do: step.do, server: await this.#server(step.server) });
@@ -229,6 +247,24 @@ export class Script {
       this.#seen.events.some(matches) || [...links].some(isHeldNow) || undefined;
     await this.#awaited(what, hasCome, pollMs.messages, step.orMs);
     this.#seen.events = [];
+  }
+
+  /** Waits until a thread has got to the newest breakpoint of these servers. */
+  async #awaitBreak({ server, orMs }: Extract<ScheduleStep, { do: "await break" }>): Promise<void> {
+    const { cluster } = this.#context.run;
+    const named = await this.#servers(server);
+    const isNamed = (each: ServerName): boolean => named.includes(each);
+    const newest = this.#inForce.findLast(
+      ({ fault, hit }) => fault.kind === "breakpoint" && hit.some(isNamed),
+    );
+    if (newest?.fault.kind !== "breakpoint")
+      throw new OperationError("step", `no breakpoint is set on ${server}`, "set one with 'break at'");
+    const { fault, hit } = newest;
+    const isReached = async (): Promise<true | undefined> => {
+      for (const each of hit.filter(isNamed)) if (await cluster.hasReached?.(each, fault)) return true;
+      return undefined;
+    };
+    await this.#awaited(`the break at ${placeOf(fault)}`, isReached, pollMs.roles, orMs);
   }
 
   /** Lets held messages pass, up to and including the next one of these types. */

@@ -20,6 +20,21 @@ test.each([
   ["wait 1.5s", { do: "sleep", ms: 1500 }],
   ["hold thread SyncThread of A", { do: "hold thread", thread: "SyncThread", server: "A" }],
   ["release thread SyncThread of A", { do: "release thread", thread: "SyncThread", server: "A" }],
+  [
+    "break at Learner.syncWithLeader after setCurrentEpoch on A",
+    {
+      do: "break",
+      breakpoint: { method: "Learner.syncWithLeader", at: "after setCurrentEpoch" },
+      server: "A",
+    },
+  ],
+  ["break at Leader.lead on L", { do: "break", breakpoint: { method: "Leader.lead" }, server: "L" }],
+  [
+    "fail FileTxnLog.commit on B with IOException after a short write",
+    { do: "break", breakpoint: { method: "FileTxnLog.commit", fails: "after a short write" }, server: "B" },
+  ],
+  ["wait for break or 2s", { do: "await break", server: "all", orMs: 2000 }],
+  ["continue A", { do: "continue", server: "A" }],
   ["clock server-1 by -1h", { do: "fault", kind: "clock", server: "server-1", amount: -3_600_000 }],
   ["loss L by 20%", { do: "fault", kind: "loss", server: "L", amount: 20 }],
   ["damage B flipped", { do: "fault", kind: "damage", server: "B", mode: "flipped" }],
@@ -35,6 +50,9 @@ test.each([
 test.each([
   ["kil leader", /'kil leader' is not a step/],
   ["hold PROPOSALS from L to A", /unknown message type 'PROPOSALS'/],
+  ["fail Leader.propose on L with IOException", /a full disk does not make Leader.propose fail/],
+  ["fail FileTxnLog.commit on L with NullPointerException", /is not a step/],
+  ['break at Leader.lead after x"); on L', /is not a step/],
   ["loss L by 200%", /is not a step/],
   ["kill server-1 server-2", /is not a step/],
 ])("refuses '%s'", (text, message) => {

@@ -1,13 +1,17 @@
 import * as step from "./build-steps.ts";
 import {
+  type Breakpoint,
+  type DiskFailure,
   InputError,
   type MessageType,
   counterOf,
   epochOf,
+  failingMethods,
   faultKinds,
   makeZxid,
   messageOf,
   messageTypes,
+  placeOf,
 } from "../../model/index.ts";
 import { formatDuration, parseDurationMs } from "../terminal/command-line.ts";
 import { nearest } from "../terminal/names.ts";
@@ -32,9 +36,10 @@ const argumentsOfFaults: {
   damage: { modes: ["torn", "flipped"], example: "flipped" },
 };
 
-const faults = `(${faultKinds.filter((kind) => kind !== "hold" && kind !== "hold-thread").join("|")})`;
+const faults = `(${faultKinds.filter((kind) => !["hold", "hold-thread", "breakpoint"].includes(kind)).join("|")})`;
 const server = String.raw`(server-\d+|leader|all|[A-Z])`;
 const messages = String.raw`([A-Z,]+(?: \d{1,6}:\d{1,9})?) from ${server} to ${server}`;
+const method = String.raw`([A-Z][\w$]*\.\w+)`;
 const orTime = String.raw`(?: or (\S+))?`;
 
 type Parts = readonly [string, string, string, string | undefined];
@@ -80,6 +85,22 @@ const forms: readonly (readonly [example: string, pattern: string, parse: (parts
       ([thread, target]) => ({ do: "release thread", thread, server: target }),
     ],
     [
+      "break at Learner.syncWithLeader after setCurrentEpoch on A",
+      String.raw`break at ${method}(?: ((?:before|after) \w+|line \d{1,5}))? on ${server}`,
+      ([name, at, target]) => step.breakAt({ method: name, ...(at === undefined ? {} : { at }) }, target),
+    ],
+    [
+      "fail FileTxnLog.commit on A with IOException",
+      `fail ${method} on ${server} with IOException(?: (after a short write))?`,
+      ([name, target, how]) => step.breakAt(parseFailure(name, (how ?? "at once") as DiskFailure), target),
+    ],
+    [
+      "wait for break on A",
+      `wait for break(?: on ${server})?${orTime}`,
+      ([target, time]) => step.awaitBreak(target ?? "all", optionalTime(time)),
+    ],
+    ["continue A", `continue(?: ${server})?`, ([target]) => ({ do: "continue", server: target ?? "all" })],
+    [
       "wait for ACK from A to L or 5s",
       `wait for ${messages}${orTime}`,
       (parts) => ({ do: "await message", ...selection(parts), ...step.patience(optionalTime(parts[3])) }),
@@ -101,6 +122,7 @@ const forms: readonly (readonly [example: string, pattern: string, parse: (parts
     ],
     ["wait 200ms", String.raw`wait (\S+)`, ([time]) => step.sleep(parseTime(time))],
     ["write at A", `write at ${server}`, ([target]) => ({ do: "write", server: target })],
+    ["overwrite at A", `overwrite at ${server}`, ([target]) => ({ do: "overwrite", server: target })],
     ["read at A", `read at ${server}`, ([target]) => ({ do: "read", server: target })],
     ["expire all", "expire (all|0x[0-9a-f]{1,16})", ([session]) => ({ do: "expire", session })],
     ["disconnect all", "disconnect (all|0x[0-9a-f]{1,16})", ([session]) => ({ do: "disconnect", session })],
@@ -169,9 +191,16 @@ export function formatStep(given: ScheduleStep): string {
     case "hold thread":
     case "release thread":
       return `${given.do} ${given.thread} of ${given.server}`;
+    case "break":
+      return formatBreakpoint(given.breakpoint, given.server);
+    case "await break":
+      return `wait for break${given.server === "all" ? "" : ` on ${given.server}`}${or}`;
+    case "continue":
+      return given.server === "all" ? "continue" : `continue ${given.server}`;
     case "await role":
       return `wait until ${given.server} ${given.role}${or}`;
     case "write":
+    case "overwrite":
     case "read":
       return `${given.do} at ${given.server}`;
     case "await answer":
@@ -212,6 +241,21 @@ function formatFault({ kind, server: target, amount, mode }: FaultStep): string 
   const how =
     amount === undefined ? mode : `${word} ${percent === undefined ? formatDuration(amount) : `${amount}%`}`;
   return how === undefined ? `${kind} ${target}` : `${kind} ${target} ${how}`;
+}
+
+function parseFailure(name: string, fails: DiskFailure): Breakpoint {
+  if (failingMethods[fails].includes(name)) return { method: name, fails };
+  throw new InputError(
+    `a full disk does not make ${name} fail ${fails}`,
+    `expected one of: ${failingMethods[fails].join(", ")}`,
+  );
+}
+
+function formatBreakpoint(breakpoint: Breakpoint, target: string): string {
+  const { fails } = breakpoint;
+  const place = `${placeOf(breakpoint)} on ${target}`;
+  if (fails === undefined) return `break at ${place}`;
+  return `fail ${place} with IOException${fails === "at once" ? "" : ` ${fails}`}`;
 }
 
 function parseTime(text: string): number {

@@ -1,5 +1,12 @@
 import type { Cluster } from "../../clusters/cluster.ts";
-import type { Fault, FaultKind, MessageType, ServerName, MessageEvent } from "../../model/index.ts";
+import type {
+  Breakpoint,
+  Fault,
+  FaultKind,
+  MessageType,
+  ServerName,
+  MessageEvent,
+} from "../../model/index.ts";
 import { between, linksBetween } from "./links.ts";
 
 /**
@@ -16,8 +23,11 @@ export type ScheduleStep =
   | ({ readonly do: "release" | "pass" } & MessageSelection)
   | ({ readonly do: "await message" } & MessageSelection & Patience)
   | { readonly do: "hold thread" | "release thread"; readonly thread: string; readonly server: string }
+  | { readonly do: "break"; readonly breakpoint: Breakpoint; readonly server: string }
+  | ({ readonly do: "await break"; readonly server: string } & Patience)
+  | { readonly do: "continue"; readonly server: string }
   | ({ readonly do: "await role"; readonly server: string; readonly role: AwaitedRole } & Patience)
-  | { readonly do: "write" | "read"; readonly server: string }
+  | { readonly do: "write" | "overwrite" | "read"; readonly server: string }
   | ({ readonly do: "await answer"; readonly number: number } & Patience)
   | ({ readonly do: "await quiet" } & Patience)
   /** `session` is in hex, or `all`. */
@@ -35,8 +45,8 @@ export interface FaultStep {
   readonly mode?: string;
 }
 
-/** Held messages and threads have steps of their own. */
-export type StepFault = Exclude<FaultKind, "hold" | "hold-thread">;
+/** Held messages, held threads and breakpoints have steps of their own. */
+export type StepFault = Exclude<FaultKind, "hold" | "hold-thread" | "breakpoint">;
 
 /** Messages of these types from one server to another. */
 export interface MessageSelection {
@@ -74,6 +84,7 @@ export function needsInterposer(step: ScheduleStep): boolean {
 export function kindOfStep(step: ScheduleStep): FaultKind | undefined {
   if (step.do === "fault") return step.kind;
   if (step.do === "hold thread") return "hold-thread";
+  if (step.do === "break") return "breakpoint";
   return step.do === "hold" ? "hold" : undefined;
 }
 

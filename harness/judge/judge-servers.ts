@@ -9,7 +9,7 @@ import {
   type ReadServerLog,
 } from "../../checkers/index.ts";
 import type { Cluster } from "../../clusters/cluster.ts";
-import { serversOf } from "../../model/fault.ts";
+import { failsDisk, serversOf } from "../../model/fault.ts";
 import {
   type Event,
   type SeenDefect,
@@ -25,7 +25,6 @@ import {
 const leadsTo: { readonly [kind in FaultKind]?: readonly Cause[] } = {
   kill: ["damaged files"],
   "power-cut": ["damaged files"],
-  "disk-full": ["disk", "damaged files"],
   "disk-error": ["disk", "damaged files"],
   damage: ["damaged files"],
   reconfig: ["reconfiguration"],
@@ -59,7 +58,7 @@ export interface JudgedServers extends JudgedServerLogs {
 export async function judgeServers(input: ServerLogInput): Promise<JudgedServers> {
   const { events, zeroMs, seen, cluster } = input;
   const logs = await readServerLogs(input);
-  const disksFailed = faultEvents(events).some(({ fault }) => fault?.kind.startsWith("disk-"));
+  const disksFailed = faultEvents(events).some(({ fault }) => fault !== undefined && failsDisk(fault));
   const when = (timeMs: number): string => `at ${((timeMs - zeroMs) / 1000).toFixed(1)} s`;
   const faults = faultsOf(input);
   const diskWasHarmed = (server: ServerName, timeMs: number | undefined): boolean =>
@@ -105,7 +104,9 @@ function faultsOf({ events, zeroMs }: ServerLogInput): readonly AppliedFault[] {
       // A reconfiguration affects every server.
       const isHit = fault.kind === "reconfig" || serversOf(fault).includes(server);
       const isLater = timeMs === undefined || turned.has(server) || timeMs >= sinceMs;
-      return isHit && isLater && leadsTo[fault.kind]?.includes(cause) === true;
+      return (
+        isHit && isLater && leadsTo[failsDisk(fault) ? "disk-error" : fault.kind]?.includes(cause) === true
+      );
     },
   }));
 }

@@ -5,10 +5,12 @@ import {
   type ServerDefect,
   type ServerName,
   asIssue,
+  failsDisk,
   faultEvents,
   hasDefect,
   serverDefect,
   serverDefects,
+  serversOf,
 } from "../../model/index.ts";
 
 /** A moment at which a server met the trigger of a defect. */
@@ -102,10 +104,10 @@ function isAboutLoss({ name, sameCauseAs }: Verdict): boolean {
 function triggersIn({ events, seen, releases, zeroMs }: CausesInput): readonly Trigger[] {
   const possible = serverDefects.filter((defect) => releases.some((release) => hasDefect(release, defect)));
   const byDisks = faultEvents(events).flatMap(({ fault, time }) =>
-    fault?.kind === "disk-full" || fault?.kind === "disk-error"
+    fault !== undefined && failsDisk(fault)
       ? possible
           .filter(needsDiskError)
-          .flatMap(({ id }) => fault.servers.map((server) => ({ issue: id, server, time })))
+          .flatMap(({ id }) => serversOf(fault).map((server) => ({ issue: id, server, time })))
       : [],
   );
   const shown = seen.flatMap(({ issue, server, timeMs }) =>

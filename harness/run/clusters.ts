@@ -11,7 +11,7 @@ import {
   systems,
   parseSettings,
 } from "../../clusters/index.ts";
-import { defaultRelease } from "../../model/index.ts";
+import { type Breakpoint, defaultRelease } from "../../model/index.ts";
 import { readTextFile } from "../input/json-file.ts";
 import { named } from "../terminal/named.ts";
 import { askBefore, parseServers, readCredentials } from "./connected.ts";
@@ -19,7 +19,11 @@ import { drawSettings } from "./drawn-settings.ts";
 import { type RunSpec, canUpgrade, clusterKindOf } from "./spec.ts";
 
 /** Creates an ensemble without starting it. Throws InputError, and OperationError if there is no Docker Engine or no image. */
-export async function makeCluster(spec: RunSpec, tell: (line: string) => void): Promise<Cluster> {
+export async function makeCluster(
+  spec: RunSpec,
+  tell: (line: string) => void,
+  breakpoints: readonly Breakpoint[] = [],
+): Promise<Cluster> {
   const {
     seed,
     servers,
@@ -44,6 +48,7 @@ export async function makeCluster(spec: RunSpec, tell: (line: string) => void): 
   const drawn = spec.vary ? drawSettings(seed) : undefined;
   return createDockerCluster({
     drawn,
+    breakpoints,
     bytemanRules:
       spec.mutant === undefined ? undefined : readTextFile(spec.mutant, "expected a file of Byteman rules"),
     ...{ servers, observers, image, upgradeTo, release: release?.split("+"), publishPort: publish },

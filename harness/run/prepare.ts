@@ -80,7 +80,8 @@ export async function prepareRun(
     schedule: asked.schedule && given,
   };
   const clients = prepareClients(spec, workload);
-  const cluster = await makeCluster(spec, progress.note);
+  const breakpoints = given?.steps.flatMap((step) => (step.do === "break" ? [step.breakpoint] : []));
+  const cluster = await makeCluster(spec, progress.note, breakpoints);
   progress.note(`seed ${spec.seed}`);
   try {
     const chosen =

@@ -53,7 +53,7 @@ export interface Mechanism {
 }
 
 /** Features that an ensemble gets at its start only if the run's faults need them. */
-export type Preparation = "disks" | "slow-links" | "false-clock" | "spare" | "messages";
+export type Preparation = "disks" | "slow-links" | "false-clock" | "spare" | "messages" | "breakpoints";
 
 /** Where probes test whether a fault is possible. */
 export interface TrialEnvironment {

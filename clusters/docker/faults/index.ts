@@ -1,4 +1,5 @@
 import type { FaultKind } from "../../../model/fault.ts";
+import { breakpoint } from "./breakpoint.ts";
 import { clock, clockRate, wallClock } from "./clock.ts";
 import { command } from "./command.ts";
 import { damage } from "./damage.ts";
@@ -17,6 +18,7 @@ import { rollingRestart, upgrade } from "./rolling.ts";
 import { delay, slowLinks } from "./slow-links.ts";
 
 export type { DockerEnsemble, FaultEntry, Mechanism, TrialEnvironment, Preparation } from "./effect.ts";
+export { breakpointRules, hasReached } from "./breakpoint.ts";
 export { falseClockEnvironment, falseClockFiles, falseClockLibrary, falseClockUser } from "./clock.ts";
 
 /** Every kind of fault for real servers. To add one, create a file in this folder and list it here. */
@@ -27,6 +29,7 @@ export const entries: { readonly [kind in FaultKind]: FaultEntry } = {
   reset,
   hold,
   "hold-thread": holdThread,
+  breakpoint,
   kill,
   pause,
   "power-cut": powerCut,

@@ -1,0 +1,50 @@
+import { describe, expect, test } from "vitest";
+import type { Breakpoint } from "../../model/index.ts";
+import { dockerForTests } from "../testing/index.ts";
+import { createDockerCluster } from "./docker-cluster.ts";
+
+const docker = await dockerForTests();
+
+const beforeSync: Breakpoint = { method: "SyncRequestProcessor.flush", at: "before commit" };
+const fullDisk: Breakpoint = { method: "FileTxnLog.append", fails: "at once" };
+
+describe.skipIf(docker.reason !== undefined)(docker.title("breakpoints"), () => {
+  test("stop one thread until they are undone, or fail a write", { timeout: 120_000 }, async () => {
+    const cluster = await createDockerCluster({
+      release: "3.9.5",
+      servers: 1,
+      breakpoints: [beforeSync, fullDisk],
+    });
+    const [server] = cluster.servers as readonly [string];
+    const set = (breakpoint: Breakpoint) =>
+      cluster.apply({ kind: "breakpoint", servers: [server], ...breakpoint });
+    const reached = (breakpoint: Breakpoint) =>
+      expect.poll(() => cluster.hasReached(server, breakpoint), { timeout: 20_000 }).toBe(true);
+    try {
+      await cluster.prepare(["breakpoint"]);
+      await cluster.start();
+      const result = await cluster.connect({ server, sessionTimeoutMs: 60_000, requestTimeoutMs: 30_000 });
+      if (!result.connected) throw new Error(result.reason);
+      const create = (path: string) =>
+        result.client.request({ op: "create", path, data: "", mode: "persistent" });
+
+      for (const path of ["/first", "/again"]) {
+        const stop = await set(beforeSync);
+        expect(await cluster.hasReached(server, beforeSync)).toBe(false);
+        const written = create(path);
+        await reached(beforeSync);
+        expect((await cluster.roles()).get(server)).toBe("standalone");
+        expect(await Promise.race([written, cluster.clock.sleep(500)])).toBeUndefined();
+        await stop.undo();
+        expect((await written).outcome).toBe("answered");
+      }
+
+      await set(fullDisk);
+      const lost = create("/lost");
+      await reached(fullDisk);
+      expect((await lost).outcome).toBe("unknown");
+    } finally {
+      await cluster.stop();
+    }
+  });
+});

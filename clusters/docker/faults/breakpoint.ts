@@ -1,0 +1,86 @@
+import { type Breakpoint, type Fault, OperationError, assert, placeOf } from "../../../model/index.ts";
+import type { DockerServer } from "../docker-server.ts";
+import { always, type DockerEnsemble, type FaultEntry, oneLine } from "./effect.ts";
+
+/*
+ * Each breakpoint has a Byteman rule in every server, and a folder on the volume that the server shares with its side container.
+ * The rule does nothing until that folder has the file `armed`. The first thread that gets there renames the file to `reached`,
+ * which only one thread can do. It then opens the named pipe `gate`, and so waits until the side container opens it, too.
+ * The files outlive the server's process, so a breakpoint can be set in a dead server.
+ */
+
+export const breakpoint: FaultEntry = {
+  how: "Byteman makes one thread wait at a line, or gives it the error of a full disk",
+  mechanisms: [],
+  needs: "breakpoints",
+  probe: always,
+  strike: (fault, ensemble) =>
+    inFolders(
+      fault,
+      ensemble,
+      "rm -f reached && { [ -p gate ] || { rm -f gate && mkfifo -m 666 gate; }; } && : >armed",
+    ),
+  // A thread that is still on its way to the pipe finds an ordinary file, and does not wait.
+  mend: (fault, ensemble) =>
+    inFolders(fault, ensemble, "rm -f armed && { : >open && mv open gate; } 3<>gate"),
+};
+
+/** The Byteman rules of these breakpoints. */
+export function breakpointRules(breakpoints: readonly Breakpoint[]): string {
+  return [...new Set(breakpoints.map(ruleOf))].join("\n");
+}
+
+/** Whether a thread of the server has got to the breakpoint since it was set. */
+export async function hasReached(member: DockerServer, wanted: Breakpoint): Promise<boolean> {
+  return (await member.side.run(`[ -e ${folderOf(wanted)}/reached ]`)).code === 0;
+}
+
+async function inFolders(fault: Fault, ensemble: DockerEnsemble, command: string): Promise<void> {
+  assert(fault.kind === "breakpoint", "a breakpoint");
+  const folder = folderOf(fault);
+  for (const server of fault.servers) {
+    const { code, output } = await ensemble
+      .member(server)
+      .side.run(`(mkdir -p -m 777 ${folder} && cd ${folder} && ${command})`);
+    if (code !== 0)
+      throw new OperationError("shell", `a breakpoint of ${server} failed: ${oneLine(output)}`, "");
+  }
+}
+
+function nameOf(given: Breakpoint): string {
+  return `${placeOf(given)} ${given.fails === undefined ? "waits" : `fails ${given.fails}`}`;
+}
+
+function folderOf(given: Breakpoint): string {
+  return `/logs/.${nameOf(given).replaceAll(/[^\w.]/g, "-")}`;
+}
+
+function ruleOf(given: Breakpoint): string {
+  const { method, at, fails } = given;
+  const file = (name: string): string =>
+    `${name} : java.io.File = new java.io.File("${folderOf(given)}/${name}")`;
+  const [where, what] = at?.split(" ") ?? [];
+  const locations: Record<string, string> = {
+    before: `AT INVOKE ${what} ALL`,
+    after: `AFTER INVOKE ${what} ALL`,
+    line: `AT LINE ${what}`,
+  };
+  const actions = [
+    `traceln("zabcheck: ${nameOf(given)} in the thread " + Thread.currentThread().getName())`,
+    // The BufferedOutputStream keeps all of its bytes if the write fails, also those that are in the file by then.
+    ...(fails === "after a short write" ? ["$0.fos.write($0.logStream.buf, 0, $0.logStream.count / 2)"] : []),
+    fails === undefined
+      ? "new java.io.FileInputStream(gate)"
+      : `throw new java.io.IOException("No space left on device")`,
+  ];
+  return [
+    `RULE ${nameOf(given)}`,
+    `CLASS ${method.split(".")[0]}`,
+    `METHOD ${method.split(".")[1]}`,
+    where === undefined ? "AT ENTRY" : locations[where],
+    `BIND ${["armed", "reached", "gate"].map(file).join(";\n     ")}`,
+    "IF armed.renameTo(reached)",
+    `DO ${actions.join(";\n   ")}`,
+    "ENDRULE\n",
+  ].join("\n");
+}
