@@ -1,4 +1,5 @@
 /// <reference types="node" preserve="true" />
+export * from "./defects/index.ts";
 export * from "./exploration/index.ts";
 export * from "./text/index.ts";
 export { renderHistory, renderRun } from "./site/index.ts";

@@ -1,13 +1,14 @@
 import type { Command } from "commander";
 import {
   InputError,
-  newestOfEachLine,
+  defaultRelease,
   releaseLine,
   releases,
   describeSubstitution,
   knownRelease,
 } from "../../model/index.ts";
-import { columns, defectsOf } from "../defects/table.ts";
+import { releaseLines, upgradeLines } from "../defects/table-text.ts";
+import { compareDefects, defectsOf } from "../defects/table.ts";
 import { printJson, print } from "../terminal/command-line.ts";
 import { hintOfNames } from "../terminal/names.ts";
 
@@ -16,10 +17,13 @@ interface DefectsFlags {
   readonly json?: boolean;
 }
 
-/** `zabcheck defects`: what ZooKeeper's releases can lose. */
+/** `zabcheck defects`: what a release of ZooKeeper can lose, and what an upgrade changes. */
 export function defineDefects(command: Command): void {
   command
-    .argument("[release...]", "such as 3.9.3; by default the newest release of each line")
+    .argument(
+      "[release...]",
+      "one release lists its defects (default: the newest); two, such as 3.8.4 3.9.6, compare them",
+    )
     .option("--release <list>", "the same, separated by commas")
     .option("--json", "print one JSON object")
     .action(defectsCommand);
@@ -38,24 +42,21 @@ function defectsCommand(given: readonly string[], flags: DefectsFlags): void {
       hintOfNames(unknown, inLine.length > 0 ? inLine : releases),
     );
   }
-  const shown = (asked.length === 0 ? newestOfEachLine : asked).map((release) => ({
+  for (const line of asked.flatMap((release) => describeSubstitution(release) ?? []))
+    process.stderr.write(`${line}\n`);
+  const shown = (asked.length === 0 ? [defaultRelease] : asked).map((release) => ({
     release,
     defects: defectsOf(knownRelease(release)!),
   }));
-  for (const line of asked.flatMap((release) => describeSubstitution(release) ?? []))
-    process.stderr.write(`${line}\n`);
-  if (flags.json === true) return printJson({ releases: shown });
-  const all = shown.flatMap(({ defects }) => defects);
-  const wide = columns.map(({ title, of }) =>
-    Math.max(title.length, ...all.map((defect) => of(defect).length)),
-  );
-  const line = (cells: readonly string[]): string =>
-    `  ${cells.map((cell, index) => cell.padEnd(wide[index]!)).join("  ")}`.trimEnd();
-  print(line(columns.map(({ title }) => title)));
-  for (const { release, defects } of shown) {
-    print(`\n${release}`);
-    for (const defect of defects) print(line(columns.map(({ of }) => of(defect))));
-  }
-  print("\non real servers: zabcheck reproduce");
-  print("in the model:    zabcheck explore zookeeper --release RELEASE");
+  const [from = "", to = ""] = asked;
+  const upgrade = asked.length === 2 ? compareDefects(knownRelease(from)!, knownRelease(to)!) : undefined;
+  if (flags.json === true)
+    return printJson({ releases: shown, ...(upgrade === undefined ? {} : { upgrade }) });
+  const lines =
+    upgrade === undefined
+      ? shown.flatMap(({ release, defects }) => releaseLines(release, defects))
+      : upgradeLines(from, to, upgrade);
+  for (const line of lines) print(line);
+  print("on real servers: zabcheck reproduce DEFECT");
+  print("in the model:    zabcheck explore zookeeper --defect DEFECT");
 }

@@ -2,7 +2,13 @@ import type { Command } from "commander";
 import { describeFix } from "../../checkers/index.ts";
 import { type Defect, asIssue, defects, isServerDefect } from "../../model/index.ts";
 import { reproduce } from "../defects/reproduce.ts";
-import { type NamedReproduction, findReproduction, reproductions } from "../defects/reproductions.ts";
+import {
+  type NamedReproduction,
+  findReproduction,
+  reproductions,
+  variantOf,
+} from "../defects/reproductions.ts";
+import { describeTally, openTrackRecord, talliesOf } from "../defects/track-record.ts";
 import { exitWith, integerBetween, printJson, resultsOption, print } from "../terminal/command-line.ts";
 import { withInterruption } from "../terminal/interruption.ts";
 import { makeProgress } from "../terminal/progress.ts";
@@ -10,6 +16,8 @@ import { makeProgress } from "../terminal/progress.ts";
 interface ReproduceFlags {
   readonly runs?: number;
   readonly release?: string;
+  readonly control?: boolean;
+  readonly record?: string | true;
   readonly results: string;
   readonly json?: boolean;
 }
@@ -19,7 +27,7 @@ export function defineReproduce(command: Command): void {
   command
     .argument(
       "[defect]",
-      "such as 4925: runs on an affected release and on a fixed one; without it, lists what can be shown",
+      "such as 4925: runs on an affected release, then on a fixed one or without the decisive step; without it, lists what can be shown",
     )
     .option(
       "--runs <number>",
@@ -27,12 +35,15 @@ export function defineReproduce(command: Command): void {
       integerBetween(1, 100),
     )
     .option("--release <list>", "run on each of these releases, or with each of these settings, instead")
+    .option("--control", "only run the schedule without its decisive step, which must show nothing")
+    .option("--record [checkout]", "add the result to the track record in zabcheck's Git checkout")
     .addOption(resultsOption())
     .option("--json", "print one JSON object")
     .addHelpText(
       "after",
       `
-The exit code is 0 if at least 9 of 10 runs on an affected release show the defect and no run on a fixed one does. Otherwise it is 1.`,
+The exit code is 0 if at least 9 of 10 runs on an affected release show the defect's own symptom,
+and no other run shows anything. Otherwise it is 1.`,
     )
     .action(reproduceCommand);
 }
@@ -45,11 +56,15 @@ async function reproduceCommand(name: string | undefined, flags: ReproduceFlags)
     return;
   }
   const chosen = findReproduction(name);
+  const { record } = flags;
+  const trackRecord =
+    record === undefined ? undefined : await openTrackRecord(record === true ? undefined : record);
   const progress = await makeProgress();
   const { directory, manifest, results } = await withInterruption(
     (signal) =>
       reproduce(chosen, {
         ...{ results: flags.results, progress, signal, runs: flags.runs, only: flags.release?.split(",") },
+        ...{ isControl: flags.control, trackRecord },
         onResult: (line) => (isJson ? undefined : print(line)),
       }),
     progress.note,
@@ -66,8 +81,14 @@ async function reproduceCommand(name: string | undefined, flags: ReproduceFlags)
   exitWith(manifest.outcome ?? "unknown");
 }
 
-function described({ name, defect, reproduction }: NamedReproduction): object {
-  return { ...reproduction, name, defect: defect.id, summary: defect.summary };
+function described(chosen: NamedReproduction): object {
+  const { name, defect, reproduction } = chosen;
+  const { affected, unaffected } = reproduction;
+  return {
+    ...{ name, defect: defect.id, summary: defect.summary, affected, unaffected },
+    ...variantOf(reproduction, false),
+    trackRecord: talliesOf(chosen),
+  };
 }
 
 function linesOf(defect: Defect): readonly string[] {
@@ -76,12 +97,13 @@ function linesOf(defect: Defect): readonly string[] {
   return [
     `${defect.id}  ${defect.summary}`,
     ...(isServerDefect(defect) ? [`    loses ${defect.loses}; ${describeFix(asIssue(defect))}`] : []),
-    ...own.map(({ name, reproduction: { measured, steps } }) => {
-      const seen = Object.entries(measured?.on ?? {})
-        .map(([on, [shown, runs]]) => `${shown} of ${runs} runs on ${on}`)
-        .join(", ");
-      const how = steps === "from the model" ? "the model's counterexample; " : "";
-      return `    zabcheck reproduce ${name}  (${how}${measured === undefined ? "not measured yet" : `${seen}; ${measured.date}`})`;
+    ...own.flatMap((chosen) => {
+      const how = chosen.reproduction.steps === "from the model" ? "  (the model's counterexample)" : "";
+      const tallies = talliesOf(chosen).map((tally) => describeTally(chosen, tally));
+      return [
+        `    zabcheck reproduce ${chosen.name}${how}`,
+        ...(tallies.length === 0 ? ["not measured yet"] : tallies).map((line) => `        ${line}`),
+      ];
     }),
   ];
 }

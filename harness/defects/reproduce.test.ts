@@ -1,35 +1,49 @@
 import { expect, test } from "vitest";
-import { hasDefect, isServerDefect } from "../../model/index.ts";
+import { type Reproduction, hasDefect, isServerDefect } from "../../model/index.ts";
 import { parseRunSpec } from "../run/parse-spec.ts";
 import { prepareClients } from "../run/prepare.ts";
 import { loadWorkload } from "../workloads/index.ts";
 import { judgeResult } from "./reproduce.ts";
-import { findReproduction, reproductions, specOfReproduction } from "./reproductions.ts";
+import { findReproduction, reproductions, specOfReproduction, variantOf } from "./reproductions.ts";
 
 test.each(reproductions.filter(({ reproduction }) => reproduction.compares === undefined))(
   "$name is a valid run on releases that are as its record says",
   async (chosen) => {
     const { defect, reproduction } = chosen;
-    const { affected, unaffected = [], steps } = reproduction;
+    const { affected, unaffected = [] } = reproduction;
     for (const release of [...affected, ...unaffected]) {
       expect([release, isServerDefect(defect) && hasDefect(release, defect)]).toEqual([
         release,
         affected.includes(release),
       ]);
-      const { workload, options } = await specOfReproduction(
-        reproduction,
-        release,
-        typeof steps === "string" ? undefined : steps,
-        () => {},
-      );
-      prepareClients(parseRunSpec(workload, options), await loadWorkload(workload));
+      for (const variant of [variantOf(reproduction, false), variantOf(reproduction, true)]) {
+        const steps = typeof variant.steps === "string" ? undefined : variant.steps;
+        const { workload, options } = await specOfReproduction(variant, release, steps, () => {});
+        prepareClients(parseRunSpec(workload, options), await loadWorkload(workload));
+      }
     }
   },
 );
 
-test("every reproduction has its own name, and has been measured", () => {
+test("every reproduction has its own name", () => {
   expect(new Set(reproductions.map(({ name }) => name)).size).toBe(reproductions.length);
-  expect(reproductions.filter(({ reproduction }) => reproduction.measured === undefined)).toEqual([]);
+});
+
+test("the control run lacks the decisive steps and options, and nothing else", () => {
+  const reproduction: Reproduction = {
+    ...{
+      affected: ["3.9.6"],
+      shows: { violates: "recovery" },
+      run: { rate: 5 },
+      decisiveOptions: { jvm: ["-Dx"] },
+    },
+    steps: ["kill A", { decisive: ["power-cut B"], otherwise: ["kill B"] }, { decisive: ["kill A"] }, "end"],
+  };
+  expect(variantOf(reproduction, false)).toEqual({
+    run: { rate: 5, jvm: ["-Dx"] },
+    steps: ["kill A", "power-cut B", "kill A", "end"],
+  });
+  expect(variantOf(reproduction, true)).toEqual({ run: { rate: 5 }, steps: ["kill A", "kill B", "end"] });
 });
 
 test.each([
@@ -41,8 +55,11 @@ test.each([
   [{ isAffected: false, runs: 1, shown: 0, unfinished: ["a step was not taken"] }, undefined, "unknown"],
 ] as const)("judges %j of %s requested runs as %s", (result, runs, verdict) => {
   expect(
-    judgeResult(findReproduction("4925"), { on: "3.9.3", unfinished: [], directories: [], ...result }, runs)
-      .verdict,
+    judgeResult(
+      findReproduction("4925"),
+      { on: "3.9.3", isControl: false, unfinished: [], directories: [], ...result },
+      runs,
+    ).verdict,
   ).toBe(verdict);
 });
 

@@ -1,25 +1,44 @@
+import { availableParallelism, loadavg } from "node:os";
 import { join, relative } from "node:path";
 import { type Verdict, worst } from "../../checkers/index.ts";
 import { InputError, hasDefect, isServerDefect, parseRelease } from "../../model/index.ts";
-import { type ReproductionManifest, RunDirectory, renderRun } from "../../results/index.ts";
+import { type ReproductionManifest, RunDirectory, type RunExcerpt, renderRun } from "../../results/index.ts";
 import { parseRunSpec } from "../run/parse-spec.ts";
 import { prepareRun } from "../run/prepare.ts";
 import { type RunEnvironment, performRun } from "../run/run.ts";
 import { quoted } from "../terminal/command-line.ts";
 import { hostOf } from "../terminal/host.ts";
 import { version } from "../terminal/version.ts";
-import { type NamedReproduction, showsDefect, specOfReproduction, stepsOf } from "./reproductions.ts";
+import { excerptOf } from "./excerpt.ts";
+import {
+  type NamedReproduction,
+  decisiveOf,
+  specOfReproduction,
+  stepsOf,
+  variantOf,
+} from "./reproductions.ts";
+import { symptomIn } from "./symptom.ts";
+import { type TrackRecorder, recipeOf } from "./track-record.ts";
+
+/** One side of the comparison. */
+interface Side {
+  readonly on: string;
+  /** True if its runs should show the defect. */
+  readonly isAffected: boolean;
+  /** True if its runs lack the decisive steps. */
+  readonly isControl: boolean;
+}
 
 /** The results of a reproduction's runs with one release or setting. */
-export interface ReproductionResult {
-  readonly on: string;
-  readonly isAffected: boolean;
+export interface ReproductionResult extends Side {
   readonly runs: number;
-  /** Runs that showed the defect. Without the defect, those that broke any promise. */
+  /** Runs with the defect's own symptom. Where the defect should be absent, also those that broke any promise. */
   readonly shown: number;
   /** Why steps were not taken, for each run in which that happened. Such a run proves nothing. */
   readonly unfinished: readonly string[];
   readonly directories: readonly string[];
+  /** From the last run that showed the defect. */
+  readonly excerpt?: RunExcerpt;
 }
 
 export interface ReproduceOptions extends Pick<RunEnvironment, "results" | "progress" | "signal"> {
@@ -27,6 +46,10 @@ export interface ReproduceOptions extends Pick<RunEnvironment, "results" | "prog
   readonly runs?: number | undefined;
   /** Releases or settings instead of the reproduction's own two. */
   readonly only?: readonly string[] | undefined;
+  /** Only the runs without the decisive steps. */
+  readonly isControl?: boolean | undefined;
+  /** Receives each series as soon as it has ended. */
+  readonly trackRecord?: TrackRecorder | undefined;
   /** Receives a sentence on each release as soon as its runs have ended. */
   readonly onResult: (line: string) => void;
 }
@@ -47,17 +70,15 @@ export async function reproduce(
   readonly manifest: ReproductionManifest;
   readonly results: readonly ReproductionResult[];
 }> {
-  const { affected, unaffected = [] } = chosen.reproduction;
-  const sides = (options.only ?? [affected[0], ...unaffected.slice(0, 1)]).map((on) => ({
-    on,
-    isAffected: hasIt(chosen, on),
-  }));
+  const sides = sidesOf(chosen, options);
   const startedAt = new Date().toISOString();
   const steps = await stepsOf(chosen, options.progress);
   const results: ReproductionResult[] = [];
   for (const side of sides) {
     if (options.signal.aborted) break;
-    const result = await tryOn(chosen, side, steps, options);
+    const own = side.isControl ? await stepsOf(chosen, options.progress, true) : steps;
+    const result = await tryOn(chosen, side, own, options);
+    if (result.runs === 0) break;
     results.push(result);
     options.onResult(`${describeResult(chosen, result)} (${result.directories.at(-1)})`);
   }
@@ -74,6 +95,7 @@ export async function reproduce(
       "zabcheck reproduce",
       chosen.name,
       ...(options.only === undefined ? [] : ["--release", quoted(options.only.join())]),
+      ...(options.isControl === true ? ["--control"] : []),
     ].join(" "),
     defect: chosen.defect.id,
     // Relative, so that the results can be moved.
@@ -89,6 +111,21 @@ export async function reproduce(
   return { directory: directory.path, manifest: directory.manifest, results };
 }
 
+/** By default: a release with the defect, and one with the fix or else the control run. */
+function sidesOf(chosen: NamedReproduction, { only, isControl = false }: ReproduceOptions): readonly Side[] {
+  const { affected, unaffected = [] } = chosen.reproduction;
+  const hasControl = decisiveOf(chosen.reproduction) !== undefined;
+  const plain = (on: string): Side => ({ on, isAffected: hasIt(chosen, on), isControl: false });
+  const control = (on: string): Side => ({ ...plain(on), isAffected: false, isControl: true });
+  if (isControl && !hasControl)
+    throw new InputError(`--control: ${chosen.name} has no decisive step`, "leave the option out");
+  if (isControl) return (only ?? [affected[0]]).map(control);
+  if (only !== undefined) return only.map(plain);
+  const others =
+    unaffected.length === 0 && hasControl ? [control(affected[0])] : unaffected.slice(0, 1).map(plain);
+  return [plain(affected[0]), ...others];
+}
+
 function hasIt(
   { name, defect, reproduction: { affected, unaffected = [] } }: NamedReproduction,
   choice: string,
@@ -102,29 +139,50 @@ function hasIt(
 
 async function tryOn(
   chosen: NamedReproduction,
-  { on, isAffected }: Pick<ReproductionResult, "on" | "isAffected">,
+  side: Side,
   steps: readonly string[] | undefined,
-  { runs, results, progress, signal }: ReproduceOptions,
+  { runs, results, progress, signal, trackRecord }: ReproduceOptions,
 ): Promise<ReproductionResult> {
-  const { workload, options } = await specOfReproduction(chosen.reproduction, on, steps, progress.note);
-  const expectedStop = isAffected ? undefined : chosen.reproduction.fixedStopsAt;
-  const origin = { kind: "reproduction", of: chosen.defect.id } as const;
+  const { name, defect, reproduction } = chosen;
+  const { on, isAffected, isControl } = side;
+  const variant = variantOf(reproduction, isControl);
+  const { workload, options } = await specOfReproduction(variant, on, steps, progress.note);
+  const expectedStop = isAffected || isControl ? undefined : reproduction.fixedStopsAt;
+  const origin = { kind: "reproduction", of: defect.id } as const;
   const [directories, unfinished]: [string[], string[]] = [[], []];
-  let shown = 0;
+  /** For each run that counts as shown: the checks that it violated. */
+  const shown: (readonly string[])[] = [];
+  let excerpt: RunExcerpt | undefined;
+  let longestMs = 0;
   const saysEnough = (): boolean =>
-    runs === undefined && (isAffected ? shown > 0 : directories.length > unfinished.length);
+    runs === undefined && (isAffected ? shown.length > 0 : directories.length > unfinished.length);
   for (let seed = 1; seed <= (runs ?? attemptsMax) && !saysEnough() && !signal.aborted; seed++) {
+    const beginMs = performance.now();
     const prepared = await prepareRun(parseRunSpec(workload, { ...options, seed }), progress);
-    const { manifest, directory } = await performRun(prepared, { results, progress, signal, origin });
-    const untested = manifest.verdicts.find(
-      ({ name, verdict }) => name === "tested" && verdict === "unknown",
-    );
-    const isStoppedAsExpected = expectedStop !== undefined && manifest.stoppedAt === expectedStop;
-    if (showsDefect(chosen, isAffected, manifest.verdicts)) shown++;
-    else if (untested !== undefined && !isStoppedAsExpected) unfinished.push(untested.detail);
-    directories.push(directory);
+    const run = await performRun(prepared, { results, progress, signal, origin });
+    if (signal.aborted) break;
+    longestMs = Math.max(longestMs, performance.now() - beginMs);
+    const { verdicts, stoppedAt } = run.manifest;
+    const symptom = symptomIn({ directory: run.directory, verdicts }, defect.id, reproduction.shows);
+    const broken = verdicts.filter(({ verdict }) => verdict === "violated").map((each) => each.name);
+    const untested = verdicts.find((each) => each.name === "tested" && each.verdict === "unknown");
+    if (symptom !== undefined || (!isAffected && broken.length > 0)) shown.push(broken);
+    else if (untested !== undefined && (expectedStop === undefined || stoppedAt !== expectedStop))
+      unfinished.push(untested.detail);
+    if (symptom !== undefined && isAffected && isServerDefect(defect))
+      excerpt = await excerptOf(run, on, symptom);
+    directories.push(run.directory);
   }
-  return { on, isAffected, runs: directories.length, shown, unfinished, directories };
+  const counts = { runs: directories.length, shown: shown.length };
+  const series = {
+    ...{ on, ...(isControl ? { isControl } : {}), recipe: recipeOf(reproduction, isControl), ...counts },
+    ...(unfinished.length === 0 ? {} : { unfinished: unfinished.length }),
+    broke: (shown[0] ?? []).filter((check) => shown.every((each) => each.includes(check))),
+    seconds: Math.round(longestMs / 1000),
+    load: Math.round((10 * loadavg()[0]!) / availableParallelism()) / 10,
+  };
+  if (counts.runs > 0) trackRecord?.add(name, series, excerpt);
+  return { ...side, ...counts, unfinished, directories, ...(excerpt === undefined ? {} : { excerpt }) };
 }
 
 /** Whether zabcheck can still tell a release with the defect from one without it. Exported for tests. */
@@ -133,12 +191,17 @@ export function judgeResult(
   result: ReproductionResult,
   runsAsked?: number,
 ): Verdict {
-  const { on, isAffected, runs, shown, unfinished } = result;
+  const { on, isAffected, isControl, runs, shown, unfinished } = result;
   const { id } = chosen.defect;
   const detail = describeResult(chosen, result);
   const named = isAffected
     ? { name: `shows-on-${on}`, meaning: `The runs show ${id} on ${on}.` }
-    : { name: `absent-on-${on}`, meaning: `The runs show nothing on ${on}, which does not have ${id}.` };
+    : isControl
+      ? {
+          name: `control-on-${on}`,
+          meaning: `The runs show nothing without ${decisiveOf(chosen.reproduction)}.`,
+        }
+      : { name: `absent-on-${on}`, meaning: `The runs show nothing on ${on}, which does not have ${id}.` };
   const isAsExpected = isAffected ? shown >= Math.ceil(shareMin * (runsAsked ?? 1)) : shown === 0;
   const verdict = unfinished.length === runs ? "unknown" : isAsExpected ? "holds" : "violated";
   return {
@@ -151,10 +214,14 @@ export function judgeResult(
 }
 
 function describeResult(
-  { defect }: NamedReproduction,
-  { on, isAffected, runs, shown, unfinished }: ReproductionResult,
+  { defect, reproduction }: NamedReproduction,
+  { on, isAffected, isControl, runs, shown, unfinished }: ReproductionResult,
 ): string {
-  const expected = isAffected ? "which has the defect" : "which does not have it";
+  const expected = isControl
+    ? `without ${decisiveOf(reproduction)}`
+    : isAffected
+      ? "which has the defect"
+      : "which does not have it";
   const missed =
     unfinished.length === 0 ? "." : `; ${unfinished.length} did not get to the end: ${unfinished[0]}`;
   return `${on}, ${expected}: ${shown} of ${runs} runs showed ${isAffected ? defect.id : "a defect"}${missed}`;

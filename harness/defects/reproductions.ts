@@ -1,5 +1,4 @@
 import { explore } from "../../checkers/exploration/index.ts";
-import type { Verdict } from "../../checkers/index.ts";
 import type { ProgressListener } from "../../clusters/index.ts";
 import {
   type Defect,
@@ -10,6 +9,7 @@ import {
   assert,
   defects,
   fieldsOf,
+  isRecord,
   isServerDefect,
   serverDefects,
   shortId,
@@ -64,9 +64,43 @@ export function findReproduction(name: string): NamedReproduction {
 /** The options of a run in which three stock servers take steps while clients write. The steps end it before its time. */
 export const runWithSteps = { cluster: "docker", time: "3m", sessionTimeout: "10s" } as const;
 
+/** A reproduction's steps and options, with or without those that are decisive. */
+export interface Variant extends Pick<Reproduction, "compares" | "run"> {
+  readonly steps?: readonly string[] | "from the model";
+}
+
+/** The run that shows the defect, or its control run. */
+export function variantOf(
+  { compares, run, decisiveOptions, steps }: Reproduction,
+  isControl: boolean,
+): Variant {
+  const taken =
+    typeof steps === "object"
+      ? steps.flatMap((step) =>
+          typeof step === "string" ? [step] : isControl ? (step.otherwise ?? []) : step.decisive,
+        )
+      : steps;
+  return {
+    ...(compares === undefined ? {} : { compares }),
+    run: { ...run, ...(isControl ? {} : decisiveOptions) },
+    ...(taken === undefined ? {} : { steps: taken }),
+  };
+}
+
+/** What the control run lacks: "the step 'reset A'". Undefined if the reproduction has no control run. */
+export function decisiveOf({ steps, decisiveOptions = {} }: Reproduction): string | undefined {
+  const first = typeof steps === "object" ? steps.find((step) => typeof step !== "string") : undefined;
+  if (first !== undefined) return `the step '${first.decisive[0]}'`;
+  const [value] = Object.values(decisiveOptions);
+  if (value === undefined) return undefined;
+  return isRecord(value)
+    ? `the setting ${Object.keys(value).join(", ")}`
+    : [value].flat().map(String).join(" ");
+}
+
 /** The run of a reproduction with one release or setting. Throws OperationError if a library cannot be installed. */
 export async function specOfReproduction(
-  { compares, run = {} }: Reproduction,
+  { compares, run = {} }: Variant,
   choice: string,
   steps: readonly string[] | undefined,
   tell: ProgressListener,
@@ -98,9 +132,11 @@ export async function specOfReproduction(
 
 /** The steps of a reproduction. Those from the model follow its shortest path to the defect. */
 export async function stepsOf(
-  { defect, reproduction: { steps } }: NamedReproduction,
+  { defect, reproduction }: NamedReproduction,
   progress: Progress,
+  isControl: boolean = false,
 ): Promise<readonly string[] | undefined> {
+  const { steps } = variantOf(reproduction, isControl);
   if (steps !== "from the model") return steps;
   const [exploration] = isServerDefect(defect) ? (defect.explorations ?? []) : [];
   assert(exploration !== undefined, `an exploration in the record of ${defect.id}`);
@@ -117,26 +153,6 @@ export async function stepsOf(
     `the model does not lead stock servers to ${defect.id}: ${translation.obstacle}`,
     "",
   );
-}
-
-/** Whether a run showed the defect. Where the defect should be absent, every broken promise counts. */
-export function showsDefect(
-  { defect, reproduction: { shows } }: NamedReproduction,
-  isAffected: boolean,
-  verdicts: readonly Verdict[],
-): boolean {
-  return verdicts.some(({ name, verdict, issues = [], counts = {} }) => {
-    if (verdict === "violated" && (!isAffected || shows === "any violation")) return true;
-    if (shows === "any violation") return false;
-    if ("violates" in shows) return verdict === "violated" && name === shows.violates;
-    if ("counts" in shows)
-      return shows.counts.reduce((sum, count) => sum + (counts[count] ?? 0), 0) >= shows.atLeast;
-    return (
-      isAffected &&
-      (verdict === shows.namedBy || verdict === "violated") &&
-      issues.some(({ issue }) => issue === defect.id)
-    );
-  });
 }
 
 /** The command that explores the model with these parameters. */

@@ -1,104 +1,119 @@
 import {
-  hasDefect,
-  releases,
+  type Loss,
   type ServerDefect,
+  compareReleases,
+  hasDefect,
   losses,
-  serverDefect,
   serverDefects,
 } from "../../model/index.ts";
+import { reproductions } from "./reproductions.ts";
+import { talliesOf } from "./track-record.ts";
 
-/** One defect of one release. */
-export interface DefectInRelease extends Pick<
-  ServerDefect,
-  "summary" | "loses" | "needs" | "fixedIn" | "isByDesign"
-> {
+/** One defect, and how much is known about it. It claims only what the track record supports. */
+export interface DefectRow extends Pick<ServerDefect, "summary" | "needs" | "fixedIn" | "isByDesign"> {
   /** "ZOOKEEPER-4925" */
   readonly issue: string;
-  /** True if it was seen on unmodified servers of some release; false if only the model shows it. */
+  /** What the measured runs lost. For a suspicion, what it would lose. */
+  readonly loses: Loss;
+  /** A worse loss, which no measured run has shown. */
+  readonly mayLose?: Loss;
+  /** True if a command has shown it on unmodified servers; false for a suspicion. */
   readonly isConfirmed: boolean;
-  /** How many runs of a schedule showed it; absent if that was not counted. */
-  readonly confirmed?: { readonly on: string; readonly shown: number; readonly runs: number };
+  /** The name for `zabcheck reproduce`, and the sum of its series on one release. */
+  readonly confirmed?: {
+    readonly name: string;
+    readonly on: string;
+    readonly shown: number;
+    readonly runs: number;
+  };
+  /** What a suspicion rests on. */
+  readonly suspectedFrom?: "its fix" | "a single run" | "the model" | "its issue";
 }
 
-/** What a release can lose, acknowledged writes first. */
-export function defectsOf(release: string): readonly DefectInRelease[] {
-  return serverDefects
-    .filter((defect) => hasDefect(release, defect))
-    .toSorted((one, other) => losses.indexOf(one.loses) - losses.indexOf(other.loses))
-    .map(
-      ({ id, summary, loses, needs, fixedIn, isByDesign, seenOn, reproductions = [] }): DefectInRelease => {
-        const confirmed = reproductions
-          .flatMap(({ measured }) => Object.entries(measured?.on ?? {}))
-          .map(([on, [shown, runs]]) => ({ on, shown, runs }))
-          .find(({ shown }) => shown > 0);
-        return {
-          ...{ issue: id, summary, loses, needs, fixedIn },
-          ...(isByDesign === undefined ? {} : { isByDesign }),
-          isConfirmed: seenOn !== undefined || confirmed !== undefined,
-          ...(confirmed === undefined ? {} : { confirmed }),
-        };
-      },
+/** The row of a defect. Among measurements of the same loss, it prefers one on this release, and then the newest release. */
+export function rowOf(defect: ServerDefect, release?: string): DefectRow {
+  const { id, summary, loses, needs, fixedIn, isByDesign } = defect;
+  const facts = {
+    issue: id,
+    summary,
+    loses,
+    needs,
+    fixedIn,
+    ...(isByDesign === undefined ? {} : { isByDesign }),
+  };
+  const [best] = reproductions
+    .filter((each) => each.defect === defect)
+    .flatMap((each) =>
+      talliesOf(each)
+        .filter(({ on, isControl, shown }) => !isControl && shown > 0 && hasDefect(on, defect))
+        .map(({ on, shown, runs }) => ({
+          name: each.name,
+          on,
+          shown,
+          runs,
+          lost: each.reproduction.loses ?? loses,
+        })),
+    )
+    .toSorted(
+      (one, other) =>
+        losses.indexOf(one.lost) - losses.indexOf(other.lost) ||
+        Number(other.on === release) - Number(one.on === release) ||
+        compareReleases(other.on, one.on),
     );
+  if (best === undefined) return { ...facts, isConfirmed: false, suspectedFrom: groundOf(defect) };
+  const { lost, ...confirmed } = best;
+  return {
+    ...facts,
+    loses: lost,
+    ...(lost === loses ? {} : { mayLose: loses }),
+    isConfirmed: true,
+    confirmed,
+  };
 }
 
-/** The table's columns. */
-export const columns: readonly { readonly title: string; readonly of: (row: DefectInRelease) => string }[] = [
-  { title: "issue", of: ({ issue }) => issue },
-  { title: "loses", of: ({ loses }) => loses },
-  { title: "when", of: ({ needs }) => needs },
-  {
-    title: "fixed in",
-    of: ({ fixedIn, isByDesign }) => (isByDesign === true ? "by design" : fixedIn.join(", ") || "no release"),
-  },
-  { title: "confirmed", of: confirmationOf },
-];
-
-function confirmationOf({ issue, isConfirmed, confirmed }: DefectInRelease): string {
-  const isModelled = serverDefect(issue)?.explorations !== undefined;
-  if (confirmed === undefined)
-    return isConfirmed ? "on real servers" : isModelled ? "by the model only" : "by its issue only";
-  const { on, shown, runs } = confirmed;
-  return `${shown} of ${runs} runs on ${on}`;
+function groundOf({ fixedIn, seenOn, explorations }: ServerDefect): NonNullable<DefectRow["suspectedFrom"]> {
+  if (fixedIn.length > 0) return "its fix";
+  if (seenOn !== undefined) return "a single run";
+  return explorations === undefined ? "its issue" : "the model";
 }
 
-/** `docs/defects.md`: for people who are deciding whether to upgrade. */
-export function defectsPage(): string {
-  const since = ({ issue }: DefectInRelease): string => serverDefect(issue)?.since?.join(", ") ?? "always";
-  const rows = new Map(releases.flatMap(defectsOf).map((row) => [row.issue, row]));
-  const sorted = [...rows.values()].toSorted(
+/** Measured rows before suspicions; then the worst loss first. */
+export function worstFirst(rows: readonly DefectRow[]): readonly DefectRow[] {
+  return rows.toSorted(
     (one, other) =>
-      losses.indexOf(one.loses) - losses.indexOf(other.loses) || one.issue.localeCompare(other.issue),
+      Number(other.isConfirmed) - Number(one.isConfirmed) ||
+      losses.indexOf(one.loses) - losses.indexOf(other.loses),
   );
-  const shown = columns.toSpliced(3, 0, { title: "since", of: since });
-  return [
-    "# What ZooKeeper's releases can lose",
-    "",
-    "For people who decide about an upgrade. `zabcheck defects 3.8.4 3.9.3` prints the rows of those releases. Most of the listed defects",
-    "are in elections and synchronization; ZooKeeper has others. `since` and `fixed in` name the first release of each line; later lines follow the last.",
-    "",
-    "- `10 of 10 runs on 3.9.3`: `zabcheck reproduce` had unmodified servers of that release show it.",
-    "- `on real servers`: it was seen there, but no command reproduces it yet.",
-    "- `by the model only`: the model, which follows the source code, shows it.",
-    "",
-    "This file is generated from `model/defects/records`: `npx vitest run harness/defects/table -u`.",
-    "",
-    ...markdownTable([
-      shown.map(({ title }) => title),
-      ...sorted.map((row) => shown.map(({ of }) => of(row))),
-    ]),
-    "",
-    "## The defects",
-    "",
-    ...serverDefects.map(({ id, summary }) => `- ${id}: ${summary}`),
-    "",
-  ].join("\n");
 }
 
-/** The first row has the titles. */
-function markdownTable(rows: readonly (readonly string[])[]): readonly string[] {
-  const [titles = []] = rows;
-  const wide = titles.map((_, column) => Math.max(...rows.map((row) => row[column]!.length)));
-  const line = (cells: readonly string[]): string =>
-    `| ${cells.map((cell, column) => cell.padEnd(wide[column]!)).join(" | ")} |`;
-  return [line(titles), line(wide.map((width) => "-".repeat(width))), ...rows.slice(1).map(line)];
+/** What a release can lose. */
+export function defectsOf(release: string): readonly DefectRow[] {
+  return worstFirst(
+    serverDefects.filter((defect) => hasDefect(release, defect)).map((defect) => rowOf(defect, release)),
+  );
+}
+
+/** What changes between two releases. */
+export interface Upgrade {
+  readonly fixed: readonly DefectRow[];
+  readonly new: readonly DefectRow[];
+  readonly remaining: readonly DefectRow[];
+}
+
+/** For a downgrade, too: `fixed` is what only the first release has. */
+export function compareDefects(from: string, to: string): Upgrade {
+  const [before, after] = [defectsOf(from), defectsOf(to)];
+  const isIn = (rows: readonly DefectRow[], { issue }: DefectRow): boolean =>
+    rows.some((row) => row.issue === issue);
+  return {
+    fixed: before.filter((row) => !isIn(after, row)),
+    new: after.filter((row) => !isIn(before, row)),
+    remaining: after.filter((row) => isIn(before, row)),
+  };
+}
+
+/** "9 of 10 on 3.9.6", or what a suspicion rests on. */
+export function evidenceOfRow({ confirmed, suspectedFrom }: DefectRow): string {
+  if (confirmed === undefined) return suspectedFrom ?? "";
+  return `${confirmed.shown} of ${confirmed.runs} on ${confirmed.on}`;
 }

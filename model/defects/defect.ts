@@ -18,8 +18,10 @@ export interface ServerDefect extends DefectRecord {
   readonly loses: Loss;
   /** What triggers it, in a few words. */
   readonly needs: string;
-  /** Releases on whose unmodified servers it was seen, besides those on which a reproduction has shown it. */
+  /** Releases on whose unmodified servers somebody saw it. Only the track record makes it more than a suspicion. */
   readonly seenOn?: readonly string[];
+  /** For a suspicion: what was tried to show it on unmodified servers, and what happened. */
+  readonly tried?: string;
   /** The Java method whose code differs. */
   readonly method: string;
   /** The first release of each line that has the defect; absent where every release before the fix has it. */
@@ -137,27 +139,38 @@ export interface Reproduction {
   /** Releases or settings with the defect, and without it. By default, the first of each list runs. */
   readonly affected: readonly [string, ...string[]];
   readonly unaffected?: readonly string[];
-  /** How to tell that a run showed the defect. */
-  readonly shows:
-    | "any violation"
-    /** A verdict with this outcome, or a violated one, names the defect. */
-    | { readonly namedBy: "violated" | "known-defect" | "holds" }
-    | { readonly violates: string }
-    /** These counts of one verdict add up to this much. */
-    | { readonly counts: readonly string[]; readonly atLeast: number };
+  /** The defect's own symptom. A run counts only if it has all of these signs. */
+  readonly shows: Sign | readonly Sign[];
+  /** What these runs lose, if that is milder than the worst that the defect causes. */
+  readonly loses?: Loss;
   /** Options of the run, as in a plan. */
   readonly run?: JsonObject;
+  /** More options, which the control run leaves out. */
+  readonly decisiveOptions?: JsonObject;
   /** As in docs/schedules.md; or translated from the counterexample of the defect's first exploration. */
-  readonly steps?: readonly string[] | "from the model";
+  readonly steps?: readonly (string | DecisiveSteps)[] | "from the model";
   /** The step that a release with the fix does not take, because its servers do something else at that point. */
   readonly fixedStopsAt?: string;
-  /** The last series of runs: its day, the commit that recorded it, and how many runs showed the defect. */
-  readonly measured?: {
-    readonly date: string;
-    readonly commit: string;
-    readonly on: { readonly [release: string]: readonly [shown: number, runs: number] };
-  };
 }
+
+/** Steps without which the defect does not happen. The control run leaves them out, and must show nothing. */
+export interface DecisiveSteps {
+  /** The first one of a schedule names the control run. Those that only wait for its effect belong here, too. */
+  readonly decisive: readonly [string, ...string[]];
+  /** What the control run does instead. */
+  readonly otherwise?: readonly string[];
+}
+
+/** Something that a judged run can have. */
+export type Sign =
+  /** A verdict with this outcome, or a violated one, names the defect. */
+  | { readonly namedBy: "violated" | "known-defect" | "holds" }
+  /** This check is violated, and its detail matches. */
+  | { readonly violates: string; readonly saying?: RegExp }
+  /** These counts of one verdict add up to this much. */
+  | { readonly counts: readonly string[]; readonly atLeast: number }
+  /** A server has logged a line that matches. */
+  | { readonly logs: RegExp };
 
 /** A defect as a verdict names it. */
 export interface KnownIssue {

@@ -18,11 +18,6 @@ export const consulLockDelay: OtherDefect = {
         time: "45s",
         options: { keepMs: 10_000 },
       },
-      measured: {
-        date: "2026-12-25",
-        commit: "a8d7874",
-        on: { "lockDelay=0s": [10, 10], "lockDelay=15s": [0, 5] },
-      },
     },
   ],
 };

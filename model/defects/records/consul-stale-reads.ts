@@ -13,11 +13,6 @@ export const consulStaleReads: OtherDefect = {
       shows: staleForSeconds,
       run: { workload: "register", system: "consul" },
       steps: cutLeader,
-      measured: {
-        date: "2026-12-25",
-        commit: "a8d7874",
-        on: { "reads=stale": [9, 10], "reads=consistent": [0, 5] },
-      },
     },
   ],
 };

@@ -22,7 +22,6 @@ export const curator696: OtherDefect = {
         "wait 18s",
         "end",
       ],
-      measured: { date: "2026-12-25", commit: "a8d7874", on: { "5.5.0": [10, 10], "5.7.0": [0, 5] } },
     },
   ],
 };

@@ -12,7 +12,6 @@ export const curator724: OtherDefect = {
       unaffected: ["5.8.0", "5.3.0", "5.9.0"],
       shows: { violates: "progress" },
       run: { workload: "leader-election", ...twoCandidates, time: "30s", faults: "freeze-clients" },
-      measured: { date: "2026-12-25", commit: "a8d7874", on: { "5.7.1": [10, 10], "5.8.0": [0, 5] } },
     },
   ],
 };

@@ -13,11 +13,6 @@ export const etcdStaleReads: OtherDefect = {
       shows: staleForSeconds,
       run: { workload: "register", system: "etcd" },
       steps: cutLeader,
-      measured: {
-        date: "2026-12-25",
-        commit: "a8d7874",
-        on: { "reads=serializable": [10, 10], "reads=linearizable": [0, 5] },
-      },
     },
   ],
 };

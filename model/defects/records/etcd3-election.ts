@@ -11,7 +11,6 @@ export const etcd3Election: OtherDefect = {
       unaffected: ["1.1.2"],
       shows: { violates: "one-holder" },
       run: { workload: "leader-election", system: "etcd", clients: 5, sessionTimeout: "500ms", time: "40s" },
-      measured: { date: "2026-12-25", commit: "a8d7874", on: { "1.1.1": [9, 10], "1.1.2": [0, 5] } },
     },
   ],
 };

@@ -20,11 +20,6 @@ export const eurekaPeers: OtherDefect = {
         options: { keepMs: 7000 },
       },
       steps: ["partition server-1", "wait 16s", "heal", "end"],
-      measured: {
-        date: "2026-12-25",
-        commit: "a8d7874",
-        on: { "register=one": [10, 10], "register=all": [0, 5] },
-      },
     },
   ],
 };

@@ -18,7 +18,6 @@ export const kazooLock: OtherDefect = {
         faults: "cut-client",
         options: { keepMs: 10_000 },
       },
-      measured: { date: "2026-12-25", commit: "a8d7874", on: { "ignores-lost": [10, 10], listens: [0, 5] } },
     },
   ],
 };

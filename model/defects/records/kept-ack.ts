@@ -5,8 +5,7 @@ export const keptAck: ServerDefect = {
   summary:
     "A leader counts a follower's acknowledgement of a write although it has since told that follower to truncate the write.",
   loses: "acknowledged writes",
-  needs: "a leader with a slow disk, a follower that restarts, and the leader's death",
-  seenOn: ["3.9.5"],
+  needs: "a leader with a slow disk, a follower that reconnects, and the leader's death",
   method: "Leader.startForwarding",
   fixedIn: [],
   proposal: "a leader that has a follower truncate its log forgets what that follower has acknowledged",
@@ -16,6 +15,42 @@ export const keptAck: ServerDefect = {
       breaks: "AcknowledgedIsKept",
       states: 14,
       bounds: { slowLeaderDisk: true },
+    },
+  ],
+  reproductions: [
+    {
+      affected: ["3.9.6"],
+      shows: [
+        { violates: "acknowledged-writes", saying: /^1 acknowledged write was lost/ },
+        { logs: /Truncating log to get in sync/ },
+      ],
+      steps: [
+        "wait until quiet",
+        // A slow disk: L proposes the write, and logs it later.
+        "hold thread SyncThread of L",
+        "hold PROPOSAL from L to B",
+        "write at L",
+        "wait for ACK from A to L",
+        // A gets the proposal again, and would log it after UPTODATE.
+        "hold UPTODATE from L to A",
+        {
+          decisive: [
+            "reset A",
+            "wait until A is down",
+            "undo reset A",
+            "wait for TRUNC from L to A",
+            "wait for UPTODATE from L to A",
+          ],
+        },
+        "release thread SyncThread of L",
+        "wait for answer 1",
+        "kill L",
+        "wait until A is down",
+        "wait until B is down",
+        "release all",
+        "wait until A serves",
+        "end",
+      ],
     },
   ],
 };

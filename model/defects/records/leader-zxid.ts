@@ -6,7 +6,6 @@ export const leaderZxid: ServerDefect = {
     "A new leader tells its clients the zxid at which its epoch starts, and its followers refuse these clients until the next write.",
   loses: "time",
   needs: "an election, and no writes after it",
-  seenOn: ["3.9.5"],
   method: "Leader.startZkServer",
   fixedIn: [],
   proposal: "followers take over the start of the epoch with UPTODATE",
@@ -16,6 +15,32 @@ export const leaderZxid: ServerDefect = {
       breaks: "AcceptsClients",
       states: 7,
       bounds: { movingClients: true },
+    },
+  ],
+  reproductions: [
+    {
+      affected: ["3.9.6"],
+      shows: { logs: /Refusing session.* as it has seen zxid 0x[2-9]00000000 our last zxid is 0x1/ },
+      steps: [
+        "write at L",
+        "wait for answer 1",
+        "wait until quiet",
+        {
+          decisive: [
+            "reset all",
+            "wait until L is down",
+            "wait until A is down",
+            "undo reset all",
+            "wait until A serves",
+          ],
+        },
+        // One client does both reads. A has the lowest id, so it does not lead.
+        "read at leader",
+        "wait for answer 2",
+        "read at A",
+        "wait for answer 3 or 3s",
+        "end",
+      ],
     },
   ],
 };

@@ -18,11 +18,12 @@ export const optimizedWatches: ServerDefect = {
     {
       shows: { namedBy: "violated" },
       affected: ["3.9.6"],
-      measured: { date: "2026-12-26", commit: "00754b8", on: { "3.9.6": [3, 3] } },
       run: {
         workload: "api",
         time: "15s",
         rate: 1000,
+      },
+      decisiveOptions: {
         set: { watchManagerName: "org.apache.zookeeper.server.watch.WatchManagerOptimized" },
       },
     },

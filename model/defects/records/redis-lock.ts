@@ -13,7 +13,6 @@ export const redisLock: OtherDefect = {
       shows: { violates: "one-holder" },
       run: { workload: "lock", system: "redis" },
       steps: cutLeader,
-      measured: { date: "2026-12-25", commit: "a8d7874", on: { "wait=none": [9, 10], "wait=all": [0, 5] } },
     },
   ],
 };

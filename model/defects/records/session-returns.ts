@@ -1,7 +1,12 @@
 import type { ServerDefect } from "../defect.ts";
 
 /** Clients of A time out, write through another server, and return to A before their first writes arrive. */
-const delayRequests = ["wait 700ms", "hold REQUEST from A to L", "wait 2s", "release all"];
+const delayRequests = [
+  "wait 700ms",
+  { decisive: ["hold REQUEST from A to L"] },
+  "wait 2s",
+  "release all",
+] as const;
 
 export const sessionReturns: ServerDefect = {
   id: "session-returns",
@@ -15,9 +20,8 @@ export const sessionReturns: ServerDefect = {
   symptoms: ["applies a write of a session that has returned"],
   reproductions: [
     {
-      shows: { violates: "client-order" },
+      shows: [{ violates: "request-order" }, { namedBy: "violated" }],
       affected: ["3.9.6"],
-      measured: { date: "2026-12-26", commit: "5d46d8b", on: { "3.9.6": [3, 3] } },
       run: { sessionTimeout: "2s", rate: 2000, options: { keys: "5", move: "10" } },
       steps: [...Array.from({ length: 8 }, () => delayRequests).flat(), "wait 1s", "end"],
     },

@@ -6,7 +6,6 @@ export const truncation: ServerDefect = {
     "A server that has to truncate its log to the start of an epoch keeps the first transaction of that epoch.",
   loses: "agreement",
   needs: "crashes, and a server that is late for an election",
-  seenOn: ["3.9.5"],
   method: "FileTxnLog.truncate",
   since: ["3.5.0"],
   fixedIn: [],
@@ -18,6 +17,50 @@ export const truncation: ServerDefect = {
       states: 18,
       bounds: { crashes: 2, committedLog: 1 },
       large: "both",
+    },
+  ],
+  reproductions: [
+    {
+      affected: ["3.9.6"],
+      shows: [
+        { violates: "nothing-kept", saying: /keeps 0x300000001/ },
+        { logs: /Truncating log to get in sync with the leader 0x300000000/ },
+      ],
+      steps: [
+        "wait until quiet",
+        "reset B",
+        "wait until B is down",
+        // L takes a snapshot when it is elected, and starts from it. So it has nothing to send with a DIFF.
+        "reset A",
+        "wait until L is down",
+        "undo reset A",
+        "wait until L leads",
+        "kill L",
+        "wait until A is down",
+        "start L",
+        "wait until L leads",
+        // B gets a snapshot whose zxid is the start of epoch 3.
+        "undo reset B",
+        "wait for SNAP from L to B",
+        "wait until B serves",
+        "hold PROPOSAL from L to all",
+        "write at L",
+        "wait for PROPOSAL from L to A",
+        // L joins B before B has started its own epoch.
+        { decisive: ["hold ACK from A to B"] },
+        "reset L",
+        "wait for ACK from A to B",
+        "wait until L is down",
+        {
+          decisive: ["undo reset L", "wait for TRUNC from B to L"],
+          otherwise: ["wait until B leads", "undo reset L"],
+        },
+        "release all",
+        "wait until L serves",
+        "read at L",
+        "wait for answer 2",
+        "end",
+      ],
     },
   ],
 };

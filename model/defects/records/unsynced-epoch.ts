@@ -3,11 +3,42 @@ import type { ServerDefect } from "../defect.ts";
 export const unsyncedEpoch: ServerDefect = {
   id: "unsynced-epoch",
   summary:
-    "A server renames the file with its new epoch, and does not sync the directory. After a power cut it has forgotten its promise.",
-  loses: "agreement",
-  needs: "a power cut right after an election",
-  seenOn: ["3.8.7"],
+    "A server renames the file with its new epoch, and does not sync the directory. After a power cut it votes with an older epoch.",
+  loses: "writes that clients have read",
+  needs: "a failed election, and a power cut within seconds after the next one",
   method: "AtomicFileOutputStream.close",
   fixedIn: [],
   symptoms: ["forgets its accepted epoch in a power cut"],
+  reproductions: [
+    {
+      affected: ["3.9.6"],
+      shows: [{ violates: "acknowledged-writes" }, { logs: /Truncating log to get in sync/ }],
+      steps: [
+        "wait until quiet",
+        "hold PROPOSAL from L to all",
+        "write at L",
+        "wait for PROPOSAL from L to A",
+        // B has epoch 2 as its current one, without the write. It never serves.
+        "hold DIFF from B to A",
+        "reset L",
+        "wait for DIFF from B to A",
+        "kill B",
+        "release all",
+        "wait until L is down",
+        // L and A commit the write in epoch 3, and a client reads it.
+        "undo reset L",
+        "wait until L leads",
+        "read at L",
+        "wait for answer 2",
+        { decisive: ["power-cut A"], otherwise: ["kill A"] },
+        "reset L",
+        "start A",
+        "start B",
+        "wait until A serves",
+        "undo reset L",
+        "wait until L serves",
+        "end",
+      ],
+    },
+  ],
 };

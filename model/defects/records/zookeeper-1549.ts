@@ -1,12 +1,10 @@
 import type { ServerDefect } from "../defect.ts";
-import { onlyLeaderHasLogged } from "../fragments.ts";
 
 export const zookeeper1549: ServerDefect = {
   id: "ZOOKEEPER-1549",
   summary: "A server that has to truncate its log keeps the truncated transactions in its snapshot.",
   loses: "agreement",
   needs: "crashes",
-  seenOn: ["3.8.6", "3.9.5"],
   method: "ZKDatabase.truncateLog",
   fixedIn: [],
   proposal: "truncating also removes the snapshots that hold more",
@@ -15,25 +13,30 @@ export const zookeeper1549: ServerDefect = {
   explorations: [{ release: "3.9.5", breaks: "SameHistory", states: 11 }],
   reproductions: [
     {
-      shows: { namedBy: "violated" },
-      affected: ["3.9.5"],
-      measured: { date: "2026-12-18", commit: "a601d3d", on: { "3.9.5": [10, 10] } },
+      affected: ["3.9.6"],
+      shows: [{ violates: "final-agreement" }, { namedBy: "violated" }],
       steps: [
-        ...onlyLeaderHasLogged,
-        "hold LEADERINFO from L to A",
-        "start L",
-        "start A",
-        "wait for LEADERINFO from L to A",
+        "wait until quiet",
+        "reset B",
+        "wait until B is down",
+        "hold PROPOSAL from L to A",
+        "write at L",
+        "wait for PROPOSAL from L to A",
+        "reset L",
+        "wait until L is down",
+        // L is elected again. It takes a snapshot with the write before it has a quorum.
+        { decisive: ["hold LEADERINFO from L to A", "undo reset L", "wait for LEADERINFO from L to A"] },
         "kill L",
         "release all",
-        // A write in the new epoch would make the leader send a snapshot.
-        "hold PROPOSAL from all to all",
-        "start B",
-        "wait for UPTODATE from all to all",
+        "undo reset L",
+        "undo reset B",
+        "wait until A serves",
+        // Nobody writes in the new epoch: that would make its leader send a snapshot.
         "start L",
         "wait for TRUNC from all to L",
-        "release all",
         "wait until L serves",
+        "read at L",
+        "wait for answer 2",
         "end",
       ],
     },

@@ -16,8 +16,7 @@ export const zookeeper1675: ServerDefect = {
   reproductions: [
     {
       shows: { namedBy: "holds" },
-      affected: ["3.9.5"],
-      measured: { date: "2026-12-23", commit: "e3bcbfa", on: { "3.9.5": [10, 10] } },
+      affected: ["3.9.6", "3.9.5"],
       // Most clients of the old leader read, because the first write that it cannot commit stops its client.
       run: { options: { setData: "1", setDataVersion: "1", syncGetData: "100" } },
       steps: [
@@ -25,7 +24,7 @@ export const zookeeper1675: ServerDefect = {
         "wait 2s",
         "hold PROPOSAL from L to all",
         // L does not notice that the others are gone.
-        "partition L",
+        { decisive: ["partition L"] },
         "kill A",
         "kill B",
         "start A",

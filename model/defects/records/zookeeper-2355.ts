@@ -17,10 +17,9 @@ export const zookeeper2355: ServerDefect = {
   ],
   reproductions: [
     {
-      shows: "any violation",
+      shows: { violates: "final-agreement" },
       affected: ["3.4.10"],
       unaffected: ["3.4.11"],
-      measured: { date: "2026-12-23", commit: "f4b1c7b", on: { "3.4.10": [10, 10], "3.4.11": [0, 3] } },
       steps: "from the model",
     },
   ],

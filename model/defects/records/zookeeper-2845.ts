@@ -21,7 +21,6 @@ export const zookeeper2845: ServerDefect = {
       shows: { namedBy: "violated" },
       affected: ["3.4.11"],
       unaffected: ["3.4.12"],
-      measured: { date: "2026-12-18", commit: "a601d3d", on: { "3.4.11": [10, 10], "3.4.12": [0, 5] } },
       steps: [
         "hold PROPOSAL from L to all",
         "wait for PROPOSAL from L to A",
@@ -42,10 +41,9 @@ export const zookeeper2845: ServerDefect = {
     },
     {
       name: "model",
-      shows: "any violation",
+      shows: { violates: "acknowledged-writes" },
       affected: ["3.4.11"],
       unaffected: ["3.4.12"],
-      measured: { date: "2026-12-23", commit: "f4b1c7b", on: { "3.4.11": [10, 10], "3.4.12": [0, 3] } },
       steps: "from the model",
     },
   ],

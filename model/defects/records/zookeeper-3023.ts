@@ -23,7 +23,6 @@ export const zookeeper3023: ServerDefect = {
       shows: { namedBy: "known-defect" },
       affected: ["3.8.6"],
       unaffected: ["3.9.4"],
-      measured: { date: "2026-12-18", commit: "a601d3d", on: { "3.8.6": [10, 10], "3.9.4": [0, 5] } },
       steps: [
         "kill A",
         "wait for ACK from B to L",
@@ -48,7 +47,6 @@ export const zookeeper3023: ServerDefect = {
       shows: { namedBy: "known-defect" },
       affected: ["3.9.2"],
       unaffected: ["3.9.3"],
-      measured: { date: "2026-12-25", commit: "a8d7874", on: { "3.9.2": [10, 10], "3.9.3": [0, 2] } },
       steps: "from the model",
     },
   ],

@@ -22,10 +22,9 @@ export const zookeeper3642: ServerDefect = {
   ],
   reproductions: [
     {
-      shows: "any violation",
+      shows: { violates: "acknowledged-writes" },
       affected: ["3.6.2"],
       unaffected: ["3.6.3"],
-      measured: { date: "2026-12-25", commit: "a8d7874", on: { "3.6.2": [10, 10], "3.6.3": [0, 2] } },
       steps: "from the model",
     },
   ],

@@ -18,7 +18,6 @@ export const zookeeper3911: ServerDefect = {
       shows: { namedBy: "violated" },
       affected: ["3.4.14"],
       unaffected: ["3.6.4"],
-      measured: { date: "2026-12-18", commit: "a601d3d", on: { "3.4.14": [10, 10], "3.6.4": [0, 5] } },
       steps: [
         ...onlyOneLacksWrites,
         "hold UPTODATE from L to A",
@@ -33,11 +32,11 @@ export const zookeeper3911: ServerDefect = {
     },
     {
       name: "model",
-      shows: "any violation",
+      loses: "writes that clients have read",
+      shows: { violates: "acknowledged-writes" },
       affected: ["3.6.2"],
       // 3.6.3 has ZOOKEEPER-4785, which the same steps show.
       unaffected: ["3.9.4"],
-      measured: { date: "2026-12-23", commit: "f4b1c7b", on: { "3.6.2": [9, 10], "3.9.4": [0, 3] } },
       steps: "from the model",
     },
   ],

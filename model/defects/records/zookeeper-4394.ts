@@ -30,9 +30,9 @@ export const zookeeper4394: ServerDefect = {
   reproductions: [
     {
       shows: { namedBy: "known-defect" },
+      loses: "time",
       affected: ["3.8.6"],
       unaffected: ["3.9.4"],
-      measured: { date: "2026-12-18", commit: "a601d3d", on: { "3.8.6": [9, 10], "3.9.4": [0, 5] } },
       steps: [
         "kill A",
         "hold ACKEPOCH from A to L",
@@ -57,7 +57,6 @@ export const zookeeper4394: ServerDefect = {
       shows: { namedBy: "violated" },
       affected: ["3.8.6"],
       unaffected: ["3.9.4"],
-      measured: { date: "2026-12-18", commit: "a601d3d", on: { "3.8.6": [10, 10], "3.9.4": [0, 5] } },
       steps: [
         ...onlyOneLacksWrites,
         "hold UPTODATE from L to A",
@@ -76,9 +75,9 @@ export const zookeeper4394: ServerDefect = {
     {
       name: "model",
       shows: { namedBy: "known-defect" },
+      loses: "time",
       affected: ["3.8.6"],
       unaffected: ["3.9.3"],
-      measured: { date: "2026-12-23", commit: "f4b1c7b", on: { "3.8.6": [10, 10], "3.9.3": [0, 3] } },
       steps: "from the model",
     },
   ],

@@ -19,7 +19,6 @@ export const zookeeper4646: ServerDefect = {
       shows: { namedBy: "violated" },
       affected: ["3.8.4"],
       unaffected: ["3.8.6"],
-      measured: { date: "2026-12-18", commit: "a601d3d", on: { "3.8.4": [10, 10], "3.8.6": [0, 5] } },
       steps: [
         ...onlyOneLacksWrites,
         "hold DIFF from L to A",
@@ -37,10 +36,10 @@ export const zookeeper4646: ServerDefect = {
     },
     {
       name: "model",
-      shows: "any violation",
+      loses: "writes that clients have read",
+      shows: { violates: "acknowledged-writes" },
       affected: ["3.8.4"],
       unaffected: ["3.8.5"],
-      measured: { date: "2026-12-23", commit: "c6a6347", on: { "3.8.4": [10, 10], "3.8.5": [0, 3] } },
       steps: "from the model",
     },
   ],

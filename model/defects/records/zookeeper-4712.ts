@@ -39,7 +39,6 @@ export const zookeeper4712: ServerDefect = {
       shows: { namedBy: "violated" },
       affected: ["3.8.6"],
       unaffected: ["3.9.4"],
-      measured: { date: "2026-12-18", commit: "a601d3d", on: { "3.8.6": [10, 10], "3.9.4": [0, 5] } },
       steps: [
         "hold thread SyncThread of A",
         "hold PROPOSAL from L to B",
@@ -60,13 +59,12 @@ export const zookeeper4712: ServerDefect = {
     },
     {
       name: "model",
-      shows: "any violation",
+      shows: { violates: "final-agreement" },
       affected: ["3.8.6"],
       // 3.9.3 has ZOOKEEPER-4925.
       unaffected: ["3.9.4"],
       // With the fix, A waits for the thread that the steps hold.
       fixedStopsAt: "wait for DIFF,TRUNC,SNAP from B to A",
-      measured: { date: "2026-12-25", commit: "a8d7874", on: { "3.8.6": [10, 10], "3.9.4": [0, 2] } },
       steps: "from the model",
     },
   ],

@@ -12,11 +12,10 @@ export const zookeeper4785: ServerDefect = {
   explorations: [{ release: "3.8.6", fixed: "3.9.3", breaks: "ReadIsKept", states: 14 }],
   reproductions: [
     {
-      shows: "any violation",
+      shows: { violates: "acknowledged-writes" },
       affected: ["3.8.6"],
       // 3.9.3 has ZOOKEEPER-4925, which the same steps show.
       unaffected: ["3.9.4"],
-      measured: { date: "2026-12-23", commit: "f4b1c7b", on: { "3.8.6": [9, 10], "3.9.4": [0, 3] } },
       steps: "from the model",
     },
   ],

@@ -46,8 +46,8 @@ export const zookeeper4882: ServerDefect = {
   reproductions: [
     {
       shows: { namedBy: "known-defect" },
+      loses: "a server",
       affected: ["3.9.5"],
-      measured: { date: "2026-12-18", commit: "a601d3d", on: { "3.9.5": [9, 10] } },
       steps: [
         "kill A",
         "start A",

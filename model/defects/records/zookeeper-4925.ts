@@ -18,7 +18,6 @@ export const zookeeper4925: ServerDefect = {
       shows: { namedBy: "violated" },
       affected: ["3.9.3"],
       unaffected: ["3.9.4"],
-      measured: { date: "2026-12-18", commit: "a601d3d", on: { "3.9.3": [10, 10], "3.9.4": [0, 5] } },
       steps: [
         "kill A",
         "wait 500ms",
@@ -40,10 +39,10 @@ export const zookeeper4925: ServerDefect = {
     },
     {
       name: "model",
-      shows: "any violation",
+      loses: "agreement",
+      shows: { violates: "final-agreement" },
       affected: ["3.9.3"],
       unaffected: ["3.9.4"],
-      measured: { date: "2026-12-23", commit: "f4b1c7b", on: { "3.9.3": [10, 10], "3.9.4": [0, 3] } },
       steps: "from the model",
     },
   ],

@@ -1,0 +1,142 @@
+import { existsSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { readHistory } from "../../checkers/index.ts";
+import { readMessageRecord, readServerDisks } from "../../clusters/index.ts";
+import {
+  type Event,
+  type MessageEvent,
+  type ServerDisk,
+  type Zxid,
+  counterOf,
+  epochOf,
+  faultEvents,
+} from "../../model/index.ts";
+import { type FinalDisk, type RunExcerpt, type TimelineEntry, runFiles } from "../../results/index.ts";
+import type { RunResult } from "../run/run.ts";
+
+/** With more messages than this, a reader is better off without those of the broadcast. */
+const messagesMax = 100;
+const entriesMax = 150;
+
+/** The part of a run on ZooKeeper's servers that a report quotes. */
+export async function excerptOf(
+  { directory, history, manifest }: RunResult,
+  on: string,
+  symptom: readonly string[],
+): Promise<RunExcerpt> {
+  const { messagesZeroMs = 0, stoppedNs = Infinity, cluster } = manifest;
+  const [record, folder] = [join(directory, runFiles.messages), join(directory, runFiles.servers)];
+  const messages = (existsSync(record) ? readMessageRecord(record) : [])
+    .map((message) => ({ ...message, timeMs: message.timeMs - messagesZeroMs }))
+    .toSorted((one, other) => one.timeMs - other.timeMs);
+  const steps = stepsIn((await readHistory(history, "zabcheck")).events);
+  const beginMs = 1000 * (steps[0]?.seconds ?? Infinity);
+  const letters = lettersOf(
+    cluster.servers,
+    messages.filter(({ timeMs }) => timeMs < beginMs),
+  );
+  const during = messages.filter(({ timeMs }) => timeMs >= beginMs && timeMs <= stoppedNs / 1e6);
+  const disks = existsSync(folder)
+    ? readServerDisks(readdirSync(folder).map((name) => join(folder, name)))
+    : [];
+  return {
+    on,
+    symptom,
+    timeline: timelineOf(steps, during, letters),
+    servers: disks.map((disk) => finalDisk(disk, letters.get(disk.name))),
+  };
+}
+
+/** The steps that did something. The messages show what the others waited for. */
+function stepsIn(events: readonly Event[]): readonly TimelineEntry[] {
+  const begun = new Set<number>();
+  return faultEvents(events).flatMap(({ id, plan, time }) => {
+    const text = plan?.["step"];
+    if (typeof text !== "string" || begun.has(id)) return [];
+    begun.add(id);
+    if (/^wait (?!for answer|for break)/.test(text)) return [];
+    return [{ seconds: time / 1e9, text }];
+  });
+}
+
+/** As a script gives them: L has led last before the first step. */
+function lettersOf(servers: readonly string[], before: readonly MessageEvent[]): ReadonlyMap<string, string> {
+  const leader = before.findLast(({ type }) => type === "UPTODATE");
+  if (leader === undefined) return new Map();
+  const name = `server-${leader.from}`;
+  const others = servers.filter((server) => server !== name);
+  return new Map([[name, "L"], ...others.map((each, i) => [each, String.fromCodePoint(65 + i)] as const)]);
+}
+
+/** Merges steps and messages. Messages that follow each other on one link share an entry. Exported for tests. */
+export function timelineOf(
+  steps: readonly TimelineEntry[],
+  messages: readonly MessageEvent[],
+  letters: ReadonlyMap<string, string>,
+): readonly TimelineEntry[] {
+  const nameOf = (server: number): string => letters.get(`server-${server}`) ?? `server-${server}`;
+  const told = messages.filter(({ port, type }) => port === 2888 && type !== undefined && type !== "PING");
+  const shown = told.length <= messagesMax ? told : told.filter((each) => !isBroadcast(each));
+  const entries = shown.map((message): TimelineEntry => ({
+    seconds: message.timeMs / 1000,
+    link: `${nameOf(message.from)} → ${nameOf(message.to)}`,
+    text: describeMessage(message),
+  }));
+  const merged: TimelineEntry[] = [];
+  for (const entry of [...steps, ...entries].toSorted((one, other) => one.seconds - other.seconds)) {
+    const last = merged.at(-1);
+    if (last?.link !== undefined && last.link === entry.link)
+      merged[merged.length - 1] = { ...last, text: `${last.text}, ${entry.text}` };
+    else merged.push({ ...entry, seconds: Math.round(entry.seconds * 100) / 100 });
+  }
+  const notes = [
+    ...(shown.length < told.length ? [`${told.length - shown.length} messages of the broadcast`] : []),
+    ...(merged.length > entriesMax ? [`${merged.length - entriesMax} later entries`] : []),
+  ];
+  const kept = merged.slice(0, entriesMax);
+  const seconds = kept.at(-1)?.seconds ?? 0;
+  return notes.length === 0 ? kept : [...kept, { seconds, text: `(left out: ${notes.join(", and ")})` }];
+}
+
+/** True for the messages of ordinary writes and sessions, unless a step has interfered with them. */
+function isBroadcast({ type, action, zxid = "0" }: MessageEvent): boolean {
+  const isOfNewLeader = type === "ACK" && counterOf(Number.parseInt(zxid, 16)) === 0;
+  const types = ["REQUEST", "PROPOSAL", "ACK", "COMMIT", "INFORM", "REVALIDATE", "SYNC"];
+  return action === "pass" && types.includes(type ?? "") && !isOfNewLeader;
+}
+
+function describeMessage({ type, action, zxid }: MessageEvent): string {
+  // A message without a zxid has -1 in its place.
+  const number = zxid === undefined || /^f{16}$/.test(zxid) ? "" : ` ${pair(Number.parseInt(zxid, 16))}`;
+  const fate = action === "pass" ? "" : ` (${action === "hold" ? "held" : action})`;
+  return `${type}${number}${fate}`;
+}
+
+function finalDisk(disk: ServerDisk, letter: string | undefined): FinalDisk {
+  const { name, logs, snapshots, acceptedEpoch, currentEpoch } = disk;
+  return {
+    server: letter === undefined ? name : `${letter} (${name})`,
+    log: rangesOf(logs.flatMap(({ records }) => records.map(({ transaction }) => transaction.header.zxid))),
+    snapshots: snapshots
+      .map(({ zxid, invalid }) => `${pair(zxid)}${invalid === undefined ? "" : " (invalid)"}`)
+      .join(", "),
+    epochs: `accepted ${acceptedEpoch?.epoch ?? "none"}, current ${currentEpoch?.epoch ?? "none"}`,
+  };
+}
+
+/** "1:1 to 1:7, 1:9, 2:1 to 2:3". Exported for tests. */
+export function rangesOf(zxids: readonly Zxid[]): string {
+  const ranges: [first: Zxid, last: Zxid][] = [];
+  for (const zxid of zxids) {
+    const range = ranges.at(-1);
+    if (range?.[1] === zxid - 1) range[1] = zxid;
+    else ranges.push([zxid, zxid]);
+  }
+  return ranges
+    .map(([first, last]) => (first === last ? pair(first) : `${pair(first)} to ${pair(last)}`))
+    .join(", ");
+}
+
+function pair(zxid: Zxid): string {
+  return `${epochOf(zxid)}:${counterOf(zxid)}`;
+}

@@ -1,0 +1,102 @@
+import { describeFix } from "../../checkers/index.ts";
+import {
+  type ServerDefect,
+  asIssue,
+  hasDefect,
+  releaseLine,
+  releases,
+  serverDefect,
+  serverDefects,
+  shortId,
+} from "../../model/index.ts";
+import { markdownTable } from "../../results/index.ts";
+import { reproductions } from "./reproductions.ts";
+import { type DefectRow, evidenceOfRow, rowOf, worstFirst } from "./table.ts";
+import { describeTally, talliesOf } from "./track-record.ts";
+
+/** `docs/defects.md`: for people who are deciding whether to upgrade. */
+export function defectsPage(): string {
+  const rows = worstFirst(serverDefects.map((defect) => rowOf(defect)));
+  const measured = rows.filter(({ isConfirmed }) => isConfirmed);
+  const suspected = rows.filter(({ isConfirmed }) => !isConfirmed);
+  return [
+    "# What ZooKeeper's releases can lose",
+    "",
+    "For people who decide about an upgrade. `zabcheck defects 3.8.4 3.9.6` prints what is gone, what is new and what remains between",
+    "two releases. Most of the listed defects are in elections and synchronization; ZooKeeper has others.",
+    "",
+    "A column is a line of releases. `all` means that every release of the line has the defect, and an empty cell that none has it.",
+    "These ranges come from the sources. The last column says on which release the defect was measured.",
+    "",
+    ...matrix(measured, "loses", "runs that show it"),
+    "",
+    "The runs count only if they show the defect's own symptom. `zabcheck reproduce NAME --record` stores them in",
+    "`harness/defects/track-record`. This file is generated from that folder and from `model/defects/records`:",
+    "`npx vitest run harness/defects/table -u`.",
+    "",
+    ...measured.flatMap(sectionOf),
+    "# Suspicions",
+    "",
+    "No command reproduces these on unmodified servers.",
+    "",
+    ...matrix(suspected, "would lose", "known from"),
+    "",
+    ...suspected.flatMap(sectionOf),
+  ].join("\n");
+}
+
+function matrix(rows: readonly DefectRow[], loses: string, evidence: string): readonly string[] {
+  const lines = [...new Set(releases.map(releaseLine))];
+  return markdownTable([
+    ["defect", loses, ...lines, evidence],
+    ...rows.map((row) => [
+      `[${row.issue}](#${row.issue.toLowerCase()})`,
+      row.loses,
+      ...lines.map((line) => affectedIn(line, serverDefect(row.issue)!)),
+      evidenceOfRow(row),
+    ]),
+  ]);
+}
+
+/** "all", "up to 3.8.4", "from 3.9.3", "3.9.3", or nothing. A defect comes and goes at most once in a line. */
+function affectedIn(line: string, defect: ServerDefect): string {
+  const all = releases.filter((release) => releaseLine(release) === line);
+  const affected = all.filter((release) => hasDefect(release, defect));
+  const [first, last] = [affected[0], affected.at(-1)];
+  if (first === undefined) return "";
+  if (affected.length === all.length) return "all";
+  if (last === all.at(-1)) return `from ${first}`;
+  if (first === last) return first;
+  return first === all[0] ? `up to ${last}` : `${first} to ${last}`;
+}
+
+function sectionOf({ issue, loses, mayLose, isConfirmed }: DefectRow): readonly string[] {
+  const defect = serverDefect(issue)!;
+  const { summary, needs, method, explorations, tried, seenOn } = defect;
+  const tracked =
+    issue === shortId(issue) ? "" : ` ([the issue](https://issues.apache.org/jira/browse/${issue}))`;
+  const commands = reproductions
+    .filter((each) => each.defect === defect)
+    .map((each) => {
+      const tallies = talliesOf(each).map((tally) => describeTally(each, tally));
+      return `- \`zabcheck reproduce ${each.name}\`: ${tallies.join("; ") || "not measured yet"}.`;
+    });
+  return [
+    `## ${issue}`,
+    "",
+    summary,
+    "",
+    `- It ${isConfirmed ? "loses" : "would lose"} ${loses}.${mayLose === undefined ? "" : ` We suspect that it can also lose ${mayLose}.`}`,
+    `- It needs ${needs}.`,
+    `- It is in \`${method}\`, and is ${describeFix(asIssue(defect))}${tracked}.`,
+    ...commands,
+    ...(explorations === undefined
+      ? []
+      : [`- \`zabcheck explore zookeeper --defect ${shortId(issue)}\` shows it in the model.`]),
+    ...(isConfirmed || seenOn === undefined
+      ? []
+      : [`- It was seen on ${seenOn.join(", ")}, in runs that were not kept.`]),
+    ...(tried === undefined ? [] : [`- ${tried}`]),
+    "",
+  ];
+}

@@ -1,0 +1,2 @@
+export * from "./excerpt.ts";
+export * from "./markdown-table.ts";
