@@ -12,19 +12,6 @@ export const onlyOneLacksWrites: readonly string[] = [
   "kill L",
 ];
 
-/** The leader has logged writes that no other server has, and all servers are dead. */
-export const onlyLeaderHasLogged: readonly string[] = [
-  // By then clients have their sessions and are writing.
-  "wait 1s",
-  "hold PROPOSAL from L to all",
-  "wait for PROPOSAL from L to A",
-  "wait 500ms",
-  "kill A",
-  "kill B",
-  "kill L",
-  "release all",
-];
-
 /** The others continue without the former leader, which comes back when the workload has ended. */
 export const othersReturn: readonly string[] = [
   "start A",
