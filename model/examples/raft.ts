@@ -341,6 +341,30 @@ function build(bounds: Bounds, variant: string | undefined): Model<Raft> {
       HandleAppendEntriesResponse,
     ],
     presentation: {
+      step(_before, _after, { parameters: [given] }) {
+        if (typeof given !== "object" || given === null || !("mtype" in given)) return undefined;
+        const { mtype, mterm, msource, mdest } = given as RaftMessage;
+        return `${nameOf(mdest)} gets ${mtype} of term ${mterm} from ${nameOf(msource)}`;
+      },
+      picture: (now) =>
+        all.map((i) => ({
+          name: nameOf(i),
+          role: now.state[i].toLowerCase(),
+          tone: ({ Leader: "leads", Follower: "follows", Candidate: "looks" } as const)[now.state[i]],
+          facts: [
+            `term ${now.currentTerm[i]}`,
+            `votes from ${inWords([...now.votesGranted[i]].map(nameOf)) || "nobody"}`,
+          ],
+          rows: [
+            {
+              label: "log",
+              items: now.log[i].map(({ term, value }, index) => ({
+                text: `${index + 1}. ${nameOf(value)} of term ${term}`,
+                state: index < now.commitIndex[i] ? "committed" : "on disk",
+              })),
+            },
+          ],
+        })),
       finding({ property, now }) {
         if (property === "NoLogDivergence")
           return { sentence: "Two servers have committed different entries at the same index" };

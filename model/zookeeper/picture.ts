@@ -1,4 +1,5 @@
 import {
+  inWords,
   nameOf,
   type Breach,
   type Finding,
@@ -7,8 +8,10 @@ import {
   type PicturePart,
   type PictureRow,
   type Server,
+  type Taken,
 } from "../specification/index.ts";
 import type { Read } from "./state.ts";
+import { words } from "./words.ts";
 import { describeZxid, epochOf, type Transactions } from "./zxid.ts";
 
 /** Each server with its role and its epochs, the data in its memory, and the log and the snapshot on its disk. */
@@ -35,7 +38,7 @@ export function picture(now: Read, earlier: readonly Read[]): Picture {
       rows.push({ label: "snapshot", items: items(disk.snapshot.transactions, "on disk") });
     const left = lacking(committedLog, unsent);
     if (left.length > 0)
-      rows.push({ label: "for DIFF", items: [...items(committedLog, "committed"), ...left] });
+      rows.push({ label: "DIFF cache", items: [...items(committedLog, "committed"), ...left] });
     return {
       name: nameOf(i),
       ...roleOf(now, i),
@@ -81,6 +84,17 @@ function items(zxids: Transactions, state: NonNullable<PictureItem["state"]>): r
 
 function lacking(has: Transactions, expected: Transactions): readonly PictureItem[] {
   return items([...new Set(expected.filter((zxid) => !has.includes(zxid)))], "lost");
+}
+
+/** The words of a step that begins a synchronization, with the writes that its DIFF leaves out; else undefined. */
+export function explanation(before: Read, after: Read, taken: Taken): string | undefined {
+  if (taken.action !== "Elect" && taken.action !== "FollowLeader") return undefined;
+  const [leader, learner] = taken.parameters as readonly [Server, Server];
+  const packets = after.msgs[leader][learner];
+  const known = [...after.database[learner].dataTree, ...packets.map(({ zxid }) => zxid)];
+  const left = after.database[leader].dataTree.filter((zxid) => !known.includes(zxid)).map(describeZxid);
+  if (packets[0]?.type !== "DIFF" || left.length === 0) return undefined;
+  return `${words(before, after, taken)}. This DIFF leaves out ${inWords(left)}, which ${nameOf(learner)} lacks`;
 }
 
 /** What is wrong at the end of a counterexample. */

@@ -15,7 +15,7 @@ import { broadcast } from "./follower.ts";
 import { leading } from "./leader.ts";
 import { synchronization } from "./learner.ts";
 import { describePacket, type Packet } from "./packets.ts";
-import { finding, picture } from "./picture.ts";
+import { explanation, finding, picture } from "./picture.ts";
 import { invariants, recoverables, witnesses } from "./properties.ts";
 import { election } from "./quorum-peer.ts";
 import { snapshots } from "./snapshot-thread.ts";
@@ -193,6 +193,7 @@ export const zookeeperModel: ModelDefinition = {
         channel: "msgs",
         message: (message: Value) => describePacket(message as unknown as Packet),
         step: words,
+        explanation,
         picture,
         finding,
         sources,

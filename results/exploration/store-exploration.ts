@@ -30,9 +30,11 @@ export function storeExploration(
   begun?: RunDirectory<ExplorationManifest>,
 ): string {
   const { result, startedAt, command } = kept;
+  const finding = kept.details?.finding;
   const manifest: ExplorationManifest = {
     ...manifestOf({ model: result.model, variant: result.variant, startedAt, zabcheck, host, seed, command }),
     showsWitness: result.counterexample?.kind === "witness",
+    ...(finding === undefined ? {} : { finding: finding.sentence }),
     endedAt: new Date(Date.parse(startedAt) + Math.round(1000 * result.seconds)).toISOString(),
     status: result.ending === "interrupted" ? "interrupted" : "complete",
     outcome: worst(result.verdicts.map(({ verdict }) => verdict)),

@@ -76,6 +76,7 @@ function sentence(manifest: Manifest, state: EntryState): string {
       return `The ${what} failed: ${error ?? "unknown reason"}`;
     default:
       if (what === "reproduction") return verdicts.map(({ detail }) => detail).join(" ");
+      if (manifest.kind === "exploration" && manifest.finding !== undefined) return manifest.finding;
       return what === "run" ? headlineOf(verdicts) : explorationHeadline(verdicts, showsWitness(manifest));
   }
 }

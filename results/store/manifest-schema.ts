@@ -73,6 +73,7 @@ export const manifestSchema: z.ZodType<Manifest> = z.discriminatedUnion("kind", 
     model: z.string(),
     variant: z.string().nullable(),
     showsWitness: z.boolean(),
+    finding: z.string().exactOptional(),
   }),
   z.object({ kind: z.literal("reproduction"), ...base, defect: z.string(), runs: names }),
 ]);

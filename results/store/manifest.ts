@@ -97,6 +97,8 @@ export interface ExplorationManifest extends ManifestBase {
   readonly variant: string | null;
   /** True if it looked for a witness, and so judged no property. */
   readonly showsWitness: boolean;
+  /** What happened in its counterexample: "s1 and s4 both lead epoch 1". */
+  readonly finding?: string;
 }
 
 /** The attempt to reproduce a known defect. Its verdicts are about its runs. */

@@ -30,13 +30,14 @@ test("the list leads to an exploration, and says what cannot be read", async () 
       "This run has format version 3, and this zabcheck reads version 2.",
     );
     await page.getByRole("link", { name: "the model fencing-lock" }).click();
+    await page.getByRole("tab", { name: "Repeat and save" }).click();
     await text("How to run it again");
     await page.getByRole("button", { name: "Copy" }).focus();
   });
 });
 
 test("a self-contained file shows the same from the disk, and hostile text as text", async () => {
-  await inlined(id, { hash: `#/exploration/${id}` }, async ({ page, text }) => {
+  await inlined(id, { hash: `#/exploration/${id}?tab=again` }, async ({ page, text }) => {
     expect(await text("How to run it again")).toContain("</script><script>document.title");
     expect(await page.title()).not.toBe("broken");
   });

@@ -39,10 +39,49 @@ export function EntryBadge({ entry }: { readonly entry: Entry }): ComponentChild
   return <span class={`badge plain ${entry.state.replace(" ", "-")}`}>{stateWords[entry.state]}</span>;
 }
 
-/**
- * The frame of an entry's view: what it is, its verdict, and one sentence that says what happened. `children` gets the
- * listing again when the entry changes.
- */
+/** The head of a page, in two lines: what happened, and below it what that is about. */
+export function Head({
+  badge,
+  says,
+  children,
+}: {
+  readonly badge?: ComponentChild;
+  readonly says: string;
+  readonly children: ComponentChild;
+}): ComponentChild {
+  return (
+    <header class="top">
+      {badge}
+      <div>
+        <h1 class={says.length > 90 ? "says long" : "says"}>
+          <Data text={says} max={300} isSentence />
+        </h1>
+        <p class="subtitle">{children}</p>
+      </div>
+    </header>
+  );
+}
+
+/** The head of an entry: its verdict, what happened, what it is and when it began. `children` continue the second line. */
+export function EntryHead({
+  entry,
+  children,
+}: {
+  readonly entry: Entry;
+  readonly children?: ComponentChild;
+}): ComponentChild {
+  return (
+    <Head badge={<EntryBadge entry={entry} />} says={entry.headline}>
+      <b>
+        <Data text={entry.title} />
+      </b>
+      {children}
+      {entry.startedAt === "" ? null : <span>{moment(entry.startedAt)}</span>}
+    </Head>
+  );
+}
+
+/** Loads an entry and names the browser's tab after it. `children` gets the listing again when the entry changes. */
 export function EntryPage({
   id,
   children,
@@ -58,23 +97,7 @@ export function EntryPage({
   }, [title]);
   return (
     <Show loaded={listing} what={id}>
-      {(found) => (
-        <>
-          <header class="top">
-            <div class="headline">
-              <h1>
-                <Data text={found.entry.title} />
-              </h1>
-              <EntryBadge entry={found.entry} />
-            </div>
-            <p class="subtitle">{moment(found.entry.startedAt)}</p>
-            <p class="says">
-              <Data text={found.entry.headline} max={400} isSentence />
-            </p>
-          </header>
-          {children(found)}
-        </>
-      )}
+      {children}
     </Show>
   );
 }

@@ -9,7 +9,7 @@ export function Pairs({ facts }: { readonly facts: { readonly [name: string]: un
         <>
           <dt>{name}</dt>
           <dd>
-            <Data text={typeof value === "string" ? value : JSON.stringify(value)} />
+            <Data text={typeof value === "string" ? value : JSON.stringify(value)} max={1000} />
           </dd>
         </>
       ))}

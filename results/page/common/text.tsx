@@ -13,12 +13,15 @@ export function Data({
   text,
   max = charactersMax,
   isSentence = false,
+  marked = [],
 }: {
   readonly text: string;
   /** Characters that are shown before the reader asks for more. */
   readonly max?: number;
   /** A checker's sentence puts values between backticks. They are shown as code. */
   readonly isSentence?: boolean;
+  /** Words that are highlighted: what a violation is about. */
+  readonly marked?: readonly string[];
 }): ComponentChild {
   const [isWhole, setWhole] = useState(false);
   const isLong = text.length > max;
@@ -27,7 +30,7 @@ export function Data({
     <bdi class="data">
       {isSentence
         ? shown.split(quoted).map((piece, i) => (i % 2 === 0 ? piece : <code key={i}>{piece}</code>))
-        : shown}
+        : splitAt(shown, marked).map((piece, i) => (i % 2 === 0 ? piece : <mark key={i}>{piece}</mark>))}
       {isLong ? (
         <button type="button" onClick={() => setWhole(!isWhole)}>
           {isWhole ? "less" : `… ${text.length - max} more characters`}
@@ -35,6 +38,19 @@ export function Data({
       ) : null}
     </bdi>
   );
+}
+
+/** Whether a text contains one of these words. "1:2" is not in "1:23". */
+export function mentions(text: string, words: readonly string[]): boolean {
+  return splitAt(text, words).length > 1;
+}
+
+/** The pieces of a text. Every second one is one of the words. */
+function splitAt(text: string, words: readonly string[]): readonly string[] {
+  const escaped = words.filter((word) => word !== "").map((word) => word.replaceAll(/[^\w]/g, "\\$&"));
+  return escaped.length === 0
+    ? [text]
+    : text.split(new RegExp(`(?<![\\w:-])(${escaped.join("|")})(?![\\w-]|:\\d)`));
 }
 
 /** Replaces control characters, direction marks and other invisible characters with their code points: "<U+202E>". */

@@ -1,5 +1,5 @@
 import { showCall } from "../../../checkers/exploration/index.ts";
-import type { ShownPath } from "./path.ts";
+import type { ShownPath } from "../workspace/path.ts";
 
 /** A row of two paths side by side: the number of the step in each, or null if a path has none. */
 export interface AlignedRow {

@@ -2,25 +2,35 @@ import type { ComponentChild } from "preact";
 import { describeBounds } from "../../../checkers/exploration/index.ts";
 import { isMeasuring } from "../../../model/index.ts";
 import type { KeptExploration } from "../../exploration/kept-exploration.ts";
-import { count } from "../common/format.ts";
+import { count, duration } from "../common/format.ts";
+import { Pairs } from "../common/pairs.tsx";
 import "./coverage.css";
 
-/** How much was explored, in one paragraph. */
+/** How much was explored, and within which bounds. */
 export function Explored({
-  exploration: { result },
+  exploration: { result, about },
 }: {
   readonly exploration: KeptExploration;
 }): ComponentChild {
   const { distinct, generated, depth, seconds, ending, collisionProbability, mode, workers } = result;
   return (
-    <p class="note">
-      {count(distinct)} distinct states of {count(generated)} generated, depth {depth}, in{" "}
-      {seconds.toFixed(1)} s; {mode}, {workers} {workers === 1 ? "worker" : "workers"}; bounds:{" "}
-      {describeBounds(result)}.{" "}
-      {ending === "complete" ? "Everything was explored." : "Not everything was explored."} The probability
-      that a state was missed because two fingerprints collide is below{" "}
-      {collisionProbability.toExponential(0)}.
-    </p>
+    <section id="bounds">
+      <h2>
+        {ending === "complete"
+          ? "Everything within these bounds was explored"
+          : "Not everything was explored"}
+      </h2>
+      <Pairs
+        facts={{
+          ...(about === undefined ? {} : { model: about.summary }),
+          bounds: describeBounds(result),
+          states: `${count(distinct)} distinct, of ${count(generated)} generated`,
+          "longest path": `${Math.max(0, depth - 1)} steps`,
+          search: `${mode}, ${workers} ${workers === 1 ? "worker" : "workers"}, ${duration(1000 * seconds)}`,
+          fingerprints: `the probability that a collision hid a state is below ${collisionProbability.toExponential(0)}`,
+        }}
+      />
+    </section>
   );
 }
 
@@ -54,7 +64,7 @@ export function Coverage({
                 </td>
                 <td class="number">{count(generated)}</td>
                 <td class="number">{count(distinct)}</td>
-                <td class="bar">
+                <td class="share">
                   {generated === 0 ? (
                     "never enabled"
                   ) : (

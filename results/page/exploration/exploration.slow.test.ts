@@ -44,8 +44,8 @@ beforeAll(async () => {
 }, 300_000);
 
 test("keys, the slider and clicks walk along a counterexample, and the address remembers the step", async () => {
-  await served({ hash: `#/exploration/${halfQuorum}` }, async ({ page, text }) => {
-    await text("Leadership1 is broken.");
+  await served({ hash: `#/exploration/${halfQuorum}?pane=step` }, async ({ page, text }) => {
+    await text("s1 and s4 both lead epoch 1");
     const now = page.locator(".path-now");
     expect(await now.innerText()).toBe("LeaderProcessACKEPOCH(s4, s3)");
     await page.keyboard.press("ArrowLeft");
@@ -65,7 +65,15 @@ test("the diagram has a lane for each server and an arrow for each message", asy
   await served({ hash: `#/exploration/${halfQuorum}` }, async ({ page }) => {
     const diagram = page.locator(".space-time");
     await diagram.waitFor();
-    expect(await diagram.locator("text.lane").allTextContents()).toEqual(["s1", "s2", "s3", "s4"]);
+    expect(await page.locator(".lanes b").allTextContents()).toEqual(["s1", "s2", "s3", "s4"]);
+    expect(await page.locator(".lanes .role").allInnerTexts()).toEqual([
+      "leader",
+      "follower",
+      "follower",
+      "leader",
+    ]);
+    expect(await diagram.locator(".epoch text").allTextContents()).toEqual(["1", "1"]);
+    expect(await page.locator(".part.marked .part-head > b").allInnerTexts()).toEqual(["s1", "s4"]);
     expect(await diagram.locator(".message.received").count()).toBe(6);
     expect(await diagram.locator(".message.waiting").count()).toBe(2);
   });
@@ -76,18 +84,21 @@ test("the page alone explains the defect: what is expected, what happens instead
     const all = await text("half of the servers are a quorum");
     expect(all).toContain("No epoch has two established leaders at the same time.");
     expect(all).toContain("s4 has promises from s3 and s4 (2 of 4 servers): enough for a quorum.");
+    const source = page.getByRole("link", { name: "Leader.waitForEpochAck" });
+    expect(await source.getAttribute("href")).toContain("/quorum/Leader.java#L");
+    await page.getByRole("tab", { name: "Properties" }).click();
     const broken = await page.locator(".property.broken").first().innerText();
     expect(broken).toMatch(/Leadership1 broken/);
     expect(broken).toMatch(/now\.currentEpoch\[i\]\s+1\s+now\.currentEpoch\[j\]\s+1/);
+    await page.getByRole("tab", { name: "Changes" }).click();
     expect(await page.locator(".guards").innerText()).toContain('now.role[s4] === "LEADING"');
-    const source = page.getByRole("link", { name: "Leader.waitForEpochAck" });
-    expect(await source.getAttribute("href")).toContain("/quorum/Leader.java#L");
   });
   await served(
     { hash: `#/exploration/${noProtection}?step=2`, width: 390, scheme: "dark" },
     async ({ page, text }) => {
-      const all = await text("From here on, SomebodyWillLead cannot be reached any more.");
-      expect(all).toContain("the reply is lost, so c1 does not know that it was done");
+      const all = await text("From here on, there is no way out.");
+      expect(all).toContain("ZooKeeper creates candidate-0 for c1, but the reply is lost.");
+      expect(await page.locator(".item.marked").innerText()).toMatch(/candidate-0\s+owner c1/);
       expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390);
     },
   );
@@ -95,11 +106,12 @@ test("the page alone explains the defect: what is expected, what happens instead
 
 test("variables can be hidden, and an expression has a value in every state", async () => {
   await served({ hash: `#/exploration/${halfQuorum}` }, async ({ page, text }) => {
-    await text("Leadership1 is broken.");
+    await text("s1 and s4 both lead epoch 1");
+    await page.getByRole("tab", { name: "Variables" }).click();
     await page.getByText("Variables (").click();
-    expect(await page.locator(".changes").innerText()).toContain("pc");
+    expect(await page.locator(".state").innerText()).toContain("pc");
     await page.getByRole("checkbox", { name: "pc", exact: true }).uncheck();
-    expect(await page.locator(".changes").innerText()).not.toContain("pc");
+    expect(await page.locator(".state").innerText()).not.toContain("pc");
     await page
       .getByLabel("Evaluate in every state")
       .fill("Object.values(now.role).filter((role) => role === 'LEADING').length");
@@ -115,7 +127,8 @@ test("variables can be hidden, and an expression has a value in every state", as
 
 test("a path is saved as a picture, a text and a test, also from a file on the disk", async () => {
   await inlined(halfQuorum, { hash: `#/exploration/${halfQuorum}` }, async ({ page, text }) => {
-    await text("Leadership1 is broken.");
+    await text("s1 and s4 both lead epoch 1");
+    await page.getByRole("tab", { name: "Repeat and save" }).click();
     const saved = async (name: string): Promise<string> => {
       const download = page.waitForEvent("download");
       await page.getByRole("button", { name, exact: true }).click();
@@ -123,7 +136,7 @@ test("a path is saved as a picture, a text and a test, also from a file on the d
     };
     const picture = await saved("picture (SVG)");
     expect(picture).toMatch(/^<svg .*xmlns="http:\/\/www.w3.org\/2000\/svg"/);
-    expect(picture).toContain("12. LeaderProcessACKEPOCH(s4, s3)");
+    expect(picture).toContain("12. s4 has promises from s3 and s4");
     expect(await saved("text")).toMatch(
       /^ {2}1\. UpdateLeader\(s1\)\n {7}role\[s1\] +"LOOKING" {2}-> {2}"LEADING"/,
     );
@@ -135,21 +148,26 @@ test("a path is saved as a picture, a text and a test, also from a file on the d
 
 test("two counterexamples appear side by side, and matching steps share a row", async () => {
   const other = encodeURIComponent(halfQuorum);
-  await served({ hash: `#/exploration/${halfQuorum}?with=${other}&row=3` }, async ({ page, text, go }) => {
-    await text("12 steps agree.");
-    await text("Here both are in the same state.");
-    await page.getByLabel("Compare with").selectOption(noProtection);
-    expect(await text("0 steps agree.")).toContain("Where the two states differ");
-    await go(`#/exploration/${halfQuorum}`);
-    await text("Leadership1 is broken.");
-  });
+  await served(
+    { hash: `#/exploration/${halfQuorum}?tab=compare&with=${other}&row=3` },
+    async ({ page, text, go }) => {
+      await text("12 steps agree.");
+      await text("Here both are in the same state.");
+      await page.getByLabel("Compare with").selectOption(noProtection);
+      expect(await text("0 steps agree.")).toContain("Where the two states differ");
+      await go(`#/exploration/${halfQuorum}`);
+      await text("s1 and s4 both lead epoch 1");
+    },
+  );
 });
 
 test("a recipe's diagram shows ZooKeeper, the lost reply, the guards and the goal", async () => {
-  await served({ hash: `#/exploration/${noProtection}` }, async ({ page, text }) => {
-    expect(await text("Why it could happen")).toMatch(/SomebodyWillLead not reached/);
+  await served({ hash: `#/exploration/${noProtection}?pane=step` }, async ({ page, text }) => {
+    await text("Why it could happen");
+    await page.getByRole("tab", { name: "Properties" }).click();
+    expect(await text("After the last failure")).toMatch(/SomebodyWillLead not reached/);
     const diagram = page.locator(".space-time");
-    expect(await diagram.locator("text.lane").allTextContents()).toEqual(["c1", "c2", "ZooKeeper"]);
+    expect(await page.locator(".lanes b").allTextContents()).toEqual(["c1", "c2", "ZooKeeper"]);
     expect(await diagram.locator(".message.lost title").allTextContents()).toEqual([
       expect.stringMatching(/^Reply to create/),
     ]);

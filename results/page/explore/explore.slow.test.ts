@@ -12,37 +12,37 @@ test("a model is explored by hand: steps, back, branches, and the address is the
     await text("Choose a model");
     await page.getByRole("link", { name: "zab", exact: true }).click();
     await text("What can happen next");
-    await page.getByRole("link", { name: "UpdateLeader(s1)" }).click();
-    await page.getByRole("link", { name: "FollowLeader(s2)" }).click();
+    await page.locator('.next a[title="UpdateLeader(s1)"]').click();
+    await page.locator('.next a[title="FollowLeader(s2)"]').click();
     await text("2 of 2");
-    expect(await page.locator(".path-now").innerText()).toBe("FollowLeader(s2)");
+    expect(await page.locator(".steps [aria-current]").innerText()).toContain("s2 hears that s1 was elected");
     // From an earlier state another step begins another branch, and the first one is not lost.
     await page.keyboard.press("ArrowLeft");
     await text("this path takes it");
-    await page.getByRole("link", { name: "FollowLeader(s3)" }).click();
+    await page.locator('.next a[title="FollowLeader(s3)"]').click();
     await text("Paths that you left");
     const shared = new URL(page.url()).hash;
-    await page.getByRole("button", { name: "take back the last step" }).click();
+    await page.getByRole("button", { name: "Undo" }).click();
     await text("1 of 1");
     await go(shared);
-    await text("FollowLeader(s3)");
+    await text("Step 2 of 2");
     await page.getByRole("button", { name: "10 random steps" }).click();
     await text("12 of 12");
   });
 });
 
 test("properties are judged, and a path to a violation is found and saved as a trace", async () => {
-  await served({ hash: "#/explore/zab?variant=half-quorum" }, async ({ page, text }) => {
+  await served({ hash: "#/explore/zab?variant=half-quorum&pane=properties" }, async ({ page, text }) => {
     await text("half of the servers are a quorum");
     await page.getByLabel("what to look for").selectOption("Leadership1");
-    await page.getByRole("button", { name: "find" }).click();
+    await page.getByRole("button", { name: "Find" }).click();
     const broken = page.locator(".property.broken").first();
     expect(await broken.innerText()).toContain("Leadership1 broken");
-    const last = await page.locator(".path-now").innerText();
-    await page.getByRole("button", { name: "take back the last step" }).click();
-    await text("breaks Leadership1");
-    await page.getByRole("link", { name: last, exact: true }).click();
+    expect(await page.locator("h1").innerText()).toMatch(/^s\d and s\d both lead epoch 1$/);
+    await page.getByRole("button", { name: "Undo" }).click();
+    await page.getByRole("link", { name: "breaks Leadership1" }).click();
     expect(await broken.innerText()).toContain("Leadership1 broken");
+    await page.getByRole("tab", { name: "Save" }).click();
     const download = page.waitForEvent("download");
     await page.getByRole("button", { name: "trace" }).click();
     const file = join(store, "..", "trace.json");

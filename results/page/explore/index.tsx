@@ -2,13 +2,15 @@ import type { ComponentChild } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { messageOf } from "../../../model/errors.ts";
 import { CommandLine } from "../common/command.tsx";
+import { Badge, Head } from "../common/entry.tsx";
 import { Show, useLoaded } from "../common/loading.tsx";
 import { Problem } from "../common/problem.tsx";
 import { setParameters } from "../common/route.ts";
+import { Tabs } from "../common/tabs.tsx";
 import { Data } from "../common/text.tsx";
 import type { ViewProps } from "../common/view.ts";
-import { PathView } from "../exploration/path-view.tsx";
-import { Save } from "../exploration/save.tsx";
+import { Save } from "../workspace/save.tsx";
+import { Workspace } from "../workspace/workspace.tsx";
 import { commandOf, hrefOfWalk, walkOf } from "../walk/address.ts";
 import { askModel } from "../walk/ask-model.ts";
 import { Choice, ModelList } from "./choice.tsx";
@@ -30,13 +32,7 @@ export function Explore({ path, parameters }: ViewProps): ComponentChild {
               <a href="#/explore">Choose another model.</a>
             </Problem>
           );
-        const walk = walkOf(path, parameters);
-        return (
-          <>
-            <Choice offered={chosen} walk={walk} />
-            <ByHand offered={chosen} walk={walk} parameters={parameters} />
-          </>
-        );
+        return <ByHand offered={chosen} walk={walkOf(path, parameters)} parameters={parameters} />;
       }}
     </Show>
   );
@@ -55,34 +51,82 @@ function ByHand({
   const at = given === null ? walk.steps.length : Number(given);
   const walked = useLoaded(() => askModel("walk", walk, at), [JSON.stringify(walk), at]);
   // The reader's display settings persist when the path changes.
-  const more = { hide: parameters.get("hide") ?? undefined, watch: parameters.get("watch") ?? undefined };
-  return (
-    <section id="path">
-      <h2>Your path</h2>
-      <Show loaded={walked} what="the path">
-        {(found) => (
-          <>
-            {found.impossible.length === 0 ? null : (
-              <Problem title="The rest of this path is not possible in this model.">
-                <p>
-                  The first step that is not possible: <Data text={found.impossible[0] ?? ""} />
-                </p>
-              </Problem>
+  const more = Object.fromEntries(
+    ["hide", "watch", "pane"].map((name) => [name, parameters.get(name) ?? undefined]),
+  );
+  const left = usePathsLeft(walk);
+  const found = walked.state === "loaded" ? walked.value : undefined;
+  const finding = found?.described.details.finding;
+  const variant = offered.variants.find(({ name }) => name === walk.variant);
+  const path = (): ComponentChild => (
+    <Show loaded={walked} what="the path">
+      {(loaded) => (
+        <>
+          {loaded.impossible.length === 0 ? null : (
+            <Problem title="The rest of this path is not possible in this model.">
+              <p>
+                The first step that is not possible: <Data text={loaded.impossible[0] ?? ""} />
+              </p>
+            </Problem>
+          )}
+          <Workspace
+            shown={loaded.described}
+            parameters={parameters}
+            choices={(step) => (
+              <div class="next by-hand">
+                <PathTools walk={walk} walked={loaded} more={more} />
+                <div class="choices">
+                  <NextSteps chosen={walk} at={step} next={loaded.next} more={more} />
+                </div>
+              </div>
             )}
-            <PathTools walk={walk} walked={found} more={more} />
-            <PathView
-              shown={found.described}
-              parameters={parameters}
-              more={(step) => <NextSteps chosen={walk} at={step} next={found.next} more={more} />}
-            />
-            <Save shown={found.described} name={walk.model} trace={found.trace} />
-          </>
-        )}
-      </Show>
-      <Branches walk={walk} more={more} />
-      <h3>Explore every state</h3>
+          />
+        </>
+      )}
+    </Show>
+  );
+  const save = (): ComponentChild => (
+    <section>
+      <h2>Explore every state</h2>
       <CommandLine command={commandOf(walk, offered)} />
+      <h3>Save this path</h3>
+      {found === undefined ? null : <Save shown={found.described} name={walk.model} trace={found.trace} />}
     </section>
+  );
+  return (
+    <>
+      <Head
+        badge={finding === undefined ? null : <Badge outcome="violated" />}
+        says={finding?.sentence ?? "Choose what happens next"}
+      >
+        <b>The model {offered.name}, by hand</b>
+        <span>{offered.summary}</span>
+      </Head>
+      <Tabs
+        parameters={parameters}
+        aside={
+          variant === undefined ? null : (
+            <p class="cause">
+              <b>Seeded defect {variant.name}:</b> {variant.summary}
+            </p>
+          )
+        }
+        tabs={[
+          { name: "path", title: "Your path", content: path },
+          {
+            name: "model",
+            title: "Parameters and seeded defects",
+            content: () => <Choice offered={offered} walk={walk} />,
+          },
+          left.length > 0 && {
+            name: "left",
+            title: "Paths that you left",
+            content: () => <Branches paths={left} more={more} />,
+          },
+          { name: "save", title: "Save", content: save },
+        ]}
+      />
+    </>
   );
 }
 
@@ -117,12 +161,13 @@ function PathTools({
     }
   };
   return (
-    <div class="by-hand">
+    <div class="path-tools">
+      <h2>What can happen next</h2>
       <button type="button" disabled={walk.steps.length === 0} onClick={() => go(walk.steps.slice(0, -1))}>
-        take back the last step
+        Undo
       </button>
       <button type="button" disabled={walk.steps.length === 0} onClick={() => go([])}>
-        start again
+        Start again
       </button>
       <button
         type="button"
@@ -148,7 +193,7 @@ function PathTools({
           disabled={sought === ""}
           onClick={() => void ask("Searching", askModel("seek", walk, sought))}
         >
-          find
+          Find
         </button>
       </span>
       {initials < 2 ? null : (
@@ -179,7 +224,7 @@ function PathTools({
 }
 
 /** Remembers the paths that the reader has left, so that nothing that was found gets lost. */
-function Branches({ walk, more }: { readonly walk: ChosenPath; readonly more: More }): ComponentChild {
+function usePathsLeft(walk: ChosenPath): readonly ChosenPath[] {
   const last = useRef(walk);
   const [left, setLeft] = useState<readonly ChosenPath[]>([]);
   const key = JSON.stringify(walk);
@@ -192,13 +237,20 @@ function Branches({ walk, more }: { readonly walk: ChosenPath; readonly more: Mo
       [before, ...known.filter((each) => JSON.stringify(each) !== JSON.stringify(before))].slice(0, 9),
     );
   }, [key]);
-  const others = left.filter((each) => JSON.stringify(each) !== key);
-  if (others.length === 0) return null;
+  return left.filter((each) => JSON.stringify(each) !== key);
+}
+
+function Branches({
+  paths,
+  more,
+}: {
+  readonly paths: readonly ChosenPath[];
+  readonly more: More;
+}): ComponentChild {
   return (
-    <>
-      <h3>Paths that you left</h3>
+    <section>
       <ul class="branches">
-        {others.map((each) => (
+        {paths.map((each) => (
           <li key={JSON.stringify(each)}>
             <a href={hrefOfWalk(each, more)}>
               {each.steps.length} steps, the last one <Data text={each.steps.at(-1) ?? ""} max={80} />
@@ -206,6 +258,6 @@ function Branches({ walk, more }: { readonly walk: ChosenPath; readonly more: Mo
           </li>
         ))}
       </ul>
-    </>
+    </section>
   );
 }

@@ -3,7 +3,7 @@ import { countsOf } from "../../nights/summary-words.ts";
 import type { NightCoverage } from "../../nights/summary.ts";
 import { CommandLine } from "../common/command.tsx";
 import type { Listing } from "../common/data.ts";
-import { EntryPage, Files } from "../common/entry.tsx";
+import { EntryHead, EntryPage, Files } from "../common/entry.tsx";
 import { Show, useLoaded } from "../common/loading.tsx";
 import { Data } from "../common/text.tsx";
 import type { ViewProps } from "../common/view.ts";
@@ -20,6 +20,7 @@ export function Night({ path, parameters }: ViewProps): ComponentChild {
     <EntryPage id={path}>
       {(listing) => (
         <>
+          <EntryHead entry={listing.entry} />
           {listing.entry.state === "unreadable" ? null : (
             <Loaded listing={listing} chosen={parameters.get("cell")} />
           )}

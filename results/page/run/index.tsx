@@ -3,7 +3,7 @@ import type { Json } from "../../../model/json.ts";
 import type { Manifest } from "../../store/manifest.ts";
 import { upgradeManifest } from "../../store/version-1.ts";
 import type { CheckedFile, Listing } from "../common/data.ts";
-import { EntryPage, Files } from "../common/entry.tsx";
+import { EntryHead, EntryPage, Files } from "../common/entry.tsx";
 import { Show, useLoaded } from "../common/loading.tsx";
 import { store } from "../common/store.ts";
 import { VerdictSection } from "../common/verdicts.tsx";
@@ -19,7 +19,14 @@ import { RunHistory } from "./run-history.tsx";
 /** A run on an ensemble, or a history that was judged without one. */
 export function Run({ path, parameters }: ViewProps): ComponentChild {
   return (
-    <EntryPage id={path}>{(listing) => <Details listing={listing} parameters={parameters} />}</EntryPage>
+    <EntryPage id={path}>
+      {(listing) => (
+        <>
+          <EntryHead entry={listing.entry} />
+          <Details listing={listing} parameters={parameters} />
+        </>
+      )}
+    </EntryPage>
   );
 }
 

@@ -1,7 +1,7 @@
 import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
 import type { Entry, StoreIndex } from "../common/data.ts";
-import { EntryBadge, EntryLink, FileList } from "../common/entry.tsx";
+import { EntryBadge, EntryLink, FileList, Head } from "../common/entry.tsx";
 import { moment } from "../common/format.ts";
 import { Show, useLoaded } from "../common/loading.tsx";
 import { setParameters } from "../common/route.ts";
@@ -18,12 +18,9 @@ export function Runs({ parameters }: ViewProps): ComponentChild {
     <Show loaded={index} what="the list of results">
       {(found) => (
         <>
-          <header class="top">
-            <h1>Results</h1>
-            <p class="says">
-              <Data text={summaryOf(found)} />
-            </p>
-          </header>
+          <Head says={summaryOf(found)}>
+            <b>Results</b>
+          </Head>
           {found.entries.length === 0 ? (
             <FirstSteps />
           ) : (

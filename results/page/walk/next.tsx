@@ -19,25 +19,23 @@ export function NextSteps({
 }): ComponentChild {
   const before = chosen.steps.slice(0, at);
   const taken = chosen.steps[at];
+  if (next.length === 0) return <p>Nothing. This is the end of every path that comes here.</p>;
   return (
-    <section class="next">
-      <h3>What can happen next</h3>
-      {next.length === 0 ? <p>Nothing. This is the end of every path that comes here.</p> : null}
-      <ol>
-        {next.map(({ call, words, fault, breaks }) => (
-          <li key={call}>
-            <a
-              href={hrefOfWalk({ ...chosen, steps: [...before, call] }, more)}
-              class={fault ? "fault" : ""}
-              aria-current={call === taken ? "step" : undefined}
-            >
-              <Data text={words ?? call} max={200} />
-            </a>
+    <ol>
+      {next.map(({ call, words, fault, breaks }) => (
+        <li key={call}>
+          <a
+            href={hrefOfWalk({ ...chosen, steps: [...before, call] }, more)}
+            class={fault ? "fault" : ""}
+            title={call}
+            aria-current={call === taken ? "step" : undefined}
+          >
+            <Data text={(words ?? call).slice(0, 300)} />
             {call === taken ? <span class="note"> this path takes it</span> : null}
             {breaks.length === 0 ? null : <strong class="breaks"> breaks {breaks.join(", ")}</strong>}
-          </li>
-        ))}
-      </ol>
-    </section>
+          </a>
+        </li>
+      ))}
+    </ol>
   );
 }

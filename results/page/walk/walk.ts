@@ -6,7 +6,6 @@ import {
   showCall,
   traceOf,
   walksOf,
-  wordsOf,
   type DescribedPath,
   type PathStep,
   type Trace,
@@ -202,10 +201,15 @@ function callOf({ action, parameters }: PathStep): string {
 }
 
 function describeNext(model: Model<unknown>, before: unknown, step: PathStep): NextStep {
-  const [words = null] = wordsOf(model, pathOf(model, before, [step]));
+  const { explanation, step: words } = model.presentation ?? {};
+  const given = [
+    before as Now<unknown>,
+    step.state as Now<unknown>,
+    { action: step.action.name, parameters: step.parameters },
+  ] as const;
   return {
     call: callOf(step),
-    words,
+    words: explanation?.(...given) ?? words?.(...given) ?? null,
     fault: step.action.fault === true,
     breaks: brokenBy(model, before, step),
   };

@@ -3,9 +3,10 @@ import { render } from "preact";
 import { pathLines, type Trace } from "../../../checkers/exploration/index.ts";
 import { CopyButton } from "../common/command.tsx";
 import { visible } from "../common/text.tsx";
-import { Diagram, headHeight, rowHeight } from "./diagram.tsx";
-import { rowsOf, wordsAt, type ShownPath } from "./path.ts";
+import { Diagram } from "./diagram.tsx";
+import { explainedAt, rowsOf, type ShownPath } from "./path.ts";
 import { testOf } from "./test-skeleton.ts";
+import { picturesOf } from "./workspace.tsx";
 
 /** Buttons that save a path as a picture, a text, a trace or a test. `name` is the prefix of the file names. */
 export function Save({
@@ -21,7 +22,6 @@ export function Save({
     pathLines(shown.path, shown.words, { changes: true, hidden: [], watch: () => [] }).join("\n");
   return (
     <div class="save">
-      Save as{" "}
       <button type="button" onClick={() => save(`${name}.svg`, "image/svg+xml", pictureOf(shown))}>
         picture (SVG)
       </button>{" "}
@@ -63,20 +63,31 @@ const copied =
   "fill stroke stroke-width stroke-dasharray opacity font-family font-size font-weight text-anchor paint-order".split(
     " ",
   );
-const wordsWidth = 460;
-const wordsMax = 74;
+const [wordsWidth, headHeight, rowHeight, laneWidth] = [720, 34, 40, 130];
+const wordsMax = 110;
 
 /** The diagram as a file of its own, with the steps in words at its left. */
 function pictureOf(shown: ShownPath): string {
   const rows = rowsOf(shown);
   const room = document.createElement("div");
-  room.className = "path-diagram measured";
+  room.className = "measured";
   document.body.append(room);
   try {
     const last = shown.path.steps.length;
-    render(<Diagram shown={shown} rows={rows} step={last} width={600} choose={() => {}} />, room);
+    const { lanes } = shown.spaceTime;
+    const tops = [...rows, undefined].map((_, row) => headHeight + rowHeight * row);
+    const [width, height] = [laneWidth * Math.max(1, lanes.length), tops.at(-1)!];
+    const marked = shown.details?.finding?.marked ?? [];
+    render(
+      <Diagram
+        {...{ shown, rows, marked }}
+        pictures={picturesOf(shown)}
+        step={last}
+        geometry={{ width, tops }}
+      />,
+      room,
+    );
     const picture = room.querySelector("svg")!;
-    const [width, height] = [Number(picture.getAttribute("width")), Number(picture.getAttribute("height"))];
     const element = (name: string, attributes: { readonly [name: string]: string | number }): SVGElement => {
       const made = document.createElementNS("http://www.w3.org/2000/svg", name);
       for (const [attribute, value] of Object.entries(attributes))
@@ -86,9 +97,14 @@ function pictureOf(shown: ShownPath): string {
     picture.prepend(
       element("rect", { class: "ground", x: -wordsWidth, y: 0, width: wordsWidth + width, height }),
     );
+    for (const [index, lane] of lanes.entries()) {
+      const name = element("text", { class: "words", x: laneWidth * (index + 0.5) + 10, y: 20 });
+      name.textContent = visible(lane);
+      picture.append(name);
+    }
     for (const [index, row] of rows.entries()) {
       const text =
-        "step" in row ? `${row.step}. ${wordsAt(shown, row.step)}` : "remark" in row ? row.remark : "";
+        "step" in row ? `${row.step}. ${explainedAt(shown, row.step)}` : "remark" in row ? row.remark : "";
       const y = headHeight + rowHeight * (index + 0.5) + 4;
       const line = element("text", { class: "words", x: 12 - wordsWidth, y });
       line.textContent = visible(text.length > wordsMax ? `${text.slice(0, wordsMax)}…` : text);

@@ -16,28 +16,30 @@ export type ShownPath = Omit<DescribedPath, "details"> & Partial<Pick<DescribedP
  * next to this one has a step.
  */
 export type DiagramRow =
-  | { readonly step: number }
+  | { readonly step: number; readonly isAlone?: boolean }
   | { readonly isGap: true }
   | { readonly remark: string; readonly tone: "bad" | "loop" | "end" };
 
 /** The rows from top to bottom. */
-export function rowsOf({ path }: ShownPath): readonly DiagramRow[] {
-  const { steps, length, trap, loop, property, kind } = path;
+export function rowsOf({ path, details }: ShownPath): readonly DiagramRow[] {
+  const { steps, length, trap, loop, kind } = path;
   const rows: DiagramRow[] = [];
   for (let step = 0; step <= steps.length; step++) {
     rows.push({ step });
-    if (trap !== undefined && step === length - 1) {
-      rows.push({ remark: `From here on, ${property} cannot be reached any more.`, tone: "bad" });
+    if (trap !== undefined && step === length - 1 && step < steps.length) {
+      rows.push({ remark: "From here on, there is no way out. The next steps show why.", tone: "bad" });
     }
     if (loop !== undefined && loop.at === step && step < steps.length) {
       rows.push({ remark: "The next steps repeat forever.", tone: "loop" });
     }
   }
-  if (trap !== undefined) rows.push({ remark: ends[trap], tone: "end" });
+  if (trap !== undefined) rows.push({ remark: ends[trap], tone: "bad" });
   else if (loop !== undefined) {
     rows.push({ remark: `${capital(describeReturn(loop, steps.length))}.`, tone: "loop" });
-  } else if (kind === "witness") rows.push({ remark: `${describeKind(path)}.`, tone: "end" });
-  else if (kind !== "walk") rows.push({ remark: `${describeKind(path)}.`, tone: "bad" });
+  } else if (kind !== "walk" || details?.finding !== undefined) {
+    const remark = `${details?.finding?.sentence ?? describeKind(path)}.`;
+    rows.push({ remark, tone: kind === "witness" ? "end" : "bad" });
+  }
   return rows;
 }
 
@@ -91,5 +93,14 @@ export function wordsAt({ path, words }: ShownPath, step: number): string {
 
 /** What a step does, for readers who do not know the model; its words if there is no explanation. */
 export function explainedAt(shown: ShownPath, step: number): string {
-  return shown.details?.steps[step - 1]?.explanation ?? wordsAt(shown, step);
+  return (
+    shown.details?.steps[step - 1]?.explanation ??
+    shown.words[step - 1] ??
+    withoutNotation(wordsAt(shown, step))
+  );
+}
+
+/** A text without the notation of TLA+: "[term 1, value v1]". */
+export function withoutNotation(text: string): string {
+  return text.replaceAll(" |-> ", " ").replaceAll('"', "").replaceAll("<<", "(").replaceAll(">>", ")");
 }

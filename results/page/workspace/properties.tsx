@@ -20,26 +20,16 @@ export function Properties({
   readonly step: number;
 }): ComponentChild {
   const properties = shown.details?.properties ?? [];
-  if (properties.length === 0) return null;
+  if (properties.length === 0) return <p>The model has no properties.</p>;
   const first = properties.filter(
     (each) => each.name === shown.path.property || (isPromise(each) && each.values[step] === false),
   );
   const others = properties.filter((each) => !first.includes(each));
-  const holding = others.filter((each) => isPromise(each) && each.values[step] === true).length;
   return (
     <div class="properties">
-      {first.map((each) => (
+      {[...first, ...others].map((each) => (
         <Property key={each.name} property={each} step={step} />
       ))}
-      <details>
-        <summary>
-          {first.length > 0 ? "The other properties" : "Properties"}:{" "}
-          {holding === 0 ? "none applies" : holding === 1 ? "1 holds" : `${holding} hold`} here
-        </summary>
-        {others.map((each) => (
-          <Property key={each.name} property={each} step={step} />
-        ))}
-      </details>
     </div>
   );
 }

@@ -1,0 +1,162 @@
+import type { ComponentChild } from "preact";
+import type { Picture, PictureItem, PicturePart, PictureRow } from "../../../model/index.ts";
+import { Data } from "./text.tsx";
+import "./state-picture.css";
+
+const byNumbers = new Intl.Collator("en", { numeric: true }).compare;
+const states = ["proposed", "on disk", "committed", "lost"] as const;
+
+/**
+ * A state as a picture: a box for each part. A transaction has the same column in every log. `marked` names what a
+ * violation is about, and what `before` does not have is shown as new.
+ */
+export function StatePicture({
+  picture,
+  before,
+  marked,
+}: {
+  readonly picture: Picture;
+  readonly before?: Picture | undefined;
+  readonly marked: readonly string[];
+}): ComponentChild {
+  const items = picture.flatMap(({ rows = [] }) => rows.flatMap(({ items }) => items));
+  const transactions = items.filter(({ state }) => state !== undefined);
+  const columns = [...new Set(transactions.map(({ text }) => text))].toSorted(byNumbers);
+  const used = states.filter((state) => transactions.some((item) => item.state === state));
+  const things = marked.filter((text) => !picture.some(({ name }) => name === text));
+  const longest = Math.max(3, ...columns.map(({ length }) => length));
+  return (
+    <div class="picture" style={{ "--column": `${longest}ch` }}>
+      {picture.map((part) => (
+        <Part
+          key={part.name}
+          part={part}
+          old={before === undefined ? part : before.find(({ name }) => name === part.name)}
+          isMarked={marked.includes(part.name)}
+          marked={things}
+          columns={columns}
+        />
+      ))}
+      {used.length === 0 ? null : (
+        <p class="legend">
+          {used.map((state) => (
+            <span key={state}>
+              <i class={`item ${state.replace(" ", "-")}`} />
+              {state}
+            </span>
+          ))}
+          {items.some(({ text }) => things.includes(text)) ? (
+            <span>
+              <i class="item marked" />
+              in the violation
+            </span>
+          ) : null}
+          {columns.some((text) => text.includes(":")) ? <span>2:1 is write 1 of epoch 2</span> : null}
+        </p>
+      )}
+    </div>
+  );
+}
+
+interface Context {
+  readonly marked: readonly string[];
+  readonly columns: readonly string[];
+}
+
+function Part({
+  part,
+  old,
+  isMarked,
+  ...context
+}: Context & {
+  readonly part: PicturePart;
+  readonly old: PicturePart | undefined;
+  readonly isMarked: boolean;
+}): ComponentChild {
+  const { name, epoch, facts = [], rows = [] } = part;
+  return (
+    <div class={`part ${isMarked ? "marked" : ""}`}>
+      <div class="part-head">
+        <b>
+          <Data text={name} max={40} />
+        </b>
+        <RoleTag part={part} />
+        {epoch === undefined ? null : <span class="epoch">epoch {epoch}</span>}
+        {facts.length === 0 ? null : (
+          <span class="facts">
+            {facts.map((fact, index) => (
+              <span key={fact} class={old?.facts?.includes(fact) === true ? "" : "new"}>
+                <Data
+                  text={fact + (index < facts.length - 1 ? "; " : "")}
+                  max={160}
+                  marked={context.marked}
+                />
+              </span>
+            ))}
+          </span>
+        )}
+      </div>
+      {rows.map((row) => (
+        <Row key={row.label} row={row} {...context} />
+      ))}
+    </div>
+  );
+}
+
+/** A part's role, in the colour of its lane. */
+export function RoleTag({ part: { role, tone } }: { readonly part: PicturePart }): ComponentChild {
+  return role === undefined ? null : (
+    <span class={`role tone-${tone ?? "none"}`}>
+      <Data text={role} max={30} />
+    </span>
+  );
+}
+
+function Row({
+  row: { label, items },
+  marked,
+  columns,
+}: Context & { readonly row: PictureRow }): ComponentChild {
+  return (
+    <div class={`row ${items.some(({ notes }) => notes !== undefined) ? "cards" : ""}`}>
+      <span class="label">
+        <Data text={label} max={40} />
+      </span>
+      <span class="items">
+        {items.length === 0 ? <span class="empty">empty</span> : null}
+        {inColumns(items, columns).map((item, index) =>
+          item === undefined ? (
+            <span key={index} class="item gap" />
+          ) : (
+            <span
+              key={index}
+              class={`item ${item.state?.replace(" ", "-") ?? "plain"} ${marked.includes(item.text) ? "marked" : ""}`}
+              title={item.state}
+            >
+              <b>
+                <Data text={item.text} max={120} />
+              </b>
+              {item.state === undefined ? null : <span class="hidden-text"> {item.state}</span>}
+              {item.notes?.map((note) => (
+                <small key={note}>
+                  <Data text={note} max={60} />
+                </small>
+              ))}
+            </span>
+          ),
+        )}
+      </span>
+    </div>
+  );
+}
+
+/** Transactions with gaps for those that only other logs have. A log that is out of order keeps its own order. */
+function inColumns(
+  items: readonly PictureItem[],
+  columns: readonly string[],
+): readonly (PictureItem | undefined)[] {
+  const places = items.filter(({ state }) => state !== "lost").map(({ text }) => columns.indexOf(text));
+  if (places.some((place, index) => place <= (places[index - 1] ?? -1))) return items;
+  const placed = columns.map((text) => items.find((item) => item.text === text));
+  return placed.slice(0, placed.findLastIndex((item) => item !== undefined) + 1);
+}

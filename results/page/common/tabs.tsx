@@ -1,0 +1,57 @@
+import type { ComponentChild } from "preact";
+import { setParameters } from "./route.ts";
+
+/** One tab. Only the chosen one is drawn. */
+export interface Tab {
+  /** Its name in the address. */
+  readonly name: string;
+  readonly title: string;
+  readonly content: () => ComponentChild;
+}
+
+/** Tabs whose choice is a parameter of the address. The first one is the default. `aside` stands beside their titles. */
+export function Tabs({
+  tabs: given,
+  parameter = "tab",
+  parameters,
+  aside,
+}: {
+  /** False leaves a tab out. */
+  readonly tabs: readonly (Tab | false)[];
+  readonly parameter?: string;
+  readonly parameters: URLSearchParams;
+  readonly aside?: ComponentChild;
+}): ComponentChild {
+  const tabs = given.filter((tab) => tab !== false);
+  const chosen = tabs.find(({ name }) => name === parameters.get(parameter)) ?? tabs[0];
+  if (chosen === undefined) return null;
+  return (
+    <>
+      <div class="tab-strip">
+        <div role="tablist">
+          {tabs.map((tab) => (
+            <button
+              key={tab.name}
+              type="button"
+              role="tab"
+              aria-selected={tab === chosen}
+              onClick={() => setParameters({ [parameter]: tab === tabs[0] ? undefined : tab.name })}
+            >
+              {tab.title}
+            </button>
+          ))}
+        </div>
+        {aside}
+      </div>
+      <div
+        key={chosen.name}
+        class={`tab-panel tab-${chosen.name}`}
+        role="tabpanel"
+        aria-label={chosen.title}
+        tabIndex={0}
+      >
+        {chosen.content()}
+      </div>
+    </>
+  );
+}

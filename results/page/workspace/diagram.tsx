@@ -1,0 +1,210 @@
+import type { ComponentChild } from "preact";
+import type { MessageArrow } from "../../../checkers/exploration/index.ts";
+import type { Picture, PicturePart } from "../../../model/index.ts";
+import { mentions, visible } from "../common/text.tsx";
+import "./diagram.css";
+import { placeLabels, type Segment } from "./labels.ts";
+import { capital, type DiagramRow, type ShownPath } from "./path.ts";
+
+/** Where the diagram and its rows are, in pixels. */
+export interface Geometry {
+  readonly width: number;
+  /** The top of each row, and then the bottom of the last one. */
+  readonly tops: readonly number[];
+}
+
+const radius = 9;
+
+/**
+ * The space-time diagram (Lamport 1978): a lane for each actor, time from top to bottom, messages as arrows. A lane has
+ * the colour of its role, and shows each new epoch. What comes after the chosen step is pale.
+ */
+export function Diagram({
+  shown,
+  pictures,
+  rows,
+  step,
+  geometry: { width, tops },
+  marked,
+}: {
+  readonly shown: ShownPath;
+  readonly pictures: readonly Picture[];
+  readonly rows: readonly DiagramRow[];
+  readonly step: number;
+  readonly geometry: Geometry;
+  readonly marked: readonly string[];
+}): ComponentChild {
+  const { lanes, arrows, cuts = [] } = shown.spaceTime;
+  const last = shown.path.steps.length;
+  const laneWidth = width / Math.max(1, lanes.length);
+  const height = tops.at(-1) ?? 0;
+  const x = (lane: string): number => laneWidth * (Math.max(0, lanes.indexOf(lane)) + 0.5);
+  const middles = new Map(
+    rows.flatMap((row, at) => ("step" in row ? [[row.step, (tops[at]! + tops[at + 1]!) / 2]] : [])),
+  );
+  const y = (wanted: number): number => middles.get(wanted) ?? height;
+  const partAt = (at: number, lane: string): PicturePart | undefined =>
+    pictures[at]?.find(({ name }) => name === lane);
+  const epochs = pictures.flatMap((_, at) =>
+    lanes.flatMap((lane) => {
+      const part = partAt(at, lane);
+      const isNew = part?.epoch !== undefined && part.epoch !== (partAt(at - 1, lane)?.epoch ?? 0);
+      return isNew ? [{ at, part, x: x(lane), y: y(at) }] : [];
+    }),
+  );
+  const events = shown.path.steps.map(({ actor }, index) => ({ x: x(actor ?? ""), y: y(index + 1) }));
+  const messages = bundled(arrows).map((arrow) => ({ ...arrow, ...segmentOf(arrow, x, y, height) }));
+  const labels = placeLabels(
+    messages.filter((each) => !isPlainReply(each, arrows)),
+    [...events, ...epochs],
+    lanes.map(x),
+    width,
+  );
+  const when = (at: number): string => (at > step ? "later" : at === step ? "now" : "");
+  return (
+    <svg
+      class="space-time"
+      xmlns="http://www.w3.org/2000/svg"
+      width={width}
+      height={height}
+      role="img"
+      aria-label="Space-time diagram. The list of steps says the same in words."
+    >
+      <defs>
+        <marker
+          id="tip"
+          viewBox="0 0 8 8"
+          refX="7"
+          refY="4"
+          markerWidth="8"
+          markerHeight="8"
+          markerUnits="userSpaceOnUse"
+          orient="auto"
+        >
+          <path d="M0 0.5 L8 4 L0 7.5 z" fill="context-stroke" />
+        </marker>
+      </defs>
+      {lanes.flatMap((lane) =>
+        pictures.map((_, at) => (
+          <line
+            key={`${lane} ${at}`}
+            class={`lane tone-${partAt(at, lane)?.tone ?? "none"} ${at > step ? "later" : ""}`}
+            {...{ x1: x(lane), x2: x(lane), y1: at === 0 ? 0 : y(at), y2: y(at + 1) + 0.5 }}
+          />
+        )),
+      )}
+      {messages.map(({ x1, y1, x2, y2, kind, sent, taken, text }, index) => (
+        <g
+          key={index}
+          class={`message ${kind} ${taken === step ? "now" : when(sent)} ${mentions(text, marked) ? "marked" : ""}`}
+        >
+          <title>
+            {visible(capital(text)) +
+              { waiting: ", still in flight at the end", lost: ", lost", received: "" }[kind]}
+          </title>
+          <line {...{ x1, y1, x2, y2 }} {...(kind === "lost" ? {} : { "marker-end": "url(#tip)" })} />
+          {kind === "lost" ? <path class="cut" d={cross(x2, y2, 4)} /> : null}
+        </g>
+      ))}
+      {shown.path.steps.map(({ fault, action }, index) => {
+        const { x: cx, y: cy } = events[index]!;
+        const cut = cuts.find((each) => each.step === index + 1);
+        return (
+          <g key={index} class={`event ${when(index + 1)}`}>
+            <title>{`${index + 1}. ${action}`}</title>
+            {cut !== undefined ? (
+              <path class="cut link" d={brokenLink(x(cut.from), x(cut.to), cy)} />
+            ) : fault ? (
+              <>
+                <circle class="fault" cx={cx} cy={cy} r={radius} />
+                <path class="fault" d={cross(cx, cy, 3.5)} />
+              </>
+            ) : (
+              <circle cx={cx} cy={cy} r="4.5" />
+            )}
+          </g>
+        );
+      })}
+      {epochs.map(({ at, part, x: cx, y: cy }) => (
+        <g key={`${part.name} ${at}`} class={`epoch tone-${part.tone ?? "none"} ${when(at)}`}>
+          <title>{`${part.name}: epoch ${part.epoch}`}</title>
+          <circle cx={cx} cy={cy} r={radius + 1} />
+          <text x={cx} y={cy + 4}>
+            {part.epoch}
+          </text>
+        </g>
+      ))}
+      {lanes
+        .filter((lane) => marked.includes(lane))
+        .map((lane) => (
+          <circle key={lane} class={`culprit ${when(last)}`} cx={x(lane)} cy={y(last)} r={radius + 5} />
+        ))}
+      {labels.map(({ message, text, x: left, y: base }, index) => (
+        <text
+          key={index}
+          class={`label ${when(message.sent)} ${mentions(text, marked) ? "marked" : ""}`}
+          x={left}
+          y={base}
+        >
+          {visible(text)}
+        </text>
+      ))}
+    </svg>
+  );
+}
+
+/** A reply that arrives in the step that takes its request needs no label. */
+function isPlainReply(
+  { from, to, sent, taken, lost }: MessageArrow,
+  arrows: readonly MessageArrow[],
+): boolean {
+  return (
+    !lost &&
+    taken === sent &&
+    arrows.some((each) => each.from === to && each.to === from && each.taken === sent)
+  );
+}
+
+type Bundle = MessageArrow & { readonly count: number };
+
+/** Messages that take the same way at the same time are one arrow. */
+function bundled(arrows: readonly MessageArrow[]): readonly Bundle[] {
+  const groups = Map.groupBy(arrows, ({ from, to, sent, taken, lost }) =>
+    JSON.stringify([from, to, sent, taken, lost]),
+  );
+  return [...groups.values()].map((same) => ({
+    ...same[0]!,
+    text: same.map(({ text }) => text).join("; "),
+    count: same.length,
+  }));
+}
+
+/** A message that is lost or still in flight ends on its way. One that arrives ends before the event's dot. */
+function segmentOf(
+  { from, to, sent, taken, lost }: MessageArrow,
+  x: (lane: string) => number,
+  y: (step: number) => number,
+  height: number,
+): Segment & { readonly kind: "waiting" | "lost" | "received" } {
+  const [x1, y1] = [x(from), y(sent)];
+  const [dx, dy] = [x(to) - x1, (taken === null ? Math.min(height, y1 + 40) : y(taken)) - y1];
+  const part = taken === null ? 0.62 : lost ? 0.72 : 1 - 7 / Math.max(7, Math.hypot(dx, dy));
+  // A request and its reply may meet in one step. The reply runs a little lower, so that both can be seen.
+  const drop = taken === sent ? 5 : 0;
+  const kind = taken === null ? "waiting" : lost ? "lost" : "received";
+  return { x1, y1: y1 + drop, x2: x1 + dx * part, y2: y1 + dy * part + drop, kind };
+}
+
+function cross(x: number, y: number, size: number): string {
+  return `M${x - size} ${y - size} L${x + size} ${y + size} M${x + size} ${y - size} L${x - size} ${y + size}`;
+}
+
+/**
+ * A line between two lanes with a gap and two slashes. The gap is beside the first lane, so it never falls on a third
+ * lane.
+ */
+function brokenLink(x1: number, x2: number, y: number): string {
+  const side = Math.sign(x2 - x1);
+  const [near, far] = [x1 + 14 * side, x1 + 22 * side];
+  return `M${x1} ${y} H${near} m-3 7 l6 -14 M${x2} ${y} H${far} m-3 7 l6 -14`;
+}

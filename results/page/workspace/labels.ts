@@ -1,0 +1,79 @@
+/** A straight line, in pixels. */
+export interface Segment {
+  readonly x1: number;
+  readonly y1: number;
+  readonly x2: number;
+  readonly y2: number;
+}
+
+/** An arrow that stands for `count` messages. */
+type Labelled = Segment & { readonly text: string; readonly count: number };
+
+/** A label: the middle of its baseline. */
+export interface Label<M> {
+  readonly message: M;
+  readonly text: string;
+  readonly x: number;
+  readonly y: number;
+}
+
+interface Box {
+  readonly x: number;
+  readonly y: number;
+  readonly width: number;
+  readonly height: number;
+}
+
+/** The size of a character in the labels' monospaced font, and of an event's mark, in pixels. */
+const [characterWidth, lineHeight, markSize] = [6.4, 13, 20];
+/** Places along an arrow, the best first. Near its end, a label is in the row of the step that receives it. */
+const places = [0.62, 0.5, 0.75, 0.38, 0.85, 0.25, 0.15];
+
+/**
+ * Puts a label on each arrow so that it covers no other label, no mark and no lane. An arrow without such a place gets a
+ * shorter label, or none; its title still says what it is.
+ */
+export function placeLabels<M extends Labelled>(
+  messages: readonly M[],
+  marks: readonly { readonly x: number; readonly y: number }[],
+  lanes: readonly number[],
+  width: number,
+): readonly Label<M>[] {
+  const taken: Box[] = [
+    ...marks.map(({ x, y }) => ({ x, y, width: markSize, height: markSize })),
+    ...lanes.map((x) => ({ x, y: 0, width: 8, height: Infinity })),
+  ];
+  const isFree = (box: Box): boolean =>
+    box.x > box.width / 2 &&
+    box.x + box.width / 2 < width &&
+    box.y > box.height / 2 &&
+    taken.every(
+      (other) =>
+        2 * Math.abs(box.x - other.x) >= box.width + other.width ||
+        2 * Math.abs(box.y - other.y) >= box.height + other.height,
+    );
+  return messages.flatMap((message) => {
+    const { x1, y1, x2, y2 } = message;
+    for (const text of textsOf(message)) {
+      const size = { width: text.length * characterWidth + 2, height: lineHeight };
+      // A wide label fits only midway between two lanes.
+      const gaps = lanes.slice(1).map((x, at) => ((x + lanes[at]!) / 2 - x1) / (x2 - x1));
+      const box = [...gaps.filter((part) => part > 0 && part < 1).toReversed(), ...places]
+        .flatMap((part) =>
+          [-8, 8].map((lift) => ({ x: x1 + (x2 - x1) * part, y: y1 + (y2 - y1) * part + lift, ...size })),
+        )
+        .find(isFree);
+      if (box === undefined) continue;
+      taken.push(box);
+      return [{ message, text, x: box.x, y: box.y + 4 }];
+    }
+    return [];
+  });
+}
+
+/** "PROPOSAL 1:2", then "PROPOSAL". A bundle says how many more it has: "DIFF +3". */
+function textsOf({ text, count }: Labelled): readonly string[] {
+  const [, type = "", zxid] = /^([^\s,(;]{0,24})( \d+:\d+)?/.exec(text) ?? [];
+  if (count > 1) return [`${type} +${count - 1}`];
+  return zxid === undefined ? [type] : [type + zxid, type];
+}
