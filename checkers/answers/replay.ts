@@ -223,6 +223,7 @@ class LogReplay implements Replayed {
     }
     if (counterOf(zxid) > 0 && zxid !== this.#server.tree.lastProcessedZxid)
       return "a zxid that the ensemble has not committed";
+    if (completion.f === "ping") return undefined;
     if (/^(check|remove)Watches$/.test(request.op) && !conversation.isWhole) return undefined;
     const [written, applied] = this.#applied ?? [];
     const expected = !isWrite(request)

@@ -16,7 +16,7 @@ const answers = (events: readonly Event[]): readonly string[] =>
 
 test("Kafka's capture has the operations and events that a proxy counted beside it", () => {
   const { events, warnings } = historyOf(kafka);
-  expect(events.filter(({ type }) => type === "invoke")).toHaveLength(2309);
+  expect(events.filter(({ type, f }) => type === "invoke" && f !== "ping")).toHaveLength(2309);
   expect(events.filter(({ process }) => process === "watches")).toHaveLength(104);
   expect(warnings).toEqual([]);
 });

@@ -114,6 +114,8 @@ export class Dialogue {
   #inFlight: InFlight[] = [];
   /** True if the history has something of this connection since its last gap. */
   #isOpen = false;
+  /** The newest zxid in a recorded reply. */
+  #zxidSeen = 0;
 
   /** `isWhole` is true if it gets the connection's bytes from the first one on. */
   constructor(recording: Recording, client: string, server: string, isWhole: boolean = false) {
@@ -196,12 +198,14 @@ export class Dialogue {
         watchEventDraft(event, { session: this.#session, server: this.#server, process: 0 }),
       );
     }
+    if (header.xid === specialXid.ping) return this.#pinged(header.zxid);
     const at = this.#inFlight.findIndex(({ xid }) => xid === header.xid);
     const asked = this.#inFlight[at];
     if (asked === undefined) return;
     const read = readAnswer(reader, asked.request, asked.type, header);
     const answer = read.error === null ? { ...read, result: this.#disguised(read.result) } : read;
     this.#inFlight.splice(at, 1);
+    this.#zxidSeen = Math.max(this.#zxidSeen, header.zxid);
     const { globalSessions, options } = this.#recording;
     if (answer.error === null && createsEphemeral(asked.request)) globalSessions.add(this.#session);
     // The end of a local session is answered with the zxid of another transaction.
@@ -214,6 +218,17 @@ export class Dialogue {
       xid: asked.xid,
       answer: isPlaceUnknown ? { ...answer, zxid: 0 } : answer,
     });
+  }
+
+  /** A client that waits for an event sends only pings. Their zxids show that the event is overdue. */
+  #pinged(zxid: number): void {
+    if (!this.#isOpen || this.#inFlight.length > 0 || zxid <= this.#zxidSeen) return;
+    this.#zxidSeen = zxid;
+    const process = this.#recording.takeProcess();
+    const ping = { process, f: "ping", value: {}, session: this.#session, server: this.#server };
+    this.#recording.options.record({ ...ping, type: "invoke" });
+    this.#recording.options.record({ ...ping, type: "ok", zxid, xid: specialXid.ping });
+    this.#recording.releaseProcess(process);
   }
 
   #greeted(

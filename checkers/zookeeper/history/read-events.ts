@@ -15,7 +15,7 @@ import { ListedEvents, type RecordedEvents } from "../../recorded-events.ts";
 import { SeenPaths } from "./seen-paths.ts";
 import { Lists } from "./step-lists.ts";
 import { anybody, isUnknownSession, Step } from "./steps.ts";
-import type { SessionStep, WatchStep, ZookeeperHistory } from "./zookeeper-history.ts";
+import type { OtherAnswer, SessionStep, WatchStep, ZookeeperHistory } from "./zookeeper-history.ts";
 
 /**
  * Reads a history of znode operations (model/sequential/znodes/history-form.ts). Ignores other operations and events,
@@ -41,6 +41,7 @@ export class StepReader {
   readonly #watches: WatchStep[] = [];
   readonly #sessions: SessionStep[] = [];
   readonly #others = new Map<string, number>();
+  readonly #otherAnswers: OtherAnswer[] = [];
   #unknown: ZookeeperHistory["unknown"];
   readonly #locate: (event: EventHead) => string;
   readonly #ops = new Set<ZnodeRequest["op"]>();
@@ -72,6 +73,9 @@ export class StepReader {
     } else if (event.process === sessionsProcess) {
       record.takeLife(event);
       this.#lived();
+    } else if (record.isAnswer && isUnjudgedRead(event.f)) {
+      const { index, f, session = "", server = "", zxid = 0 } = event;
+      if (zxid > 0) this.#otherAnswers.push({ index, f, session, server, zxid });
     }
   }
 
@@ -91,8 +95,8 @@ export class StepReader {
     if (this.#ops.has("sync")) noteSyncs(steps);
     if (this.#ops.has("addAuth")) noteIdentities(steps, sessions);
     steps.forEach((step) => lists.add(step));
-    const unknown = this.#unknown;
-    return Object.assign(lists, { events: this.#events, steps, watches, sessions, others, unknown });
+    const [events, otherAnswers, unknown] = [this.#events, this.#otherAnswers, this.#unknown];
+    return Object.assign(lists, { events, steps, watches, sessions, others, otherAnswers, unknown });
   }
 
   #invoked(): Step | undefined {
@@ -112,7 +116,7 @@ export class StepReader {
   }
 
   #noteOther({ f, process }: Event): void {
-    this.#others.set(f, (this.#others.get(f) ?? 0) + 1);
+    if (f !== "ping") this.#others.set(f, (this.#others.get(f) ?? 0) + 1);
     // Requests belong to numbered processes; what clients do above znodes belongs to named ones.
     if (typeof process !== "number" || isUnjudgedRead(f)) return;
     this.#unknown ??= { f, place: this.#locate(this.record) };

@@ -21,6 +21,16 @@ export interface SessionStep {
   readonly what: SessionEvent;
 }
 
+/** The answer to a read that is not a step, or to a ping. Its zxid shows how far its server was. */
+export interface OtherAnswer {
+  /** The index of the event. */
+  readonly index: number;
+  readonly f: string;
+  readonly session: string;
+  readonly server: string;
+  readonly zxid: Zxid;
+}
+
 /** A history in the form that the checks of ZooKeeper's promises use. */
 export interface ZookeeperHistory extends StepLists {
   readonly events: RecordedEvents;
@@ -33,6 +43,7 @@ export interface ZookeeperHistory extends StepLists {
    * uses.
    */
   readonly others: ReadonlyMap<string, number>;
+  readonly otherAnswers: readonly OtherAnswer[];
   /** The first request that is not an operation of ZooKeeper, and its position for messages. */
   readonly unknown: { readonly f: string; readonly place: string } | undefined;
 }

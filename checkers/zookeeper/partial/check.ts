@@ -52,14 +52,14 @@ export function judgePartial(history: ZookeeperHistory, options: PartialOptions)
 
 /** What each server saw. */
 function byServer(history: ZookeeperHistory): readonly ZookeeperHistory[] {
-  const { events, watches, others, unknown } = history;
+  const { events, watches, others, otherAnswers, unknown } = history;
   const completed = groupBy(history.completed, ({ server }) => server);
   return [...groupBy(history.steps, ({ server }) => server)].map(([server, steps]) => {
     const lists = new Lists();
     for (const step of completed.get(server) ?? []) lists.completes(step);
     for (const step of steps) lists.add(step);
     const sessions = history.sessions.filter(({ what }) => "server" in what && what.server === server);
-    return Object.assign(lists, { events, steps, watches, sessions, others, unknown });
+    return Object.assign(lists, { events, steps, watches, sessions, others, otherAnswers, unknown });
   });
 }
 

@@ -15,14 +15,14 @@ import {
 } from "./facts.ts";
 
 /** Names a change: "its deletion at 1:7 (event 12)". */
-export function describeChange({ type, zxid, shownBy }: KnownChange): string {
+export function describeChange({ type, after, zxid, shownBy }: KnownChange): string {
   const what = {
     created: "its creation",
     deleted: "its deletion",
     data: "a write",
     children: "a change of its children",
   };
-  return `${what[type]} at ${formatZxid(zxid)} (${shownBy === undefined ? "in the log" : `event ${shownBy.index}`})`;
+  return `${what[type]} ${after === undefined ? "at" : `between ${formatZxid(after)} and`} ${formatZxid(zxid)} (${shownBy === undefined ? "in the log" : `event ${shownBy.index}`})`;
 }
 
 /** Finds facts about znodes that cannot all be true, whatever the transactions outside the history did. O(n log n). */

@@ -22,6 +22,8 @@ import { changeOf } from "../watches/watch-kinds.ts";
 export interface KnownChange {
   readonly zxid: Zxid;
   readonly type: ChangeType;
+  /** If only two answers that differ show the change: the zxid of the first. Then `zxid` is that of the second. */
+  readonly after?: Zxid;
   /** The event that shows it; undefined if only a log does. */
   readonly shownBy: EventReference | undefined;
 }
@@ -48,6 +50,34 @@ export class PathFacts {
   readonly sightings: SeenStat[] = [];
   /** The answers to getChildren. */
   readonly lists: Step[] = [];
+  #undated: { readonly data: readonly KnownChange[]; readonly children: readonly KnownChange[] } | undefined;
+
+  /** The changes that answers show although no zxid is known for them. Call it when all facts are collected. */
+  undated(kind: "data" | "children"): readonly KnownChange[] {
+    if (this.#undated !== undefined) return this.#undated[kind];
+    const { presences, lists } = this;
+    const deletions = this.changes.filter(({ type }) => type === "deleted");
+    const isUndated = (known: readonly KnownChange[], { after = 0, zxid }: KnownChange): boolean =>
+      after < zxid && (changeAfter(known, after)?.zxid ?? Infinity) > zxid;
+    this.#undated = {
+      data: presences
+        .flatMap(({ exists, zxid, shownBy }, at): KnownChange[] =>
+          !exists && presences[at - 1]?.exists === true
+            ? [{ type: "deleted", after: presences[at - 1]!.zxid, zxid, shownBy }]
+            : [],
+        )
+        .filter((change) => isUndated(deletions, change)),
+      children: lists
+        .flatMap(({ children = [], zxid, reply }, at): KnownChange[] => {
+          const before = new Set(lists[at - 1]?.children ?? children);
+          return before.size === children.length && children.every((name) => before.has(name))
+            ? []
+            : [{ type: "children", after: lists[at - 1]!.zxid, zxid, shownBy: reply }];
+        })
+        .filter((change) => isUndated(this.childChanges, change)),
+    };
+    return this.#undated[kind];
+  }
 }
 
 /** The first of the changes that come after a zxid. */
@@ -66,8 +96,8 @@ const typeOfBody: { readonly [type in TransactionBody["type"]]?: ChangeType } = 
 /** Collects the facts of a history by path: each Stat, write and watch event says something about one znode at one zxid. */
 export class HistoryFacts {
   readonly byPath: Map<string, PathFacts> = new Map();
-  /** For each transaction of which all is known: what it changed, as "type path". */
-  readonly #effects = new Map<Zxid, Set<string>>();
+  /** For each transaction of which all is known: how often it made each change, by "type path". */
+  readonly #effects = new Map<Zxid, Map<string, number>>();
   readonly #known: Float64Array;
   /** By session: its acknowledged end. */
   readonly #ends = new Map<string, KnownChange>();
@@ -123,6 +153,11 @@ export class HistoryFacts {
     return this.#effects.get(zxid)?.has(`${type} ${path}`) === false;
   }
 
+  /** How often that transaction made this change, as far as is known. A multi can repeat it. */
+  timesMade(path: string, { zxid, type }: KnownChange): number {
+    return this.#effects.get(zxid)?.get(`${type} ${path}`) ?? 1;
+  }
+
   /** True if every transaction after one zxid and up to the other is known. */
   knowsAll(after: Zxid, upTo: Zxid): boolean {
     const count = firstAtLeast(this.#known, upTo + 1) - firstAtLeast(this.#known, after + 1);
@@ -157,11 +192,12 @@ export class HistoryFacts {
     changes: readonly (readonly [ChangeType, string])[],
     shownBy: EventReference | undefined,
   ): void {
-    const effects = new Set<string>();
+    const effects = new Map<string, number>();
+    const count = (key: string): unknown => effects.set(key, (effects.get(key) ?? 0) + 1);
     for (const [type, path] of changes) {
       this.#change(path, { zxid, type, shownBy });
-      effects.add(`${type} ${path}`);
-      if (type !== "data") effects.add(`children ${parentPath(path)}`);
+      count(`${type} ${path}`);
+      if (type !== "data") count(`children ${parentPath(path)}`);
     }
     for (const [path, type] of new Map(changes.map(([each, at]) => [at, each])))
       this.#of(path).presences.push({ zxid, exists: type !== "deleted", shownBy });

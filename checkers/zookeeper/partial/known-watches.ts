@@ -4,11 +4,11 @@ import { PromiseCheck } from "../../promise-check.ts";
 import { EventReference } from "../../recorded-events.ts";
 import { inOrderOfEvents } from "../history/moments.ts";
 import type { Step } from "../history/steps.ts";
-import type { WatchStep, ZookeeperHistory } from "../history/zookeeper-history.ts";
+import type { OtherAnswer, WatchStep, ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { nameOf } from "../promises/describe.ts";
 import { eventOf, isSet, pathsUpwards, watchesOf } from "../watches/watch-kinds.ts";
 import { describeChange } from "./contradictions.ts";
-import { type HistoryFacts, type KnownChange, changeAfter } from "./facts.ts";
+import { type HistoryFacts, type KnownChange, PathFacts, changeAfter } from "./facts.ts";
 
 /** A known change that a watch has to report. */
 interface Owed {
@@ -36,8 +36,10 @@ class ConnectionWatches {
   readonly armed = new Set<string>();
   /** The paths that may have a persistent watch. */
   readonly persistent = new Set<string>();
-  /** The events since the last answer, as "type path". */
-  readonly received = new Set<string>();
+  /** The zxids of the events since the last answer, by "type path"; -1 if the server sends none. */
+  readonly received = new Map<string, Zxid[]>();
+  /** By "type path": the zxid of the last such event; Infinity if the server sends none. */
+  readonly lastEvent = new Map<string, Zxid>();
   /** The watches of requests without an answer yet, with the number of these requests. */
   readonly asked = new Map<string, number>();
 
@@ -86,7 +88,12 @@ class KnownWatches {
       } else if ("watch" in moment)
         this.#fired(this.#of(moment.watch.session, moment.watch.server), moment.watch);
       else if ("asked" in moment) this.#ask(moment.asked, 1);
-      else this.#answered(moment.answered);
+      else if ("answered" in moment) this.#answered(moment.answered);
+      else {
+        const own = this.#of(moment.other.session, moment.other.server);
+        this.#findSilent(own, moment.other);
+        own.received.clear();
+      }
     }
     return this.#promise;
   }
@@ -112,7 +119,7 @@ class KnownWatches {
     }
   }
 
-  #fired(own: ConnectionWatches, { type, path, index }: WatchStep): void {
+  #fired(own: ConnectionWatches, { type, path, index, zxid }: WatchStep): void {
     const keys = kindsEndedBy(type).map((kind) => `${kind} ${path}`);
     const isExplained =
       keys.some((key) => own.armed.has(key) || own.asked.has(key)) ||
@@ -125,14 +132,16 @@ class KnownWatches {
     if (own.isWhole || keys.some((key) => own.owed.has(key))) this.#promise.checked();
     for (const key of keys) own.owed.delete(key);
     for (const key of keys) own.armed.delete(key);
-    own.received.add(`${type} ${path}`);
+    const key = `${type} ${path}`;
+    if (own.received.get(key)?.push(zxid) === undefined) own.received.set(key, [zxid]);
+    own.lastEvent.set(key, zxid > 0 ? zxid : Infinity);
   }
 
   #answered(step: Step): void {
     const own = this.#of(step.session, step.server);
     const { op, path, zxid } = step;
     // A server removes the watches of a session before it deletes its znodes.
-    if (zxid > 0 && op !== "closeSession") this.#findSilent(own, step);
+    if (zxid > 0 && op !== "closeSession") this.#findSilent(own, { index: step.completedAt, f: op, zxid });
     if (op === "removeWatches" || (op === "addWatch" && !this.#modesCoexist))
       for (const kind of ["data", "children"]) own.owed.delete(`${kind} ${path}`);
     const wanted = watchesOf(step);
@@ -155,27 +164,31 @@ class KnownWatches {
     if (zxid > 0) own.received.clear();
   }
 
-  #findSilent(own: ConnectionWatches, step: Step): void {
+  #findSilent(own: ConnectionWatches, answer: Pick<OtherAnswer, "index" | "f" | "zxid">): void {
+    const { index, f, zxid } = answer;
     const report = ({ step: setting, path, change }: Owed): void =>
       this.#promise.broken(
-        `the watch that ${nameOf(setting)} set did not report for ${path} ${describeChange(change)} before ${nameOf(step)} was answered at ${formatZxid(step.zxid)}`,
-        step.reply,
+        `the watch that ${nameOf(setting)} set did not report for ${path} ${describeChange(change)} before ${f} was answered at ${formatZxid(zxid)} (event ${index})`,
+        new EventReference(this.#history.events, index),
         [setting.reply, change.shownBy],
       );
-    if (own.firstOwed <= step.zxid) {
+    if (own.firstOwed <= zxid) {
       own.firstOwed = Infinity;
       for (const [key, owed] of own.owed) {
-        if (owed.change.zxid > step.zxid) own.firstOwed = Math.min(own.firstOwed, owed.change.zxid);
+        if (owed.change.zxid > zxid) own.firstOwed = Math.min(own.firstOwed, owed.change.zxid);
         else if (own.owed.delete(key)) report(owed);
       }
     }
-    for (const watch of own.standing.values())
+    for (const watch of own.standing.values()) {
+      // One event serves all watches of a connection.
+      const left = new Map<string, Zxid[]>();
       for (
         let owed = watch.owed[watch.next];
-        owed !== undefined && owed.change.zxid <= step.zxid;
+        owed !== undefined && owed.change.zxid <= zxid;
         owed = watch.owed[++watch.next]
       )
-        if (!own.received.has(`${eventOf[owed.change.type]} ${owed.path}`)) report(owed);
+        if (!hasReceived(own, owed, left)) report(owed);
+    }
   }
 
   #owe(own: ConnectionWatches, step: Step, kind: "data" | "children", path: string): void {
@@ -185,10 +198,12 @@ class KnownWatches {
     if (
       facts === undefined ||
       own.owed.has(key) ||
-      (step.op === "setWatches" && [...own.received].some((each) => each.endsWith(` ${path}`)))
+      (step.op === "setWatches" && [...own.received.keys()].some((each) => each.endsWith(` ${path}`)))
     )
       return;
+    const undated = facts.undated(kind);
     const changes = [
+      undated[firstThat(undated.length, (at) => undated[at]!.after! >= step.zxid)],
       changeAfter(kind === "children" ? facts.childChanges : facts.changes, step.zxid),
       kind === "data" ? this.#facts.endOfOwner(step.stat) : undefined,
     ];
@@ -208,10 +223,18 @@ class KnownWatches {
         )
       : [watched];
     const owed = paths.flatMap((path) => {
-      const { changes = [], childChanges = [] } = byPath.get(path) ?? {};
-      const later = [...changes, ...(isRecursive ? [] : childChanges)].filter(({ zxid }) => zxid > step.zxid);
+      const facts = byPath.get(path) ?? new PathFacts();
+      const later = [
+        ...facts.changes,
+        ...facts.undated("data"),
+        ...(isRecursive ? [] : [...facts.childChanges, ...facts.undated("children")]),
+      ].filter(({ after, zxid }) => (after === undefined ? zxid > step.zxid : after >= step.zxid));
       if (later.length === 0 || !this.#mayBeHidden(step, path, false))
-        return later.map((change) => ({ step, path, change }));
+        return [
+          ...new Map(later.map((change) => [`${change.zxid} ${change.type}`, change])).values(),
+        ].flatMap((change) =>
+          Array.from({ length: this.#facts.timesMade(path, change) }, () => ({ step, path, change })),
+        );
       this.#promise.notJudged("an ACL may hide them", later.length);
       return [];
     });
@@ -232,6 +255,20 @@ class KnownWatches {
     );
     return !isReadLater && (!isCreatedOpenly || this.#history.unreadable.has(path));
   }
+}
+
+/** Looks for the event of a change, and takes it out of `left`, which has the events that no earlier change has taken. */
+function hasReceived(
+  { received, lastEvent }: ConnectionWatches,
+  { path, change }: Owed,
+  left: Map<string, Zxid[]>,
+): boolean {
+  const key = `${eventOf[change.type]} ${path}`;
+  if (change.after !== undefined) return (lastEvent.get(key) ?? 0) > change.after;
+  if (!left.has(key)) left.set(key, [...(received.get(key) ?? [])]);
+  const zxids = left.get(key)!;
+  const at = zxids.findIndex((zxid) => zxid === change.zxid || zxid <= 0);
+  return at >= 0 && zxids.splice(at, 1).length > 0;
 }
 
 function kindsEndedBy(type: string): readonly string[] {

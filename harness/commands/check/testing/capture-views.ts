@@ -126,9 +126,13 @@ export function assertDamageIsHarmless(capture: Buffer, numRuns: number): void {
 export type PlantedFault = "stale read" | "lost write" | "missed event";
 
 /** Each way to plant one such fault in a history so that the history shows it. */
-function plantings(events: readonly Event[], fault: PlantedFault): readonly (() => readonly Event[])[] {
+function plantings(
+  events: readonly Event[],
+  fault: PlantedFault,
+  hasLogs: boolean,
+): readonly (() => readonly Event[])[] {
   if (fault === "missed event")
-    return events.flatMap(({ process, session, server }, at) => {
+    return events.flatMap(({ process, session, server, f, zxid = 0, value }, at) => {
       const next =
         process === "watches"
           ? events.find(
@@ -139,7 +143,17 @@ function plantings(events: readonly Event[], fault: PlantedFault): readonly (() 
                 (each.process === "sessions" || (each.type === "ok" && each.f !== "addAuth")),
             )
           : undefined;
-      return next?.type === "ok" && !["setWatches", "closeSession"].includes(next.f)
+      // The server deletes some znodes by itself. Then the event may be all that a history has of that change.
+      const isShown = (): boolean =>
+        hasLogs ||
+        f !== "NodeDeleted" ||
+        events.some(
+          (each, i) =>
+            i !== at &&
+            (each.zxid ?? 0) >= zxid &&
+            JSON.stringify(each.value).includes(JSON.stringify(fieldsOf(value)["path"])),
+        );
+      return next?.type === "ok" && !["setWatches", "closeSession"].includes(next.f) && isShown()
         ? [() => events.toSpliced(at, 1).map((event, index) => ({ ...event, index }))]
         : [];
     });
@@ -185,7 +199,7 @@ export function foundOf(
   count: number,
   logs?: string,
 ): { readonly found: number; readonly planted: number } {
-  const all = plantings(events, fault);
+  const all = plantings(events, fault, logs !== undefined);
   const tried = all.filter((_, at) => at % Math.ceil(all.length / count) === 0);
   return {
     found: tried.filter((plant) => violationsIn(plant(), logs).length > 0).length,
