@@ -138,7 +138,8 @@ class Parser {
       items.push(this.form(depth + 1));
     }
     this.at++;
-    return items;
+    // An array that grew has room for 16 more items, and a history has millions of short ones.
+    return items.slice();
   }
 
   #withoutMetadata(depth: number): Json {

@@ -55,7 +55,10 @@ export class EventList {
       event.f === "drain" && wasSet(event.value) ? { unordered: event.value } : event.value,
     );
     const { process, type, f } = event;
-    this.#events.push(Object.assign({ index: 0, time: 0, process, type, f, value }, event, { value }));
+    const own = { index: 0, time: 0, process, type, f, value };
+    for (const field in event)
+      if (!(field in own)) Object.assign(own, { [field]: event[field as keyof Evidence] });
+    this.#events.push(own);
     this.#places.push(place);
   }
 

@@ -48,7 +48,7 @@ function checkChanges(
   promise: PromiseCheck,
 ): void {
   for (const change of [...changes, ...childChanges]) {
-    if (change.shownBy !== undefined && facts.rulesOut(path, change))
+    if (change.shownBy !== undefined && facts.rulesOut(change))
       promise.broken(
         `${path} shows ${describeChange(change)}, but that transaction did something else`,
         change.shownBy,

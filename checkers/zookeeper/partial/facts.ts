@@ -11,6 +11,7 @@ import {
 } from "../../../model/sequential/znodes/index.ts";
 import { type Zxid, epochOf } from "../../../model/zxid.ts";
 import { firstAtLeast, firstThat } from "../../ascending.ts";
+import { groupBy } from "../../group-by.ts";
 import { EventReference } from "../../recorded-events.ts";
 import { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
@@ -24,6 +25,8 @@ export interface KnownChange {
   readonly type: ChangeType;
   /** If only two answers that differ show the change: the zxid of the first. Then `zxid` is that of the second. */
   readonly after?: Zxid;
+  /** How often its transaction made it, if all of that transaction is known. A multi can repeat a change. */
+  times?: number | undefined;
   /** The event that shows it; undefined if only a log does. */
   readonly shownBy: EventReference | undefined;
 }
@@ -85,6 +88,18 @@ export function changeAfter(changes: readonly KnownChange[], zxid: Zxid): KnownC
   return changes[firstThat(changes.length, (at) => changes[at]!.zxid > zxid)];
 }
 
+/** Gives each change the sum of the times of all entries for that change. */
+function addUpTimes(changes: readonly KnownChange[]): void {
+  for (let [from, to] = [0, 1]; from < changes.length; from = to++) {
+    while (changes[to]?.zxid === changes[from]!.zxid) to++;
+    if (to - from === 1) continue;
+    for (const same of groupBy(changes.slice(from, to), ({ type }) => type).values()) {
+      const sum = same.reduce((before, { times = 0 }) => before + times, 0);
+      for (const change of same) change.times = sum;
+    }
+  }
+}
+
 const typeOf = { create: "created", delete: "deleted", setData: "data" } as const;
 const typeOfBody: { readonly [type in TransactionBody["type"]]?: ChangeType } = {
   ...typeOf,
@@ -96,8 +111,8 @@ const typeOfBody: { readonly [type in TransactionBody["type"]]?: ChangeType } = 
 /** Collects the facts of a history by path: each Stat, write and watch event says something about one znode at one zxid. */
 export class HistoryFacts {
   readonly byPath: Map<string, PathFacts> = new Map();
-  /** For each transaction of which all is known: how often it made each change, by "type path". */
-  readonly #effects = new Map<Zxid, Map<string, number>>();
+  /** The transactions of which all is known. */
+  readonly #whole = new Set<Zxid>();
   readonly #known: Float64Array;
   /** By session: its acknowledged end. */
   readonly #ends = new Map<string, KnownChange>();
@@ -118,9 +133,11 @@ export class HistoryFacts {
     for (const own of this.byPath.values()) {
       for (const list of [own.changes, own.childChanges, own.presences, own.lists])
         list.sort((a, b) => a.zxid - b.zxid);
+      addUpTimes(own.changes);
+      addUpTimes(own.childChanges);
       own.sightings.sort((a, b) => a.step.zxid - b.step.zxid);
     }
-    this.#known = Float64Array.from(this.#effects.keys()).sort();
+    this.#known = Float64Array.from(this.#whole).sort();
   }
 
   /** The number of transactions of which all is known. */
@@ -149,13 +166,8 @@ export class HistoryFacts {
   }
 
   /** True if that transaction is known, and did not make this change. */
-  rulesOut(path: string, { zxid, type }: KnownChange): boolean {
-    return this.#effects.get(zxid)?.has(`${type} ${path}`) === false;
-  }
-
-  /** How often that transaction made this change, as far as is known. A multi can repeat it. */
-  timesMade(path: string, { zxid, type }: KnownChange): number {
-    return this.#effects.get(zxid)?.get(`${type} ${path}`) ?? 1;
+  rulesOut({ zxid, times = 0 }: KnownChange): boolean {
+    return times === 0 && this.#whole.has(zxid);
   }
 
   /** True if every transaction after one zxid and up to the other is known. */
@@ -180,8 +192,10 @@ export class HistoryFacts {
     const { changes, childChanges } = this.#of(path);
     const list = change.type === "children" ? childChanges : changes;
     const last = list.at(-1);
-    if (last?.zxid === change.zxid && last.type === change.type) return;
-    list.push(change);
+    const isRepeated = last?.zxid === change.zxid && last.type === change.type;
+    if (isRepeated && change.times === undefined) return;
+    if (isRepeated) last.times = (last.times ?? 0) + change.times!;
+    else list.push(change);
     if (change.type === "created" || change.type === "deleted")
       this.#change(parentPath(path), { ...change, type: "children" });
   }
@@ -192,17 +206,17 @@ export class HistoryFacts {
     changes: readonly (readonly [ChangeType, string])[],
     shownBy: EventReference | undefined,
   ): void {
-    const effects = new Map<string, number>();
-    const count = (key: string): unknown => effects.set(key, (effects.get(key) ?? 0) + 1);
-    for (const [type, path] of changes) {
-      this.#change(path, { zxid, type, shownBy });
-      count(`${type} ${path}`);
-      if (type !== "data") count(`children ${parentPath(path)}`);
-    }
-    for (const [path, type] of new Map(changes.map(([each, at]) => [at, each])))
-      this.#of(path).presences.push({ zxid, exists: type !== "deleted", shownBy });
     // If a log disagrees with an answer, the answer is the one to be refuted.
-    if (!this.#effects.has(zxid)) this.#effects.set(zxid, effects);
+    const times = this.#whole.has(zxid) ? undefined : 1;
+    this.#whole.add(zxid);
+    for (const [type, path] of changes) {
+      this.#change(path, { zxid, type, shownBy, times });
+      const { presences } = this.#of(path);
+      // Only the last change of a znode in a multi counts. The entries of one transaction share their reference.
+      const last = presences.at(-1);
+      if (last?.zxid === zxid && last.shownBy === shownBy) presences.pop();
+      presences.push({ zxid, exists: type !== "deleted", shownBy });
+    }
   }
 
   #logged({ header: { zxid }, body }: Transaction): void {

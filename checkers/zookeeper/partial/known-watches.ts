@@ -233,7 +233,7 @@ class KnownWatches {
         return [
           ...new Map(later.map((change) => [`${change.zxid} ${change.type}`, change])).values(),
         ].flatMap((change) =>
-          Array.from({ length: this.#facts.timesMade(path, change) }, () => ({ step, path, change })),
+          Array.from({ length: Math.max(1, change.times ?? 1) }, () => ({ step, path, change })),
         );
       this.#promise.notJudged("an ACL may hide them", later.length);
       return [];
