@@ -455,6 +455,26 @@ it("lets a server lead one that has a later zxid in an older epoch", () => {
   ).toBe("holds");
 });
 
+it("lets a leader serve on the acknowledgement of a learner that left before UPTODATE", () => {
+  // Stock 3.9.6 on a busy machine.
+  const verdictWith = (...acknowledgement: readonly string[]): string => {
+    const record = recordOf([
+      ...oneIsOpen.slice(0, 5),
+      ...acknowledgement,
+      "1>2 2.2 FOLLOWERINFO 0 server=1",
+      "2>1 2.2 LEADERINFO 100000000",
+      "1>2 2.2 ACKEPOCH 0 epoch=0",
+      "3>2 2.1 close",
+      "2>1 2.2 DIFF 0",
+      "2>1 2.2 PROPOSAL 100000001",
+      "2>1 2.2 NEWLEADER 100000000",
+    ]);
+    return checkConformance(record, { voters: 3 }).verdict;
+  };
+  expect(verdictWith("3>2 2.1 ACK 100000000")).toBe("holds");
+  expect(verdictWith()).toBe("violated");
+});
+
 it("keeps judging the broadcast after the ensemble has changed, and says how much", () => {
   const end = {
     timeMs: recorded[indexOf(({ type }) => type === "COMMIT")]!.timeMs,

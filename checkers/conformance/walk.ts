@@ -329,7 +329,10 @@ class Walker {
     // A leader takes time to notice that it has lost its quorum. Until then it serves its remaining learners, and then logs
     // requests that it sends to nobody.
     const left = this.#learnersOf(i).length;
-    if (left + 1 < this.#quorum && !this.#record.continues(i, this.#servers.epochOf(i), this.#at)) {
+    // An acknowledgement of NEWLEADER counts even if its sender leaves before UPTODATE (`Leader.waitForNewLeaderAck`).
+    if (this.#record.continues(i, this.#servers.epochOf(i), this.#at) || left + 1 >= this.#quorum)
+      this.#servers.takes("LeaderProcessACKLD", i, j);
+    else {
       this.#serveUntold(i);
       if (left === 0) this.#settle(i);
     }
