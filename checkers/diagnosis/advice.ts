@@ -21,7 +21,7 @@ export function adviceOn(
   servers: readonly ExaminedServer[],
   suspect: ReadonlySet<string>,
   voters: number | undefined,
-  isOneEnsemble: boolean,
+  { isOneEnsemble, hasLoss }: { readonly isOneEnsemble: boolean; readonly hasLoss: boolean },
 ): Advice {
   const disks = servers.filter(({ disk }) => disk !== undefined);
   const none = { newest: [], source: undefined, replaceable: [], broken: [], steps: [] };
@@ -61,6 +61,11 @@ export function adviceOn(
   const missing = (voters ?? servers.length) - disks.length;
   const sentences = [
     first,
+    ...(hasLoss
+      ? [
+          "Some writes are on none of these disks. Look for a newer disk or a backup before you replace anything.",
+        ]
+      : []),
     ...(others.length === 0
       ? [`Do not wipe ${source.name} before you have compared it with the other servers.`]
       : [

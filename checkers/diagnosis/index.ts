@@ -75,12 +75,13 @@ export function diagnose(given: readonly GivenServer[], options: DiagnosisOption
     checkOneEnsemble(servers),
     disks.length === 0 ? [] : checkTransactionLogs(disks, options),
   ];
+  const forgotten = checkNothingForgotten(servers, voters);
   const { unread = [] } = options;
   const checks = [
     checkStarts(servers),
     checkServes(servers),
     ensemble,
-    checkNothingForgotten(servers, voters),
+    forgotten,
     ...withLikelyIssues(
       [...ofDisks, ...(logs.length === 0 ? [] : judged.verdicts.filter((each) => !isGuess(each)))],
       judged.findings,
@@ -96,7 +97,10 @@ export function diagnose(given: readonly GivenServer[], options: DiagnosisOption
           } as const,
         ]),
   ];
-  const advice = adviceOn(servers, suspectsIn(ofDisks), voters, ensemble.verdict === "holds");
+  const advice = adviceOn(servers, suspectsIn(ofDisks), voters, {
+    isOneEnsemble: ensemble.verdict === "holds",
+    hasLoss: forgotten.verdict === "violated",
+  });
   const source = servers.find(({ name }) => name === (advice.source ?? advice.newest[0]));
   const isWrong = checks.some(({ verdict }) => verdict === "violated");
   return {

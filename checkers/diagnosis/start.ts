@@ -39,7 +39,7 @@ export function reasonOf(problem: Problem): string {
   return `${fileName(file)}${offset === undefined ? "" : `, byte ${offset}`}: ${reason}`;
 }
 
-/** Follows QuorumPeerConfig.setupMyId, FileTxnSnapLog.restore and QuorumPeer.loadDataBase. O(records). */
+/** Follows QuorumPeerConfig.setupMyId, FileTxnSnapLog.restore and QuorumPeer.start. O(records). */
 export function predictStart(disk: ServerDisk, conditions: StartConditions): StartOutlook {
   const { release, needsId } = conditions;
   const logs = allLogs(disk);
@@ -62,6 +62,15 @@ export function predictStart(disk: ServerDisk, conditions: StartConditions): Sta
   if (ofId !== undefined) return ofId;
   if (disk.id === undefined && needsId)
     return { starts: "no", kind: "myid", file: undefined, reason: "it has no file myid" };
+  const members = new Set(
+    [...(disk.configurations ?? []).join("\n").matchAll(/^\s*server\.(\d+)\s*[=:]/gm)].map(([, id]) =>
+      Number(id),
+    ),
+  );
+  if (disk.id !== undefined && members.size > 1 && !members.has(disk.id)) {
+    const reason = `its myid is ${disk.id}, and its configuration has no server.${disk.id}`;
+    return { starts: "no", kind: "myid", file: undefined, reason };
+  }
 
   const tried = disk.snapshots.filter(({ isSkipped }) => isSkipped !== true);
   const snapshot = tried.findLast(

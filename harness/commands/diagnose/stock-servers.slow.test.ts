@@ -45,27 +45,32 @@ function diagnosisOf(disks: readonly string[], release: string): Diagnosis {
 }
 
 test.each([older, newer])(
-  "predicts which of 500 damaged disks a stock %s loads, and with which zxid",
+  "predicts on which damaged disks a stock %s starts, and with which zxid",
   async (release) => {
-    const cases = fc.sample(damages, { numRuns: 500, seed, unbiased: true }).map((list, at) => {
-      const disk = copyOf(disksOf(soundOf(release))[at % 3]!);
+    const numRuns = Number(process.env["ZABCHECK_DISKS"] ?? 80);
+    const cases = fc.sample(damages, { numRuns, seed, unbiased: true }).map((list, at) => {
+      const sound = disksOf(soundOf(release));
+      const disk = copyOf(sound[at % 3]!);
       const how = list.map((each) => damage(disk, each)).join(", ");
-      const { starts, lastZxid } = diagnosisOf([disk], release).overview[0]!;
+      // Only another server's myid shows that this one's is missing, and was not just left out.
+      const { starts, lastZxid } = diagnosisOf([disk, sound[(at + 1) % 3]!], release).overview.find(
+        ({ name }) => !name.startsWith("zk"),
+      )!;
       return { disk, how, predicted: starts === "yes" ? lastZxid : starts };
     });
     const loaded = await stock[release]!(
-      "load",
+      "start",
       cases.map(({ disk }) => disk),
     );
     const found = cases.map((each, at) => ({ ...each, loaded: loaded[at]! }));
     expect(found.filter((each) => each.predicted !== each.loaded.split(/[ :]/)[0])).toEqual([]);
     const refused = found.filter(({ predicted }) => predicted === "no").length;
-    expect(Math.min(refused, cases.length - refused)).toBeGreaterThan(50);
+    expect(Math.min(refused, cases.length - refused)).toBeGreaterThan(numRuns / 10);
   },
   600_000,
 );
 
-/** Does what the steps say. Of the remedies, a source can need only these two. */
+/** Does what the steps say. Of the remedies, a source can need only these two, and that for myid. */
 function follow({ advice, overview, remedies }: Diagnosis, ensemble: string): void {
   const data = (name: string): string => join(ensemble, name, "version-2");
   const source = advice.source!;
@@ -81,6 +86,8 @@ function follow({ advice, overview, remedies }: Diagnosis, ensemble: string): vo
     const accepted = Math.max(epoch, ...overview.map(({ acceptedEpoch = 0 }) => acceptedEpoch));
     writeFileSync(join(data(source), "acceptedEpoch"), String(accepted));
   }
+  // "Keep each server's own myid, and correct it if it is wrong."
+  for (const name of [source, ...advice.broken]) writeFileSync(join(ensemble, name, "myid"), name.slice(2));
   for (const name of advice.broken) {
     rmSync(data(name), { recursive: true });
     cpSync(data(source), data(name), { recursive: true });

@@ -17,7 +17,7 @@ import org.apache.zookeeper.util.ServiceUtils;
 
 /** Runs stock servers in one JVM, as ZooKeeper's own tests do. An ensemble is a folder with zk1, zk2 and zk3. */
 public class StockServers {
-  /** `write|serve ENSEMBLE...` or `load|purge DISK...`. Prints one line for each folder. */
+  /** `write|serve ENSEMBLE...` or `start|load|purge DISK...`. Prints one line for each folder. */
   public static void main(String[] args) {
     ServiceUtils.setSystemExitProcedure(code -> {
       throw new IllegalStateException("exit " + code);
@@ -29,6 +29,7 @@ public class StockServers {
         answer = switch (args[0]) {
           case "write" -> write(folder);
           case "serve" -> serve(folder);
+          case "start" -> startAlone(folder);
           case "purge" -> purge(folder);
           default -> load(folder);
         };
@@ -69,6 +70,19 @@ public class StockServers {
     return "serves " + String.join(" ", common);
   }
 
+  /** Starts one server, whose peers are down. Returns its last zxid once it looks for a leader. */
+  static String startAlone(File disk) throws Exception {
+    Member member = new Member();
+    QuorumPeerConfig config = configOf(disk, settings());
+    Thread thread = new Thread(() -> member.run(config));
+    thread.start();
+    while (thread.isAlive() && (member.peer() == null || !member.peer().isAlive())) Thread.sleep(2);
+    if (member.failure != null) throw member.failure;
+    String zxid = "0x" + Long.toHexString(member.peer().getLastLoggedZxid());
+    member.peer().shutdown();
+    return zxid;
+  }
+
   /** The step of QuorumPeer.start that reads the disk. Returns the last zxid and the znodes. */
   static String load(File disk) throws Exception {
     QuorumPeer peer = new QuorumPeer();
@@ -92,7 +106,7 @@ public class StockServers {
     return names;
   }
 
-  static List<Member> start(File ensemble) throws Exception {
+  static Properties settings() throws Exception {
     Properties settings = new Properties();
     settings.put("tickTime", "1000");
     settings.put("initLimit", "20");
@@ -107,11 +121,21 @@ public class StockServers {
       settings.put("server." + id, "127.0.0.1:" + ports[0] + ":" + ports[1] + ";127.0.0.1:" + ports[2]);
     }
     for (ServerSocket socket : reserved) socket.close();
+    return settings;
+  }
+
+  static QuorumPeerConfig configOf(File disk, Properties settings) throws Exception {
+    settings.put("dataDir", disk.getPath());
+    QuorumPeerConfig config = new QuorumPeerConfig();
+    config.parseProperties(settings);
+    return config;
+  }
+
+  static List<Member> start(File ensemble) throws Exception {
+    Properties settings = settings();
     List<Member> members = new ArrayList<>();
     for (int id = 1; id <= 3; id++) {
-      settings.put("dataDir", new File(ensemble, "zk" + id).getPath());
-      QuorumPeerConfig config = new QuorumPeerConfig();
-      config.parseProperties(settings);
+      QuorumPeerConfig config = configOf(new File(ensemble, "zk" + id), settings);
       Member member = new Member();
       members.add(member);
       new Thread(() -> member.run(config)).start();
@@ -127,6 +151,8 @@ public class StockServers {
   }
 
   static class Member extends QuorumPeerMain {
+    volatile Exception failure;
+
     QuorumPeer peer() {
       return quorumPeer;
     }
@@ -140,7 +166,7 @@ public class StockServers {
       try {
         runFromConfig(config);
       } catch (Exception error) {
-        error.printStackTrace();
+        failure = error;
       }
     }
   }

@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import fc from "fast-check";
@@ -10,7 +10,7 @@ const program = "harness/commands/diagnose/testing/StockServers.java";
 
 /** Runs a command of StockServers.java on each folder, and returns the answers. */
 export type StockServers = (
-  command: "write" | "serve" | "load" | "purge",
+  command: "write" | "serve" | "start" | "load" | "purge",
   folders: readonly string[],
   jvmOptions?: readonly string[],
 ) => Promise<readonly string[]>;
@@ -42,11 +42,13 @@ export function disksOf(ensemble: string): readonly string[] {
   return [1, 2, 3].map((id) => join(ensemble, `zk${id}`));
 }
 
-/** Makes three data directories that have only their myid. */
+/** Makes three data directories that have only their myid and zoo.cfg. */
 export function emptyEnsemble(ensemble: string): string {
   disksOf(ensemble).forEach((disk, at) => {
     mkdirSync(disk, { recursive: true });
     writeFileSync(join(disk, "myid"), `${at + 1}\n`);
+    // Only zabcheck reads it: the servers get the same members with free ports.
+    writeFileSync(join(disk, "zoo.cfg"), [1, 2, 3].map((id) => `server.${id}=zk${id}:2888:3888\n`).join(""));
   });
   return ensemble;
 }
@@ -70,17 +72,21 @@ export const damages: fc.Arbitrary<readonly FileDamage[]> = fc.array(
 
 /** Damages one file of a data directory, and says how. */
 export function damage(disk: string, { kind, file, other, at, bit }: FileDamage): string {
-  const folder = join(disk, "version-2");
-  const names = readdirSync(folder).toSorted();
+  const names = [
+    ...readdirSync(join(disk, "version-2"))
+      .toSorted()
+      .map((name) => join("version-2", name)),
+    ...(existsSync(join(disk, "myid")) ? ["myid"] : []),
+  ];
   const [name, second] = [names[file % names.length]!, names[other % names.length]!];
-  const path = join(folder, name);
+  const path = join(disk, name);
   const bytes = readFileSync(path);
   // Most of a log is padding.
   const offset = at % (bytes.findLastIndex((byte) => byte !== 0) + 16);
   if (kind === "delete") rmSync(path);
   else if (kind === "swap") {
-    writeFileSync(path, readFileSync(join(folder, second)));
-    writeFileSync(join(folder, second), bytes);
+    writeFileSync(path, readFileSync(join(disk, second)));
+    writeFileSync(join(disk, second), bytes);
   } else if (kind === "cut" || kind === "empty")
     writeFileSync(path, bytes.subarray(0, kind === "cut" ? offset : 0));
   else if (offset < bytes.length) {
