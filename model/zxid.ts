@@ -28,6 +28,11 @@ export function hexZxid(zxid: Zxid): string {
   return `0x${zxid.toString(16)}`;
 }
 
+/** Both forms, for operators who compare a sentence with a server's log: "1:10 (0x10000000a)". */
+export function formatLoggedZxid(zxid: Zxid): string {
+  return `${formatZxid(zxid)} (${hexZxid(zxid)})`;
+}
+
 /** Reads what `formatZxid` or `hexZxid` wrote; NaN for anything else. */
 export function parseZxid(text: string): Zxid {
   const [, epoch, counter] = /^(\d{1,6}):(\d{1,10})$/.exec(text) ?? [];

@@ -1,4 +1,4 @@
-import { formatZxid } from "../../model/index.ts";
+import { formatLoggedZxid } from "../../model/index.ts";
 import { refusalKinds } from "./refusals.ts";
 import { type ExaminedServer, namesOf } from "./server.ts";
 
@@ -47,7 +47,7 @@ export function adviceOn(
     start?.starts === "no" && refusalKinds[start.kind].isLossless && !suspect.has(name);
   const source = newest.find(isSound) ?? newest.find(isMendable);
   const broken = disks.filter((each) => each !== source && !isSound(each));
-  const first = `${namesOf(newest)} ${newest.length === 1 ? "has" : "have"} the newest zxid, ${formatZxid(zxid)}.`;
+  const first = `${namesOf(newest)} ${newest.length === 1 ? "has" : "have"} the newest zxid, ${formatLoggedZxid(zxid)}.`;
   const named = { ...none, newest: newest.map(({ name }) => name) };
   if (source === undefined)
     return {

@@ -1,4 +1,4 @@
-import { type ServerDisk, ZnodeTree, type Zxid, formatZxid } from "../../model/index.ts";
+import { type ServerDisk, ZnodeTree, type Zxid, formatLoggedZxid } from "../../model/index.ts";
 import { treeDifferences } from "../transaction-logs/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { verdictOnProblems } from "./members.ts";
@@ -34,10 +34,10 @@ export function checkNothingForgotten(
     worst === undefined
       ? []
       : [
-          `transactions were lost: ${worst.text} ${formatZxid(worst.zxid)}, and no server has more than ${formatZxid(newest)}`,
+          `transactions were lost: ${worst.text} ${formatLoggedZxid(worst.zxid)}, and no server has more than ${formatLoggedZxid(newest)}`,
         ],
     claims.length,
-    `no log names a zxid after ${formatZxid(newest)}`,
+    `no log names a zxid after ${formatLoggedZxid(newest)}`,
   );
   // A committed transaction is on a majority, so a majority of the servers must show it.
   const isMajority =
@@ -49,7 +49,7 @@ export function checkNothingForgotten(
   return {
     ...rest,
     verdict: "unknown",
-    detail: `${worst.text} ${formatZxid(worst.zxid)}, and what was given ends at ${formatZxid(newest)}; another server may have the rest`,
+    detail: `${worst.text} ${formatLoggedZxid(worst.zxid)}, and what was given ends at ${formatLoggedZxid(newest)}; another server may have the rest`,
   };
 }
 

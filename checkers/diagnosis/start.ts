@@ -3,7 +3,7 @@ import {
   type SnapshotFile,
   type Zxid,
   epochOf,
-  formatZxid,
+  formatLoggedZxid,
   includesChange,
   recordBytesUsualMax,
 } from "../../model/index.ts";
@@ -101,7 +101,7 @@ export function predictStart(disk: ServerDisk, conditions: StartConditions): Sta
           starts: "no",
           kind: "epoch",
           file: disk.currentEpoch?.path,
-          reason: `its epoch ${written} is older than its last zxid, ${formatZxid(zxid)}`,
+          reason: `its epoch ${written} is older than its last zxid, ${formatLoggedZxid(zxid)}`,
         }
       : undefined) ??
     refusedFor("acceptedEpoch", "epoch") ??
@@ -172,7 +172,7 @@ function replayLogs(
           starts: "no",
           kind: "hole",
           file,
-          reason: `${formatZxid(from)} follows ${formatZxid(last)}`,
+          reason: `${formatLoggedZxid(from)} follows ${formatLoggedZxid(last)}`,
         };
       last = Math.max(last ?? 0, to);
     }

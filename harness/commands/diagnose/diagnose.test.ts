@@ -159,7 +159,7 @@ describe("diagnose", () => {
   });
 
   const srvr = (mode: string): string =>
-    `Zookeeper version: 3.8.4-9316c2a, built on 2024-02-12 22:16 UTC\nLatency min/avg/max: 0/0.0/0\nZxid: 1:4\nMode: ${mode}\nNode count: 5\n`;
+    `Zookeeper version: 3.8.4-9316c2a, built on 2024-02-12 22:16 UTC\nLatency min/avg/max: 0/0.0/0\nZxid: 0x100000004\nMode: ${mode}\nNode count: 5\n`;
   const mntr = (mode: string): string =>
     `zk_version\t3.8.4-9316c2a, built on 2024-02-12 22:16 UTC\nzk_server_state\t${mode}\nzk_znode_count\t5\n`;
   const conf = (last: number): string =>

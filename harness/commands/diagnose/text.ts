@@ -1,7 +1,7 @@
 import { basename } from "node:path";
 import type { Diagnosis } from "../../../checkers/index.ts";
 import { isDiskFile } from "../../../clusters/index.ts";
-import { formatZxid, parseZxid } from "../../../model/index.ts";
+import { formatLoggedZxid, parseZxid } from "../../../model/index.ts";
 import { allVerdictLines } from "../../terminal/verdicts.ts";
 import type { GivenFiles } from "./given-files.ts";
 
@@ -64,7 +64,7 @@ export function serverTable({ overview }: Diagnosis): readonly (readonly string[
           id,
           currentEpoch,
           acceptedEpoch,
-          lastZxid && `${formatZxid(parseZxid(lastZxid))} (${lastZxid})`,
+          lastZxid && formatLoggedZxid(parseZxid(lastZxid)),
           znodes,
           lastRole,
           starts && `${starts === "no" ? "NO" : starts} (${release})`,
