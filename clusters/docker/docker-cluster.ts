@@ -243,13 +243,14 @@ export class DockerCluster implements Cluster {
           member.diskWatch = new DiskWatch(this.#engine, member.plan, this.#diskRecord);
       const servers = new Set(this.servers);
       const startServer = (member: DockerServer): Promise<void> | undefined =>
-        servers.has(member.name) ? member.startServer() : undefined;
+        servers.has(member.name) && !member.started ? member.startServer() : undefined;
       if (this.#interposer === undefined) {
         await all(this.#members, (member) => Promise.all([member.openSide(), startServer(member)]));
       } else {
         // A connection that is made before the interposer exists would bypass it.
         await all(this.#members, (member) => member.openSide());
         await this.#interposer.start(this.#interposed());
+        if (this.#prepared.has("messages")) await this.#startFirst(this.#member(this.voters.at(-1)!));
         await all(this.#members, (member) => Promise.resolve(startServer(member)));
       }
       this.#progress(`servers started after ${seconds()} s`);
@@ -266,6 +267,18 @@ export class DockerCluster implements Cluster {
       await this.stop().catch(() => undefined);
       throw error;
     }
+  }
+
+  /**
+   * Of two equal servers, the one with the higher number wins an election. Schedules rely on that, so their first leader must
+   * be the last voter, even on a busy machine.
+   */
+  async #startFirst(member: DockerServer): Promise<void> {
+    await member.startServer();
+    const deadline = performance.now() + startTimeoutDefaultMs;
+    const isStarting = async (): Promise<boolean> =>
+      (await this.#statusOf(member)) === undefined && (await member.state()).running;
+    while (performance.now() < deadline && (await isStarting())) await sleep(pollMs);
   }
 
   async #create(): Promise<void> {

@@ -51,6 +51,10 @@ export function awaitBreak(server: string, orMs?: number): ScheduleStep {
   return { do: "await break", server, ...patience(orMs) };
 }
 
+export function continueOn(server: string): ScheduleStep {
+  return { do: "continue", server };
+}
+
 export function awaitRole(server: string, role: AwaitedRole, orMs?: number): ScheduleStep {
   return { do: "await role", server, role, ...patience(orMs) };
 }

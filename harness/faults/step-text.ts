@@ -99,7 +99,7 @@ const forms: readonly (readonly [example: string, pattern: string, parse: (parts
       `wait for break(?: on ${server})?${orTime}`,
       ([target, time]) => step.awaitBreak(target ?? "all", optionalTime(time)),
     ],
-    ["continue A", `continue(?: ${server})?`, ([target]) => ({ do: "continue", server: target ?? "all" })],
+    ["continue A", `continue(?: ${server})?`, ([target]) => step.continueOn(target ?? "all")],
     [
       "wait for ACK from A to L or 5s",
       `wait for ${messages}${orTime}`,

@@ -1,3 +1,4 @@
+import type { Breakpoint } from "../breakpoint.ts";
 import { electionSources } from "../fast-leader-election/sources.ts";
 import type { Source } from "../specification/index.ts";
 import { javaSource, zabPaper } from "../zookeeper-sources.ts";
@@ -48,4 +49,21 @@ export const sources: { readonly [action: string]: readonly Source[] } = {
   NoticeLostQuorum: [lead],
   DiskError: [log, javaSource("ZooKeeperCriticalThread.handleException", 48)],
   ReadWithoutLeader: [javaSource("quorum/ReadOnlyZooKeeperServer.startup", 74)],
+};
+
+/** For each action that no message reveals: where a real server must stop or fail to take it. */
+export const breakpoints: { readonly [action: string]: Breakpoint } = {
+  DiskErrorInGetEpochToPropose: { method: "QuorumPeer.setAcceptedEpoch", fails: "at once" },
+  CrashInLoadData: { method: "FileSnap.serialize", at: "after getOutputStream" },
+  QueueNewLeader: { method: "LearnerHandler.run", at: "after syncFollower" },
+  AckProposalBeforeNewLeader: { method: "Learner.syncWithLeader", at: "before writePacket" },
+  CrashInNewLeader: { method: "Learner.syncWithLeader", at: "before setCurrentEpoch" },
+  DiskErrorInNewLeader: { method: "FileTxnLog.commit", fails: "at once" },
+  ProposeInStartZkServer: { method: "Leader.startZkServer", at: "after startup" },
+  LeaderSyncRequestProcessor: { method: "SyncRequestProcessor.run", at: "before append" },
+  SyncRequestProcessor: { method: "SyncRequestProcessor.run", at: "before append" },
+  CommitProcessor: { method: "CommitProcessor.processWrite" },
+  OrphanedCommitProcessor: { method: "CommitProcessor.processWrite" },
+  StartSnapshotThread: { method: "FileTxnSnapLog.save", at: "before serialize" },
+  DiskError: { method: "FileTxnLog.append", fails: "at once" },
 };

@@ -1,5 +1,5 @@
 import type { Server } from "../../../model/index.ts";
-import { serversIn, type Moment } from "./moments.ts";
+import { elections, serversIn, type Moment } from "./moments.ts";
 
 /** Maps the model's servers to the letters of a schedule. */
 export type Letters = ReadonlyMap<Server, string>;
@@ -17,7 +17,7 @@ export function lettersFor(moments: readonly Moment[]): Letters | undefined {
     [one, other],
     [other, one],
   ] as const;
-  const ties = moments.filter(({ action }) => action === "Elect").filter(isTie);
+  const ties = moments.filter(({ action }) => elections.has(action)).filter(isTie);
   const rising = candidates.find((followers) => {
     const order = [...followers, leader];
     return ties.every(({ servers: [winner, loser] }) => order.indexOf(winner!) > order.indexOf(loser!));

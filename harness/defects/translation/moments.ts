@@ -20,6 +20,9 @@ export interface Moment {
   readonly after: ZooKeeperState;
 }
 
+/** The actions in which the second server elects the first. */
+export const elections: ReadonlySet<string> = new Set(["Elect", "CrashInLoadData", "CrashInDiscovery"]);
+
 type Step = Pick<Moment, "action" | "parameters">;
 
 /** The replacement for a step that stock servers cannot take; undefined if they can take it as it is. */
@@ -58,13 +61,18 @@ function crashOf(server: Server): Step {
 }
 
 /** Whether a server is killed before it has logged what its leader sent. */
-export function endsUnlogged({ action, servers, before }: Moment, server: Server): boolean {
+export function endsUnlogged({ action, servers, before, after }: Moment, server: Server): boolean {
   if (servers[0] !== server) return false;
   const peer = before.peer[server];
   return (
-    action === "CrashInNewLeader" ||
+    (action === "CrashInNewLeader" && hasNewEpoch(after, server)) ||
     (action === "Crash" && peer.state === "FOLLOWING" && peer.queuedRequests.length > 0)
   );
+}
+
+/** Whether a server has written the epoch that it accepted as its current one. */
+export function hasNewEpoch({ disk }: ZooKeeperState, server: Server): boolean {
+  return disk[server].currentEpoch === disk[server].acceptedEpoch;
 }
 
 /** Whether a server was started, and has not met a leader since. */

@@ -24,8 +24,10 @@ test.each(reproductions.filter(({ reproduction }) => reproduction.steps === "fro
 );
 
 test("says what stock servers cannot be made to do", async () => {
-  expect(await translationOf("ZOOKEEPER-4685")).toEqual({
-    obstacle: "nothing makes a stock server take the step AckProposalBeforeNewLeader",
+  expect(await translationOf("unwritten-epoch")).toEqual({
+    obstacle: expect.stringMatching(
+      /lack the step DiskErrorInGetEpochToPropose.*'fail QuorumPeer.setAcceptedEpoch/,
+    ),
   });
 }, 120_000);
 

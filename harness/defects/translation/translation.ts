@@ -1,10 +1,13 @@
 import type { Counterexample } from "../../../checkers/exploration/index.ts";
-import type { Parameters, Server } from "../../../model/index.ts";
-import { zookeeperModel, type ZooKeeperState } from "../../../model/zookeeper/index.ts";
+import type { Breakpoint, Parameters, Server } from "../../../model/index.ts";
+import { breakpoints, zookeeperModel, type ZooKeeperState } from "../../../model/zookeeper/index.ts";
+import { formatStep } from "../../faults/step-text.ts";
 import type { ScheduleStep } from "../../faults/step.ts";
 import { lettersFor, type Letters } from "./letters.ts";
 import {
+  elections,
   endsUnlogged,
+  hasNewEpoch,
   isLooking,
   momentsOf,
   serves,
@@ -62,14 +65,17 @@ const forgetting: readonly ScheduleStep[] = [...restart, ...restart];
 
 const logThread = "SyncThread";
 
+const tornWrite: Breakpoint = { method: "FileTxnLog.commit", fails: "after a short write" };
+
 /** What happens to servers that would otherwise continue on their own. */
-const meetings: ReadonlySet<string> = new Set(["Elect", "FollowLeader"]);
 const outside: ReadonlySet<string> = new Set([
-  ...meetings,
+  ...elections,
+  "FollowLeader",
   "Crash",
   "CrashInNewLeader",
   "Depart",
   "DiskError",
+  "DiskErrorInNewLeader",
   "Upgrade",
 ]);
 
@@ -139,21 +145,83 @@ class Translator {
       case "OrphanedSyncRequestProcessor":
         this.#say({ do: "release thread", thread: logThread, server: this.#name(one) }, silently);
         return;
+      case "AckProposalBeforeNewLeader":
+        this.#stopInNewLeader(moment);
+        // A release with the fix acknowledges nothing before that line.
+        this.#say(step.awaitMessage(["ACK"], this.#name(one), this.#name(other), lateMs));
+        return this.#say(step.continueOn(this.#name(one)));
       case "CrashInNewLeader":
-        // The epoch is on disk by then.
-        this.#keepFromLogging(moment, at);
-        this.#say(
-          step.pass("NEWLEADER", this.#name(other), this.#name(one)),
-          step.awaitMessage(["ACK"], this.#name(one), this.#name(other)),
-        );
-        this.#silent.clear();
+        if (hasNewEpoch(after, one)) {
+          this.#keepFromLogging(moment, at);
+          this.#say(
+            step.pass("NEWLEADER", this.#name(other), this.#name(one)),
+            step.awaitMessage(["ACK"], this.#name(one), this.#name(other)),
+          );
+          // Differs: the real server has written all files but the epoch, and the model's may have written fewer.
+        } else this.#stopInNewLeader(moment);
         return this.#lose(moment, at, one, true);
+      case "DiskErrorInNewLeader":
+        this.#stopInNewLeader(moment);
+        return this.#lose(moment, at, one, false);
+      case "DiskError":
+        this.#failLog(moment);
+        return this.#lose(moment, at, one, false);
+      case "CrashInLoadData":
+      case "CrashInDiscovery":
+        return this.#killElected(moment);
       case "Crash":
       case "Depart":
+        this.#settle(moment.before);
         return this.#lose(moment, at, one, action === "Crash");
-      default:
-        throw new Obstacle(`nothing makes a stock server take the step ${action}`);
+      default: {
+        const breakpoint = breakpoints[action];
+        const byHand = breakpoint && formatStep(step.breakAt(breakpoint, this.#name(one)));
+        const hint = byHand === undefined ? "" : `; a schedule by hand can use '${byHand}'`;
+        throw new Obstacle(`schedules from the model lack the step ${action}${hint}`);
+      }
     }
+  }
+
+  /** A follower gets NEWLEADER, and comes as far as the action's breakpoint. */
+  #stopInNewLeader({ action, servers: [follower, leader] }: Moment): void {
+    const [from, to] = [this.#name(leader!), this.#name(follower!)];
+    this.#dropPasses(from, to);
+    this.#say(step.breakAt(breakpoints[action]!, to), step.pass("NEWLEADER", from, to), step.awaitBreak(to));
+  }
+
+  /** The log thread waits with a transaction (`keepFromLogging`), and now fails to write it. */
+  #failLog({ before, servers: [server], parameters: [, leaves] }: Moment): void {
+    const name = this.#name(server!);
+    if (before.peer[server!].state === "LEADING")
+      throw new Obstacle("schedules from the model lack the step DiskError for a leader");
+    this.#say(step.awaitBreak(name));
+    this.#settle(before);
+    const failure = leaves === "nothing" ? breakpoints["DiskError"]! : tornWrite;
+    this.#say(step.breakAt(failure, name), step.continueOn(name), step.awaitBreak(name));
+  }
+
+  /** A server is elected, and killed before it has synchronized its follower. */
+  #killElected({ action, servers, parameters: [, , isAccepted] }: Moment): void {
+    const [leader, follower] = servers as readonly [Server, Server];
+    const [from, to] = [this.#name(leader), this.#name(follower)];
+    const last =
+      isAccepted === true
+        ? ({ types: ["ACKEPOCH"], from: to, to: from } as const)
+        : ({ types: ["LEADERINFO"], from, to } as const);
+    const breakpoint = breakpoints[action];
+    this.#say(breakpoint === undefined ? { do: "hold", ...last } : step.breakAt(breakpoint, from));
+    for (const server of servers) this.#bringBack(server);
+    this.#say(breakpoint === undefined ? { do: "await message", ...last } : step.awaitBreak(from));
+    this.#kill(leader);
+    this.#cut(follower);
+    if (breakpoint === undefined) this.#say({ do: "release", ...last });
+  }
+
+  /** Passing NEWLEADER releases everything before it. A release with the fix may send different messages. */
+  #dropPasses(from: string, to: string): void {
+    const isPassed = (last: ScheduleStep): boolean =>
+      last.do === "pass" && last.from === from && last.to === to;
+    while (isPassed(this.#steps.at(-1)!)) this.#steps.pop();
   }
 
   /** Servers find each other, up to the first message of the synchronization. */
@@ -177,11 +245,7 @@ class Translator {
         thread: "CommitProcessor",
         server: to,
       });
-    const isPassed = (last: ScheduleStep): boolean =>
-      last.do === "pass" && last.from === from && last.to === to;
-    // Each connection has one, and passing it releases everything before it. A release with the fix may send different
-    // messages.
-    if (type === "NEWLEADER") while (isPassed(this.#steps.at(-1)!)) this.#steps.pop();
+    if (type === "NEWLEADER") this.#dropPasses(from, to);
     this.#say(step.pass(type, from, to));
     this.#silent.add(follower);
     // The follower acknowledges it once more. The leader ignores that, and the model leaves it out.
@@ -200,7 +264,12 @@ class Translator {
           (later === "SyncRequestProcessor" && server === follower) || isLooking(then, follower!),
       );
     if (next === undefined || next.action === "SyncRequestProcessor") return;
-    if (serves(before, follower!)) {
+    if (next.action === "DiskError" && next.servers[0] === follower) {
+      // A thread that waits with an earlier transaction does not get to this one.
+      if (queued(before, follower!) > 0) return;
+      this.#settle(before);
+      this.#say(step.breakAt(breakpoints["SyncRequestProcessor"]!, name));
+    } else if (serves(before, follower!)) {
       this.#settle(before);
       this.#say({ do: "hold thread", thread: logThread, server: name });
     } else if (endsUnlogged(next, follower!)) {
@@ -228,7 +297,7 @@ class Translator {
   /** A server dies, or goes back to looking for a leader; others lose their leader, or their quorum. */
   #lose(moment: Moment, at: number, lost: Server, isCrash: boolean): void {
     const { before, after } = moment;
-    if (moment.action !== "CrashInNewLeader") this.#settle(before);
+    this.#silent.clear();
     const following = this.#moments[at + 1];
     const dying = following?.action === "Crash" ? following.servers[0] : undefined;
     const looking = serversIn(after).filter(
