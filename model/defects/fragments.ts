@@ -1,5 +1,5 @@
 import type { JsonObject } from "../json.ts";
-import type { Reproduction } from "./defect.ts";
+import type { Reproduction, Sign } from "./defect.ts";
 
 /* Parts that the reproductions of several defects share. */
 
@@ -11,6 +11,50 @@ export const onlyOneLacksWrites: readonly string[] = [
   "kill B",
   "kill L",
 ];
+
+/** L and B have an acknowledged write that A lacks. A and B are cut off, so whichever of them returns first elects L. */
+export const leaderIsAhead: readonly string[] = [
+  "wait until quiet",
+  "reset A",
+  "wait until A is down",
+  "write at L",
+  "wait for answer 1",
+  "reset B",
+  "wait until L is down",
+  "wait until B is down",
+];
+
+/** Only L has logged the first write. It is cut off, and B leads A in the next epoch. */
+export const leaderIsLeftAlone: readonly string[] = [
+  "wait until quiet",
+  "hold PROPOSAL from L to all",
+  "write at L",
+  "wait for PROPOSAL from L to A",
+  "wait for PROPOSAL from L to B",
+  "reset L",
+  "release all",
+  "wait until L is down",
+  "wait until B leads",
+  "wait until A serves",
+];
+
+/**
+ * After `leaderIsLeftAlone`: B tells L to truncate, and commits the second write before it queues NEWLEADER. L will apply that
+ * write without logging it. B's thread still waits.
+ */
+export const commitAfterTruncation: readonly string[] = [
+  "break at LearnerHandler.run after syncFollower on B",
+  "undo reset L",
+  "wait for break",
+  "write at B",
+  "wait for answer 2",
+];
+
+/** A quorum lacks an acknowledged write. */
+export const lostByQuorum: Sign = {
+  violates: "acknowledged-writes",
+  saying: /^1 acknowledged write (was lost|is missing on \S+ and)/,
+};
 
 /** The others continue without the former leader, which comes back when the workload has ended. */
 export const othersReturn: readonly string[] = [

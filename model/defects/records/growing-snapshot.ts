@@ -20,4 +20,41 @@ export const growingSnapshot: ServerDefect = {
       large: "repaired",
     },
   ],
+  reproductions: [
+    {
+      affected: ["3.9.6"],
+      shows: [
+        { violates: "final-agreement", saying: /"written by 3"/ },
+        { logs: /Truncating log to get in sync/ },
+      ],
+      // A snapshot after every second transaction.
+      run: { set: { snapCount: 2 } },
+      steps: [
+        "wait until quiet",
+        { decisive: ["break at FileTxnSnapLog.save before serialize on L"] },
+        "write at L",
+        "wait for answer 1",
+        "write at L",
+        "wait for answer 2",
+        { decisive: ["wait for break"] },
+        "wait until quiet",
+        "hold PROPOSAL from L to all",
+        "write at L",
+        "wait for PROPOSAL from L to A",
+        "wait for PROPOSAL from L to B",
+        // By this line, L has applied the third write, which only its own log has.
+        "break at FastLeaderElection.lookForLeader on L",
+        "reset L",
+        "release all",
+        "wait for break",
+        "continue",
+        "wait 500ms",
+        "wait until B leads",
+        "wait until A serves",
+        "undo reset L",
+        "wait until L serves",
+        "end",
+      ],
+    },
+  ],
 };

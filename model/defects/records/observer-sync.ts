@@ -16,4 +16,30 @@ export const observerSync: ServerDefect = {
       bounds: { observers: 1, slowCommits: true, transactions: 1, crashes: 0 },
     },
   ],
+  reproductions: [
+    {
+      affected: ["3.9.6"],
+      shows: { logs: /Refusing session.* as it has seen zxid/ },
+      run: { observers: 1 },
+      steps: [
+        // C is the observer.
+        "wait until quiet",
+        "reset C",
+        "wait until C is down",
+        "write at L",
+        "wait for answer 1",
+        "read at L",
+        "wait for answer 2",
+        { decisive: ["break at CommitProcessor.processWrite on C"] },
+        "undo reset C",
+        "wait until C serves",
+        // It refuses the reader, which has seen no more than what the synchronization brought.
+        { decisive: ["wait for break"], otherwise: ["wait 2s"] },
+        "read at C",
+        "wait for answer 3 or 3s",
+        "continue",
+        "end",
+      ],
+    },
+  ],
 };

@@ -1,4 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
+import { leaderIsLeftAlone, lostByQuorum } from "../fragments.ts";
 
 export const snapshotInPlace: ServerDefect = {
   id: "snapshot-in-place",
@@ -17,6 +18,35 @@ export const snapshotInPlace: ServerDefect = {
       states: 13,
       bounds: { departures: 2, committedLog: 1 },
       large: "repaired",
+    },
+  ],
+  reproductions: [
+    {
+      affected: ["3.9.6"],
+      shows: [lostByQuorum, { logs: /Getting a snapshot from leader/ }],
+      steps: [
+        ...leaderIsLeftAlone,
+        "write at B",
+        "wait for answer 2",
+        "reset A",
+        "wait until B is down",
+        // L gets the second write by SNAP, and a newer epoch than A.
+        "undo reset L",
+        "wait until L serves",
+        {
+          decisive: ["break at FileSnap.serialize after getOutputStream on L"],
+          otherwise: ["break at ZooKeeperServer.loadData after takeSnapshot on L"],
+        },
+        "reset B",
+        "undo reset A",
+        "wait for break",
+        "kill L",
+        "continue",
+        "start L",
+        "wait until L leads",
+        "undo reset B",
+        "end",
+      ],
     },
   ],
 };

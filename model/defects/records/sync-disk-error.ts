@@ -1,4 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
+import { leaderIsAhead, lostByQuorum } from "../fragments.ts";
 
 export const syncDiskError: ServerDefect = {
   id: "sync-disk-error",
@@ -18,6 +19,33 @@ export const syncDiskError: ServerDefect = {
       breaks: "ReadIsKept",
       states: 19,
       bounds: { crashes: 2, departures: 0, diskErrors: 1 },
+    },
+  ],
+  reproductions: [
+    {
+      affected: ["3.9.6"],
+      shows: [lostByQuorum, { logs: /No space left on device/ }],
+      steps: [
+        ...leaderIsAhead,
+        "hold NEWLEADER from L to A",
+        "hold NEWLEADER from L to B",
+        "undo reset A",
+        "wait for NEWLEADER from L to A",
+        // B never gets the new epoch. Its vote lets A find L again.
+        "undo reset B",
+        "wait for NEWLEADER from L to B",
+        { decisive: ["fail FileTxnLog.commit on A with IOException"] },
+        "release NEWLEADER from L to A",
+        "wait until A serves",
+        "kill A",
+        "reset L",
+        "release all",
+        // A has the newest epoch, so it leads.
+        "start A",
+        "wait until A serves",
+        "undo reset L",
+        "end",
+      ],
     },
   ],
 };

@@ -1,4 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
+import { lostByQuorum } from "../fragments.ts";
 
 export const tornRecord: ServerDefect = {
   id: "torn-record",
@@ -16,6 +17,37 @@ export const tornRecord: ServerDefect = {
       breaks: "ReadIsKept",
       states: 16,
       bounds: { crashes: 2, departures: 0, diskErrors: 1, tornRecords: true },
+    },
+  ],
+  reproductions: [
+    {
+      affected: ["3.9.6"],
+      shows: [lostByQuorum, { violates: "logs-readable", saying: /whole records? behind its end/ }],
+      steps: [
+        "wait until quiet",
+        {
+          decisive: [
+            "fail FileTxnLog.commit on A with IOException after a short write",
+            "write at L",
+            "wait for UPTODATE from L to A",
+          ],
+          otherwise: ["write at L"],
+        },
+        "wait for answer 1",
+        "wait until A serves",
+        "reset B",
+        "wait until B is down",
+        // A logs this write behind the torn record, and acknowledges it.
+        "write at L",
+        "wait for answer 2",
+        "kill A",
+        "reset L",
+        "undo reset B",
+        "start A",
+        "wait until A serves",
+        "undo reset L",
+        "end",
+      ],
     },
   ],
 };

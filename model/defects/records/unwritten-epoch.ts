@@ -1,4 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
+import { leaderIsAhead } from "../fragments.ts";
 
 export const unwrittenEpoch: ServerDefect = {
   id: "unwritten-epoch",
@@ -15,6 +16,51 @@ export const unwrittenEpoch: ServerDefect = {
       breaks: "StartsAgain",
       states: 4,
       bounds: { transactions: 0, crashes: 2, departures: 0, diskErrors: 1 },
+    },
+  ],
+  reproductions: [
+    {
+      affected: ["3.9.6"],
+      shows: [
+        { violates: "acknowledged-writes", saying: /acknowledged write is missing on server-\d:/ },
+        { logs: /Current zxid \d+ is <= \d+/ },
+      ],
+      loses: "agreement",
+      // After the error nobody wakes the leader's main thread, so it waits for all of initLimit.
+      run: { set: { initLimit: 50 } },
+      steps: [
+        ...leaderIsAhead,
+        "hold FOLLOWERINFO from A to L",
+        "hold FOLLOWERINFO from B to L",
+        "hold LEADERINFO from L to A",
+        "undo reset A",
+        "wait for FOLLOWERINFO from A to L",
+        "undo reset B",
+        "wait for FOLLOWERINFO from B to L",
+        {
+          decisive: [
+            "fail QuorumPeer.setAcceptedEpoch on L with IOException",
+            "release FOLLOWERINFO from A to L",
+            "wait for break",
+          ],
+        },
+        // Only B accepts the new epoch.
+        "reset A",
+        "release all",
+        "wait until B serves",
+        "write at L",
+        "wait for answer 2",
+        "reset B",
+        "wait until L is down",
+        // L and A begin the same epoch again, and the third write gets the zxid of the second.
+        "undo reset A",
+        "wait until A serves",
+        "write at L",
+        "wait for answer 3",
+        "undo reset B",
+        "wait until B serves",
+        "end",
+      ],
     },
   ],
 };

@@ -21,4 +21,33 @@ export const zookeeper1653: ServerDefect = {
     },
   ],
   explorations: [{ release: "3.9.5", breaks: "StartsAgain", states: 15 }],
+  reproductions: [
+    {
+      affected: ["3.9.6"],
+      shows: [{ namedBy: "known-defect" }, { logs: /The current epoch, \S+, is older than the last zxid/ }],
+      steps: [
+        "wait until quiet",
+        "reset A",
+        "wait until A is down",
+        // The others begin a new epoch, and write in it.
+        "reset B",
+        "wait until L is down",
+        "wait until B is down",
+        "undo reset B",
+        "wait until L serves",
+        "write at L",
+        "wait for answer 1",
+        {
+          decisive: ["break at Learner.syncWithLeader before setCurrentEpoch on A"],
+          otherwise: ["break at Learner.syncWithLeader after setCurrentEpoch on A"],
+        },
+        "undo reset A",
+        "wait for break",
+        "kill A",
+        "continue",
+        "start A",
+        "end",
+      ],
+    },
+  ],
 };

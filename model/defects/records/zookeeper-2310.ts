@@ -1,4 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
+import { commitAfterTruncation, leaderIsLeftAlone, lostByQuorum } from "../fragments.ts";
 
 export const zookeeper2310: ServerDefect = {
   id: "ZOOKEEPER-2310",
@@ -25,6 +26,31 @@ export const zookeeper2310: ServerDefect = {
       states: 16,
       bounds: { departures: 2, committedLog: 1, powerCuts: true },
       large: "both",
+    },
+  ],
+  reproductions: [
+    {
+      affected: ["3.9.6"],
+      shows: [lostByQuorum, { violates: "nothing-missing", saying: /though it has later ones of epoch/ }],
+      steps: [
+        ...leaderIsLeftAlone,
+        ...commitAfterTruncation,
+        // After TRUNC, L takes a snapshot with the second write, and does not sync it.
+        "continue",
+        "wait until L serves",
+        // One more write lets L win the next election.
+        "reset A",
+        "wait until A is down",
+        "write at B",
+        "wait for answer 3",
+        { decisive: ["power-cut L"], otherwise: ["kill L"] },
+        "reset B",
+        "undo reset A",
+        "start L",
+        "wait until L leads",
+        "undo reset B",
+        "end",
+      ],
     },
   ],
 };

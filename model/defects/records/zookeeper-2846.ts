@@ -1,4 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
+import { leaderIsLeftAlone } from "../fragments.ts";
 
 export const zookeeper2846: ServerDefect = {
   id: "ZOOKEEPER-2846",
@@ -18,6 +19,39 @@ export const zookeeper2846: ServerDefect = {
       states: 18,
       bounds: { transactions: 3, crashes: 0, departures: 2, committedLog: 1, logSync: 2 },
       large: "both",
+    },
+  ],
+  reproductions: [
+    {
+      affected: ["3.9.6"],
+      shows: [
+        { violates: "final-agreement" },
+        { violates: "acknowledged-writes" },
+        { logs: /Use txnlog and committedLog for peer sid: 4/ },
+      ],
+      loses: "agreement",
+      run: { observers: 1 },
+      steps: [
+        // C is an observer. Of three servers, none could lack a write that L has only by SNAP.
+        "wait until quiet",
+        "reset C",
+        "wait until C is down",
+        ...leaderIsLeftAlone,
+        "write at B",
+        "wait for answer 2",
+        // After SNAP, the log of L still has the first write, and lacks the second.
+        "undo reset L",
+        "wait until L serves",
+        "reset A",
+        "wait until A is down",
+        "write at B",
+        "wait for answer 3",
+        { decisive: ["reset B", "undo reset A", "wait until L leads"] },
+        "undo reset C",
+        "wait until C serves",
+        "heal",
+        "end",
+      ],
     },
   ],
 };

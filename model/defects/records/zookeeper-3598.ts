@@ -11,4 +11,30 @@ export const zookeeper3598: ServerDefect = {
   fixedIn: [],
   proposal: "pull request 1130: the server waits for its CommitProcessor, or exits",
   explorations: [{ release: "3.9.5", breaks: "SameHistory", states: 15, bounds: { slowCommits: true } }],
+  reproductions: [
+    {
+      affected: ["3.9.6"],
+      shows: [
+        { violates: "acknowledged-writes", saying: /acknowledged write is missing on server-\d:/ },
+        { violates: "final-agreement", saying: /"written by 1" on the/ },
+      ],
+      steps: [
+        "wait until quiet",
+        {
+          decisive: ["break at CommitProcessor.processWrite on A", "write at L", "wait for break"],
+          otherwise: ["write at L"],
+        },
+        "wait for answer 1",
+        "reset A",
+        "wait until A is down",
+        "overwrite at L",
+        "wait for answer 2",
+        "undo reset A",
+        "wait until A serves",
+        // The thread of A's last term applies the first write over the second.
+        "continue",
+        "end",
+      ],
+    },
+  ],
 };

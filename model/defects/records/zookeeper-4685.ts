@@ -27,4 +27,12 @@ export const zookeeper4685: ServerDefect = {
       beside: ["ZOOKEEPER-4646"],
     },
   ],
+  reproductions: [
+    {
+      affected: ["3.8.4"],
+      unaffected: ["3.8.5"],
+      shows: [{ namedBy: "known-defect" }, { logs: /NEWLEADER ACK from sid: .* is from a different epoch/ }],
+      steps: "from the model",
+    },
+  ],
 };

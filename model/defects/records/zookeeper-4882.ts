@@ -1,4 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
+import { lostByQuorum } from "../fragments.ts";
 
 export const zookeeper4882: ServerDefect = {
   id: "ZOOKEEPER-4882",
@@ -62,6 +63,12 @@ export const zookeeper4882: ServerDefect = {
         "wait until A serves",
         "end",
       ],
+    },
+    {
+      name: "model",
+      affected: ["3.9.6"],
+      shows: [lostByQuorum, { logs: /No space left on device/ }],
+      steps: "from the model",
     },
   ],
 };

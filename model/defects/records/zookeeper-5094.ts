@@ -1,4 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
+import { commitAfterTruncation, leaderIsLeftAlone, lostByQuorum } from "../fragments.ts";
 
 export const zookeeper5094: ServerDefect = {
   id: "ZOOKEEPER-5094",
@@ -16,6 +17,43 @@ export const zookeeper5094: ServerDefect = {
       states: 18,
       bounds: { transactions: 3, departures: 2, epochs: 2, lateNewLeader: true },
       large: "both",
+    },
+  ],
+  reproductions: [
+    {
+      affected: ["3.9.6"],
+      shows: [lostByQuorum, { violates: "nothing-missing", saying: /though it has later ones of epoch/ }],
+      steps: [
+        ...leaderIsLeftAlone,
+        ...commitAfterTruncation,
+        // L loses its leader before NEWLEADER, at which it would take a snapshot.
+        {
+          decisive: [
+            "hold NEWLEADER from B to L",
+            "break at Learner.syncWithLeader after processTxn on L",
+            "continue B",
+            "wait for break on L",
+            "reset L",
+            "release all",
+            "continue L",
+            "undo reset L",
+          ],
+          otherwise: ["continue B"],
+        },
+        "wait until L serves",
+        // One more write lets L win the next election.
+        "reset A",
+        "wait until A is down",
+        "write at B",
+        "wait for answer 3",
+        "kill L",
+        "reset B",
+        "undo reset A",
+        "start L",
+        "wait until L leads",
+        "undo reset B",
+        "end",
+      ],
     },
   ],
 };
