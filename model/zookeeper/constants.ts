@@ -40,7 +40,7 @@ export interface Bounds {
   readonly deposedLeaders: boolean;
   /** Whether a server can crash after it accepted an epoch, and before that epoch has a leader. */
   readonly crashesInDiscovery: boolean;
-  /** Whether a client can write before a new leader has set the zxid with which its epoch starts. */
+  /** Whether a session can expire before a new leader has set the zxid with which its epoch starts. */
   readonly slowStart: boolean;
   /** The highest round of an election by votes; 0 if a leader is elected in one step. */
   readonly rounds: number;

@@ -20,8 +20,9 @@ export function leading(constants: Constants): Action<ZooKeeper>[] {
   });
 
   /**
-   * The same with a write that comes in the middle of `Leader.startZkServer`: after `ZooKeeperServer.startup`, and before
-   * `setlastProcessedZxid`, which then mistakes the zxid of that write for the start of the epoch.
+   * The same in the middle of `Leader.startZkServer`: after `ZooKeeperServer.startup`, and before `setlastProcessedZxid`,
+   * which then mistakes this zxid for the start of the epoch. Only the leader's own threads get that far, for example with an
+   * expired session. A follower's requests wait behind its ACK, for which `processAck` needs the lock that this method holds.
    */
   const ProposeInStartZkServer = zookeeper.action("ProposeInStartZkServer", eachServer, (now, next, i) => {
     if (!bounds.slowStart || ownConstants(constants, now.isUpgraded, i).code.fixed("start-zxid"))

@@ -40,7 +40,7 @@ export function words(before: Read, after: Read, { action, parameters }: Taken):
     case "Propose":
       return `a client writes ${describeZxid(before.peer[first].state === "LEADING" ? before.peer[first].lastProposed + 1 : 0)}: ${one} ${queued(after.peer[first]).length > 0 ? "" : "logs it, and "}proposes it`;
     case "ProposeInStartZkServer":
-      return `a client writes ${describeZxid(after.database[first].lastProcessedZxid)} while ${one} starts: ${one} proposes it, and believes that it has applied it`;
+      return `a session expires while ${one} starts: ${one} proposes that as ${describeZxid(after.database[first].lastProcessedZxid)}, and believes that it has applied it`;
     case "LeaderSyncRequestProcessor":
       return `${one} logs ${list(queued(before.peer[first]).slice(0, 1))}${commits()}`;
     case "ProcessAck": {

@@ -94,7 +94,7 @@ export const zookeeperModel: ModelDefinition = {
       default: false,
     },
     slowLeaderDisk: { kind: "flag", summary: "a leader may log later than it proposes", default: false },
-    slowStart: { kind: "flag", summary: "clients may write while a new leader starts", default: false },
+    slowStart: { kind: "flag", summary: "a session may expire while a new leader starts", default: false },
     snapshots: {
       kind: "integer",
       summary: "snapshots that servers take while they serve",

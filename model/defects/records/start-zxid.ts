@@ -3,9 +3,9 @@ import type { ServerDefect } from "../defect.ts";
 export const startZxid: ServerDefect = {
   id: "start-zxid",
   summary:
-    "A new leader takes the zxid of a client's first write for the start of its epoch, and believes that it has applied that write.",
+    "A new leader takes the zxid of its first transaction, such as the end of a session, for the start of its epoch. It then believes that it has applied that transaction.",
   loses: "agreement",
-  needs: "a new leader that pauses while it starts",
+  needs: "a new leader that pauses until a session expires, and then loses its quorum",
   method: "Leader.startZkServer",
   fixedIn: [],
   proposal: "the leader sets its zxid before it starts the server",

@@ -6,7 +6,7 @@ export const unwrittenEpoch: ServerDefect = {
   summary:
     "A leader that cannot write which epoch it accepts leads that epoch anyway, and can later lead it again with other writes.",
   loses: "acknowledged writes",
-  needs: "a disk error during an election, and another election",
+  needs: "a disk error during an election of three servers, and another election",
   method: "Leader.getEpochToPropose",
   fixedIn: [],
   proposal: "the leader writes the epoch before it sets waitingForNewEpoch to false",
@@ -23,7 +23,7 @@ export const unwrittenEpoch: ServerDefect = {
       affected: ["3.9.6"],
       shows: [
         { violates: "acknowledged-writes", saying: /acknowledged write is missing on server-\d:/ },
-        { logs: /Current zxid \d+ is <= \d+/ },
+        { violates: "writes-linearizable", saying: /were both acknowledged at zxid/ },
       ],
       loses: "agreement",
       // After the error nobody wakes the leader's main thread, so it waits for all of initLimit.
