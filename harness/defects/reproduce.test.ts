@@ -64,7 +64,7 @@ test.each([
 });
 
 test("a defect without a reproduction is answered with the command that shows it in the model", () => {
-  expect(() => findReproduction("4685")).toThrow(
+  expect(() => findReproduction("2872")).toThrow(
     expect.objectContaining({ hint: expect.stringContaining("zabcheck explore zookeeper") }),
   );
 });
