@@ -44,7 +44,7 @@ test("the models in the documents do what the text beside them says", { timeout:
     )) {
       writeFileSync(join(folder, `${name}.js`), model);
       said[name] = (
-        await startProcess(zabcheck, ["explore", `./${name}.js`, "--no-keep"], folder).ended
+        await startProcess(zabcheck, ["explore", `./${name}.js`, "--no-keep", "--verbose"], folder).ended
       ).stdout;
     }
   }

@@ -59,9 +59,8 @@ export function checkConformance(events: readonly MessageEvent[], options: Confo
   const counts = {
     messages: judged.length,
     steps,
-    ...(later === undefined
-      ? {}
-      : { "by the rules of the broadcast": later.judged, recorded: sorted.length }),
+    ...(later === undefined ? {} : { "by the rules of the broadcast": later.judged }),
+    ...(end === undefined ? {} : { recorded: sorted.length }),
     ...Object.fromEntries(tolerated),
   };
   if (deviation !== undefined) {

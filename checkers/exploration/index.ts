@@ -16,7 +16,7 @@ export { exploreEach } from "./explore-each.ts";
 export { exploreEachDefect } from "./explore-each-defect.ts";
 export { propertiesOf } from "./input/select-properties.ts";
 export { checkDefinition } from "./input/check-model.ts";
-export { noProperty } from "./findings/verdicts.ts";
+export { noProperty, withoutBounds } from "./findings/verdicts.ts";
 export * from "./findings/walks.ts";
 export type { ExplorationOptions, ExplorationProgress } from "./options.ts";
 export * from "./input/parameters.ts";

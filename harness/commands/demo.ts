@@ -1,20 +1,22 @@
 import type { Command } from "commander";
-import { describeBounds, explore } from "../../checkers/exploration/index.ts";
+import { explore } from "../../checkers/exploration/index.ts";
 import { worst, type Outcome, type Verdict } from "../../checkers/index.ts";
+import { plural } from "../../model/index.ts";
 import { zabModel } from "../../model/zab/index.ts";
 import { parseRunSpec } from "../run/parse-spec.ts";
 import { prepareRun } from "../run/prepare.ts";
-import { performRun } from "../run/run.ts";
+import { performRun, type RunResult } from "../run/run.ts";
 import type { RunOptions } from "../run/spec.ts";
+import { briefVerdictLines, marked, namesLine } from "../terminal/brief-verdicts.ts";
 import { exitWith, print, printJson, parseSeed, resultsOption } from "../terminal/command-line.ts";
 import { withInterruption } from "../terminal/interruption.ts";
 import { counted, type KnownDefects, knownDefectsOption } from "../terminal/known-defects.ts";
 import { makeProgress, type Progress } from "../terminal/progress.ts";
-import { allVerdictLines, verdictLines } from "../terminal/verdicts.ts";
+import { addVerbosity, fileLine, type Verbosity } from "../terminal/story.ts";
+import { allVerdictLines } from "../terminal/verdicts.ts";
 import { addRunFlags, serverOptions } from "./run/flags.ts";
-import { scheduledFaults } from "./run/text.ts";
 
-interface DemoFlags {
+interface DemoFlags extends Verbosity {
   readonly seed: number;
   readonly knownDefects: KnownDefects;
   readonly results: string;
@@ -30,8 +32,8 @@ export function defineDemo(command: Command): void {
     .option("--seed <number>", "seed of every run", parseSeed, 7)
     .addOption(knownDefectsOption())
     .addOption(resultsOption())
-    .option("--json", "print one JSON object")
-    .action((flags: DemoFlags) => demoCommand({ ...flags, servers: given() }));
+    .option("--json", "print one JSON object");
+  addVerbosity(command).action((flags: DemoFlags) => demoCommand({ ...flags, servers: given() }));
 }
 
 /** One part of the demonstration, and whether it had the expected result. */
@@ -40,7 +42,10 @@ interface Part {
   /** `holds` if the result was as expected, for example if a seeded defect was found. */
   readonly verdict: Outcome;
   readonly checks: readonly Verdict[];
+  /** What it showed, in a line or two. */
   readonly lines: readonly string[];
+  /** Every verdict, for `--verbose`. */
+  readonly details: readonly Verdict[];
   readonly directory?: string;
 }
 
@@ -58,7 +63,7 @@ async function demoCommand(flags: DemoFlags): Promise<void> {
   // Wrong options must not wait for the exploration.
   parseRunSpec("register", flags.servers);
   const start = performance.now();
-  const progress = await makeProgress();
+  const progress = await makeProgress(flags);
   const parts: Part[] = [];
   const endedEarly = await withInterruption(async (interruption) => {
     for (const part of partsOf(flags, progress, interruption)) {
@@ -66,7 +71,10 @@ async function demoCommand(flags: DemoFlags): Promise<void> {
       const done = await part();
       progress.done();
       parts.push(done);
-      if (flags.json !== true) for (const line of [`— ${done.name}`, ...done.lines, ""]) print(line);
+      if (flags.json === true || flags.quiet === true) continue;
+      const title = `${parts.length}. ${done.name[0]!.toUpperCase()}${done.name.slice(1)}`;
+      for (const line of [title, ...(flags.verbose === true ? allVerdictLines(done.details) : done.lines)])
+        print(line);
     }
     return interruption.aborted;
   }, progress.note);
@@ -82,11 +90,17 @@ async function demoCommand(flags: DemoFlags): Promise<void> {
     }));
     printJson({ verdict, checks: parts.flatMap(({ checks }) => checks), parts: told, seconds });
   } else {
+    const expected = parts.filter((part) => part.verdict === "holds").length;
+    const ending = endedEarly ? "; ended early" : "";
+    if (flags.quiet !== true) print("");
     print(
-      `${verdict} in ${seconds.toFixed(0)} s: ${parts.length} parts, each ${verdict === "holds" ? "as expected" : "above"}`,
+      `${verdict}: ${expected} of ${plural(parts.length, "part")} ended as expected, in ${seconds.toFixed(0)} s${ending}`,
     );
-    for (const { name, directory } of parts)
-      if (directory !== undefined) print(`report of "${name}": ${directory}/report.html`);
+    // What went wrong matters more than the bug that was seeded.
+    const kept = parts.filter(({ directory }) => directory !== undefined);
+    const shown = kept.find((part) => part.verdict !== "holds") ?? kept.at(-1);
+    if (shown !== undefined && flags.quiet !== true)
+      print(fileLine("open", `${shown.directory}/report.html`));
   }
   const counting = [
     ...missing,
@@ -114,16 +128,15 @@ async function exploration(progress: Progress): Promise<Part> {
   progress.stage("exploring the model of ZAB");
   const result = await explore(zabModel, { parameters: bounds });
   const verdict = worst(result.verdicts.map((each) => each.verdict));
-  const failed = result.verdicts.filter((each) => each.verdict !== "holds");
   return {
     name: "the model of ZAB (DSN 2011), explored in full",
     verdict,
     checks: result.verdicts,
-    lines: [
-      `${verdict}: ${result.verdicts.length} properties within ${describeBounds(result)}`,
-      `          ${result.generated.toLocaleString("en")} states generated, ${result.distinct.toLocaleString("en")} distinct, depth ${result.depth}, ${result.seconds.toFixed(1)} s`,
-      ...failed.flatMap((each) => verdictLines(each)),
-    ],
+    lines: linesOf(
+      result.verdicts,
+      `in all ${plural(result.distinct, "state")} of ${bounds.servers} servers, ${bounds.transactions} transaction and ${bounds.timeouts} timeout`,
+    ),
+    details: result.verdicts,
   };
 }
 
@@ -134,7 +147,7 @@ async function aRun(
   progress: Progress,
   interruption: AbortSignal,
 ): Promise<Part> {
-  const { servers, seed, results } = flags;
+  const { servers, seed } = flags;
   // Faults that every ensemble supports without preparation.
   const options = {
     ...servers,
@@ -144,25 +157,25 @@ async function aRun(
     clients: 5,
     rate: 1000,
   };
-  const prepared = await prepareRun(parseRunSpec(workload, options), progress);
-  const { manifest, directory } = await performRun(prepared, { results, progress, signal: interruption });
+  const { manifest, directory } = await perform(workload, options, flags, progress, interruption);
   const verdict = manifest.outcome ?? "unknown";
-  const faults = scheduledFaults(manifest);
+  const faults = manifest.evidence?.faults.filter(({ outcome }) => outcome === "applied").length ?? 0;
   return {
     name,
     verdict,
     checks: manifest.verdicts,
-    lines: [
-      `${verdict}: ${manifest.operations} operations on ${manifest.cluster.version}, ${manifest.cluster.servers.length} servers, ${faults} faults, seed ${manifest.seed}`,
-      ...allVerdictLines(manifest.verdicts).map((line) => `  ${line}`),
-    ],
+    lines: linesOf(
+      manifest.verdicts,
+      `in ${plural(manifest.operations, "operation")} on ${manifest.cluster.servers.length} servers, under ${plural(faults, "fault")}`,
+    ),
+    details: manifest.verdicts,
     directory,
   };
 }
 
 /** A run of an ensemble with a defect. A checker that cannot fail would be exposed here. */
 async function aDefect(flags: DemoFlags, progress: Progress, interruption: AbortSignal): Promise<Part> {
-  const { seed, results } = flags;
+  const { seed } = flags;
   // A fault and a rate with which the bug shows for any seed.
   const options = {
     servers: flags.servers.servers,
@@ -173,8 +186,7 @@ async function aDefect(flags: DemoFlags, progress: Progress, interruption: Abort
     clients: 4,
     rate: 100,
   };
-  const prepared = await prepareRun(parseRunSpec("register", options), progress);
-  const { manifest, directory } = await performRun(prepared, { results, progress, signal: interruption });
+  const { manifest, directory } = await perform("register", options, flags, progress, interruption);
   const found = manifest.verdicts.filter(({ verdict }) => verdict === "violated");
   const [first] = found;
   return {
@@ -183,11 +195,40 @@ async function aDefect(flags: DemoFlags, progress: Progress, interruption: Abort
     checks: [],
     lines:
       first === undefined
-        ? [`the defect was not found in ${manifest.operations} operations`]
-        : [
-            `found, as it should be, by ${found.map(({ name }) => name).join(", ")}:`,
-            ...verdictLines(first).map((line) => `  ${line}`),
-          ],
+        ? marked("unknown", `the bug was not found in ${plural(manifest.operations, "operation")}`)
+        : marked("found", `as it should be: ${first.violation?.summary.split("; also ")[0] ?? first.detail}`),
+    details: manifest.verdicts,
     directory,
   };
+}
+
+/** One line if everything holds, and one for what was not tested. */
+function linesOf(verdicts: readonly Verdict[], where: string): readonly string[] {
+  if (verdicts.some(({ verdict }) => verdict !== "holds")) return briefVerdictLines(verdicts);
+  const untested = verdicts.filter(({ vacuous }) => vacuous === true);
+  return [
+    ...marked("holds", `${plural(verdicts.length - untested.length, "property", "properties")}, ${where}`),
+    ...namesLine("vacuous", "not tested: ", untested),
+  ];
+}
+
+/** Performs a run. Its stages share one line of progress, so that the whole demonstration fits on a screen. */
+async function perform(
+  workload: string,
+  options: RunOptions,
+  { results, seed }: DemoFlags,
+  whole: Progress,
+  signal: AbortSignal,
+): Promise<RunResult> {
+  whole.stage(`running ${workload}`);
+  const progress: Progress = {
+    ...whole,
+    stage: (text) => whole.update(null, text),
+    note: (text) => (text === `seed ${seed}` ? undefined : whole.note(text)),
+  };
+  return performRun(await prepareRun(parseRunSpec(workload, options), progress), {
+    results,
+    progress,
+    signal,
+  });
 }

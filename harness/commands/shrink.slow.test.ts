@@ -70,7 +70,7 @@ test("finds a smaller run, keeps only the smallest, and replaying it fails in th
   expect(existsSync(join(shrink.directory, "report.html"))).toBe(true);
   expect(findRun("latest", results)).toBe(shrink.directory);
   forgetPrinted();
-  expect(await zabcheck("replay", shrink.directory)).toBe(1);
+  expect(await zabcheck("replay", shrink.directory, "--verbose")).toBe(1);
   expect(stdout).toMatch(/^the same history, byte for byte/m);
   expect(stdout).toMatch(new RegExp(`^VIOLATED\\s+${shrink.property}`, "m"));
 });

@@ -19,7 +19,7 @@ import {
 import { withInterruption } from "../terminal/interruption.ts";
 import { hintOfNames } from "../terminal/names.ts";
 import { type Progress, makeProgress } from "../terminal/progress.ts";
-import { allVerdictLines } from "../terminal/verdicts.ts";
+import { briefVerdictLines } from "../terminal/brief-verdicts.ts";
 
 /** The options of `zabcheck shrink`. */
 interface ShrinkFlags {
@@ -179,7 +179,7 @@ async function report(
     const why = ending === "it did not fail again" ? "" : `; ${ending}`;
     print(`unknown: ${property} did not fail again in ${runs} ${runs === 1 ? "run" : "runs"}${why}`);
   } else {
-    for (const line of allVerdictLines(verdicts)) print(line);
+    for (const line of briefVerdictLines(verdicts)) print(line);
     print("");
     print(`shrunk from ${sizeOf(before)} to ${sizeOf(found.candidate)}; ${property} still fails`);
     print(`${runs} runs; ${ending}`);

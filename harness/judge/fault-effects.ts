@@ -62,6 +62,7 @@ export function faultEvidence(
       label: window?.interval.label ?? faultLabel({ family, plan }),
       outcome: "not reached",
       ...outcomes.get(id),
+      ...(window === undefined ? {} : { fromMs: Math.round(window.interval.startNs / 1e6) }),
       operationsInFlight: struck.get(id)?.operations ?? 0,
       watchesPending: struck.get(id)?.watches ?? 0,
       effects: Object.fromEntries(window?.effects ?? []),

@@ -37,7 +37,7 @@ test("a file of credentials", () => {
 
 async function run(...flags: readonly string[]): Promise<{ readonly code: unknown; readonly text: string }> {
   const [command = "", ...words] = await installedCommand();
-  const all = [...words, "run", "register", "--results", folder, ...flags];
+  const all = [...words, "run", "register", "--results", folder, "--verbose", ...flags];
   return new Promise((resolve) => {
     execFile(command, all, (error, stdout, stderr) =>
       resolve({ code: error?.code ?? 0, text: stdout + stderr }),
@@ -65,7 +65,8 @@ test(
     );
     expect(text).toMatch(/^apply\n(?:[^]*\n)?undo\n/m);
     expect(text).toMatch(/^holds {5}acknowledged-writes /m);
-    expect(text).toMatch(/^holds: register on zookeeper [\d.]+, 3 servers/m);
+    expect(text).toMatch(/^holds: register on zookeeper [\d.]+, seed 1$/m);
+    expect(text).toMatch(/ operations to 3 servers in /);
     expect(code).toBe(0);
     await expectSameWhenChecked(findRun("latest", folder));
     const result = await connectToServer({ server: "server-1", ...endpoints[0]!, sessionTimeoutMs: 5000 });

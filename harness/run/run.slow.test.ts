@@ -102,6 +102,7 @@ test("finds a seeded defect, prints it, and exits 1", async () => {
       "20s",
       "--seed",
       "1",
+      "--verbose",
     ),
   ).toBe(1);
   expect(stdout).toMatch(/^VIOLATED {2}writes-/m);

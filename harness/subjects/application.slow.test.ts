@@ -11,7 +11,8 @@ const results = mkdtempSync(join(tmpdir(), "zabcheck-app-"));
 afterAll(() => rmSync(results, { recursive: true }));
 
 const counter = `node ${join(import.meta.dirname, "testing/counter.mjs")}`;
-const run = (...words: readonly string[]): Promise<number> => main(["run", ...words, "--results", results]);
+const run = (...words: readonly string[]): Promise<number> =>
+  main(["run", ...words, "--results", results, "--verbose"]);
 
 test("an application is recorded and judged under faults, and check judges its run again", async () => {
   expect(

@@ -11,7 +11,7 @@ const root = join(import.meta.dirname, "..", "..");
 async function runOf(command: string, workload: string, ...flags: readonly string[]): Promise<string> {
   const results = mkdtempSync(join(tmpdir(), "zabcheck-programs-"));
   const [zabcheck = "", ...words] = await installedCommand();
-  const given = ["--subject", command, "--results", results, ...flags];
+  const given = ["--subject", command, "--results", results, "--verbose", ...flags];
   return new Promise((resolve) => {
     execFile(zabcheck, [...words, "run", workload, ...given], (_, stdout, stderr) => {
       rmSync(results, { recursive: true });

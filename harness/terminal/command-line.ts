@@ -1,6 +1,7 @@
 import { InvalidArgumentError, Option, type Command } from "commander";
 import type { Outcome } from "../../checkers/index.ts";
 import { InputError } from "../../model/errors.ts";
+import { coloured } from "./colour.ts";
 import { exitCodeOf } from "./exit-codes.ts";
 import { hintOfNames } from "./names.ts";
 
@@ -125,7 +126,7 @@ export function complain(message: string, hint: string): void {
 
 /** Writes a line of results to standard output. */
 export function print(line: string): void {
-  process.stdout.write(`${line}\n`);
+  process.stdout.write(`${coloured(line, process.stdout)}\n`);
 }
 
 /** Writes the object of `--json` to standard output. */

@@ -15,8 +15,10 @@ export const noProgress: Progress = { stage: () => {}, update: () => {}, note: (
 /** Without a terminal, progress is printed this often. */
 const plainIntervalMs = 10_000;
 
-/** A bar on a terminal, plain lines elsewhere. */
-export async function makeProgress(stream: NodeJS.WriteStream = process.stderr): Promise<Progress> {
+/** A bar on a terminal, plain lines elsewhere, and nothing with `--quiet`. */
+export async function makeProgress({ quiet }: { readonly quiet?: boolean } = {}): Promise<Progress> {
+  const stream = process.stderr;
+  if (quiet === true) return noProgress;
   if (stream.isTTY && process.env["TERM"] !== "dumb") return barProgress(stream);
   return plainProgress((line) => stream.write(`${line}\n`), Date.now);
 }

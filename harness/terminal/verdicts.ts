@@ -30,7 +30,7 @@ export const verdictMarks: { readonly [outcome in Outcome]: string } = {
 };
 
 /** The lines for one verdict. */
-export function verdictLines(
+function verdictLines(
   verdict: Verdict,
   describe: (issue: KnownIssue) => string = describeEachOnce(),
 ): readonly string[] {

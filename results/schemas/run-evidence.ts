@@ -58,6 +58,8 @@ export interface FaultEvidence {
   readonly outcome: FaultOutcome;
   /** The reason why it was skipped or failed. */
   readonly reason?: string;
+  /** When it was applied, in ms of the run's time. */
+  readonly fromMs?: number;
   /** The number of unanswered operations when the fault was applied. */
   readonly operationsInFlight: number;
   /** The number of one-shot watches that were set and not yet triggered at that moment. */
@@ -102,6 +104,7 @@ export const runEvidenceSchema: z.ZodType<RunEvidence> = z.object({
       label: z.string(),
       outcome: z.enum(["applied", "failed", "skipped", "not reached"]),
       reason: z.string().exactOptional().describe("the reason why it was skipped or failed"),
+      fromMs: count.exactOptional().describe("when it was applied"),
       operationsInFlight: count,
       watchesPending: count,
       effects: z

@@ -1,4 +1,4 @@
-import type { Event } from "../../model/history/index.ts";
+import { type Event, nameOfProcess } from "../../model/history/index.ts";
 import { type Json, isRecord } from "../../model/json.ts";
 import { formatZxid } from "../../model/zxid.ts";
 
@@ -34,13 +34,18 @@ export function cut(text: string, charactersMax: number): string {
   return text.length <= charactersMax ? text : `${text.slice(0, charactersMax - 1)}…`;
 }
 
-/** An event on one line, for terminals and tickets. An event of a file without indexes is named by its `line`. */
-export function formatEvent(event: Event & { readonly line?: number }): string {
+/**
+ * An event on one line, for terminals and tickets. An event of a file without indexes is named by its `line`. `isBrief`
+ * shows only what was asked, or what was answered.
+ */
+export function formatEvent(event: Event & { readonly line?: number }, isBrief: boolean = false): string {
   const { index, line, time, process, type, f, value, server, zxid, error } = event;
   const evidence = [server, zxid === undefined ? undefined : `zxid ${formatZxid(zxid)}`, error].filter(
     (part) => part !== undefined,
   );
   const name = line === undefined ? `event ${index}` : `line ${line}`;
-  const what = `${process} ${type} ${f} ${cut(JSON.stringify(value), 120)}`;
+  const shown = isBrief ? (type === "ok" ? result : brief)(value) : cut(JSON.stringify(value), 120);
+  const who = typeof process === "string" ? nameOfProcess(process) : process;
+  const what = `${who} ${type} ${f}${value === null && type !== "ok" ? "" : ` ${shown}`}`;
   return `${name} at ${(time / 1e9).toFixed(3)} s: ${what} ${evidence.join(", ")}`.trimEnd();
 }

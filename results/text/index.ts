@@ -1,5 +1,4 @@
 export { markup, type Html } from "./html.ts";
 export { faultIntervals, faultLabel, type FaultInterval } from "./fault-intervals.ts";
-export { headlineOf } from "./headline.ts";
-
-export { formatEvent } from "./event-text.ts";
+export { gravest } from "./headline.ts";
+export { cut, formatEvent } from "./event-text.ts";

@@ -15,6 +15,8 @@ export interface StepDetails {
   readonly hidden: readonly string[];
   /** True if the model has several initial states. Then a path says where it begins. */
   readonly hasSeveralStarts?: boolean;
+  /** A step and its changes share one line. */
+  readonly isCompact?: boolean;
 }
 
 const indent = "       ";
@@ -76,9 +78,12 @@ export function stepLines(
   step: Pick<CounterexampleStep, "action" | "parameters" | "changes">,
   index: number,
   words: string | null,
-  { changes, hidden }: StepDetails,
+  { changes, hidden, isCompact }: StepDetails,
 ): string[] {
   const head = `${String(index + 1).padStart(3)}. `;
   const shown = changes || words === null ? changeLines(step.changes, hidden) : [];
-  return [`${head}${words ?? showCall(step.action, step.parameters)}`, ...shown.map((line) => indent + line)];
+  const first = head + (words ?? showCall(step.action, step.parameters));
+  if (isCompact === true && shown.length > 0)
+    return [`${first}: ${shown.join("; ").replaceAll(/ {2,}/g, " ")}`];
+  return [first, ...shown.map((line) => indent + line)];
 }

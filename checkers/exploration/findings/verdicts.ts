@@ -1,4 +1,4 @@
-import type { Model, Property } from "../../../model/index.ts";
+import { plural, type Model, type Property } from "../../../model/index.ts";
 import type { Verdict } from "../../verdict.ts";
 import type { Recovery } from "../graph/recoverability.ts";
 import { deadlockName } from "../input/check-model.ts";
@@ -72,6 +72,13 @@ export function verdictsOf(
   return { verdicts, notJudged };
 }
 
+/** A verdict's detail for readers who know the bounds already: "holds in all 20 states". */
+export function withoutBounds(detail: string, result: ExplorationResult): string {
+  return detail
+    .replace(/, up to [\d,]+ steps? deep; .*?; audited [\d,]+ of [\d,]+ states/, "")
+    .replace(`; ${describeBounds(result)}`, "");
+}
+
 /** Why an exploration ended early, and what to do about it. */
 const endings: { readonly [E in Exclude<Ending, "complete">]: string } = {
   violation: "the exploration ended when another property was violated; --continue judges it",
@@ -85,14 +92,14 @@ const endings: { readonly [E in Exclude<Ending, "complete">]: string } = {
 class Judge {
   readonly #ended: Ended;
   readonly #counted: Counted;
-  /** What was examined: "20 states, depth 7; servers 3; audited 20 of 20 states". */
+  /** What was examined: "20 states, up to 6 steps deep; servers 3; audited 20 of 20 states". */
   readonly #bounds: string;
 
   constructor(ended: Ended, counted: Counted) {
     const { distinct, depth, audited } = counted;
     this.#ended = ended;
     this.#counted = counted;
-    this.#bounds = `${number(distinct)} states, depth ${depth}; ${describeBounds(counted)}; audited ${number(audited)} of ${number(distinct)} states`;
+    this.#bounds = `${number(distinct)} states, up to ${plural(Math.max(0, depth - 1), "step")} deep; ${describeBounds(counted)}; audited ${number(audited)} of ${number(distinct)} states`;
   }
 
   /** For a property that the search itself judges. `reads`: the components that it has read. */

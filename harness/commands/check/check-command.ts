@@ -1,25 +1,29 @@
 import { existsSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { type Format, isWholeHistory, isCaptureFile } from "../../../checkers/readers/index.ts";
 import { plainVerdict, worst } from "../../../checkers/verdict.ts";
 import { InputError, OperationError } from "../../../model/errors.ts";
-import { complain, print, printJson } from "../../terminal/command-line.ts";
+import { complain, printJson } from "../../terminal/command-line.ts";
 import { exitCodeOf, exitCodes } from "../../terminal/exit-codes.ts";
 import { counted } from "../../terminal/known-defects.ts";
 import { withLargerHeap } from "../../terminal/larger-heap.ts";
-import { allVerdictLines, observationLines } from "../../terminal/verdicts.ts";
+import { tell } from "../../terminal/story.ts";
 import { outcomeOf, type FileOutcome } from "./file-outcome.ts";
 import type { CheckFlags } from "./flags.ts";
-import { initialLine } from "./initial-value.ts";
 import { notJudged } from "./not-judged.ts";
 import { workloadOfRun } from "./run-beside.ts";
+import { checkStory } from "./story.ts";
 
 /**
  * Judges each file and prints the verdicts. A file that cannot be judged does not stop the others. The exit code is 1
  * after any violation; otherwise that of a file that cannot be judged, if there is one; otherwise that of the worst
- * verdict.
+ * verdict. `words` are the arguments after `zabcheck`.
  */
-export async function checkFiles(names: readonly string[], flags: CheckFlags): Promise<void> {
+export async function checkFiles(
+  names: readonly string[],
+  flags: CheckFlags,
+  words: readonly string[],
+): Promise<void> {
   const files = await Promise.all(names.map((name) => pathOf(name, flags.results)));
   const code = await withLargerHeap(files);
   if (code !== undefined) {
@@ -46,7 +50,6 @@ export async function checkFiles(names: readonly string[], flags: CheckFlags): P
       const nothing = { seconds: 0, readSeconds: 0, operations: 0, warnings: [], checks: [] };
       checked.push({ file, verdict: "unknown", error: error.message, ...nothing });
     }
-    if (flags.json !== true) printChecked(checked.at(-1) as FileOutcome, inputs.length > 1);
   }
   const verdict = worst(checked.map((one) => one.verdict));
   if (flags.json === true) {
@@ -58,7 +61,7 @@ export async function checkFiles(names: readonly string[], flags: CheckFlags): P
       ...(only === undefined ? {} : { file: only.file, format: only.format, operations: only.operations }),
       files: checked,
     });
-  } else if (inputs.length > 1) print(`verdict: ${verdict}`);
+  } else tell(checkStory(checked, flags, words), flags);
   const outcomes = checked.flatMap((one) => [one.verdict, ...one.checks.map((check) => check.verdict)]);
   const deciding = worst(counted(outcomes, flags.knownDefects));
   process.exitCode = verdict === "violated" ? exitCodes.violated : (failure ?? exitCodeOf(deciding));
@@ -131,18 +134,4 @@ async function checkInPlace(file: string, flags: CheckFlags): Promise<FileOutcom
     checks: verdicts.map(plainVerdict),
     observations,
   };
-}
-
-function printChecked(checked: FileOutcome, isOneOfMany: boolean): void {
-  const { file, read, format, operations, seconds, initial, error } = checked;
-  if (isOneOfMany) print(`${file}: ${error === undefined ? checked.verdict : "not judged"}`);
-  if (error !== undefined) return;
-  if (read !== undefined) print(`read ${read}`);
-  if (read === undefined && workloadOfRun(dirname(file)) !== undefined)
-    print(`this judges only the history; for the whole run: zabcheck check ${dirname(file)}`);
-  print(`${String(operations)} operations, judged in ${seconds.toFixed(3)} s`);
-  if (initial !== undefined && format !== undefined) print(initialLine(initial, format));
-  for (const warning of checked.warnings) print(`warning   ${warning}`);
-  for (const line of observationLines(checked.observations)) print(line);
-  for (const line of allVerdictLines(checked.checks)) print(line);
 }

@@ -66,7 +66,7 @@ test("a run's directory also gets its servers' disks judged; its history alone g
     const log = join(run, "servers", server, "version-2", "log.100000001");
     truncateSync(log, Math.floor(statSync(log).size / 2));
   }
-  expect(await main(["check", run])).toBe(1);
+  expect(await main(["check", run, "--verbose"])).toBe(1);
   expect(stdout).toContain("VIOLATED  acknowledged-on-disk");
 });
 

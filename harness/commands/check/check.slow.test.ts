@@ -125,7 +125,7 @@ describe("the initial value", () => {
       ":process 0 :type :invoke :f :dequeue :value nil :index 10",
       ":process 0 :type :ok :f :dequeue :value 4 :index 11",
     );
-    expect(await main(["check", file("a.edn", taken), "--as", "queue"])).toBe(2);
+    expect(await main(["check", file("a.edn", taken), "--as", "queue", "-v"])).toBe(2);
     expect(stdout).toContain("the history begins in the middle, and its missing beginning may explain this");
     expect(await main(["check", file("a.edn", taken), "--as", "queue", "--initial", "[]"])).toBe(1);
   });
@@ -213,7 +213,9 @@ describe("operations that a check does not know", () => {
       request("getData", { path: "/a" }, 1);
     for (const history of [file("a.jsonl", text), file("b.jsonl", whole(text))]) {
       expect(await main(["check", history, "--as", type])).toBe(0);
-      expect(stdout).toContain(`${history}: 2 operations were not judged: getEphemerals (1), whoAmI (1)\n`);
+      expect(stdout.replaceAll(/\n +/g, " ")).toContain(
+        `${history}: 2 operations were not judged: getEphemerals (1), whoAmI (1)\n`,
+      );
     }
   });
 

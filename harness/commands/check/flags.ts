@@ -1,7 +1,8 @@
 import type { KnownDefects } from "../../terminal/known-defects.ts";
+import type { Verbosity } from "../../terminal/story.ts";
 
 /** The options of `zabcheck check`. */
-export interface CheckFlags {
+export interface CheckFlags extends Verbosity {
   readonly as?: string;
   readonly format: string;
   readonly initial?: string;

@@ -8,6 +8,7 @@ import {
   parseSizeBytes,
 } from "../../terminal/command-line.ts";
 import { knownDefectsOption } from "../../terminal/known-defects.ts";
+import { addVerbosity } from "../../terminal/story.ts";
 import { workloadNames } from "../../workloads/index.ts";
 import type { CheckFlags } from "./flags.ts";
 import { historyTypes } from "./history-types.ts";
@@ -67,13 +68,15 @@ export function defineCheck(command: Command): void {
     .addOption(knownDefectsOption())
     .addOption(resultsOption())
     .option("--json", "print one JSON object")
-    .option("--report <file>", "write an HTML report about the (last) history")
+    .option("--report <file>", "write an HTML report about the (last) history");
+  addVerbosity(command)
     .addHelpText("after", () => `\n${help()}`)
     .action(async (files: readonly string[], flags: CheckFlags) => {
       const { checkFiles } = await import("./check-command.ts");
       await checkFiles(
         files.map((file) => (file === "-" ? "/dev/stdin" : file)),
         flags,
+        command.parent?.args ?? [],
       );
     });
 }

@@ -31,21 +31,28 @@ const small = ["--operations", "2", "--moves", "0"];
 
 describe("zabcheck explore replicated-service", () => {
   test("reports a verdict for each promise, and shows histories as steps and as clients saw them", async () => {
-    const { code, text } = await zabcheck("explore", "replicated-service", ...small, "--results", folder);
+    const { code, text } = await zabcheck(
+      "explore",
+      "replicated-service",
+      ...small,
+      "--results",
+      folder,
+      "-v",
+    );
     expect(code).toBe(1);
     expect(text).toMatch(/^holds {5}WritesLinearizable +holds in all \d+ histories \(beginnings included/m);
     expect(text).toMatch(/^VIOLATED {2}ReadsLinearizable/m);
     expect(text).toMatch(/^holds {5}SessionOrder/m);
     expect(text).toMatch(/^holds {5}SyncedReads .*\d+ of them show the known anomaly stale-sync/m);
     expect(text).toContain(
-      "a history breaks ReadsLinearizable: a shortest path there, of 7 states\n  1. c1: setData",
+      "a history breaks ReadsLinearizable: a shortest path there, of 6 steps\n  1. c1: setData",
     );
-    expect(text).toContain("a history shows the anomaly stale-sync: a shortest path there, of 8 states");
+    expect(text).toContain("a history shows the anomaly stale-sync: a shortest path there, of 7 steps");
     expect(text).toContain('ok      getData  {"path":"/x","data":""}');
   });
 
   test("keeps histories that zabcheck check judges the same", async () => {
-    await zabcheck("explore", "replicated-service", ...small, "--results", folder);
+    await zabcheck("explore", "replicated-service", ...small, "--results", folder, "-v");
     const again = /again: zabcheck (check .*ReadsLinearizable.*)$/m.exec(stdout)?.[1] ?? "";
     const directory = findRun("latest", folder);
     expect(readdirSync(directory)).toEqual(
@@ -59,6 +66,7 @@ describe("zabcheck explore replicated-service", () => {
       join(directory, "history-SyncedReads-anomaly.jsonl"),
       "--as",
       "zookeeper",
+      "--verbose",
     );
     expect(stale.code).toBe(0);
     expect(stale.text).toContain("class stale-sync");
@@ -106,7 +114,7 @@ describe("zabcheck explore replicated-service", () => {
 });
 
 describe("zabcheck explore of a recipe", () => {
-  const herd = ["explore", "leader-election", "--variant", "watch-leader", "--no-keep"];
+  const herd = ["explore", "leader-election", "--variant", "watch-leader", "--no-keep", "--verbose"];
 
   test("describes a counterexample in terms of the client API, and how many clients a departure wakes", async () => {
     const { code, text } = await zabcheck(...herd);
@@ -132,6 +140,7 @@ describe("zabcheck explore of a recipe", () => {
       "--variant",
       "watch-all",
       "--allow-herd",
+      "--verbose",
       "--no-keep",
     );
     expect(code).toBe(0);

@@ -11,6 +11,7 @@ import { exitWith, print, printJson, throwsWrongUsage } from "../../terminal/com
 import { withInterruption } from "../../terminal/interruption.ts";
 import { hintOfNames } from "../../terminal/names.ts";
 import { makeProgress } from "../../terminal/progress.ts";
+import { tell } from "../../terminal/story.ts";
 import { commandFor, type Flags } from "./flags.ts";
 import type { ShownExploration } from "./histories.ts";
 import { withKnownDefects } from "./known-defects.ts";
@@ -21,8 +22,8 @@ import { outputOf } from "./output.ts";
 import { parametersFrom } from "./parameter-options.ts";
 import { progressOf } from "./progress-text.ts";
 import { exploreSelected } from "./selection.ts";
+import { explorationStory } from "./story.ts";
 import { tellingOf } from "./telling.ts";
-import { linesOf } from "./text.ts";
 import { watchOf } from "./watched.ts";
 import type { Why } from "./why-broken.ts";
 import { writeFiles, writeTests } from "./written-files.ts";
@@ -75,8 +76,12 @@ export async function exploreCommand(words: readonly string[]): Promise<void> {
       variant,
       hasSeveralStarts: model.initial.length > 1,
     };
-    for (const line of [...linesOf(explored, shown, directory), ...written]) print(line);
-    if (directory !== null) print(`report: ${directory}/report.html`);
+    const wantsValues = (flags.changes ?? flags.watch ?? flags.hide) !== undefined;
+    const { definition } = found;
+    tell(
+      explorationStory({ definition, model, explored, shown, wantsValues, written, directory, words }),
+      flags,
+    );
   }
   exitWith(worst(result.verdicts.map(({ verdict }) => verdict)));
 }
@@ -88,7 +93,7 @@ async function exploreWithProgress(
   flags: Flags,
   log: ExplorationLog | undefined,
 ): Promise<ShownExploration> {
-  const progress = await makeProgress();
+  const progress = await makeProgress(flags);
   const { definition, code, sourceText = "" } = found;
   progress.stage(`exploring ${definition.name}`);
   const timeMs = flags.time;

@@ -9,10 +9,11 @@ import {
   throwsWrongUsage,
 } from "../../terminal/command-line.ts";
 import { hintOfNames } from "../../terminal/names.ts";
+import { addVerbosity, type Verbosity } from "../../terminal/story.ts";
 import { addParameters } from "./parameter-options.ts";
 
 /** The options of `zabcheck explore NAME`, other than the model's parameters. */
-export interface Flags {
+export interface Flags extends Verbosity {
   readonly variant?: string;
   readonly symmetry?: boolean;
   readonly view?: boolean;
@@ -54,7 +55,7 @@ export function commandFor(name: string, definition: ModelDefinition): Command {
   command.description(definition.summary);
   addParameters(command, definition);
   try {
-    return addOptions(command, definition);
+    return addVerbosity(addOptions(command, definition));
   } catch (error) {
     const [, option] = /conflicting flag '(.*?)'/.exec(String(error)) ?? [];
     if (option === undefined) throw error;

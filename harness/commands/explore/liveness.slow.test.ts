@@ -22,7 +22,7 @@ const zabcheck = (...words: readonly string[]): Promise<EndedProcess> =>
   startProcess(command, words, folder).ended;
 
 test("the example in the documentation prints what the documentation shows", async () => {
-  const { code, stdout } = await zabcheck("explore", "./printer.js", "--no-keep");
+  const { code, stdout } = await zabcheck("explore", "./printer.js", "--no-keep", "--verbose");
   expect(code).toBe(1);
   expect(stdout).toContain(/```\n(WhoWaitsPrints[^]*?)```/.exec(page)?.[1] ?? "nothing");
   const strong = await zabcheck("explore", "./printer.js", "--strong", "--spill", "spill", "--no-keep");
@@ -40,6 +40,7 @@ test("a loop is shown with what is watched, in a trace that can be replayed, and
     "trace.json",
     "--results",
     "kept",
+    "--verbose",
   ];
   const { stdout } = await zabcheck("explore", "./printer.js", "--symmetry", "--processors", "2", ...words);
   expect(stdout).toMatch(/5 states, .*; judged without symmetry, on 8 states/);
@@ -80,7 +81,7 @@ test.each([
   ["Ctrl-C", [], "it was interrupted"],
 ])("%s ends the judging of a temporal property", async (_, words, reason) => {
   writeFileSync(join(folder, "slow.js"), slow);
-  const child = startProcess(command, ["explore", "./slow.js", "--no-keep", ...words], folder);
+  const child = startProcess(command, ["explore", "./slow.js", "--no-keep", "-v", ...words], folder);
   child.process.stderr?.on("data", (text) => {
     // The audit evaluates the condition again, and a second Ctrl-C would end the command at once.
     if (words.length === 0 && !child.process.killed && String(text).includes("judging"))
@@ -93,7 +94,17 @@ test.each([
 });
 
 test("built-in models judge temporal properties unless they are switched off", async () => {
-  const small = ["lock", "--clients", "2", "--sessions-expire", "0", "--connection-losses", "0", "--no-keep"];
+  const small = [
+    "lock",
+    "--clients",
+    "2",
+    "--sessions-expire",
+    "0",
+    "--connection-losses",
+    "0",
+    "--no-keep",
+    "-v",
+  ];
   const { code, stdout } = await zabcheck("explore", ...small, "--no-liveness");
   expect(code).toBe(0);
   expect(stdout).toContain("not judged  WhoWaitsHolds: switched off; --liveness judges it");

@@ -17,7 +17,7 @@ beforeAll(async () => {
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const explore = (...words: readonly string[]): Promise<EndedProcess> =>
-  startProcess(command, ["explore", ...words, "--no-keep"], folder).ended;
+  startProcess(command, ["explore", ...words, "--no-keep", "--verbose"], folder).ended;
 
 function write(path: string, text: string): void {
   mkdirSync(dirname(join(folder, path)), { recursive: true });
@@ -67,7 +67,7 @@ describe("a module with a model can", () => {
     for (const workers of ["1", "2"]) {
       const { code, stdout, stderr } = await explore(`./${path}`, "--processors", workers);
       expect({ code, stderr }).toEqual({ code: 0, stderr: "exploring counter\n" });
-      expect(stdout).toContain("4 generated, 4 distinct, depth 4");
+      expect(stdout).toContain("4 generated, 4 distinct, up to 3 steps deep");
     }
   });
 
@@ -269,7 +269,7 @@ exports.box = { kind: "model", name: "box", summary: "a walk", parameters: {}, b
 
 test("Ctrl-C ends an exploration, and says what it is still doing", async () => {
   write("large.js", box(300));
-  const child = startProcess(command, ["explore", "./large.js", "--no-keep"], folder);
+  const child = startProcess(command, ["explore", "./large.js", "--no-keep", "-v"], folder);
   child.process.stderr?.on("data", (text) => {
     if (String(text).includes("exploring")) setTimeout(() => child.process.kill("SIGINT"), 4000);
   });
@@ -285,7 +285,7 @@ test("the memory limit holds for the whole process, also with a folder to spill 
   expect((await startProcess(command, [...words, "60m"], folder).ended).stderr).toMatch(
     /--memory 60m: Node and the model already take \d+ MiB \(expected at least \d+m\)/,
   );
-  const child = startProcess(command, [...words, "300m"], folder);
+  const child = startProcess(command, [...words, "300m", "-v"], folder);
   let mostKiB = 0;
   const looking = setInterval(() => {
     const status = `/proc/${child.process.pid}/status`;

@@ -1,11 +1,12 @@
 import type { ExplorationProgress } from "../../../checkers/exploration/index.ts";
+import { plural } from "../../../model/index.ts";
 import type { Progress } from "../../terminal/progress.ts";
 
 /** The rate is that of the last few seconds. */
 const rateMs = 5000;
 
 /**
- * Shows an exploration's progress: "1,200,000 states, 310,000 a second, depth 14, 45,000 still to explore, 312 MB". How much
+ * Shows an exploration's progress: "1,200,000 states, 310,000 a second, 13 steps deep, 45,000 still to explore, 312 MB". How much
  * is left is known only if there is a time limit.
  */
 export function progressOf(
@@ -25,7 +26,7 @@ export function progressOf(
     const parts = [
       `${number(distinct)} states`,
       `${number(rate)} a second`,
-      `depth ${level}`,
+      `${plural(Math.max(0, level - 1), "step")} deep`,
       `${number(waiting)} still to explore`,
       `${number(bytes / 1e6)} MB of memory`,
     ];

@@ -9,7 +9,7 @@ import {
   type StepDetails,
 } from "../../../checkers/exploration/index.ts";
 import type { Verdict } from "../../../checkers/verdict.ts";
-import { isMeasuring, type Event, formatZxid } from "../../../model/index.ts";
+import { isMeasuring, type Event, formatZxid, plural } from "../../../model/index.ts";
 import { allVerdictLines } from "../../terminal/verdicts.ts";
 import { checkCommand, historyFiles, type ShownExploration } from "./histories.ts";
 import type { Telling } from "./telling.ts";
@@ -24,7 +24,7 @@ export interface ShownDetails extends Telling, StepDetails {
   readonly whyOf: (counterexample: Counterexample) => Why | undefined;
 }
 
-/** An exploration's outcome for people. `directory`: where it is kept. */
+/** All about an exploration, for `--verbose`. `directory`: where it is kept. */
 export function linesOf(
   explored: ShownExploration,
   shown: ShownDetails,
@@ -32,12 +32,11 @@ export function linesOf(
 ): readonly string[] {
   const { result, examples } = explored;
   const { counterexample } = result;
-  const counterexamples = result.counterexamples ?? (counterexample === null ? [] : [counterexample]);
   const isOfHistory = examples.some((example) => example.counterexample === counterexample);
   return [
     `${result.model}: ${describeBounds(result)}`,
     ...(shown.variant === undefined ? [] : [`variant ${result.variant}: ${shown.variant}`]),
-    `${number(result.generated)} generated, ${number(result.distinct)} distinct, depth ${result.depth}; ` +
+    `${number(result.generated)} generated, ${number(result.distinct)} distinct, up to ${plural(Math.max(0, result.depth - 1), "step")} deep; ` +
       `${result.seconds.toFixed(1)} s, ${number(Math.round(result.generatedPerSecond))} states/s` +
       (result.unexpanded > 0 ? `; ${number(result.unexpanded)} left unexplored` : ""),
     "",
@@ -46,11 +45,21 @@ export function linesOf(
     ...witnessLines(result, shown),
     ...verdictLinesOf(result.verdicts),
     ...notJudgedLines(result),
-    ...(isOfHistory ? [] : counterexamples).flatMap((each) => counterexampleLines(each, result.mode, shown)),
+    ...(isOfHistory ? [] : counterexamplesOf(result)).flatMap((each) =>
+      counterexampleLines(each, result.mode, shown),
+    ),
     ...exampleLines(explored, shown, directory),
     "",
     `probability that a state was missed (a collision of fingerprints): below ${result.collisionProbability.toExponential(1)}`,
   ];
+}
+
+/** One path for each property that is broken. */
+export function counterexamplesOf({
+  counterexample,
+  counterexamples,
+}: ExplorationResult): readonly Counterexample[] {
+  return counterexamples ?? (counterexample === null ? [] : [counterexample]);
 }
 
 /** Witnesses that measure something are reported by their measure. */
@@ -107,27 +116,32 @@ function actionLines({ actions, ending }: ExplorationResult): string[] {
   ];
 }
 
+/** "Agreement is broken: a shortest path there, of 12 steps" */
+export function pathHeading(path: Counterexample, mode: ExplorationResult["mode"]): string {
+  const { loop, steps } = path;
+  const how = loop === undefined ? wayThere(path, mode) : describeLoop(loop.at, steps.length, loop);
+  return `${describeKind(path)}: ${how}`;
+}
+
+function wayThere({ length }: Counterexample, mode: ExplorationResult["mode"]): string {
+  return `${mode === "breadth-first" ? "a shortest path" : "a path"} there, of ${plural(length - 1, "step")}`;
+}
+
 function counterexampleLines(
   counterexample: Counterexample,
   mode: ExplorationResult["mode"],
   shown: ShownDetails,
 ): readonly string[] {
-  const { loop, length } = counterexample;
-  const shortest = mode === "breadth-first" ? "a shortest path" : "a path";
-  const how =
-    loop === undefined
-      ? `${shortest} there, of ${length} states`
-      : describeLoop(loop.at, counterexample.steps.length, loop);
   return [
     "",
-    `${describeKind(counterexample)}: ${how}`,
+    pathHeading(counterexample, mode),
     ...whyLines(shown.whyOf(counterexample)),
     ...pathLines(counterexample, shown.wordsOf(counterexample), shown),
   ];
 }
 
 /** What is false at the end, and where to read more. */
-function whyLines(why: Why | undefined): readonly string[] {
+export function whyLines(why: Why | undefined): readonly string[] {
   if (why === undefined) return [];
   const { part, values, property, action } = why;
   const wide = Math.max(0, ...values.map(([expression]) => expression.length));
@@ -152,14 +166,12 @@ function exampleLines(
   const files = directory === null ? [] : historyFiles(explored, directory);
   return examples.flatMap((example, index) => {
     const { promise, kind, counterexample, events } = example;
-    const { length } = counterexample;
     const what =
       kind === "violation" ? `breaks ${promise.name}` : `shows the anomaly ${promise.anomaly ?? ""}`;
-    const shortest = result.mode === "breadth-first" ? "a shortest path" : "a path";
     const file = files[index];
     return [
       "",
-      `a history ${what}: ${shortest} there, of ${length} states`,
+      `a history ${what}: ${wayThere(counterexample, result.mode)}`,
       ...pathLines(counterexample, shown.wordsOf(counterexample), shown),
       `     the history${file === undefined ? " (--history FILE writes it)" : ""}:`,
       ...events.map(eventLine),

@@ -53,7 +53,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const zabcheck = (...words: readonly string[]): Promise<EndedProcess> =>
   startProcess(command, words, folder).ended;
 const explore = (...words: readonly string[]): Promise<EndedProcess> =>
-  zabcheck("explore", "./counters.js", "--no-keep", ...words);
+  zabcheck("explore", "./counters.js", "--no-keep", "--verbose", ...words);
 
 test("a violation says which part is false, with which values, and where it is defined", async () => {
   const { code, stdout } = await explore("--property", "AllLow", "--variant", "noisy", "--hide", "log");
@@ -61,7 +61,7 @@ test("a violation says which part is false, with which values, and where it is d
   expect(stdout).toContain("variant noisy: every step is noted twice\n");
   expect(stdout).toContain("not judged  SumLow, Grows, BothAtZero: not selected\n");
   expect(stdout).toMatch(
-    /AllLow is broken: a shortest path there, of 4 states\n {5}false: set\.members\.every\(.*\)\n(?: {7}.*\n)*? {7}now\.n\[one\] +3\n/,
+    /AllLow is broken: a shortest path there, of 3 steps\n {5}false: set\.members\.every\(.*\)\n(?: {7}.*\n)*? {7}now\.n\[one\] +3\n/,
   );
   expect(stdout).toContain("     the property: counters.js:20; the last step: counters.js:12\n");
   expect(stdout).toContain(
@@ -81,11 +81,11 @@ test("a module that asks for its own location keeps its line numbers", async () 
 test("an exploration can continue after a violation: each property has its own shortest counterexample", async () => {
   const { code, stdout } = await explore("--continue", "--processors", "2");
   expect(code).toBe(1);
-  expect(stdout).toContain("AllLow is broken: a shortest path there, of 4 states");
-  expect(stdout).toContain("SumLow is broken: a shortest path there, of 7 states");
+  expect(stdout).toContain("AllLow is broken: a shortest path there, of 3 steps");
+  expect(stdout).toContain("SumLow is broken: a shortest path there, of 6 steps");
   expect(stdout).toMatch(/false: sum < 6\n {7}s +s[12]\n {7}t +s[12]\n {7}sum +6\n/);
   expect(stdout).toMatch(/^holds {5}Grows/m);
-  expect(stdout).toMatch(/BothAtZero cannot be reached any more: a shortest path there, of 2 states/);
+  expect(stdout).toMatch(/BothAtZero cannot be reached any more: a shortest path there, of 1 step/);
   expect(stdout).toContain("the next steps show why:\n  2. Count(");
   expect(stdout).toContain("     here nothing can happen any more\n");
 });
@@ -94,7 +94,7 @@ test("a path to a witness is shown, and an expression in each of its states", as
   const { code, stdout } = await explore("--show", "Three", "--watch", "now.n[s1] * 10");
   expect(code).toBe(0);
   expect(stdout).toMatch(
-    /Three is seen: a shortest path there, of 4 states\n {2}0\. at first\n {7}now\.n\[s1\] \* 10 = 0/,
+    /Three is seen: a shortest path there, of 3 steps\n {2}0\. at first\n {7}now\.n\[s1\] \* 10 = 0/,
   );
   expect((await explore("--show", "Tree")).stderr).toContain("no witness 'Tree' (did you mean 'Three'?");
   expect((await explore("--property", "Low")).stderr).toContain("the model has no property 'Low'");

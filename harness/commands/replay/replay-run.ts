@@ -6,15 +6,16 @@ import { runOutputOf } from "../../run/library.ts";
 import { specOfRun } from "../../run/parse-spec.ts";
 import { prepareRun } from "../../run/prepare.ts";
 import { type RunResult, performRun } from "../../run/run.ts";
-import { exitWith, print, printJson } from "../../terminal/command-line.ts";
+import { exitWith, printJson } from "../../terminal/command-line.ts";
 import { withInterruption } from "../../terminal/interruption.ts";
 import type { KnownDefects } from "../../terminal/known-defects.ts";
 import { makeProgress } from "../../terminal/progress.ts";
-import { exitOutcome, runLines } from "../run/text.ts";
+import { tell, type Verbosity } from "../../terminal/story.ts";
+import { exitOutcome, runStory } from "../run/text.ts";
 import { compareHistories, type HistoryComparison } from "./compare-histories.ts";
 
 /** The options of `zabcheck replay`. */
-export interface ReplayFlags {
+export interface ReplayFlags extends Verbosity {
   readonly results: string;
   readonly changes?: boolean;
   readonly knownDefects?: KnownDefects;
@@ -36,12 +37,10 @@ export interface Repetition {
  * history, byte for byte. If it does not, the outcome is `unknown` at best. For real servers, only the verdicts are
  * compared. Throws InputError for runs that cannot be repeated, and the errors of `run`.
  */
-export async function replayRun(
-  directory: string,
-  { results, json, knownDefects }: ReplayFlags,
-): Promise<void> {
+export async function replayRun(directory: string, flags: ReplayFlags): Promise<void> {
+  const { results, json, knownDefects } = flags;
   const before = readRunManifest(directory);
-  const progress = await makeProgress();
+  const progress = await makeProgress(flags);
   const prepared = await prepareRun(specOfRun(before, directory), progress, {
     schedule: scheduleOfRun(before, directory),
   });
@@ -66,7 +65,19 @@ export async function replayRun(
         detail: lines.join("; "),
       },
     });
-  } else for (const line of [...runLines(result), ...lines]) print(line);
+  } else {
+    const story = runStory(result);
+    const outcome = outcomeOf(repetition, before, result.manifest);
+    tell(
+      {
+        ...story,
+        outcome,
+        brief: () => [...story.brief(), ...lines],
+        full: () => [...story.full(), ...lines],
+      },
+      flags,
+    );
+  }
   exitWith(
     worst([exitOutcome(result.manifest, knownDefects), ...strayed(repetition, before, result.manifest)]),
   );

@@ -2,6 +2,7 @@ import type { Command } from "commander";
 import { explorationTrace, findRun, isRun } from "../../../results/index.ts";
 import { resultsOption } from "../../terminal/command-line.ts";
 import { knownDefectsOption } from "../../terminal/known-defects.ts";
+import { addVerbosity } from "../../terminal/story.ts";
 import type { ReplayFlags } from "./replay-run.ts";
 
 /** `zabcheck replay RUN|TRACE`: repeats a run with its seed and schedule, or a counterexample step by step. */
@@ -14,7 +15,8 @@ export function defineReplay(command: Command): void {
       "show what each step of a counterexample changes, even if the model describes its steps",
     )
     .addOption(knownDefectsOption())
-    .option("--json", "print one JSON object")
+    .option("--json", "print one JSON object");
+  addVerbosity(command)
     .addHelpText(
       "after",
       `

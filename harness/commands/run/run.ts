@@ -11,11 +11,12 @@ import { exitWith, printJson, resultsOption, print } from "../../terminal/comman
 import { withInterruption } from "../../terminal/interruption.ts";
 import { type KnownDefects, knownDefectsOption } from "../../terminal/known-defects.ts";
 import { makeProgress } from "../../terminal/progress.ts";
+import { addVerbosity, tell, type Verbosity } from "../../terminal/story.ts";
 import { allWorkloads } from "../../workloads/index.ts";
 import { addRunFlags } from "./flags.ts";
-import { exitOutcome, runLines } from "./text.ts";
+import { exitOutcome, runStory } from "./text.ts";
 
-interface RunFlags {
+interface RunFlags extends Verbosity {
   readonly printSchedule?: boolean;
   readonly knownDefects: KnownDefects;
   readonly results: string;
@@ -34,7 +35,8 @@ export async function defineRun(command: Command, isHelp: boolean): Promise<void
     .option("--print-schedule", "print the schedule and do not run it")
     .addOption(knownDefectsOption())
     .addOption(resultsOption())
-    .option("--json", "print one JSON object")
+    .option("--json", "print one JSON object");
+  addVerbosity(command)
     .helpOption("-h, --help", "show this help")
     .addHelpText("after", isHelp ? await workloadsAndExamples() : "")
     .action((workload: string | undefined, flags: RunFlags) => {
@@ -69,7 +71,7 @@ Examples:
 async function runCommand(workload: string, options: RunOptions, flags: RunFlags): Promise<void> {
   const { results } = flags;
   const schedule = options.schedule === "latest" ? findRun("latest", results) : options.schedule;
-  const progress = await makeProgress();
+  const progress = await makeProgress(flags);
   const prepared = await prepareRun(parseRunSpec(workload, { ...options, schedule }), progress);
   if (flags.printSchedule === true) {
     await prepared.cluster.stop();
@@ -81,6 +83,6 @@ async function runCommand(workload: string, options: RunOptions, flags: RunFlags
     progress.note,
   );
   if (flags.json === true) printJson(runOutputOf(result));
-  else for (const line of runLines(result)) print(line);
+  else tell(runStory(result), flags);
   exitWith(exitOutcome(result.manifest, flags.knownDefects));
 }

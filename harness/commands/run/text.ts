@@ -1,4 +1,5 @@
-import { type Outcome, worst } from "../../../checkers/index.ts";
+import { type Outcome, type Verdict, worst } from "../../../checkers/index.ts";
+import { plural } from "../../../model/index.ts";
 import {
   notApplied,
   withoutEffect,
@@ -6,13 +7,18 @@ import {
   type RunEvidence,
   type WriteGap,
   type RunManifest,
-  headlineOf,
   titleOf,
 } from "../../../results/index.ts";
-import { faultsIn, parseSchedule } from "../../faults/schedule.ts";
 import type { RunResult } from "../../run/run.ts";
+import {
+  briefObservationLines,
+  briefVerdictLines,
+  marked,
+  namesWithin,
+} from "../../terminal/brief-verdicts.ts";
 import { type KnownDefects, counted } from "../../terminal/known-defects.ts";
 import { duration } from "../../terminal/progress.ts";
+import { commandLines, commandOf, fileLine, shortPath, type Story, wrap } from "../../terminal/story.ts";
 import { allVerdictLines, observationLines } from "../../terminal/verdicts.ts";
 
 /** What a run has exercised, for people: a line of figures, and the faults that had no effect. */
@@ -53,7 +59,7 @@ function figures(evidence: RunEvidence): readonly string[] {
 }
 
 function told(count: number | null, one: string, many: string): readonly string[] {
-  return count === null ? [] : [`${count} ${count === 1 ? one : many}`];
+  return count === null ? [] : [plural(count, one, many)];
 }
 
 function reasonOf({ reason }: FaultEvidence): string {
@@ -70,24 +76,107 @@ export function exitOutcome({ outcome, verdicts }: RunManifest, how?: KnownDefec
   return worst(counted([outcome, ...verdicts.map(({ verdict }) => verdict)], how));
 }
 
-/** The result of a run, for people. */
-export function runLines({ manifest, directory }: RunResult): readonly string[] {
-  const { verdicts, operations, cluster, seed, status, evidence, command } = manifest;
+/** What a run tells at its end. */
+export function runStory({ manifest, directory }: RunResult): Story {
+  const { verdicts, observations, seed, status, evidence, command, cluster } = manifest;
   const outcome = worst(verdicts.map(({ verdict }) => verdict));
-  const ended = status === "interrupted" ? "; ended early" : "";
+  const folder = shortPath(directory);
+  const canShrink = (outcome === "violated" || outcome === "known-defect") && cluster.kind !== "connected";
+  // What the workload is about comes first.
+  const isOfRun = ({ name }: Verdict): number => Number(name === "tested" || name === "recovery");
+  return {
+    brief: () => [
+      ...wrap(
+        "",
+        [workSentence(manifest), ...faultSentences(evidence), ...effectSentences(evidence)].join(" "),
+      ),
+      "",
+      ...briefObservationLines(observations),
+      ...briefVerdictLines(
+        verdicts.toSorted((one, other) => (outcome === "holds" ? isOfRun(one) - isOfRun(other) : 0)),
+        (violated) => faultBefore(violated, evidence),
+      ),
+    ],
+    full: () => [
+      ...observationLines(observations),
+      ...allVerdictLines(verdicts),
+      "",
+      workSentence(manifest),
+      ...(evidence === undefined ? [] : evidenceLines(evidence)),
+      ...(command === null ? [] : [`again:  ${command}`]),
+    ],
+    outcome,
+    about: `${titleOf(manifest)}, seed ${seed}${status === "interrupted" ? "; ended early" : ""}`,
+    next: [
+      fileLine("report", `${directory}/report.html`),
+      ...commandLines(canShrink ? commandOf("shrink", folder) : commandOf("check", folder, "--verbose")),
+    ],
+  };
+}
+
+/** "10 clients sent 2,686 operations to 3 servers in 30 s." The time is the one that the workload took, not its limit. */
+function workSentence({
+  clients,
+  operations,
+  cluster,
+  stoppedNs,
+  durationMs,
+  spec,
+  evidence,
+}: RunManifest): string {
+  const who = spec["app"] === undefined ? plural(clients, "client") : "The application";
+  const servers = plural(cluster.servers.length, cluster.kind === "embedded" ? "simulated server" : "server");
+  const time = duration(stoppedNs === undefined ? durationMs : stoppedNs / 1e6);
+  const isVirtual =
+    cluster.kind === "embedded" && spec["app"] === undefined && evidence?.hasPrograms !== true;
+  return `${who} sent ${plural(operations, "operation")} to ${servers} in ${time}${isVirtual ? " of virtual time" : ""}.`;
+}
+
+/** Which faults were applied, and how many of the others were not, or did nothing that could be seen. */
+function faultSentences(evidence: RunEvidence | undefined): readonly string[] {
+  if (evidence === undefined) return [];
+  const applied = evidence.faults.filter(({ outcome }) => outcome === "applied");
+  const families = [...new Set(applied.map(({ family }) => family))].map((name) => ({ name }));
+  // What a fault does to a program cannot be seen from outside.
+  const idle = evidence.hasPrograms === true ? [] : withoutEffect(evidence);
+  const missing = notApplied(evidence);
+  const some = (faults: readonly FaultEvidence[]): string =>
+    namesWithin(
+      [...new Set(faults.map(({ label }) => label))].map((name) => ({ name })),
+      60,
+    );
   return [
-    ...(outcome === "holds" ? [] : [headlineOf(verdicts), ""]),
-    ...observationLines(manifest.observations),
-    ...allVerdictLines(verdicts),
-    "",
-    ...(evidence === undefined ? [] : evidenceLines(evidence)),
-    `${outcome}: ${titleOf(manifest)}, ${cluster.servers.length} servers, ${operations} operations, ${scheduledFaults(manifest)} faults scheduled, seed ${seed}${ended}`,
-    `report: ${directory}/report.html`,
-    ...(outcome === "holds" ? [] : [`again:  ${command}`]),
+    applied.length === 0
+      ? "No fault was applied."
+      : `They met ${plural(applied.length, "fault")} (${namesWithin(families, 60)}).`,
+    ...(idle.length === 0 ? [] : [`${idle.length} had no visible effect (${some(idle)}).`]),
+    ...(missing.length === 0
+      ? []
+      : [
+          `${plural(missing.length, "fault was", "faults were")} planned and not applied (${some(missing)}).`,
+        ]),
   ];
 }
 
-/** Steps that only wait are not faults. */
-export function scheduledFaults({ schedule }: RunManifest): number {
-  return faultsIn(parseSchedule(schedule, "the schedule")).length;
+function effectSentences(evidence: RunEvidence | undefined): readonly string[] {
+  if (evidence === undefined) return [];
+  const { elections, longestWriteGap, staleSyncedReads } = evidence;
+  return [
+    ...(elections === null ? [] : [`The servers held ${plural(elections, "election")}.`]),
+    ...(longestWriteGap === undefined ? [] : [`Writes stopped for ${duration(longestWriteGap.ms)} at most.`]),
+    ...((staleSyncedReads ?? 0) === 0
+      ? []
+      : [`${plural(staleSyncedReads!, "read after a sync was", "reads after a sync were")} stale.`]),
+  ];
+}
+
+/** The last fault before the first event that cannot be explained. It need not be the cause. */
+function faultBefore({ violation }: Verdict, evidence: RunEvidence | undefined): readonly string[] {
+  const atMs = (violation?.earliest?.time ?? -Infinity) / 1e6;
+  const [last] = (evidence?.faults ?? [])
+    .filter(({ outcome, fromMs = Infinity }) => outcome === "applied" && fromMs <= atMs)
+    .toSorted((one, other) => other.fromMs! - one.fromMs!);
+  return last === undefined
+    ? []
+    : marked("", `the last fault before it: ${last.label}, at ${(last.fromMs! / 1000).toFixed(1)} s`);
 }

@@ -1,5 +1,6 @@
 import type { JobResult } from "../../../results/nights/index.ts";
 import { duration } from "../../terminal/progress.ts";
+import type { Verbosity } from "../../terminal/story.ts";
 import { verdictMarks } from "../../terminal/verdicts.ts";
 import type { Job } from "../plan/job.ts";
 import type { JobListener } from "../scheduler/job-scheduler.ts";
@@ -16,13 +17,14 @@ export interface Display extends JobListener {
 export async function makeDisplay(
   total: () => number,
   already: number,
-  stream: NodeJS.WriteStream = process.stderr,
+  { quiet }: Verbosity,
 ): Promise<Display> {
+  const stream = process.stderr;
+  if (quiet === true) return plainDisplay(total, already, () => {});
   if (stream.isTTY && process.env["TERM"] !== "dumb") return barDisplay(total, already, stream);
   return plainDisplay(total, already, (line) => stream.write(`${line}\n`));
 }
 
-/** Exported for its test. */
 function plainDisplay(total: () => number, already: number, write: (line: string) => void): Display {
   let ended = already;
   return {

@@ -22,6 +22,7 @@ interface MutantsFlags {
   readonly processors?: number;
   readonly print?: boolean;
   readonly json?: boolean;
+  readonly quiet?: boolean;
   readonly results: string;
 }
 
@@ -49,7 +50,7 @@ export async function mutantsCommand(flags: MutantsFlags): Promise<void> {
         if (stop.aborted) return;
         scores.push(score);
         writeAtomically(join(directory, "mutants.json"), `${JSON.stringify({ seed, scores }, null, 1)}\n`);
-        (flags.json === true ? note : print)(lineOfScore(score));
+        if (flags.quiet !== true) (flags.json === true ? note : print)(lineOfScore(score));
       }
     };
     await Promise.all(Array.from({ length: Math.max(1, Math.floor(processors / 2)) }, work));

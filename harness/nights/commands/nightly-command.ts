@@ -10,6 +10,7 @@ import { exitCodeOf, exitCodes } from "../../terminal/exit-codes.ts";
 import { withInterruption } from "../../terminal/interruption.ts";
 import { counted, type KnownDefects } from "../../terminal/known-defects.ts";
 import { ownCommand } from "../../terminal/own-command.ts";
+import { tell, type Verbosity } from "../../terminal/story.ts";
 import { Hunt } from "../hunt/hunt.ts";
 import { parsePlan, formatPlan, readPlan, type NightlyPlan, type WrittenPlan } from "../plan/plan.ts";
 import { shippedPlans } from "../plan/shipped.ts";
@@ -20,14 +21,14 @@ import { type Capacity, memoryShare } from "../scheduler/next-job.ts";
 import { openNight, type Night } from "../scheduler/night.ts";
 import { retain } from "../scheduler/retention.ts";
 import { earlierSummaries } from "../summary/earlier-nights.ts";
-import { summaryLines } from "../summary/text.ts";
+import { nightStory } from "../summary/text.ts";
 import { writeSummary } from "../summary/write-summary.ts";
 import { makeDisplay, type Display } from "./display.ts";
 import { followUp } from "./follow-up.ts";
 import { summarize } from "./summarize.ts";
 
 /** The options of `zabcheck nightly`. */
-export interface NightlyFlags {
+export interface NightlyFlags extends Verbosity {
   readonly print?: boolean;
   readonly time?: number;
   /** The releases for the plans `docker` and `hunt`, separated by commas. */
@@ -73,7 +74,7 @@ export async function nightlyCommand(word: string, flags: NightlyFlags, build: R
   if (flags.queue !== undefined) await (await import("../queue/address.ts")).tryRedis(flags.queue);
   const { results, seed, fresh } = flags;
   const { night, state } = await openNight({ results, name, written, seed, fresh: fresh === true });
-  const display = await makeDisplay(() => night.jobs.length, state?.results.size ?? 0);
+  const display = await makeDisplay(() => night.jobs.length, state?.results.size ?? 0, flags);
   display.note(
     state === undefined
       ? `night ${night.directory}, seed ${night.seed}, ${night.jobs.length} jobs`
@@ -87,7 +88,7 @@ export async function nightlyCommand(word: string, flags: NightlyFlags, build: R
       directory: night.directory,
       summary,
     });
-  else for (const line of summaryLines(summary, night.directory)) print(line);
+  else tell(nightStory(summary, night.directory), flags);
   process.exitCode = exitCodeOfNight(summary);
 }
 

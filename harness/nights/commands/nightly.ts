@@ -10,6 +10,7 @@ import {
   oneOf,
 } from "../../terminal/command-line.ts";
 import { knownDefectsOption } from "../../terminal/known-defects.ts";
+import { addVerbosity } from "../../terminal/story.ts";
 import { parseQueueAddress } from "../queue/address.ts";
 import type { NightlyFlags } from "./nightly-command.ts";
 
@@ -67,7 +68,8 @@ export function defineNightly(command: Command): void {
     )
     .addOption(knownDefectsOption().default("report"))
     .addOption(resultsOption("folder with the results"))
-    .option("--json", "print one JSON object")
+    .option("--json", "print one JSON object");
+  addVerbosity(command)
     .addHelpText(
       "after",
       `

@@ -1,31 +1,96 @@
 import { join } from "node:path";
-import { endingSentence, headline, nightFiles, type NightSummary } from "../../../results/nights/index.ts";
+import { plural } from "../../../model/index.ts";
+import {
+  endingSentence,
+  type FailureGroup,
+  headline,
+  nightFiles,
+  type NightSummary,
+} from "../../../results/nights/index.ts";
+import { marked, namesLine } from "../../terminal/brief-verdicts.ts";
+import { commandLines, commandOf, fileLine, shortPath, type Story } from "../../terminal/story.ts";
 import { verdictMarks } from "../../terminal/verdicts.ts";
 
-/** The number of failures that are listed. The page has all of them. */
-const groupsShown = 20;
-const gapsShown = 3;
+/** The number of causes that are spelled out without `--verbose`. The page has all of them. */
+const causesMax = 3;
 
-/** A night's summary for people. */
-export function summaryLines(summary: NightSummary, directory: string): readonly string[] {
+/** What a night tells at its end. */
+export function nightStory(summary: NightSummary, directory: string): Story {
   const { failures, gone, coverage, verdict, plan } = summary;
-  const more = failures.length - groupsShown;
-  return [
-    ...failures
-      .slice(0, groupsShown)
-      .flatMap(({ verdict: each, property, where, isNew, since, summary: text, jobs, baseline, shrunk }) => [
-        `${verdictMarks[each]}  ${property}, ${where}: ${jobs.length} ${jobs.length === 1 ? "job" : "jobs"}, ${isNew ? "new" : `since ${since.slice(0, 10)}`}`,
-        `          ${text}`,
-        ...(baseline === undefined ? [] : [`          ${baseline}`]),
-        `          reproduce: ${shrunk ?? jobs[0]?.command ?? ""}`,
+  const [first] = failures;
+  return {
+    brief: () => briefLines(summary),
+    full: () => [
+      ...failures.flatMap((failure) => [
+        `${verdictMarks[failure.verdict]}  ${titleOf(failure)}`,
+        `          ${failure.summary}`,
+        ...(failure.baseline === undefined ? [] : [`          ${failure.baseline}`]),
+        `          reproduce: ${commandFor(failure)}`,
       ]),
-    ...(more > 0 ? [`          and ${more} more`] : []),
-    ...gone.map(({ property, where }) => `gone      ${property}, ${where}`),
-    ...(coverage.never.length > gapsShown
-      ? [`not covered yet: ${coverage.never.length} combinations, which the summary lists`]
-      : coverage.never.map((words) => `not covered yet: ${words}`)),
-    "",
-    `${verdict}: nightly ${plan}: ${headline(summary)}${endingSentence(summary)}`,
-    `summary: ${join(directory, nightFiles.page)}`,
+      ...gone.map(({ property, where }) => `gone      ${property}, ${where}`),
+      ...coverage.never.map((words) => `not covered yet: ${words}`),
+    ],
+    outcome: verdict,
+    about: `nightly ${plan}: ${headline(summary)}${endingSentence(summary)}`,
+    next: [
+      fileLine("report", join(directory, nightFiles.page)),
+      ...commandLines(
+        first === undefined
+          ? commandOf("serve", "--open", "--results", shortPath(join(directory, "../..")))
+          : commandFor(first),
+      ),
+    ],
+  };
+}
+
+function briefLines({ failures, gone, coverage, jobs }: NightSummary): readonly string[] {
+  const causes = byCause(failures);
+  const named = (groups: readonly { readonly property: string; readonly where: string }[]) =>
+    groups.map(({ property, where }) => ({ name: `${property} (${where})` }));
+  const held = new Set(jobs.flatMap((job) => job.held));
+  const tested = new Set([...held, ...jobs.flatMap(({ failed }) => failed.map(({ name }) => name))]);
+  const untested = new Set(jobs.flatMap(({ vacuous }) => vacuous).filter((name) => !tested.has(name)));
+  const holding = jobs.filter(({ verdict }) => verdict === "holds").map(({ topic }) => topic.name);
+  const names = (all: Iterable<string>) => [...new Set(all)].map((name) => ({ name }));
+  const later = causes.slice(causesMax).map(([root]) => root!);
+  return [
+    ...namesLine("holds", `${plural(holding.length, "job")}: `, names(holding)),
+    ...namesLine("vacuous", "not tested by any job: ", names(untested)),
+    ...namesLine("skipped", "not covered yet: ", names(coverage.never)),
+    ...namesLine("gone", "", named(gone)),
+    ...causes
+      .slice(0, causesMax)
+      .flatMap(([root, ...others]) => [
+        ...marked(verdictMarks[root!.verdict], titleOf(root!)),
+        ...marked("", root!.summary, 2),
+        ...(root!.baseline === undefined ? [] : marked("", root!.baseline, 1)),
+        ...namesLine("", "the same jobs also: ", names(others.map(({ property }) => property))),
+      ]),
+    ...(["violated", "known-defect", "unknown"] as const).flatMap((outcome) =>
+      namesLine(verdictMarks[outcome], "also: ", named(later.filter(({ verdict }) => verdict === outcome))),
+    ),
   ];
+}
+
+/** A failure joins an earlier one with the same outcome if that one has all of its jobs. */
+function byCause(failures: readonly FailureGroup[]): readonly (readonly FailureGroup[])[] {
+  const causes: FailureGroup[][] = [];
+  for (const failure of failures) {
+    const cause = causes.find(
+      ([root]) =>
+        root!.verdict === failure.verdict &&
+        failure.jobs.every(({ id }) => root!.jobs.some((job) => job.id === id)),
+    );
+    if (cause === undefined) causes.push([failure]);
+    else cause.push(failure);
+  }
+  return causes;
+}
+
+function titleOf({ property, where, jobs, isNew, since }: FailureGroup): string {
+  return `${property}, ${where}: ${plural(jobs.length, "job")}, ${isNew ? "new" : `since ${since.slice(0, 10)}`}`;
+}
+
+function commandFor({ shrunk, jobs }: FailureGroup): string {
+  return shrunk ?? jobs[0]?.command ?? "";
 }
