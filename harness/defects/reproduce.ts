@@ -12,6 +12,7 @@ import { version } from "../terminal/version.ts";
 import { excerptOf } from "./excerpt.ts";
 import {
   type NamedReproduction,
+  type ReproductionSteps,
   decisiveOf,
   specOfReproduction,
   stepsOf,
@@ -140,7 +141,7 @@ function hasIt(
 async function tryOn(
   chosen: NamedReproduction,
   side: Side,
-  steps: readonly string[] | undefined,
+  { steps, model }: ReproductionSteps,
   { runs, results, progress, signal, trackRecord }: ReproduceOptions,
 ): Promise<ReproductionResult> {
   const { name, defect, reproduction } = chosen;
@@ -159,7 +160,7 @@ async function tryOn(
   for (let seed = 1; seed <= (runs ?? attemptsMax) && !saysEnough() && !signal.aborted; seed++) {
     const beginMs = performance.now();
     const prepared = await prepareRun(parseRunSpec(workload, { ...options, seed }), progress);
-    const run = await performRun(prepared, { results, progress, signal, origin });
+    const run = await performRun(prepared, { results, progress, signal, origin, model });
     if (signal.aborted) break;
     longestMs = Math.max(longestMs, performance.now() - beginMs);
     const { verdicts, stoppedAt } = run.manifest;

@@ -16,11 +16,13 @@ import {
   type Parameters,
 } from "../../model/index.ts";
 import { parametersOfExploration, zookeeperModel } from "../../model/zookeeper/index.ts";
+import type { ModelPicture } from "../../results/index.ts";
 import { formatStep } from "../faults/step-text.ts";
 import { flagOf } from "../terminal/command-line.ts";
 import { hintOfNames } from "../terminal/names.ts";
 import type { Progress } from "../terminal/progress.ts";
 import { libraryPrograms } from "./libraries.ts";
+import { modelPicture } from "./translation/model-picture.ts";
 import { translate } from "./translation/translation.ts";
 
 /** One way to show a defect. */
@@ -130,14 +132,20 @@ export async function specOfReproduction(
   };
 }
 
+/** The steps of a run, and the end of the counterexample if they follow one. */
+export interface ReproductionSteps {
+  readonly steps: readonly string[] | undefined;
+  readonly model?: ModelPicture;
+}
+
 /** The steps of a reproduction. Those from the model follow its shortest path to the defect. */
 export async function stepsOf(
   { defect, reproduction }: NamedReproduction,
   progress: Progress,
   isControl: boolean = false,
-): Promise<readonly string[] | undefined> {
+): Promise<ReproductionSteps> {
   const { steps } = variantOf(reproduction, isControl);
-  if (steps !== "from the model") return steps;
+  if (steps !== "from the model") return { steps };
   const [exploration] = isServerDefect(defect) ? (defect.explorations ?? []) : [];
   assert(exploration !== undefined, `an exploration in the record of ${defect.id}`);
   progress.stage(`exploring the servers of ${exploration.release}`);
@@ -147,7 +155,8 @@ export async function stepsOf(
   });
   const translation =
     counterexample === null ? { obstacle: "nothing is broken" } : translate(parameters, counterexample);
-  if ("steps" in translation) return translation.steps.map(formatStep);
+  if ("steps" in translation)
+    return { steps: translation.steps.map(formatStep), model: modelPicture(parameters, counterexample!) };
   throw new OperationError(
     "step",
     `the model does not lead stock servers to ${defect.id}: ${translation.obstacle}`,

@@ -124,8 +124,8 @@ export class FaultRunner {
       run: this.#context,
       seen: this.#seen,
       scripted: this.#clients.scripted,
-      apply: async (id, fault) => {
-        const handle = await this.#begin(entryOf(id), id, { fault, leader: undefined });
+      apply: async (id, fault, leader) => {
+        const handle = await this.#begin(entryOf(id), id, { fault, leader });
         if (handle === undefined) miss(id);
         else {
           this.#applied++;

@@ -36,7 +36,7 @@ export interface ScriptContext {
   /** What steps ask clients to do; absent if there are no clients for that. */
   readonly scripted?: ScriptedOperations | undefined;
   /** Applies a fault for the step with this id, and records it. Returns false if it could not be applied. */
-  apply(id: number, fault: Fault): Promise<boolean>;
+  apply(id: number, fault: Fault, leader?: ServerName): Promise<boolean>;
   /** Undoes the fault of the step with this id. */
   undo(id: number): Promise<void>;
   /** True when no more steps should be taken, although the run continues. */
@@ -297,7 +297,7 @@ export class Script {
   }
 
   async #apply(id: number, fault: Fault, hit: readonly ServerName[] = []): Promise<void> {
-    if (await this.#context.apply(id, fault)) this.#inForce.push({ id, fault, hit });
+    if (await this.#context.apply(id, fault, this.#names.get("L"))) this.#inForce.push({ id, fault, hit });
   }
 
   async #undo(matches: (each: InForce) => boolean): Promise<void> {

@@ -13,9 +13,11 @@ test("the page of a run shows what its servers did, and a lost write in the tree
     "run register --variant commit-without-quorum --faults partition --time 20s --rate 200 --seed 1";
   expect(await main([...run.split(" "), "--json", "--results", store])).toBe(1);
   const { directory } = JSON.parse(stdout) as { readonly directory: string };
-  await served({ hash: `#/run/${relative(store, directory)}` }, async ({ page, text, picture }) => {
-    const [, lost = ""] = /writes were lost: ([\d.]+) to /.exec(await text("Why this is a violation"))!;
+  await served({ hash: `#/run/${relative(store, directory)}` }, async ({ page, text, picture, flaws }) => {
+    const [, lost = ""] = /writes were lost:\s+([\d.]+) to /.exec(await text("Why this is a violation"))!;
     await page.waitForURL(/from=/);
+    expect(await page.locator(".figures .bad").innerText()).toMatch(/^Lost writes\s+[1-9]/);
+    expect(await flaws(".figures", "#timeline .rows", "#evidence li")).toEqual([]);
     await picture("report", { height: 1560 });
 
     const bands = page.locator(".timeline > canvas").first();
@@ -48,7 +50,7 @@ test("the page of a witness claims no proof, and draws a timeout as a cut", asyn
   await served(
     { hash: await explored("--servers 2 --restarts 0 --show TwoEpochsCommit") },
     async ({ page, text }) => {
-      await text("This path shows TwoEpochsCommit. A server commits transactions of two epochs.");
+      await text("A server commits transactions of two epochs");
       await page.locator(".space-time .cut.link").waitFor();
       expect(await page.title()).not.toContain("holds");
     },
@@ -56,8 +58,8 @@ test("the page of a witness claims no proof, and draws a timeout as a cut", asyn
 });
 
 test("the page of a simulation shows an ordinary walk", async () => {
-  await served(
-    { hash: await explored("--simulate --walks 1 --depth 7") },
-    async ({ text }) => void (await text("7 of 7")),
-  );
+  await served({ hash: await explored("--simulate --walks 1 --depth 7") }, async ({ page, text }) => {
+    await page.getByRole("tab", { name: "A random walk" }).click();
+    await text("7 of 7");
+  });
 });

@@ -46,6 +46,7 @@ test("stores a run's manifest, history, faults, servers' data, report, and the l
   expect(output.operations).toBeGreaterThan(1000);
   expect(readdirSync(output.directory).toSorted()).toEqual([
     "history.jsonl",
+    "logs.json",
     "manifest.json",
     "report.html",
     "servers",

@@ -2,7 +2,15 @@ import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { thisOwner, type Cluster } from "../../clusters/index.ts";
 import { plural, messageOf, type ServerDisk } from "../../model/index.ts";
-import { HistoryRecorder, RunDirectory, type RunManifest, renderRun } from "../../results/index.ts";
+import {
+  HistoryRecorder,
+  RunDirectory,
+  type RunManifest,
+  renderRun,
+  type LogPictures,
+  type ModelPicture,
+  writeAtomically,
+} from "../../results/index.ts";
 import { RunContext, type FaultContext } from "../clients/run-context.ts";
 import { ScriptedOperations } from "../clients/scripted-operations.ts";
 import { Session } from "../clients/session.ts";
@@ -13,6 +21,7 @@ import { needsMessages, formatSchedule, scriptedClientsIn } from "../faults/sche
 import { SeenMessages } from "../faults/seen-messages.ts";
 import { formatStep } from "../faults/step-text.ts";
 import { judgeRun, saveJudgement } from "../judge/judge-run.ts";
+import { inRoles, pictureOfLogs } from "../judge/log-picture.ts";
 import { writeReadableLogs } from "../judge/readable-log.ts";
 import { outage } from "../judge/tested.ts";
 import { longestWriteGap } from "../judge/write-gap.ts";
@@ -42,6 +51,8 @@ export interface RunEnvironment {
   /** Ends the run early. It still heals the ensemble, makes the final reads, and collects, checks and keeps its results. */
   readonly signal: AbortSignal;
   readonly origin?: RunManifest["origin"];
+  /** The end of the counterexample that the run's steps follow. The page shows it beside the servers' logs. */
+  readonly model?: ModelPicture | undefined;
   /** False if nobody will look at the run, as for the trials of a search. */
   readonly report?: boolean;
 }
@@ -52,7 +63,7 @@ export interface RunEnvironment {
  */
 export async function performRun(
   request: PreparedRun,
-  { results, progress, signal, origin, report = true }: RunEnvironment,
+  { results, progress, signal, origin, model, report = true }: RunEnvironment,
 ): Promise<RunResult> {
   const { cluster, workload } = request;
   try {
@@ -68,6 +79,10 @@ export async function performRun(
     // Embedded servers write a readable log themselves.
     const onDisks = (disks: readonly ServerDisk[]): void => {
       if (cluster.kind === "docker") writeReadableLogs(directory.file("servers"), disks);
+      const servers = pictureOfLogs(disks, events);
+      const logs: LogPictures =
+        model === undefined ? { servers } : { servers: inRoles(servers, model, events), model };
+      writeAtomically(directory.file("logs"), JSON.stringify(logs));
     };
     saveJudgement(directory, await judgeRun(directory.path, { events, workload, progress, onDisks }));
     if (report) {

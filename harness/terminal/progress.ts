@@ -1,3 +1,5 @@
+import { duration } from "../../results/text/index.ts";
+
 /** Shows the current stage, its progress and the remaining time on standard error. */
 export interface Progress {
   /** A new stage begins: "starting 3 servers". */
@@ -9,6 +11,8 @@ export interface Progress {
   /** Ends the display, so that later output begins on a new line. */
   done(): void;
 }
+
+export { duration };
 
 export const noProgress: Progress = { stage: () => {}, update: () => {}, note: () => {}, done: () => {} };
 
@@ -109,12 +113,4 @@ function remaining(fraction: number, elapsedMs: number): string {
   if (fraction <= 0.01) return "";
   const leftMs = (elapsedMs * (1 - Math.min(1, fraction))) / fraction;
   return `${duration(leftMs)} left`;
-}
-
-/** "850 ms", "42 s", "3 min 10 s". */
-export function duration(ms: number): string {
-  if (ms < 1000) return `${Math.round(ms)} ms`;
-  const seconds = Math.round(ms / 1000);
-  if (seconds < 120) return `${ms < 10_000 ? (ms / 1000).toFixed(1) : seconds} s`;
-  return `${Math.floor(seconds / 60)} min ${seconds % 60} s`;
 }

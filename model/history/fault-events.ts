@@ -20,7 +20,7 @@ export interface FaultEvent {
   readonly action: (typeof actions)[number];
   /** What the schedule asked for. */
   readonly plan?: JsonObject;
-  /** With "apply": what that means at this moment, and who leads. */
+  /** With "apply": what that means at this moment, and who leads. For a step, the leader is the server that L stands for. */
   readonly fault?: Fault;
   readonly leader?: ServerName | null;
   /** With "finding". */

@@ -1,3 +1,4 @@
+import { defects } from "../../model/defects/index.ts";
 import type { JobResult, PlannedJob } from "./journal.ts";
 import type { FailureGroup, GoneFailure, NightEnding, NightSummary } from "./summary.ts";
 
@@ -5,6 +6,7 @@ interface Failure {
   readonly property: string;
   readonly verdict: FailureGroup["verdict"];
   readonly summary: string;
+  readonly meaning?: string | undefined;
   readonly job: PlannedJob;
   readonly result: JobResult;
 }
@@ -38,8 +40,8 @@ export function failuresOf(
 }
 
 function failuresOfJob(job: PlannedJob, result: JobResult, isCutShort: boolean): readonly Failure[] {
-  const properties = result.failed.map(({ name, verdict, summary }) => ({
-    ...{ property: name, verdict, summary },
+  const properties = result.failed.map(({ name, verdict, summary, meaning }) => ({
+    ...{ property: name, verdict, summary, meaning },
     ...{ job, result },
   }));
   if (result.status === "done") return properties;
@@ -87,6 +89,7 @@ function groupOf(
     where: placeOf(worst),
     verdict: worst.verdict,
     summary: worst.summary,
+    ...(worst.meaning === undefined ? {} : { meaning: worst.meaning }),
     since: known?.since ?? startedAt,
     isNew: known === undefined,
     jobs: failures.map(({ job, result }) => ({
@@ -123,4 +126,52 @@ export function nightBefore(earlier: readonly NightSummary[]): NightSummary | un
   const isBrokenOff = ({ ending }: NightSummary): boolean =>
     ending === "ended early" || ending === "the disk is full";
   return earlier.findLast((each) => !isBrokenOff(each)) ?? earlier.at(-1);
+}
+
+/** Failures that probably have one cause. */
+export interface Cause {
+  /** One property, in each place where it failed. */
+  readonly groups: readonly FailureGroup[];
+  readonly jobs: FailureGroup["jobs"];
+  readonly isNew: boolean;
+  /** "register, lock on zookeeper 3.9.5". */
+  readonly where: string;
+  /** Other properties that failed only in these jobs. */
+  readonly others: readonly string[];
+}
+
+/**
+ * One entry for each cause, the worst first. A property joins another one with the same outcome that failed in all of its
+ * jobs. A known defect is its own cause, and a new failure never joins an old one.
+ */
+export function causesOf(failures: readonly FailureGroup[]): readonly Cause[] {
+  const keys = failures.map(({ verdict, property }) => keyOf(verdict, property));
+  const properties = [...new Set(keys)].map((key) => {
+    const groups = failures.filter((_, index) => keys[index] === key);
+    const [jobs, isNew] = [groups.flatMap((group) => group.jobs), groups.some((group) => group.isNew)];
+    return { groups, jobs, isNew, where: placesOf(groups), others: [] as string[] };
+  });
+  const rank = ({ groups, isNew }: Cause): number =>
+    2 * byWeight.indexOf(groups[0]!.verdict) + (isNew ? 0 : 1);
+  const causes: typeof properties = [];
+  for (const each of properties.toSorted((a, b) => rank(a) - rank(b) || b.jobs.length - a.jobs.length)) {
+    const { verdict, property } = each.groups[0]!;
+    const cause = causes.find(
+      ({ groups, jobs }) =>
+        groups[0]!.verdict === verdict && each.jobs.every(({ id }) => jobs.some((job) => job.id === id)),
+    );
+    if (cause === undefined || defects.some(({ id }) => id === property)) causes.push(each);
+    else cause.others.push(property);
+  }
+  return causes;
+}
+
+/** Names each workload once if all of them failed on the same ensembles. */
+function placesOf(groups: readonly FailureGroup[]): string {
+  const pairs = groups.map(({ where }) => where.split(/ on (.*)/s));
+  const [names, ensembles] = [0, 1].map((part) => [...new Set(pairs.map((pair) => pair[part]))]);
+  const isProduct = !ensembles!.includes(undefined) && names!.length * ensembles!.length === groups.length;
+  return isProduct
+    ? `${names!.join(", ")} on ${ensembles!.join(", ")}`
+    : groups.map(({ where }) => where).join(", ");
 }

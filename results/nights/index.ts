@@ -1,4 +1,4 @@
-export { failuresOf, goneSince, nightBefore } from "./failures.ts";
+export { causesOf, failuresOf, goneSince, nightBefore } from "./failures.ts";
 export * from "./journal.ts";
 export * from "./night-directory.ts";
 export * from "./summary.ts";

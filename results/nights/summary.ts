@@ -98,6 +98,8 @@ export interface FailedProperty {
   readonly verdict: Exclude<Outcome, "holds">;
   /** One sentence: what cannot be explained, or what was left undone. */
   readonly summary: string;
+  /** What a violated property promises. */
+  readonly meaning?: string;
 }
 
 /** Failures of the same property in the same place. */
@@ -109,6 +111,8 @@ export interface FailureGroup {
   readonly verdict: Exclude<Outcome, "holds">;
   /** The summary of the first of its jobs. */
   readonly summary: string;
+  /** What a violated property promises. */
+  readonly meaning?: string;
   /** The start of the first night in the current streak of this failure; for a new failure, the start of this night. */
   readonly since: string;
   readonly isNew: boolean;
@@ -185,6 +189,7 @@ export const topicSchema: z.ZodType<JobTopic> = z.object({
 });
 
 const count = z.int().nonnegative();
+const meaning = z.string().exactOptional().describe("what a violated property promises");
 const failedOutcome = z.enum(["violated", "known-defect", "unknown"]);
 
 const failedJobSchema = z.object({
@@ -216,6 +221,7 @@ export const nightSummarySchema: z.ZodType<NightSummary> = z.object({
       where: z.string(),
       verdict: failedOutcome,
       summary: z.string(),
+      meaning,
       since: z.iso.datetime().describe("beginning of the first of the consecutive nights with this failure"),
       isNew: z.boolean(),
       jobs: z.array(failedJobSchema),
@@ -236,7 +242,7 @@ export const nightSummarySchema: z.ZodType<NightSummary> = z.object({
       detail: z.string(),
       directory: z.string().nullable(),
       command: z.string(),
-      failed: z.array(z.object({ name: z.string(), verdict: failedOutcome, summary: z.string() })),
+      failed: z.array(z.object({ name: z.string(), verdict: failedOutcome, summary: z.string(), meaning })),
       held: z.array(z.string()),
       vacuous: z.array(z.string()).describe("properties that nothing exercised"),
       operations: count,

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { messageOf } from "../../model/errors.ts";
+import { fieldsOf } from "../../model/json.ts";
 import { progressFile } from "../exploration/exploration-log.ts";
 import { nightFiles } from "../nights/night-directory.ts";
 import type { Entry, EntryState } from "../page/common/data.ts";
@@ -44,12 +45,40 @@ function describeRun(directory: string, id: string, isAlive: IsAlive): Entry {
     kind: kind === "exploration" ? "exploration" : "run",
     state,
     title: titleOf(manifest),
+    setup: setupOf(manifest),
     headline: sentence(manifest, state),
     // The search for a witness judges no property.
     outcome: showsWitness(manifest) ? null : outcome,
     startedAt,
     endedAt,
   };
+}
+
+function setupOf(manifest: Manifest): string {
+  if (manifest.kind !== "run") {
+    // The title has the variant.
+    return (
+      /^zabcheck \S+ \S+ (.*)$/.exec(
+        manifest.command?.replaceAll(/ --(results|variant) \S+/g, "") ?? "",
+      )?.[1] ?? ""
+    );
+  }
+  const { spec, origin, seed } = manifest;
+  const told = (name: string, word = name): readonly string[] => {
+    const value = spec[name];
+    const text = Array.isArray(value) ? value.map(String).join(",") : value;
+    return typeof text === "string" ? [`${word} ${text}`] : [];
+  };
+  const options = Object.entries(fieldsOf(spec["options"])).map(
+    ([name, value]) => `${name}=${typeof value === "string" ? value : JSON.stringify(value)}`,
+  );
+  return [
+    ...(origin === undefined ? [] : [`${origin.kind} of ${basename(origin.of)}`]),
+    ...[told("subject", "program"), told("app", "application"), told("mutant")].flat(),
+    ...(spec["schedule"] === undefined ? told("faults", "faults:") : ["a fixed schedule"]),
+    ...options,
+    `seed ${seed}`,
+  ].join(", ");
 }
 
 function showsWitness(manifest: Manifest): boolean {

@@ -23,6 +23,7 @@ export const runFiles = {
   messages: "messages.log",
   disks: "disks.log",
   servers: "servers",
+  logs: "logs.json",
   report: "report.html",
 } as const;
 

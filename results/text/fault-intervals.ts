@@ -51,3 +51,16 @@ export function faultLabel({
   const words = typeof what === "string" && what !== "one" ? ` ${what}` : "";
   return `${family}${words}${servers}${leader}`.replace(/^([\w-]+): /, "$1 ");
 }
+
+/** The server that each letter of a run's steps stands for: L, and A, B, ... for the others. Empty if they have no letters. */
+export function lettersIn(events: readonly Event[], servers: readonly string[]): ReadonlyMap<string, string> {
+  const leader = faultEvents(events).find(
+    (event) => event.plan?.["step"] !== undefined && typeof event.leader === "string",
+  )?.leader;
+  if (typeof leader !== "string") return new Map();
+  const others = servers.filter((server) => server !== leader);
+  return new Map([
+    ["L", leader],
+    ...others.map((server, i) => [String.fromCodePoint(65 + i), server] as const),
+  ]);
+}

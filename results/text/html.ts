@@ -47,5 +47,5 @@ function render(value: Part): string {
 
 /** A whole number with its digits in groups of three. */
 export function count(n: number): string {
-  return n.toLocaleString("en-GB").replaceAll(",", "\u202f");
+  return n.toLocaleString("en");
 }

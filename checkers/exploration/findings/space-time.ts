@@ -144,13 +144,15 @@ function initialChannels(initial: EncodedValue, channel: string | undefined): [s
 
 function lanesOf(
   model: Model<unknown>,
-  { steps }: Counterexample,
+  { steps, kind }: Counterexample,
   links: readonly Pick<Cut, "from" | "to">[],
 ): string[] {
   const used = new Set<string>([
     ...steps.flatMap(({ actor }) => (actor === null ? [] : [actor])),
     ...links.flatMap(({ from, to }) => [from, to]),
   ]);
+  // While a reader chooses the steps, the lanes stay where they are.
+  if (kind === "walk") for (const member of model.identities[0]?.members ?? []) used.add(nameOf(member));
   const known = model.identities.flatMap(({ members }) => members.map(nameOf));
   const ordered = [
     ...known.filter((name) => used.has(name)),

@@ -8,6 +8,7 @@ import {
   type WriteGap,
   type RunManifest,
   titleOf,
+  workSentence,
 } from "../../../results/index.ts";
 import type { RunResult } from "../../run/run.ts";
 import {
@@ -112,24 +113,6 @@ export function runStory({ manifest, directory }: RunResult): Story {
       ...commandLines(canShrink ? commandOf("shrink", folder) : commandOf("check", folder, "--verbose")),
     ],
   };
-}
-
-/** "10 clients sent 2,686 operations to 3 servers in 30 s." The time is the one that the workload took, not its limit. */
-function workSentence({
-  clients,
-  operations,
-  cluster,
-  stoppedNs,
-  durationMs,
-  spec,
-  evidence,
-}: RunManifest): string {
-  const who = spec["app"] === undefined ? plural(clients, "client") : "The application";
-  const servers = plural(cluster.servers.length, cluster.kind === "embedded" ? "simulated server" : "server");
-  const time = duration(stoppedNs === undefined ? durationMs : stoppedNs / 1e6);
-  const isVirtual =
-    cluster.kind === "embedded" && spec["app"] === undefined && evidence?.hasPrograms !== true;
-  return `${who} sent ${plural(operations, "operation")} to ${servers} in ${time}${isVirtual ? " of virtual time" : ""}.`;
 }
 
 /** Which faults were applied, and how many of the others were not, or did nothing that could be seen. */

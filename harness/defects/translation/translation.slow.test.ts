@@ -18,7 +18,8 @@ async function translationOf(id: string): Promise<Translation> {
 test.each(reproductions.filter(({ reproduction }) => reproduction.steps === "from the model"))(
   "the steps of $name stay the same",
   async (chosen) => {
-    const steps = (await stepsOf(chosen, noProgress))!;
+    const { steps = [], model } = await stepsOf(chosen, noProgress);
+    expect(Object.keys(model?.cast ?? {})).toEqual(["L", "A", "B"]);
     await expect(`${steps.join("\n")}\n`).toMatchFileSnapshot(`testing/${chosen.name}.txt`);
   },
 );

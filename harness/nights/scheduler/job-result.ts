@@ -144,11 +144,19 @@ function withoutKnownCauses(verdicts: readonly Verdict[]): readonly Verdict[] {
 /** The length of a verdict's text in the summary. The run's report has all of it. */
 const summaryCharactersMax = 400;
 
-export function failedProperty({ name, verdict, detail, violation }: Verdict): readonly FailedProperty[] {
+export function failedProperty({
+  name,
+  verdict,
+  detail,
+  violation,
+  meaning,
+}: Verdict): readonly FailedProperty[] {
   if (verdict === "holds") return [];
   const text = violation?.summary ?? detail;
   const summary = text.length <= summaryCharactersMax ? text : `${text.slice(0, summaryCharactersMax)}…`;
-  return [{ name, verdict, summary }];
+  return [
+    { name, verdict, summary, ...(verdict === "violated" && meaning !== undefined ? { meaning } : {}) },
+  ];
 }
 
 /** The newest run of a job. A job that could not start at first may have left several. */

@@ -25,6 +25,7 @@ export const resultSchema: z.ZodType<JobResult> = z.object({
       name: z.string(),
       verdict: z.enum(["violated", "known-defect", "unknown"]),
       summary: z.string(),
+      meaning: z.string().exactOptional(),
     }),
   ),
   held: z.array(z.string()),

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { plural } from "../../../model/index.ts";
 import {
+  causesOf,
   endingSentence,
   type FailureGroup,
   headline,
@@ -44,7 +45,7 @@ export function nightStory(summary: NightSummary, directory: string): Story {
 }
 
 function briefLines({ failures, gone, coverage, jobs }: NightSummary): readonly string[] {
-  const causes = byCause(failures);
+  const causes = causesOf(failures).map(({ groups, ...cause }) => ({ ...groups[0]!, ...cause }));
   const named = (groups: readonly { readonly property: string; readonly where: string }[]) =>
     groups.map(({ property, where }) => ({ name: `${property} (${where})` }));
   const held = new Set(jobs.flatMap((job) => job.held));
@@ -52,7 +53,7 @@ function briefLines({ failures, gone, coverage, jobs }: NightSummary): readonly 
   const untested = new Set(jobs.flatMap(({ vacuous }) => vacuous).filter((name) => !tested.has(name)));
   const holding = jobs.filter(({ verdict }) => verdict === "holds").map(({ topic }) => topic.name);
   const names = (all: Iterable<string>) => [...new Set(all)].map((name) => ({ name }));
-  const later = causes.slice(causesMax).map(([root]) => root!);
+  const later = causes.slice(causesMax);
   return [
     ...namesLine("holds", `${plural(holding.length, "job")}: `, names(holding)),
     ...namesLine("vacuous", "not tested by any job: ", names(untested)),
@@ -60,31 +61,16 @@ function briefLines({ failures, gone, coverage, jobs }: NightSummary): readonly 
     ...namesLine("gone", "", named(gone)),
     ...causes
       .slice(0, causesMax)
-      .flatMap(([root, ...others]) => [
-        ...marked(verdictMarks[root!.verdict], titleOf(root!)),
-        ...marked("", root!.summary, 2),
-        ...(root!.baseline === undefined ? [] : marked("", root!.baseline, 1)),
-        ...namesLine("", "the same jobs also: ", names(others.map(({ property }) => property))),
+      .flatMap((root) => [
+        ...marked(verdictMarks[root.verdict], titleOf(root)),
+        ...marked("", root.summary, 2),
+        ...(root.baseline === undefined ? [] : marked("", root.baseline, 1)),
+        ...namesLine("", "the same jobs also: ", names(root.others)),
       ]),
     ...(["violated", "known-defect", "unknown"] as const).flatMap((outcome) =>
       namesLine(verdictMarks[outcome], "also: ", named(later.filter(({ verdict }) => verdict === outcome))),
     ),
   ];
-}
-
-/** A failure joins an earlier one with the same outcome if that one has all of its jobs. */
-function byCause(failures: readonly FailureGroup[]): readonly (readonly FailureGroup[])[] {
-  const causes: FailureGroup[][] = [];
-  for (const failure of failures) {
-    const cause = causes.find(
-      ([root]) =>
-        root!.verdict === failure.verdict &&
-        failure.jobs.every(({ id }) => root!.jobs.some((job) => job.id === id)),
-    );
-    if (cause === undefined) causes.push([failure]);
-    else cause.push(failure);
-  }
-  return causes;
 }
 
 function titleOf({ property, where, jobs, isNew, since }: FailureGroup): string {

@@ -50,3 +50,25 @@ test("an address that leads nowhere says so", async () => {
     await text("does not exist in this store");
   });
 });
+
+test("the search for flaws finds each kind", async () => {
+  await served({}, async ({ page, text, flaws }) => {
+    await text("1 of 2 results");
+    await page.evaluate(() => {
+      document.querySelector("main")!.innerHTML = `<h1>A \`raw\` word</h1><p role="alert">It failed</p>
+        <p style="width: 30px; overflow-wrap: anywhere">synchronization</p><p style="width: 2000px; color: #eee">wide</p>
+        <svg><text y="20">PROPOSAL</text><text x="20" y="22">COMMIT</text></svg><h2 style="margin-top: 900px">late</h2>`;
+    });
+    const found = (await flaws("h2")).join("\n");
+    for (const flaw of [
+      "raw backticks",
+      "an error message",
+      "a broken word: synchronization",
+      "sideways scrolling",
+      "labels overlap: PROPOSAL and COMMIT",
+      "h2 is below the first screen",
+      "axe-core finds color-contrast",
+    ])
+      expect(found).toContain(`at 1440: ${flaw}`);
+  });
+});

@@ -7,7 +7,10 @@ export function CommandLine({ command }: { readonly command: string }): Componen
   return (
     <div class="command">
       <pre>
-        <Data text={command} max={4000} />
+        {/* A line does not end within an option. */}
+        {command.split(/(?<= )/).map((word, index) => (
+          <Data key={index} text={word} max={4000} />
+        ))}
       </pre>
       <CopyButton text={() => command}>Copy</CopyButton>
     </div>

@@ -28,6 +28,8 @@ export interface Entry {
   readonly state: EntryState;
   /** "register on zookeeper 3.9.5", "the model zab, variant half-quorum", "the plan release". */
   readonly title: string;
+  /** What tells it from others with the same title: "faults kill, seed 7". */
+  readonly setup?: string;
   /** One sentence that says what happened. */
   readonly headline: string;
   /** Null if nothing was judged. */

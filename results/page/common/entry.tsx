@@ -39,6 +39,9 @@ export function EntryBadge({ entry }: { readonly entry: Entry }): ComponentChild
   return <span class={`badge plain ${entry.state.replace(" ", "-")}`}>{stateWords[entry.state]}</span>;
 }
 
+/** A longer sentence does not fit into one line of large letters. */
+const longSentence = 92;
+
 /** The head of a page, in two lines: what happened, and below it what that is about. */
 export function Head({
   badge,
@@ -49,12 +52,21 @@ export function Head({
   readonly says: string;
   readonly children: ComponentChild;
 }): ComponentChild {
+  // A long sentence often has its point before a colon.
+  const [, point = says, details] =
+    (says.length > longSentence && /^([^`]{15,90}?:) (.+)$/s.exec(says)) || [];
   return (
     <header class="top">
       {badge}
       <div>
-        <h1 class={says.length > 90 ? "says long" : "says"}>
-          <Data text={says} max={300} isSentence />
+        <h1 class={point.length > longSentence ? "says long" : "says"}>
+          <Data text={point} max={300} isSentence />
+          {details === undefined ? null : (
+            <small>
+              {" "}
+              <Data text={details} max={300} isSentence />
+            </small>
+          )}
         </h1>
         <p class="subtitle">{children}</p>
       </div>
@@ -75,6 +87,11 @@ export function EntryHead({
       <b>
         <Data text={entry.title} />
       </b>
+      {entry.setup === undefined || entry.setup === "" ? null : (
+        <span>
+          <Data text={entry.setup} max={160} />
+        </span>
+      )}
       {children}
       {entry.startedAt === "" ? null : <span>{moment(entry.startedAt)}</span>}
     </Head>
@@ -121,25 +138,18 @@ export function EntryLink({
 }
 
 /** Links to every file of an entry. */
-export function Files({ listing }: { readonly listing: Listing }): ComponentChild {
+export function Files({ listing: { entry, files } }: { readonly listing: Listing }): ComponentChild {
   return (
     <section id="files">
       <h2>Files</h2>
-      <FileList listing={listing} />
+      <ul class="files">
+        {files.map(({ path, bytes }) => (
+          <li key={path}>
+            <FileLink id={entry.id} path={path} /> <span class="note">{size(bytes)}</span>
+          </li>
+        ))}
+      </ul>
     </section>
-  );
-}
-
-/** The files without a frame. */
-export function FileList({ listing: { entry, files } }: { readonly listing: Listing }): ComponentChild {
-  return (
-    <ul class="files">
-      {files.map(({ path, bytes }) => (
-        <li key={path}>
-          <FileLink id={entry.id} path={path} /> <span class="note">{size(bytes)}</span>
-        </li>
-      ))}
-    </ul>
   );
 }
 

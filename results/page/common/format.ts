@@ -1,4 +1,5 @@
 export { count } from "../../text/html.ts";
+export { duration } from "../../text/run-words.ts";
 
 /** "2026-01-01 12:00:00 UTC"; "" stays "". */
 export function moment(iso: string): string {
@@ -15,13 +16,4 @@ export function size(bytes: number): string {
     unit++;
   }
   return `${unit === 0 || value >= 100 ? Math.round(value) : value.toFixed(1)} ${units[unit]}`;
-}
-
-/** "42 ms", "3.2 s", "5 min 7 s". */
-export function duration(ms: number): string {
-  if (ms < 1000) return `${Math.round(ms)} ms`;
-  if (ms < 60_000) return `${(ms / 1000).toFixed(1)} s`;
-  const seconds = Math.round(ms / 1000);
-  const [hours, minutes] = [Math.floor(seconds / 3600), Math.floor((seconds % 3600) / 60)];
-  return hours > 0 ? `${hours} h ${minutes} min` : `${minutes} min ${seconds % 60} s`;
 }

@@ -78,7 +78,10 @@ function More({
 }): ComponentChild {
   const { name, violation, issues = [], messages = [], evidence } = verdict;
   const show = (): void => {
-    setParameters({ verdict: name, event: undefined, from: undefined, to: undefined }, { asNewPage: true });
+    setParameters(
+      { tab: undefined, verdict: name, event: undefined, from: undefined, to: undefined },
+      { asNewPage: true },
+    );
     scrollTo({ top: 0 });
   };
   return (

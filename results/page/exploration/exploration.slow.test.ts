@@ -1,4 +1,5 @@
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { beforeAll, expect } from "vitest";
 import { buildModel, describePath, explore, traceOf } from "../../../checkers/exploration/index.ts";
 import { leaderElectionModel } from "../../../model/recipes/index.ts";
@@ -174,4 +175,31 @@ test("a recipe's diagram shows ZooKeeper, the lost reply, the guards and the goa
     expect(await diagram.locator(".message.received").count()).toBe(13);
     expect(await diagram.locator(".message.waiting").count()).toBe(0);
   });
+});
+
+test("a counterexample has no flaw on a laptop or on a phone, light or dark", async () => {
+  for (const [id, scheme] of [
+    [halfQuorum, "light"],
+    [noProtection, "dark"],
+  ] as const) {
+    await served({ hash: `#/exploration/${id}`, scheme }, async ({ flaws }) => {
+      expect(await flaws(".remark.bad", ".space-time", ".picture .marked")).toEqual([]);
+    });
+  }
+});
+
+test("hostile text in a model's sentences and pictures stays text", async () => {
+  const hostile = `<img src=x onerror="document.title='owned'">(\u202E`;
+  const file = join(store, halfQuorum, "exploration.json");
+  const kept = readFileSync(file, "utf8");
+  writeFileSync(file, kept.replaceAll(/s4|leader|NEWEPOCH/g, JSON.stringify(hostile).slice(1, -1)));
+  try {
+    await served({ hash: `#/exploration/${halfQuorum}` }, async ({ page, text }) => {
+      expect(await text("both lead epoch 1")).not.toContain("\u202E");
+      expect(await page.locator(".picture").innerText()).toContain("<img src=x");
+      expect(await page.locator("img").count()).toBe(0);
+    });
+  } finally {
+    writeFileSync(file, kept);
+  }
 });

@@ -40,7 +40,7 @@ function RunSoFar({ lines }: { readonly lines: readonly ProgressLine[] }): Compo
       <h2>So far</h2>
       <p>
         {count(last.distinct)} states in {duration(1000 * last.seconds)}, {count(Math.round(rate))} a second,
-        depth {last.level}, {count(last.waiting)} still to explore, {size(last.bytes)} of memory
+        paths of {last.level - 1} steps, {count(last.waiting)} still to explore, {size(last.bytes)} of memory
       </p>
       <Curve lines={lines} />
       <p class="legend">

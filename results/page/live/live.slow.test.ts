@@ -59,7 +59,7 @@ test("follows an exploration, and says so if it was killed", async () => {
     await text(/^1\D000 states in 1\.1 s/);
     log.add({ ...progress, distinct: 21_000, level: 4 }, 11_100);
     await text(
-      /^21\D000 states in 11\.1 s, 2\D000 a second, depth 4, 400 still to explore, 5\.0 MB of memory/,
+      /^21\D000 states in 11 s, 2\D000 a second, paths of 3 steps, 400 still to explore, 5\.0 MB of memory/,
     );
     const longAgo = new Date(Date.now() - 120_000);
     for (const file of ["progress.jsonl", "manifest.json"]) utimesSync(join(path, file), longAgo, longAgo);

@@ -1,5 +1,8 @@
 import type { ComponentChild } from "preact";
+import { plural } from "../../../model/plural.ts";
+import { causesOf, type Cause } from "../../nights/failures.ts";
 import type { FailureGroup } from "../../nights/summary.ts";
+import { CommandLine } from "../common/command.tsx";
 import type { Listing } from "../common/data.ts";
 import { Badge } from "../common/entry.tsx";
 import { moment } from "../common/format.ts";
@@ -7,142 +10,133 @@ import { Data } from "../common/text.tsx";
 import { JobLinks } from "./jobs.tsx";
 import type { ShownNight } from "./night.ts";
 
-/** The number of jobs of a group that are visible at first. */
-const jobsShown = 5;
-
-/** Failures of one verdict, grouped by what broke and where. */
-export function Failures({
-  title,
-  groups,
+/** One entry for each cause, the worst first; and what is gone since the night before. */
+export function Causes({
+  night: { failures, gone, comparedWith },
   listing,
 }: {
-  readonly title: string;
-  readonly groups: readonly FailureGroup[];
+  readonly night: ShownNight;
   readonly listing: Listing;
 }): ComponentChild {
-  if (groups.length === 0) return null;
+  const causes = causesOf(failures);
   return (
-    <section>
-      <h2>{title}</h2>
-      {groups.map((group) => (
-        <Group key={group.key} group={group} listing={listing} />
+    <section id="causes">
+      <h2>
+        {causes.length === 0 ? "Nothing has failed" : `What failed: ${plural(causes.length, "cause")}`}{" "}
+        <span class="note">
+          {comparedWith === null
+            ? "no earlier night to compare with"
+            : `compared with the night of ${comparedWith.slice(0, 10)}`}
+        </span>
+      </h2>
+      {causes.map((cause) => (
+        <Entry
+          key={cause.groups[0]!.key}
+          cause={cause}
+          listing={listing}
+          isCompared={comparedWith !== null}
+        />
+      ))}
+      {gone.map(({ key, property, where, since }) => (
+        <p key={key} class="failure">
+          <span class="badge holds">gone</span> <Data text={`${property}, ${where}`} />{" "}
+          <span class="note">seen since {moment(since)}</span>
+        </p>
       ))}
     </section>
   );
 }
 
-function Group({
-  group,
+function Entry({
+  cause: { groups, jobs, isNew, where, others },
   listing,
+  isCompared,
 }: {
-  readonly group: FailureGroup;
+  readonly cause: Cause;
   readonly listing: Listing;
+  readonly isCompared: boolean;
 }): ComponentChild {
-  const { verdict, isNew, property, where, since, jobs, summary, baseline, shrunk } = group;
-  const rest = jobs.slice(jobsShown);
+  const { verdict, property, since, summary, meaning, baseline, shrunk } = groups[0]!;
+  const [first] = jobs;
+  const faults = [...new Set(jobs.map((job) => job.faults).filter((each) => each !== ""))];
+  const command = shrunk ?? first?.command ?? "";
   return (
     <div class="failure">
       <div class="failure-head">
         <Badge outcome={verdict} />
-        {isNew ? <span class="badge new">new</span> : null}
+        {isNew && isCompared ? <span class="badge new">new</span> : null}
         <b>
           <Data text={property} />
         </b>
-        <Data text={where} />
         <span class="note">
-          {isNew ? "" : `since the night of ${moment(since)}, `}
-          {jobs.length} {jobs.length === 1 ? "job" : "jobs"}
+          <Data
+            text={`${plural(jobs.length, "job")}${faults.length === 0 ? "" : `, faults: ${faults.join("; ")}`}`}
+          />
+          {isNew ? "" : `, since ${since.slice(0, 10)}`}
+        </span>
+        <span class="links">
+          {first === undefined ? null : <JobLinks job={{ ...first, isDone: true }} listing={listing} />}
         </span>
       </div>
-      <p>
-        <Data text={summary} max={600} />
+      <p class="note">
+        <Data text={where} />
       </p>
+      <p class={verdict === "violated" ? "what" : ""}>
+        <Data text={summary} max={400} isSentence />
+      </p>
+      {meaning === undefined ? null : (
+        <p>
+          <span class="note">Expected:</span> <Data text={meaning} />
+        </p>
+      )}
       {baseline === undefined ? null : (
         <p>
-          <Data text={baseline} max={600} />
+          <Data text={baseline} max={600} isSentence />
         </p>
       )}
-      {shrunk === undefined ? null : (
-        <p>
-          A smaller run fails too:{" "}
-          <code>
-            <Data text={shrunk} max={1000} />
-          </code>
+      {others.length === 0 ? null : (
+        <p class="note">
+          Some of these jobs also fail <Data text={others.join(", ")} />.
         </p>
       )}
-      <Commands jobs={jobs.slice(0, jobsShown)} listing={listing} />
-      {rest.length === 0 ? null : (
-        <details>
-          <summary>and {rest.length} more</summary>
-          <Commands jobs={rest} listing={listing} />
-        </details>
-      )}
+      {verdict === "violated" ? <CommandLine command={command} /> : null}
+      <details>
+        <summary>
+          {shrunk === undefined
+            ? "Every job, with its command"
+            : "That is a smaller run. The jobs themselves"}
+        </summary>
+        {groups.map((group) => (
+          <Commands key={group.key} group={group} listing={listing} />
+        ))}
+      </details>
     </div>
   );
 }
 
 function Commands({
-  jobs,
+  group: { where, summary, jobs },
   listing,
 }: {
-  readonly jobs: FailureGroup["jobs"];
+  readonly group: FailureGroup;
   readonly listing: Listing;
 }): ComponentChild {
   return (
     <ul class="commands">
-      {jobs.map(({ id, directory, faults, seed, command }) => (
-        <li key={id}>
-          <span class="short">
-            {seed === null ? "" : `seed ${seed}`}
-            {faults === "" ? "" : `, ${faults}`}{" "}
-            <JobLinks job={{ id, directory, isDone: true }} listing={listing} />
+      <li>
+        <Data text={`${where}: ${summary}`} max={600} isSentence />
+      </li>
+      {jobs.map((job) => (
+        <li key={job.id}>
+          <span>
+            {job.seed === null ? "" : `seed ${job.seed}`}{" "}
+            <JobLinks job={{ ...job, isDone: true }} listing={listing} />
           </span>
           <code>
-            <Data text={command} max={1000} />
+            <Data text={job.command} max={1000} />
           </code>
         </li>
       ))}
     </ul>
-  );
-}
-
-/** What is new, and what is gone, compared with the night before. */
-export function Changes({
-  night: { failures, gone, comparedWith, summary },
-}: {
-  readonly night: ShownNight;
-}): ComponentChild {
-  const fresh = failures.filter(({ isNew }) => isNew);
-  const same = failures.length - fresh.length;
-  return (
-    <section id="changes">
-      <h2>
-        Since the night before{" "}
-        {comparedWith === null ? null : <span class="note">{moment(comparedWith)}</span>}
-      </h2>
-      {comparedWith === null ? (
-        <p>There is no previous night to compare with.</p>
-      ) : (
-        <>
-          <p>
-            {fresh.length} new {fresh.length === 1 ? "failure" : "failures"}, {same} that{" "}
-            {same === 1 ? "was" : "were"} there before
-            {summary === null ? " so far." : `, ${gone.length} gone.`}
-          </p>
-          <ul>
-            {fresh.map(({ key, property, where }) => (
-              <li key={key}>
-                new: <b>{property}</b>, <Data text={where} />
-              </li>
-            ))}
-            {gone.map(({ key, property, where, since }) => (
-              <li key={key}>
-                gone: <b>{property}</b>, <Data text={where} /> (seen since {moment(since)})
-              </li>
-            ))}
-          </ul>
-        </>
-      )}
-    </section>
   );
 }

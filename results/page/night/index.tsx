@@ -5,10 +5,11 @@ import { CommandLine } from "../common/command.tsx";
 import type { Listing } from "../common/data.ts";
 import { EntryHead, EntryPage, Files } from "../common/entry.tsx";
 import { Show, useLoaded } from "../common/loading.tsx";
+import { Tabs } from "../common/tabs.tsx";
 import { Data } from "../common/text.tsx";
 import type { ViewProps } from "../common/view.ts";
 import { Coverage } from "./coverage.tsx";
-import { Changes, Failures } from "./failures.tsx";
+import { Causes } from "./failures.tsx";
 import { Jobs } from "./jobs.tsx";
 import { Matrices } from "./matrix.tsx";
 import "./night.css";
@@ -21,10 +22,11 @@ export function Night({ path, parameters }: ViewProps): ComponentChild {
       {(listing) => (
         <>
           <EntryHead entry={listing.entry} />
-          {listing.entry.state === "unreadable" ? null : (
-            <Loaded listing={listing} chosen={parameters.get("cell")} />
+          {listing.entry.state === "unreadable" ? (
+            <Files listing={listing} />
+          ) : (
+            <Loaded listing={listing} parameters={parameters} />
           )}
-          <Files listing={listing} />
         </>
       )}
     </EntryPage>
@@ -33,8 +35,7 @@ export function Night({ path, parameters }: ViewProps): ComponentChild {
 
 interface DetailsProps {
   readonly listing: Listing;
-  /** The key of the cell whose jobs are shown. */
-  readonly chosen: string | null;
+  readonly parameters: URLSearchParams;
 }
 
 function Loaded(props: DetailsProps): ComponentChild {
@@ -47,41 +48,38 @@ function Loaded(props: DetailsProps): ComponentChild {
   );
 }
 
-function Details({ listing, chosen, night }: DetailsProps & { readonly night: ShownNight }): ComponentChild {
-  const { jobs, summary, failures, seed, zabcheck } = night;
+function Details({
+  listing,
+  parameters,
+  night,
+}: DetailsProps & { readonly night: ShownNight }): ComponentChild {
+  const { jobs, summary, seed, zabcheck } = night;
   const running = jobs.filter(({ state }) => state === "running");
-  const results = jobs.flatMap(({ result }) => result ?? []);
-  const groups = (verdict: string) => failures.filter((group) => group.verdict === verdict);
-  return (
-    <div class="night">
-      {running.length === 0 ? null : (
-        <section id="running">
-          <h2>{listing.entry.state === "going on" ? "Running now" : "Interrupted"}</h2>
-          <Jobs jobs={running} listing={listing} />
-        </section>
-      )}
-      <Failures title="What broke" groups={groups("violated")} listing={listing} />
-      <Matrices night={night} listing={listing} chosen={chosen} />
-      <Changes night={night} />
-      <Failures title="Known defects that servers showed" groups={groups("known-defect")} listing={listing} />
-      <Failures title="Undecided" groups={groups("unknown")} listing={listing} />
-      {summary === null ? null : (
-        <>
-          <section id="exercised">
-            <h2>
-              What it exercised <span class="note">of runs with verdicts</span>
-            </h2>
-            <Coverage coverage={summary.coverage} />
+  const overview = (): ComponentChild => (
+    <div class="night-overview">
+      <div>
+        <Matrices night={night} listing={listing} chosen={parameters.get("cell")} />
+      </div>
+      <div>
+        {running.length === 0 ? null : (
+          <section id="running">
+            <h2>{listing.entry.state === "going on" ? "Running now" : "Interrupted"}</h2>
+            <Jobs jobs={running} listing={listing} />
           </section>
-          <NotCovered coverage={summary.coverage} />
-        </>
-      )}
-      <section id="jobs">
-        <h2>
-          Every job <span class="note">{countsOf({ jobs: results })}</span>
-        </h2>
-        <Jobs jobs={jobs} listing={listing} />
-      </section>
+        )}
+        <Causes night={night} listing={listing} />
+        {summary === null ? null : <NotCovered coverage={summary.coverage} />}
+      </div>
+    </div>
+  );
+  const everyJob = (): ComponentChild => (
+    <section id="jobs">
+      <h2>{countsOf({ jobs: jobs.flatMap(({ result }) => result ?? []) })}</h2>
+      <Jobs jobs={jobs} listing={listing} />
+    </section>
+  );
+  const again = (): ComponentChild => (
+    <>
       <section id="again">
         <h2>
           How to run it again{" "}
@@ -95,6 +93,28 @@ function Details({ listing, chosen, night }: DetailsProps & { readonly night: Sh
           <CommandLine command={summary.command} />
         )}
       </section>
+      <Files listing={listing} />
+    </>
+  );
+  return (
+    <div class="night">
+      <Tabs
+        parameters={parameters}
+        tabs={[
+          { name: "overview", title: "Overview", content: overview },
+          { name: "jobs", title: "Every job", content: everyJob },
+          summary !== null && {
+            name: "exercised",
+            title: "What it exercised",
+            content: () => (
+              <section id="exercised">
+                <Coverage coverage={summary.coverage} />
+              </section>
+            ),
+          },
+          { name: "again", title: "Repeat and files", content: again },
+        ]}
+      />
     </div>
   );
 }
@@ -107,15 +127,19 @@ function NotCovered({
   if (never.length + unplanned.length === 0) return null;
   return (
     <section id="never">
-      <h2>Not covered so far</h2>
-      <ul>
-        {never.map((words) => (
-          <li key={words}>
-            <Data text={words} />
-          </li>
-        ))}
-      </ul>
-      {unplanned.length === 0 ? null : <p class="note">The plan does not ask for {unplanned.join(", ")}.</p>}
+      <details>
+        <summary>Not covered so far: {never.length + unplanned.length}</summary>
+        <ul>
+          {never.map((words) => (
+            <li key={words}>
+              <Data text={words} />
+            </li>
+          ))}
+        </ul>
+        {unplanned.length === 0 ? null : (
+          <p class="note">The plan does not ask for {unplanned.join(", ")}.</p>
+        )}
+      </details>
     </section>
   );
 }

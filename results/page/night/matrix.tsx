@@ -84,10 +84,17 @@ function Table({
   );
 }
 
+const cellWords: { readonly [outcome in Outcome]: string } = {
+  holds: "holds",
+  violated: "violated",
+  "known-defect": "defect",
+  unknown: "unknown",
+};
+
 function CellButton({ cell, isChosen }: { readonly cell: Cell; readonly isChosen: boolean }): ComponentChild {
   const { key, jobs, outcome, history } = cell;
   const ran = jobs.flatMap(({ result }) => (result === null || result.status === "not run" ? [] : result));
-  const same = ran.filter(({ verdict }) => verdict === outcome);
+  const same = ran.filter(({ verdict }) => verdict === outcome).length;
   const isComplete = jobs.every(({ state }) => state === "done");
   return (
     <button
@@ -100,8 +107,8 @@ function CellButton({ cell, isChosen }: { readonly cell: Cell; readonly isChosen
         {outcome === null ? (jobs.some(({ state }) => state === "running") ? "running" : "not run") : null}
         {outcome === null ? null : (
           <>
-            <span aria-hidden="true">{outcomeMarks[outcome]}</span>
-            <span class="hidden-text">{outcome}</span> {same.length}/{ran.length}
+            <span aria-hidden="true">{outcomeMarks[outcome]}</span> {cellWords[outcome]}
+            {ran.length === 1 ? "" : ` ${same}/${ran.length}`}
             {isComplete ? "" : " …"}
           </>
         )}

@@ -24,7 +24,7 @@ function writeNights(): WrittenNight {
       const isOld = topic.name === "lock" && topic.where === "zookeeper 3.6.4" && day % 2 === 1;
       const isNew = topic.name === "register" && topic.faults === "aimed" && day === 5;
       if (isOld) night.end(id, "known-defect", "ZOOKEEPER-4685: an acknowledgement came too early");
-      else if (isNew) night.end(id, "violated", `what a session saw ran back ${hostile}`);
+      else if (isNew) night.end(id, "violated", `a session saw older data than before ${hostile}`);
       else night.end(id, topic.name === "queue" && day === 3 ? "unknown" : "holds");
     }
     before = night.finish(before);
@@ -35,26 +35,31 @@ function writeNights(): WrittenNight {
 
 test("a night shows its matrix, what broke, what is new, and each cell's history", async () => {
   const night = writeNights();
-  await served({}, async ({ page, text, picture }) => {
+  await served({}, async ({ page, text, picture, flaws }) => {
     await page.getByRole("link", { name: "the plan release" }).first().click();
-    const all = await text("What broke");
+    const all = await text("What failed");
     for (const words of [
       "failures are new",
-      `what a session saw ran back ${hostile.replace("\u202E", "<U+202E>")}`.trim(),
+      `a session saw older data than before ${hostile.replace("\u202E", "<U+202E>")}`.trim(),
       "Not covered so far",
-      "The plan does not ask for the fault damage.",
-      "zabcheck nightly release --fresh --seed 3",
-      "7/9",
-      "0/4",
     ]) {
       expect(all).toContain(words);
     }
-    expect(await page.locator(".badge.new").count()).toBe(4);
+    expect(await page.locator(".badge.new").count()).toBe(2);
+    expect(await flaws(".matrix", ".failure")).toEqual([]);
     await picture("night");
+    await page.getByText("Not covered so far").click();
+    await text("The plan does not ask for the fault damage.");
+    await page.getByRole("tab", { name: "What it exercised" }).click();
+    expect(await text("7/9")).toContain("0/4");
+    await page.getByRole("tab", { name: "Repeat and files" }).click();
+    await text("zabcheck nightly release --fresh --seed 3");
+    await page.getByRole("tab", { name: "Overview" }).click();
+    await text("What failed");
     const cells = page.locator("#matrix-run button.cell");
     expect(await cells.count()).toBe(topics.length - 1);
     await page
-      .getByRole("button", { name: /known-defect 1\/1/ })
+      .getByRole("button", { name: /^defect/ })
       .first()
       .focus();
     await page.keyboard.press("Enter");
@@ -70,7 +75,7 @@ test("a night shows its matrix, what broke, what is new, and each cell's history
     await text("All 2 properties that this run tested hold.");
   });
   await inlined(idOf(night), {}, async ({ page, text }) => {
-    await text("What broke");
+    await text("What failed");
     expect(await page.title()).toBe("the plan release: violated");
     const report = await page.getByRole("link", { name: "report" }).first().getAttribute("href");
     expect(report).toMatch(/^runs\/register.*\/report\.html/);
@@ -89,7 +94,7 @@ test("a night is followed while it runs, and after its command was stopped", asy
     night.end(first!.id, "violated");
     night.note({ event: "started", at, job: second!.id });
     await text("1 of 25 jobs are done, 1 violated; 1 is running.");
-    await text("What broke");
+    await text("What failed");
     // A line that a kill has torn.
     const journal = join(night.directory, "journal.jsonl");
     writeFileSync(journal, '{"event":"ended","at"\n', { flag: "a" });

@@ -1,5 +1,5 @@
 import type { ComponentChild } from "preact";
-import { useMemo, useReducer, useEffect, useRef } from "preact/hooks";
+import { useMemo, useReducer, useEffect, useRef, useState } from "preact/hooks";
 import { count } from "../common/format.ts";
 import { setParameters } from "../common/route.ts";
 import { visible } from "../common/text.tsx";
@@ -31,6 +31,9 @@ export function Controls({
   readonly search: Search;
 }): ComponentChild {
   const { history, window, selected, marked } = scene;
+  const isFiltered = grouping !== "process" || Object.keys(filter).length > 0;
+  const [hasMore, setMore] = useState(isFiltered);
+  useEffect(() => setMore((was) => was || isFiltered), [isFiltered]);
   const goToViolation = (): void => {
     const around = timeAround(history, marked.keys());
     if (around !== undefined) window.glideTo(around.from, around.to);
@@ -38,61 +41,11 @@ export function Controls({
   return (
     <div class="controls">
       <div class="line">
-        <fieldset>
-          <legend>Rows</legend>
-          {groupings.map((each) => (
-            <label key={each}>
-              <input
-                type="radio"
-                name="by"
-                checked={each === grouping}
-                onChange={() => setParameters({ by: each === "process" ? undefined : each })}
-              />
-              {wordOf[each]}
-            </label>
-          ))}
-        </fieldset>
-        <Choice
-          name="process"
-          word="process"
-          names={history.processes}
-          column={history.operations.process}
-          filter={filter}
-        />
-        <Choice
-          name="key"
-          word="znode"
-          names={history.keys}
-          column={history.operations.key}
-          filter={filter}
-        />
-        <Choice
-          name="server"
-          word="server"
-          names={history.servers}
-          column={history.operations.server}
-          filter={filter}
-        />
-        <select
-          aria-label="outcome"
-          value={filter.outcome ?? ""}
-          onChange={({ currentTarget }) => setParameters({ outcome: currentTarget.value || undefined })}
-        >
-          <option value="">any outcome</option>
-          {outcomes.map((each) => (
-            <option key={each} value={each}>
-              {each}
-            </option>
-          ))}
-        </select>
-        <SearchBox search={search} history={history} selected={selected} />
-      </div>
-      <div class="line">
-        <button type="button" onClick={() => window.zoom(0.4, undefined, true)}>
-          Zoom in
+        <button type="button" aria-label="Zoom in" onClick={() => window.zoom(0.4, undefined, true)}>
+          +
         </button>
-        <button type="button" onClick={() => window.zoom(2.5, undefined, true)}>
-          Zoom out
+        <button type="button" aria-label="Zoom out" onClick={() => window.zoom(2.5, undefined, true)}>
+          −
         </button>
         <button type="button" onClick={() => window.glideTo(0, window.spanNs)}>
           Whole run
@@ -102,9 +55,64 @@ export function Controls({
             Go to the violation
           </button>
         )}
-        <Exports {...scene} />
         <SeenTime window={window} />
+        <SearchBox search={search} history={history} selected={selected} />
+        <button type="button" aria-expanded={hasMore} onClick={() => setMore(!hasMore)}>
+          Filters
+        </button>
       </div>
+      {hasMore ? (
+        <div class="line">
+          <fieldset>
+            <legend>Rows</legend>
+            {groupings.map((each) => (
+              <label key={each}>
+                <input
+                  type="radio"
+                  name="by"
+                  checked={each === grouping}
+                  onChange={() => setParameters({ by: each === "process" ? undefined : each })}
+                />
+                {wordOf[each]}
+              </label>
+            ))}
+          </fieldset>
+          <Choice
+            name="process"
+            word="process"
+            names={history.processes}
+            column={history.operations.process}
+            filter={filter}
+          />
+          <Choice
+            name="key"
+            word="znode"
+            names={history.keys}
+            column={history.operations.key}
+            filter={filter}
+          />
+          <Choice
+            name="server"
+            word="server"
+            names={history.servers}
+            column={history.operations.server}
+            filter={filter}
+          />
+          <select
+            aria-label="outcome"
+            value={filter.outcome ?? ""}
+            onChange={({ currentTarget }) => setParameters({ outcome: currentTarget.value || undefined })}
+          >
+            <option value="">any outcome</option>
+            {outcomes.map((each) => (
+              <option key={each} value={each}>
+                {each}
+              </option>
+            ))}
+          </select>
+          <Exports {...scene} />
+        </div>
+      ) : null}
     </div>
   );
 }

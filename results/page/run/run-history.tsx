@@ -6,11 +6,11 @@ import { Problem } from "../common/problem.tsx";
 import { setParameters } from "../common/route.ts";
 import { fromTheWorst } from "../../text/headline.ts";
 import { Charts } from "./charts/charts.tsx";
-import { LatencyTable } from "./charts/latency-table.tsx";
 import { Evidence } from "./evidence/evidence.tsx";
 import { numbersOf, timeAround, violationInFocus } from "./evidence/evidence-of.ts";
+import { ZnodePicture } from "./evidence/znode-picture.tsx";
 import type { History } from "./history/history.ts";
-import { useRunHistory } from "./history/use-run-history.ts";
+import type { useRunHistory } from "./history/use-run-history.ts";
 import { OperationDetails } from "./operation/details.tsx";
 import { useServers, type RunFiles } from "./servers/use-servers.ts";
 import { BandList } from "./timeline/band-list.tsx";
@@ -21,20 +21,16 @@ import { arrangeLanes, groupings, outcomes, type Filter } from "./timeline/lanes
 import { TimeWindow } from "./timeline/time-window.ts";
 import { Legend } from "./timeline/legend.tsx";
 import { Timeline } from "./timeline/timeline.tsx";
-import { Tree } from "./tree/tree.tsx";
 import "./run.css";
 
-/** What a run did: its violation, its operations on a time axis, and the one that was chosen. */
-export function RunHistory({
-  verdicts,
-  parameters,
-  files,
+/** Shows something of a history once it has been read. */
+export function WithHistory({
+  opened,
+  children,
 }: {
-  readonly verdicts: readonly Verdict[];
-  readonly parameters: URLSearchParams;
-  readonly files: RunFiles;
+  readonly opened: ReturnType<typeof useRunHistory>;
+  readonly children: (history: History) => ComponentChild;
 }): ComponentChild {
-  const opened = useRunHistory(files.listing);
   switch (opened.state) {
     case "reading":
       return (
@@ -45,22 +41,23 @@ export function RunHistory({
     case "failed":
       return <Problem title="The history cannot be shown." error={opened.error} />;
     case "open":
-      return (
-        <OpenHistory history={opened.history} verdicts={verdicts} parameters={parameters} files={files} />
-      );
+      return children(opened.history);
   }
 }
 
-function OpenHistory({
+/** A run's operations on a time axis. Beside them: the chosen operation, or else the violation, or else `tested`. */
+export function RunHistory({
   history,
   verdicts,
   parameters,
   files,
+  tested,
 }: {
   readonly history: History;
   readonly verdicts: readonly Verdict[];
   readonly parameters: URLSearchParams;
   readonly files: RunFiles;
+  readonly tested: ComponentChild;
 }): ComponentChild {
   const { read, operations } = history;
   const verdict = violationInFocus(verdicts, parameters.get("verdict"));
@@ -76,7 +73,7 @@ function OpenHistory({
   const servers = useServers(files, history);
   const bands = useMemo(
     () => [
-      ...faultBands(read.others, read.originNs, read.spanNs),
+      ...faultBands(read.others, read.originNs, read.spanNs, files.manifest?.cluster.servers),
       ...leadershipBands(read.others, read.originNs, read.spanNs),
       ...servers.bands,
     ],
@@ -91,22 +88,9 @@ function OpenHistory({
   const { messages, problems } = servers;
   const scene = { history, lanes, bands, messages, shades, window, marked, selected, found: search.found };
   return (
-    <>
-      {verdict === undefined ? null : (
-        <Evidence
-          verdict={verdict}
-          history={history}
-          numbers={marked}
-          isHeadline={verdict === fromTheWorst(verdicts)[0]}
-        />
-      )}
+    <div class="run-panes">
       <section id="timeline">
-        <h2>
-          Timeline{" "}
-          <span class="note">
-            {count(operations.count)} operations, {size(read.bytes)}
-          </span>
-        </h2>
+        <Controls scene={scene} grouping={grouping} filter={filter} search={search} />
         {read.problem === undefined ? null : (
           <Notice>The rest of the history cannot be read: {read.problem}</Notice>
         )}
@@ -114,16 +98,30 @@ function OpenHistory({
         {problems.map((problem) => (
           <Notice key={problem}>{problem}</Notice>
         ))}
-        <Controls scene={scene} grouping={grouping} filter={filter} search={search} />
-        <Charts {...scene} />
         <Timeline {...scene} />
         <Legend hasMessages={messages.length > 0} />
+        {marked.size === 0 ? null : <ZnodePicture history={history} clients={clients} numbers={marked} />}
+        <Charts {...scene} />
         <BandList {...scene} />
-        <LatencyTable history={history} />
-        {selected === -1 ? null : <OperationDetails history={history} operation={selected} window={window} />}
+        <p class="note">
+          {count(operations.count)} operations, {size(read.bytes)}
+        </p>
       </section>
-      <Tree history={history} files={files} parameters={parameters} />
-    </>
+      <section class="beside" tabIndex={0} aria-label="Evidence">
+        {selected === -1 ? null : <OperationDetails history={history} operation={selected} window={window} />}
+        {verdict === undefined ? null : (
+          <Evidence
+            clients={clients}
+            verdict={verdict}
+            history={history}
+            numbers={marked}
+            faults={shades}
+            isHeadline={verdict === fromTheWorst(verdicts)[0]}
+          />
+        )}
+        {tested}
+      </section>
+    </div>
   );
 }
 

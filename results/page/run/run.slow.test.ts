@@ -86,11 +86,12 @@ async function clickOperations(page: Page, x: number, y: number): Promise<void> 
 test("a violation opens in focus, and its operations lead to their events", async () => {
   await served({ hash: `#/run/${id}` }, async ({ page, text }) => {
     const seen = await text("Why this is a violation");
-    expect(seen).toContain("Promised: A write that was acknowledged is never lost.");
+    expect(seen).toContain("Promised by acknowledged-writes: A write that was acknowledged is never lost.");
     expect(seen).toContain("400 operations");
-    await page.locator("#evidence svg text", { hasText: "setData" }).first().waitFor();
+    await page.locator(".znode svg text", { hasText: "setData" }).first().waitFor();
     expect(await page.locator(".says").innerText()).toBe("The write of 305 was lost, and `a`b` too.");
-    expect(await page.locator(".znode a text").allTextContents()).toContainEqual(expect.stringMatching(/…$/));
+    await page.setViewportSize({ width: 480, height: 900 });
+    await page.locator(".znode a text", { hasText: /…$/ }).first().waitFor();
     const overflow = `[...document.querySelectorAll(".znode a text")].filter((label) =>
       label.getComputedTextLength() + 6 > label.parentNode.width.baseVal.value).length`;
     expect(await page.evaluate(overflow)).toBe(0);
@@ -112,6 +113,7 @@ test("rows, filters and the search change what is shown, and a link shows the sa
   await served({ hash: `#/run/${id}?from=0&to=4` }, async ({ page, text, go }) => {
     const rows = page.locator("#timeline .rows");
     await rows.and(page.getByLabel(/^400 operations in 4 rows/)).waitFor();
+    await page.getByRole("button", { name: "Filters" }).click();
     await page.getByLabel("server", { exact: true }).first().check();
     await rows.and(page.getByLabel(/in 3 rows/)).waitFor();
     await page.getByRole("combobox", { name: "outcome" }).selectOption("fail");
@@ -156,6 +158,7 @@ test("the timeline moves by hand, by keyboard and by its buttons, also on a smal
 test("the visible part can be saved for Perfetto and for ShiViz, also from a file on the disk", async () => {
   await inlined(id, { hash: `#/run/${id}?from=1&to=2` }, async ({ page, text }) => {
     await text("1.00 s to 2.00 s");
+    await page.getByRole("button", { name: "Filters" }).click();
     const saving = page.waitForEvent("download");
     await page.getByRole("button", { name: "Perfetto" }).click();
     const trace = JSON.parse(readFileSync(await (await saving).path(), "utf8")) as {
@@ -197,7 +200,7 @@ test("messages between servers are arrows that say what they carry", async () =>
   }
   const pictures: string[] = [];
   for (const type of ["PING", "COMMIT"]) {
-    writeFileSync(run.file("messages"), `6999.000 pass 2>1 2888 2.1 6 ${type} 100000001\n`);
+    writeFileSync(run.file("messages"), `rules 1\n6999.000 pass 2>1 2888 2.1 6 ${type} 100000001\n`);
     await served({ hash: `#/run/${id}` }, async ({ page, text }) => {
       const canvas = page.locator(".timeline > canvas").first();
       await expect

@@ -12,7 +12,7 @@ export interface RunFilter {
 export function matches(entry: Entry, { kind, verdict, words }: RunFilter): boolean {
   if (kind !== "" && entry.kind !== kind) return false;
   if (verdict !== "" && verdictOf(entry) !== verdict) return false;
-  const text = `${entry.id} ${entry.title} ${entry.headline}`.toLowerCase();
+  const text = `${entry.id} ${entry.title} ${entry.setup ?? ""} ${entry.headline}`.toLowerCase();
   return words
     .toLowerCase()
     .split(/\s+/)

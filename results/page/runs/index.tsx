@@ -1,8 +1,8 @@
 import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
 import type { Entry, StoreIndex } from "../common/data.ts";
-import { EntryBadge, EntryLink, FileList, Head } from "../common/entry.tsx";
-import { moment } from "../common/format.ts";
+import { EntryBadge, EntryLink, Head } from "../common/entry.tsx";
+import { duration } from "../common/format.ts";
 import { Show, useLoaded } from "../common/loading.tsx";
 import { setParameters } from "../common/route.ts";
 import { store } from "../common/store.ts";
@@ -19,7 +19,7 @@ export function Runs({ parameters }: ViewProps): ComponentChild {
       {(found) => (
         <>
           <Head says={summaryOf(found)}>
-            <b>Results</b>
+            <Data text={`The results in ${found.folder}`} />
           </Head>
           {found.entries.length === 0 ? (
             <FirstSteps />
@@ -42,7 +42,7 @@ export function Runs({ parameters }: ViewProps): ComponentChild {
 function summaryOf({ entries, folder }: StoreIndex): string {
   if (entries.length === 0) return `${folder} holds no results yet.`;
   const violated = entries.filter(({ outcome }) => outcome === "violated").length;
-  return `${violated} of ${entries.length} results in ${folder} show a broken promise.`;
+  return `${violated} of ${entries.length} results show a broken promise.`;
 }
 
 function FirstSteps(): ComponentChild {
@@ -75,11 +75,24 @@ function List({
     <>
       <Filters entries={entries} filter={filter} />
       {found.length === 0 ? <p>Nothing matches.</p> : null}
-      <ul class="entries">
-        {shown.map((entry) => (
-          <Line key={entry.id} entry={entry} />
-        ))}
-      </ul>
+      <section>
+        <table class="results">
+          <thead>
+            <tr>
+              <th>verdict</th>
+              <th>what ran</th>
+              <th>what happened</th>
+              <th class="number">took</th>
+              <th class="number">began, UTC</th>
+            </tr>
+          </thead>
+          <tbody>
+            {shown.map((entry) => (
+              <Line key={entry.id} entry={entry} />
+            ))}
+          </tbody>
+        </table>
+      </section>
       {shown.length === found.length ? null : (
         <button type="button" onClick={() => setWhole(true)}>
           Show {found.length - shown.length} more
@@ -143,34 +156,25 @@ function Choice({
 }
 
 function Line({ entry }: { readonly entry: Entry }): ComponentChild {
-  const [isOpen, setOpen] = useState(false);
+  const { title, setup = "", headline, startedAt, endedAt } = entry;
   return (
-    <li>
-      <div class="line">
+    <tr>
+      <td>
         <EntryBadge entry={entry} />
+      </td>
+      <td class="result">
         <EntryLink entry={entry}>
-          <Data text={entry.title} />
+          <Data text={title.slice(0, 200)} />
         </EntryLink>
-        <span class="note">
-          {entry.kind}, {moment(entry.startedAt)}
-        </span>
-      </div>
-      <p>
-        <Data text={entry.headline} isSentence />
-      </p>
-      <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
-        <summary>Files</summary>
-        {isOpen ? <FilesOf id={entry.id} /> : null}
-      </details>
-    </li>
-  );
-}
-
-function FilesOf({ id }: { readonly id: string }): ComponentChild {
-  const listing = useLoaded(() => store.listing(id), [id], id);
-  return (
-    <Show loaded={listing} what="the files">
-      {(found) => <FileList listing={found} />}
-    </Show>
+        <div class="setup">
+          <Data text={setup} max={160} />
+        </div>
+      </td>
+      <td class="happened">
+        <Data text={headline} isSentence />
+      </td>
+      <td class="number">{endedAt === null ? "" : duration(Date.parse(endedAt) - Date.parse(startedAt))}</td>
+      <td class="number">{startedAt.slice(0, 16).replace("T", " ")}</td>
+    </tr>
   );
 }

@@ -52,6 +52,7 @@ test("hostile and damaged data appear as text, on a narrow screen, too", async (
     const all = await text("2 of 5 results");
     for (const words of [
       `a path ${script} <U+202E>gnp.exe`,
+      "seed 1",
       "1048276 more characters",
       "\ufffd\ufffd on embedded",
       "manifest.json is not valid JSON. It may be damaged.",
@@ -64,8 +65,9 @@ test("hostile and damaged data appear as text, on a narrow screen, too", async (
     await page.getByLabel("Verdict").focus();
     await page.keyboard.press("v");
     await page.getByText("All 2 properties").first().waitFor({ state: "detached" });
-    await page.locator(".entries summary").first().focus();
+    await page.locator(".results a").first().focus();
     await page.keyboard.press("Enter");
+    await page.getByRole("tab", { name: "Repeat and files" }).press("Enter");
     const file = page.getByRole("link", { name: "a#b%2e<img src=x>.txt" });
     expect(await contentOf(file)).toBe("the file");
   });
@@ -75,6 +77,7 @@ test("the same works as files on any web server", async () => {
   await written({ hash: "#/?verdict=violated&words=gnp" }, async ({ page, text }) => {
     expect(await text("2 of 5 results")).not.toContain("All 2 properties");
     await page.getByRole("link", { name: "register on embedded" }).click();
+    await page.getByRole("tab", { name: "Repeat and files" }).click();
     await text("a path <script>");
     const file = page.getByRole("link", { name: "a#b%2e<img src=x>.txt" });
     expect(await contentOf(file)).toBe("the file");

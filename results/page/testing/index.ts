@@ -14,6 +14,7 @@ import {
   writeSite,
   type PageFiles,
 } from "../../site/index.ts";
+import { flawsOf } from "./flaws.ts";
 
 /** The headless shell needs half the processor time, because it does not draw a browser's own controls. */
 const headlessShell = "/usr/bin/chromium-headless-shell";
@@ -35,6 +36,8 @@ export interface Seen {
   readonly page: Page;
   /** Everything visible, once it contains this text. */
   text(expected: string | RegExp): Promise<string>;
+  /** What is wrong with the page's looks (see `flawsOf`). These selectors must be on its first screen. */
+  flaws(...evidence: readonly string[]): Promise<readonly string[]>;
   /** Opens another address of the page, such as "#/run/...". */
   go(hash: string): Promise<void>;
   /**
@@ -129,6 +132,7 @@ export function pageTests(): PageTests {
           await page.getByText(expected).first().waitFor();
           return page.innerText("body");
         },
+        flaws: (...evidence) => flawsOf(page, evidence),
         async go(to) {
           await page.goto(url + to);
         },

@@ -9,19 +9,19 @@ import { lengthText, type TimeWindow } from "../timeline/time-window.ts";
 import { quantiles, ratesOf, type Bin } from "./rates.ts";
 import "./charts.css";
 
-/** People with red-green colour blindness can distinguish blue, grey, yellow and black. */
+/** People with red-green colour blindness can distinguish violet, grey, yellow and black. */
 const lines = [
-  { name: "median", colour: "var(--read)" },
+  { name: "median", colour: "var(--other)" },
   { name: "95 %", colour: "var(--fail)" },
   { name: "99 %", colour: "var(--info)" },
   { name: "longest", colour: "var(--ink)" },
 ] as const;
-const colourOfOutcome = { ok: "var(--read)", fail: "var(--fail)", info: "var(--info)" } as const;
+const colourOfOutcome = { ok: "var(--follows)", fail: "var(--fail)", info: "var(--info)" } as const;
 
 /** While the window moves, the charts are drawn this often. */
 const everyMs = 120;
 
-/** Latency and rate of the operations that pass the filters, on the same time axis as the timeline below. */
+/** Latency and rate of the operations that pass the filters, on the same time axis as the timeline above. */
 export function Charts({ history, lanes, window, shades }: TimelineView): ComponentChild {
   const box = useRef<HTMLDivElement>(null);
   useEffect(() => {
@@ -61,7 +61,7 @@ export function Charts({ history, lanes, window, shades }: TimelineView): Compon
           ))}
         </span>
       </figcaption>
-      <div ref={box} />
+      <div ref={box} aria-hidden="true" />
     </figure>
   );
 }

@@ -1,5 +1,5 @@
 import type { ComponentChild } from "preact";
-import { useMemo, useState } from "preact/hooks";
+import { useMemo } from "preact/hooks";
 import { count } from "../../common/format.ts";
 import { Data } from "../../common/text.tsx";
 import type { History } from "../history/history.ts";
@@ -7,14 +7,13 @@ import { kinds } from "../../../columns/operation-table.ts";
 import { outcomeOf, outcomes } from "../timeline/lanes.ts";
 import { quantiles } from "./rates.ts";
 
-/** Exact latencies of the whole run by operation. They are computed when the reader opens the table. */
+/** Exact latencies of the whole run by operation. */
 export function LatencyTable({ history }: { readonly history: History }): ComponentChild {
-  const [isOpen, setOpen] = useState(false);
   return (
-    <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
-      <summary>Latency by operation</summary>
-      {isOpen ? <Table history={history} /> : null}
-    </details>
+    <section>
+      <h2>Latency by operation</h2>
+      <Table history={history} />
+    </section>
   );
 }
 

@@ -7,123 +7,137 @@ import { brief, result } from "../../../text/event-text.ts";
 import { setParameters } from "../../common/route.ts";
 import { Data } from "../../common/text.tsx";
 import type { History } from "../history/history.ts";
-import { ZnodePicture } from "./znode-picture.tsx";
+import type { Span } from "../timeline/bands.ts";
+import { clientName } from "../timeline/lanes.ts";
 import "./evidence.css";
 
-/** Why something is a violation: what was promised, the smallest evidence, and a picture of the znode. */
+/** Why something is a violation: what was promised, the smallest evidence, and the last fault before it. */
 export function Evidence({
-  verdict: { name, meaning, violation, issues = [] },
+  verdict: { name, meaning, violation, issues = [], messages = [] },
   history,
+  clients,
   numbers,
+  faults,
   isHeadline,
 }: {
   readonly verdict: Verdict;
   readonly history: History;
+  readonly clients: number | undefined;
   readonly numbers: ReadonlyMap<number, number>;
+  readonly faults: readonly Span[];
   /** True if the head of the page already says what was seen. */
   readonly isHeadline: boolean;
 }): ComponentChild {
   if (violation === undefined) return null;
   const { events, earliest, summary } = violation;
+  const at = (earliest?.time ?? -Infinity) - history.read.originNs;
+  const [fault] = faults.filter(({ from }) => from <= at).toSorted((one, other) => other.from - one.from);
+  // A request and its answer share one entry.
+  const groups = Map.groupBy(events, (event) => numbers.get(history.rowOf(event)) ?? `event ${event.index}`);
   return (
-    <section id="evidence">
-      <h2>
-        Why this is a violation <span class="note">{name}</span>
-      </h2>
-      {meaning === undefined ? null : <p>Promised: {meaning}</p>}
+    <div id="evidence">
+      <h2>Why this is a violation</h2>
+      <p>
+        <span class="note">
+          Promised by <Data text={name} />:
+        </span>{" "}
+        {meaning}
+      </p>
       {isHeadline ? null : (
         <p>
-          Seen: <Data text={summary} max={600} />
+          <span class="note">Seen:</span> <Data text={summary} max={600} isSentence />
         </p>
       )}
       {issues.map((issue) => (
-        <p class="issue" key={issue.issue}>
-          Known as {describeIssue(issue)}
+        <p key={issue.issue}>
+          <span class="note">Known as</span> <Data text={describeIssue(issue)} max={600} isSentence />
         </p>
       ))}
-      {numbers.size === 0 ? null : <ZnodePicture history={history} numbers={numbers} />}
-      {events.length === 0 ? null : (
-        <div class="scroll tall">
-          <table>
-            <thead>
-              <tr>
-                <th />
-                <th class="number">time</th>
-                <th class="number">process</th>
-                <th>type</th>
-                <th>operation</th>
-                <th>value</th>
-                <th>server</th>
-                <th class="number">zxid</th>
-                <th class="number">event</th>
-              </tr>
-            </thead>
-            <tbody>
-              {events.map((event) => (
-                <EventRow
-                  key={event.index}
-                  event={event}
-                  isEarliest={event.index === earliest?.index}
-                  history={history}
-                  numbers={numbers}
-                />
-              ))}
-            </tbody>
-          </table>
-        </div>
+      {fault === undefined ? null : (
+        <p>
+          <span class="note">The last fault before it:</span> <Data text={fault.label} />, at{" "}
+          {(fault.from / 1e9).toFixed(1)}&nbsp;s
+        </p>
       )}
-    </section>
+      <ol>
+        {[...groups].map(([number, same]) => (
+          <Operation
+            key={number}
+            number={number}
+            events={same}
+            earliest={earliest}
+            history={history}
+            clients={clients}
+          />
+        ))}
+        {messages.slice(-messagesMax).map(({ time, from, to, text, isUnexplained }, index) => (
+          <li key={index} class={isUnexplained === true ? "message earliest" : "message"}>
+            <span class="note">
+              {time.toFixed(3)} s, <Data text={`${from} → ${to}`} />
+            </span>{" "}
+            <Data text={text} />
+          </li>
+        ))}
+      </ol>
+    </div>
   );
 }
 
-function EventRow({
-  event,
-  isEarliest,
+/** The tab of the verdicts draws all of them. */
+const messagesMax = 30;
+
+function Operation({
+  number,
+  events,
+  earliest,
   history,
-  numbers,
+  clients,
 }: {
-  readonly event: Event;
-  readonly isEarliest: boolean;
+  readonly number: number | string;
+  readonly events: readonly Event[];
+  readonly earliest: Event | undefined;
   readonly history: History;
-  readonly numbers: ReadonlyMap<number, number>;
+  readonly clients: number | undefined;
 }): ComponentChild {
-  const { type, value, error, time, process, f, server = "", zxid, index } = event;
-  const operation = history.rowOf(event);
-  const number = numbers.get(operation);
-  const told = type === "ok" ? result(value) : brief(value);
+  const [first, last] = [events[0]!, events.at(-1)!];
+  const isEarliest = events.some(({ index }) => index === earliest?.index);
+  const where = [
+    `${((first.time - history.read.originNs) / 1e9).toFixed(3)} s`,
+    clientName(first.process, clients),
+    ...(last.server === undefined ? [] : [last.server]),
+    ...(last.zxid === undefined ? [] : [`zxid ${formatZxid(last.zxid)}`]),
+  ];
+  const show = (): void =>
+    setParameters({ event: history.operations.index[history.rowOf(first)] }, { asNewPage: true });
   return (
-    <tr
-      class={isEarliest ? "earliest" : undefined}
-      title={isEarliest ? "the first event that cannot be explained" : undefined}
-    >
-      <td>
-        {number === undefined ? null : (
-          <button
-            type="button"
-            class="mark"
-            aria-label={`show operation ${number} in the timeline`}
-            onClick={() => setParameters({ event: history.operations.index[operation] }, { asNewPage: true })}
-          >
-            {number}
-          </button>
-        )}
-      </td>
-      <td class="number">{((time - history.read.originNs) / 1e9).toFixed(6)} s</td>
-      <td class="number">
-        <Data text={String(process)} />
-      </td>
-      <td class={type}>{type}</td>
-      <td class="short">
-        <Data text={f} />
-      </td>
-      <td class="value mono">
-        <Data text={error === undefined ? told : `${error}; ${told}`} />
-      </td>
-      <td class="short">
-        <Data text={server} />
-      </td>
-      <td class="number mono">{zxid === undefined ? "" : formatZxid(zxid)}</td>
-      <td class="number">{index}</td>
-    </tr>
+    <li class={isEarliest ? "earliest" : ""}>
+      {typeof number === "string" ? null : (
+        <button
+          type="button"
+          class="mark"
+          aria-label={`show operation ${number} in the timeline`}
+          onClick={show}
+        >
+          {number}
+        </button>
+      )}
+      <div>
+        <div class="note">
+          <Data text={where.join(" · ")} />
+        </div>
+        {events.map(({ index, type, f, value, error }, at) => (
+          <div key={index} class="mono">
+            {at === 0 ? (
+              <b>
+                <Data text={f} />{" "}
+              </b>
+            ) : null}
+            {type === "invoke" ? null : <span class={type}>→ {type} </span>}
+            <Data text={error ?? (value === null ? "" : type === "ok" ? result(value) : brief(value))} />
+          </div>
+        ))}
+        {isEarliest ? <div class="why">The first event that cannot be explained.</div> : null}
+      </div>
+    </li>
   );
 }

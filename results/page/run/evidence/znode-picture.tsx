@@ -1,9 +1,11 @@
 import type { ComponentChild } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { setParameters } from "../../common/route.ts";
+import { useSize } from "../../common/size.ts";
 import { Data, visible } from "../../common/text.tsx";
 import { OperationTexts } from "../history/operation-texts.ts";
 import type { History } from "../history/history.ts";
+import { clientName } from "../timeline/lanes.ts";
 import { cut } from "../../../text/event-text.ts";
 import { kindOf } from "../../../columns/history-intake.ts";
 import { kinds } from "../../../columns/operation-table.ts";
@@ -13,7 +15,7 @@ const filledUpTo = 4;
 const involvedMax = 24;
 const rowHeight = 44;
 /** The width of the time between two moments, with and without an operation in progress. */
-const columnWidth = { busy: 240, idle: 16 };
+const columnWidth = { busyMax: 300, busyMin: 24, idle: 12 };
 const nameWidth = 84;
 /** A generous estimate of the width of one character, in pixels. */
 const characterWidth = 7;
@@ -24,9 +26,11 @@ const characterWidth = 7;
  */
 export function ZnodePicture({
   history,
+  clients,
   numbers,
 }: {
   readonly history: History;
+  readonly clients: number | undefined;
   readonly numbers: ReadonlyMap<number, number>;
 }): ComponentChild {
   const [, again] = useState(0);
@@ -37,7 +41,11 @@ export function ZnodePicture({
   const shown = around(history, numbers, key);
   const { start, end, process, kind } = operations;
   const times = [...new Set(shown.flatMap((row) => [start[row]!, end[row]!]))].sort((a, b) => a - b);
-  const places = placesOf(times, (from, to) => shown.some((row) => start[row]! < to && end[row]! > from));
+  const [room, { width: available }] = useSize<HTMLDivElement>();
+  const isBusy = times
+    .slice(1)
+    .map((to, at) => shown.some((row) => start[row]! < to && end[row]! > times[at]!));
+  const places = placesOf(times, isBusy, available - 4);
   const rows = [...new Set(shown.map((row) => process[row]!))];
   const width = places.get(times.at(-1)!)! + 4;
   const height = rows.length * rowHeight + 6;
@@ -47,13 +55,13 @@ export function ZnodePicture({
         {key === 0 ? "The operations involved" : <Data text={keys.at(key)} max={120} />}
         <span class="note"> in order, not to scale</span>
       </figcaption>
-      <div class="scroll">
-        <svg width={width} height={height} role="img" aria-label="operations on the znode, by process">
+      <div class="scroll" ref={room}>
+        <svg width={width} height={height} role="group" aria-label="operations on the znode, by process">
           {rows.map((number, row) => (
             <g key={number}>
               <line x1={nameWidth} x2={width} y1={(row + 0.5) * rowHeight} y2={(row + 0.5) * rowHeight} />
               <text class="name" x="0" y={(row + 0.5) * rowHeight + 4}>
-                {visible(cut(`process ${processes.at(number)}`, 14))}
+                {visible(cut(clientName(processes.at(number), clients), 12))}
               </text>
             </g>
           ))}
@@ -99,17 +107,20 @@ export function ZnodePicture({
   );
 }
 
+/** Where each time is. `isBusy` says for each time whether an operation is in progress until the next one. */
 function placesOf(
   times: readonly number[],
-  isBusy: (from: number, to: number) => boolean,
+  isBusy: readonly boolean[],
+  width: number,
 ): ReadonlyMap<number, number> {
-  let x = nameWidth;
-  return new Map(
-    times.map((time, at) => {
-      if (at > 0) x += isBusy(times[at - 1]!, time) ? columnWidth.busy : columnWidth.idle;
-      return [time, x];
-    }),
+  const { busyMax, busyMin, idle } = columnWidth;
+  const count = isBusy.filter(Boolean).length;
+  const busy = Math.max(
+    busyMin,
+    Math.min(busyMax, (width - nameWidth - idle * (isBusy.length - count)) / count),
   );
+  let x = nameWidth;
+  return new Map(times.map((time, at) => [time, at === 0 ? x : (x += isBusy[at - 1] ? busy : idle)]));
 }
 
 /** The znode with the most evidence; 0 for none. */

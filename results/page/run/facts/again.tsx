@@ -1,19 +1,10 @@
 import type { ComponentChild } from "preact";
 import type { Json } from "../../../../model/json.ts";
-import type { Manifest, RunManifest } from "../../../store/manifest.ts";
+import type { Manifest } from "../../../store/manifest.ts";
 import { ticketOf } from "../../../text/ticket.ts";
 import { CommandLine, CopyButton } from "../../common/command.tsx";
-import { count } from "../../common/format.ts";
 import { Pairs } from "../../common/pairs.tsx";
 import { Data } from "../../common/text.tsx";
-
-/** One sentence on what was done, and within which bounds the verdicts hold. */
-export function boundsOf({ durationMs, clients, operations, spec, cluster, evidence }: RunManifest): string {
-  const virtual = cluster.kind === "embedded" && evidence?.hasPrograms !== true ? " of virtual time" : "";
-  const faults = evidence === undefined ? "" : `, ${evidence.faults.length} faults scheduled`;
-  const variant = typeof spec["variant"] === "string" ? `, with the seeded bug ${spec["variant"]}` : "";
-  return `${count(operations)} operations in ${durationMs / 1000} s${virtual} by ${clients} clients${faults}${variant}. The verdicts are about this history only.`;
-}
 
 /** How to repeat the run, and its result as text. */
 export function Again({

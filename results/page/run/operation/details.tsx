@@ -96,8 +96,7 @@ export function OperationDetails({
 }
 
 function showTree(zxid: number): void {
-  setParameters({ zxid: formatZxid(zxid) }, { asNewPage: true });
-  document.querySelector("#tree")?.scrollIntoView();
+  setParameters({ tab: "znodes", zxid: formatZxid(zxid) }, { asNewPage: true });
 }
 
 function Pair({ pair: { invocation, completion } }: { readonly pair: EventPair }): ComponentChild {

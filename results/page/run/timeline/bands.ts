@@ -1,6 +1,6 @@
 import type { Event } from "../../../../model/history/index.ts";
 import { isRecord } from "../../../../model/json.ts";
-import { faultIntervals } from "../../../text/fault-intervals.ts";
+import { faultIntervals, lettersIn } from "../../../text/fault-intervals.ts";
 
 /**
  * A row above the operations: faults, what servers did, which clients believed that they led. Times are ns since the
@@ -31,13 +31,22 @@ export interface Span {
   readonly isShading?: true;
 }
 
-/** The faults of a run. */
-export function faultBands(events: readonly Event[], originNs: number, spanNs: number): readonly Band[] {
-  const spans = faultIntervals(events, originNs + spanNs).map(({ family, label, startNs, endNs }): Span => {
-    // The name comes from a history, so it may be anything.
-    const colour = /^[a-z][a-z-]{0,30}$/.test(family) ? `--${family}` : "--fault";
-    return { from: startNs - originNs, to: endNs - originNs, label, colour, isShading: true };
-  });
+/** The faults of a run. Letters in steps are replaced with the names of the `servers`. */
+export function faultBands(
+  events: readonly Event[],
+  originNs: number,
+  spanNs: number,
+  servers: readonly string[] = [],
+): readonly Band[] {
+  const letters = lettersIn(events, servers);
+  const spans = faultIntervals(events, originNs + spanNs).map(
+    ({ family, label: step, startNs, endNs }): Span => {
+      const label = step.replaceAll(/(?<= )[A-Z](?= |$)/g, (letter) => letters.get(letter) ?? letter);
+      // The name comes from a history, so it may be anything.
+      const colour = /^[a-z][a-z-]{0,30}$/.test(family) ? `--${family}` : "--fault";
+      return { from: startNs - originNs, to: endNs - originNs, label, colour, isShading: true };
+    },
+  );
   return inRows("faults", spans);
 }
 

@@ -26,7 +26,10 @@ export function drawArrows(
   context.strokeStyle = colour("--soft");
   context.fillStyle = colour("--soft");
   context.lineWidth = 1;
-  for (const { at, from, to } of seenArrows(arrows, window)) {
+  const seen = seenArrows(arrows, window);
+  // A crowd of arrows is pale, so that the names of the roles can be read.
+  context.globalAlpha = seen.length > 30 ? 0.22 : 0.8;
+  for (const { at, from, to } of seen) {
     const [begin, end] = [rows.get(from), rows.get(to)];
     const px = x(at);
     if (begin === undefined || end === undefined || px < gutterOf(width)) continue;
@@ -41,4 +44,5 @@ export function drawArrows(
     context.lineTo(px + 3, end + tip);
     context.fill();
   }
+  context.globalAlpha = 1;
 }

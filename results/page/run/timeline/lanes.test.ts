@@ -5,20 +5,20 @@ import { historyOf } from "../testing/history-of.ts";
 import { operationAt, positionOf } from "./draw-operations.ts";
 import { arrangeLanes, groupings } from "./lanes.ts";
 
-test("a process that replaces another one gets its row, and what clients do above znodes comes last", () => {
+test("a process that replaces another one gets its row, and what clients do above znodes comes first", () => {
   const builder = new HistoryBuilder().invoke("client-3", "acquire-write", "lock-0");
   builder.invoke(0, "getData").invoke(1, "getData").info(0).invoke(5, "getData").ok(5).ok(1);
   builder.invoke(10, "getData").ok(10).ok("client-3");
   const lanes = arrangeLanes(historyOf(builder.events), "process");
-  expect(lanes.labels).toEqual(["client 0", "client 1", "client-3"]);
-  expect([...lanes.laneOf]).toEqual([2, 0, 1, 0, 0]);
+  expect(lanes.labels).toEqual(["client-3", "client-0 requests", "client-1 requests"]);
+  expect([...lanes.laneOf]).toEqual([0, 1, 2, 1, 1]);
 });
 
 test("in a run, a process gets the row of its own client, whichever row is free", () => {
   const builder = new HistoryBuilder().invoke(2, "create").ok(2);
   builder.invoke(0, "getData").invoke(1, "getData").info(0).info(1).invoke(4, "getData").ok(4);
   const { labels, laneOf } = arrangeLanes(historyOf(builder.events), "process", {}, 2);
-  expect([...laneOf].map((lane) => labels[lane])).toEqual(["harness", "client 0", "client 1", "client 1"]);
+  expect([...laneOf].map((lane) => labels[lane])).toEqual(["harness", "client-0", "client-1", "client-1"]);
 });
 
 test("rows by znode stack concurrent operations", () => {
@@ -38,7 +38,7 @@ test("filters leave out operations, and rows without any", () => {
   builder.invoke(0, "getData", { path: "/a" }).invoke(1, "getData", { path: "/a" });
   builder.ok(0, null, { server: "server-1" }).fail(1, null, { server: "server-2" });
   const history = historyOf(builder.events);
-  expect(arrangeLanes(history, "process", { outcome: "fail" }).labels).toEqual(["client 1"]);
+  expect(arrangeLanes(history, "process", { outcome: "fail" }).labels).toEqual(["client-1"]);
   expect(arrangeLanes(history, "server", { process: "0", key: "/a" }).labels).toEqual(["server-1"]);
   expect(arrangeLanes(history, "process", { key: "/none" }).labels).toEqual([]);
 });

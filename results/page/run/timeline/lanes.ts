@@ -1,3 +1,4 @@
+import { nameOfProcess } from "../../../../model/history/index.ts";
 import { workerOf } from "../../../../model/history/index.ts";
 import type { History } from "../history/history.ts";
 import { kinds, type Kind } from "../../../columns/operation-table.ts";
@@ -184,17 +185,19 @@ function workers({ operations, processes }: History, clients: number | undefined
     rows[row]!.until = last[number]!;
     groups[number] = row;
   }
-  // Clients' requests come first, then what clients do above znodes, such as holding a lock.
+  // What clients do above znodes, such as holding a lock, comes before their requests.
+  const isOfRecipe = (row: number): boolean => nameOfProcess(rows[row]!.name).startsWith("client-");
+  const rank = (row: number): number => (isOfRecipe(row) ? 0 : rows[row]!.isNumber ? 1 : 2);
+  const suffix = rows.some((_, row) => isOfRecipe(row)) ? " requests" : "";
   const sorted = rows
     .map((_, row) => row)
-    .sort(
-      (a, b) =>
-        Number(rows[b]!.isNumber) - Number(rows[a]!.isNumber) || compare(rows[a]!.name, rows[b]!.name),
-    );
+    .sort((a, b) => rank(a) - rank(b) || compare(rows[a]!.name, rows[b]!.name));
   const places = new Int32Array(rows.length);
   sorted.forEach((row, place) => (places[row] = place));
   return {
-    labels: sorted.map((row) => (rows[row]!.isNumber ? `client ${rows[row]!.name}` : rows[row]!.name)),
+    labels: sorted.map((row) =>
+      rows[row]!.isNumber ? `client-${rows[row]!.name}${suffix}` : nameOfProcess(rows[row]!.name),
+    ),
     groupOf: (operation) => places[groups[process[operation]!]!]!,
   };
 }
@@ -203,4 +206,12 @@ const collator = new Intl.Collator("en", { numeric: true });
 
 function compare(one: string, other: string): number {
   return collator.compare(one, other);
+}
+
+/** A process as the row of its client is named: "client-3". `clients` is undefined for a history without a run. */
+export function clientName(process: number | string, clients: number | undefined): string {
+  if (!/^\d+$/.test(String(process))) return nameOfProcess(process);
+  if (clients === undefined) return nameOfProcess(Number(process));
+  const worker = workerOf(Number(process), clients);
+  return worker === undefined ? "harness" : `client-${worker}`;
 }

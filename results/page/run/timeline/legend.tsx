@@ -4,8 +4,8 @@ const entries = [
   ["read", "read"],
   ["write", "write"],
   ["other", "session, sync"],
-  ["fail", "failed: certainly did not happen"],
-  ["info", "info: nobody knows whether it happened"],
+  ["fail", "failed"],
+  ["info", "unknown outcome"],
 ] as const;
 
 /** What the bars mean, and how to move the timeline. */
@@ -18,10 +18,10 @@ export function Legend({ hasMessages }: { readonly hasMessages: boolean }): Comp
           {text}
         </span>
       ))}
-      <span>● a notable line of a log</span>
-      {hasMessages ? <span>↓ a message between servers; zoom in to see them</span> : null}
-      <span class="hint">
-        Drag to move, Ctrl and wheel to zoom, Shift and drag to choose a part, click or Enter for details
+      <span>● a line of a log</span>
+      {hasMessages ? <span>↓ a message</span> : null}
+      <span class="hint" title="Shift and drag chooses a part. A click or Enter shows an operation.">
+        Drag to move, Ctrl and wheel to zoom
       </span>
     </div>
   );

@@ -18,7 +18,7 @@ import { lengthText, timeText, type TimeWindow } from "./time-window.ts";
 import "./timeline.css";
 
 /** The height of the part with the operations, in pixels. More rows can be scrolled. */
-const heightMax = 520;
+const heightMax = 300;
 
 /** What the timeline shows. */
 export interface TimelineView {
@@ -46,12 +46,12 @@ export function Timeline(scene: TimelineView): ComponentChild {
   const [tip, setTip] = useState<Tip>();
   const scroller = useRef<HTMLDivElement>(null);
   const choice = useRef<HTMLDivElement>(null);
-  const laneHeight = lanes.labels.length <= 18 ? 26 : 18;
+  const laneHeight = lanes.labels.length <= 8 ? 26 : 19;
   const height = Math.min(heightMax, lanes.labels.length * laneHeight + 4);
 
   const above = useDrawing(window, (sheet) => {
-    drawBands(sheet, bands, window);
     drawArrows(sheet, messages, bands, window);
+    drawBands(sheet, bands, window);
   });
   const rowsFrom = (): { readonly first: number; readonly top: number; readonly laneHeight: number } => {
     const scrolled = scroller.current?.scrollTop ?? 0;
@@ -112,9 +112,9 @@ export function Timeline(scene: TimelineView): ComponentChild {
       setTip(text === "" ? undefined : { x: event.clientX, y: event.clientY, text });
     },
   });
-  // A selected operation may be in a row that is out of view.
+  // The selected operation, or else the last one of the violation, may be in a row that is out of view.
   useEffect(() => {
-    const lane = lanes.laneOf[selected] ?? -1;
+    const lane = lanes.laneOf[selected] ?? lanes.laneOf[[...marked.keys()].at(-1) ?? -1] ?? -1;
     const box = scroller.current;
     if (lane === -1 || box === null) return;
     const y = lane * laneHeight;

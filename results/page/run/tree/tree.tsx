@@ -1,5 +1,5 @@
 import type { ComponentChild } from "preact";
-import { useEffect, useMemo, useState } from "preact/hooks";
+import { useEffect, useMemo } from "preact/hooks";
 import { firstThat } from "../../../../checkers/ascending.ts";
 import { formatZxid, parseZxid } from "../../../../model/zxid.ts";
 import { count } from "../../common/format.ts";
@@ -16,23 +16,16 @@ import { appliedBy, momentOf } from "./moments.ts";
 import { Differences, Sessions, Znodes } from "./znodes.tsx";
 import "./tree.css";
 
-/** The znodes of a run as they were at any zxid. It is read when the reader opens it. */
+/** The znodes of a run as they were at any zxid. */
 export function Tree(props: {
   readonly history: History;
   readonly files: RunFiles;
   readonly parameters: URLSearchParams;
 }): ComponentChild {
-  const [isOpen, setOpen] = useState(props.parameters.has("zxid"));
   return (
     <section id="tree">
-      <h2>The tree through time</h2>
-      {isOpen || props.parameters.has("zxid") ? (
-        <OpenTree {...props} />
-      ) : (
-        <button type="button" onClick={() => setOpen(true)}>
-          Show the znodes at any zxid
-        </button>
-      )}
+      <h2>The znodes at any zxid</h2>
+      <OpenTree {...props} />
     </section>
   );
 }

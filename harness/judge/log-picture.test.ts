@@ -1,0 +1,71 @@
+import { expect, it } from "vitest";
+import { type Event, HistoryBuilder, makeZxid, type ServerDisk } from "../../model/index.ts";
+import { inRoles, pictureOfLogs } from "./log-picture.ts";
+
+const acknowledged = (epoch: number, counter: number): readonly Event[] =>
+  new HistoryBuilder().invoke(0, "setData", null).ok(0, null, { zxid: makeZxid(epoch, counter) }).events;
+
+function logsOf(disks: readonly ServerDisk[], events: readonly Event[]): readonly (string | undefined)[] {
+  return pictureOfLogs(disks, events).picture.map(({ rows }) =>
+    rows?.[0]?.items.map(({ text, state }) => (state === "lost" ? `lost ${text}` : text)).join(", "),
+  );
+}
+
+/** Disks with these logs. Epoch and counter of a zxid are one digit each. */
+function three(...logs: readonly (readonly number[])[]): readonly ServerDisk[] {
+  return logs.map((log, index) => {
+    const zxids = log.map((digits) => makeZxid(Math.floor(digits / 10), digits % 10));
+    const runs = zxids.map((zxid) => ({ from: zxid, to: zxid, sum: 0 }));
+    const skimmed = [{ path: "log", firstZxid: zxids[0]!, runs, end: { kind: "clean", offset: 0 } as const }];
+    return { name: `server-${index + 1}`, skimmed, logs: [], snapshots: [] };
+  });
+}
+
+const whole = [11, 12, 13, 21];
+const withHole = [11, 12, 21];
+
+it("draws logs that agree as one block", () => {
+  expect(logsOf(three(whole, whole, whole), acknowledged(1, 3))).toEqual(Array(3).fill("1:1–2:1"));
+});
+
+it("marks an acknowledged write that a server has skipped", () => {
+  const disks = three(whole, whole, withHole);
+  expect(logsOf(disks, acknowledged(1, 3))[2]).toBe("1:1–1:2, lost 1:3, 2:1");
+  expect(pictureOfLogs(disks, acknowledged(1, 3)).marked).toEqual(["1:3", "server-3"]);
+});
+
+it("marks an acknowledged write that no server has", () => {
+  expect(logsOf(three(withHole, withHole, withHole), acknowledged(1, 3))[0]).toBe("1:1–1:2, lost 1:3, 2:1");
+});
+
+it("marks a write that was only read", () => {
+  const { events } = new HistoryBuilder()
+    .invoke(0, "getData", null)
+    .ok(0, { stat: { mzxid: makeZxid(1, 3) } });
+  expect(pictureOfLogs(three(whole, whole, withHole), events).marked).toEqual(["1:3", "server-3"]);
+});
+
+it("puts the servers into the order of the model's", () => {
+  const value = { id: 0, action: "apply", plan: { step: "kill L" }, leader: "server-3" };
+  const builder = new HistoryBuilder();
+  builder.add({ process: "faults", type: "info", f: "step", value });
+  const model = { picture: [], marked: [], sentence: "", cast: { L: "s1", A: "s3", B: "s2" } };
+  const { picture } = inRoles(pictureOfLogs(three(whole, whole, whole), []), model, builder.events);
+  expect(picture.map(({ name, role }) => `${name} ${role}`)).toEqual([
+    "server-3 as s1",
+    "server-2 as s2",
+    "server-1 as s3",
+  ]);
+});
+
+it("calls nothing lost that was not acknowledged, or that a server has yet to get", () => {
+  expect(pictureOfLogs(three(whole, whole, withHole), acknowledged(1, 2)).marked).toEqual([]);
+  expect(pictureOfLogs(three(whole, whole, [11]), acknowledged(1, 3)).marked).toEqual([]);
+});
+
+it("calls nothing lost that a snapshot stands in for", () => {
+  const zxid = makeZxid(1, 3);
+  const snapshots = [{ path: "snapshot", zxid, newestZxid: zxid, invalid: undefined, sessions: 0, nodes: 0 }];
+  const disks = three(whole, whole, withHole).map((disk) => ({ ...disk, snapshots }));
+  expect(pictureOfLogs(disks, acknowledged(1, 3)).marked).toEqual([]);
+});

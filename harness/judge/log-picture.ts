@@ -1,0 +1,123 @@
+import { runsOf } from "../../checkers/index.ts";
+import {
+  type Event,
+  type PictureItem,
+  type PicturePart,
+  type ServerDisk,
+  type Zxid,
+  fieldsOf,
+  formatZxid,
+} from "../../model/index.ts";
+import { lettersIn, type MarkedPicture, type ModelPicture } from "../../results/index.ts";
+
+/** More columns would not fit into one line. */
+const columnsMax = 6;
+const writes: ReadonlySet<string> = new Set(["create", "setData", "setACL", "delete", "multi"]);
+
+/** Transactions that each server either has or lacks as a whole. */
+interface Column {
+  readonly from: Zxid;
+  to: Zxid;
+  /** For each server. */
+  readonly states: readonly ("on disk" | "lost" | undefined)[];
+}
+
+/**
+ * The transaction logs of real servers in the form of a model's picture. A write that was acknowledged or read is lost on a
+ * server that has logged later ones without it, unless a snapshot stands in for it.
+ */
+export function pictureOfLogs(disks: readonly ServerDisk[], events: readonly Event[]): MarkedPicture {
+  const all = columnsOf(disks, events);
+  const firstLost = all.findIndex(({ states }) => states.includes("lost"));
+  const start = Math.max(0, Math.min(all.length - columnsMax, firstLost === -1 ? Infinity : firstLost - 1));
+  const columns = all.slice(start, start + columnsMax);
+  const isCut = columns.length < all.length;
+  const label = isCut ? "part of log" : "log";
+  const picture = disks.map(({ name, currentEpoch, acceptedEpoch, snapshots }, server): PicturePart => {
+    const items = columns.flatMap((column): readonly PictureItem[] => {
+      const state = column.states[server];
+      return state === undefined ? [] : [{ text: textOf(column), state }];
+    });
+    const snapshot = snapshots.findLast(({ invalid, zxid }) => invalid === undefined && zxid > 0);
+    const isAhead = acceptedEpoch !== undefined && acceptedEpoch.epoch !== currentEpoch?.epoch;
+    return {
+      name,
+      ...(currentEpoch === undefined ? {} : { epoch: currentEpoch.epoch }),
+      facts: isAhead ? [`accepted epoch ${acceptedEpoch.epoch}`] : [],
+      rows: [
+        { label, items },
+        ...(snapshot === undefined
+          ? []
+          : [{ label: "snapshot", items: [{ text: `at ${formatZxid(snapshot.zxid)}` }] }]),
+      ],
+    };
+  });
+  const lost = columns.filter(({ states }) => states.includes("lost"));
+  const losers = disks.filter((_, server) => lost.some(({ states }) => states[server] === "lost"));
+  return { picture, marked: [...lost.map(textOf), ...losers.map(({ name }) => name)] };
+}
+
+/** The same picture, with the servers in the order of the model's, and each with the name that it has there. */
+export function inRoles(
+  logs: MarkedPicture,
+  { cast }: ModelPicture,
+  events: readonly Event[],
+): MarkedPicture {
+  const letters = [
+    ...lettersIn(
+      events,
+      logs.picture.map(({ name }) => name),
+    ),
+  ];
+  if (letters.length === 0) return logs;
+  const parts = logs.picture.map((part) => {
+    const [letter = ""] = letters.find(([, server]) => server === part.name) ?? [];
+    return { ...part, role: `as ${cast[letter] ?? letter}` };
+  });
+  return { ...logs, picture: parts.toSorted((one, other) => one.role.localeCompare(other.role)) };
+}
+
+function columnsOf(disks: readonly ServerDisk[], events: readonly Event[]): readonly Column[] {
+  const logs = disks.map((disk) => runsOf(disk).flatMap(({ runs }) => runs));
+  const has = (server: number, zxid: Zxid): boolean =>
+    logs[server]!.some(({ from, to }) => from <= zxid && zxid <= to);
+  const hasLost = (server: number, zxid: Zxid): boolean => {
+    const next = Math.min(...logs[server]!.map(({ from }) => (from > zxid ? from : Infinity)));
+    // Before its first log, a server may have purged both the logs and their snapshots.
+    const isAfterStart = logs[server]!.some(({ from }) => from < zxid);
+    return (
+      isAfterStart &&
+      next < Infinity &&
+      !disks[server]!.snapshots.some((each) => zxid <= each.zxid && each.zxid < next)
+    );
+  };
+  const known = new Set(events.flatMap(writesKnownBy));
+  const lost = new Set(
+    [...known].filter((zxid) => disks.some((_, server) => !has(server, zxid) && hasLost(server, zxid))),
+  );
+  const edges = [...logs.flat(), ...[...lost].map((zxid) => ({ from: zxid, to: zxid }))].flatMap(
+    ({ from, to }) => [from, to + 1],
+  );
+  const sorted = [...new Set(edges)].toSorted((a, b) => a - b);
+  const columns: Column[] = [];
+  for (const [at, from] of sorted.slice(0, -1).entries()) {
+    const states = disks.map((_, server) =>
+      has(server, from) ? "on disk" : lost.has(from) && hasLost(server, from) ? "lost" : undefined,
+    );
+    if (states.every((state) => state === undefined)) continue;
+    const [last, to] = [columns.at(-1), sorted[at + 1]! - 1];
+    if (last?.states.join() === states.join()) last.to = to;
+    else columns.push({ from, to, states });
+  }
+  return columns;
+}
+
+/** The write that an answer acknowledges, or whose data it shows. */
+function writesKnownBy({ type, f, zxid, value }: Event): readonly Zxid[] {
+  const written = writes.has(f) ? zxid : fieldsOf(fieldsOf(value)["stat"])["mzxid"];
+  return type === "ok" && typeof written === "number" ? [written] : [];
+}
+
+function textOf({ from, to }: Column): string {
+  return from === to ? formatZxid(from) : `${formatZxid(from)}–${formatZxid(to)}`;
+}
