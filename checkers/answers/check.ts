@@ -8,7 +8,7 @@ import type { Verdict } from "../verdict.ts";
 import { exchangesOf } from "./exchanges.ts";
 import type { ForeignClients } from "./foreign-clients.ts";
 import { type Mismatch, type Subject, replay } from "./replay.ts";
-import { checkRequestOrder } from "./request-order.ts";
+import { checkRequestOrder, withGrowingXids } from "./request-order.ts";
 
 export interface AnswersInput {
   readonly events: readonly Event[];
@@ -80,5 +80,8 @@ export function checkAnswers({ events, disks, traits, foreign }: AnswersInput): 
       ? verdict
       : withShownDefect(verdict, ...new Set(found.flatMap(({ symptom }) => symptom ?? [])));
   });
-  return foreign !== undefined ? verdicts : [...verdicts, checkRequestOrder(log, exchanges, events)];
+  if (foreign !== undefined && foreign.isRelayed !== true) return verdicts;
+  // The exchanges of foreign clients lack the unanswered writes, and those are the ones that can be late.
+  const sent = foreign === undefined ? exchanges : withGrowingXids(exchangesOf(events));
+  return [...verdicts, checkRequestOrder(log, sent, events)];
 }

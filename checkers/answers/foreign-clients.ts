@@ -12,6 +12,8 @@ import {
 export interface ForeignClients {
   /** The function that has replaced the data in the history; "unknown" if its key is lost. By default the data are there. */
   readonly disguise?: ((data: string) => string) | "unknown" | undefined;
+  /** True if our own relays have recorded it. Then it shows in which order a session sent requests to different servers. */
+  readonly isRelayed?: true;
 }
 
 /** The errors that depend on identities, addresses and settings, which traffic does not show. */

@@ -9,7 +9,7 @@ import {
 } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { exchangesOf } from "./exchanges.ts";
-import { checkRequestOrder } from "./request-order.ts";
+import { checkRequestOrder, withGrowingXids } from "./request-order.ts";
 
 const session = "0x1";
 const request = { op: "setData", path: "/a", data: "", version: -1 } as const;
@@ -59,6 +59,29 @@ function verdictOn(logged: readonly number[], next?: string): Verdict {
 test("an unanswered write may take effect before the next one, or never", () => {
   expect(verdictOn([1, 2]).verdict).toBe("holds");
   expect(verdictOn([2]).verdict).toBe("holds");
+});
+
+test("a session that counts its xids again is left out, because the log cannot tell its writes apart", () => {
+  const kept = (...xids: readonly number[]): number => {
+    const history = new HistoryBuilder();
+    const where = { session, server: "server-1" };
+    history.add(
+      sessionEventDraft({
+        f: "connect",
+        ...where,
+        process: 0,
+        resumed: false,
+        timeoutMs: 2000,
+        lastZxidSeen: 0,
+      }),
+    );
+    for (const [process, xid] of xids.entries()) {
+      history.add({ ...znodeInvocation(process, request), ...where });
+      history.add(znodeCompletion(process, request, { outcome: "unknown", reason: "timeout", xid }, where));
+    }
+    return withGrowingXids(exchangesOf(history.events)).length;
+  };
+  expect([kept(1, 2, 5), kept(1, 2, 1), kept(3, 3)]).toEqual([3, 0, 0]);
 });
 
 test("a late write is the known defect only if its session has returned to that server", () => {

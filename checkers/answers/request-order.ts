@@ -1,6 +1,7 @@
 import { type Event, isAnswer } from "../../model/history/index.ts";
-import { sessionsProcess, refusalIn } from "../../model/sequential/znodes/index.ts";
+import { isWrite, sessionsProcess, refusalIn } from "../../model/sequential/znodes/index.ts";
 import { type Zxid, formatZxid } from "../../model/zxid.ts";
+import { groupBy } from "../group-by.ts";
 import { withShownDefect } from "../known-issues.ts";
 import { PromiseCheck } from "../promise-check.ts";
 import type { CommittedLog } from "../transaction-logs/index.ts";
@@ -48,6 +49,20 @@ export function checkRequestOrder(
   return late.length > 0 && unexplained.length === 0
     ? withShownDefect(verdict, "applies a write of a session that has returned")
     : verdict;
+}
+
+/**
+ * Leaves out the sessions whose writes a log cannot identify. Some clients, such as kazoo, count their xids again on each
+ * connection. Apache's clients do not.
+ */
+export function withGrowingXids(exchanges: readonly Exchange[]): readonly Exchange[] {
+  const writes = exchanges.filter(({ request }) => isWrite(request));
+  return [...groupBy(writes, ({ conversation }) => conversation.session).values()].flatMap((own) => {
+    const xids = own
+      .toSorted((one, other) => one.invocation.index - other.invocation.index)
+      .map(({ completion }) => completion.xid ?? 0);
+    return xids.every((xid, at) => xid > (xids[at - 1] ?? 0)) ? own : [];
+  });
 }
 
 /** True if the session contacted the server of its unanswered write again, before anybody had seen that write's zxid. */

@@ -95,7 +95,7 @@ export async function judgeRun(directory: string, options: JudgingOptions = {}):
   const isCompared = (cluster.kind === "docker" && programOf(events) === undefined) || history.needsLogs;
   const traits = isCompared ? ensembleTraits(cluster.version, manifest.build) : undefined;
   const isApplication = manifest.spec["app"] !== undefined;
-  const foreign = isApplication ? {} : undefined;
+  const foreign = isApplication ? ({ isRelayed: true } as const) : undefined;
   const disks = hasDisks
     ? judgeDisks({
         folder: file("servers"),
