@@ -50,6 +50,8 @@ export interface Bounds {
   readonly readOnlyMode: boolean;
   /** Whether clients connect to another server after they have read at the leader. */
   readonly movingClients: boolean;
+  /** How often one client connects to a server with its session; 0 leaves sessions out. */
+  readonly connections: number;
 }
 
 /** What stays the same during one exploration. */

@@ -16,7 +16,7 @@ export function broadcast(constants: Constants): Action<ZooKeeper>[] {
     const peer = now.peer[i];
     if (peer.state !== "FOLLOWING" || peer.leader !== j || peer.phase !== "BROADCAST") return disabled;
     const packet = nextPacket(now, j, i);
-    if (packet === null) return disabled;
+    if (packet === null || packet.type === "REVALIDATE") return disabled;
     if (packet.type === "PROPOSAL") next.peer[i] = logRequest(peer, packet.zxid);
     else {
       // `ObserverZooKeeperServer.commitRequest`: an observer gets a transaction when it is committed.

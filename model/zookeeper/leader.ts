@@ -4,7 +4,15 @@ import { ownConstants, type Constants } from "./constants.ts";
 import { finalRequestProcessor } from "./follower.ts";
 import { JavaException } from "./java-exception.ts";
 import { leave, votersIn } from "./quorum-peer.ts";
-import { remember, zookeeper, type Draft, type Leading, type Read, type ZooKeeper } from "./state.ts";
+import {
+  remember,
+  zookeeper,
+  type Draft,
+  type Leading,
+  type Peer,
+  type Read,
+  type ZooKeeper,
+} from "./state.ts";
 import { append } from "./zk-database.ts";
 import { counterMax, counterOf, epochOf, isStartOfEpoch, makeZxid, type Zxid } from "./zxid.ts";
 
@@ -16,7 +24,8 @@ export function leading(constants: Constants): Action<ZooKeeper>[] {
 
   /** `Leader.propose`: leader i takes a client's write. By default it is on the leader's own disk at once. */
   const Propose = zookeeper.action("Propose", eachServer, (now, next, i) => {
-    if (!propose(now, next, i)) return disabled;
+    // With a moving client, all writes are its own (sessions.ts).
+    if (bounds.connections > 0 || !propose(constants, now, next, i)) return disabled;
   });
 
   /**
@@ -28,28 +37,9 @@ export function leading(constants: Constants): Action<ZooKeeper>[] {
     if (!bounds.slowStart || ownConstants(constants, now.isUpgraded, i).code.fixed("start-zxid"))
       return disabled;
     const database = now.database[i];
-    if (!isStartOfEpoch(database.lastProcessedZxid) || !propose(now, next, i)) return disabled;
+    if (!isStartOfEpoch(database.lastProcessedZxid) || !propose(constants, now, next, i)) return disabled;
     next.database[i] = { ...database, lastProcessedZxid: database.lastProcessedZxid + 1 };
   });
-
-  const propose = (now: Read, next: Draft, i: Server): boolean => {
-    const leader = now.peer[i];
-    if (leader.state !== "LEADING" || leader.phase !== "BROADCAST") return false;
-    if (now.transactions >= bounds.transactions || counterOf(leader.lastProposed) === counterMax)
-      return false;
-    const zxid = leader.lastProposed + 1;
-    if (!bounds.slowLeaderDisk) next.disk[i] = append(now.disk[i], now.database[i], zxid);
-    next.peer[i] = {
-      ...leader,
-      lastProposed: zxid,
-      outstandingProposals: [...leader.outstandingProposals, { zxid, acks: setOf() }],
-      queuedRequests: bounds.slowLeaderDisk ? [...leader.queuedRequests, zxid] : [],
-    };
-    for (const follower of votersIn(now, leader.forwardingFollowers))
-      send(next, i, follower, [{ type: "PROPOSAL", zxid }]);
-    next.transactions = now.transactions + 1;
-    return true;
-  };
 
   /** `SyncRequestProcessor.run` and `AckRequestProcessor`, where leader i logs later than it proposes. */
   const LeaderSyncRequestProcessor = zookeeper.action(
@@ -70,7 +60,7 @@ export function leading(constants: Constants): Action<ZooKeeper>[] {
     const leader = now.peer[i];
     if (leader.state !== "LEADING") return disabled;
     const packet = nextPacket(now, j, i);
-    if (packet === null) return disabled;
+    if (packet?.type !== "ACK") return disabled;
     if (leader.phase === "SYNCHRONIZATION" && !isStartOfEpoch(packet.zxid)) {
       // waitForNewLeaderAck refuses it, so the follower is never counted, and the leader never gets its quorum.
       leave(constants, now, next, i, { exception: new JavaException(refusedAck) });
@@ -130,4 +120,28 @@ export function leading(constants: Constants): Action<ZooKeeper>[] {
   };
 
   return [Propose, ProposeInStartZkServer, LeaderSyncRequestProcessor, ProcessAck];
+}
+
+/** `Leader.propose`. False if server i, in the state `leader`, cannot take a write. */
+export function propose(
+  { bounds }: Constants,
+  now: Read,
+  next: Draft,
+  i: Server,
+  leader: Peer = now.peer[i],
+): boolean {
+  if (leader.state !== "LEADING" || leader.phase !== "BROADCAST") return false;
+  if (now.transactions >= bounds.transactions || counterOf(leader.lastProposed) === counterMax) return false;
+  const zxid = leader.lastProposed + 1;
+  if (!bounds.slowLeaderDisk) next.disk[i] = append(now.disk[i], now.database[i], zxid);
+  next.peer[i] = {
+    ...leader,
+    lastProposed: zxid,
+    outstandingProposals: [...leader.outstandingProposals, { zxid, acks: setOf() }],
+    queuedRequests: bounds.slowLeaderDisk ? [...leader.queuedRequests, zxid] : [],
+  };
+  for (const follower of votersIn(now, leader.forwardingFollowers))
+    send(next, i, follower, [{ type: "PROPOSAL", zxid }]);
+  next.transactions = now.transactions + 1;
+  return true;
 }

@@ -8,11 +8,15 @@ export type Packet =
   | { readonly type: "PROPOSAL" | "COMMIT" | "INFORM"; readonly zxid: Zxid }
   | { readonly type: "NEWLEADER" | "UPTODATE"; readonly zxid: Zxid }
   // from a learner
-  | { readonly type: "ACK"; readonly zxid: Zxid };
+  | { readonly type: "ACK"; readonly zxid: Zxid }
+  | { readonly type: "REQUEST"; readonly zxid: 0; readonly write: number; readonly connection: number }
+  // in both directions
+  | { readonly type: "REVALIDATE"; readonly zxid: 0; readonly connection: number };
 
 /** "PROPOSAL 2:1" */
 export function describePacket(packet: Packet): string {
-  if (packet.type === "UPTODATE") return packet.type;
+  if (packet.type === "UPTODATE" || packet.type === "REVALIDATE") return packet.type;
+  if (packet.type === "REQUEST") return `REQUEST of write ${packet.write}`;
   const tree =
     packet.type === "SNAP" ? ` of ${packet.dataTree.map(describeZxid).join(" ") || "nothing"}` : "";
   return `${packet.type} ${describeZxid(packet.zxid)}${tree}`;

@@ -10,6 +10,7 @@ import {
   type Server,
   type Taken,
 } from "../specification/index.ts";
+import { loggedWrites } from "./properties.ts";
 import type { Read } from "./state.ts";
 import { words } from "./words.ts";
 import { describeZxid, epochOf, type Transactions } from "./zxid.ts";
@@ -145,6 +146,11 @@ export function finding({ property, parameters, now }: Breach<Read>): Finding | 
         now.database[i].lastProcessedZxid,
         (zxid) => `${other} has all data, but refuses clients that have seen ${zxid} at ${one}`,
       );
+    case "WritesKeepOrder":
+      return {
+        sentence: `${one} has logged a client's writes in the order ${loggedWrites(now, i).join(", ")}`,
+        marked: names,
+      };
     case "CanJoin":
       return {
         sentence: `${other} has accepted epoch ${now.disk[j].acceptedEpoch}, so it cannot follow ${one} in epoch ${now.disk[i].currentEpoch}`,

@@ -138,6 +138,18 @@ export function invariants({ eachServer, eachPair, bounds, code }: Constants): I
     (now, i) => now.peer[i].state !== "DOWN",
   );
 
+  const WritesKeepOrder = zookeeper.invariant(
+    {
+      name: "WritesKeepOrder",
+      meaning: "A server logs the writes of a session in the order in which the client sent them.",
+    },
+    eachServer,
+    (now, i) => {
+      const writes = loggedWrites(now, i);
+      return writes.length < 2 ? vacuous : writes.every((write, at) => write > (writes[at - 1] ?? 0));
+    },
+  );
+
   return [
     AcknowledgedIsKept,
     ReadIsKept,
@@ -149,7 +161,15 @@ export function invariants({ eachServer, eachPair, bounds, code }: Constants): I
     ZxidsAreUnique,
     SynchronizationSucceeds,
     StartsAgain,
+    ...(bounds.connections > 0 ? [WritesKeepOrder] : []),
   ];
+}
+
+/** The numbers of the moving client's writes, in the order in which server i has logged them. */
+export function loggedWrites(now: Read, i: Server): readonly number[] {
+  return now.disk[i].log.flatMap(
+    (zxid) => now.sessionWrites.findLast((each) => each.zxid === zxid)?.write ?? [],
+  );
 }
 
 /** What must always remain possible. */

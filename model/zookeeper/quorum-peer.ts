@@ -7,6 +7,7 @@ import type { Packet } from "./packets.ts";
 import {
   following,
   looking,
+  noSession,
   zookeeper,
   type Database,
   type Disk,
@@ -77,6 +78,8 @@ export function election(constants: Constants): Action<ZooKeeper>[] {
       outstandingProposals: [],
       queuedRequests: [],
       isDeposed: false,
+      session: noSession,
+      owner: null,
     };
     follow(now, next, i, j, leading);
   };

@@ -67,6 +67,24 @@ export interface Down {
   readonly exception: string;
 }
 
+/** One connection of the client whose session moves: its server, and its number. */
+export interface Owner {
+  readonly server: Server;
+  readonly connection: number;
+}
+
+/** What a server knows of that client during one term. */
+export interface Session {
+  /** The client's last connection to this server; or 0. */
+  readonly connection: number;
+  /** False while that connection waits for the leader's REVALIDATE. */
+  readonly isValid: boolean;
+  /** The writes that wait for the FollowerRequestProcessor, or for a leader's PrepRequestProcessor. */
+  readonly requests: readonly (Owner & { readonly write: number })[];
+}
+
+export const noSession: Session = { connection: 0, isValid: false, requests: [] };
+
 /** `Learner`, and `FollowerZooKeeperServer` or `ObserverZooKeeperServer`. */
 export interface Following {
   readonly state: "FOLLOWING";
@@ -86,6 +104,7 @@ export interface Following {
   readonly committedRequests: Transactions;
   /** The last transaction that was committed before NEWLEADER, where a slow CommitProcessor makes it matter; or 0. */
   readonly synchronizedZxid: Zxid;
+  readonly session: Session;
 }
 
 /** A proposal, and the servers that acknowledged it. */
@@ -108,6 +127,9 @@ export interface Leading {
   readonly queuedRequests: Transactions;
   /** Its followers are gone, and it has not noticed yet. */
   readonly isDeposed: boolean;
+  readonly session: Session;
+  /** `SessionImpl.owner`: the connection that was revalidated last. Without the fix, only its server counts. */
+  readonly owner: Owner | null;
 }
 
 export type Peer = Looking | Down | Following | Leading;
@@ -128,6 +150,10 @@ export interface ZooKeeper {
   isObserver: PerServer<boolean>;
   /** True for servers that run the newer release, in a rolling upgrade. */
   isUpgraded: PerServer<boolean>;
+  /** The client whose session moves: its newest connection, and how many writes it has sent. */
+  client: { readonly connection: number; readonly writes: number };
+  /** The zxids that its writes have got. */
+  sessionWrites: readonly { readonly write: number; readonly zxid: Zxid }[];
   // ghosts that properties read
   /** Transactions whose success was reported to a client. */
   acknowledged: Transactions;
@@ -180,6 +206,8 @@ export function init({ servers, bounds }: Constants): ZooKeeper {
             outstandingProposals: [],
             queuedRequests: [],
             isDeposed: false,
+            session: noSession,
+            owner: null,
           }
         : { ...following(leader), phase: "BROADCAST" },
     ),
@@ -192,6 +220,8 @@ export function init({ servers, bounds }: Constants): ZooKeeper {
       (server) => servers.members.indexOf(server) >= servers.members.length - bounds.observers,
     ),
     isUpgraded: table(servers, () => false),
+    client: { connection: 0, writes: 0 },
+    sessionWrites: [],
     acknowledged: [first],
     read: [first],
     transactions: 0,
@@ -215,6 +245,7 @@ export function following(leader: Server): Following {
     pendingTxns: [],
     committedRequests: [],
     synchronizedZxid: 0,
+    session: noSession,
   };
 }
 

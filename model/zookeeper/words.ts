@@ -61,6 +61,24 @@ export function words(before: Read, after: Read, { action, parameters }: Taken):
       return `${one} starts to write a snapshot of ${describeZxid(after.snapshotThread[first] ?? 0)}`;
     case "FinishSnapshotThread":
       return `${one} has written its snapshot of ${describeZxid(before.snapshotThread[first] ?? 0)}: it holds ${list(after.disk[first].snapshot.transactions)}`;
+    case "ProcessConnectRequest":
+      return `the client connects to ${one} with its session, and ${one} ${after.peer[first].state === "LEADING" ? "becomes the session's owner" : "sends REVALIDATE"}`;
+    case "RevalidateSession":
+      return `${one} receives REVALIDATE, and makes ${nameOf(second)} the session's owner`;
+    case "Revalidate":
+      return `${one} receives the answer to REVALIDATE`;
+    case "SubmitRequest":
+      return `the client sends its write ${after.client.writes} to ${one}`;
+    case "FollowerRequestProcessor":
+      return `${one} forwards the client's write ${waiting(before.peer[first])}`;
+    case "SubmitLearnerRequest":
+      return `${one} receives ${packet(second, first)} from ${nameOf(second)}, and queues it`;
+    case "PrepRequestProcessor": {
+      const write = `the client's write ${waiting(before.peer[first])}`;
+      return after.transactions === before.transactions
+        ? `${one} refuses ${write}, because the session has moved`
+        : `${one} finds that ${write} came from the session's owner, and proposes it as ${describeZxid(after.sessionWrites.at(-1)!.zxid)}`;
+    }
     case "Depose":
       return `the followers of ${one} lose it, and look for another leader; ${one} does not notice, and continues to serve`;
     case "NoticeLostQuorum":
@@ -91,6 +109,11 @@ function sent(after: Read, from: Server, to: Server): string {
 
 function serves(peer: Now<Peer>): boolean {
   return (peer.state === "FOLLOWING" || peer.state === "LEADING") && peer.phase === "BROADCAST";
+}
+
+/** The number of the moving client's write that a server handles next. */
+function waiting(peer: Now<Peer>): number | undefined {
+  return "session" in peer ? peer.session.requests[0]?.write : undefined;
 }
 
 function queued(peer: Now<Peer>): readonly number[] {

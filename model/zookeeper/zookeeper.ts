@@ -18,6 +18,7 @@ import { describePacket, type Packet } from "./packets.ts";
 import { explanation, finding, picture } from "./picture.ts";
 import { invariants, recoverables, witnesses } from "./properties.ts";
 import { election } from "./quorum-peer.ts";
+import { sessions } from "./sessions.ts";
 import { snapshots } from "./snapshot-thread.ts";
 import { sources } from "./sources.ts";
 import { init, type ZooKeeper } from "./state.ts";
@@ -30,7 +31,7 @@ const ids = modelledDefects.map(({ id }) => shortId(id));
  * ZooKeeper's servers as their Java code implements them, by release. Files and functions are named after the classes and
  * methods that they mirror.
  *
- * Not part of the model: sessions, watches, observers that follow a follower, reconfiguration, and the end of an epoch's 32
+ * Not part of the model: the end of sessions, watches, observers that follow a follower, reconfiguration, and the end of an epoch's 32
  * bits.
  */
 export const zookeeperModel: ModelDefinition = {
@@ -144,6 +145,13 @@ export const zookeeperModel: ModelDefinition = {
       summary: "clients that connect to a follower after they have read at the leader",
       default: false,
     },
+    connections: {
+      kind: "integer",
+      summary: "how often one client connects with its session, and sends writes that followers forward",
+      default: 0,
+      minimum: 0,
+      maximum: 9,
+    },
   },
   exploration: { symmetry: true },
   defects(parameters) {
@@ -182,6 +190,7 @@ export const zookeeperModel: ModelDefinition = {
         ...synchronization(constants),
         ...leading(constants),
         ...broadcast(constants),
+        ...(constants.bounds.connections > 0 ? sessions(constants) : []),
         ...snapshots(constants),
         ...faults(constants),
       ],

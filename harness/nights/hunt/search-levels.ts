@@ -36,6 +36,7 @@ const kinds: readonly (readonly [name: string, bounds: Parameters])[] = [
   ["slow followers", { slowCommits: true }],
   ["disk errors of leaders", { diskErrors: 1, slowLeaderDisk: true }],
   ["readers without a leader", { readOnlyMode: true }],
+  ["sessions that move", { connections: 3 }],
   ["observers", { observers: 1, transactions: 1, slowCommits: true }],
 ];
 

@@ -17,9 +17,50 @@ export const sessionReturns: ServerDefect = {
   seenOn: ["3.8.6", "3.9.5"],
   method: "LearnerHandler.run",
   fixedIn: [],
+  proposal: "the owner of a session is one connection of its client, and not a server",
+  explorations: [
+    {
+      release: "3.9.5",
+      breaks: "WritesKeepOrder",
+      states: 13,
+      bounds: { connections: 3, crashes: 0, departures: 0 },
+    },
+  ],
   symptoms: ["applies a write of a session that has returned"],
   reproductions: [
     {
+      affected: ["3.9.6"],
+      shows: [{ violates: "request-order" }, { namedBy: "violated" }],
+      application: "counting.sh",
+      steps: [
+        // This moves the clients of B to A.
+        "wait 2s",
+        "reset B",
+        "wait 3s",
+        "undo reset B",
+        "wait until B serves",
+        // Apache's client leaves A when it gets no answer, and writes through B.
+        { decisive: ["hold REQUEST from A to L"] },
+        "wait for REQUEST from A to L",
+        "wait for REVALIDATE from B to L or 12s",
+        "wait 2s",
+        // It comes back when B fails. That takes it up to two seconds.
+        "reset B",
+        "wait 2500ms",
+        // Without this delay the leader usually refuses the old writes before it has read the REVALIDATE far behind them.
+        "break at PrepRequestProcessor.pRequest on L",
+        "release all",
+        "wait for REVALIDATE from L to A or 3s",
+        "wait 500ms",
+        "continue",
+        "undo reset B",
+        "wait 2s",
+        "end",
+      ],
+    },
+    {
+      // No thread is delayed, so the old write must win a race in the leader. On a busy machine it often loses.
+      name: "race",
       shows: [{ violates: "request-order" }, { namedBy: "violated" }],
       affected: ["3.9.6"],
       run: { sessionTimeout: "2s", rate: 2000, options: { keys: "5", move: "10" } },

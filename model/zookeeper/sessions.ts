@@ -1,0 +1,128 @@
+import { disabled, type Action, type Server } from "../specification/index.ts";
+import { nextPacket, send, takePacket } from "./channels.ts";
+import { ownConstants, type Constants } from "./constants.ts";
+import { propose } from "./leader.ts";
+import {
+  zookeeper,
+  type Following,
+  type Leading,
+  type Owner,
+  type Read,
+  type Session,
+  type ZooKeeper,
+} from "./state.ts";
+
+/**
+ * One client whose session moves between the servers, and the way of its writes to the leader. The client numbers its
+ * connections and its writes from 1. It may leave a server at any time, as after a timeout.
+ *
+ * Differs: a server accepts the client even if it has seen a newer zxid. A request of a closed connection stays in its queue,
+ * as it does once it has passed the RequestThrottler. A refused request gets no zxid.
+ */
+export function sessions(constants: Constants): Action<ZooKeeper>[] {
+  const { eachPair, eachServer, bounds } = constants;
+  const tellsConnectionsApart = (now: Read, i: Server): boolean =>
+    ownConstants(constants, now.isUpgraded, i).code.fixed("session-returns");
+
+  /** `ZooKeeperServer.processConnectRequest`: the client connects to server i. A follower has to ask its leader. */
+  const ProcessConnectRequest = zookeeper.action("ProcessConnectRequest", eachServer, (now, next, i) => {
+    const peer = serving(now, i);
+    if (peer === undefined || now.client.connection >= bounds.connections) return disabled;
+    const connection = now.client.connection + 1;
+    next.client = { ...now.client, connection };
+    if (peer.state === "LEADING") {
+      const owner: Owner = { server: i, connection };
+      next.peer[i] = { ...peer, owner, session: { ...peer.session, connection, isValid: true } };
+      return;
+    }
+    // `Learner.validateSession` writes to the leader at once, past the requests that wait in the follower.
+    next.peer[i] = { ...peer, session: { ...peer.session, connection, isValid: false } };
+    send(next, i, peer.leader, [{ type: "REVALIDATE", zxid: 0, connection }]);
+  });
+
+  /** `Leader.revalidateSession`: leader i hands the session to its follower j, past the requests that wait in the leader. */
+  const RevalidateSession = zookeeper.action("RevalidateSession", eachPair, (now, next, i, j) => {
+    const [leader, packet] = [now.peer[i], nextPacket(now, j, i)];
+    if (leader.state !== "LEADING" || packet?.type !== "REVALIDATE") return disabled;
+    takePacket(next, j, i);
+    next.peer[i] = { ...leader, owner: { server: j, connection: packet.connection } };
+    send(next, i, j, [packet]);
+  });
+
+  /** `Learner.revalidate`: follower i accepts the connection that waits. It knows only the session's id. */
+  const Revalidate = zookeeper.action("Revalidate", eachPair, (now, next, i, j) => {
+    const [peer, packet] = [now.peer[i], nextPacket(now, j, i)];
+    if (peer.state !== "FOLLOWING" || packet?.type !== "REVALIDATE") return disabled;
+    takePacket(next, j, i);
+    if (tellsConnectionsApart(now, i) && packet.connection !== peer.session.connection) return;
+    next.peer[i] = { ...peer, session: { ...peer.session, isValid: true } };
+  });
+
+  /** `ZooKeeperServer.submitRequest`: the client sends its next write to server i. */
+  const SubmitRequest = zookeeper.action("SubmitRequest", eachServer, (now, next, i) => {
+    const peer = serving(now, i);
+    const { connection, writes } = now.client;
+    if (peer?.session.isValid !== true || peer.session.connection !== connection) return disabled;
+    if (writes >= bounds.transactions) return disabled;
+    const requests: Session["requests"] = [
+      ...peer.session.requests,
+      { write: writes + 1, server: i, connection },
+    ];
+    next.client = { connection, writes: writes + 1 };
+    next.peer[i] = { ...peer, session: { ...peer.session, requests } };
+  });
+
+  /** `FollowerRequestProcessor.run`: follower i forwards a write. */
+  const FollowerRequestProcessor = zookeeper.action(
+    "FollowerRequestProcessor",
+    eachServer,
+    (now, next, i) => {
+      const peer = now.peer[i];
+      if (peer.state !== "FOLLOWING") return disabled;
+      const [request, ...requests] = peer.session.requests;
+      if (request === undefined) return disabled;
+      next.peer[i] = { ...peer, session: { ...peer.session, requests } };
+      send(next, i, peer.leader, [
+        { type: "REQUEST", zxid: 0, write: request.write, connection: request.connection },
+      ]);
+    },
+  );
+
+  /** `LearnerHandler.run`: leader i queues a write that its follower j has forwarded. */
+  const SubmitLearnerRequest = zookeeper.action("SubmitLearnerRequest", eachPair, (now, next, i, j) => {
+    const [leader, packet] = [now.peer[i], nextPacket(now, j, i)];
+    if (leader.state !== "LEADING" || packet?.type !== "REQUEST") return disabled;
+    takePacket(next, j, i);
+    const requests: Session["requests"] = [
+      ...leader.session.requests,
+      { write: packet.write, server: j, connection: packet.connection },
+    ];
+    next.peer[i] = { ...leader, session: { ...leader.session, requests } };
+  });
+
+  /** `PrepRequestProcessor.run`: leader i proposes a write, unless `checkSession` finds that the session has moved. */
+  const PrepRequestProcessor = zookeeper.action("PrepRequestProcessor", eachServer, (now, next, i) => {
+    const peer = now.peer[i];
+    if (peer.state !== "LEADING") return disabled;
+    const [request, ...requests] = peer.session.requests;
+    if (request === undefined) return disabled;
+    const leader = { ...peer, session: { ...peer.session, requests } };
+    // Every connection is revalidated before it sends, and none outlives its leader. So the session has an owner.
+    const isOwner =
+      peer.owner?.server === request.server &&
+      (!tellsConnectionsApart(now, i) || peer.owner.connection === request.connection);
+    if (!isOwner) next.peer[i] = leader;
+    else if (!propose(constants, now, next, i, leader)) return disabled;
+    else next.sessionWrites = [...now.sessionWrites, { write: request.write, zxid: peer.lastProposed + 1 }];
+  });
+
+  return [
+    ...[ProcessConnectRequest, RevalidateSession, Revalidate, SubmitRequest],
+    ...[FollowerRequestProcessor, SubmitLearnerRequest, PrepRequestProcessor],
+  ];
+}
+
+function serving(now: Read, i: Server): Following | Leading | undefined {
+  const peer = now.peer[i];
+  return "phase" in peer && peer.phase === "BROADCAST" ? peer : undefined;
+}
