@@ -14,7 +14,7 @@ import { makeProgress } from "../../terminal/progress.ts";
 import { tell } from "../../terminal/story.ts";
 import { commandFor, type Flags } from "./flags.ts";
 import type { ShownExploration } from "./histories.ts";
-import { withKnownDefects } from "./known-defects.ts";
+import { chooseDefect, withKnownDefects } from "./known-defects.ts";
 import { listModels } from "./list-models.ts";
 import { loadModel, type FoundModel } from "./load-model.ts";
 import { memoryLeft } from "./memory-left.ts";
@@ -40,7 +40,9 @@ export async function exploreCommand(words: readonly string[]): Promise<void> {
   const command = commandFor(name, found.definition);
   command.parse(rest, { from: "user" });
   const flags = command.opts<Flags>();
-  const parameters = parametersFrom(found.definition, flags);
+  const given = parametersFrom(found.definition, flags);
+  const choice = chooseDefect(found.definition, given, flags);
+  const parameters = choice?.parameters ?? given;
   const model = buildModel(found.definition, {
     parameters,
     ...(flags.variant === undefined ? {} : { variant: flags.variant }),
@@ -79,7 +81,17 @@ export async function exploreCommand(words: readonly string[]): Promise<void> {
     const wantsValues = (flags.changes ?? flags.watch ?? flags.hide) !== undefined;
     const { definition } = found;
     tell(
-      explorationStory({ definition, model, explored, shown, wantsValues, written, directory, words }),
+      explorationStory({
+        definition,
+        model,
+        explored,
+        shown,
+        wantsValues,
+        written,
+        directory,
+        words,
+        choice,
+      }),
       flags,
     );
   }

@@ -10,11 +10,13 @@ import {
 } from "../../terminal/command-line.ts";
 import { hintOfNames } from "../../terminal/names.ts";
 import { addVerbosity, type Verbosity } from "../../terminal/story.ts";
+import { hasKnownDefects } from "./known-defects.ts";
 import { addParameters } from "./parameter-options.ts";
 
 /** The options of `zabcheck explore NAME`, other than the model's parameters. */
 export interface Flags extends Verbosity {
   readonly variant?: string;
+  readonly defect?: string;
   readonly symmetry?: boolean;
   readonly view?: boolean;
   readonly deadlock?: boolean;
@@ -69,8 +71,13 @@ export function commandFor(name: string, definition: ModelDefinition): Command {
 
 function addOptions(command: Command, definition: ModelDefinition): Command {
   const variants = Object.keys(definition.variants ?? {});
+  command.optionsGroup("What to explore:");
+  if (hasKnownDefects(definition))
+    command.option(
+      "--defect <id>",
+      "show this known defect, such as 4925 (default: the release's worst, unless you give bounds)",
+    );
   return command
-    .optionsGroup("What to explore:")
     .option(
       "--variant <name>",
       `a seeded defect: ${variants.join(", ") || "there is none"}`,

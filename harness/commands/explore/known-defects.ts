@@ -1,5 +1,20 @@
-import { withDefects } from "../../../checkers/exploration/index.ts";
-import type { ModelDefinition } from "../../../model/index.ts";
+import { type ExplorationResult, withDefects } from "../../../checkers/exploration/index.ts";
+import {
+  type DefectExploration,
+  InputError,
+  type ModelDefinition,
+  type Parameters,
+  type ServerDefect,
+  compareReleases,
+  defaultRelease,
+  hasDefect,
+  losses,
+  serverDefects,
+  shortId,
+} from "../../../model/index.ts";
+import { hintOfNames } from "../../terminal/names.ts";
+import { commandLines, wrap, wrapList } from "../../terminal/story.ts";
+import type { Flags } from "./flags.ts";
 import type { ShownExploration } from "./histories.ts";
 
 /** The minimum time allowed for finding the defect behind a violation. */
@@ -15,4 +30,139 @@ export async function withKnownDefects(
   const timeMs = Math.max(timeMinMs, 2000 * seconds);
   const { result } = await withDefects(definition, explored.result, { timeMs });
   return { ...explored, result };
+}
+
+/** What an exploration of the model `zookeeper` is about. */
+export interface DefectChoice {
+  readonly parameters: Parameters;
+  /** The defects of the servers that the user has asked about, the worst first. */
+  readonly present: readonly ServerDefect[];
+  /** The defect whose bounds are explored. All others are repaired, because the shallowest would hide it. */
+  readonly chosen?: ServerDefect;
+}
+
+/** The parameters that say which code runs. All others are bounds. */
+const ofCode: readonly string[] = ["release", "with", "without"];
+
+/**
+ * Decides what the model `zookeeper` explores: the defect of `--defect`; else the user's own bounds or question; else the worst
+ * defect of the release. Undefined for other models. Throws InputError for a defect that the model does not have.
+ */
+export function chooseDefect(
+  definition: ModelDefinition,
+  given: Parameters,
+  flags: Pick<Flags, "defect" | "property" | "show" | "continue" | "simulate" | "tests">,
+): DefectChoice | undefined {
+  if (!hasKnownDefects(definition)) return undefined;
+  const asked = flags.defect === undefined ? undefined : modelled(flags.defect);
+  const isOlder = asked !== undefined && !hasDefect(defaultRelease, asked);
+  const release = String(given["release"] ?? (isOlder ? asked.explorations![0]!.release : defaultRelease));
+  const isIn = (list: string, { id }: Pick<ServerDefect, "id">): boolean =>
+    String(given[list] ?? "")
+      .split(",")
+      .includes(shortId(id));
+  const present = serverDefects
+    .filter((defect) => isIn("without", defect) || (hasDefect(release, defect) && !isIn("with", defect)))
+    .toSorted((one, other) => compareDefects(one, other, release));
+  const hasQuestion =
+    Object.keys(given).some((name) => !ofCode.includes(name)) ||
+    [flags.property, flags.show, flags.continue, flags.simulate, flags.tests].some(
+      (each) => each !== undefined,
+    );
+  const candidates = present.filter(({ explorations }) => explorations !== undefined);
+  const chosen =
+    asked ?? (hasQuestion ? undefined : (candidates.find((each) => isIn("without", each)) ?? candidates[0]));
+  if (chosen === undefined) return { parameters: given, present };
+  const { bounds, beside = [] } = explorationOn(chosen, release);
+  const kept = present.includes(chosen) ? [chosen.id, ...beside] : [];
+  const code = { release, upgradeTo: "none", with: given["with"] ?? "", without: given["without"] ?? "" };
+  const repaired = definition.defects!(code)
+    .map(({ issue }) => issue)
+    .filter((id) => !kept.includes(id) && !isIn("without", { id }));
+  const fixes = [String(code.with), ...repaired.map(shortId)].filter((each) => each !== "");
+  return { parameters: { ...bounds, ...given, release, with: fixes.join(",") }, present, chosen };
+}
+
+/** True for the built-in model `zookeeper`. */
+export function hasKnownDefects({ name, defects }: ModelDefinition): boolean {
+  return name === "zookeeper" && defects !== undefined;
+}
+
+function modelled(name: string): ServerDefect {
+  const defect = serverDefects.find(({ id }) => shortId(id).toLowerCase() === shortId(name).toLowerCase());
+  if (defect?.explorations !== undefined) return defect;
+  const names = serverDefects.flatMap(({ id, explorations }) =>
+    explorations === undefined ? [] : [shortId(id)],
+  );
+  if (defect === undefined)
+    throw new InputError(`--defect: unknown defect '${name}'`, hintOfNames(shortId(name), names));
+  throw new InputError(
+    `--defect: the model does not have ${defect.id}`,
+    defect.reproductions === undefined
+      ? "see docs/defects.md"
+      : `real servers show it: zabcheck reproduce ${shortId(defect.id)}`,
+  );
+}
+
+/** The one for the newest release that is not newer than this one; else the first. */
+function explorationOn({ explorations = [] }: ServerDefect, release: string): DefectExploration {
+  return explorations.findLast((each) => compareReleases(each.release, release) <= 0) ?? explorations[0]!;
+}
+
+/** By the loss. Among equals: first one that an upgrade fixes, then one whose path ends with that loss, then the shortest. */
+function compareDefects(one: ServerDefect, other: ServerDefect, release: string): number {
+  const rank = (defect: ServerDefect): readonly number[] => {
+    const exploration = defect.explorations === undefined ? undefined : explorationOn(defect, release);
+    return [
+      losses.indexOf(defect.loses),
+      Number(defect.fixedIn.length === 0),
+      Number(exploration?.breaks !== "AcknowledgedIsKept"),
+      exploration?.states ?? Number.MAX_SAFE_INTEGER,
+    ];
+  };
+  const [first, second] = [rank(one), rank(other)];
+  return first.map((each, i) => each - second[i]!).find((difference) => difference !== 0) ?? 0;
+}
+
+/** The defects of the servers that this exploration has not shown. */
+function otherDefects({ present }: DefectChoice, result: ExplorationResult): readonly ServerDefect[] {
+  const shown = (result.counterexamples ?? [result.counterexample]).flatMap((each) => each?.issues ?? []);
+  return present.filter(({ id }) => !shown.includes(id));
+}
+
+/** Says what was chosen, and names every other defect with the command that shows it. */
+export function defectLines(choice: DefectChoice, result: ExplorationResult): readonly string[] {
+  const { chosen, present } = choice;
+  const release = String(result.parameters["release"]);
+  const others = otherDefects(choice, result);
+  const namesOf = (some: readonly ServerDefect[]): string => some.map(({ id }) => shortId(id)).join(", ");
+  const inModel = others.filter(({ explorations }) => explorations !== undefined);
+  const outside = others.filter((defect) => !inModel.includes(defect));
+  const about =
+    chosen === undefined
+      ? ""
+      : `These are the bounds of ${chosen.id}${present.includes(chosen) ? "" : ", which these servers do not have"}. All other defects were repaired. `;
+  const lead =
+    result.counterexample === null
+      ? "These known defects lie outside what was explored, by what they lose:"
+      : `${release} has more known defects, by what they lose:`;
+  return [
+    "",
+    ...wrap("", `${about}${others.length === 0 ? "" : lead}`),
+    ...losses.flatMap((loss) => {
+      const names = namesOf(inModel.filter(({ loses }) => loses === loss));
+      return names === "" ? [] : wrapList(`  ${loss}: `, names);
+    }),
+    ...(outside.length === 0
+      ? []
+      : wrapList("  not in the model (see zabcheck defects): ", namesOf(outside))),
+    ...inModel
+      .slice(0, 1)
+      .flatMap(({ id }) =>
+        commandLines(
+          `zabcheck explore zookeeper --release ${release} --defect ${shortId(id)}`,
+          "  for each, as in: ",
+        ),
+      ),
+  ];
 }

@@ -20,6 +20,7 @@ import {
   wrapList,
 } from "../../terminal/story.ts";
 import type { ShownExploration } from "./histories.ts";
+import { type DefectChoice, defectLines } from "./known-defects.ts";
 import { counterexamplesOf, linesOf, pathHeading, type ShownDetails, whyLines } from "./text.ts";
 
 /** An exploration, and all that is needed to tell it. */
@@ -36,6 +37,8 @@ export interface ToldExploration {
   readonly directory: string | null;
   /** The arguments after `zabcheck explore`. */
   readonly words: readonly string[];
+  /** For the model `zookeeper`. */
+  readonly choice: DefectChoice | undefined;
 }
 
 /** The number of steps that are shown of a longer path. */
@@ -43,7 +46,7 @@ const stepsMax = 14;
 
 /** What an exploration tells at its end. */
 export function explorationStory(told: ToldExploration): Story {
-  const { explored, shown, written, directory, words } = told;
+  const { explored, shown, written, directory, words, choice } = told;
   const { result } = explored;
   const { counterexample, distinct, seconds, ending } = result;
   const states = `${ending === "complete" ? "all " : ""}${plural(distinct, "state")} in ${seconds.toFixed(1)} s`;
@@ -53,9 +56,10 @@ export function explorationStory(told: ToldExploration): Story {
       : directory === null
         ? commandOf("explore", ...words, "--verbose")
         : commandOf("serve", shortPath(directory), "--open");
+  const defects = choice === undefined ? [] : defectLines(choice, result);
   return {
-    brief: () => [...briefLines(told), ...written],
-    full: () => [...linesOf(explored, shown, directory), ...written],
+    brief: () => [...briefLines(told), ...defects, ...written],
+    full: () => [...linesOf(explored, shown, directory), ...defects, ...written],
     outcome: worst(result.verdicts.map(({ verdict }) => verdict)),
     about:
       counterexample === null
@@ -102,10 +106,11 @@ function briefLines(told: ToldExploration): readonly string[] {
 }
 
 /** The bounds, without the switches that are off as usual. The variant has a line of its own. */
-function boundsOf({ definition, explored: { result } }: ToldExploration): string {
-  const parameters = Object.entries(result.parameters).filter(
-    ([name, value]) => value !== false || definition.parameters[name]?.default !== false,
-  );
+function boundsOf({ definition, explored: { result }, choice }: ToldExploration): string {
+  const parameters = Object.entries(result.parameters)
+    .filter(([name, value]) => value !== false || definition.parameters[name]?.default !== false)
+    // A sentence at the end says that all other defects are repaired.
+    .filter(([name]) => name !== "with" || choice?.chosen === undefined);
   return describeBounds({ ...result, parameters: Object.fromEntries(parameters), variant: null });
 }
 
