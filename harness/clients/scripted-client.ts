@@ -6,15 +6,16 @@ const pollMs = 2;
 
 /**
  * The work of a client that does only what a step of the schedule asks for. It never closes its session, because that
- * would be a transaction, too.
+ * would be a transaction, too. With `readOnly`, the reader accepts a server without a leader.
  */
 export async function performScripted(
   { number, context, session: open }: Worker,
   scripted: ScriptedOperations,
   pathOf: (key: number) => string,
+  readOnly: boolean,
 ): Promise<void> {
   if (number >= scripted.clients) return;
-  const session = open();
+  const session = open({ readOnly: readOnly && number === 0 });
   if (!(await session.connect())) return;
   scripted.ready();
   const perform = async (operation: ScriptedOperation): Promise<void> => {

@@ -39,6 +39,8 @@ export interface SessionOptions {
   readonly untilNs?: number;
   /** "user:password". Each connection begins with an addAuth of the scheme digest. */
   readonly digest?: string | undefined;
+  /** Also accept a server without a leader, which only answers reads. That needs local sessions. */
+  readonly readOnly?: boolean;
   readonly onWatch?: (event: WatchEvent) => void;
   /** Called when the session has expired. Its ephemeral nodes and watches are gone. */
   readonly onExpired?: () => void;
@@ -254,6 +256,7 @@ export class Session {
       connectTimeoutMs,
       requestTimeoutMs,
       ...(resume === undefined ? {} : { resume }),
+      ...(this.#options.readOnly === true ? { readOnly: true } : {}),
       onEvent: (event) => {
         if (connection === undefined) early.push(event);
         else this.#watchFired(connection, event);

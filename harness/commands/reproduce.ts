@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 import { describeFix } from "../../checkers/index.ts";
 import { type Defect, asIssue, defects, isServerDefect } from "../../model/index.ts";
+import { defectFile } from "../../results/index.ts";
 import { reproduce } from "../defects/reproduce.ts";
 import {
   type NamedReproduction,
@@ -74,10 +75,15 @@ async function reproduceCommand(name: string | undefined, flags: ReproduceFlags)
       verdict: manifest.outcome,
       checks: manifest.verdicts,
       ...described(chosen),
+      headline: manifest.report?.headline,
       results,
       directory,
     });
-  else print(`report: ${directory}/report.html`);
+  else {
+    print(`report: ${directory}/report.html`);
+    print(`for an issue: ${directory}/${defectFile}`);
+    print(manifest.report?.headline ?? "");
+  }
   exitWith(manifest.outcome ?? "unknown");
 }
 

@@ -8,8 +8,8 @@ import {
   type ServerDisk,
   type Zxid,
   counterOf,
-  epochOf,
   faultEvents,
+  formatZxid,
 } from "../../model/index.ts";
 import { type FinalDisk, type RunExcerpt, type TimelineEntry, runFiles } from "../../results/index.ts";
 import type { RunResult } from "../run/run.ts";
@@ -107,7 +107,8 @@ function isBroadcast({ type, action, zxid = "0" }: MessageEvent): boolean {
 
 function describeMessage({ type, action, zxid }: MessageEvent): string {
   // A message without a zxid has -1 in its place.
-  const number = zxid === undefined || /^f{16}$/.test(zxid) ? "" : ` ${pair(Number.parseInt(zxid, 16))}`;
+  const number =
+    zxid === undefined || /^f{16}$/.test(zxid) ? "" : ` ${formatZxid(Number.parseInt(zxid, 16))}`;
   const fate = action === "pass" ? "" : ` (${action === "hold" ? "held" : action})`;
   return `${type}${number}${fate}`;
 }
@@ -118,7 +119,7 @@ function finalDisk(disk: ServerDisk, letter: string | undefined): FinalDisk {
     server: letter === undefined ? name : `${letter} (${name})`,
     log: rangesOf(logs.flatMap(({ records }) => records.map(({ transaction }) => transaction.header.zxid))),
     snapshots: snapshots
-      .map(({ zxid, invalid }) => `${pair(zxid)}${invalid === undefined ? "" : " (invalid)"}`)
+      .map(({ zxid, invalid }) => `${formatZxid(zxid)}${invalid === undefined ? "" : " (invalid)"}`)
       .join(", "),
     epochs: `accepted ${acceptedEpoch?.epoch ?? "none"}, current ${currentEpoch?.epoch ?? "none"}`,
   };
@@ -133,10 +134,8 @@ export function rangesOf(zxids: readonly Zxid[]): string {
     else ranges.push([zxid, zxid]);
   }
   return ranges
-    .map(([first, last]) => (first === last ? pair(first) : `${pair(first)} to ${pair(last)}`))
+    .map(([first, last]) =>
+      first === last ? formatZxid(first) : `${formatZxid(first)} to ${formatZxid(last)}`,
+    )
     .join(", ");
-}
-
-function pair(zxid: Zxid): string {
-  return `${epochOf(zxid)}:${counterOf(zxid)}`;
 }

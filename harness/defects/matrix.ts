@@ -10,6 +10,7 @@ import {
   shortId,
 } from "../../model/index.ts";
 import { markdownTable } from "../../results/index.ts";
+import { isFinding } from "./report.ts";
 import { reproductions } from "./reproductions.ts";
 import { type DefectRow, evidenceOfRow, rowOf, worstFirst } from "./table.ts";
 import { describeTally, talliesOf } from "./track-record.ts";
@@ -26,7 +27,8 @@ export function defectsPage(): string {
     "two releases. Most of the listed defects are in elections and synchronization; ZooKeeper has others.",
     "",
     "A column is a line of releases. `all` means that every release of the line has the defect, and an empty cell that none has it.",
-    "These ranges come from the sources. The last column says on which release the defect was measured.",
+    "These ranges are not measured: they come from the issues and the sources. Where we know of no first release with a defect, all older",
+    "releases count as affected. The last column says on which release the defect was measured.",
     "",
     ...matrix(measured, "loses", "runs that show it"),
     "",
@@ -70,7 +72,8 @@ function affectedIn(line: string, defect: ServerDefect): string {
   return first === all[0] ? `up to ${last}` : `${first} to ${last}`;
 }
 
-function sectionOf({ issue, loses, mayLose, isConfirmed }: DefectRow): readonly string[] {
+function sectionOf(row: DefectRow): readonly string[] {
+  const { issue, loses, mayLose, isConfirmed } = row;
   const defect = serverDefect(issue)!;
   const { summary, needs, method, explorations, tried, seenOn } = defect;
   const tracked =
@@ -89,6 +92,9 @@ function sectionOf({ issue, loses, mayLose, isConfirmed }: DefectRow): readonly 
     `- It ${isConfirmed ? "loses" : "would lose"} ${loses}.${mayLose === undefined ? "" : ` We suspect that it can also lose ${mayLose}.`}`,
     `- It needs ${needs}.`,
     `- It is in \`${method}\`, and is ${describeFix(asIssue(defect))}${tracked}.`,
+    ...(isFinding(row)
+      ? [`- No issue found. [Our report](findings/${issue}.md) has the messages and the lines of Java.`]
+      : []),
     ...commands,
     ...(explorations === undefined
       ? []

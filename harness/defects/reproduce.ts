@@ -2,7 +2,15 @@ import { availableParallelism, loadavg } from "node:os";
 import { join, relative } from "node:path";
 import { type Verdict, worst } from "../../checkers/index.ts";
 import { InputError, hasDefect, isServerDefect, parseRelease } from "../../model/index.ts";
-import { type ReproductionManifest, RunDirectory, type RunExcerpt, renderRun } from "../../results/index.ts";
+import {
+  type ReproductionManifest,
+  RunDirectory,
+  type RunExcerpt,
+  defectFile,
+  defectMarkdown,
+  renderRun,
+  writeAtomically,
+} from "../../results/index.ts";
 import { parseRunSpec } from "../run/parse-spec.ts";
 import { prepareRun } from "../run/prepare.ts";
 import { type RunEnvironment, performRun } from "../run/run.ts";
@@ -10,6 +18,7 @@ import { quoted } from "../terminal/command-line.ts";
 import { hostOf } from "../terminal/host.ts";
 import { version } from "../terminal/version.ts";
 import { excerptOf } from "./excerpt.ts";
+import { headlineOfSides, reportOf } from "./report.ts";
 import {
   type NamedReproduction,
   type ReproductionSteps,
@@ -51,7 +60,7 @@ export interface ReproduceOptions extends Pick<RunEnvironment, "results" | "prog
   readonly isControl?: boolean | undefined;
   /** Receives each series as soon as it has ended. */
   readonly trackRecord?: TrackRecorder | undefined;
-  /** Receives a sentence on each release as soon as its runs have ended. */
+  /** Receives a sentence on each release, and the symptom, as soon as its runs have ended. */
   readonly onResult: (line: string) => void;
 }
 
@@ -81,9 +90,24 @@ export async function reproduce(
     const result = await tryOn(chosen, side, own, options);
     if (result.runs === 0) break;
     results.push(result);
-    options.onResult(`${describeResult(chosen, result)} (${result.directories.at(-1)})`);
+    for (const line of [
+      describeResult(chosen, result),
+      ...(result.excerpt?.symptom ?? []).map((each) => `  ${each}`),
+    ])
+      options.onResult(line);
   }
   const verdicts = results.map((result) => judgeResult(chosen, result, options.runs));
+  const command = [
+    "zabcheck reproduce",
+    chosen.name,
+    ...(options.only === undefined ? [] : ["--release", quoted(options.only.join())]),
+    ...(options.isControl === true ? ["--control"] : []),
+  ].join(" ");
+  const report = reportOf(chosen, {
+    ...{ command, steps: steps.steps, headline: headlineOfResults(chosen, results) },
+    measured: verdicts.map(({ detail }) => detail),
+    excerpt: results.findLast(({ excerpt }) => excerpt !== undefined)?.excerpt,
+  });
   const directory = RunDirectory.create<ReproductionManifest>(options.results, {
     ...{
       format: "zabcheck-run",
@@ -92,12 +116,7 @@ export async function reproduce(
       zabcheck: version(),
       scenario: "reproduce",
     },
-    command: [
-      "zabcheck reproduce",
-      chosen.name,
-      ...(options.only === undefined ? [] : ["--release", quoted(options.only.join())]),
-      ...(options.isControl === true ? ["--control"] : []),
-    ].join(" "),
+    ...{ command, report },
     defect: chosen.defect.id,
     // Relative, so that the results can be moved.
     runs: results.flatMap(({ directories }) =>
@@ -107,9 +126,22 @@ export async function reproduce(
     status: options.signal.aborted ? "interrupted" : "complete",
     outcome: options.signal.aborted ? "unknown" : worst(verdicts.map(({ verdict }) => verdict)),
   });
+  writeAtomically(join(directory.path, defectFile), defectMarkdown(report));
   await renderRun(directory.path);
   directory.link();
   return { directory: directory.path, manifest: directory.manifest, results };
+}
+
+/** Where the defect should be absent, `shown` also counts other broken promises. Those are no reproduction of it. */
+function headlineOfResults(chosen: NamedReproduction, results: readonly ReproductionResult[]): string {
+  const sides = results.map((result) => {
+    const isSpoilt = !result.isAffected && result.shown > 0;
+    return {
+      ...result,
+      ...(isSpoilt ? { shown: 0, unfinished: result.runs } : { unfinished: result.unfinished.length }),
+    };
+  });
+  return headlineOfSides(chosen, sides);
 }
 
 /** By default: a release with the defect, and one with the fix or else the control run. */

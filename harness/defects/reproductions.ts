@@ -1,5 +1,5 @@
 import { explore } from "../../checkers/exploration/index.ts";
-import type { ProgressListener } from "../../clusters/index.ts";
+import { type ProgressListener, packagePath } from "../../clusters/index.ts";
 import {
   type Defect,
   InputError,
@@ -18,7 +18,7 @@ import {
 import { parametersOfExploration, zookeeperModel } from "../../model/zookeeper/index.ts";
 import type { ModelPicture } from "../../results/index.ts";
 import { formatStep } from "../faults/step-text.ts";
-import { flagOf } from "../terminal/command-line.ts";
+import { flagOf, quoted } from "../terminal/command-line.ts";
 import { hintOfNames } from "../terminal/names.ts";
 import type { Progress } from "../terminal/progress.ts";
 import { libraryPrograms } from "./libraries.ts";
@@ -54,12 +54,11 @@ export function findReproduction(name: string): NamedReproduction {
   const names = reproductions.map((each) => each.name);
   if (defect === undefined)
     throw new InputError(`unknown defect '${name}'`, hintOfNames(shortId(name), names));
-  const [exploration] = defect.explorations ?? [];
   throw new InputError(
     `${defect.id} has no reproduction on real servers yet`,
-    exploration === undefined
+    defect.explorations === undefined
       ? `there are: ${names.join(", ")}`
-      : `the model shows it: ${exploringCommand(parametersOfExploration(defect.id, exploration), exploration.breaks)}`,
+      : `the model shows it: zabcheck explore zookeeper --defect ${shortId(defect.id)}`,
   );
 }
 
@@ -73,7 +72,7 @@ export interface Variant extends Pick<Reproduction, "compares" | "run"> {
 
 /** The run that shows the defect, or its control run. */
 export function variantOf(
-  { compares, run, decisiveOptions, steps }: Reproduction,
+  { compares, run, application, decisiveOptions, steps }: Reproduction,
   isControl: boolean,
 ): Variant {
   const taken =
@@ -84,7 +83,11 @@ export function variantOf(
       : steps;
   return {
     ...(compares === undefined ? {} : { compares }),
-    run: { ...run, ...(isControl ? {} : decisiveOptions) },
+    run: {
+      ...run,
+      ...(application === undefined ? {} : { workload: "app", application }),
+      ...(isControl ? {} : decisiveOptions),
+    },
     ...(taken === undefined ? {} : { steps: taken }),
   };
 }
@@ -107,7 +110,11 @@ export async function specOfReproduction(
   steps: readonly string[] | undefined,
   tell: ProgressListener,
 ): Promise<{ readonly workload: string; readonly options: JsonObject }> {
-  const { workload = "register", options, ...given } = run;
+  const { workload = "register", options, application, ...given } = run;
+  const app =
+    application === undefined
+      ? {}
+      : { app: `sh ${quoted(packagePath(`examples/applications/${String(application)}`))}` };
   const [name = "", value = ""] = choice.split("=");
   const own =
     compares === undefined
@@ -128,7 +135,7 @@ export async function specOfReproduction(
           };
   return {
     workload: String(workload),
-    options: { ...own, ...given, ...(steps === undefined ? {} : { schedule: steps }) },
+    options: { ...own, ...given, ...app, ...(steps === undefined ? {} : { schedule: steps }) },
   };
 }
 

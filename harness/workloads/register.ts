@@ -23,6 +23,8 @@ export interface RegisterOptions {
   readonly syncGetData: number;
   readonly watch: number;
   readonly move: number;
+  /** 1 if the step `read at` also accepts a server in read-only mode. */
+  readonly readOnly: number;
 }
 
 const pathOf = (key: number): string => `${registerPrefix}${key}`;
@@ -78,6 +80,7 @@ export const register: Workload<RegisterOptions> = {
     syncGetData: weight(10),
     watch: weight(10),
     move: weight(2),
+    readOnly: count(0, 0, 1),
   },
 
   async setup(session, { keys }) {
@@ -87,11 +90,11 @@ export const register: Workload<RegisterOptions> = {
 
   async work(worker, options) {
     const { scripted } = worker.context.options;
-    if (scripted !== undefined) return performScripted(worker, scripted, pathOf);
+    if (scripted !== undefined) return performScripted(worker, scripted, pathOf, options.readOnly === 1);
     const session = worker.session();
     const versions = new Map<string, number>();
     let writes = 0;
-    const { keys, size, ...weights } = options;
+    const { keys, size, readOnly: _, ...weights } = options;
     while (await worker.pace()) {
       const path = pathOf(worker.random.below(keys));
       const value = filled(`${worker.number}.${writes}`, size);

@@ -145,6 +145,8 @@ export interface Reproduction {
   readonly loses?: Loss;
   /** Options of the run, as in a plan. */
   readonly run?: JsonObject;
+  /** A script in `examples/applications` that takes the place of the workload. */
+  readonly application?: string;
   /** More options, which the control run leaves out. */
   readonly decisiveOptions?: JsonObject;
   /** As in docs/schedules.md; or translated from the counterexample of the defect's first exploration. */

@@ -48,7 +48,7 @@ function describeRun(directory: string, id: string, isAlive: IsAlive): Entry {
     setup: setupOf(manifest),
     headline: sentence(manifest, state),
     // The search for a witness judges no property.
-    outcome: showsWitness(manifest) ? null : outcome,
+    outcome: showsWitness(manifest) ? null : showsDefect(manifest) ? "known-defect" : outcome,
     startedAt,
     endedAt,
   };
@@ -81,6 +81,15 @@ function setupOf(manifest: Manifest): string {
   ].join(", ");
 }
 
+/** A reproduction that works is a success for zabcheck, but must not look like good news about the servers. */
+function showsDefect({ kind, outcome, verdicts }: Manifest): boolean {
+  return (
+    kind === "reproduction" &&
+    outcome === "holds" &&
+    verdicts.some(({ counts }) => (counts?.["shown"] ?? 0) > 0)
+  );
+}
+
 function showsWitness(manifest: Manifest): boolean {
   return manifest.kind === "exploration" && manifest.showsWitness;
 }
@@ -104,8 +113,9 @@ function sentence(manifest: Manifest, state: EntryState): string {
     case "failed":
       return `The ${what} failed: ${error ?? "unknown reason"}`;
     default:
-      if (what === "reproduction") return verdicts.map(({ detail }) => detail).join(" ");
       if (manifest.kind === "exploration" && manifest.finding !== undefined) return manifest.finding;
+      if (what === "reproduction")
+        return manifest.report?.headline ?? verdicts.map(({ detail }) => detail).join(" ");
       return what === "run" ? headlineOf(verdicts) : explorationHeadline(verdicts, showsWitness(manifest));
   }
 }

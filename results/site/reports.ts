@@ -8,6 +8,7 @@ import { worst, type Verdict } from "../../checkers/verdict.ts";
 import { type Event, encodeEvent, encodeHeader } from "../../model/history/index.ts";
 import { columnFile, encodeColumns } from "../columns/column-file.ts";
 import { HistoryIntake } from "../columns/history-intake.ts";
+import { defectMarkdown } from "../defects/markdown.ts";
 import { isExploration, readExploration } from "../exploration/store-exploration.ts";
 import type { CheckedFile, Entry } from "../page/common/data.ts";
 import { type Manifest, titleOf } from "../store/manifest.ts";
@@ -47,7 +48,11 @@ function columnsOf(history: Iterable<Uint8Array>): Uint8Array {
 function textOfRun(manifest: Manifest): string {
   const others =
     manifest.kind === "reproduction" ? manifest.runs.map((run) => `${run}/${runFiles.report}`) : [];
-  return [ticketOf(titleOf(manifest), manifest), ...others].join("\n");
+  const report = manifest.kind === "reproduction" ? manifest.report : undefined;
+  return [
+    report === undefined ? ticketOf(titleOf(manifest), manifest) : defectMarkdown(report),
+    ...others,
+  ].join("\n");
 }
 
 function textOfExploration(directory: string): string {

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { defectReportSchema } from "../defects/report.ts";
 import { runEvidenceSchema } from "../schemas/run-evidence.ts";
 import { outcomeSchema, verdictSchema, observationsSchema } from "../schemas/verdict.ts";
 import type { Manifest } from "./manifest.ts";
@@ -75,5 +76,11 @@ export const manifestSchema: z.ZodType<Manifest> = z.discriminatedUnion("kind", 
     showsWitness: z.boolean(),
     finding: z.string().exactOptional(),
   }),
-  z.object({ kind: z.literal("reproduction"), ...base, defect: z.string(), runs: names }),
+  z.object({
+    kind: z.literal("reproduction"),
+    ...base,
+    defect: z.string(),
+    runs: names,
+    report: defectReportSchema.exactOptional(),
+  }),
 ]);

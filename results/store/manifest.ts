@@ -1,5 +1,6 @@
 import type { Outcome, Verdict, Observation } from "../../checkers/index.ts";
 import type { Json, JsonObject, SeenDefect } from "../../model/index.ts";
+import type { DefectReport } from "../defects/report.ts";
 import type { RunEvidence } from "../schemas/run-evidence.ts";
 
 /** What a directory of results holds and how it ended: `manifest.json`. It is written first, and replaced at each step. */
@@ -108,6 +109,8 @@ export interface ReproductionManifest extends ManifestBase {
   readonly defect: string;
   /** Their directories, relative to this one. */
   readonly runs: readonly string[];
+  /** What its page shows; absent in results of earlier versions. */
+  readonly report?: DefectReport;
 }
 
 /** "register on zookeeper 3.9.5", "the model zab, variant half-quorum". */

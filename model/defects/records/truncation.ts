@@ -23,7 +23,7 @@ export const truncation: ServerDefect = {
     {
       affected: ["3.9.6"],
       shows: [
-        { violates: "nothing-kept", saying: /keeps 0x300000001/ },
+        { violates: "nothing-kept", saying: /keeps 3:1,/ },
         { logs: /Truncating log to get in sync with the leader 0x300000000/ },
       ],
       steps: [

@@ -14,6 +14,7 @@ import type { ViewProps } from "../common/view.ts";
 import { LiveRun } from "../live/run.tsx";
 import { LatencyTable } from "./charts/latency-table.tsx";
 import { Again } from "./facts/again.tsx";
+import { Defect } from "./facts/defect.tsx";
 import { Diagnosis } from "./facts/diagnosis.tsx";
 import { Exercised } from "./facts/exercised.tsx";
 import { Figures } from "./facts/figures.tsx";
@@ -145,7 +146,11 @@ function WithoutOperations({
       {"tables" in facts && facts.tables !== undefined ? (
         <Diagnosis tables={facts.tables} listing={listing} parameters={parameters} />
       ) : null}
-      <VerdictSection verdicts={facts.verdicts} />
+      {"report" in facts && facts.report !== undefined ? (
+        <Defect report={facts.report} />
+      ) : (
+        <VerdictSection verdicts={facts.verdicts} />
+      )}
       {"runs" in facts ? <OtherRuns id={listing.entry.id} runs={facts.runs} /> : null}
     </>
   );

@@ -1,0 +1,48 @@
+import type { Finding } from "../../../results/index.ts";
+
+export const acceptedEpoch: Finding = {
+  id: "accepted-epoch",
+  title: "A server that has accepted a newer epoch cannot join the ensemble",
+  story: [
+    "L is elected, and accepts epoch 2. It dies before another server has accepted that epoch.",
+    "L starts, is elected again, and accepts epoch 3. It dies at the same point.",
+    "A and B elect B. Neither has heard of these epochs, so B leads epoch 2.",
+    "L starts, and connects to B. B tells it the epoch 2.",
+    "L refuses, because it has accepted epoch 3. It looks for a leader, finds B, and refuses again.",
+    "The ensemble runs with one server less until there is another election.",
+  ],
+  code: [
+    {
+      file: "server/quorum/Leader",
+      release: "3.9.5",
+      firstLine: 1463,
+      line: 1465,
+      says: "An established leader ignores the epoch that a follower has accepted.",
+      lines: [
+        "synchronized (connectingFollowers) {",
+        "    if (!waitingForNewEpoch) {",
+        "        return epoch;",
+        "    }",
+      ],
+    },
+    {
+      file: "server/quorum/Learner",
+      release: "3.9.5",
+      firstLine: 521,
+      line: 522,
+      says: "The follower can only give up.",
+      lines: [
+        "} else {",
+        '    throw new IOException("Leaders epoch, "',
+        "                          + newEpoch",
+        '                          + " is less than accepted epoch, "',
+        "                          + self.getAcceptedEpoch());",
+        "}",
+      ],
+    },
+  ],
+  fix: "A leader that hears of a newer accepted epoch must end its term, so that the next epoch is newer than all.",
+  likelihood:
+    "Rare. Two elections in a row must fail between the leader's acceptance and its follower's. A leader that crashes in a loop can do that.",
+  related: "ZOOKEEPER-2307 is about a server whose own two epochs disagree.",
+};

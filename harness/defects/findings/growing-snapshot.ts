@@ -1,0 +1,53 @@
+import type { Finding } from "../../../results/index.ts";
+
+export const growingSnapshot: Finding = {
+  id: "growing-snapshot",
+  title: "A snapshot that is still being written gets uncommitted transactions",
+  story: [
+    "L leads, and begins a periodic snapshot. Its thread has chosen the zxid for the file's name.",
+    "A client writes. Only L logs the write, and L is cut off.",
+    "L ends its term, and applies its whole log to its tree. It does not wait for the snapshot's thread.",
+    "That thread now writes the tree, with the uncommitted write.",
+    "A and B elect a leader. L joins, and truncates the write from its log.",
+    "L loads its snapshot again, and so has the write. A and B do not.",
+  ],
+  code: [
+    {
+      file: "server/SyncRequestProcessor",
+      release: "3.9.5",
+      firstLine: 190,
+      line: 190,
+      says: "Nobody keeps this thread, so nobody can wait for it.",
+      lines: [
+        'new ZooKeeperThread("Snapshot Thread") {',
+        "    public void run() {",
+        "        try {",
+        "            zks.takeSnapshot();",
+        "        } catch (Exception e) {",
+        '            LOG.warn("Unexpected exception", e);',
+        "        } finally {",
+        "            snapThreadMutex.release();",
+        "        }",
+        "    }",
+        "}.start();",
+      ],
+    },
+    {
+      file: "server/ZooKeeperServer",
+      release: "3.9.5",
+      firstLine: 934,
+      line: 936,
+      says: "`shutdown` changes the tree that the thread still reads.",
+      lines: [
+        "try {",
+        "    // This will fast-forward the database to the last recorded transaction",
+        "    zkDb.fastForwardDataBase();",
+        "} catch (IOException e) {",
+      ],
+    },
+  ],
+  fix: "`shutdown` must wait for the snapshot, or discard it, before it applies uncommitted transactions.",
+  likelihood:
+    "Plausible with a large tree. A snapshot then takes many seconds, and its load can be the reason why the leader loses its quorum. The server must be synchronized by TRUNC afterwards.",
+  related: "ZOOKEEPER-1549 has the same effect, with the snapshot that a new leader takes.",
+};

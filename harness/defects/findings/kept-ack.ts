@@ -1,0 +1,49 @@
+import type { Finding } from "../../../results/index.ts";
+
+export const keptAck: Finding = {
+  id: "kept-ack",
+  title: "A leader commits a write with the ACK of a follower that has truncated it",
+  story: [
+    "L leads A and B. Its disk is slow for a moment.",
+    "A client writes. L proposes the write, but has not logged it yet. B has not received it.",
+    "A logs the write and acknowledges it. That is one ACK of the two that are needed.",
+    "A loses its connection, and joins L again.",
+    "The write is not committed, so L tells A to truncate it. L sends the proposal again, but A logs it only after UPTODATE.",
+    "L's disk catches up. L counts its own ACK and the old one of A, commits, and answers the client.",
+    "L dies. It is the only server that has the write.",
+    "A and B elect a leader without the write. When L returns, it truncates the write, too.",
+  ],
+  code: [
+    {
+      file: "server/quorum/Leader",
+      release: "3.9.5",
+      firstLine: 1374,
+      line: 1382,
+      says: "`startForwarding` sends an outstanding proposal again, but leaves the follower in its set of ACKs.",
+      lines: [
+        "// Only participant need to get outstanding proposals",
+        "if (handler.getLearnerType() == LearnerType.PARTICIPANT) {",
+        "    List<Long> zxids = new ArrayList<>(outstandingProposals.keySet());",
+        "    Collections.sort(zxids);",
+        "    for (Long zxid : zxids) {",
+        "        if (zxid <= lastSeenZxid) {",
+        "            continue;",
+        "        }",
+        "        handler.queuePacket(outstandingProposals.get(zxid).packet);",
+        "    }",
+        "}",
+      ],
+    },
+    {
+      file: "server/quorum/Leader",
+      release: "3.9.5",
+      firstLine: 1092,
+      line: 1094,
+      says: "`processAck` then finds a quorum. Nothing ever removes an ACK.",
+      lines: ["p.addAck(sid);", "", "boolean hasCommitted = tryToCommit(p, zxid, followerAddr);"],
+    },
+  ],
+  fix: "When a follower synchronizes, the leader must remove it from the ACKs of every outstanding proposal, before it sends TRUNC. Or the follower must keep what it has acknowledged in this epoch.",
+  likelihood:
+    "Rare. A follower must reconnect while one fsync of the leader lasts, the other follower must lag or be down, and the leader must die before a follower logs the write again. With one server down for maintenance and a stalled disk, only the leader's death is left to chance.",
+};

@@ -1,0 +1,45 @@
+import type { Finding } from "../../../results/index.ts";
+
+export const observerSync: Finding = {
+  id: "observer-sync",
+  title: "An observer serves before it has applied its synchronization",
+  story: [
+    "The observer C is cut off. A client writes, and another reads that write at the leader.",
+    "C joins, and gets the write with a DIFF.",
+    "C starts to serve, and only then hands the write to its CommitProcessor.",
+    "Until that thread has applied the write, C serves the old tree.",
+    "It refuses the reader, which has seen no more than what the synchronization brought.",
+  ],
+  code: [
+    {
+      file: "server/quorum/Learner",
+      release: "3.9.5",
+      firstLine: 849,
+      line: 866,
+      says: "After `zk.startup()`, `syncWithLeader` only queues the committed transactions of an observer.",
+      lines: [
+        "} else if (zk instanceof ObserverZooKeeperServer) {",
+        "    // Similar to follower, we need to log requests between the snapshot",
+        "    // and UPTODATE",
+        "    ObserverZooKeeperServer ozk = (ObserverZooKeeperServer) zk;",
+        "    for (PacketInFlight p : packetsNotLogged) {",
+        "        Long zxid = packetsCommitted.peekFirst();",
+        "        if (p.hdr.getZxid() != zxid) {",
+        "            // log warning message if there is no matching commit",
+        "            // old leader send outstanding proposal to observer",
+        "            LOG.warn(",
+        '                "Committing 0x{}, but next proposal is 0x{}",',
+        "                Long.toHexString(zxid),",
+        "                Long.toHexString(p.hdr.getZxid()));",
+        "            continue;",
+        "        }",
+        "        packetsCommitted.remove();",
+        "        Request request = p.toRequest();",
+        "        ozk.commitRequest(request);",
+      ],
+    },
+  ],
+  fix: "An observer must apply the committed transactions at NEWLEADER, as followers do since 3.9.3.",
+  likelihood: "Common but brief, and mild: it lasts as long as the observer needs to apply the DIFF.",
+  related: "ZOOKEEPER-3023 is the same defect for followers, and is fixed.",
+};

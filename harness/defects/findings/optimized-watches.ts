@@ -1,0 +1,45 @@
+import type { Finding } from "../../../results/index.ts";
+
+export const optimizedWatches: Finding = {
+  id: "optimized-watches",
+  title: "WatchManagerOptimized sends NodeDeleted to the wrong child watches",
+  story: [
+    "The server runs with `watchManagerName=org.apache.zookeeper.server.watch.WatchManagerOptimized`.",
+    "It has one manager for data watches and one for child watches. Each numbers the connections in the order in which it meets them.",
+    "Client X sets a data watch on a znode, and is number 0 there. Client Y sets a child watch on it, and is number 0 in the other manager.",
+    "The znode is deleted. The first manager notifies X, and returns the set {0}.",
+    "The second manager skips number 0, which is Y. Y never hears of the deletion.",
+    "A client with both watches and two different numbers hears of it twice.",
+  ],
+  code: [
+    {
+      file: "server/DataTree",
+      release: "3.9.5",
+      firstLine: 621,
+      line: 622,
+      says: "`deleteNode` passes the result of one manager to the other.",
+      lines: [
+        "WatcherOrBitSet processed = dataWatches.triggerWatch(path, EventType.NodeDeleted, zxid, acl);",
+        "childWatches.triggerWatch(path, EventType.NodeDeleted, zxid, acl, processed);",
+      ],
+    },
+    {
+      file: "server/watch/WatchManagerOptimized",
+      release: "3.9.5",
+      firstLine: 226,
+      line: 227,
+      says: "`triggerWatch` compares its own numbers with those of the other manager.",
+      lines: [
+        "for (Integer wBit : watchers) {",
+        "    if (suppress != null && suppress.contains(wBit)) {",
+        "        continue;",
+        "    }",
+        "",
+        "    Watcher w = watcherBitIdMap.get(wBit);",
+      ],
+    },
+  ],
+  fix: "The managers must share one `watcherBitIdMap`, or `suppress` must hold watchers instead of numbers.",
+  likelihood:
+    "Likely where that manager is configured, which it is not by default. It needs no fault: only a znode with both kinds of watches that is deleted.",
+};

@@ -1,0 +1,43 @@
+import type { Finding } from "../../../results/index.ts";
+
+export const readOnly: Finding = {
+  id: "read-only",
+  title: "A server in read-only mode shows writes that were never committed",
+  story: [
+    "L leads A and B, with `readonlymode.enabled` and `localSessionsEnabled`.",
+    "A client writes. L logs the write, and is cut off before a follower receives it.",
+    "L ends its term. On the way, it applies its whole log to its tree, including the write.",
+    "L finds no quorum, and starts a read-only server on that tree.",
+    "A client that accepts read-only servers reads the write at L.",
+    "A and B elect a leader without the write. When L returns, it drops the write.",
+    "The client has read a value that the ensemble never had.",
+  ],
+  code: [
+    {
+      file: "server/ZooKeeperServer",
+      release: "3.9.5",
+      firstLine: 934,
+      line: 936,
+      says: "`shutdown` applies transactions that were logged and never committed.",
+      lines: [
+        "try {",
+        "    // This will fast-forward the database to the last recorded transaction",
+        "    zkDb.fastForwardDataBase();",
+        "} catch (IOException e) {",
+      ],
+    },
+    {
+      file: "server/quorum/QuorumPeer",
+      release: "3.9.5",
+      firstLine: 1477,
+      line: 1477,
+      says: "The read-only server answers from the same database.",
+      lines: [
+        "final ReadOnlyZooKeeperServer roZk = new ReadOnlyZooKeeperServer(logFactory, this, this.zkDb);",
+      ],
+    },
+  ],
+  fix: "A read-only server must show only what was committed when it lost its leader. Or the documentation must say that its reads can be undone, and not only be stale.",
+  likelihood:
+    "Likely where read-only mode is on, which it is not by default. A leader that is cut off under load nearly always has a logged write that nobody else has.",
+};

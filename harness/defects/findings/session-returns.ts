@@ -1,0 +1,55 @@
+import type { Finding } from "../../../results/index.ts";
+
+export const sessionReturns: Finding = {
+  id: "session-returns",
+  title: "An older write takes effect after a newer one, if its session returns to the follower",
+  story: [
+    "A client sends write 1 to the follower A. The link from A to the leader is slow.",
+    "The client gets no answer, and moves its session to another server.",
+    "It sends write 2 there, and gets the answer.",
+    "The client returns to A, which sends REVALIDATE on the slow link, behind write 1.",
+    "The leader's LearnerHandler puts write 1 into a queue. Then it handles REVALIDATE at once, and makes A the session's owner again.",
+    "PrepRequestProcessor takes write 1 from the queue. Its check of the owner passes.",
+    "Write 1 takes effect after write 2. ZooKeeper promises that a client's writes apply in the order in which it sent them.",
+  ],
+  code: [
+    {
+      file: "server/quorum/LearnerHandler",
+      release: "3.9.5",
+      firstLine: 694,
+      line: 696,
+      says: "REVALIDATE is handled in the thread that reads the connection, so it overtakes queued requests.",
+      lines: [
+        "case Leader.REVALIDATE:",
+        "    ServerMetrics.getMetrics().REVALIDATE_COUNT.add(1);",
+        "    learnerMaster.revalidateSession(qp, this);",
+        "    break;",
+      ],
+    },
+    {
+      file: "server/quorum/LearnerHandler",
+      release: "3.9.5",
+      firstLine: 710,
+      line: 710,
+      says: "A request's owner is the follower's connection, and not the client's.",
+      lines: ["si.setOwner(this);", "learnerMaster.submitLearnerRequest(si);"],
+    },
+    {
+      file: "server/SessionTrackerImpl",
+      release: "3.9.5",
+      firstLine: 320,
+      line: 322,
+      says: "So the check cannot tell this visit of the session from the last one.",
+      lines: [
+        "if (session.owner == null) {",
+        "    session.owner = owner;",
+        "} else if (session.owner != owner) {",
+        "    throw new KeeperException.SessionMovedException();",
+        "}",
+      ],
+    },
+  ],
+  fix: "Each revalidation must make a new owner, and a request must carry the owner that its session had when the request arrived. A queue at the leader alone is not enough: REVALIDATE also overtakes requests in the follower.",
+  likelihood:
+    "Plausible. One follower's link must stall for about the session timeout, but for less than `syncLimit`, and the client must come back meanwhile. Short session timeouts and short connect strings make that likelier. Apache's Java client comes back only after the other servers have failed it; the command below uses that client, and delays the leader's PrepRequestProcessor. `session-returns-race` delays no thread. The model finds a relative that needs no return: two handshakes at A overlap, and the second REVALIDATE is late. Real servers have not been tried for that one.",
+};

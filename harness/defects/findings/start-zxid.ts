@@ -1,0 +1,40 @@
+import type { Finding } from "../../../results/index.ts";
+
+export const startZxid: Finding = {
+  id: "start-zxid",
+  title: "A new leader marks the first transaction of its epoch as applied",
+  story: [
+    "L is elected, and has its quorum. It starts its request processors and its session tracker.",
+    "The leader's thread pauses. A session expires, and its closeSession gets the first zxid of the epoch.",
+    "The thread continues, and sets the tree's last processed zxid to the newest zxid that was given out.",
+    "L logs and proposes the transaction, and loses its quorum before the commit.",
+    "L applies its log from the last processed zxid on, so it skips that transaction.",
+    "L leads again. The servers now disagree on whether the transaction has happened.",
+  ],
+  code: [
+    {
+      file: "server/quorum/Leader",
+      release: "3.9.5",
+      firstLine: 1591,
+      line: 1602,
+      says: "After `zk.startup()`, `zk.getZxid()` may be the zxid of a transaction, and no longer the start of the epoch.",
+      lines: [
+        "leaderStartTime = Time.currentElapsedTime();",
+        "zk.startup();",
+        "/*",
+        " * Update the election vote here to ensure that all members of the",
+        " * ensemble report the same vote to new servers that start up and",
+        " * send leader election notifications to the ensemble.",
+        " *",
+        " * @see https://issues.apache.org/jira/browse/ZOOKEEPER-1732",
+        " */",
+        "self.updateElectionVote(getEpoch());",
+        "",
+        "zk.getZKDatabase().setlastProcessedZxid(zk.getZxid());",
+      ],
+    },
+  ],
+  fix: "`startZkServer` must set the last processed zxid before it starts the server.",
+  likelihood:
+    "Very rare. The leader's thread must pause between two statements while other threads run, and the leader must lose its quorum before the first commit.",
+};

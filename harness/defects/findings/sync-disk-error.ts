@@ -1,0 +1,54 @@
+import type { Finding } from "../../../results/index.ts";
+
+export const syncDiskError: Finding = {
+  id: "sync-disk-error",
+  title: "A follower that fails to log its synchronization keeps it in memory, and acknowledges it later",
+  story: [
+    "L and B have an acknowledged write that A lacks. L is elected, and sends A the write with a DIFF.",
+    "At NEWLEADER, A appends the write to its log's buffer, and applies it to its tree.",
+    "The flush fails, because the disk is full for a moment. A looks for a leader again, and keeps its tree.",
+    "A joins L again, and reports the zxid of its tree. The DIFF is empty, so A flushes nothing.",
+    "A writes the new epoch, and acknowledges NEWLEADER.",
+    "A crashes, and starts without the write. L is cut off.",
+    "A has a newer epoch than B, so it leads. The acknowledged write is lost.",
+  ],
+  code: [
+    {
+      file: "server/quorum/Learner",
+      release: "3.9.5",
+      firstLine: 796,
+      line: 804,
+      says: "`syncWithLeader` applies the transactions before it knows that they are on the disk.",
+      lines: [
+        "    packetsNotLogged.removeFirst();",
+        "    Request request = pif.toRequest();",
+        "    fzk.appendRequest(request);",
+        "    fzk.processTxn(request);",
+        "}",
+        "",
+        "// @see https://issues.apache.org/jira/browse/ZOOKEEPER-4646",
+        "// Make sure to persist the txns to disk before replying NEWLEADER ack.",
+        "fzk.getZKDatabase().commit();",
+      ],
+    },
+    {
+      file: "server/quorum/Learner",
+      release: "3.9.5",
+      firstLine: 921,
+      line: 924,
+      says: "`shutdown` discards the tree only after an unfinished SNAP.",
+      lines: [
+        "if (zk != null) {",
+        "    // If we haven't finished SNAP sync, force fully shutdown",
+        "    // to avoid potential inconsistency",
+        "    zk.shutdown(self.getSyncMode().equals(QuorumPeer.SyncMode.SNAP));",
+        "}",
+      ],
+    },
+  ],
+  fix: "After an error in `syncWithLeader`, the server must load its database from the disk again, and open a new log file.",
+  likelihood:
+    "Rare. The disk must fail for a moment during a synchronization, and the server must crash before its next write to the log.",
+  related:
+    "ZOOKEEPER-4882 is about an error of the disk while a server serves. ZOOKEEPER-5094 is about an unfinished TRUNC.",
+};

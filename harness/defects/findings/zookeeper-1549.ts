@@ -1,0 +1,48 @@
+import type { Finding } from "../../../results/index.ts";
+
+export const zookeeper1549: Finding = {
+  id: "ZOOKEEPER-1549",
+  title: "TRUNC cuts the log, but not the snapshot",
+  story: [
+    "L logs a write that nobody else receives, and is cut off.",
+    "L is elected again. Before it has a quorum, it takes a snapshot with the write. Then it dies.",
+    "A and B elect a leader without the write.",
+    "L starts, and is told to truncate the write. It cuts its log.",
+    "L loads its newest snapshot, and so has the write again. A and B do not.",
+  ],
+  code: [
+    {
+      file: "server/ZooKeeperServer",
+      release: "3.9.5",
+      firstLine: 550,
+      line: 551,
+      says: "`loadData` takes a snapshot of transactions that may never be committed.",
+      lines: ["// Make a clean snapshot", "takeSnapshot();"],
+    },
+    {
+      file: "server/ZKDatabase",
+      release: "3.9.5",
+      firstLine: 611,
+      line: 621,
+      says: "`truncateLog` leaves that snapshot, and loads it.",
+      lines: [
+        "public boolean truncateLog(long zxid) throws IOException {",
+        "    clear();",
+        "",
+        "    // truncate the log",
+        "    boolean truncated = snapLog.truncateLog(zxid);",
+        "",
+        "    if (!truncated) {",
+        "        return false;",
+        "    }",
+        "",
+        "    loadDataBase();",
+        "    return true;",
+        "}",
+      ],
+    },
+  ],
+  fix: "Truncating must also remove the snapshots that hold more. Or a leader must take its snapshot only when it has a quorum.",
+  likelihood:
+    "Rare. A leader must fail twice in a row, and return before anybody writes in the new epoch. After a write, it gets a snapshot instead.",
+};

@@ -1,0 +1,50 @@
+import { readdirSync } from "node:fs";
+import { expect, test } from "vitest";
+import { serverDefect, serverDefects } from "../../model/index.ts";
+import { type SideResult, findingPage, findings, headlineOfSides, isFinding } from "./report.ts";
+import { findReproduction } from "./reproductions.ts";
+import { rowOf } from "./table.ts";
+
+const rows = serverDefects.map((defect) => rowOf(defect)).filter(isFinding);
+
+test.each(rows)(
+  "docs/findings/$issue.md is up to date, and explains the defect",
+  async ({ issue, confirmed }) => {
+    expect(findings.map(({ id }) => id)).toContain(issue);
+    await expect(findingPage(confirmed!.name), "run: npx vitest run harness/defects -u").toMatchFileSnapshot(
+      `../../docs/findings/${issue}.md`,
+    );
+  },
+);
+
+test("docs/findings has no file about a suspicion", () => {
+  const files = readdirSync(new URL("../../docs/findings", import.meta.url));
+  expect(rows.map(({ issue }) => `${issue}.md`)).toEqual(expect.arrayContaining(files));
+});
+
+test.each(findings)(
+  "the finding $id is short, and points at a line that it quotes",
+  ({ id, story, code }) => {
+    expect(serverDefect(id)).toBeDefined();
+    expect(story.length).toBeLessThanOrEqual(10);
+    expect(code.length).toBeGreaterThan(0);
+    for (const { lines, line, firstLine } of code) expect(lines[line - firstLine]).toMatch(/\w/);
+  },
+);
+
+const side = (on: string, shown: number, more: Partial<SideResult> = {}): SideResult => ({
+  ...{ on, shown, runs: 1, unfinished: 0, isControl: false, ...more },
+});
+
+test.each([
+  [[side("3.9.3", 1), side("3.9.4", 0)], "Reproduced on 3.9.3, not on 3.9.4."],
+  [[side("3.9.3", 0), side("3.9.4", 0)], "Not reproduced on 3.9.3 or on 3.9.4."],
+  [[side("3.9.3", 1), side("3.9.4", 0, { unfinished: 1 })], "Reproduced on 3.9.3, undecided on 3.9.4."],
+  [
+    [side("3.9.6", 1), side("3.9.6", 0, { isControl: true })],
+    "Reproduced on 3.9.6, not without the step 'reset A'.",
+  ],
+  [[], "No run has ended."],
+])("a headline claims only what the runs showed: %#", (sides, headline) => {
+  expect(headlineOfSides(findReproduction("kept-ack"), sides)).toBe(headline);
+});

@@ -1,0 +1,126 @@
+import { describeFix } from "../../checkers/index.ts";
+import { type Defect, asIssue, isServerDefect } from "../../model/index.ts";
+import { type DefectReport, type Finding, type RunExcerpt, defectMarkdown } from "../../results/index.ts";
+import * as written from "./findings/index.ts";
+import { type NamedReproduction, decisiveOf, findReproduction, reproductions } from "./reproductions.ts";
+import type { DefectRow } from "./table.ts";
+import { describeTally, readTrackRecord, talliesOf } from "./track-record.ts";
+
+export const findings: readonly Finding[] = Object.values(written);
+
+/** How the runs of one side went. */
+export interface SideResult {
+  readonly on: string;
+  readonly isControl: boolean;
+  readonly runs: number;
+  readonly shown: number;
+  /** Runs that prove nothing. */
+  readonly unfinished: number;
+}
+
+/** "Reproduced on 3.9.3, not on 3.9.4." A side counts as "not" only if a run of it got to its end. */
+export function headlineOfSides({ reproduction }: NamedReproduction, sides: readonly SideResult[]): string {
+  const where = (some: readonly SideResult[], conjunction: string): string =>
+    some
+      .map(({ on, isControl }) => (isControl ? `without ${decisiveOf(reproduction)}` : `on ${on}`))
+      .join(conjunction);
+  const shown = sides.filter((side) => side.shown > 0);
+  const open = sides.filter((side) => side.shown === 0 && side.unfinished === side.runs);
+  const clean = sides.filter((side) => !shown.includes(side) && !open.includes(side));
+  // A control run says nothing if the defect did not show with the decisive step either.
+  const isMoot = shown.length === 0 && clean.some(({ isControl }) => !isControl);
+  const absent = clean.filter(({ isControl }) => !(isControl && isMoot));
+  const clauses = [
+    ...(shown.length === 0 ? [] : [`reproduced ${where(shown, " and ")}`]),
+    ...(absent.length === 0
+      ? []
+      : [`not ${shown.length === 0 ? "reproduced " : ""}${where(absent, " or ")}`]),
+    ...(open.length === 0 ? [] : [`undecided ${where(open, " and ")}`]),
+  ];
+  return `${(clauses.join(", ") || "no run has ended").replace(/^./, (first) => first.toUpperCase())}.`;
+}
+
+/** What was seen, now or according to the track record. */
+export interface Seen extends Pick<DefectReport, "headline" | "command" | "measured"> {
+  /** Those that were taken, where the model has chosen them. */
+  readonly steps?: readonly string[] | undefined;
+  readonly excerpt?: RunExcerpt | undefined;
+}
+
+/** Combines what was seen with what the defect's record and its finding say. */
+export function reportOf({ defect, reproduction }: NamedReproduction, seen: Seen): DefectReport {
+  const { headline, command, measured, excerpt } = seen;
+  const finding = findings.find(({ id }) => id === defect.id);
+  const steps =
+    typeof reproduction.steps === "object"
+      ? reproduction.steps.flatMap((step) =>
+          typeof step === "string" ? [step] : step.decisive.map((each) => `${each}  (decisive)`),
+        )
+      : (seen.steps ?? []);
+  const options = { ...reproduction.run, ...reproduction.decisiveOptions };
+  const facts = [
+    ...factsOf(defect, reproduction.loses, finding),
+    ...(Object.keys(options).length === 0
+      ? []
+      : [["Options of the run", `\`${JSON.stringify(options)}\``] as const]),
+  ];
+  return {
+    ...{ id: defect.id, headline, summary: defect.summary, facts, command, measured, steps },
+    ...(finding === undefined ? {} : { finding }),
+    ...(excerpt === undefined ? {} : { excerpt }),
+  };
+}
+
+function factsOf(
+  defect: Defect,
+  loses: string | undefined,
+  finding: Finding | undefined,
+): DefectReport["facts"] {
+  if (!isServerDefect(defect)) return [["Product", defect.product]];
+  const since =
+    defect.since === undefined
+      ? "we have not found the first one that has it"
+      : `since ${defect.since.join(", ")}, according to the sources`;
+  const issue = hasIssue(defect)
+    ? `<https://issues.apache.org/jira/browse/${defect.id}>`
+    : `no issue found. We searched the commits and pull requests of apache/zookeeper, but could not search its tracker. ${finding?.related ?? ""}`;
+  return [
+    ["Loses", loses ?? defect.loses],
+    ["Needs", defect.needs],
+    ["Releases", `${describeFix(asIssue(defect))}; ${since}`],
+    ["Method", `\`${defect.method}\``],
+    ["Issue", issue.trim()],
+  ];
+}
+
+/** False for a defect that has only our own name. */
+function hasIssue({ id }: Defect): boolean {
+  return /^[A-Z]+-\d+$/.test(id);
+}
+
+/** True if `docs/findings` has a file for this defect: it is reproduced, open, and has no issue. */
+export function isFinding({ confirmed, fixedIn }: DefectRow): boolean {
+  return (
+    confirmed !== undefined && fixedIn.length === 0 && !hasIssue(findReproduction(confirmed.name).defect)
+  );
+}
+
+/** The file in `docs/findings`, from the track record of this reproduction and the defect's others. */
+export function findingPage(name: string): string {
+  const chosen = findReproduction(name);
+  const measured = reproductions
+    .filter(({ defect }) => defect === chosen.defect)
+    .flatMap((each) => talliesOf(each).map((tally) => `\`${each.name}\`: ${describeTally(each, tally)}.`));
+  return defectMarkdown(
+    reportOf(chosen, {
+      headline: headlineOfSides(chosen, talliesOf(chosen)),
+      command: `zabcheck reproduce ${name}`,
+      measured: [
+        "The command needs Docker and Maven. It runs unmodified servers from the jars of Maven Central.",
+        "The quoted lines are from the newest tag that we had. The jar of 3.9.6 has these methods at the same lines.",
+        ...measured,
+      ],
+      excerpt: readTrackRecord(name).excerpt,
+    }),
+  );
+}

@@ -1,0 +1,61 @@
+import type { RunExcerpt } from "./excerpt.ts";
+import { markdownTable } from "./markdown-table.ts";
+import { diskRows, legend, numberedLines, placeOf, timelineLines } from "./parts.ts";
+import type { DefectReport, Finding } from "./report.ts";
+
+/** The name of that report in the directory of a reproduction. */
+export const defectFile = "defect.md";
+
+/** A defect's report, to be pasted into an issue. */
+export function defectMarkdown(report: DefectReport): string {
+  const { id, headline, summary, facts, command, measured, steps, finding, excerpt } = report;
+  return [
+    `# ${finding === undefined ? id : `${id}: ${finding.title}`}`,
+    `**${headline}** ${summary}`,
+    bullets(facts.map(([name, value]) => `${name}: ${value}`)),
+    ...(finding === undefined ? [] : explanation(finding)),
+    "## Reproduce it",
+    fenced("sh", [command]),
+    bullets(measured),
+    ...(excerpt === undefined ? [] : evidence(excerpt)),
+    ...(steps.length === 0 ? [] : ["## The schedule", fenced("text", steps)]),
+  ]
+    .filter((part) => part !== "")
+    .join("\n\n")
+    .concat("\n");
+}
+
+function explanation({ story, code, fix, likelihood }: Finding): readonly string[] {
+  return [
+    "## What happens",
+    story.map((line, i) => `${i + 1}. ${line}`).join("\n"),
+    "## The code",
+    ...code.flatMap((quoted) => {
+      const { title, url } = placeOf(quoted);
+      return [`[${title}](${url}): ${quoted.says}`, fenced("text", numberedLines(quoted))];
+    }),
+    ...["## What a fix must do", fix, "## How likely it is in production", likelihood],
+  ];
+}
+
+function evidence(excerpt: RunExcerpt): readonly string[] {
+  const { on, symptom, timeline, servers } = excerpt;
+  return [
+    `## One run on ${on}`,
+    fenced("text", symptom),
+    legend,
+    ...(timeline.length === 0 ? [] : ["### Steps and messages", fenced("text", timelineLines(excerpt))]),
+    ...(servers.length === 0
+      ? []
+      : ["### The disks at the end", markdownTable(diskRows(excerpt)).join("\n")]),
+  ];
+}
+
+function bullets(lines: readonly string[]): string {
+  return lines.map((line) => `- ${line}`).join("\n");
+}
+
+/** What a server has logged is data, and must not end the block. */
+function fenced(language: string, lines: readonly string[]): string {
+  return ["```" + language, ...lines.map((line) => line.replaceAll("```", "'''")), "```"].join("\n");
+}
