@@ -10,7 +10,6 @@ import {
 } from "../../terminal/command-line.ts";
 import { hintOfNames } from "../../terminal/names.ts";
 import { addVerbosity, type Verbosity } from "../../terminal/story.ts";
-import { hasKnownDefects } from "./known-defects.ts";
 import { addParameters } from "./parameter-options.ts";
 
 /** The options of `zabcheck explore NAME`, other than the model's parameters. */
@@ -67,6 +66,11 @@ export function commandFor(name: string, definition: ModelDefinition): Command {
       error,
     );
   }
+}
+
+/** True for the built-in model `zookeeper`. */
+export function hasKnownDefects({ name, defects }: ModelDefinition): boolean {
+  return name === "zookeeper" && defects !== undefined;
 }
 
 function addOptions(command: Command, definition: ModelDefinition): Command {

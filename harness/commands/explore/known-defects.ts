@@ -14,7 +14,7 @@ import {
 } from "../../../model/index.ts";
 import { hintOfNames } from "../../terminal/names.ts";
 import { commandLines, wrap, wrapList } from "../../terminal/story.ts";
-import type { Flags } from "./flags.ts";
+import { type Flags, hasKnownDefects } from "./flags.ts";
 import type { ShownExploration } from "./histories.ts";
 
 /** The minimum time allowed for finding the defect behind a violation. */
@@ -81,11 +81,6 @@ export function chooseDefect(
     .filter((id) => !kept.includes(id) && !isIn("without", { id }));
   const fixes = [String(code.with), ...repaired.map(shortId)].filter((each) => each !== "");
   return { parameters: { ...bounds, ...given, release, with: fixes.join(",") }, present, chosen };
-}
-
-/** True for the built-in model `zookeeper`. */
-export function hasKnownDefects({ name, defects }: ModelDefinition): boolean {
-  return name === "zookeeper" && defects !== undefined;
 }
 
 function modelled(name: string): ServerDefect {
