@@ -95,7 +95,7 @@ test.each(["kafka", "curator"])(
   },
 );
 
-test.each(["m25-recursive-watches-not-restored", "m11-version-off-by-one", "m15-response-cache-stale"])(
+test.each(["m04-read-overtakes-write", "m11-version-off-by-one", "m15-response-cache-stale"])(
   "a capture of Curator shows %s",
   async (mutant) => {
     const { file } = await captured("curator", `harness/nights/mutants/rules/${mutant}.btm`);
