@@ -46,7 +46,7 @@ async function checkHistory(
       flags.report,
       { ...history, file: flags.title ?? history.file },
       checks,
-      notes,
+      notes.map((note) => note.replace(history.file, flags.title ?? history.file)),
       observations,
     );
   }
