@@ -7,6 +7,8 @@ const config: ViteUserConfig = defineConfig({
     exclude: ["**/node_modules/**", "dist/**", "results/runs/**"],
     testTimeout: 3_600_000,
     hookTimeout: 600_000,
+    // See results/page/testing/index.ts. No other failure is repeated.
+    retry: { count: 2, condition: /ERR_NETWORK_CHANGED/ },
     maxWorkers: 1,
   },
 });

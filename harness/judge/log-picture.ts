@@ -82,7 +82,10 @@ function columnsOf(disks: readonly ServerDisk[], events: readonly Event[]): read
   const has = (server: number, zxid: Zxid): boolean =>
     logs[server]!.some(({ from, to }) => from <= zxid && zxid <= to);
   const hasLost = (server: number, zxid: Zxid): boolean => {
-    const next = Math.min(...logs[server]!.map(({ from }) => (from > zxid ? from : Infinity)));
+    const next = logs[server]!.reduce(
+      (first, { from }) => (from > zxid ? Math.min(first, from) : first),
+      Infinity,
+    );
     // Before its first log, a server may have purged both the logs and their snapshots.
     const isAfterStart = logs[server]!.some(({ from }) => from < zxid);
     return (

@@ -4,7 +4,6 @@ import {
   opaque,
   servers,
   vacuous,
-  nameOf,
   type Model,
   type ModelDefinition,
   type Parameters,
@@ -12,8 +11,8 @@ import {
   type Witness,
 } from "../specification/index.ts";
 import { lookForLeader } from "./look-for-leader.ts";
-import { electionSources } from "./sources.ts";
-import { fle, initialState, type Fle, type FleNotification } from "./state.ts";
+import { presentation } from "./presentation.ts";
+import { fle, initialState, type Fle } from "./state.ts";
 import { terms } from "./terms.ts";
 import { countingOf } from "./votes.ts";
 import { workerReceiver } from "./worker-receiver.ts";
@@ -80,27 +79,7 @@ function build(parameters: Parameters, variant: string | undefined): Model<Fle> 
       // Two servers never both have a quorum of two.
       ...(members.length > 2 ? [twoLeaders(members)] : []),
     ],
-    presentation: {
-      channel: "electionMsgs",
-      sources: electionSources,
-      message: (message) => {
-        const { mvote, mround } = message as FleNotification;
-        return `vote for ${mvote.proposedLeader === null ? "nobody" : nameOf(mvote.proposedLeader)} in round ${mround}`;
-      },
-      finding({ property, parameters: [voter], now }) {
-        if (property === "VotesImprove") {
-          const name = nameOf(voter as Server);
-          return { sentence: `${name} changes its vote for a worse one`, marked: [name] };
-        }
-        const leader = members.find(
-          (i) => now.state[i] === "LEADING" && now.leadingVoteSet[i].size * 2 <= members.length,
-        )!;
-        return {
-          sentence: `${nameOf(leader)} leads with the votes of only ${now.leadingVoteSet[leader].size} of ${members.length} servers`,
-          marked: [nameOf(leader)],
-        };
-      },
-    },
+    presentation: presentation(members),
   };
 }
 

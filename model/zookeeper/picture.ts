@@ -26,8 +26,6 @@ export function picture(now: Read, earlier: readonly Read[]): Picture {
       ...now.orphanedRequests[i],
     ];
     const dropped = earlier.flatMap((state) => state.disk[i].log).filter((zxid) => !queued.includes(zxid));
-    // A leader sends only these with a DIFF. They matter if they are not the end of its data.
-    const unsent = dataTree.filter((zxid) => zxid > (committedLog[0] ?? Infinity));
     const rows: PictureRow[] = [
       { label: "data", items: [...items(dataTree, "committed"), ...lacking(dataTree, owed(now, i))] },
       {
@@ -37,7 +35,7 @@ export function picture(now: Read, earlier: readonly Read[]): Picture {
     ];
     if (disk.snapshot.transactions.length > 0)
       rows.push({ label: "snapshot", items: items(disk.snapshot.transactions, "on disk") });
-    const left = lacking(committedLog, unsent);
+    const left = items(unsent(now, i), "lost");
     if (left.length > 0)
       rows.push({ label: "DIFF cache", items: [...items(committedLog, "committed"), ...left] });
     return {
@@ -70,6 +68,12 @@ function roleOf(now: Read, i: Server): Pick<PicturePart, "role" | "tone"> {
   }
 }
 
+/** A leader sends only its `committedLog` with a DIFF. These are in the midst of it, but missing. */
+function unsent({ database }: Read, i: Server): Transactions {
+  const { dataTree, committedLog } = database[i];
+  return dataTree.filter((zxid) => zxid > (committedLog[0] ?? Infinity) && !committedLog.includes(zxid));
+}
+
 /** What clients know of and a server that serves must have: all of it for a leader, and up to its last for a follower. */
 function owed(now: Read, i: Server): Transactions {
   const peer = now.peer[i];
@@ -87,8 +91,14 @@ function lacking(has: Transactions, expected: Transactions): readonly PictureIte
   return items([...new Set(expected.filter((zxid) => !has.includes(zxid)))], "lost");
 }
 
-/** The words of a step that begins a synchronization, with the writes that its DIFF leaves out; else undefined. */
+/** The words of a step, with the writes that it keeps from a DIFF; undefined if there are none. */
 export function explanation(before: Read, after: Read, taken: Taken): string | undefined {
+  if (taken.action === "SyncWithLeader") {
+    const i = taken.parameters[0] as Server;
+    const skipped = unsent(after, i).filter((zxid) => !unsent(before, i).includes(zxid));
+    if (skipped.length === 0) return undefined;
+    return `${words(before, after, taken)}. It applies ${inWords(skipped.map(describeZxid))} without adding that to its DIFF cache`;
+  }
   if (taken.action !== "Elect" && taken.action !== "FollowLeader") return undefined;
   const [leader, learner] = taken.parameters as readonly [Server, Server];
   const packets = after.msgs[leader][learner];

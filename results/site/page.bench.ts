@@ -108,7 +108,9 @@ try {
   const server = await servePage(new StoreReader(folder, "0.0.0"), { page: readPageFiles("dist/page") });
   const served = `${server.url}#/run/register/million`;
   await measure("served, before the run has its report", served);
-  const report = execFileSync(process.execPath, ["dist/harness/cli.js", "report", run], { encoding: "utf8" });
+  const report = execFileSync(process.execPath, ["dist/harness/cli.js", "serve", "--report", run], {
+    encoding: "utf8",
+  });
   await measure("served", served);
   await measure("report.html from the disk", pathToFileURL(report.trim()).href);
   await server.close();

@@ -39,7 +39,11 @@ it("names the znode that blocks an election, from the step that creates it", asy
 
 it("shows the write that ZOOKEEPER-4925 leaves out as lost", { timeout: 60_000 }, async () => {
   const parameters = { release: "3.9.3", with: "1653,1549" };
-  const { finding, pictures } = await detailsFor(zookeeperModel, { parameters });
+  const { finding, pictures, steps } = await detailsFor(zookeeperModel, { parameters });
+  expect(steps.flatMap(({ explanation }) => explanation?.split(". ")[1] ?? [])).toEqual([
+    "It applies 1:2 without adding that to its DIFF cache",
+    "This DIFF leaves out 1:2, which s3 lacks",
+  ]);
   expect(finding?.sentence).toBe("s2 serves the write 1:2, but s3 serves without it");
   expect(pictures?.at(-1)?.[2]?.rows?.[0]?.items).toContainEqual({ text: "1:2", state: "lost" });
 });

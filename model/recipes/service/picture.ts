@@ -27,7 +27,7 @@ export function shortName(path: string): string {
 }
 
 /** The queues of znodes with their owners and watches, and what each client believes. */
-export function servicePicture(now: State): Picture {
+export function servicePicture(now: State, earlier: readonly State[]): Picture {
   const { nodes } = now.tree;
   const isFolder = ({ path, data }: RecipeZnode): boolean => parentPath(path) === "/" && data === "";
   const folders = [...new Set(nodes.map((node) => (isFolder(node) ? node.path : parentPath(node.path))))];
@@ -37,6 +37,10 @@ export function servicePicture(now: State): Picture {
       .filter((node) => !isFolder(node) && parentPath(node.path) === folder)
       .map((node) => itemOf(now, node)),
   }));
+  const paths = new Set(earlier.flatMap(({ tree }) => tree.nodes.map(({ path }) => path)));
+  const gone = [...paths].filter((path) => !nodes.some((node) => node.path === path));
+  if (gone.length > 0)
+    rows.push({ label: "deleted", items: gone.map((path) => ({ text: shortName(path) })) });
   return [{ name: "ZooKeeper", rows }, ...clientsIn(now).map((client) => partOf(now, client))];
 }
 

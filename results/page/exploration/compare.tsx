@@ -20,7 +20,7 @@ export function Compare({
   readonly parameters: URLSearchParams;
 }): ComponentChild {
   const rows = useMemo(() => align(left, right), [left, right]);
-  const given = Number(parameters.get("row") ?? 0);
+  const given = Number(parameters.get("row") ?? rows.length - 1);
   const at = Number.isInteger(given) ? Math.max(0, Math.min(rows.length - 1, given)) : 0;
   const choose = (row: number): void => setParameters({ row });
   useStepKeys(at, rows.length - 1, choose);

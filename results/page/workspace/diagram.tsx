@@ -139,15 +139,19 @@ export function Diagram({
         .map((lane) => (
           <circle key={lane} class={`culprit ${when(last)}`} cx={x(lane)} cy={y(last)} r={radius + 5} />
         ))}
-      {labels.map(({ message, text, x: left, y: base }, index) => (
-        <text
-          key={index}
-          class={`label ${when(message.sent)} ${mentions(text, marked) ? "marked" : ""}`}
-          x={left}
-          y={base}
-        >
-          {visible(text)}
-        </text>
+      {labels.map(({ message, text, box }, index) => (
+        <g key={index} class={`label ${when(message.sent)} ${mentions(text, marked) ? "marked" : ""}`}>
+          <rect
+            x={box.x - box.width / 2}
+            y={box.y - box.height / 2}
+            width={box.width}
+            height={box.height}
+            rx="3"
+          />
+          <text x={box.x} y={box.y + 4}>
+            {visible(text)}
+          </text>
+        </g>
       ))}
     </svg>
   );

@@ -9,14 +9,14 @@ export interface Segment {
 /** An arrow that stands for `count` messages. */
 type Labelled = Segment & { readonly text: string; readonly count: number };
 
-/** A label: the middle of its baseline. */
+/** The label of a message, and its place. */
 export interface Label<M> {
   readonly message: M;
   readonly text: string;
-  readonly x: number;
-  readonly y: number;
+  readonly box: Box;
 }
 
+/** `x` and `y` are its middle. */
 interface Box {
   readonly x: number;
   readonly y: number;
@@ -65,7 +65,7 @@ export function placeLabels<M extends Labelled>(
         .find(isFree);
       if (box === undefined) continue;
       taken.push(box);
-      return [{ message, text, x: box.x, y: box.y + 4 }];
+      return [{ message, text, box }];
     }
     return [];
   });

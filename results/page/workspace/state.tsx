@@ -1,5 +1,5 @@
 import type { ComponentChild } from "preact";
-import { changedParts, showValue, type EncodedValue } from "../../../checkers/exploration/index.ts";
+import { changedParts, showValue } from "../../../checkers/exploration/index.ts";
 import { setParameters } from "../common/route.ts";
 import { Data } from "../common/text.tsx";
 import { entriesOf, stateAt, variableOf, type ShownPath } from "./path.ts";
@@ -37,7 +37,7 @@ export function Changes({
   );
 }
 
-/** The whole state after a step: a column for each actor, with the variables that belong to no actor below. */
+/** The whole state after a step: the variables of each actor, and then those that belong to none. */
 export function StateTable({
   shown: { path, spaceTime },
   step,
@@ -50,76 +50,42 @@ export function StateTable({
   const entries = [...entriesOf(stateAt(path, step))].filter(
     ([entry]) => !hidden.includes(variableOf(entry)),
   );
-  const values = new Map(entries);
-  const before = new Map(path.steps[step - 1]?.changes.map((change) => [change.entry, change.before]));
+  const changed = new Set(path.steps[step - 1]?.changes.map(({ entry }) => entry));
   const lanes = spaceTime.lanes.filter((lane) => entries.some(([entry]) => entry.endsWith(`[${lane}]`)));
   const ofLane = (entry: string): boolean => lanes.some((lane) => entry === `${variableOf(entry)}[${lane}]`);
-  const rows = [...new Set(entries.filter(([entry]) => ofLane(entry)).map(([entry]) => variableOf(entry)))];
   // Empty channels and sets would hide the rest.
   const others = entries.filter(
-    ([entry, value]) => !ofLane(entry) && (before.has(entry) || !["<<>>", "{}"].includes(showValue(value))),
+    ([entry, value]) => !ofLane(entry) && (changed.has(entry) || !["<<>>", "{}"].includes(showValue(value))),
   );
-  const cell = (entry: string): ComponentChild => (
-    <Cell value={values.get(entry)} before={before.get(entry)} isChanged={before.has(entry)} />
-  );
+  const groups = [
+    ...lanes.map((lane) => ({
+      title: lane,
+      own: entries.filter(([entry]) => entry === `${variableOf(entry)}[${lane}]`),
+    })),
+    { title: lanes.length === 0 ? "" : "others", own: others },
+  ];
   return (
     <div class="state">
-      {rows.length === 0 ? null : (
-        <div class="scroll">
-          <table>
-            <thead>
-              <tr>
-                <th />
-                {lanes.map((lane) => (
-                  <th key={lane} scope="col">
-                    {lane}
-                  </th>
-                ))}
-              </tr>
-            </thead>
-            <tbody>
-              {rows.map((row) => (
-                <tr key={row}>
-                  <th scope="row">{row}</th>
-                  {lanes.map((lane) => (
-                    <td key={lane}>{cell(`${row}[${lane}]`)}</td>
-                  ))}
-                </tr>
-              ))}
-            </tbody>
-          </table>
+      {groups.map(({ title, own }) => (
+        <div key={title}>
+          {title === "" || own.length === 0 ? null : (
+            <h2>
+              <Data text={title} />
+            </h2>
+          )}
+          <dl>
+            {own.map(([entry, value]) => (
+              <div key={entry}>
+                <dt>{ofLane(entry) ? variableOf(entry) : entry}</dt>
+                <dd class={changed.has(entry) ? "changed" : ""}>
+                  <ValueView value={value} />
+                </dd>
+              </div>
+            ))}
+          </dl>
         </div>
-      )}
-      <dl>
-        {others.map(([entry]) => (
-          <div key={entry}>
-            <dt>{entry}</dt>
-            <dd>{cell(entry)}</dd>
-          </div>
-        ))}
-      </dl>
+      ))}
     </div>
-  );
-}
-
-function Cell({
-  value,
-  before,
-  isChanged,
-}: {
-  readonly value: EncodedValue | undefined;
-  readonly before: EncodedValue | undefined;
-  readonly isChanged: boolean;
-}): ComponentChild {
-  if (value === undefined) return null;
-  if (!isChanged || before === undefined) return <ValueView value={value} />;
-  return (
-    <ins class="changed">
-      <del>
-        <Data text={showValue(before).replace(/^(.{30}).+/su, "$1…")} />
-      </del>{" "}
-      <ValueView value={value} />
-    </ins>
   );
 }
 

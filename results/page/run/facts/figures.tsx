@@ -41,10 +41,12 @@ export function Figures({
   return (
     <dl class="figures">
       <Figure name="Lost writes" value={lost === undefined ? undefined : count(lost)} isBad={(lost ?? 0) > 0}>
-        {lost === undefined ? "not counted" : `of ${count(checked)} acknowledged`}
+        {lost === undefined ? "not counted" : `${count(checked)} acknowledged`}
       </Figure>
       <Figure name="Longest outage" value={gap && duration(gap.ms)}>
-        {gap === undefined ? "not measured" : `without writes, from ${(gap.fromMs / 1000).toFixed(1)} s on`}
+        {gap === undefined
+          ? "not measured"
+          : `without writes, from ${(gap.fromMs / 1000).toFixed(1)}\u00a0s on`}
       </Figure>
       <Figure name="Faults" value={applied && count(applied.length)}>
         {applied === undefined

@@ -37,6 +37,7 @@ export function Tested({
           ? workSentence(manifest)
           : "",
     ],
+    ["Violated", those("violated")],
     ["Tested, and holds", those("holds")],
     ["Known defect", those("known-defect")],
     ["Undecided", those("unknown")],

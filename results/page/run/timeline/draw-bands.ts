@@ -39,7 +39,7 @@ export function drawBands(sheet: Sheet, bands: readonly Band[], window: TimeWind
     context.fillStyle = colour("--ink");
     for (const { at } of moments) {
       context.beginPath();
-      context.arc(x(at), y + bandHeight / 2 - 1, 3, 0, 2 * Math.PI);
+      context.arc(x(at), y + bandHeight - 3, 2.5, 0, 2 * Math.PI);
       context.fill();
     }
     context.restore();
