@@ -149,9 +149,9 @@ test("a program that uses the installed package compiles and runs", { timeout: 1
   expect(stdout).toBe("3 violated holds\nanswered\n");
 });
 
-test("the examples in the README run", { timeout: 180_000 }, async () => {
-  const readme = readFileSync(join(repository, "README.md"), "utf8");
-  const [model = ""] = /(?<=```js\n)[^]*?(?=```)/.exec(readme) ?? [];
+test("the examples in the documents run", { timeout: 180_000 }, async () => {
+  const page = (name: string): string => readFileSync(join(repository, "docs", name), "utf8");
+  const [model = ""] = /(?<=```js\n)[^]*?(?=```)/.exec(page("models.md")) ?? [];
   const [, file = "", words = ""] = /^\/\/ (\S+): zabcheck (.*)/.exec(model) ?? [];
   write(file, model);
   const zabcheck = join(project, "node_modules", ".bin", "zabcheck");
@@ -159,7 +159,7 @@ test("the examples in the README run", { timeout: 180_000 }, async () => {
     (error: unknown) => error,
   );
   expect(explored).toMatchObject({ code: 1, stdout: expect.stringContaining("NothingLost") as string });
-  const [library = ""] = /(?<=```ts\n)[^]*?(?=```)/.exec(readme) ?? [];
+  const [library = ""] = /(?<=```ts\n)import \{ linearizable[^]*?(?=```)/.exec(page("library.md")) ?? [];
   write("library.js", library);
   const { stdout } = await execute(process.execPath, ["library.js"], { cwd: project });
   expect(stdout.trim()).toBe(/console\.log.*\/\/ (.*)/.exec(library)?.[1]);

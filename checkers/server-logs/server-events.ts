@@ -1,3 +1,4 @@
+import { formatZxid } from "../../model/zxid.ts";
 import type { LogEntry } from "./log-entries.ts";
 
 /** What a server's log says happened to it. */
@@ -122,8 +123,8 @@ export class ZookeeperEvents {
     const [, found] = pattern.exec(text) ?? [];
     if (found === undefined) return undefined;
     if (kind === "leads") return `epoch ${Number.parseInt(found, 16)}`;
-    const from = this.#ownZxid === undefined ? "" : `from 0x${this.#ownZxid} `;
-    return `${from}to 0x${found}`;
+    const shown = (hex: string): string => formatZxid(Number.parseInt(hex, 16));
+    return `${this.#ownZxid === undefined ? "" : `from ${shown(this.#ownZxid)} `}to ${shown(found)}`;
   }
 
   /**

@@ -13,12 +13,11 @@ test("the page of a run shows what its servers did, and a lost write in the tree
     "run register --variant commit-without-quorum --faults partition --time 20s --rate 200 --seed 1";
   expect(await main([...run.split(" "), "--json", "--results", store])).toBe(1);
   const { directory } = JSON.parse(stdout) as { readonly directory: string };
-  await served({ hash: `#/run/${relative(store, directory)}` }, async ({ page, text, picture, flaws }) => {
+  await served({ hash: `#/run/${relative(store, directory)}` }, async ({ page, text, flaws }) => {
     const [, lost = ""] = /writes were lost:\s+([\d.]+) to /.exec(await text("Why this is a violation"))!;
     await page.waitForURL(/from=/);
     expect(await page.locator(".figures .bad").innerText()).toMatch(/^Lost writes\s+[1-9]/);
     expect(await flaws(".figures", "#timeline .rows", "#evidence li")).toEqual([]);
-    await picture("report", { height: 1560 });
 
     const bands = page.locator(".timeline > canvas").first();
     const pointAtFirstServer = async (): Promise<string> => {

@@ -29,7 +29,7 @@ export function nightStory(summary: NightSummary, directory: string): Story {
         `          reproduce: ${commandFor(failure)}`,
       ]),
       ...gone.map(({ property, where }) => `gone      ${property}, ${where}`),
-      ...coverage.never.map((words) => `not covered yet: ${words}`),
+      ...[...coverage.never, ...coverage.unplanned].map((words) => `not covered yet: ${words}`),
     ],
     outcome: verdict,
     about: `nightly ${plan}: ${headline(summary)}${endingSentence(summary)}`,
@@ -57,7 +57,7 @@ function briefLines({ failures, gone, coverage, jobs }: NightSummary): readonly 
   return [
     ...namesLine("holds", `${plural(holding.length, "job")}: `, names(holding)),
     ...namesLine("vacuous", "not tested by any job: ", names(untested)),
-    ...namesLine("skipped", "not covered yet: ", names(coverage.never)),
+    ...namesLine("skipped", "not covered yet: ", names([...coverage.never, ...coverage.unplanned])),
     ...namesLine("gone", "", named(gone)),
     ...causes
       .slice(0, causesMax)

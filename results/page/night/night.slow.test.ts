@@ -7,11 +7,7 @@ import { pageTests } from "../testing/index.ts";
 
 const { store, served, inlined, test } = pageTests();
 
-/** A picture for the README must not show hostile text. */
-const hostile =
-  process.env["ZABCHECK_PICTURES"] === undefined
-    ? `</script><script>document.title = "owned"</script>\u202Egnp`
-    : "";
+const hostile = `</script><script>document.title = "owned"</script>\u202Egnp`;
 const idOf = ({ directory }: WrittenNight): string => `nightly-release/${basename(directory)}`;
 
 /** Five nights: a defect that comes back, and one that the last night is the first to see. */
@@ -35,7 +31,7 @@ function writeNights(): WrittenNight {
 
 test("a night shows its matrix, what broke, what is new, and each cell's history", async () => {
   const night = writeNights();
-  await served({}, async ({ page, text, picture, flaws }) => {
+  await served({}, async ({ page, text, flaws }) => {
     await page.getByRole("link", { name: "the plan release" }).first().click();
     const all = await text("What failed");
     for (const words of [
@@ -47,7 +43,6 @@ test("a night shows its matrix, what broke, what is new, and each cell's history
     }
     expect(await page.locator(".badge.new").count()).toBe(2);
     expect(await flaws(".matrix", ".failure")).toEqual([]);
-    await picture("night");
     await page.getByText("Not covered so far").click();
     await text("The plan does not ask for the fault damage.");
     await page.getByRole("tab", { name: "What it exercised" }).click();

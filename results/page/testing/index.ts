@@ -40,11 +40,6 @@ export interface Seen {
   flaws(...evidence: readonly string[]): Promise<readonly string[]>;
   /** Opens another address of the page, such as "#/run/...". */
   go(hash: string): Promise<void>;
-  /**
-   * Writes the upper part of the page, as it is now, to `docs/<name>.png` for the README. It does so only if
-   * ZABCHECK_PICTURES is set.
-   */
-  picture(name: string, how?: { readonly height?: number }): Promise<void>;
 }
 
 /** Extra abilities for a test of the served page. */
@@ -135,15 +130,6 @@ export function pageTests(): PageTests {
         flaws: (...evidence) => flawsOf(page, evidence),
         async go(to) {
           await page.goto(url + to);
-        },
-        async picture(name, { height = 900 } = {}) {
-          if (process.env["ZABCHECK_PICTURES"] === undefined) return;
-          const before = page.viewportSize()!;
-          await page.setViewportSize({ ...before, height });
-          await page.evaluate("scrollTo(0, 0)");
-          const path = fileURLToPath(new URL(`../../../docs/${name}.png`, import.meta.url));
-          await page.screenshot({ path, animations: "disabled" });
-          await page.setViewportSize(before);
         },
       });
       expect(complaints).toEqual([]);

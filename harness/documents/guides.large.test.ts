@@ -1,0 +1,11 @@
+import { test } from "vitest";
+import { dockerForTests } from "../../clusters/testing/index.ts";
+import { follow } from "./testing/sessions.ts";
+
+const docker = await dockerForTests();
+
+test("the guide to locks finds the mistake that it describes", () => follow("docs/guides/lock.md", "large"));
+
+test.skipIf(docker.reason !== undefined)(docker.title("the guide to nights runs on real servers"), () =>
+  follow("docs/guides/nightly.md", "large"),
+);
