@@ -13,6 +13,7 @@ import { describeTally, openTrackRecord, talliesOf } from "../defects/track-reco
 import { exitWith, integerBetween, printJson, resultsOption, print } from "../terminal/command-line.ts";
 import { withInterruption } from "../terminal/interruption.ts";
 import { makeProgress } from "../terminal/progress.ts";
+import { fileLine, wrap } from "../terminal/story.ts";
 
 interface ReproduceFlags {
   readonly runs?: number;
@@ -66,7 +67,11 @@ async function reproduceCommand(name: string | undefined, flags: ReproduceFlags)
       reproduce(chosen, {
         ...{ results: flags.results, progress, signal, runs: flags.runs, only: flags.release?.split(",") },
         ...{ isControl: flags.control, trackRecord },
-        onResult: (line) => (isJson ? undefined : print(line)),
+        onResult(sentence, symptom) {
+          if (isJson) return;
+          for (const line of [...wrap("", sentence), ...symptom.flatMap((each) => wrap("  ", each, 3))])
+            print(line);
+        },
       }),
     progress.note,
   );
@@ -80,8 +85,8 @@ async function reproduceCommand(name: string | undefined, flags: ReproduceFlags)
       directory,
     });
   else {
-    print(`report: ${directory}/report.html`);
-    print(`for an issue: ${directory}/${defectFile}`);
+    print(fileLine("report", `${directory}/report.html`));
+    print(fileLine("issue", `${directory}/${defectFile}`));
     print(manifest.report?.headline ?? "");
   }
   exitWith(manifest.outcome ?? "unknown");
@@ -101,14 +106,15 @@ function linesOf(defect: Defect): readonly string[] {
   const own = reproductions.filter((each) => each.defect === defect);
   if (own.length === 0) return [];
   return [
-    `${defect.id}  ${defect.summary}`,
+    defect.id,
+    ...wrap("    ", defect.summary),
     ...(isServerDefect(defect) ? [`    loses ${defect.loses}; ${describeFix(asIssue(defect))}`] : []),
     ...own.flatMap((chosen) => {
       const how = chosen.reproduction.steps === "from the model" ? "  (the model's counterexample)" : "";
       const tallies = talliesOf(chosen).map((tally) => describeTally(chosen, tally));
       return [
         `    zabcheck reproduce ${chosen.name}${how}`,
-        ...(tallies.length === 0 ? ["not measured yet"] : tallies).map((line) => `        ${line}`),
+        ...(tallies.length === 0 ? ["not measured yet"] : tallies).flatMap((line) => wrap("        ", line)),
       ];
     }),
   ];

@@ -61,7 +61,7 @@ export interface ReproduceOptions extends Pick<RunEnvironment, "results" | "prog
   /** Receives each series as soon as it has ended. */
   readonly trackRecord?: TrackRecorder | undefined;
   /** Receives a sentence on each release, and the symptom, as soon as its runs have ended. */
-  readonly onResult: (line: string) => void;
+  readonly onResult: (sentence: string, symptom: readonly string[]) => void;
 }
 
 /** Real servers do not behave the same every time. */
@@ -90,11 +90,7 @@ export async function reproduce(
     const result = await tryOn(chosen, side, own, options);
     if (result.runs === 0) break;
     results.push(result);
-    for (const line of [
-      describeResult(chosen, result),
-      ...(result.excerpt?.symptom ?? []).map((each) => `  ${each}`),
-    ])
-      options.onResult(line);
+    options.onResult(describeResult(chosen, result), result.excerpt?.symptom ?? []);
   }
   const verdicts = results.map((result) => judgeResult(chosen, result, options.runs));
   const command = [

@@ -24,6 +24,7 @@ export const sessionReturns: ServerDefect = {
       breaks: "WritesKeepOrder",
       states: 13,
       bounds: { connections: 3, crashes: 0, departures: 0 },
+      large: "repaired",
     },
   ],
   symptoms: ["applies a write of a session that has returned"],
@@ -42,7 +43,10 @@ export const sessionReturns: ServerDefect = {
         // Apache's client leaves A when it gets no answer, and writes through B.
         { decisive: ["hold REQUEST from A to L"] },
         "wait for REQUEST from A to L",
-        "wait for REVALIDATE from B to L or 12s",
+        // It does so after 8 s. Any other message lets the next step forget the clients that have moved before.
+        "wait 7s",
+        "wait for COMMIT from L to B or 500ms",
+        "wait for REVALIDATE from B to L or 5s",
         "wait 2s",
         // It comes back when B fails. That takes it up to two seconds.
         "reset B",
