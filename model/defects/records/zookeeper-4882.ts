@@ -46,6 +46,35 @@ export const zookeeper4882: ServerDefect = {
   ],
   reproductions: [
     {
+      affected: ["3.9.6"],
+      shows: [lostByQuorum, { logs: /Severe unrecoverable error, from thread : SyncThread/ }],
+      steps: [
+        "wait until quiet",
+        // A applies the committed write before it has logged it.
+        "break at SyncRequestProcessor.run before append on A",
+        "break at CommitProcessor.run after processWrite on A",
+        "write at L",
+        "wait for answer 1",
+        "wait for break",
+        "reset B",
+        "wait until B is down",
+        {
+          decisive: ["fail FileTxnLog.append on A with IOException", "continue"],
+          otherwise: ["continue", "reset A", "wait until L is down", "undo reset A"],
+        },
+        // A gets the next epoch with the write only in its memory. With that epoch it leads B.
+        "wait for UPTODATE from all to all",
+        "kill A",
+        "reset L",
+        "undo reset B",
+        "start A",
+        "wait until A serves",
+        "undo reset L",
+        "end",
+      ],
+    },
+    {
+      name: "disk-full",
       shows: { namedBy: "known-defect" },
       loses: "a server",
       affected: ["3.9.5"],
