@@ -60,7 +60,8 @@ interface Shown {
 }
 
 async function barProgress(stream: NodeJS.WriteStream): Promise<Progress> {
-  const { SingleBar, Format } = await import("cli-progress");
+  // Node does not find every name that this CommonJS module exports.
+  const { SingleBar, Format } = (await import("cli-progress")).default;
   const bar = new SingleBar({
     stream,
     format: (options, { progress }, { stage, isKnown, rest, text }: Shown) =>

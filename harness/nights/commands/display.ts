@@ -53,7 +53,7 @@ async function barDisplay(
   already: number,
   stream: NodeJS.WriteStream,
 ): Promise<Display> {
-  const { MultiBar } = await import("cli-progress");
+  const { MultiBar } = (await import("cli-progress")).default;
   const bars = new MultiBar({
     stream,
     format: "{bar} {percentage}%  {text}",
