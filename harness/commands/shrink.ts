@@ -19,6 +19,7 @@ import {
 import { withInterruption } from "../terminal/interruption.ts";
 import { hintOfNames } from "../terminal/names.ts";
 import { type Progress, makeProgress } from "../terminal/progress.ts";
+import { commandOf, fileLine, shortPath } from "../terminal/story.ts";
 import { briefVerdictLines } from "../terminal/brief-verdicts.ts";
 
 /** The options of `zabcheck shrink`. */
@@ -181,10 +182,12 @@ async function report(
   } else {
     for (const line of briefVerdictLines(verdicts)) print(line);
     print("");
-    print(`shrunk from ${sizeOf(before)} to ${sizeOf(found.candidate)}; ${property} still fails`);
+    print(`shrunk from ${sizeOf(before)}`);
+    print(`         to ${sizeOf(found.candidate)}`);
     print(`${runs} runs; ${ending}`);
-    print(`report: ${page ?? ""}`);
-    print(`again:  ${found.directory.manifest.command}`);
+    print(`${outcome}: ${property} still fails`);
+    if (page !== undefined) print(fileLine("report", page));
+    print(`again:  ${commandOf("replay", shortPath(found.directory.path))}`);
   }
   exitWith(outcome);
 }

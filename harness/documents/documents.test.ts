@@ -89,6 +89,12 @@ test("zabcheck accepts every command in the documents", async () => {
   await expect(parse(["run", "register", "--falts", "kill"])).rejects.toThrow("unknown option");
 });
 
+test("every find in the README can be reproduced by its name", () => {
+  const names = [...read("README.md").matchAll(/\| `([\w-]+)` +\|$/gm)].map(([, name]) => name);
+  expect(names.length).toBeGreaterThan(3);
+  expect(reproductions.map(({ name }) => name)).toEqual(expect.arrayContaining(names));
+});
+
 test("of the two histories in their page, one holds and the other does not", () => {
   const verdicts = [...read("docs/histories.md").matchAll(/```\n(\{"format"[^]*?)```/g)].map(([, text]) => {
     const decoder = new HistoryDecoder({ file: "histories.md" });

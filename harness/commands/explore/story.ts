@@ -41,8 +41,9 @@ export interface ToldExploration {
   readonly choice: DefectChoice | undefined;
 }
 
-/** The number of steps that are shown of a longer path. */
-const stepsMax = 14;
+/** A path with gaps is hard to follow, so it is shown whole up to this many steps. Of a longer one, the last few are shown. */
+const stepsMax = 20;
+const lastSteps = 14;
 
 /** What an exploration tells at its end. */
 export function explorationStory(told: ToldExploration): Story {
@@ -149,7 +150,8 @@ function briefPath(path: Counterexample, { model, shown, wantsValues }: ToldExpl
   const all = pathLines(path, sentences, { ...shown, isCompact: !wantsValues });
   // The steps of a loop, and those that show a trap, are the point of a path.
   const leading = path.loop?.at ?? Math.min(path.steps.length, path.length - 1);
-  const left = wantsValues ? 0 : Math.min(path.steps.length - stepsMax, leading - 1);
+  const isWhole = wantsValues || path.steps.length <= stepsMax;
+  const left = isWhole ? 0 : Math.min(path.steps.length - lastSteps, leading - 1);
   const lineOf = (step: number): number => all.findIndex((line) => line.trimStart().startsWith(`${step}. `));
   const lines =
     left < 2
