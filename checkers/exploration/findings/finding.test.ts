@@ -1,16 +1,16 @@
 import { expect, it } from "vitest";
 import { dieHard, twoPhaseCommit } from "../../../model/examples/index.ts";
-import type { ModelDefinition, Parameters } from "../../../model/index.ts";
+import { type ModelDefinition, successors } from "../../../model/index.ts";
 import { leaderElectionModel } from "../../../model/recipes/index.ts";
 import { zabModel } from "../../../model/zab/index.ts";
 import { zookeeperModel } from "../../../model/zookeeper/index.ts";
 import { buildModel, explore } from "../explore.ts";
-import { findingOf } from "../index.ts";
+import { encodeValue, findingOf, pathOf, type PathStep, showValue } from "../index.ts";
 import { detailsOf, type PathDetails } from "./path-details.ts";
 
 async function detailsFor(
   definition: ModelDefinition,
-  choice: { readonly variant?: string; readonly parameters?: Parameters },
+  choice: { readonly variant?: string },
 ): Promise<PathDetails> {
   const { counterexample } = await explore(definition, choice);
   return detailsOf(buildModel(definition, choice), counterexample!);
@@ -37,9 +37,23 @@ it("names the znode that blocks an election, from the step that creates it", asy
   });
 });
 
-it("shows the write that ZOOKEEPER-4925 leaves out as lost", { timeout: 60_000 }, async () => {
-  const parameters = { release: "3.9.3", with: "1653,1549" };
-  const { finding, pictures, steps } = await detailsFor(zookeeperModel, { parameters });
+/** The shortest path to ZOOKEEPER-4925. To explore it again would take seconds. */
+const pathTo4925 = `Propose s1, Crash s1, Elect s1 s2, SyncWithLeader s2 s1, SyncWithLeader s2 s1,
+  SyncWithLeader s2 s1, SyncWithLeader s2 s1, Depart s1, Elect s2 s3, SyncWithLeader s3 s2,
+  SyncWithLeader s3 s2, ProcessAck s2 s3, SyncWithLeader s3 s2, Propose s2,
+  ProcessPacket s3 s2, SyncRequestProcessor s3, ProcessAck s2 s3, ProcessPacket s3 s2`;
+
+it("shows the write that ZOOKEEPER-4925 leaves out as lost", () => {
+  const model = buildModel(zookeeperModel, { parameters: { release: "3.9.3", with: "1653,1549" } });
+  const taken: PathStep[] = [];
+  for (const call of pathTo4925.split(/,\s+/)) {
+    const { action, parameters, state } = successors(model, taken.at(-1)?.state ?? model.initial[0]).find(
+      (each) =>
+        [each.action, ...each.parameters.map((value) => showValue(encodeValue(value)))].join(" ") === call,
+    )!;
+    taken.push({ action: model.actions.find(({ name }) => name === action)!, parameters, state });
+  }
+  const { finding, pictures, steps } = detailsOf(model, pathOf(model, model.initial[0], taken));
   expect(steps.flatMap(({ explanation }) => explanation?.split(". ")[1] ?? [])).toEqual([
     "It applies 1:2 without adding that to its DIFF cache",
     "This DIFF leaves out 1:2, which s3 lacks",
