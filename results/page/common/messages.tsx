@@ -19,7 +19,7 @@ export function Messages({ messages }: { readonly messages: readonly ServerMessa
   const height = headHeight + rowHeight * (messages.length + 0.5);
   const x = (lane: string): number => timeWidth + laneWidth * (lanes.indexOf(lane) + 0.5);
   return (
-    <div class="scroll">
+    <div class="scroll" tabIndex={0}>
       <svg class="messages" width={width} height={height} role="img" aria-label="messages between servers">
         <defs>
           <marker

@@ -83,7 +83,7 @@ function Differences({ left, right }: { readonly left: State; readonly right: St
   return (
     <>
       <h3>Where the two states differ</h3>
-      <div class="scroll">
+      <div class="scroll" tabIndex={0}>
         <table class="changes">
           <tbody>
             {different.map((name) => (

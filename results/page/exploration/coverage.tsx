@@ -46,7 +46,7 @@ export function Coverage({
   return (
     <section id="coverage">
       <h2>Coverage</h2>
-      <div class="scroll">
+      <div class="scroll" tabIndex={0}>
         <table class="coverage">
           <thead>
             <tr>

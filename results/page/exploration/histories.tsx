@@ -12,7 +12,7 @@ export function Histories({ histories }: { readonly histories: readonly KeptHist
           ? `A history that breaks ${property}`
           : `A history that shows ${anomaly ?? "an anomaly"}`}
       </h2>
-      <div class="scroll">
+      <div class="scroll" tabIndex={0}>
         <table>
           <thead>
             <tr>

@@ -25,7 +25,7 @@ function Effects({ cells }: { readonly cells: readonly CoverageCell[] }): Compon
   return (
     <>
       <h3>Faults with an effect, of those applied</h3>
-      <div class="scroll">
+      <div class="scroll" tabIndex={0}>
         <table class="effects">
           <thead>
             <tr>
@@ -88,7 +88,7 @@ function Experiences({ figures }: { readonly figures: readonly CoverageFigures[]
   return (
     <>
       <h3>What servers and clients experienced</h3>
-      <div class="scroll">
+      <div class="scroll" tabIndex={0}>
         <table>
           <thead>
             <tr>

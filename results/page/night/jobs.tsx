@@ -17,7 +17,7 @@ export function Jobs({
   const rank = ({ state, result }: ShownJob): number =>
     state === "running" ? -1 : result === null ? byWeight.length : byWeight.indexOf(result.verdict);
   return (
-    <div class="scroll">
+    <div class="scroll" tabIndex={0}>
       <table>
         <thead>
           <tr>

@@ -53,7 +53,7 @@ function Table({
 }): ComponentChild {
   const hasFaults = rows.some(({ faults }) => faults !== "");
   return (
-    <div class="scroll">
+    <div class="scroll" tabIndex={0}>
       <table class="matrix">
         <thead>
           <tr>

@@ -20,6 +20,8 @@ const colourOfOutcome = { ok: "var(--follows)", fail: "var(--fail)", info: "var(
 
 /** While the window moves, the charts are drawn this often. */
 const everyMs = 120;
+/** The charts of a larger history would cost frames. They wait until the window has rested this long. */
+const [operationsMax, restMs] = [100_000, 400];
 
 /** Latency and rate of the operations that pass the filters, on the same time axis as the timeline above. */
 export function Charts({ history, lanes, window, shades }: TimelineView): ComponentChild {
@@ -34,7 +36,11 @@ export function Charts({ history, lanes, window, shades }: TimelineView): Compon
       const frame = { width: element.clientWidth, window, shades };
       element.replaceChildren(latencyChart(bins, frame), rateChart(bins, frame));
     };
-    const later = (): void => void (timer ||= setTimeout(draw, everyMs) as unknown as number);
+    const isLarge = history.operations.count > operationsMax;
+    const later = (): void => {
+      if (isLarge) clearTimeout(timer);
+      if (isLarge || timer === 0) timer = setTimeout(draw, isLarge ? restMs : everyMs) as unknown as number;
+    };
     draw();
     const end = window.follow(later);
     const sizes = new ResizeObserver(later);

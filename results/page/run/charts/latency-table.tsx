@@ -20,7 +20,7 @@ export function LatencyTable({ history }: { readonly history: History }): Compon
 function Table({ history }: { readonly history: History }): ComponentChild {
   const rows = useMemo(() => latenciesOf(history), [history]);
   return (
-    <div class="scroll">
+    <div class="scroll" tabIndex={0}>
       <table>
         <thead>
           <tr>

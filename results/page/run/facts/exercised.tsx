@@ -51,7 +51,7 @@ function figuresOf(evidence: RunEvidence): readonly (readonly [string, number | 
 
 function Faults({ faults }: { readonly faults: readonly FaultEvidence[] }): ComponentChild {
   return (
-    <div class="scroll tall">
+    <div class="scroll tall" tabIndex={0}>
       <table>
         <thead>
           <tr>

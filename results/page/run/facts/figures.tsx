@@ -41,7 +41,7 @@ export function Figures({
   return (
     <dl class="figures">
       <Figure name="Lost writes" value={lost === undefined ? undefined : count(lost)} isBad={(lost ?? 0) > 0}>
-        {lost === undefined ? "not counted" : `${count(checked)} acknowledged`}
+        {lost === undefined ? "not counted" : `acknowledged: ${count(checked)}`}
       </Figure>
       <Figure name="Longest outage" value={gap && duration(gap.ms)}>
         {gap === undefined
@@ -52,7 +52,7 @@ export function Figures({
         {applied === undefined
           ? "not known"
           : idle > 0
-            ? `${idle} without a visible effect`
+            ? `without a visible effect: ${idle}`
             : families.join(", ") || "none was applied"}
       </Figure>
       <Figure name="Latency, p99" value={hasLatencies ? quantile(0.99) : undefined}>

@@ -33,7 +33,7 @@ export function Table({
       <summary>
         <b>{name}</b> <Data text={summary} max={400} />
       </summary>
-      <div class="scroll tall">
+      <div class="scroll tall" tabIndex={0}>
         <table>
           <thead>
             <tr>

@@ -14,7 +14,7 @@ export function BandList(scene: TimelineView): ComponentChild {
   return (
     <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
       <summary>Faults, servers and messages in view, as text</summary>
-      <div class="scroll mono">
+      <div class="scroll mono" tabIndex={0}>
         {lines.slice(0, linesMax).map((line, at) => (
           <div key={at}>
             <Data text={line} />

@@ -27,7 +27,7 @@ export function Znodes({
       <span class="note">
         {count(found.length)} znodes{found.length > rowsMax ? `, the first ${rowsMax} are shown` : ""}
       </span>
-      <div class="scroll tall">
+      <div class="scroll tall" tabIndex={0}>
         <table>
           <thead>
             <tr>
@@ -92,7 +92,7 @@ export function Differences({
 }): ComponentChild {
   if (differences.length === 0) return <p>The znodes are the same at both.</p>;
   return (
-    <div class="scroll tall">
+    <div class="scroll tall" tabIndex={0}>
       <table>
         <thead>
           <tr>
@@ -151,7 +151,7 @@ export function Sessions({
     <Data text={[...new Set(paths)].sort().join("\n")} />
   );
   return (
-    <div class="scroll tall">
+    <div class="scroll tall" tabIndex={0}>
       <table>
         <thead>
           <tr>
