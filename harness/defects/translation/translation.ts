@@ -366,6 +366,9 @@ class Translator {
     }
     this.#say(step.releaseAll);
     for (const server of this.#letters.keys()) this.#bringBack(server);
+    // A run in which no client gets an answer has tested nothing.
+    if (!this.#steps.some((each) => each.do === "await answer"))
+      this.#say({ do: "read", server: "leader" }, step.awaitAnswer(++this.#operations));
     this.#say(step.end);
   }
 }
