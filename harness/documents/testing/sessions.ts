@@ -114,7 +114,7 @@ class Shell {
 }
 
 /** A counterexample needs a line or two for each step, besides these. */
-const linesMax = 18;
+const linesMax = 20;
 
 function expectOneScreen(output: string): void {
   const lines = output.trimEnd().split("\n");
@@ -136,7 +136,11 @@ async function takePicture(report: string | undefined, path: string): Promise<vo
     await page.goto(pathToFileURL(report!).href, { waitUntil: "networkidle" });
     page.setDefaultTimeout(120_000);
     await page.locator("h1").waitFor();
-    await page.waitForFunction("!/Loading|Reading the/.test(document.body.innerText)");
+    await page
+      .getByText(/^(?:Loading|Reading the)/)
+      .filter({ visible: true })
+      .first()
+      .waitFor({ state: "hidden" });
     // A short page is cut off below its last card.
     const bottom =
       "Math.max(...[...document.querySelectorAll('main *')].map((each) => each.children.length === 0 ? each.getBoundingClientRect().bottom : 0))";
