@@ -141,6 +141,8 @@ async function takePicture(report: string | undefined, path: string): Promise<vo
       .filter({ visible: true })
       .first()
       .waitFor({ state: "hidden" });
+    // The servers' roles are read in the background, and the page gives no sign when they are drawn.
+    await page.waitForTimeout(8000);
     // A short page is cut off below its last card.
     const bottom =
       "Math.max(...[...document.querySelectorAll('main *')].map((each) => each.children.length === 0 ? each.getBoundingClientRect().bottom : 0))";
