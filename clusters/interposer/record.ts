@@ -6,10 +6,13 @@ import { LineBuffer } from "./lines.ts";
 const chunkBytes = 4 << 20;
 
 /**
- * Reads the record of a run's messages, without pings and forwarded requests, which say nothing about the protocol's
- * state. A last line that was cut off by a kill is left out. Throws InputError for any other line that is not a message.
+ * Reads the record of a run's messages, by default without pings and forwarded requests, which say nothing about the
+ * protocol's state. A last line that was cut off by a kill is left out. Throws InputError for any other line that is not a message.
  */
-export function readMessageRecord(path: string): readonly MessageEvent[] {
+export function readMessageRecord(
+  path: string,
+  skipped: readonly MessageEvent["type"][] = ["PING", "REQUEST"],
+): readonly MessageEvent[] {
   const events: MessageEvent[] = [];
   const file = openSync(path, "r");
   try {
@@ -17,7 +20,7 @@ export function readMessageRecord(path: string): readonly MessageEvent[] {
     const [decoder, lines] = [new StringDecoder("utf8"), new LineBuffer()];
     for (let count = readSync(file, bytes); count > 0; count = readSync(file, bytes)) {
       for (const event of readMessages(lines.add(decoder.write(bytes.subarray(0, count))))) {
-        if (event.type !== "PING" && event.type !== "REQUEST") events.push(event);
+        if (!skipped.includes(event.type)) events.push(event);
       }
     }
   } finally {

@@ -30,8 +30,11 @@ test("a timeline has the steps between the messages, and no pings", () => {
 });
 
 test("a timeline says how much of a long broadcast it leaves out", () => {
+  const late = { ...sent(1500, "PROPOSAL", "100000008"), position: 7 };
   const commits = Array.from({ length: 200 }, (_, i) => sent(2000 + i, "COMMIT", "100000009"));
   expect(
-    timelineOf([], [sent(1000, "DIFF", "100000007"), ...commits], letters).map(({ text }) => text),
-  ).toEqual(["DIFF 1:7", "(left out: 200 messages of the broadcast)"]);
+    timelineOf([], [{ ...late, timeMs: 1000, action: "hold" }, late, ...commits], letters).map(
+      ({ text }) => text,
+    ),
+  ).toEqual(["PROPOSAL 1:8 (held), PROPOSAL 1:8", "(left out: 200 messages of the broadcast)"]);
 });

@@ -26,7 +26,7 @@ export async function excerptOf(
 ): Promise<RunExcerpt> {
   const { messagesZeroMs = 0, stoppedNs = Infinity, cluster } = manifest;
   const [record, folder] = [join(directory, runFiles.messages), join(directory, runFiles.servers)];
-  const messages = (existsSync(record) ? readMessageRecord(record) : [])
+  const messages = (existsSync(record) ? readMessageRecord(record, ["PING"]) : [])
     .map((message) => ({ ...message, timeMs: message.timeMs - messagesZeroMs }))
     .toSorted((one, other) => one.timeMs - other.timeMs);
   const steps = stepsIn((await readHistory(history, "zabcheck")).events);
@@ -76,7 +76,10 @@ export function timelineOf(
 ): readonly TimelineEntry[] {
   const nameOf = (server: number): string => letters.get(`server-${server}`) ?? `server-${server}`;
   const told = messages.filter(({ port, type }) => port === 2888 && type !== undefined && type !== "PING");
-  const shown = told.length <= messagesMax ? told : told.filter((each) => !isBroadcast(each));
+  const keyOf = ({ link, from, position }: MessageEvent): string => `${link} ${from} ${position}`;
+  const held = new Set(told.filter(({ action }) => action !== "pass").map(keyOf));
+  const shown =
+    told.length <= messagesMax ? told : told.filter((each) => held.has(keyOf(each)) || !isBroadcast(each));
   const entries = shown.map((message): TimelineEntry => ({
     seconds: message.timeMs / 1000,
     link: `${nameOf(message.from)} → ${nameOf(message.to)}`,
@@ -98,11 +101,11 @@ export function timelineOf(
   return notes.length === 0 ? kept : [...kept, { seconds, text: `(left out: ${notes.join(", and ")})` }];
 }
 
-/** True for the messages of ordinary writes and sessions, unless a step has interfered with them. */
-function isBroadcast({ type, action, zxid = "0" }: MessageEvent): boolean {
+/** True for the messages of ordinary writes. */
+function isBroadcast({ type, zxid = "0" }: MessageEvent): boolean {
   const isOfNewLeader = type === "ACK" && counterOf(Number.parseInt(zxid, 16)) === 0;
-  const types = ["REQUEST", "PROPOSAL", "ACK", "COMMIT", "INFORM", "REVALIDATE", "SYNC"];
-  return action === "pass" && types.includes(type ?? "") && !isOfNewLeader;
+  const types = ["REQUEST", "PROPOSAL", "ACK", "COMMIT", "INFORM", "SYNC"];
+  return types.includes(type ?? "") && !isOfNewLeader;
 }
 
 function describeMessage({ type, action, zxid }: MessageEvent): string {
