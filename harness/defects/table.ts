@@ -71,10 +71,15 @@ export function rowOf(defect: ServerDefect, release?: string): DefectRow {
   };
 }
 
-function groundOf({ fixedIn, seenOn, explorations }: ServerDefect): NonNullable<DefectRow["suspectedFrom"]> {
+function groundOf({
+  id,
+  fixedIn,
+  seenOn,
+  explorations,
+}: ServerDefect): NonNullable<DefectRow["suspectedFrom"]> {
   if (fixedIn.length > 0) return "its fix";
   if (seenOn !== undefined) return "a single run";
-  return explorations === undefined ? "its issue" : "the model";
+  return explorations === undefined && id.startsWith("ZOOKEEPER-") ? "its issue" : "the model";
 }
 
 /** Measured rows before suspicions; then the worst loss first. */

@@ -42,7 +42,7 @@ test("--defect takes a release that has it, and its bounds unless others are giv
 test("refuses a defect that the model lacks, and a fix that the release has", () => {
   expect(() => choose({}, { defect: "4924" })).toThrow("unknown defect '4924'");
   expect(() => choose({}, { defect: "optimized-watches" })).toThrow(
-    "the model does not have optimized-watches",
+    "the model has no bounds for optimized-watches",
   );
   expect(() => choose({ release: "3.9.4", with: "4925" })).toThrow("has the fix of ZOOKEEPER-4925 already");
 });
@@ -56,7 +56,7 @@ test("an answer names the defects that it has not shown", () => {
     );
   };
   expect(told(undefined)).toMatch(/lie outside what was explored.*\n {2}acknowledged writes: 4925, kept-ack/);
-  expect(told(undefined)).toMatch(/not in the model.*optimized-watches/s);
+  expect(told(undefined)).toMatch(/without --defect.*optimized-watches/s);
   expect(told(["ZOOKEEPER-4925"])).not.toContain("4925");
   expect(told(["ZOOKEEPER-4925"])).toContain("zabcheck explore zookeeper --release 3.9.3 --defect kept-ack");
 });

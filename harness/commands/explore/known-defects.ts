@@ -92,7 +92,7 @@ function modelled(name: string): ServerDefect {
   if (defect === undefined)
     throw new InputError(`--defect: unknown defect '${name}'`, hintOfNames(shortId(name), names));
   throw new InputError(
-    `--defect: the model does not have ${defect.id}`,
+    `--defect: the model has no bounds for ${defect.id}`,
     defect.reproductions === undefined
       ? "see docs/defects.md"
       : `real servers show it: zabcheck reproduce ${shortId(defect.id)}`,
@@ -150,7 +150,7 @@ export function defectLines(choice: DefectChoice, result: ExplorationResult): re
     }),
     ...(outside.length === 0
       ? []
-      : wrapList("  not in the model (see zabcheck defects): ", namesOf(outside))),
+      : wrapList("  without --defect (see zabcheck defects): ", namesOf(outside))),
     ...inModel
       .slice(0, 1)
       .flatMap(({ id }) =>
