@@ -18,6 +18,7 @@ export const zookeeper2355: ServerDefect = {
   reproductions: [
     {
       shows: { violates: "final-agreement" },
+      loses: "agreement",
       affected: ["3.4.10"],
       unaffected: ["3.4.11"],
       steps: "from the model",
