@@ -1,7 +1,7 @@
 import { type DefectRow, type Upgrade, evidenceOfRow } from "./table.ts";
 
 /** With the indentation and the gaps, a line has 100 characters. */
-const widths = [17, 19, 38, 18];
+const widths = [18, 19, 37, 18];
 
 /** What `zabcheck defects RELEASE` prints. */
 export function releaseLines(release: string, rows: readonly DefectRow[]): readonly string[] {
