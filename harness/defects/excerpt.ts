@@ -11,7 +11,7 @@ import {
   faultEvents,
   formatZxid,
 } from "../../model/index.ts";
-import { type FinalDisk, type RunExcerpt, type TimelineEntry, runFiles } from "../../results/index.ts";
+import { type FinalDisk, type RunExcerpt, type ExcerptEntry, runFiles } from "../../results/index.ts";
 import type { RunResult } from "../run/run.ts";
 
 /** With more messages than this, a reader is better off without those of the broadcast. */
@@ -48,7 +48,7 @@ export async function excerptOf(
 }
 
 /** The steps that did something. The messages show what the others waited for. */
-function stepsIn(events: readonly Event[]): readonly TimelineEntry[] {
+function stepsIn(events: readonly Event[]): readonly ExcerptEntry[] {
   const begun = new Set<number>();
   return faultEvents(events).flatMap(({ id, plan, time }) => {
     const text = plan?.["step"];
@@ -70,22 +70,22 @@ function lettersOf(servers: readonly string[], before: readonly MessageEvent[]):
 
 /** Merges steps and messages. Messages that follow each other on one link share an entry. Exported for tests. */
 export function timelineOf(
-  steps: readonly TimelineEntry[],
+  steps: readonly ExcerptEntry[],
   messages: readonly MessageEvent[],
   letters: ReadonlyMap<string, string>,
-): readonly TimelineEntry[] {
+): readonly ExcerptEntry[] {
   const nameOf = (server: number): string => letters.get(`server-${server}`) ?? `server-${server}`;
   const told = messages.filter(({ port, type }) => port === 2888 && type !== undefined && type !== "PING");
   const keyOf = ({ link, from, position }: MessageEvent): string => `${link} ${from} ${position}`;
   const held = new Set(told.filter(({ action }) => action !== "pass").map(keyOf));
   const shown =
     told.length <= messagesMax ? told : told.filter((each) => held.has(keyOf(each)) || !isBroadcast(each));
-  const entries = shown.map((message): TimelineEntry => ({
+  const entries = shown.map((message): ExcerptEntry => ({
     seconds: message.timeMs / 1000,
     link: `${nameOf(message.from)} → ${nameOf(message.to)}`,
     text: describeMessage(message),
   }));
-  const merged: TimelineEntry[] = [];
+  const merged: ExcerptEntry[] = [];
   for (const entry of [...steps, ...entries].toSorted((one, other) => one.seconds - other.seconds)) {
     const last = merged.at(-1);
     if (last?.link !== undefined && last.link === entry.link)

@@ -1,12 +1,17 @@
 import { describeFix } from "../../checkers/index.ts";
 import { type Defect, asIssue, isServerDefect } from "../../model/index.ts";
-import { type DefectReport, type Finding, type RunExcerpt, defectMarkdown } from "../../results/index.ts";
+import {
+  type DefectReport,
+  type DefectFinding,
+  type RunExcerpt,
+  defectMarkdown,
+} from "../../results/index.ts";
 import * as written from "./findings/index.ts";
 import { type NamedReproduction, decisiveOf, findReproduction, reproductions } from "./reproductions.ts";
 import type { DefectRow } from "./table.ts";
 import { describeTally, readTrackRecord, talliesOf } from "./track-record.ts";
 
-export const findings: readonly Finding[] = Object.values(written);
+export const findings: readonly DefectFinding[] = Object.values(written);
 
 /** How the runs of one side went. */
 export interface SideResult {
@@ -41,14 +46,14 @@ export function headlineOfSides({ reproduction }: NamedReproduction, sides: read
 }
 
 /** What was seen, now or according to the track record. */
-export interface Seen extends Pick<DefectReport, "headline" | "command" | "measured"> {
+export interface ReproductionSeen extends Pick<DefectReport, "headline" | "command" | "measured"> {
   /** Those that were taken, where the model has chosen them. */
   readonly steps?: readonly string[] | undefined;
   readonly excerpt?: RunExcerpt | undefined;
 }
 
 /** Combines what was seen with what the defect's record and its finding say. */
-export function reportOf({ defect, reproduction }: NamedReproduction, seen: Seen): DefectReport {
+export function reportOf({ defect, reproduction }: NamedReproduction, seen: ReproductionSeen): DefectReport {
   const { headline, command, measured, excerpt } = seen;
   const finding = findings.find(({ id }) => id === defect.id);
   const steps =
@@ -58,8 +63,19 @@ export function reportOf({ defect, reproduction }: NamedReproduction, seen: Seen
         )
       : (seen.steps ?? []);
   const options = { ...reproduction.run, ...reproduction.decisiveOptions };
+  const injected = steps
+    .filter((step) => /^(break|fail) /.test(step))
+    .map((step) => `\`${step.replace("  (decisive)", "")}\``);
   const facts = [
     ...factsOf(defect, reproduction.loses, finding),
+    ...(injected.length === 0
+      ? []
+      : [
+          [
+            "Injected",
+            `${injected.join(", ")}. Byteman stops the thread or raises the error there; the jars are unmodified.`,
+          ] as const,
+        ]),
     ...(Object.keys(options).length === 0
       ? []
       : [["Options of the run", `\`${JSON.stringify(options)}\``] as const]),
@@ -74,7 +90,7 @@ export function reportOf({ defect, reproduction }: NamedReproduction, seen: Seen
 function factsOf(
   defect: Defect,
   loses: string | undefined,
-  finding: Finding | undefined,
+  finding: DefectFinding | undefined,
 ): DefectReport["facts"] {
   if (!isServerDefect(defect)) return [["Product", defect.product]];
   const since =

@@ -82,7 +82,7 @@ export function recipeOf(reproduction: Reproduction, isControl: boolean): string
 }
 
 /** The sum of all series with one release or setting, and the day and the commit of the last one. */
-export interface Tally extends Pick<Series, "date" | "commit" | "on" | "runs" | "shown"> {
+export interface RunTally extends Pick<Series, "date" | "commit" | "on" | "runs" | "shown"> {
   readonly isControl: boolean;
   readonly unfinished: number;
 }
@@ -91,8 +91,8 @@ export interface Tally extends Pick<Series, "date" | "commit" | "on" | "runs" | 
 export function talliesOf(
   { name, reproduction }: NamedReproduction,
   { series }: TrackRecord = readTrackRecord(name),
-): readonly Tally[] {
-  const tallies = new Map<string, Tally>();
+): readonly RunTally[] {
+  const tallies = new Map<string, RunTally>();
   for (const { date, commit, on, isControl = false, recipe, runs, shown, unfinished = 0 } of series) {
     if (recipe !== recipeOf(reproduction, isControl)) continue;
     const key = `${on} ${isControl}`;
@@ -106,7 +106,7 @@ export function talliesOf(
 }
 
 /** "9 of 10 runs on 3.9.6 (2026-12-26, a8d7874)". */
-export function describeTally({ reproduction }: NamedReproduction, tally: Tally): string {
+export function describeTally({ reproduction }: NamedReproduction, tally: RunTally): string {
   const { on, isControl, shown, runs, unfinished, date, commit } = tally;
   const without = isControl ? ` without ${decisiveOf(reproduction)}` : "";
   const stopped = unfinished === 0 ? "" : `, of which ${unfinished} did not get to the end`;

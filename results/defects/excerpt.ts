@@ -7,12 +7,12 @@ export interface RunExcerpt {
   /** One sentence for each sign of the defect. */
   readonly symptom: readonly string[];
   /** The steps and the messages between the servers, in order of time. */
-  readonly timeline: readonly TimelineEntry[];
+  readonly timeline: readonly ExcerptEntry[];
   /** What each server has on its disk at the end. */
   readonly servers: readonly FinalDisk[];
 }
 
-export interface TimelineEntry {
+export interface ExcerptEntry {
   /** Since the start of the workload. */
   readonly seconds: number;
   /** "L → A" for messages; absent for a step. */

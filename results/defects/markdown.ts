@@ -1,7 +1,7 @@
 import type { RunExcerpt } from "./excerpt.ts";
 import { markdownTable } from "./markdown-table.ts";
 import { diskRows, legend, numberedLines, placeOf, timelineLines } from "./parts.ts";
-import type { DefectReport, Finding } from "./report.ts";
+import type { DefectReport, DefectFinding } from "./report.ts";
 
 /** The name of that report in the directory of a reproduction. */
 export const defectFile = "defect.md";
@@ -25,7 +25,7 @@ export function defectMarkdown(report: DefectReport): string {
     .concat("\n");
 }
 
-function explanation({ story, code, fix, likelihood }: Finding): readonly string[] {
+function explanation({ story, code, fix, likelihood }: DefectFinding): readonly string[] {
   return [
     "## What happens",
     story.map((line, i) => `${i + 1}. ${line}`).join("\n"),

@@ -2,7 +2,7 @@ import { z } from "zod";
 import { type RunExcerpt, runExcerptSchema } from "./excerpt.ts";
 
 /** What a person has written to explain a defect to ZooKeeper's developers. Servers have the letters of its first reproduction. */
-export interface Finding {
+export interface DefectFinding {
   /** The defect's id. */
   readonly id: string;
   /** As the title of an issue. */
@@ -44,7 +44,7 @@ export interface DefectReport {
   readonly measured: readonly string[];
   /** The schedule. Decisive steps say so. */
   readonly steps: readonly string[];
-  readonly finding?: Finding;
+  readonly finding?: DefectFinding;
   readonly excerpt?: RunExcerpt;
 }
 

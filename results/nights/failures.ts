@@ -129,7 +129,7 @@ export function nightBefore(earlier: readonly NightSummary[]): NightSummary | un
 }
 
 /** Failures that probably have one cause. */
-export interface Cause {
+export interface FailureCause {
   /** One property, in each place where it failed. */
   readonly groups: readonly FailureGroup[];
   readonly jobs: FailureGroup["jobs"];
@@ -144,14 +144,14 @@ export interface Cause {
  * One entry for each cause, the worst first. A property joins another one with the same outcome that failed in all of its
  * jobs. A known defect is its own cause, and a new failure never joins an old one.
  */
-export function causesOf(failures: readonly FailureGroup[]): readonly Cause[] {
+export function causesOf(failures: readonly FailureGroup[]): readonly FailureCause[] {
   const keys = failures.map(({ verdict, property }) => keyOf(verdict, property));
   const properties = [...new Set(keys)].map((key) => {
     const groups = failures.filter((_, index) => keys[index] === key);
     const [jobs, isNew] = [groups.flatMap((group) => group.jobs), groups.some((group) => group.isNew)];
     return { groups, jobs, isNew, where: placesOf(groups), others: [] as string[] };
   });
-  const rank = ({ groups, isNew }: Cause): number =>
+  const rank = ({ groups, isNew }: FailureCause): number =>
     2 * byWeight.indexOf(groups[0]!.verdict) + (isNew ? 0 : 1);
   const causes: typeof properties = [];
   for (const each of properties.toSorted((a, b) => rank(a) - rank(b) || b.jobs.length - a.jobs.length)) {

@@ -1,6 +1,6 @@
-import type { Finding } from "../../../results/index.ts";
+import type { DefectFinding } from "../../../results/index.ts";
 
-export const acceptedEpoch: Finding = {
+export const acceptedEpoch: DefectFinding = {
   id: "accepted-epoch",
   title: "A server that has accepted a newer epoch cannot join the ensemble",
   story: [

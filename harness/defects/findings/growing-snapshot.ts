@@ -1,6 +1,6 @@
-import type { Finding } from "../../../results/index.ts";
+import type { DefectFinding } from "../../../results/index.ts";
 
-export const growingSnapshot: Finding = {
+export const growingSnapshot: DefectFinding = {
   id: "growing-snapshot",
   title: "A snapshot that is still being written gets uncommitted transactions",
   story: [

@@ -1,6 +1,6 @@
-import type { Finding } from "../../../results/index.ts";
+import type { DefectFinding } from "../../../results/index.ts";
 
-export const keptAck: Finding = {
+export const keptAck: DefectFinding = {
   id: "kept-ack",
   title: "A leader commits a write with the ACK of a follower that has truncated it",
   story: [

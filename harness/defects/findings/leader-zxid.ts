@@ -1,6 +1,6 @@
-import type { Finding } from "../../../results/index.ts";
+import type { DefectFinding } from "../../../results/index.ts";
 
-export const leaderZxid: Finding = {
+export const leaderZxid: DefectFinding = {
   id: "leader-zxid",
   title: "After an election, followers refuse clients that have read at the leader",
   story: [

@@ -1,6 +1,6 @@
-import type { Finding } from "../../../results/index.ts";
+import type { DefectFinding } from "../../../results/index.ts";
 
-export const observerSync: Finding = {
+export const observerSync: DefectFinding = {
   id: "observer-sync",
   title: "An observer serves before it has applied its synchronization",
   story: [

@@ -1,6 +1,6 @@
-import type { Finding } from "../../../results/index.ts";
+import type { DefectFinding } from "../../../results/index.ts";
 
-export const optimizedWatches: Finding = {
+export const optimizedWatches: DefectFinding = {
   id: "optimized-watches",
   title: "WatchManagerOptimized sends NodeDeleted to the wrong child watches",
   story: [

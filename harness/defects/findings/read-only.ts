@@ -1,6 +1,6 @@
-import type { Finding } from "../../../results/index.ts";
+import type { DefectFinding } from "../../../results/index.ts";
 
-export const readOnly: Finding = {
+export const readOnly: DefectFinding = {
   id: "read-only",
   title: "A server in read-only mode shows writes that were never committed",
   story: [

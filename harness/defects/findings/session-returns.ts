@@ -1,6 +1,6 @@
-import type { Finding } from "../../../results/index.ts";
+import type { DefectFinding } from "../../../results/index.ts";
 
-export const sessionReturns: Finding = {
+export const sessionReturns: DefectFinding = {
   id: "session-returns",
   title: "An older write takes effect after a newer one, if its session returns to the follower",
   story: [

@@ -1,6 +1,6 @@
-import type { Finding } from "../../../results/index.ts";
+import type { DefectFinding } from "../../../results/index.ts";
 
-export const skippedAnswer: Finding = {
+export const skippedAnswer: DefectFinding = {
   id: "skipped-answer",
   title: "A server skips the answer to a request of a moved session, and answers the next one",
   story: [

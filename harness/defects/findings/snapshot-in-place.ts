@@ -1,6 +1,6 @@
-import type { Finding } from "../../../results/index.ts";
+import type { DefectFinding } from "../../../results/index.ts";
 
-export const snapshotInPlace: Finding = {
+export const snapshotInPlace: DefectFinding = {
   id: "snapshot-in-place",
   title: "A new leader overwrites its only good snapshot in place",
   story: [

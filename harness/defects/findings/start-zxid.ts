@@ -1,6 +1,6 @@
-import type { Finding } from "../../../results/index.ts";
+import type { DefectFinding } from "../../../results/index.ts";
 
-export const startZxid: Finding = {
+export const startZxid: DefectFinding = {
   id: "start-zxid",
   title: "A new leader marks the first transaction of its epoch as applied",
   story: [

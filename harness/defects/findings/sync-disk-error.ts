@@ -1,15 +1,15 @@
-import type { Finding } from "../../../results/index.ts";
+import type { DefectFinding } from "../../../results/index.ts";
 
-export const syncDiskError: Finding = {
+export const syncDiskError: DefectFinding = {
   id: "sync-disk-error",
   title: "A follower that fails to log its synchronization keeps it in memory, and acknowledges it later",
   story: [
     "L and B have an acknowledged write that A lacks. L is elected, and sends A the write with a DIFF.",
     "At NEWLEADER, A appends the write to its log's buffer, and applies it to its tree.",
     "The flush fails, because the disk is full for a moment. A looks for a leader again, and keeps its tree.",
-    "A joins L again, and reports the zxid of its tree. The DIFF is empty, so A flushes nothing.",
+    "A joins L again, and reports the zxid of its tree. The DIFF is empty, so A flushes nothing (`!packetsCommitted.isEmpty()`, line 769).",
     "A writes the new epoch, and acknowledges NEWLEADER.",
-    "A crashes, and starts without the write. L is cut off.",
+    "A crashes, and starts without the write. L is cut off, and B has not yet written the new epoch.",
     "A has a newer epoch than B, so it leads. The acknowledged write is lost.",
   ],
   code: [
@@ -17,7 +17,7 @@ export const syncDiskError: Finding = {
       file: "server/quorum/Learner",
       release: "3.9.5",
       firstLine: 796,
-      line: 804,
+      line: 799,
       says: "`syncWithLeader` applies the transactions before it knows that they are on the disk.",
       lines: [
         "    packetsNotLogged.removeFirst();",
@@ -46,9 +46,9 @@ export const syncDiskError: Finding = {
       ],
     },
   ],
-  fix: "After an error in `syncWithLeader`, the server must load its database from the disk again, and open a new log file.",
+  fix: "After an error of the log in `syncWithLeader`, the server must not go on with its tree. It is simplest to exit, as `SyncRequestProcessor` does. To go on, it must discard the log's buffer, load its database again, and sync what it has loaded.",
   likelihood:
-    "Rare. The disk must fail for a moment during a synchronization, and the server must crash before its next write to the log.",
+    "Rare. The disk must fail for a moment during a synchronization, and the server must crash before its next write to the log. Then it must win the election: the leader must be away, and no other follower may have the new epoch.",
   related:
     "ZOOKEEPER-4882 is about an error of the disk while a server serves. ZOOKEEPER-5094 is about an unfinished TRUNC.",
 };

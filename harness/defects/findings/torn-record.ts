@@ -1,6 +1,6 @@
-import type { Finding } from "../../../results/index.ts";
+import type { DefectFinding } from "../../../results/index.ts";
 
-export const tornRecord: Finding = {
+export const tornRecord: DefectFinding = {
   id: "torn-record",
   title: "After a short write, a server appends to its log behind a torn record",
   story: [

@@ -1,6 +1,6 @@
-import type { Finding } from "../../../results/index.ts";
+import type { DefectFinding } from "../../../results/index.ts";
 
-export const truncation: Finding = {
+export const truncation: DefectFinding = {
   id: "truncation",
   title: "TRUNC to the start of an epoch keeps the first transaction of that epoch",
   story: [

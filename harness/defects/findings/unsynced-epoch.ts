@@ -1,6 +1,6 @@
-import type { Finding } from "../../../results/index.ts";
+import type { DefectFinding } from "../../../results/index.ts";
 
-export const unsyncedEpoch: Finding = {
+export const unsyncedEpoch: DefectFinding = {
   id: "unsynced-epoch",
   title: "A power cut undoes currentEpoch, because the rename is not synced",
   story: [

@@ -1,6 +1,6 @@
-import type { Finding } from "../../../results/index.ts";
+import type { DefectFinding } from "../../../results/index.ts";
 
-export const unwrittenEpoch: Finding = {
+export const unwrittenEpoch: DefectFinding = {
   id: "unwritten-epoch",
   title: "A leader that cannot write acceptedEpoch leads that epoch anyway",
   story: [

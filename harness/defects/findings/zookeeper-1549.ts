@@ -1,6 +1,6 @@
-import type { Finding } from "../../../results/index.ts";
+import type { DefectFinding } from "../../../results/index.ts";
 
-export const zookeeper1549: Finding = {
+export const zookeeper1549: DefectFinding = {
   id: "ZOOKEEPER-1549",
   title: "TRUNC cuts the log, but not the snapshot",
   story: [

@@ -1,6 +1,6 @@
-import type { Finding } from "../../../results/index.ts";
+import type { DefectFinding } from "../../../results/index.ts";
 
-export const zookeeper4925: Finding = {
+export const zookeeper4925: DefectFinding = {
   id: "ZOOKEEPER-4925",
   title: "Transactions of a DIFF do not enter committedLog",
   story: [

@@ -1,6 +1,6 @@
 import type { ComponentChild } from "preact";
 import { plural } from "../../../model/plural.ts";
-import { causesOf, type Cause } from "../../nights/failures.ts";
+import { causesOf, type FailureCause } from "../../nights/failures.ts";
 import type { FailureGroup } from "../../nights/summary.ts";
 import { CommandLine } from "../common/command.tsx";
 import type { Listing } from "../common/data.ts";
@@ -52,7 +52,7 @@ function Entry({
   listing,
   isCompared,
 }: {
-  readonly cause: Cause;
+  readonly cause: FailureCause;
   readonly listing: Listing;
   readonly isCompared: boolean;
 }): ComponentChild {

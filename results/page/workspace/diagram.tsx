@@ -3,7 +3,7 @@ import type { MessageArrow } from "../../../checkers/exploration/index.ts";
 import type { Picture, PicturePart } from "../../../model/index.ts";
 import { mentions, visible } from "../common/text.tsx";
 import "./diagram.css";
-import { placeLabels, type Segment } from "./labels.ts";
+import { placeLabels, type LineSegment } from "./labels.ts";
 import { capital, type DiagramRow, type ShownPath } from "./path.ts";
 
 /** Where the diagram and its rows are, in pixels. */
@@ -189,7 +189,7 @@ function segmentOf(
   x: (lane: string) => number,
   y: (step: number) => number,
   height: number,
-): Segment & { readonly kind: "waiting" | "lost" | "received" } {
+): LineSegment & { readonly kind: "waiting" | "lost" | "received" } {
   const [x1, y1] = [x(from), y(sent)];
   const [dx, dy] = [x(to) - x1, (taken === null ? Math.min(height, y1 + 40) : y(taken)) - y1];
   const part = taken === null ? 0.62 : lost ? 0.72 : 1 - 7 / Math.max(7, Math.hypot(dx, dy));

@@ -1,5 +1,5 @@
 /** A straight line, in pixels. */
-export interface Segment {
+export interface LineSegment {
   readonly x1: number;
   readonly y1: number;
   readonly x2: number;
@@ -7,7 +7,7 @@ export interface Segment {
 }
 
 /** An arrow that stands for `count` messages. */
-type Labelled = Segment & { readonly text: string; readonly count: number };
+type Labelled = LineSegment & { readonly text: string; readonly count: number };
 
 /** The label of a message, and its place. */
 export interface Label<M> {

@@ -1,7 +1,7 @@
 import type { ComponentChild } from "preact";
 import type { RunExcerpt } from "../../../defects/excerpt.ts";
 import { diskRows, legend, numberedLines, placeOf, timelineLines } from "../../../defects/parts.ts";
-import type { DefectReport, Finding } from "../../../defects/report.ts";
+import type { DefectReport, DefectFinding } from "../../../defects/report.ts";
 import { CommandLine } from "../../common/command.tsx";
 import { Data } from "../../common/text.tsx";
 import "./defect.css";
@@ -72,7 +72,7 @@ function Fact({ value }: { readonly value: string }): ComponentChild {
   return url === undefined ? <Sentence text={value} /> : <a href={url}>{issue}</a>;
 }
 
-function Cause({ finding: { code, fix, likelihood } }: { readonly finding: Finding }): ComponentChild {
+function Cause({ finding: { code, fix, likelihood } }: { readonly finding: DefectFinding }): ComponentChild {
   return (
     <section id="code">
       <h2>The code</h2>
