@@ -1,4 +1,4 @@
-import type { AuthId, WatchEvent, ZnodeAnswer, ClientRequest } from "../../model/index.ts";
+import type { AuthId, WatchEvent, ZnodeAnswer, ClientRequest, Zxid } from "../../model/index.ts";
 import type { ConnectFailure, SessionCredentials } from "../cluster.ts";
 import type { Pipe } from "./network.ts";
 
@@ -21,7 +21,8 @@ export type ToClient =
   | { readonly type: "refused"; readonly failure: ConnectFailure; readonly reason: string }
   | { readonly type: "reply"; readonly xid: number; readonly answer: ZnodeAnswer }
   | { readonly type: "event"; readonly event: WatchEvent }
-  | { readonly type: "pong" }
+  /** All events up to this zxid were sent before it. */
+  | { readonly type: "pong"; readonly zxid: Zxid }
   /** The server has closed its end. Everything that it had sent before has arrived. */
   | { readonly type: "closed"; readonly reason: string };
 

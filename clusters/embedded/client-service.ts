@@ -88,7 +88,7 @@ export class ClientService implements Clients {
       case "request":
         return this.#request({ connection, xid: message.xid, request: message.request });
       case "ping":
-        return connection.toClient.send({ type: "pong" });
+        return connection.toClient.send({ type: "pong", zxid: this.#server.tree.tree.lastProcessedZxid });
       case "bye":
         return this.#end(connection, "left by the client");
     }

@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import { type Zxid, isWrite } from "../../model/index.ts";
+import { isWrite } from "../../model/index.ts";
 import type { ClientConnection, ToClient, ToServer } from "../embedded/client-connection.ts";
 import { Pipe } from "../embedded/network.ts";
 import type { EmbeddedServer } from "../embedded/server.ts";
@@ -183,7 +183,7 @@ export class ClientSocket {
         break;
       case "pong":
         this.#writer.frame((writer) =>
-          writeReplyHeader(writer, { xid: specialXid.ping, zxid: this.#lastZxid, error: 0 }),
+          writeReplyHeader(writer, { xid: specialXid.ping, zxid: message.zxid, error: 0 }),
         );
         break;
       case "closed":
@@ -191,10 +191,6 @@ export class ClientSocket {
         return this.end();
     }
     this.#flush();
-  }
-
-  get #lastZxid(): Zxid {
-    return this.#server.tree.tree.lastProcessedZxid;
   }
 
   #takeEarly(): void {

@@ -208,7 +208,7 @@ function writeBody(writer: JuteWriter, body: TransactionBody): void {
     case "createContainer":
     case "createTTL":
       writer.string(body.path);
-      writer.string(body.data);
+      writer.data(body.data);
       writeAcl(writer, body.acl);
       if (body.type === "create") writer.bool(body.ephemeral);
       writer.i32(body.parentCversion);
@@ -223,7 +223,7 @@ function writeBody(writer: JuteWriter, body: TransactionBody): void {
     case "setData":
     case "reconfig":
       writer.string(body.path);
-      writer.string(body.data);
+      writer.data(body.data);
       return writer.i32(body.version);
     case "check":
       writer.string(body.path);

@@ -12,6 +12,7 @@ function connect() {
         client.setData("/counter", Buffer.from(String(Number(data) + 1)), stat.version, () => {});
     });
   client.once("connected", () => client.create("/counter", Buffer.from("0"), () => setInterval(count, 20)));
+  client.once("connected", () => client.create("/not-text", Buffer.from([0x80, 0]), () => {}));
   client.once("expired", connect);
   client.connect();
 }
