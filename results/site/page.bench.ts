@@ -3,7 +3,7 @@
  * while the timeline moves. Run: npm run build && npm run bench page
  */
 import { execFileSync } from "node:child_process";
-import { createWriteStream, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, createWriteStream, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { once } from "node:events";
 import { availableParallelism, loadavg, tmpdir } from "node:os";
 import { join } from "node:path";
@@ -96,8 +96,10 @@ async function measure(title: string, url: string): Promise<void> {
 }
 
 const folder = mkdtempSync(join(tmpdir(), "zabcheck-bench-"));
+const headlessShell = "/usr/bin/chromium-headless-shell";
 const browser = await chromium.launch({
-  executablePath: process.env["CHROMIUM"] ?? "/usr/bin/chromium",
+  executablePath:
+    process.env["CHROMIUM"] ?? (existsSync(headlessShell) ? headlessShell : "/usr/bin/chromium"),
   args: ["--headless", "--no-sandbox", "--disable-gpu"],
 });
 try {
