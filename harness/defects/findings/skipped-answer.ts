@@ -18,7 +18,7 @@ export const skippedAnswer: DefectFinding = {
       release: "3.9.5",
       firstLine: 566,
       line: 575,
-      says: "`processRequest` returns without an answer, and goes on with the session's next request.",
+      says: "`processRequest` returns without an answer, and continues with the session's next request.",
       lines: [
         "} catch (SessionMovedException e) {",
         "    // session moved is a connection level error, we need to tear",

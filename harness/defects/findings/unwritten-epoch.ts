@@ -5,7 +5,7 @@ export const unwrittenEpoch: DefectFinding = {
   title: "A leader that cannot write acceptedEpoch leads that epoch anyway",
   story: [
     "L is elected. The thread that serves A completes the quorum, and fails to write `acceptedEpoch`.",
-    "That thread ends. But the flag that says that the epoch is decided is set already, so L goes on.",
+    "That thread ends. But the epoch is already marked as decided, so L continues.",
     "L leads the epoch with B, and commits a write. A has never heard of the epoch.",
     "B is cut off, and L is elected with A. Neither has accepted the epoch, so L proposes it a second time.",
     "Another write gets the zxid of the first.",
