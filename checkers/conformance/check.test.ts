@@ -223,6 +223,37 @@ it("lets a leader synchronize a learner that is ahead of it once it has a quorum
   expect(deviationWith()).toBe("sends NEWLEADER to server-2 without a quorum");
 });
 
+it("takes from its next vote whether a server wrote the epoch of a synchronization that broke off", () => {
+  const deviationWith = (leaderEpoch: number, learnerEpoch: number): string | undefined => {
+    const record = recordOf([
+      ...oneIsOpen,
+      "3>2 2.1 close",
+      // Server 3 has a quorum for epoch 2, and dies.
+      "1>3 3.1 FOLLOWERINFO 0 server=1",
+      "3>1 3.1 LEADERINFO 200000000",
+      "1>3 3.1 ACKEPOCH 0 epoch=0",
+      "3>1 3.1 close",
+      // Server 1 dies while it gets the longer history of server 2.
+      "1>2 2.2 FOLLOWERINFO 200000000 server=1",
+      "2>1 2.2 LEADERINFO 300000000",
+      "1>2 2.2 ACKEPOCH 0 epoch=0",
+      "2>1 2.2 SNAP 100000002",
+      "2>1 2.2 NEWLEADER 300000000",
+      "1>2 2.2 close",
+      `3>1 3.2 NOTIFICATION 100000001 state=LOOKING leader=3 round=1 epoch=${leaderEpoch}`,
+      "1>3 3.3 FOLLOWERINFO 300000000 server=1",
+      "3>1 3.3 LEADERINFO 400000000",
+      `1>3 3.3 ACKEPOCH 100000002 epoch=${learnerEpoch}`,
+      "3>1 3.3 TRUNC 100000001",
+      "3>1 3.3 NEWLEADER 400000000",
+    ]);
+    return walk(record, 3).deviation?.text;
+  };
+  expect(deviationWith(2, 0)).toBeUndefined();
+  expect(deviationWith(2, 3)).toBe("sends NEWLEADER to server-1 without a quorum");
+  expect(deviationWith(1, 1)).toBe("sends NEWLEADER to server-1 without a quorum");
+});
+
 /** A learner joins server 5 in epoch 1, up to its acknowledgement of NEWLEADER. */
 const joinsFive = (learner: number): readonly string[] => [
   `${learner}>5 5.${learner} FOLLOWERINFO 0 server=${learner}`,

@@ -158,6 +158,17 @@ export class ModelServers {
     } as State;
   }
 
+  currentEpochOf(s: number): number {
+    return this.state.currentEpoch[this.id(s)];
+  }
+
+  writesEpoch(s: number, epoch: number): void {
+    this.state = {
+      ...this.state,
+      currentEpoch: { ...this.state.currentEpoch, [this.id(s)]: epoch },
+    } as State;
+  }
+
   epochOf(s: number): number {
     return this.state.acceptedEpoch[this.id(s)];
   }

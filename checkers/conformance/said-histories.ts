@@ -2,12 +2,19 @@ import type { MessageEvent } from "../../model/index.ts";
 import type { ZabZxid } from "../../model/zab/index.ts";
 import { zxidOf } from "./zxids.ts";
 
+interface Said {
+  readonly at: number;
+  readonly zxid: ZabZxid;
+  /** Its `currentEpoch`. An ACKEPOCH has -1 if the server had accepted the new epoch before. */
+  readonly epoch: number;
+}
+
 /** What each server says about the end of its own history, by the event's position: in votes for itself, and in ACKEPOCH. */
 export class SaidHistories {
-  readonly #by: ReadonlyMap<number, readonly { readonly at: number; readonly zxid: ZabZxid }[]>;
+  readonly #by: ReadonlyMap<number, readonly Said[]>;
 
   constructor(events: readonly MessageEvent[], voters: number) {
-    const by = new Map<number, { at: number; zxid: ZabZxid }[]>();
+    const by = new Map<number, Said[]>();
     /** The epoch that each server has written, according to the messages so far. */
     const epochs = new Map<number, number>();
     for (const [at, { action, type, from, to, zxid = "0", details }] of events.entries()) {
@@ -23,7 +30,7 @@ export class SaidHistories {
       if (!votes && type !== "ACKEPOCH") continue;
       const said = by.get(from) ?? [];
       if (said.length === 0) by.set(from, said);
-      said.push({ at, zxid: zxidOf(zxid) });
+      said.push({ at, zxid: zxidOf(zxid), epoch: Number(details?.["epoch"]) });
     }
     this.#by = by;
   }
@@ -31,5 +38,10 @@ export class SaidHistories {
   /** What a server says next, starting at this event; undefined if it says nothing more. */
   next(server: number, at: number): ZabZxid | undefined {
     return this.#by.get(server)?.find((said) => said.at >= at)?.zxid;
+  }
+
+  /** The same for the epoch that it has written. */
+  nextEpoch(server: number, at: number): number | undefined {
+    return this.#by.get(server)?.find((said) => said.at >= at)?.epoch;
   }
 }

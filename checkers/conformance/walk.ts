@@ -324,7 +324,9 @@ class Walker {
     // It may have accepted the epoch without getting to report it.
     if (this.#record.hasAccepted(j, link.epoch!, this.#at))
       this.#servers.takes("FollowerProcessNEWEPOCH", j, i);
+    const before = this.#servers.currentEpochOf(j);
     this.#settle(j);
+    if (!link.acknowledged) this.#settleEpoch(j, [before, link.epoch!]);
     while (this.#servers.takes("LeaderProcessACK", i, j, 1));
     // A leader takes time to notice that it has lost its quorum. Until then it serves its remaining learners, and then logs
     // requests that it sends to nobody.
@@ -335,6 +337,7 @@ class Walker {
     else {
       this.#serveUntold(i);
       if (left === 0) this.#settle(i);
+      if (left === 0 && this.#servers.find(j, i, "ACKEPOCH")) this.#settleEpoch(i, [link.epoch!]);
     }
     this.#servers.takes("LeaderTimeout", i, j);
     this.#servers.takes("FollowerTimeout", j);
@@ -379,6 +382,12 @@ class Walker {
     } else this.#loseTail(s, said);
   }
 
+  /** No message shows whether a server wrote the new epoch before a synchronization broke off. Its next vote does. */
+  #settleEpoch(s: number, possible: readonly number[]): void {
+    const said = this.#said.nextEpoch(s, (this.#lastSent.get(s) ?? -1) + 1);
+    if (said !== undefined && possible.includes(said)) this.#servers.writesEpoch(s, said);
+  }
+
   /**
    * The model's follower takes the leader's whole history with NEWLEADER. A real follower has logged only the committed part
    * when it acknowledges NEWLEADER, and each open proposal when it acknowledges that proposal. The rest can be lost with the
@@ -420,11 +429,11 @@ class Walker {
   /** The leader processes its learners' messages until it has sent `wanted` to this one. */
   #deliver(i: number, j: number, wanted: string, action: string, waiting: string): void {
     const sent = (): boolean => this.#servers.find(i, j, wanted);
-    const currentEpoch = (s: number): number => this.#servers.state.currentEpoch[this.#servers.id(s)];
     // `StateSummary.isMoreRecentThan`: a later zxid counts for nothing in an older epoch.
     const isAhead = (learner: number): number =>
       Number(
-        currentEpoch(learner) >= currentEpoch(i) && later(this.#servers.last(learner), this.#servers.last(i)),
+        this.#servers.currentEpochOf(learner) >= this.#servers.currentEpochOf(i) &&
+          later(this.#servers.last(learner), this.#servers.last(i)),
       );
     const learners = [j, ...this.#learnersOf(i).map((link) => link.learner)];
     // Learners that are ahead come last: their history is truncated once a quorum has formed.

@@ -4,7 +4,7 @@ import { ownConstants, type Constants } from "./constants.ts";
 import { commit, logRequest } from "./follower.ts";
 import { attempt, JavaException } from "./java-exception.ts";
 import type { Packet } from "./packets.ts";
-import { crash, leave } from "./quorum-peer.ts";
+import { crash, leave, restart } from "./quorum-peer.ts";
 import { withSnapshotThread } from "./snapshot-thread.ts";
 import { zookeeper, type Database, type Disk, type Following, type ZooKeeper } from "./state.ts";
 import {
@@ -15,6 +15,7 @@ import {
   processTxn,
   takeSnapshot,
   truncateLog,
+  withoutNewestSnapshot,
 } from "./zk-database.ts";
 import { describeZxid, epochOf, makeZxid, type Transactions, type Zxid } from "./zxid.ts";
 
@@ -47,6 +48,14 @@ export function synchronization(constants: Constants): Action<ZooKeeper>[] {
     const packet = nextPacket(now, j, i);
     if (packet === null) return disabled;
     const own = ownConstants(constants, now.isUpgraded, i);
+    if (
+      packet.type === "TRUNC" &&
+      own.code.fixed("truncated-snapshot") &&
+      now.disk[i].log.every((zxid) => zxid < packet.zxid)
+    ) {
+      restart(constants, now, next, i, own, withoutNewestSnapshot(now.disk[i]));
+      return;
+    }
     const replacesDatabase = packet.type === "SNAP" || packet.type === "TRUNC";
     const learner = {
       isObserver: now.isObserver[i],

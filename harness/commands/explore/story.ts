@@ -55,7 +55,7 @@ export function explorationStory(told: ToldExploration): Story {
     counterexample === null
       ? commandOf("explore", words[0]!, "--help")
       : directory === null
-        ? commandOf("explore", ...words, "--verbose")
+        ? commandOf("explore", ...words.filter((word) => word !== "--verbose" && word !== "-v"), "--verbose")
         : commandOf("serve", shortPath(directory), "--open");
   const defects = choice === undefined ? [] : defectLines(choice, result);
   return {

@@ -12,6 +12,7 @@ export * from "./snapshot-in-place.ts";
 export * from "./start-zxid.ts";
 export * from "./sync-disk-error.ts";
 export * from "./torn-record.ts";
+export * from "./truncated-snapshot.ts";
 export * from "./truncation.ts";
 export * from "./unsynced-epoch.ts";
 export * from "./unwritten-epoch.ts";

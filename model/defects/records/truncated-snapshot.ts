@@ -1,6 +1,6 @@
 import type { ServerDefect } from "../defect.ts";
 
-/** A relative of ZOOKEEPER-1549, which that issue's repair does not cover. The model has no repair for it yet. */
+/** A relative of ZOOKEEPER-1549, which that issue's repair does not cover. */
 export const truncatedSnapshot: ServerDefect = {
   id: "truncated-snapshot",
   summary:
@@ -9,6 +9,78 @@ export const truncatedSnapshot: ServerDefect = {
   needs: "a crash between a SNAP and the new epoch, and a next leader that lacks the end of that snapshot",
   method: "FileTxnLog.truncate",
   fixedIn: [],
-  tried:
-    "Random walks of the model of 3.9.6 found it, with `--transactions 3 --epochs 4 --crashes 2 --committed-log 1` among their bounds, and all other defects repaired. Nobody has tried it on real servers yet.",
+  proposal: "a follower that cannot truncate its log deletes that snapshot, and joins again",
+  explorations: [
+    {
+      release: "3.9.6",
+      breaks: "SynchronizationSucceeds",
+      states: 12,
+      bounds: { epochs: 4, crashes: 2, committedLog: 1 },
+      large: "repaired",
+    },
+  ],
+  reproductions: [
+    {
+      affected: ["3.9.6"],
+      shows: [{ logs: /Not able to truncate the log/ }, { logs: /Exiting JVM with code 13/ }],
+      steps: [
+        "wait until quiet",
+        // L begins a second log file. From a single one it would always send a DIFF.
+        "reset B",
+        "wait until B is down",
+        "kill L",
+        "wait until A is down",
+        "start L",
+        "wait until L leads",
+        "undo reset B",
+        "wait until B serves",
+        "wait until quiet",
+        // A lacks both writes, and B lacks the second one.
+        "reset A",
+        "wait until A is down",
+        "write at L",
+        "wait for answer 1",
+        "hold PROPOSAL from L to B",
+        "write at L",
+        "wait for PROPOSAL from L to B",
+        "reset L",
+        "wait until L is down",
+        "wait until B is down",
+        // B gets a newer epoch than A.
+        "hold DIFF,SNAP from B to A",
+        "undo reset A",
+        "wait for DIFF,SNAP from B to A",
+        "kill B",
+        "wait until A is down",
+        "release all",
+        // L takes a snapshot when it is elected, and starts from it. So it has nothing to send with a DIFF.
+        "hold LEADERINFO from L to A",
+        "undo reset L",
+        "wait for LEADERINFO from L to A",
+        "kill L",
+        "release all",
+        {
+          decisive: ["break at Learner.syncWithLeader before setCurrentEpoch on A"],
+          otherwise: ["break at Learner.syncWithLeader after setCurrentEpoch on A"],
+        },
+        "start L",
+        "wait for SNAP from L to A",
+        "wait for break",
+        "kill A",
+        "kill L",
+        "continue",
+        "start B",
+        "start A",
+        { decisive: ["wait for TRUNC from B to A", "wait 1s"], otherwise: ["wait until B serves"] },
+        // A can return only when the new epoch has a transaction.
+        "kill A",
+        "start L",
+        "wait until L serves",
+        "write at L",
+        "wait for answer 3",
+        "start A",
+        "end",
+      ],
+    },
+  ],
 };
