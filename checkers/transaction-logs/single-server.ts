@@ -1,4 +1,12 @@
-import { type LogFile, type Zxid, counterOf, epochOf, formatZxid, type Event } from "../../model/index.ts";
+import {
+  type LogFile,
+  type Zxid,
+  counterOf,
+  epochOf,
+  formatZxid,
+  type Event,
+  plural,
+} from "../../model/index.ts";
 import {
   at,
   describeTransaction,
@@ -162,7 +170,7 @@ function loggedAgain(server: ServerLog, again: readonly LoggedRecord[]): DiskFin
     return [{ ...at("zxid-order", "warning", server.name, first, text), to: last.zxid }];
   }
   const text =
-    `${server.name} went back in its log, and logged ${again.length} transactions a second time, ${range} ` +
+    `${server.name} went back in its log, and logged ${plural(again.length, "transaction")} a second time, ${range} ` +
     `${places}: had it stopped in the middle it would have gone back to older data`;
   return [
     {

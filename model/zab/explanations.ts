@@ -26,18 +26,18 @@ export function explanation(before: Read, after: Read, { action, parameters }: T
     case "Restart":
       return `${one} crashes and starts again with what is on its disk.`;
     case "ConnectAndFollowerSendCEPOCH":
-      return `${other} connects to ${one} and tells it the last epoch that it has accepted: ${before.acceptedEpoch[j]}.`;
+      return `${other} tells ${one} its accepted epoch: ${before.acceptedEpoch[j]}.`;
     case "LeaderProcessCEPOCH":
       return after.acceptedEpoch[i] === before.acceptedEpoch[i]
         ? `${one} hears from ${other}.`
         : `${one} has heard from ${among(sids(after.cepochRecv[i]), after)}: enough for a quorum. It proposes epoch ${after.acceptedEpoch[i]}.`;
     case "FollowerProcessNEWEPOCH":
       return after.role[i] === "FOLLOWING"
-        ? `${one} accepts epoch ${after.acceptedEpoch[i]} and promises not to follow a leader of an older one. It sends its history.`
+        ? `${one} accepts epoch ${after.acceptedEpoch[i]}, promises to follow no older one, and sends its history.`
         : `${one} has accepted a newer epoch, and leaves ${other}.`;
     case "LeaderProcessACKEPOCH":
       return isNow("SYNCHRONIZATION")
-        ? `${one} has promises from ${among(sids(after.ackeRecv[i]), after)}: enough for a quorum. Now it is the leader of epoch ${after.currentEpoch[i]}.`
+        ? `${one} has promises from ${among(sids(after.ackeRecv[i]), after)}: a quorum. Now it leads epoch ${after.currentEpoch[i]}.`
         : `${one} gets the promise and the history of ${other}.`;
     case "FollowerProcessNEWLEADER":
       return after.role[i] === "FOLLOWING"

@@ -24,7 +24,12 @@ export type IsAlive = (writer: Json) => boolean | undefined;
 export function describeNight(directory: string, id: string, isAlive: IsAlive): Entry {
   const night = readPlannedNight(directory);
   const state = stateOfNight(journalOf(directory));
-  const common = { id, kind: "night", title: `the plan ${night.name}`, startedAt: night.startedAt } as const;
+  const common = {
+    id,
+    kind: "night",
+    title: `night of the plan "${night.name}"`,
+    startedAt: night.startedAt,
+  } as const;
   const isGoingOn =
     !state.finished &&
     state.owner !== undefined &&

@@ -1,8 +1,8 @@
-import type { Event } from "../../../model/index.ts";
+import { type Event, plural } from "../../../model/index.ts";
 import type { Json } from "../../../model/json.ts";
 import { hexZxid } from "../../../model/zxid.ts";
-import type { Verdict } from "../../verdict.ts";
 import { EventReference, type RecordedEvents } from "../../recorded-events.ts";
+import type { Verdict } from "../../verdict.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import type { KnownWrite } from "../replay/known-writes.ts";
@@ -25,7 +25,7 @@ export function acknowledgedWrites(history: ZookeeperHistory, { lost }: LostWrit
     return { ...named, verdict: "holds", vacuous: true, detail: "no write was acknowledged", counts };
   const [first] = everywhere.length > 0 ? everywhere : lost;
   if (first === undefined) {
-    const detail = `no answer lacks an acknowledged write: ${writes} writes`;
+    const detail = `no answer lacks an acknowledged write: ${plural(writes, "write")}`;
     return { ...named, verdict: "holds", detail, counts };
   }
   const detail = sentence(first, lost, everywhere, history);

@@ -1,7 +1,8 @@
-import type { Verdict } from "../../verdict.ts";
+import { plural } from "../../../model/plural.ts";
 import { firstAtLeast } from "../../ascending.ts";
-import type { NewestReplies } from "../history/newest-replies.ts";
 import type { RecordedEvents } from "../../recorded-events.ts";
+import type { Verdict } from "../../verdict.ts";
+import type { NewestReplies } from "../history/newest-replies.ts";
 import type { See } from "../history/show-steps.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
@@ -58,7 +59,7 @@ export class StalenessCheck {
     const counts: { [name: string]: number } = { reads: ages.length, stale };
     for (const percent of percentiles) counts[`p${percent} ms`] = at(percent);
     const share = ((100 * stale) / ages.length).toFixed(1);
-    const told = `${share} % of ${ages.length} plain reads are stale, at most by ${at(100).toFixed(1)} ms`;
+    const told = `${share} % of ${plural(ages.length, "plain read")} are stale, at most by ${at(100).toFixed(1)} ms`;
     if (oldest === undefined || options.staleMsMax === undefined || oldest.ms <= options.staleMsMax) {
       return { ...named, verdict: "holds", detail: told, counts };
     }

@@ -51,9 +51,11 @@ test("an answer names the defects that it has not shown", () => {
   const choice = choose({ release: "3.9.3", crashes: 0 });
   const told = (issues: readonly string[] | undefined): string => {
     const counterexample = issues === undefined ? null : { issues };
-    return defectLines(choice, { parameters: choice.parameters, counterexample } as ExplorationResult).join(
-      "\n",
-    );
+    return defectLines(
+      choice,
+      { parameters: choice.parameters, counterexample } as ExplorationResult,
+      false,
+    ).join("\n");
   };
   expect(told(undefined)).toMatch(/lie outside what was explored.*\n {2}acknowledged writes: 4925, kept-ack/);
   expect(told(undefined)).toMatch(/without --defect.*optimized-watches/s);

@@ -12,6 +12,7 @@ import {
   serverDefects,
   shortId,
 } from "../../../model/index.ts";
+import { namesLine } from "../../terminal/brief-verdicts.ts";
 import { hintOfNames } from "../../terminal/names.ts";
 import { commandLines, wrap, wrapList } from "../../terminal/story.ts";
 import { type Flags, hasKnownDefects } from "./flags.ts";
@@ -125,14 +126,32 @@ function otherDefects({ present }: DefectChoice, result: ExplorationResult): rea
   return present.filter(({ id }) => !shown.includes(id));
 }
 
-/** Says what was chosen, and names every other defect with the command that shows it. */
-export function defectLines(choice: DefectChoice, result: ExplorationResult): readonly string[] {
+/** Says what was chosen, and names the other defects, the worst first, with the command that shows them. */
+export function defectLines(
+  choice: DefectChoice,
+  result: ExplorationResult,
+  isBrief: boolean,
+): readonly string[] {
   const { chosen, present } = choice;
   const release = String(result.parameters["release"]);
   const others = otherDefects(choice, result);
   const namesOf = (some: readonly ServerDefect[]): string => some.map(({ id }) => shortId(id)).join(", ");
   const inModel = others.filter(({ explorations }) => explorations !== undefined);
   const outside = others.filter((defect) => !inModel.includes(defect));
+  const command = inModel
+    .slice(0, 1)
+    .flatMap(({ id }) =>
+      commandLines(
+        `zabcheck explore zookeeper --release ${release} --defect ${shortId(id)}`,
+        "  for each, as in: ",
+      ),
+    );
+  // A counterexample fills the screen. A pass must name all that it did not look for.
+  if (isBrief && result.counterexample !== null && others.length > 0) {
+    const names = others.map(({ id }) => ({ name: shortId(id) }));
+    const repaired = chosen === undefined ? "" : ", repaired here";
+    return [...namesLine(`other defects${repaired} (all: --verbose):`, "", names), ...command];
+  }
   const about =
     chosen === undefined
       ? ""
@@ -151,13 +170,6 @@ export function defectLines(choice: DefectChoice, result: ExplorationResult): re
     ...(outside.length === 0
       ? []
       : wrapList("  without --defect (see zabcheck defects): ", namesOf(outside))),
-    ...inModel
-      .slice(0, 1)
-      .flatMap(({ id }) =>
-        commandLines(
-          `zabcheck explore zookeeper --release ${release} --defect ${shortId(id)}`,
-          "  for each, as in: ",
-        ),
-      ),
+    ...command,
   ];
 }

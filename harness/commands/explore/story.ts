@@ -20,6 +20,7 @@ import {
   wrapList,
 } from "../../terminal/story.ts";
 import type { ShownExploration } from "./histories.ts";
+import { joinSteps } from "./joined-steps.ts";
 import { type DefectChoice, defectLines } from "./known-defects.ts";
 import { counterexamplesOf, linesOf, pathHeading, type ShownDetails, whyLines } from "./text.ts";
 
@@ -57,10 +58,11 @@ export function explorationStory(told: ToldExploration): Story {
       : directory === null
         ? commandOf("explore", ...words.filter((word) => word !== "--verbose" && word !== "-v"), "--verbose")
         : commandOf("serve", shortPath(directory), "--open");
-  const defects = choice === undefined ? [] : defectLines(choice, result);
+  const defects = (isBrief: boolean): readonly string[] =>
+    choice === undefined ? [] : defectLines(choice, result, isBrief);
   return {
-    brief: () => [...briefLines(told), ...defects, ...written],
-    full: () => [...linesOf(explored, shown, directory), ...defects, ...written],
+    brief: () => [...briefLines(told), ...defects(true), ...written],
+    full: () => [...linesOf(explored, shown, directory), ...defects(false), ...written],
     outcome: worst(result.verdicts.map(({ verdict }) => verdict)),
     about:
       counterexample === null
@@ -88,12 +90,11 @@ function briefLines(told: ToldExploration): readonly string[] {
   return [
     ...wrapList(`${result.model}: `, boundsOf(told)),
     ...(variant === undefined ? [] : wrap(`variant ${result.variant}: `, variant, 2)),
-    ...paths.flatMap((path) => [
-      "",
+    ...paths.flatMap((path, index) => [
+      ...(index === 0 ? [] : [""]),
       ...(paths.length > 1 || path.kind === "witness" ? wrap("", pathHeading(path, result.mode)) : []),
       ...briefPath(path, told),
     ]),
-    "",
     ...(paths.length === 0 ? coverageLines(told) : []),
     ...[...new Set(result.notJudged.map(({ reason }) => reason))].flatMap((reason) =>
       namesLine(
@@ -108,8 +109,10 @@ function briefLines(told: ToldExploration): readonly string[] {
 
 /** The bounds, without the switches that are off as usual. The variant has a line of its own. */
 function boundsOf({ definition, explored: { result }, choice }: ToldExploration): string {
+  // A bound of 0 limits a pass, but says nothing about a counterexample.
+  const off: readonly unknown[] = result.counterexample === null ? [false] : [false, 0, "none"];
   const parameters = Object.entries(result.parameters)
-    .filter(([name, value]) => value !== false || definition.parameters[name]?.default !== false)
+    .filter(([name, value]) => !off.includes(value) || definition.parameters[name]?.default !== value)
     // A sentence at the end says that all other defects are repaired.
     .filter(([name]) => name !== "with" || choice?.chosen === undefined);
   return describeBounds({ ...result, parameters: Object.fromEntries(parameters), variant: null });
@@ -119,6 +122,8 @@ function boundsOf({ definition, explored: { result }, choice }: ToldExploration)
 function briefly(verdict: Verdict, { model, explored: { result } }: ToldExploration): Verdict {
   const { name, violation } = verdict;
   const detail = withoutBounds(verdict.detail, result);
+  if (verdict.verdict === "unknown" && result.ending === "violation" && detail.endsWith("judges it"))
+    return { ...verdict, detail: "not decided; --continue judges them" };
   if (violation === undefined) return { ...verdict, detail };
   const path = counterexamplesOf(result).find(({ property }) => property === name);
   const sentence = path === undefined ? undefined : findingOf(model, path)?.sentence;
@@ -161,8 +166,8 @@ function briefPath(path: Counterexample, { model, shown, wantsValues }: ToldExpl
           `     ${left} earlier steps; --verbose shows them`,
           ...all.slice(lineOf(left + 1)),
         ];
-  return lines.flatMap((line) => {
-    const [head] = /^ *(?:\d+\. )?/.exec(line)!;
+  return (wantsValues ? lines : joinSteps(lines)).flatMap((line) => {
+    const [head] = /^ *(?:[\d-]+\. )?/.exec(line)!;
     return wrap(head, line.slice(head.length), wantsValues ? Infinity : 2);
   });
 }

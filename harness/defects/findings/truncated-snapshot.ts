@@ -47,5 +47,5 @@ export const truncatedSnapshot: DefectFinding = {
   likelihood:
     "Very rare. Two new leaders in a row must fail before their follower has written the epoch, and the second must send a snapshot.",
   related:
-    "ZOOKEEPER-1549 is about a follower that can truncate its log, and keeps the transactions in its snapshot.",
+    "ZOOKEEPER-1549 is about a follower that can truncate its log, and keeps the transactions in its snapshot. Since ZOOKEEPER-3701, a failed truncation ends the process.",
 };

@@ -24,7 +24,7 @@ export function markdownOf(summary: NightSummary): string {
     ...(coverage.never.length === 0
       ? []
       : [
-          `<details><summary>Not covered so far (${coverage.never.length})</summary>\n\n${coverage.never
+          `<details><summary>Not covered yet (${coverage.never.length})</summary>\n\n${coverage.never
             .map((words) => `- ${text(words)}`)
             .join("\n")}\n\n</details>`,
         ]),

@@ -26,7 +26,7 @@ export interface Entry {
   readonly id: string;
   readonly kind: EntryKind;
   readonly state: EntryState;
-  /** "register on zookeeper 3.9.5", "the model zab, variant half-quorum", "the plan release". */
+  /** "register on zookeeper 3.9.5", "the model zab, variant half-quorum", `night of the plan "release"`. */
   readonly title: string;
   /** What tells it from others with the same title: "faults kill, seed 7". */
   readonly setup?: string;

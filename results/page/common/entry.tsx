@@ -119,7 +119,7 @@ export function EntryPage({
   );
 }
 
-/** "the plan docker: violated", for the browser's tab. */
+/** "the model zab: violated", for the browser's tab. */
 function titleOf({ title, outcome, state }: Entry): string {
   return `${title}: ${state === "going on" || outcome === null ? stateWords[state] : outcome}`;
 }

@@ -42,7 +42,7 @@ export function StatePicture({
           {used.map((state) => (
             <span key={state}>
               <i class={`item ${state.replace(" ", "-")}`} />
-              {state}
+              {state === "lost" ? "lost, or never received" : state}
             </span>
           ))}
           {items.some(({ text }) => things.includes(text)) ? (

@@ -128,7 +128,7 @@ function NotCovered({
   return (
     <section id="never">
       <details>
-        <summary>Not covered so far: {never.length + unplanned.length}</summary>
+        <summary>Not covered yet: {plural(never.length + unplanned.length, "case")}</summary>
         <ul>
           {never.map((words) => (
             <li key={words}>

@@ -32,18 +32,18 @@ function writeNights(): WrittenNight {
 test("a night shows its matrix, what broke, what is new, and each cell's history", async () => {
   const night = writeNights();
   await served({}, async ({ page, text, flaws }) => {
-    await page.getByRole("link", { name: "the plan release" }).first().click();
+    await page.getByRole("link", { name: 'night of the plan "release"' }).first().click();
     const all = await text("What failed");
     for (const words of [
       "failures are new",
       `a session saw older data than before ${hostile.replace("\u202E", "<U+202E>")}`.trim(),
-      "Not covered so far",
+      "Not covered yet",
     ]) {
       expect(all).toContain(words);
     }
     expect(await page.locator(".badge.new").count()).toBe(2);
     expect(await flaws(".matrix", ".failure")).toEqual([]);
-    await page.getByText("Not covered so far").click();
+    await page.getByText("Not covered yet").click();
     await text("The plan does not ask for the fault damage.");
     await page.getByRole("tab", { name: "What it exercised" }).click();
     expect(await text("7/9")).toContain("0/4");
@@ -71,7 +71,7 @@ test("a night shows its matrix, what broke, what is new, and each cell's history
   });
   await inlined(idOf(night), {}, async ({ page, text }) => {
     await text("What failed");
-    expect(await page.title()).toBe("the plan release: violated");
+    expect(await page.title()).toBe('night of the plan "release": violated');
     const report = await page.getByRole("link", { name: "report" }).first().getAttribute("href");
     expect(report).toMatch(/^runs\/register.*\/report\.html/);
     expect(readdirSync(night.directory)).toContain("runs");

@@ -103,7 +103,12 @@ export function Steps({
           ) : null}
         </div>
       </div>
-      <Legend pictures={pictures} lanes={lanes} hasFaults={shown.path.steps.some(({ fault }) => fault)} />
+      <Legend
+        pictures={pictures}
+        lanes={lanes}
+        hasFaults={shown.path.steps.some(({ fault }) => fault)}
+        hasCulprits={things.length < marked.length}
+      />
     </div>
   );
 }
@@ -113,10 +118,12 @@ function Legend({
   pictures,
   lanes,
   hasFaults,
+  hasCulprits,
 }: {
   readonly pictures: readonly Picture[];
   readonly lanes: readonly string[];
   readonly hasFaults: boolean;
+  readonly hasCulprits: boolean;
 }): ComponentChild {
   const parts = pictures.flat().filter(({ name, tone }) => lanes.includes(name) && tone !== undefined);
   return (
@@ -131,6 +138,12 @@ function Legend({
       {hasFaults ? (
         <span>
           <i class="fault" />a fault
+        </span>
+      ) : null}
+      {hasCulprits ? (
+        <span>
+          <i class="culprit" />
+          in the violation
         </span>
       ) : null}
     </p>
