@@ -3,6 +3,8 @@ import { Session } from "./session.ts";
 import type { Worker } from "./worker.ts";
 
 const pollMs = 2;
+/** Steps may hold the answer to a handshake. */
+const handshakeMs = 10_000;
 
 /**
  * The work of a client that does only what a step of the schedule asks for. It never closes its session, because that
@@ -26,12 +28,24 @@ export async function performScripted(
     const isDone = await (operation.do === "read" ? read(session, paths) : write(session, paths));
     if (isDone) scripted.done(operation);
   };
-  let last: ScriptedOperation | undefined;
-  let doing = Promise.resolve();
+  /** The moving client waits for no earlier answer. */
+  const performAtOnce = async (operation: ScriptedOperation, count: number): Promise<void> => {
+    const request = { op: "setData", path: pathOf(number), data: `sent as ${count}`, version: -1 } as const;
+    const isDone =
+      operation.do === "connect"
+        ? await session.connectOnce(operation.server, handshakeMs)
+        : (await session.post(request)).type === "ok";
+    if (isDone) scripted.done(operation);
+  };
+  let taken = 0;
+  let doing: Promise<unknown> = Promise.resolve();
   while (!context.stopping) {
-    const operation = scripted.of(number);
-    if (operation !== undefined && operation !== last) {
-      last = operation;
+    for (const operation of scripted.of(number).slice(taken)) {
+      taken++;
+      if (operation.do === "connect" || operation.do === "send") {
+        doing = Promise.all([doing, performAtOnce(operation, taken)]);
+        continue;
+      }
       // This also ends operations that get no answer.
       session.moveTo(operation.server);
       doing = doing.then(() => perform(operation));

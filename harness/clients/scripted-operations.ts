@@ -2,14 +2,14 @@ import type { ServerName } from "../../model/index.ts";
 
 /**
  * What a step of a schedule asks a client to do: a write of a znode of its own, a write of the previous writer's znode, or a
- * read of all these znodes.
+ * read of all these znodes. `connect` and `send` move the session of one client, and write with it.
  */
 export interface ScriptedOperation {
-  readonly do: "write" | "overwrite" | "read";
+  readonly do: "write" | "overwrite" | "read" | "connect" | "send";
   readonly server: ServerName;
 }
 
-/** The client that does all reads. Each of the others does one write. */
+/** The client that does all reads. The last one may move. Each of the others does one write. */
 const reader = 0;
 
 /**
@@ -36,13 +36,15 @@ export class ScriptedOperations {
   }
 
   give(operation: ScriptedOperation): void {
-    const writes = this.#given.filter((each) => each.operation.do !== "read").length;
-    this.#given.push({ operation, client: operation.do === "read" ? reader : 1 + writes });
+    const writes = this.#given.filter((each) => each.operation.do.endsWith("write")).length;
+    const client =
+      operation.do === "read" ? reader : operation.do.endsWith("write") ? 1 + writes : this.clients - 1;
+    this.#given.push({ operation, client });
   }
 
-  /** A client's newest scripted operation; undefined until a step requests one. */
-  of(client: number): ScriptedOperation | undefined {
-    return this.#given.findLast((each) => each.client === client)?.operation;
+  /** What steps have asked of a client so far. */
+  of(client: number): readonly ScriptedOperation[] {
+    return this.#given.filter((each) => each.client === client).map(({ operation }) => operation);
   }
 
   done(operation: ScriptedOperation): void {

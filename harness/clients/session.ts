@@ -48,7 +48,7 @@ export interface SessionOptions {
   readonly onDisconnected?: () => void;
 }
 
-const connectTimeoutMs = 1000;
+const handshakeMs = 1000;
 
 /** Far longer than the end of any run takes. A user's workload that never stops would fill the disk. */
 const overtimeNs = 900e9;
@@ -152,6 +152,21 @@ export class Session {
     return connection === undefined ? { type: "none" } : this.#performOn(connection, request, {});
   }
 
+  /** Like `performConnected`, while earlier operations may be in flight. */
+  async post(request: ClientRequest): Promise<Performed> {
+    const [connection, lane] = [this.#connection, this.#processes.length];
+    if (connection === undefined) return { type: "none" };
+    this.#renew(lane);
+    return this.#performOn(connection, request, {}, lane);
+  }
+
+  /** Leaves its server, and sends one handshake to this one. Returns false if that is not accepted in time. */
+  async connectOnce(server: ServerName, timeoutMs: number): Promise<boolean> {
+    this.#only = server;
+    this.move();
+    return (await this.#connect(server, this.#credentials, timeoutMs)) === undefined;
+  }
+
   /** Leaves the server. The next operation moves the session to another one. */
   move(): void {
     this.#disconnect(departures.move);
@@ -245,7 +260,11 @@ export class Session {
   }
 
   /** Connects. Resolves to the reason if that fails, and to undefined if it succeeds. */
-  async #connect(server: ServerName, resume: SessionCredentials | undefined): Promise<string | undefined> {
+  async #connect(
+    server: ServerName,
+    resume: SessionCredentials | undefined,
+    connectTimeoutMs: number = handshakeMs,
+  ): Promise<string | undefined> {
     const { sessionTimeoutMs, requestTimeoutMs } = this.#context.options;
     let connection: Connection | undefined;
     const early: WatchEvent[] = [];
@@ -275,6 +294,8 @@ export class Session {
     }
     if (resume === undefined) this.#isLocal = this.#context.traits.localSessions;
     const { client } = result;
+    // Two handshakes may have overlapped.
+    this.move();
     connection = { client, live: true };
     this.#connection = connection;
     this.#credentials = client.credentials;

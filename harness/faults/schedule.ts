@@ -63,10 +63,11 @@ export function needsMessages({ faults, steps }: Schedule): boolean {
   return steps.length > 0 || faults.some(({ family }) => aimedFamily(family) !== undefined);
 }
 
-/** The clients that the steps `write at` and `read at` need: one for each write, and one for all reads. 0 without such steps. */
+/** The clients that the steps `write at` and `read at` need: one for each write, one for all reads, and one that moves. 0 without such steps. */
 export function scriptedClientsIn({ steps }: Schedule): number {
   const writes = steps.filter((step) => step.do === "write" || step.do === "overwrite").length;
-  return writes > 0 || steps.some((step) => step.do === "read") ? 1 + writes : 0;
+  const writers = writes + Number(steps.some((step) => step.do === "connect" || step.do === "send"));
+  return writers > 0 || steps.some((step) => step.do === "read") ? 1 + writers : 0;
 }
 
 /** The family with this name, if its plans are scripts. */

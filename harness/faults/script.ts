@@ -186,6 +186,8 @@ export class Script {
         return this.#hitClients(step);
       case "write":
       case "overwrite":
+      case "connect":
+      case "send":
       case "read":
         this.#seen.events = [];
         this.#context.scripted?.give({ do: step.do, server: await this.#server(step.server) });

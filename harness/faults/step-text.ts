@@ -124,6 +124,8 @@ const forms: readonly (readonly [example: string, pattern: string, parse: (parts
     ["write at A", `write at ${server}`, ([target]) => ({ do: "write", server: target })],
     ["overwrite at A", `overwrite at ${server}`, ([target]) => ({ do: "overwrite", server: target })],
     ["read at A", `read at ${server}`, ([target]) => ({ do: "read", server: target })],
+    ["connect at A", `connect at ${server}`, ([target]) => ({ do: "connect", server: target })],
+    ["send at A", `send at ${server}`, ([target]) => ({ do: "send", server: target })],
     ["expire all", "expire (all|0x[0-9a-f]{1,16})", ([session]) => ({ do: "expire", session })],
     ["disconnect all", "disconnect (all|0x[0-9a-f]{1,16})", ([session]) => ({ do: "disconnect", session })],
     ["lose-reply all", "lose-reply (all|0x[0-9a-f]{1,16})", ([session]) => ({ do: "lose-reply", session })],
@@ -201,6 +203,8 @@ export function formatStep(given: ScheduleStep): string {
       return `wait until ${given.server} ${given.role}${or}`;
     case "write":
     case "overwrite":
+    case "connect":
+    case "send":
     case "read":
       return `${given.do} at ${given.server}`;
     case "await answer":

@@ -27,7 +27,7 @@ export type ScheduleStep =
   | ({ readonly do: "await break"; readonly server: string } & Patience)
   | { readonly do: "continue"; readonly server: string }
   | ({ readonly do: "await role"; readonly server: string; readonly role: AwaitedRole } & Patience)
-  | { readonly do: "write" | "overwrite" | "read"; readonly server: string }
+  | { readonly do: "write" | "overwrite" | "read" | "connect" | "send"; readonly server: string }
   | ({ readonly do: "await answer"; readonly number: number } & Patience)
   | ({ readonly do: "await quiet" } & Patience)
   /** `session` is in hex, or `all`. */

@@ -77,6 +77,8 @@ export const breakpoints: { readonly [action: string]: Breakpoint } = {
   SyncRequestProcessor: { method: "SyncRequestProcessor.run", at: "before append" },
   CommitProcessor: { method: "CommitProcessor.processWrite" },
   OrphanedCommitProcessor: { method: "CommitProcessor.processWrite" },
+  FollowerRequestProcessor: { method: "FollowerRequestProcessor.run", at: "before request" },
+  PrepRequestProcessor: { method: "PrepRequestProcessor.pRequest" },
   StartSnapshotThread: { method: "FileTxnSnapLog.save", at: "before serialize" },
   DiskError: { method: "FileTxnLog.append", fails: "at once" },
 };

@@ -32,8 +32,16 @@ export const upgrade: FaultEntry = {
   async strike(fault, ensemble) {
     const { otherImage } = ensemble;
     if (!("servers" in fault) || otherImage === undefined) return;
+    const old = fault.servers.filter((server) => ensemble.member(server).image !== otherImage);
+    // A schedule can upgrade one dead server, and start it when it likes.
+    const isDead = (server: string): boolean =>
+      ensemble.inForce().some((each) => each.kind === "kill" && each.servers.includes(server));
+    if (fault.servers.length === 1 && old.every(isDead)) {
+      for (const server of old) await ensemble.member(server).replaceServer(otherImage);
+      return;
+    }
     await rollingRestarts(
-      fault.servers.filter((server) => ensemble.member(server).image !== otherImage),
+      old,
       ensemble,
       () => ensemble.inForce().includes(fault),
       (member) => member.replaceServer(otherImage),

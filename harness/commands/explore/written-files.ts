@@ -10,8 +10,9 @@ import {
 import { InputError, ModelError, OperationError, type Model, messageOf } from "../../../model/index.ts";
 import { zookeeperModel } from "../../../model/zookeeper/index.ts";
 import { scheduleNear, translate } from "../../defects/translation/index.ts";
+import { performingCommand } from "../../defects/translation/run-options.ts";
 import { formatStep } from "../../faults/step-text.ts";
-import { quoted } from "../../terminal/command-line.ts";
+import { commandLines } from "../../terminal/story.ts";
 import type { Flags } from "./flags.ts";
 import { writeHistories, type ShownExploration, withItsPromises } from "./histories.ts";
 import type { FoundModel } from "./load-model.ts";
@@ -71,19 +72,20 @@ async function writeSchedule(result: ExplorationResult, path: string): Promise<r
   const translation = translate(parameters, counterexample);
   const obstacle =
     "obstacle" in translation ? `stock servers cannot do this, as ${translation.obstacle}` : undefined;
-  const steps =
+  const schedule =
     "steps" in translation
-      ? translation.steps
+      ? translation
       : mode === "simulation"
         ? await scheduleNear(result, counterexample)
         : undefined;
-  if (steps === undefined) return [`no schedule was written to ${path}: ${obstacle}`];
+  if (schedule === undefined) return [`no schedule was written to ${path}: ${obstacle}`];
+  const { steps, options } = schedule;
   write(path, JSON.stringify(steps.map(formatStep), null, 2));
   const release = String(parameters["release"]);
   return [
     ...(obstacle === undefined ? [] : [`${obstacle}; the schedule takes another path to the same defect`]),
     `schedule: ${path}, ${steps.length} steps`,
-    `perform it: zabcheck run register --cluster docker --release ${release} --schedule ${quoted(path)} --time 3m`,
+    ...commandLines(performingCommand(release, path, options), "perform it: "),
   ];
 }
 

@@ -1,33 +1,37 @@
-import type { Server } from "../../../model/index.ts";
-import { elections, serversIn, type Moment } from "./moments.ts";
+import type { Counterexample } from "../../../checkers/exploration/index.ts";
+import type { Server, Parameters } from "../../../model/index.ts";
+import { elections, serversIn, type Moment, momentsOf } from "./moments.ts";
 
 /** Maps the model's servers to the letters of a schedule. */
 export type Letters = ReadonlyMap<Server, string>;
 
+/** The letters of the model's first leader and its followers. The first ones need the fewest steps before the path begins. */
+const orders = ["LAB", "LBA", "BAL", "BLA", "ABL", "ALB"];
+
 /**
  * Names the servers so that each election has the winner that the model chose. Between two equal servers, the higher number
- * wins: B's is higher than A's, and L's is almost always the highest. Undefined if no names fit.
+ * wins: B's is higher than A's, and L's is almost always the highest. An observer is C. Undefined if no names fit.
  */
-export function lettersFor(moments: readonly Moment[]): Letters | undefined {
+function lettersFor(moments: readonly Moment[]): Letters | undefined {
   const initial = moments[0]!.before;
-  const all = serversIn(initial);
-  const leader = all.find((server) => initial.peer[server].state === "LEADING")!;
-  const [one, other] = all.filter((server) => server !== leader) as [Server, Server];
-  const candidates = [
-    [one, other],
-    [other, one],
-  ] as const;
+  const rank = (server: Server): number =>
+    initial.isObserver[server] ? 2 : Number(initial.peer[server].state !== "LEADING");
+  const all = serversIn(initial).toSorted((one, other) => rank(one) - rank(other));
   const ties = moments.filter(({ action }) => elections.has(action)).filter(isTie);
-  const rising = candidates.find((followers) => {
-    const order = [...followers, leader];
-    return ties.every(({ servers: [winner, loser] }) => order.indexOf(winner!) > order.indexOf(loser!));
-  });
-  if (rising === undefined) return undefined;
-  return new Map([
-    [leader, "L"],
-    [rising[0], "A"],
-    [rising[1], "B"],
-  ]);
+  return orders
+    .map((order): Letters => new Map(all.map((server, at) => [server, order[at] ?? "C"])))
+    .find((letters) =>
+      ties.every(({ servers: [winner, loser] }) => letters.get(winner!)! > letters.get(loser!)!),
+    );
+}
+
+/** The steps of a counterexample as stock servers take them, and the servers' names. */
+export function castOf(
+  parameters: Parameters,
+  counterexample: Counterexample,
+): { readonly moments: readonly Moment[]; readonly letters: Letters | undefined } {
+  const moments = momentsOf(parameters, counterexample, (some) => lettersFor(some) !== undefined);
+  return { moments, letters: moments.length === 0 ? undefined : lettersFor(moments) };
 }
 
 /** Whether both servers have the same epoch and history, so that only their numbers decide. */

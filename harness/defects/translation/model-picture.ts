@@ -2,13 +2,12 @@ import { buildModel, type Counterexample, detailsOf } from "../../../checkers/ex
 import { nameOf, type Parameters } from "../../../model/index.ts";
 import { zookeeperModel } from "../../../model/zookeeper/index.ts";
 import type { ModelPicture } from "../../../results/index.ts";
-import { lettersFor } from "./letters.ts";
-import { momentsOf } from "./moments.ts";
+import { castOf } from "./letters.ts";
 
 /** The last state of a counterexample that `translate` has turned into steps. */
 export function modelPicture(parameters: Parameters, counterexample: Counterexample): ModelPicture {
   const { pictures = [], finding } = detailsOf(buildModel(zookeeperModel, { parameters }), counterexample);
-  const letters = [...(lettersFor(momentsOf(parameters, counterexample)) ?? [])];
+  const letters = [...(castOf(parameters, counterexample).letters ?? [])];
   return {
     picture: pictures.at(-1) ?? [],
     marked: finding?.marked ?? [],

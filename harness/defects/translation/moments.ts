@@ -21,7 +21,12 @@ export interface Moment {
 }
 
 /** The actions in which the second server elects the first. */
-export const elections: ReadonlySet<string> = new Set(["Elect", "CrashInLoadData", "CrashInDiscovery"]);
+export const elections: ReadonlySet<string> = new Set([
+  "Elect",
+  "DiskErrorInGetEpochToPropose",
+  "CrashInLoadData",
+  "CrashInDiscovery",
+]);
 
 type Step = Pick<Moment, "action" | "parameters">;
 
@@ -81,10 +86,12 @@ function isFresh(moments: readonly Moment[], server: Server): boolean {
   return last?.action === "Crash" || last?.action === "CrashInNewLeader";
 }
 
-/** The steps of a counterexample, changed so that stock servers can take them, as long as the property is still broken. */
+/** The steps of a counterexample, changed so that stock servers can take them, as long as the property is still broken.
+ * `canBeElected` tells whether real servers would have the winners of a path's elections. */
 export function momentsOf(
   parameters: Parameters,
   { initial, steps, property }: Counterexample,
+  canBeElected: (moments: readonly Moment[]) => boolean,
 ): readonly Moment[] {
   // Crashes that replace another step are not counted.
   const { maximum } = zookeeperModel.parameters["crashes"] as { readonly maximum: number };
@@ -103,7 +110,17 @@ export function momentsOf(
       if (walked !== undefined && isBroken(model, property, walked.at(-1)!.after)) moments = walked;
     }
   }
-  return moments;
+  if (moments.length === 0 || canBeElected(moments)) return moments;
+  // Of two equal servers, the other one could win, and take the winner's part from then on.
+  const others = moments.flatMap(({ action, servers: [one, other] }, at) => {
+    if (action !== "Elect") return [];
+    const swap = (value: Value): Value => (value === one ? other! : value === other ? one! : value);
+    const rest = moments.slice(at).map((each) => ({ ...each, parameters: each.parameters.map(swap) }));
+    return [walk(model, first, [...moments.slice(0, at), ...rest])];
+  });
+  const fits = (each: readonly Moment[]): boolean =>
+    isBroken(model, property, each.at(-1)!.after) && canBeElected(each);
+  return others.find((each) => each !== undefined && fits(each)) ?? moments;
 }
 
 /** Undefined if a step cannot be taken. */

@@ -6,10 +6,9 @@ import {
 } from "../../../checkers/exploration/index.ts";
 import type { Parameters } from "../../../model/index.ts";
 import { zookeeperModel } from "../../../model/zookeeper/index.ts";
-import type { ScheduleStep } from "../../faults/step.ts";
-import { translate } from "./translation.ts";
+import { translate, type TranslatedSchedule } from "./translation.ts";
 
-/** The parameters of `zookeeper` that add no step which the translator lacks. */
+/** The parameters of `zookeeper` whose steps stock servers can almost always take. */
 const performable: readonly string[] = [
   "release",
   "with",
@@ -26,14 +25,14 @@ const seedsMax = 4;
 const walksMax = 20_000;
 
 /**
- * Finds a schedule for the defect that random walks have found, if their own path has none. Walks with all faults often use a disk
- * error where a lost connection would do. So this walks again with only the faults that stock servers can be given. Undefined if
+ * Finds a schedule for the defect that random walks have found, if their own path has none. Walks with all faults often take a
+ * snapshot or fail a disk where a lost connection would do. So this walks again with only the simplest faults. Undefined if
  * that does not lead to the same defect.
  */
 export async function scheduleNear(
   { parameters: all, walks }: Pick<ExplorationResult, "parameters" | "walks">,
   { issues = [], property }: Counterexample,
-): Promise<readonly ScheduleStep[] | undefined> {
+): Promise<TranslatedSchedule | undefined> {
   const parameters: Parameters = Object.fromEntries(
     Object.entries(all).filter(([name]) => performable.includes(name)),
   );
@@ -53,7 +52,7 @@ export async function scheduleNear(
         ? other.issues?.length === 0 && other.property === property
         : other.issues?.some((issue) => issues.includes(issue));
     const translation = translate(found.parameters, other);
-    if (isSame === true && "steps" in translation) return translation.steps;
+    if (isSame === true && "steps" in translation) return translation;
   }
   return undefined;
 }

@@ -1,12 +1,14 @@
+import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { explore, withDefects } from "../../../checkers/exploration/index.ts";
+import { explore, withDefects, buildModel } from "../../../checkers/exploration/index.ts";
 import { serverDefect } from "../../../model/index.ts";
 import { repairs, zookeeperModel, parametersOfExploration } from "../../../model/zookeeper/index.ts";
 import { formatStep, parseStep } from "../../faults/step-text.ts";
 import { noProgress } from "../../terminal/progress.ts";
 import { reproductions, stepsOf } from "../reproductions.ts";
 import { scheduleNear } from "./performable.ts";
-import { translate, type Translation } from "./translation.ts";
+import { performingCommand } from "./run-options.ts";
+import { translate, type Translation, type TranslatedSchedule } from "./translation.ts";
 
 async function translationOf(id: string): Promise<Translation> {
   const given = parametersOfExploration(id, serverDefect(id)!.explorations![0]!);
@@ -24,15 +26,26 @@ test.each(reproductions.filter(({ reproduction }) => reproduction.steps === "fro
   },
 );
 
-test("says what stock servers cannot be made to do", async () => {
-  expect(await translationOf("unwritten-epoch")).toEqual({
-    obstacle: expect.stringMatching(
-      /lack the step DiskErrorInGetEpochToPropose.*'fail QuorumPeer.setAcceptedEpoch/,
-    ),
-  });
-}, 120_000);
+// Stock 3.9.6 has taken these steps, and shown each defect.
+test.each(["kept-ack", "growing-snapshot", "session-returns", "unwritten-epoch", "observer-sync"])(
+  "the steps and the options for %s stay the same",
+  async (id) => {
+    const { steps, options } = (await translationOf(id)) as TranslatedSchedule;
+    const lines = [performingCommand("3.9.6", "schedule.json", options), ...steps.map(formatStep)];
+    await expect(`${lines.join("\n")}\n`).toMatchFileSnapshot(`testing/${id}.txt`);
+  },
+  120_000,
+);
 
-test("finds a schedule for a walk that has used a fault which stock servers cannot be given", async () => {
+test("every action of the model has a translation", () => {
+  const source = readFileSync(new URL("translation.ts", import.meta.url), "utf8");
+  const names = [{ connections: 1 }, { rounds: 1 }].flatMap((parameters) =>
+    buildModel(zookeeperModel, { parameters }).actions.map(({ name }) => name),
+  );
+  expect(names.filter((name) => !source.includes(`"${name}"`))).toEqual([]);
+});
+
+test("finds a schedule with simple faults for the defect of a walk with a slow disk", async () => {
   const given = {
     release: "3.9.3",
     with: repairs("3.9.3", ["ZOOKEEPER-4925"]),
@@ -47,7 +60,6 @@ test("finds a schedule for a walk that has used a fault which stock servers cann
   });
   const { result } = await withDefects(zookeeperModel, found, {});
   const counterexample = result.counterexample!;
-  expect(translate(result.parameters, counterexample)).toHaveProperty("obstacle");
-  const steps = (await scheduleNear(result, counterexample))!;
+  const { steps } = (await scheduleNear(result, counterexample))!;
   expect(steps.map(formatStep).map(parseStep)).toEqual(steps);
 }, 120_000);

@@ -1,31 +1,41 @@
 import type { Counterexample } from "../../../checkers/exploration/index.ts";
-import type { Breakpoint, Parameters, Server } from "../../../model/index.ts";
+import {
+  type Breakpoint,
+  type Parameters,
+  type Server,
+  type JsonObject,
+  assert,
+} from "../../../model/index.ts";
 import { breakpoints, zookeeperModel, type ZooKeeperState } from "../../../model/zookeeper/index.ts";
-import { formatStep } from "../../faults/step-text.ts";
 import type { ScheduleStep } from "../../faults/step.ts";
-import { lettersFor, type Letters } from "./letters.ts";
+import { stepsUntilItLeads } from "./first-leader.ts";
+import { type Letters, castOf } from "./letters.ts";
 import {
   elections,
   endsUnlogged,
   hasNewEpoch,
   isLooking,
-  momentsOf,
   serves,
   serversIn,
   waitsForQuorum,
   type Moment,
 } from "./moments.ts";
+import { runOptionsFor } from "./run-options.ts";
+import { ScheduleWriter } from "./schedule-writer.ts";
+import { silently } from "./slow-threads.ts";
 import * as step from "../../faults/build-steps.ts";
 
 /** The steps of a schedule, or why stock servers cannot be made to do the same. */
-export type Translation = { readonly steps: readonly ScheduleStep[] } | { readonly obstacle: string };
+export type Translation = TranslatedSchedule | { readonly obstacle: string };
+
+export interface TranslatedSchedule {
+  readonly steps: readonly ScheduleStep[];
+  /** Options of the run that the steps need, as in a plan. */
+  readonly options: JsonObject;
+}
 
 /** The messages that the model has. The others pass freely. */
 const controlled = ["DIFF", "TRUNC", "SNAP", "PROPOSAL", "COMMIT", "NEWLEADER", "UPTODATE", "ACK"] as const;
-const firstOfSynchronization = ["DIFF", "TRUNC", "SNAP"] as const;
-
-/** The wait for something that a server does without sending a message. */
-const silently = step.sleep(500);
 /**
  * Long enough to kill a server before it writes. A server that correctly waits for its disk continues after twice this time.
  */
@@ -33,16 +43,14 @@ const lateMs = 10_000;
 
 /** Translates a counterexample of the model `zookeeper`, explored with these parameters, into steps that stock servers take. */
 export function translate(parameters: Parameters, counterexample: Counterexample): Translation {
-  if (Number(parameters["observers"]) > 0) return { obstacle: "schedules from the model have no observers" };
-  const moments = momentsOf(parameters, counterexample);
+  const { moments, letters } = castOf(parameters, counterexample);
   if (moments.length === 0) return { obstacle: "nothing happens" };
-  const letters = lettersFor(moments);
   if (letters === undefined)
     return { obstacle: "of two equal servers, the one with the lower number would have to be elected" };
   try {
     const { default: usual } = zookeeperModel.parameters["committedLog"]!;
-    const before = Number(parameters["committedLog"]) < Number(usual) ? forgetting : [];
-    return { steps: [...before, ...new Translator(moments, letters).run()] };
+    const steps = new Translator(moments, letters).run(Number(parameters["committedLog"]) < Number(usual));
+    return { steps, options: runOptionsFor(parameters, moments) };
   } catch (error) {
     if (error instanceof Obstacle) return { obstacle: error.message };
     throw error;
@@ -51,17 +59,14 @@ export function translate(parameters: Parameters, counterexample: Counterexample
 
 class Obstacle extends Error {}
 
-const restart: readonly ScheduleStep[] = [
-  ...[step.kill("A"), step.kill("B"), step.kill("L")],
-  ...[step.start("L"), step.start("A"), step.start("B")],
-  ...[step.awaitRole("L", "leads"), step.awaitRole("A", "serves"), step.awaitRole("B", "serves")],
-];
-
-/**
- * A leader remembers at least 500 transactions. After a restart, these are the ones after its newest snapshot. It takes that
- * snapshot when it is elected, so after a second restart it remembers none.
- */
-const forgetting: readonly ScheduleStep[] = [...restart, ...restart];
+/** The actions of an election by votes. */
+const votes: ReadonlySet<string> = new Set([
+  "LookForLeader",
+  "ReceiveNotmsg",
+  "NotmsgTimeout",
+  "HandleNotmsg",
+  "WaitNewNotmsg",
+]);
 
 const logThread = "SyncThread";
 
@@ -77,6 +82,9 @@ const outside: ReadonlySet<string> = new Set([
   "DiskError",
   "DiskErrorInNewLeader",
   "Upgrade",
+  "PowerCut",
+  "Depose",
+  "NoticeLostQuorum",
 ]);
 
 /**
@@ -88,34 +96,67 @@ const outside: ReadonlySet<string> = new Set([
 class Translator {
   readonly #moments: readonly Moment[];
   readonly #letters: Letters;
-  readonly #steps: ScheduleStep[] = [];
-  readonly #dead = new Set<Server>();
-  readonly #cutOff = new Set<Server>();
-  readonly #slow = new Set<Server>();
   /** Servers that did something since their last message. */
   readonly #silent = new Set<Server>();
   /** The number of the client that writes a transaction. */
   readonly #writers = new Map<number, number>();
-  #operations = 0;
+  readonly #deposed = new Set<Server>();
+  readonly #out: ScheduleWriter;
+  /** A follower whose leader has yet to queue NEWLEADER, and the positions of the steps that it has taken meanwhile. */
+  #joining: { readonly leader: Server; readonly follower: Server; readonly steps: number[] } | undefined;
 
   constructor(moments: readonly Moment[], letters: Letters) {
     this.#moments = moments;
     this.#letters = letters;
+    this.#out = new ScheduleWriter(letters);
   }
 
-  run(): readonly ScheduleStep[] {
-    this.#say({ do: "await quiet" }, step.hold(controlled, "all", "all"));
-    for (const [at, moment] of this.#moments.entries()) this.#take(moment, at);
+  /** `forgets`: whether the first leader must have nothing to send with a DIFF. */
+  run(forgets: boolean): readonly ScheduleStep[] {
+    this.#begin(forgets);
+    for (const [at, moment] of this.#moments.entries()) {
+      const { action, servers, before, after } = moment;
+      if (action === "SyncWithLeader" && servers[0] === this.#joining?.follower) {
+        this.#joining!.steps.push(at);
+        continue;
+      }
+      if (action === "QueueNewLeader" || outside.has(action)) this.#queueNewLeader();
+      for (const server of serversIn(before)) {
+        const isWritten = after.snapshotThread[server] === null && after.disk[server] !== before.disk[server];
+        if (before.snapshotThread[server] !== null && isWritten && action !== "Crash")
+          this.#out.say(...this.#out.threads.resume(server, "StartSnapshotThread"), silently);
+      }
+      const stop = this.#out.threads.stopFor(moment, this.#moments[at + 1]);
+      this.#out.say(...stop);
+      this.#take(moment, at);
+      if (stop.length > 0) this.#out.say(step.awaitBreak(this.#out.name(servers[0]!)));
+    }
+    this.#queueNewLeader();
     this.#end();
-    return this.#steps;
+    return this.#out.steps;
   }
 
-  #say(...steps: readonly ScheduleStep[]): void {
-    this.#steps.push(...steps);
+  /** Brings the servers into the model's first state, and holds their messages. */
+  #begin(forgets: boolean): void {
+    const [leader] = this.#letters.values();
+    this.#out.say(...stepsUntilItLeads(leader!, forgets));
+    this.#out.operations = this.#out.steps.filter((each) => each.do === "write").length;
+    // Nothing makes a server take a snapshot at a given moment, so its thread waits from the start.
+    for (const { action, servers } of this.#moments) {
+      if (action !== "StartSnapshotThread") continue;
+      this.#out.say(this.#out.threads.stop(servers[0]!, action));
+      this.#out.say(...this.#out.answered("write", leader!), ...this.#out.answered("write", leader!));
+      this.#out.say(step.awaitBreak(this.#out.name(servers[0]!)), { do: "await quiet" });
+    }
+    const more = [
+      ...(this.#letters.size > 3 ? (["INFORM"] as const) : []),
+      ...(this.#has("ProcessConnectRequest") ? (["REQUEST", "REVALIDATE"] as const) : []),
+    ];
+    this.#out.say(step.hold([...controlled, ...more], "all", "all"));
   }
 
-  #name(server: Server): string {
-    return this.#letters.get(server)!;
+  #has(name: string): boolean {
+    return this.#moments.some(({ action }) => action === name);
   }
 
   #take(moment: Moment, at: number): void {
@@ -123,39 +164,84 @@ class Translator {
     const [one, other] = moment.servers as readonly [Server, Server];
     switch (action) {
       case "Elect":
-        return this.#meet(one, other, [one, other]);
+        return this.#out.meet(one, other, [one, other]);
       case "FollowLeader":
-        return this.#meet(one, other, [other]);
+        return this.#follow(moment, one, other);
+      case "DiskErrorInGetEpochToPropose":
+        return this.#failEpoch(moment, one, other);
       case "SyncWithLeader":
       case "ProcessPacket":
         this.#keepFromLogging(moment, at);
         return this.#receive(moment, one, other);
       case "ProcessAck":
-        return this.#acknowledge(moment, one, other);
+        return this.#acknowledge(moment, at, one, other);
       case "SyncRequestProcessor":
+      case "QueueNewLeader":
         // A real server does it at once.
         return;
+      case "StartSnapshotThread":
+        if (!this.#out.threads.waits(one, action))
+          throw new Obstacle("a server cannot be made to take a snapshot after its restart");
+        return;
+      case "FinishSnapshotThread":
+        return;
+      case "LeaderSyncRequestProcessor":
+        this.#out.say(...this.#out.threads.resume(one, action));
+        this.#silent.add(one);
+        return this.#awaitAnswers(moment, one);
+      case "CommitProcessor":
+      case "OrphanedCommitProcessor":
+        this.#out.say({ do: "release thread", thread: "CommitProcessor", server: this.#out.name(one) });
+        return this.#out.say(...this.#out.threads.resume(one, "CommitProcessor"), silently);
+      case "FollowerRequestProcessor":
+      case "PrepRequestProcessor":
+        return this.#out.say(...this.#out.threads.resume(one, action), silently);
       case "Propose": {
-        this.#say({ do: "write", server: this.#name(one) });
+        // Two clients would race for the earlier zxid.
+        if (this.#moments[at - 1]?.action === "Propose") this.#out.say(silently);
+        // A write that is applied late only shows if another one has changed the same znode.
+        const overwrites = this.#writers.size > 0 && this.#has("OrphanedCommitProcessor");
+        this.#out.say({ do: overwrites ? "overwrite" : "write", server: this.#out.name(one) });
         const peer = after.peer[one];
-        if (peer.state === "LEADING") this.#writers.set(peer.lastProposed, ++this.#operations);
+        if (peer.state === "LEADING") this.#writers.set(peer.lastProposed, ++this.#out.operations);
         this.#silent.add(one);
         return;
       }
+      case "ProposeInStartZkServer":
+        // The leader's main thread waits until a session has expired (`acknowledge`).
+        this.#out.say(
+          step.breakAt({ method: "Leader.propose" }, this.#out.name(one)),
+          step.awaitBreak(this.#out.name(one)),
+        );
+        return this.#out.say(...this.#out.threads.resume(one), step.awaitRole(this.#out.name(one), "leads"));
+      case "ProcessConnectRequest":
+        // A follower's answer comes later.
+        return this.#out.say(...this.#out.answered("connect", this.#out.name(one), 500));
+      case "SubmitRequest":
+        return this.#out.say(...this.#out.answered("send", this.#out.name(one), 500));
+      case "RevalidateSession":
+      case "Revalidate":
+        return this.#out.say(step.pass("REVALIDATE", this.#out.name(other), this.#out.name(one)), silently);
+      case "SubmitLearnerRequest":
+        return this.#out.say(step.pass("REQUEST", this.#out.name(other), this.#out.name(one)));
+      case "ReadWithoutLeader":
+        return this.#out.say(...this.#out.answered("read", this.#out.name(one)));
+      case "Depose":
+        return this.#depose(moment, one);
       case "OrphanedSyncRequestProcessor":
-        this.#say({ do: "release thread", thread: logThread, server: this.#name(one) }, silently);
+        this.#out.say({ do: "release thread", thread: logThread, server: this.#out.name(one) }, silently);
         return;
       case "AckProposalBeforeNewLeader":
         this.#stopInNewLeader(moment);
         // A release with the fix acknowledges nothing before that line.
-        this.#say(step.awaitMessage(["ACK"], this.#name(one), this.#name(other), lateMs));
-        return this.#say(step.continueOn(this.#name(one)));
+        this.#out.say(step.awaitMessage(["ACK"], this.#out.name(one), this.#out.name(other), lateMs));
+        return this.#out.say(step.continueOn(this.#out.name(one)));
       case "CrashInNewLeader":
         if (hasNewEpoch(after, one)) {
           this.#keepFromLogging(moment, at);
-          this.#say(
-            step.pass("NEWLEADER", this.#name(other), this.#name(one)),
-            step.awaitMessage(["ACK"], this.#name(one), this.#name(other)),
+          this.#out.say(
+            step.pass("NEWLEADER", this.#out.name(other), this.#out.name(one)),
+            step.awaitMessage(["ACK"], this.#out.name(one), this.#out.name(other)),
           );
           // Differs: the real server has written all files but the epoch, and the model's may have written fewer.
         } else this.#stopInNewLeader(moment);
@@ -170,91 +256,131 @@ class Translator {
       case "CrashInDiscovery":
         return this.#killElected(moment);
       case "Crash":
+      case "PowerCut":
+      case "Upgrade":
       case "Depart":
+      case "NoticeLostQuorum":
         this.#settle(moment.before);
-        return this.#lose(moment, at, one, action === "Crash");
-      default: {
-        const breakpoint = breakpoints[action];
-        const byHand = breakpoint && formatStep(step.breakAt(breakpoint, this.#name(one)));
-        const hint = byHand === undefined ? "" : `; a schedule by hand can use '${byHand}'`;
-        throw new Obstacle(`schedules from the model lack the step ${action}${hint}`);
-      }
+        this.#lose(moment, at, one, action !== "Depart" && action !== "NoticeLostQuorum");
+        if (action === "Upgrade") this.#out.say(step.fault("upgrade", this.#out.name(one)));
+        return;
+      default:
+        // Real servers exchange their votes by themselves, once they can reach each other.
+        assert(votes.has(action), `a translation of ${action}`);
     }
+  }
+
+  /** A server joins a leader. Its handler there may wait before it queues NEWLEADER. */
+  #follow({ after }: Moment, leader: Server, follower: Server): void {
+    const peer = after.peer[leader];
+    if (peer.state !== "LEADING" || !peer.withoutNewLeader.has(follower))
+      return this.#out.meet(leader, follower, [follower]);
+    this.#out.say(this.#out.threads.stop(leader, "QueueNewLeader"));
+    this.#out.bringBack(follower);
+    this.#out.say(step.awaitBreak(this.#out.name(leader)));
+    this.#joining = { leader, follower, steps: [] };
+  }
+
+  /** A real handler sends nothing before it has queued NEWLEADER, so its follower takes its steps only now. */
+  #queueNewLeader(): void {
+    if (this.#joining === undefined) return;
+    const { leader, follower, steps } = this.#joining;
+    this.#joining = undefined;
+    this.#out.say(...this.#out.threads.resume(leader));
+    this.#out.meet(leader, follower, []);
+    for (const at of steps) this.#take(this.#moments[at]!, at);
+  }
+
+  /** The third server's handler completes the quorum for the new epoch, and fails to write it. */
+  #failEpoch({ action, before }: Moment, leader: Server, follower: Server): void {
+    const third: Server = [...this.#letters.keys()].find((server) => ![leader, follower].includes(server))!;
+    if (before.peer[third].state !== "LOOKING")
+      throw new Obstacle(`${action} needs a third server that looks for a leader`);
+    const to = this.#out.name(leader);
+    const held = (server: Server) => ({ types: ["FOLLOWERINFO"], from: this.#out.name(server), to }) as const;
+    this.#out.say({ do: "hold", ...held(follower) }, { do: "hold", ...held(third) });
+    this.#out.bringBack(leader);
+    for (const server of [follower, third] as readonly Server[]) {
+      this.#out.bringBack(server);
+      this.#out.say({ do: "await message", ...held(server) });
+    }
+    this.#out.say(
+      step.breakAt(breakpoints[action]!, to),
+      { do: "release", ...held(third) },
+      step.awaitBreak(to),
+    );
+    this.#out.cut(third);
+    this.#out.say({ do: "release", ...held(follower) });
+    this.#out.meet(leader, follower, []);
+  }
+
+  /** Differs: the followers are killed, because they would take as long as their leader to notice a partition. */
+  #depose({ before, after }: Moment, leader: Server): void {
+    this.#settle(before);
+    this.#out.say(step.fault("partition", this.#out.name(leader)));
+    this.#deposed.add(leader);
+    for (const server of serversIn(after))
+      if (isLooking(after, server) && !isLooking(before, server)) this.#out.kill(server);
   }
 
   /** A follower gets NEWLEADER, and comes as far as the action's breakpoint. */
   #stopInNewLeader({ action, servers: [follower, leader] }: Moment): void {
-    const [from, to] = [this.#name(leader!), this.#name(follower!)];
-    this.#dropPasses(from, to);
-    this.#say(step.breakAt(breakpoints[action]!, to), step.pass("NEWLEADER", from, to), step.awaitBreak(to));
+    const [from, to] = [this.#out.name(leader!), this.#out.name(follower!)];
+    this.#out.dropPasses(from, to);
+    this.#out.say(
+      step.breakAt(breakpoints[action]!, to),
+      step.pass("NEWLEADER", from, to),
+      step.awaitBreak(to),
+    );
   }
 
   /** The log thread waits with a transaction (`keepFromLogging`), and now fails to write it. */
   #failLog({ before, servers: [server], parameters: [, leaves] }: Moment): void {
-    const name = this.#name(server!);
-    if (before.peer[server!].state === "LEADING")
-      throw new Obstacle("schedules from the model lack the step DiskError for a leader");
-    this.#say(step.awaitBreak(name));
+    const name = this.#out.name(server!);
+    this.#out.say(step.awaitBreak(name));
     this.#settle(before);
     const failure = leaves === "nothing" ? breakpoints["DiskError"]! : tornWrite;
-    this.#say(step.breakAt(failure, name), step.continueOn(name), step.awaitBreak(name));
+    this.#out.say(step.breakAt(failure, name), step.continueOn(name), step.awaitBreak(name));
   }
 
   /** A server is elected, and killed before it has synchronized its follower. */
   #killElected({ action, servers, parameters: [, , isAccepted] }: Moment): void {
     const [leader, follower] = servers as readonly [Server, Server];
-    const [from, to] = [this.#name(leader), this.#name(follower)];
+    const [from, to] = [this.#out.name(leader), this.#out.name(follower)];
     const last =
       isAccepted === true
         ? ({ types: ["ACKEPOCH"], from: to, to: from } as const)
         : ({ types: ["LEADERINFO"], from, to } as const);
     const breakpoint = breakpoints[action];
-    this.#say(breakpoint === undefined ? { do: "hold", ...last } : step.breakAt(breakpoint, from));
-    for (const server of servers) this.#bringBack(server);
-    this.#say(breakpoint === undefined ? { do: "await message", ...last } : step.awaitBreak(from));
-    this.#kill(leader);
-    this.#cut(follower);
-    if (breakpoint === undefined) this.#say({ do: "release", ...last });
-  }
-
-  /** Passing NEWLEADER releases everything before it. A release with the fix may send different messages. */
-  #dropPasses(from: string, to: string): void {
-    const isPassed = (last: ScheduleStep): boolean =>
-      last.do === "pass" && last.from === from && last.to === to;
-    while (isPassed(this.#steps.at(-1)!)) this.#steps.pop();
-  }
-
-  /** Servers find each other, up to the first message of the synchronization. */
-  #meet(leader: Server, follower: Server, returning: readonly Server[]): void {
-    for (const server of returning) this.#bringBack(server);
-    this.#say(step.awaitMessage(firstOfSynchronization, this.#name(leader), this.#name(follower)));
-  }
-
-  #bringBack(server: Server): void {
-    if (this.#cutOff.delete(server)) this.#say(step.undo("reset", this.#name(server)));
-    if (this.#dead.delete(server)) this.#say(step.start(this.#name(server)));
+    this.#out.say(breakpoint === undefined ? { do: "hold", ...last } : step.breakAt(breakpoint, from));
+    for (const server of servers) this.#out.bringBack(server);
+    this.#out.say(breakpoint === undefined ? { do: "await message", ...last } : step.awaitBreak(from));
+    this.#out.kill(leader);
+    this.#out.cut(follower);
+    if (breakpoint === undefined) this.#out.say({ do: "release", ...last });
   }
 
   #receive({ before, after }: Moment, follower: Server, leader: Server): void {
     const { type } = before.msgs[leader][follower][0]!;
-    const [from, to] = [this.#name(leader), this.#name(follower)];
+    const [from, to] = [this.#out.name(leader), this.#out.name(follower)];
     const peer = after.peer[follower];
-    if (type === "UPTODATE" && peer.state === "FOLLOWING" && peer.committedRequests.length > 0)
-      this.#say(step.awaitMessage(["UPTODATE"], from, to), {
-        do: "hold thread",
-        thread: "CommitProcessor",
-        server: to,
-      });
-    if (type === "NEWLEADER") this.#dropPasses(from, to);
-    this.#say(step.pass(type, from, to));
+    if (type === "UPTODATE" && peer.state === "FOLLOWING" && peer.committedRequests.length > 0) {
+      // Old releases lack the breakpoint's method. An observer's thread cannot be held in time.
+      const stop: ScheduleStep = after.isObserver[follower]
+        ? this.#out.threads.stop(follower, "CommitProcessor")
+        : { do: "hold thread", thread: "CommitProcessor", server: to };
+      this.#out.say(step.awaitMessage(["UPTODATE"], from, to), stop);
+    }
+    if (type === "NEWLEADER") this.#out.dropPasses(from, to);
+    this.#out.say(step.pass(type, from, to));
     this.#silent.add(follower);
     // The follower acknowledges it once more. The leader ignores that, and the model leaves it out.
-    if (type === "UPTODATE") this.#say(step.pass("ACK", to, from));
+    if (type === "UPTODATE") this.#out.say(step.pass("ACK", to, from));
   }
 
   /** If a follower must not log what this step gives it, something has to stop its log thread. */
   #keepFromLogging({ action, before, after, servers: [follower] }: Moment, at: number): void {
-    const name = this.#name(follower!);
+    const name = this.#out.name(follower!);
     const isGiven = action === "CrashInNewLeader" || queued(after, follower!) > queued(before, follower!);
     if (!isGiven) return;
     const next = this.#moments
@@ -264,34 +390,53 @@ class Translator {
           (later === "SyncRequestProcessor" && server === follower) || isLooking(then, follower!),
       );
     if (next === undefined || next.action === "SyncRequestProcessor") return;
+    // A server that ends its term in an orderly way logs what is left.
+    if (
+      next.after.disk[follower!].log.length > next.before.disk[follower!].log.length &&
+      next.action !== "CrashInNewLeader"
+    )
+      return;
     if (next.action === "DiskError" && next.servers[0] === follower) {
       // A thread that waits with an earlier transaction does not get to this one.
       if (queued(before, follower!) > 0) return;
       this.#settle(before);
-      this.#say(step.breakAt(breakpoints["SyncRequestProcessor"]!, name));
+      this.#out.say(step.breakAt(breakpoints["SyncRequestProcessor"]!, name));
     } else if (serves(before, follower!)) {
       this.#settle(before);
-      this.#say({ do: "hold thread", thread: logThread, server: name });
+      this.#out.say({ do: "hold thread", thread: logThread, server: name });
     } else if (endsUnlogged(next, follower!)) {
       // Its log thread does not exist yet.
-      this.#say(step.fault("slow-disk", name, lateMs));
-      this.#slow.add(follower!);
+      this.#out.say(step.fault("slow-disk", name, lateMs));
+      this.#out.slow.add(follower!);
     }
   }
 
-  #acknowledge({ before, after }: Moment, leader: Server, follower: Server): void {
-    this.#say(step.pass("ACK", this.#name(follower), this.#name(leader)));
+  #acknowledge(moment: Moment, at: number, leader: Server, follower: Server): void {
+    const { before, after } = moment;
+    const name = this.#out.name(leader);
+    const starts = !serves(before, leader) && serves(after, leader);
+    const later = this.#moments
+      .slice(at + 1)
+      .find(({ action, servers }) => servers[0] === leader && action !== "ProcessAck");
+    const isSlow = starts && later?.action === "ProposeInStartZkServer";
+    if (isSlow) this.#out.say(this.#out.threads.stop(leader, later.action));
+    this.#out.say(step.pass("ACK", this.#out.name(follower), name));
     this.#silent.delete(follower);
+    this.#awaitAnswers(moment, leader);
+    if (!starts) return;
+    if (isSlow) return this.#out.say(step.awaitBreak(name));
+    this.#out.say(step.awaitRole(name, "leads"));
+    if (after.read.length > before.read.length) this.#out.say(...this.#out.answered("read", name));
+  }
+
+  /** Waits for the clients whose writes this step commits. */
+  #awaitAnswers({ before, after }: Moment, leader: Server): void {
     for (const zxid of after.acknowledged) {
       const writer = this.#writers.get(zxid);
       if (writer === undefined || before.acknowledged.includes(zxid)) continue;
-      this.#say(step.awaitAnswer(writer));
+      this.#out.say(step.awaitAnswer(writer));
       this.#silent.delete(leader);
     }
-    if (serves(before, leader) || !serves(after, leader)) return;
-    this.#say(step.awaitRole(this.#name(leader), "leads"));
-    if (after.read.length > before.read.length)
-      this.#say({ do: "read", server: this.#name(leader) }, step.awaitAnswer(++this.#operations));
   }
 
   /** A server dies, or goes back to looking for a leader; others lose their leader, or their quorum. */
@@ -312,30 +457,23 @@ class Translator {
     // A remaining server has nobody to elect, so the leader stays until it is hit itself.
     const isLeft = apart.length < looking.length || dying !== undefined;
     const [last, ...first] = isLeft ? [undefined, ...apart] : apart;
-    for (const server of first) this.#part(before, server!);
-    if (isCrash) this.#kill(lost);
-    else this.#part(before, lost);
-    if (last !== undefined) this.#part(before, last);
-    for (const server of looking)
-      if (free.includes(server)) this.#say(step.awaitRole(this.#name(server), "is down"));
+    for (const server of first) this.#part(moment, server!);
+    if (isCrash) this.#out.kill(lost, moment.action === "PowerCut" ? "power-cut" : "kill");
+    else this.#part(moment, lost);
+    if (this.#deposed.delete(lost)) this.#out.say(step.undo("partition", this.#out.name(lost)));
+    if (last !== undefined) this.#part(moment, last);
+    for (const server of looking.filter((each) => free.includes(each)))
+      this.#out.say(
+        ...this.#out.threads.endTerm(server, after),
+        step.awaitRole(this.#out.name(server), "is down"),
+      );
   }
 
   /** Makes a server lose its connections. */
-  #part(before: ZooKeeperState, server: Server): void {
+  #part({ before, after }: Moment, server: Server): void {
     if (waitsForQuorum(before, server))
       throw new Obstacle("a leader that waits for a quorum does not notice that its follower is gone");
-    this.#cut(server);
-  }
-
-  #kill(server: Server): void {
-    this.#say(step.kill(this.#name(server)));
-    if (this.#slow.delete(server)) this.#say(step.undo("slow-disk", this.#name(server)));
-    this.#dead.add(server);
-  }
-
-  #cut(server: Server): void {
-    this.#say(step.fault("reset", this.#name(server)), step.awaitRole(this.#name(server), "is down"));
-    this.#cutOff.add(server);
+    this.#out.cut(server, this.#out.threads.endTerm(server, after));
   }
 
   /** Waits until the servers have caught up with those in the model. */
@@ -344,12 +482,12 @@ class Translator {
     for (const from of servers) {
       for (const to of servers) {
         const packet = from === to ? undefined : msgs[from][to][0];
-        if (packet === undefined) continue;
-        this.#say(step.awaitMessage([packet.type], this.#name(from), this.#name(to)));
+        if (packet === undefined || to === this.#joining?.follower) continue;
+        this.#out.say(step.awaitMessage([packet.type], this.#out.name(from), this.#out.name(to)));
         if (packet.type === "ACK") this.#silent.delete(from);
       }
     }
-    if (this.#silent.size > 0) this.#say(silently);
+    if (this.#silent.size > 0) this.#out.say(silently);
     this.#silent.clear();
   }
 
@@ -361,15 +499,22 @@ class Translator {
       const peer = after.peer[server];
       if (peer.state !== "FOLLOWING" || peer.committedRequests.length === 0) continue;
       // The server refuses a client that has seen transactions that the server has not applied yet.
-      this.#say({ do: "read", server: this.#name(peer.leader) }, step.awaitAnswer(++this.#operations));
-      this.#say({ do: "read", server: this.#name(server) }, step.awaitAnswer(++this.#operations, 3000));
+      this.#out.say(
+        ...this.#out.answered("read", this.#out.name(peer.leader)),
+        ...this.#out.answered("read", this.#out.name(server), 3000),
+      );
     }
-    this.#say(step.releaseAll);
-    for (const server of this.#letters.keys()) this.#bringBack(server);
+    for (const leader of this.#deposed)
+      this.#out.say(
+        ...this.#out.answered("read", this.#out.name(leader)),
+        step.undo("partition", this.#out.name(leader)),
+      );
+    this.#out.say(step.releaseAll, ...serversIn(after).flatMap((server) => this.#out.threads.resume(server)));
+    for (const server of this.#letters.keys()) this.#out.bringBack(server);
     // A run in which no client gets an answer has tested nothing.
-    if (!this.#steps.some((each) => each.do === "await answer"))
-      this.#say({ do: "read", server: "leader" }, step.awaitAnswer(++this.#operations));
-    this.#say(step.end);
+    if (!this.#out.steps.some((each) => each.do === "await answer"))
+      this.#out.say(...this.#out.answered("read", "leader"));
+    this.#out.say(step.end);
   }
 }
 

@@ -37,6 +37,7 @@ export interface NightlyFlags extends Verbosity {
   readonly processors?: number;
   readonly seed?: number;
   readonly fresh?: boolean;
+  readonly record?: boolean;
   readonly queue?: QueueAddress;
   readonly baseline?: string;
   readonly mutants?: string;
@@ -64,7 +65,8 @@ export async function nightlyCommand(word: string, flags: NightlyFlags, build: R
   }
   if (flags.mutants !== undefined)
     throw new InputError("--mutants needs the plan 'mutants'", "use: zabcheck nightly mutants");
-  const { name, written } = withBuild(withPatterns(await planOf(word, flags, build), flags), build);
+  const { name, written: plan } = withBuild(withPatterns(await planOf(word, flags, build), flags), build);
+  const written = flags.record === true ? { ...plan, record: true } : plan;
   if (flags.print === true) {
     await parsePlan(written, name);
     print(formatPlan(written));

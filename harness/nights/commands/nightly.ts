@@ -56,6 +56,10 @@ export function defineNightly(command: Command): void {
       "--mutants <list>",
       "for the plan mutants: names such as m07, or files of Byteman rules (default: all built-in ones)",
     )
+    .option(
+      "--record",
+      "add the results of the plan's reproductions to the track record in zabcheck's Git checkout",
+    )
     .option("--fresh", "start a new night even if the last one was not finished")
     .option(
       "--queue <url>",

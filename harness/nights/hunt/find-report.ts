@@ -1,4 +1,5 @@
-import { serverDefects } from "../../../model/index.ts";
+import { serverDefects, type JsonObject } from "../../../model/index.ts";
+import { performingCommand } from "../../defects/translation/run-options.ts";
 
 /** A broken promise, once for each cause. */
 export interface Find {
@@ -13,6 +14,8 @@ export interface Find {
   readonly steps: readonly string[];
   /** The steps for real servers (docs/schedules.md); empty if they cannot do it. */
   readonly schedule: readonly string[];
+  /** Options of the run that the steps need, as in a plan. */
+  readonly options?: JsonObject;
   readonly onServers: OnServers;
   /** The command that finds it again. */
   readonly command: string;
@@ -35,6 +38,7 @@ export function formatReport({
   meaning,
   steps,
   schedule,
+  options = {},
   onServers,
   command,
 }: Find): string {
@@ -79,7 +83,7 @@ export function formatReport({
   }
   const repeat =
     steps.length > 0 && schedule.length > 0
-      ? [`    zabcheck run register --schedule schedule.json --cluster docker --release ${release} --time 3m`]
+      ? [`    ${performingCommand(release, "schedule.json", options)}`]
       : [];
   return [...lines, "", "## To repeat it", "", `    ${command}`, ...repeat, ""].join("\n");
 }

@@ -32,6 +32,7 @@ export function findsInModel(release: string, { result, directory }: EndedJob): 
       meaning: promises.find(({ name }) => name === property)?.meaning ?? property,
       steps: steps.map(({ action }, index) => words[index] ?? action),
       schedule: "steps" in translation ? translation.steps.map(formatStep) : [],
+      options: "steps" in translation ? translation.options : {},
       onServers: {
         shown: 0,
         runs: 0,

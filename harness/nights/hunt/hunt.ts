@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { groupBy } from "../../../checkers/group-by.ts";
-import { knownRelease } from "../../../model/index.ts";
+import { knownRelease, type JsonObject, fieldsOf } from "../../../model/index.ts";
 import { modelledDefects, repairs, zookeeperModel } from "../../../model/zookeeper/index.ts";
 import { writeAtomically } from "../../../results/index.ts";
 import { nightFiles, nightsOf, type JobResult, type JobSummary } from "../../../results/nights/index.ts";
@@ -165,9 +165,11 @@ export class Hunt {
     };
   }
 
-  #confirmations({ name, steps, schedule }: Find): readonly Job[] {
+  #confirmations({ name, steps, schedule, options }: Find): readonly Job[] {
     if (steps.length === 0 || schedule.length === 0) return [];
-    return Array.from({ length: confirmationRuns }, (_, i) => this.#run(["confirm", name], schedule, i + 1));
+    return Array.from({ length: confirmationRuns }, (_, i) =>
+      this.#run(["confirm", name], schedule, i + 1, options),
+    );
   }
 
   /** The strategies take turns, and each night continues with new seeds. */
@@ -179,7 +181,7 @@ export class Hunt {
     return this.#run(["order", strategy], drawOrder(strategy, seed).map(formatStep), seed);
   }
 
-  #run(words: readonly string[], schedule: readonly string[], seed: number): Job {
+  #run(words: readonly string[], schedule: readonly string[], seed: number, needed: JsonObject = {}): Job {
     // A low rate and many keys, so that servers are synchronized by DIFF and no loss is overwritten.
     const options = {
       ...runWithSteps,
@@ -187,7 +189,8 @@ export class Hunt {
       schedule,
       seed,
       rate: 100,
-      options: { keys: 100 },
+      ...needed,
+      options: { keys: 100, ...fieldsOf(needed["options"]) },
     };
     return {
       ...runJob("register", parseRunSpec("register", options)),

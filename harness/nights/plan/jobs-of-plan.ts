@@ -56,7 +56,7 @@ export function jobsOf(
     .map(({ job }) => job);
   return withUniqueIds([
     ...plan.explorations.map(explorationJob),
-    ...plan.reproductions.map(reproductionJob),
+    ...plan.reproductions.map((name) => reproductionJob(name, plan.record === true)),
     ...runs,
   ]);
 }
@@ -158,12 +158,12 @@ export function explorationJob({ model, options, time, memory, limit }: PlannedE
 /**
  * One run on a release with the defect and one on a release without it, plus two more if the defect does not show at once.
  */
-function reproductionJob(name: string): Job {
+function reproductionJob(name: string, records: boolean): Job {
   const servers = 3;
   return {
     id: jobId("reproduce", name),
     topic: { kind: "reproduction", name, where: "stock servers", faults: "", seed: null },
-    words: ["reproduce", name],
+    words: ["reproduce", name, ...(records ? ["--record"] : [])],
     expectedMs: 2 * reproductionMs,
     limitMs: 300_000 + 6 * reproductionMs,
     graceMs: 90_000,

@@ -42,6 +42,8 @@ export interface NightlyPlan {
   readonly explorations: readonly PlannedExploration[];
   /** Known defects that the harness has to find, as `zabcheck reproduce` names them. */
   readonly reproductions: readonly string[];
+  /** Whether they add their results to the track record in zabcheck's Git checkout. */
+  readonly record?: boolean | undefined;
   readonly hunts: readonly PlannedHunt[];
 }
 
@@ -174,6 +176,7 @@ const planSchema = fields({
   runs: z.array(runMatrix).default([]),
   explorations: z.array(exploration).default([]),
   reproductions: z.array(z.string()).default([]),
+  record: z.boolean().optional(),
   hunts: z.array(hunt).default([]),
 }).superRefine(({ runs, explorations, reproductions, hunts, time: timeMs }, context) => {
   if ([runs, explorations, reproductions, hunts].flat().length === 0)

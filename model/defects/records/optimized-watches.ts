@@ -18,11 +18,9 @@ export const optimizedWatches: ServerDefect = {
     {
       shows: { namedBy: "violated" },
       affected: ["3.9.6"],
-      run: {
-        workload: "api",
-        time: "15s",
-        rate: 1000,
-      },
+      application: "watching.sh",
+      // The steps begin with its first answer.
+      steps: ["wait 5s", "end"],
       decisiveOptions: {
         set: { watchManagerName: "org.apache.zookeeper.server.watch.WatchManagerOptimized" },
       },

@@ -1,0 +1,72 @@
+import * as step from "../../faults/build-steps.ts";
+import type { Server } from "../../../model/index.ts";
+import type { ScriptedOperation } from "../../clients/scripted-operations.ts";
+import type { ScheduleStep } from "../../faults/step.ts";
+import type { Letters } from "./letters.ts";
+import { SlowThreads } from "./slow-threads.ts";
+
+const firstOfSynchronization = ["DIFF", "TRUNC", "SNAP"] as const;
+
+/** A schedule while it is written, and what its steps have done to the servers so far. */
+export class ScheduleWriter {
+  readonly steps: ScheduleStep[] = [];
+  readonly threads: SlowThreads;
+  /** Servers with a slow disk. */
+  readonly slow: Set<Server> = new Set();
+  /** How many operations the clients were given. */
+  operations: number = 0;
+  readonly #letters: Letters;
+  readonly #dead = new Set<Server>();
+  readonly #cutOff = new Set<Server>();
+
+  constructor(letters: Letters) {
+    this.#letters = letters;
+    this.threads = new SlowThreads(letters);
+  }
+
+  say(...steps: readonly ScheduleStep[]): void {
+    this.steps.push(...steps);
+  }
+
+  name(server: Server): string {
+    return this.#letters.get(server)!;
+  }
+
+  /** A client's operation, and the wait for its answer. */
+  answered(what: ScriptedOperation["do"], server: string, orMs?: number): readonly ScheduleStep[] {
+    return [{ do: what, server }, step.awaitAnswer(++this.operations, orMs)];
+  }
+
+  /** Passing NEWLEADER releases everything before it. A release with the fix may send different messages. */
+  dropPasses(from: string, to: string): void {
+    const isPassed = (last: ScheduleStep): boolean =>
+      last.do === "pass" && last.from === from && last.to === to;
+    while (isPassed(this.steps.at(-1)!)) this.steps.pop();
+  }
+
+  /** Servers find each other, up to the first message of the synchronization. */
+  meet(leader: Server, follower: Server, returning: readonly Server[]): void {
+    for (const server of returning) this.bringBack(server);
+    this.say(step.awaitMessage(firstOfSynchronization, this.name(leader), this.name(follower)));
+  }
+
+  bringBack(server: Server): void {
+    if (this.#cutOff.delete(server)) this.say(step.undo("reset", this.name(server)));
+    if (this.#dead.delete(server)) this.say(step.start(this.name(server)));
+  }
+
+  kill(server: Server, how: "kill" | "power-cut" = "kill"): void {
+    this.say(step.fault(how, this.name(server)), ...this.threads.resume(server));
+    if (this.slow.delete(server)) this.say(step.undo("slow-disk", this.name(server)));
+    this.#dead.add(server);
+  }
+
+  cut(server: Server, meanwhile: readonly ScheduleStep[] = []): void {
+    this.say(
+      step.fault("reset", this.name(server)),
+      ...meanwhile,
+      step.awaitRole(this.name(server), "is down"),
+    );
+    this.#cutOff.add(server);
+  }
+}

@@ -1,0 +1,74 @@
+import type { Server } from "../../../model/index.ts";
+import { breakpoints, type ZooKeeperState } from "../../../model/zookeeper/index.ts";
+import * as step from "../../faults/build-steps.ts";
+import type { ScheduleStep } from "../../faults/step.ts";
+import type { Letters } from "./letters.ts";
+import type { Moment } from "./moments.ts";
+
+/** The wait for something that a server does without sending a message. */
+export const silently: ScheduleStep = step.sleep(500);
+
+type Peer = ZooKeeperState["peer"][Server];
+
+/** For the action of each thread that the model can delay: how much work that thread has. */
+const queues: { readonly [action: string]: (peer: Peer) => number } = {
+  LeaderSyncRequestProcessor: (peer) => (peer.state === "LEADING" ? peer.queuedRequests.length : 0),
+  PrepRequestProcessor: (peer) => (peer.state === "LEADING" ? peer.session.requests.length : 0),
+  FollowerRequestProcessor: (peer) => (peer.state === "FOLLOWING" ? peer.session.requests.length : 0),
+  CommitProcessor: (peer) => (peer.state === "FOLLOWING" ? peer.committedRequests.length : 0),
+};
+
+/**
+ * Stops a thread at its breakpoint when it gets work that the model's thread does only later.
+ *
+ * Differs: a real thread that continues does all of its work at once, and so does every other thread of its server.
+ */
+export class SlowThreads {
+  readonly #letters: Letters;
+  /** For each server: the action that its waiting thread will take. */
+  readonly #waiting = new Map<Server, string>();
+
+  constructor(letters: Letters) {
+    this.#letters = letters;
+  }
+
+  /** Sets the breakpoint for a thread. It then counts as waiting. */
+  stop(server: Server, action: string): ScheduleStep {
+    this.#waiting.set(server, action);
+    return step.breakAt(breakpoints[action]!, this.#letters.get(server)!);
+  }
+
+  /** The breakpoint for the thread that gets work in this step, unless it does that work in the next one. */
+  stopFor(
+    { action, before, after, servers: [server] }: Moment,
+    next: Moment | undefined,
+  ): readonly ScheduleStep[] {
+    // The threads of a follower that synchronizes do not exist yet.
+    if (server === undefined || action === "SyncWithLeader" || this.#waiting.has(server)) return [];
+    const [thread] =
+      Object.entries(queues).find(
+        ([, work]) => work(before.peer[server]) === 0 && work(after.peer[server]) > 0,
+      ) ?? [];
+    const isNext = next?.action === thread && next?.servers[0] === server;
+    return thread === undefined || isNext ? [] : [this.stop(server, thread)];
+  }
+
+  waits(server: Server, action: string): boolean {
+    return this.#waiting.get(server) === action;
+  }
+
+  /** Lets the server's thread continue, if it waits to take one of these actions. By default, any. */
+  resume(server: Server, ...actions: readonly string[]): readonly ScheduleStep[] {
+    const waiting = this.#waiting.get(server);
+    if (waiting === undefined || (actions.length > 0 && !actions.includes(waiting))) return [];
+    this.#waiting.delete(server);
+    return [step.continueOn(this.#letters.get(server)!)];
+  }
+
+  /** A server that ends its term waits for these threads, or drops their work. The others outlive the term. */
+  endTerm(server: Server, { orphanedCommit }: ZooKeeperState): readonly ScheduleStep[] {
+    const outlives = (action: string): boolean =>
+      action === "CommitProcessor" && orphanedCommit[server] !== null;
+    return this.resume(server, ...Object.keys(queues).filter((action) => !outlives(action)));
+  }
+}
