@@ -1,4 +1,5 @@
 import type { ComponentChild } from "preact";
+import { plural } from "../../../model/index.ts";
 import { countsOf } from "../../nights/summary-words.ts";
 import type { NightCoverage } from "../../nights/summary.ts";
 import { CommandLine } from "../common/command.tsx";
