@@ -1,5 +1,5 @@
 import type { ComponentChild } from "preact";
-import { plural } from "../../../model/index.ts";
+import { plural } from "../../../model/plural.ts";
 import { countsOf } from "../../nights/summary-words.ts";
 import type { NightCoverage } from "../../nights/summary.ts";
 import { CommandLine } from "../common/command.tsx";
