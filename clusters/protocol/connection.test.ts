@@ -1,12 +1,13 @@
-import { createServer, type AddressInfo, type Server } from "node:net";
-
+import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
+import { Duplex } from "node:stream";
 import { afterEach, describe, expect, test } from "vitest";
-
 import type { ZnodeAnswer } from "../../model/index.ts";
 import type { ClusterClient, ConnectResult } from "../cluster.ts";
-import type { ConnectionOptions } from "./connection.ts";
-import { connectToServer } from "./handshake.ts";
 import { exampleStat as stat, FakeServer, type FakeServerOptions } from "../testing/fake-server.ts";
+import { type ConnectionOptions, ServerConnection } from "./connection.ts";
+import { FrameReader } from "./frames.ts";
+import { connectToServer } from "./handshake.ts";
+import { JuteWriter } from "./jute-writer.ts";
 
 const answered = (data: string, zxid = 2): ZnodeAnswer => ({ error: null, zxid, result: { data, stat } });
 
@@ -251,4 +252,29 @@ describe("a connection", () => {
     await expect(client.request({ op: "delete", path: "/", version: 2 ** 40 })).rejects.toThrow(/32-bit/);
     expect(await client.request(getData)).toMatchObject({ outcome: "answered" });
   });
+});
+
+test("keeps an event behind a reply that came in the chunk before it", async () => {
+  const frame = (...numbers: readonly number[]): Buffer => {
+    const writer = new JuteWriter(64);
+    writer.frame(() => numbers.forEach((each) => writer.i32(each)));
+    return Buffer.from(writer.take());
+  };
+  const reply = (xid: number): Buffer => frame(xid, 0, xid, 0);
+  // NodeDeleted of the path "/abc".
+  const event = frame(-1, -1, -1, 0, 2, 3, 4, Buffer.from("/abc").readInt32BE());
+  const socket = new Duplex({ read() {}, write: (_chunk, _encoding, done) => done() });
+  const seen: string[] = [];
+  const client = new ServerConnection(
+    { server: "server-1", host: "", port: 0, sessionTimeoutMs: 10_000, onEvent: () => seen.push("event") },
+    socket as Socket,
+    new FrameReader(1024),
+    { protocolVersion: 0, session: "0x1", password: "", timeoutMs: 10_000, readOnly: false },
+  );
+  cleanups.push(() => client.disconnect());
+  for (const xid of [1, 2])
+    void client.request({ op: "delete", path: "/abc", version: -1 }).then(() => seen.push(`reply ${xid}`));
+  socket.push(Buffer.concat([reply(1), event, reply(2)]));
+  socket.push(event);
+  await expect.poll(() => seen).toEqual(["reply 1", "event", "reply 2", "event"]);
 });

@@ -79,7 +79,7 @@ export class ServerConnection implements ClusterClient {
   #xid = 0;
   #closed: string | undefined;
   #closing = false;
-  /** True if there are replies whose callers have not run yet. */
+  /** True if the callers of some replies may not have run yet. A socket can deliver two chunks before any promise settles. */
   #repliesPending = false;
   #deferred = false;
   #closeAfterFrames: string | undefined;
@@ -220,7 +220,6 @@ export class ServerConnection implements ClusterClient {
   }
 
   #takeFrames(): void {
-    this.#repliesPending = false;
     while (!this.#deferred && this.#closed === undefined) {
       const frame = this.#frames.next();
       if (frame === undefined) return;

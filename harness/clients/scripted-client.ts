@@ -4,7 +4,7 @@ import type { Worker } from "./worker.ts";
 
 const pollMs = 2;
 /** Steps may hold the answer to a handshake. */
-const handshakeMs = 10_000;
+const handshakeMs = 4000;
 
 /**
  * The work of a client that does only what a step of the schedule asks for. It never closes its session, because that
@@ -34,7 +34,8 @@ export async function performScripted(
     const isDone =
       operation.do === "connect"
         ? await session.connectOnce(operation.server, handshakeMs)
-        : (await session.post(request)).type === "ok";
+        : (await Promise.all([session.post(request), session.post({ op: "exists", path: request.path })]))[0]
+            .type === "ok";
     if (isDone) scripted.done(operation);
   };
   let taken = 0;

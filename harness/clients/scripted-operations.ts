@@ -2,7 +2,7 @@ import type { ServerName } from "../../model/index.ts";
 
 /**
  * What a step of a schedule asks a client to do: a write of a znode of its own, a write of the previous writer's znode, or a
- * read of all these znodes. `connect` and `send` move the session of one client, and write with it.
+ * read of all these znodes. `connect` and `send` move the session of one client, and write and read with it.
  */
 export interface ScriptedOperation {
   readonly do: "write" | "overwrite" | "read" | "connect" | "send";

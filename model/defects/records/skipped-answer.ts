@@ -1,13 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
 
-/** Clients that move to A give up after a second and go elsewhere. Then the leader hands their sessions to A. */
-const delayHandshakes = [
-  "wait 1s",
-  { decisive: ["hold REVALIDATE from A to L"] },
-  "wait 2500ms",
-  "release all",
-] as const;
-
 export const skippedAnswer: ServerDefect = {
   id: "skipped-answer",
   summary:
@@ -22,8 +14,26 @@ export const skippedAnswer: ServerDefect = {
     {
       affected: ["3.9.6"],
       shows: [{ violates: "wire-protocol" }, { namedBy: "violated" }],
-      run: { workload: "api", rate: 1500, options: { nodes: 0, size: 100, pipeline: 20 } },
-      steps: [...Array.from({ length: 6 }, () => delayHandshakes).flat(), "wait 1s", "end"],
+      steps: [
+        "wait until quiet",
+        { decisive: ["hold REVALIDATE from A to L"] },
+        "connect at A",
+        // The client gives up, and goes elsewhere. Then the leader hands its session to A.
+        { decisive: ["wait for answer 1 or 5s"], otherwise: ["wait for answer 1"] },
+        "connect at B",
+        "wait for answer 2",
+        { decisive: ["release all", "wait for REVALIDATE from L to A"] },
+        // Without this delay, B often hangs up before it has the answer to the read.
+        "break at NIOServerCnxn.handleWrite on B",
+        "send at B",
+        "wait for break",
+        "wait 1s",
+        "continue",
+        "read at L",
+        "wait for answer 4",
+        "wait 500ms",
+        "end",
+      ],
     },
   ],
 };
