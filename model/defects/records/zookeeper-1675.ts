@@ -24,7 +24,7 @@ export const zookeeper1675: ServerDefect = {
         "wait 2s",
         "hold PROPOSAL from L to all",
         // L does not notice that the others are gone.
-        { decisive: ["partition L"] },
+        { decisive: ["partition L"], otherwise: ["release all"] },
         "kill A",
         "kill B",
         "start A",
