@@ -23,7 +23,7 @@ it("joins no steps across a remark, of different servers, or beyond the screen's
     "     the next steps repeat forever:",
     "  2. s1 sends B",
     "  3. s2 sends C",
-    `  4. s2 sends ${"D".repeat(80)}`,
+    `  4. s2 sends ${"D".repeat(90)}`,
   ];
   expect(joinSteps(lines)).toEqual(lines);
 });

@@ -2,7 +2,7 @@ import type { Counterexample } from "../../../checkers/exploration/index.ts";
 import type { Server, Parameters } from "../../../model/index.ts";
 import { elections, serversIn, type Moment, momentsOf } from "./moments.ts";
 
-/** Maps the model's servers to the letters of a schedule. */
+/** Maps the model's servers to the letters of a schedule. The model's first leader comes first. */
 export type Letters = ReadonlyMap<Server, string>;
 
 /** The letters of the model's first leader and its followers. The first ones need the fewest steps before the path begins. */
@@ -19,7 +19,10 @@ function lettersFor(moments: readonly Moment[]): Letters | undefined {
   const all = serversIn(initial).toSorted((one, other) => rank(one) - rank(other));
   const ties = moments.filter(({ action }) => elections.has(action)).filter(isTie);
   return orders
-    .map((order): Letters => new Map(all.map((server, at) => [server, order[at] ?? "C"])))
+    .map((order): Letters => {
+      const [first, ...others] = all.map((server, at) => [server, order[at] ?? "C"] as const);
+      return new Map([first!, ...others.toSorted(([, one], [, other]) => one.localeCompare(other))]);
+    })
     .find((letters) =>
       ties.every(({ servers: [winner, loser] }) => letters.get(winner!)! > letters.get(loser!)!),
     );

@@ -78,7 +78,7 @@ const report = ({ directory }: Night, name: string): string =>
 describe("a hunt", { timeout: 600_000 }, () => {
   test("reports what the model shows, and continues in the next night with that defect repaired", async () => {
     const text = report(await hunted([readOnly]), "read-only");
-    expect(text).toContain("not performed: schedules from the model lack the step");
+    expect(text).toContain("--set localSessionsEnabled=true");
     expect(text).toMatch(/^1\. .*s\d/m);
     const { jobs } = await hunted([readOnly, { ...readOnly, name: "again" }]);
     expect(jobs.map(({ id }) => id)).toEqual(["hunt-3.9.5-explore-again"]);
