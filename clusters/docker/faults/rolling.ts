@@ -33,7 +33,7 @@ export const upgrade: FaultEntry = {
     const { otherImage } = ensemble;
     if (!("servers" in fault) || otherImage === undefined) return;
     const old = fault.servers.filter((server) => ensemble.member(server).image !== otherImage);
-    // A schedule can upgrade one dead server, and start it when it likes.
+    // A schedule can upgrade one dead server, and start it later.
     const isDead = (server: string): boolean =>
       ensemble.inForce().some((each) => each.kind === "kill" && each.servers.includes(server));
     if (fault.servers.length === 1 && old.every(isDead)) {
