@@ -1,4 +1,5 @@
-import { type Event, plural } from "../../../model/index.ts";
+import type { Event } from "../../../model/index.ts";
+import { plural } from "../../../model/plural.ts";
 import type { Json } from "../../../model/json.ts";
 import { hexZxid } from "../../../model/zxid.ts";
 import { EventReference, type RecordedEvents } from "../../recorded-events.ts";

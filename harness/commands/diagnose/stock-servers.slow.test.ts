@@ -95,9 +95,10 @@ function follow({ advice, overview, remedies }: Diagnosis, ensemble: string): vo
 }
 
 test("a damaged ensemble that follows the advice comes back, with every znode that some disk had", async () => {
-  const numRuns = Number(process.env["ZABCHECK_ENSEMBLES"] ?? 10);
+  const numRuns = Number(process.env["ZABCHECK_ENSEMBLES"] ?? 5);
+  // Many ensembles are beyond advice. Which ones depends on what the stock servers wrote, not on the seed alone.
   const cases = fc
-    .sample(fc.tuple(damages, damages, damages), { numRuns, seed, unbiased: true })
+    .sample(fc.tuple(damages, damages, damages), { numRuns: 8 * numRuns, seed, unbiased: true })
     .flatMap((lists) => {
       const ensemble = copyOf(soundOf(newer));
       const how = disksOf(ensemble).map((disk, at) =>
@@ -108,7 +109,8 @@ test("a damaged ensemble that follows the advice comes back, with every znode th
       if (diagnosis.advice.source === undefined) return [];
       follow(diagnosis, ensemble);
       return [{ ensemble, before, how, advice: diagnosis.advice.steps }];
-    });
+    })
+    .slice(0, numRuns);
   const had = await stock[newer]!(
     "load",
     cases.flatMap(({ before }) => disksOf(before)),
@@ -130,7 +132,7 @@ test("a damaged ensemble that follows the advice comes back, with every znode th
     };
   });
   expect(outcomes.filter(({ outcome, lost }) => outcome !== "serves" || lost !== "")).toEqual([]);
-  expect(cases.length).toBeGreaterThan(numRuns / 3);
+  expect(cases).toHaveLength(numRuns);
 }, 1_800_000);
 
 test("no alarm for copies under load, compressed snapshots, a purge, or an upgrade", async () => {

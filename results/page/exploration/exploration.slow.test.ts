@@ -84,7 +84,7 @@ test("the page alone explains the defect: what is expected, what happens instead
   await served({ hash: `#/exploration/${halfQuorum}` }, async ({ page, text }) => {
     const all = await text("half of the servers are a quorum");
     expect(all).toContain("No epoch has two established leaders at the same time.");
-    expect(all).toContain("s4 has promises from s3 and s4 (2 of 4 servers): enough for a quorum.");
+    expect(all).toContain("s4 has promises from s3 and s4 (2 of 4 servers): a quorum.");
     const source = page.getByRole("link", { name: "Leader.waitForEpochAck" });
     expect(await source.getAttribute("href")).toContain("/quorum/Leader.java#L");
     await page.getByRole("tab", { name: "Properties" }).click();
