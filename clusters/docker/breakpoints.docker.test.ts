@@ -6,6 +6,8 @@ import { createDockerCluster } from "./docker-cluster.ts";
 const docker = await dockerForTests();
 
 const beforeSync: Breakpoint = { method: "SyncRequestProcessor.flush", at: "before commit" };
+/** The same place in the source of 3.9.5. */
+const atLine: Breakpoint = { method: "SyncRequestProcessor.flush", at: "line 235" };
 const fullDisk: Breakpoint = { method: "FileTxnLog.append", fails: "at once" };
 
 describe.skipIf(docker.reason !== undefined)(docker.title("breakpoints"), () => {
@@ -13,7 +15,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("breakpoints"), () => 
     const cluster = await createDockerCluster({
       release: "3.9.5",
       servers: 1,
-      breakpoints: [beforeSync, fullDisk],
+      breakpoints: [beforeSync, atLine, fullDisk],
     });
     const [server] = cluster.servers as readonly [string];
     const set = (breakpoint: Breakpoint) =>
@@ -28,11 +30,11 @@ describe.skipIf(docker.reason !== undefined)(docker.title("breakpoints"), () => 
       const create = (path: string) =>
         result.client.request({ op: "create", path, data: "", mode: "persistent" });
 
-      for (const path of ["/first", "/again"]) {
-        const stop = await set(beforeSync);
-        expect(await cluster.hasReached(server, beforeSync)).toBe(false);
-        const written = create(path);
-        await reached(beforeSync);
+      for (const [i, breakpoint] of [beforeSync, beforeSync, atLine].entries()) {
+        const stop = await set(breakpoint);
+        expect(await cluster.hasReached(server, breakpoint)).toBe(false);
+        const written = create(`/stopped-${i}`);
+        await reached(breakpoint);
         expect((await cluster.roles()).get(server)).toBe("standalone");
         expect(await Promise.race([written, cluster.clock.sleep(500)])).toBeUndefined();
         await stop.undo();
@@ -43,6 +45,29 @@ describe.skipIf(docker.reason !== undefined)(docker.title("breakpoints"), () => 
       const lost = create("/lost");
       await reached(fullDisk);
       expect((await lost).outcome).toBe("unknown");
+    } finally {
+      await cluster.stop();
+    }
+  });
+
+  test("work in a server that was upgraded while it was dead", { timeout: 120_000 }, async () => {
+    const starts: Breakpoint = { method: "Learner.syncWithLeader" };
+    const cluster = await createDockerCluster({
+      release: "3.9.5",
+      upgradeTo: "3.9.6",
+      servers: 3,
+      breakpoints: [starts],
+    });
+    const servers = ["server-1"];
+    try {
+      await cluster.prepare(["breakpoint", "upgrade"]);
+      await cluster.start();
+      const death = await cluster.apply({ kind: "kill", servers });
+      await cluster.apply({ kind: "breakpoint", servers, ...starts });
+      await cluster.apply({ kind: "upgrade", servers });
+      await death.undo();
+      await expect.poll(() => cluster.hasReached("server-1", starts), { timeout: 60_000 }).toBe(true);
+      expect(cluster.version).toContain("3.9.6");
     } finally {
       await cluster.stop();
     }

@@ -174,7 +174,9 @@ export class DockerServer {
       this.#former.push(former);
       this.images.push(image);
       this.#server = await this.#engine.createContainer(serverOptions(this.plan, image));
-      await this.#server.putArchive(await archiveOf(await files), { path: "/" });
+      // The volume outlives the container. Key stores and Byteman's agent do not.
+      const given = Object.entries(this.#files).filter(([path]) => !path.startsWith("data/"));
+      await this.writeFiles({ ...Object.fromEntries(given), ...(await files) });
     } catch (error) {
       throw engineFailure(`make ${this.name} from ${image}`, error);
     }
