@@ -338,3 +338,16 @@ describe("a user's patterns", () => {
     expect(await outcomesOn(log, { patterns: own })).toEqual(["OPS-7 known-defect", "server-logs holds"]);
   });
 });
+
+/** From a leader of 3.9.6 that had lost its quorum. */
+const proposalAfterTerm = `2026-12-26 23:49:25,968 [ProcessThread(sid:2 cport:-1):] ERROR org.apache.zookeeper.server.ZooKeeperCriticalThread - Severe unrecoverable error, from thread : ProcessThread(sid:2 cport:-1):
+java.lang.NullPointerException: Cannot invoke "org.apache.zookeeper.server.quorum.Leader.propose(org.apache.zookeeper.server.Request)" because the return value of "org.apache.zookeeper.server.quorum.LeaderZooKeeperServer.getLeader()" is null
+	at org.apache.zookeeper.server.quorum.ProposalRequestProcessor.processRequest(ProposalRequestProcessor.java:85)
+	at org.apache.zookeeper.server.PrepRequestProcessor.pRequest(PrepRequestProcessor.java:761)
+`;
+
+test("a request that outlives its server's term is routine, and another null in the same place is not", async () => {
+  expect(await outcomesOn(started("3.9.6") + proposalAfterTerm)).toEqual(["server-logs holds"]);
+  const other = proposalAfterTerm.replace("getLeader()", "getZKDatabase()");
+  expect(await outcomesOn(started("3.9.6") + other)).toEqual(["server-logs unknown"]);
+});

@@ -72,6 +72,12 @@ const table: readonly Ordinary[] = [
     pattern: /^java\.lang\.NullPointerException\b.* at ServerCnxnFactory\.registerConnection\b/,
   },
   {
+    // A server does not wait for its threads at the end of a term. Their last request or handshake finds the role gone.
+    cause: "shutdown",
+    pattern:
+      /^java\.lang\.NullPointerException: .*ZooKeeperServer\.get(Leader|Learner|Follower|Observer)\(\)" is null/,
+  },
+  {
     cause: "connections",
     pattern: /^(java\.net|java\.nio\.channels|javax\.net|javax\.security|io\.netty)\./,
   },
