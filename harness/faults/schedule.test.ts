@@ -112,6 +112,14 @@ test("refuses an invalid schedule, and says what was expected", () => {
   );
 });
 
+test("a client sends only to the server to which it has last connected", () => {
+  const steps = ["connect at A", "send at A", "connect at B"];
+  expect(parseSchedule(steps, "x").steps).toHaveLength(3);
+  expect(() => parseSchedule([...steps, "send at A"], "x")).toThrow(
+    "x: step 4: the client is not connected to A",
+  );
+});
+
 function cuts(plan: FaultPlan, of: EnsembleView): readonly (readonly [string, string])[] {
   const fault = partition.resolve(plan, of);
   return fault?.kind === "partition" ? fault.cuts : [];

@@ -100,7 +100,7 @@ export function parseSchedule(written: unknown, where: string): Schedule {
   const [faults, steps]: [TimedFault[], ScheduleStep[]] = [[], []];
   for (const [i, entry] of parsed.data.entries()) {
     if (typeof entry === "string")
-      steps.push(locatingErrors(`${where}: step ${i + 1}`, () => parseStep(entry)));
+      steps.push(locatingErrors(`${where}: step ${i + 1}`, () => following(steps, parseStep(entry))));
     else faults.push(locatingErrors(`${where}: fault ${i + 1}`, () => checked(entry)));
   }
   return { faults, steps };
@@ -112,6 +112,17 @@ export function kindsOfFaults({ faults, steps }: Schedule): readonly FaultKind[]
     .filter(({ name }) => faults.some(({ family }) => family === name))
     .flatMap(kindsOf);
   return [...new Set([...timed, ...steps.flatMap((step) => kindOfStep(step) ?? [])])];
+}
+
+/** The step, if it can come after the earlier ones. */
+function following(earlier: readonly ScheduleStep[], step: ScheduleStep): ScheduleStep {
+  if (step.do !== "send") return step;
+  const connection = earlier.findLast((each) => each.do === "connect");
+  if (connection?.do === "connect" && connection.server === step.server) return step;
+  throw new InputError(
+    `the client is not connected to ${step.server}`,
+    `put 'connect at ${step.server}' before this step`,
+  );
 }
 
 function checked(fault: TimedFault): TimedFault {

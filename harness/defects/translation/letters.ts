@@ -1,6 +1,6 @@
 import type { Counterexample } from "../../../checkers/exploration/index.ts";
 import type { Server, Parameters } from "../../../model/index.ts";
-import { elections, serversIn, type Moment, momentsOf } from "./moments.ts";
+import { elections, serversIn, type Moment, momentsOf, Obstacle } from "./moments.ts";
 
 /** Maps the model's servers to the letters of a schedule. The model's first leader comes first. */
 export type Letters = ReadonlyMap<Server, string>;
@@ -28,13 +28,17 @@ function lettersFor(moments: readonly Moment[]): Letters | undefined {
     );
 }
 
-/** The steps of a counterexample as stock servers take them, and the servers' names. */
+/** The steps of a counterexample as stock servers take them, and the servers' names. Throws Obstacle if there are none. */
 export function castOf(
   parameters: Parameters,
   counterexample: Counterexample,
-): { readonly moments: readonly Moment[]; readonly letters: Letters | undefined } {
+): { readonly moments: readonly Moment[]; readonly letters: Letters } {
   const moments = momentsOf(parameters, counterexample, (some) => lettersFor(some) !== undefined);
-  return { moments, letters: moments.length === 0 ? undefined : lettersFor(moments) };
+  if (moments.length === 0) throw new Obstacle("nothing happens");
+  const letters = lettersFor(moments);
+  if (letters === undefined)
+    throw new Obstacle("of two equal servers, the one with the lower number would have to be elected");
+  return { moments, letters };
 }
 
 /** Whether both servers have the same epoch and history, so that only their numbers decide. */

@@ -7,7 +7,7 @@ import { castOf } from "./letters.ts";
 /** The last state of a counterexample that `translate` has turned into steps. */
 export function modelPicture(parameters: Parameters, counterexample: Counterexample): ModelPicture {
   const { pictures = [], finding } = detailsOf(buildModel(zookeeperModel, { parameters }), counterexample);
-  const letters = [...(castOf(parameters, counterexample).letters ?? [])];
+  const letters = [...castOf(parameters, counterexample).letters];
   return {
     picture: pictures.at(-1) ?? [],
     marked: finding?.marked ?? [],

@@ -86,8 +86,13 @@ function isFresh(moments: readonly Moment[], server: Server): boolean {
   return last?.action === "Crash" || last?.action === "CrashInNewLeader";
 }
 
-/** The steps of a counterexample, changed so that stock servers can take them, as long as the property is still broken.
- * `canBeElected` tells whether real servers would have the winners of a path's elections. */
+/** Why stock servers cannot be made to take a path. */
+export class Obstacle extends Error {}
+
+/**
+ * The steps of a counterexample, changed so that stock servers can take them, as long as the property is still broken.
+ * `canBeElected` tells whether real servers would have the winners of a path's elections.
+ */
 export function momentsOf(
   parameters: Parameters,
   { initial, steps, property }: Counterexample,
@@ -96,18 +101,28 @@ export function momentsOf(
   // Crashes that replace another step are not counted.
   const { maximum } = zookeeperModel.parameters["crashes"] as { readonly maximum: number };
   const model = zookeeperModel.build({ ...parameters, crashes: maximum });
+  const stock = zookeeperModel.build({ ...parameters, with: "", crashes: maximum });
   const first = decodeValue(initial) as unknown as ZooKeeperState;
   const given = steps.map(({ action, parameters: list }): Step => ({
     action,
     parameters: list.map(decodeValue),
   }));
-  let moments = walk(model, first, given)!;
+  const breaking = (path: readonly Step[], code = model): readonly Moment[] | undefined => {
+    const walked = walk(code, first, path);
+    return walked && isBroken(code, property, walked.at(-1)?.after ?? first) ? walked : undefined;
+  };
+  // Stock servers also have the defects that the exploration has repaired. What they keep in memory from an earlier term can
+  // then lead elsewhere. One more restart, as late as possible, clears that.
+  const restarted = given.flatMap((_, at) =>
+    serversIn(first).map((each) => given.toSpliced(at, 0, crashOf(each))),
+  );
+  const path = [given, ...restarted.toReversed()].find((each) => breaking(each, stock) && breaking(each));
+  let moments = walk(model, first, path ?? given)!;
   for (const change of changes) {
     for (let at = 0; at < moments.length; at++) {
       const changed = change(moments, at);
       if (changed === undefined) continue;
-      const walked = walk(model, first, [...moments.slice(0, at), ...changed, ...moments.slice(at + 1)]);
-      if (walked !== undefined && isBroken(model, property, walked.at(-1)!.after)) moments = walked;
+      moments = breaking([...moments.slice(0, at), ...changed, ...moments.slice(at + 1)]) ?? moments;
     }
   }
   if (moments.length === 0 || canBeElected(moments)) return moments;
@@ -116,11 +131,9 @@ export function momentsOf(
     if (action !== "Elect") return [];
     const swap = (value: Value): Value => (value === one ? other! : value === other ? one! : value);
     const rest = moments.slice(at).map((each) => ({ ...each, parameters: each.parameters.map(swap) }));
-    return [walk(model, first, [...moments.slice(0, at), ...rest])];
+    return [breaking([...moments.slice(0, at), ...rest])];
   });
-  const fits = (each: readonly Moment[]): boolean =>
-    isBroken(model, property, each.at(-1)!.after) && canBeElected(each);
-  return others.find((each) => each !== undefined && fits(each)) ?? moments;
+  return others.find((each) => each !== undefined && canBeElected(each)) ?? moments;
 }
 
 /** Undefined if a step cannot be taken. */

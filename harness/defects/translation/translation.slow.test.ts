@@ -1,7 +1,14 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { explore, withDefects, buildModel } from "../../../checkers/exploration/index.ts";
-import { serverDefect } from "../../../model/index.ts";
+import {
+  explore,
+  withDefects,
+  buildModel,
+  type Counterexample,
+  completeParameters,
+  encodeValue,
+} from "../../../checkers/exploration/index.ts";
+import { type Parameters, serverDefect, type Value } from "../../../model/index.ts";
 import { repairs, zookeeperModel, parametersOfExploration } from "../../../model/zookeeper/index.ts";
 import { formatStep, parseStep } from "../../faults/step-text.ts";
 import { noProgress } from "../../terminal/progress.ts";
@@ -27,7 +34,15 @@ test.each(reproductions.filter(({ reproduction }) => reproduction.steps === "fro
 );
 
 // Stock 3.9.6 has taken these steps, and shown each defect.
-test.each(["kept-ack", "growing-snapshot", "session-returns", "unwritten-epoch", "observer-sync"])(
+test.each([
+  "kept-ack",
+  "growing-snapshot",
+  "session-returns",
+  "unwritten-epoch",
+  "observer-sync",
+  "snapshot-in-place",
+  "sync-disk-error",
+])(
   "the steps and the options for %s stay the same",
   async (id) => {
     const { steps, options } = (await translationOf(id)) as TranslatedSchedule;
@@ -63,3 +78,46 @@ test("finds a schedule with simple faults for the defect of a walk with a slow d
   const { steps } = (await scheduleNear(result, counterexample))!;
   expect(steps.map(formatStep).map(parseStep)).toEqual(steps);
 }, 120_000);
+
+/** Translates steps such as "Elect s2 s1", whether or not they break a property. */
+function translatePath(parameters: Parameters, ...lines: readonly string[]): Translation {
+  const [initial] = buildModel(zookeeperModel, { parameters }).initial;
+  const steps = lines.map((line) => {
+    const [action, ...words] = line.split(" ");
+    return {
+      action,
+      parameters: words.map((word) =>
+        /^s\d$/.test(word) ? { "#id": word } : word === "false" ? false : word,
+      ),
+    };
+  });
+  const path = { property: "none", initial: encodeValue(initial as Value), steps };
+  return translate(completeParameters(zookeeperModel, parameters), path as unknown as Counterexample);
+}
+
+const synchronizes = (leader: string, follower: string, packets: number): readonly string[] => [
+  ...Array.from({ length: packets }, () => `SyncWithLeader ${follower} ${leader}`),
+  `ProcessAck ${leader} ${follower}`,
+];
+
+test("fails the disk of a leader whose log thread waits", async () => {
+  const { steps } = translatePath(
+    { slowLeaderDisk: true, diskErrors: 1 },
+    "Propose s1",
+    "DiskError s1 nothing",
+    "Elect s2 s3",
+    ...synchronizes("s2", "s3", 2),
+  ) as TranslatedSchedule;
+  await expect(`${steps.map(formatStep).join("\n")}\n`).toMatchFileSnapshot("testing/leader-disk-error.txt");
+});
+
+test.each<[string, Parameters, readonly string[]]>([
+  ["a leader that waits for a quorum", { departures: 2 }, ["Depart s1", "Elect s2 s3", "Depart s3"]],
+  [
+    "of two equal servers",
+    { crashes: 3, crashesInDiscovery: true },
+    ["Crash s1", "CrashInDiscovery s2 s3 false", "CrashInDiscovery s3 s2 false"],
+  ],
+])("says why there is no schedule: %s", (obstacle, parameters, path) => {
+  expect(translatePath(parameters, ...path)).toEqual({ obstacle: expect.stringContaining(obstacle) });
+});

@@ -8,6 +8,7 @@ import {
 } from "../../../model/index.ts";
 import { breakpoints, zookeeperModel, type ZooKeeperState } from "../../../model/zookeeper/index.ts";
 import type { ScheduleStep } from "../../faults/step.ts";
+import { failEpoch, killElected, part, stopInNewLeader } from "./fault-steps.ts";
 import { stepsUntilItLeads } from "./first-leader.ts";
 import { type Letters, castOf } from "./letters.ts";
 import {
@@ -15,6 +16,7 @@ import {
   endsUnlogged,
   hasNewEpoch,
   isLooking,
+  Obstacle,
   serves,
   serversIn,
   waitsForQuorum,
@@ -43,11 +45,8 @@ const lateMs = 10_000;
 
 /** Translates a counterexample of the model `zookeeper`, explored with these parameters, into steps that stock servers take. */
 export function translate(parameters: Parameters, counterexample: Counterexample): Translation {
-  const { moments, letters } = castOf(parameters, counterexample);
-  if (moments.length === 0) return { obstacle: "nothing happens" };
-  if (letters === undefined)
-    return { obstacle: "of two equal servers, the one with the lower number would have to be elected" };
   try {
+    const { moments, letters } = castOf(parameters, counterexample);
     const { default: usual } = zookeeperModel.parameters["committedLog"]!;
     const steps = new Translator(moments, letters).run(Number(parameters["committedLog"]) < Number(usual));
     return { steps, options: runOptionsFor(parameters, moments) };
@@ -56,8 +55,6 @@ export function translate(parameters: Parameters, counterexample: Counterexample
     throw error;
   }
 }
-
-class Obstacle extends Error {}
 
 /** The actions of an election by votes. */
 const votes: ReadonlySet<string> = new Set([
@@ -168,7 +165,7 @@ class Translator {
       case "FollowLeader":
         return this.#follow(moment, one, other);
       case "DiskErrorInGetEpochToPropose":
-        return this.#failEpoch(moment, one, other);
+        return failEpoch(this.#out, moment, one, other);
       case "SyncWithLeader":
       case "ProcessPacket":
         this.#keepFromLogging(moment, at);
@@ -232,7 +229,7 @@ class Translator {
         this.#out.say({ do: "release thread", thread: logThread, server: this.#out.name(one) }, silently);
         return;
       case "AckProposalBeforeNewLeader":
-        this.#stopInNewLeader(moment);
+        stopInNewLeader(this.#out, moment);
         // A release with the fix acknowledges nothing before that line.
         this.#out.say(step.awaitMessage(["ACK"], this.#out.name(one), this.#out.name(other), lateMs));
         return this.#out.say(step.continueOn(this.#out.name(one)));
@@ -244,17 +241,17 @@ class Translator {
             step.awaitMessage(["ACK"], this.#out.name(one), this.#out.name(other)),
           );
           // Differs: the real server has written all files but the epoch, and the model's may have written fewer.
-        } else this.#stopInNewLeader(moment);
+        } else stopInNewLeader(this.#out, moment);
         return this.#lose(moment, at, one, true);
       case "DiskErrorInNewLeader":
-        this.#stopInNewLeader(moment);
+        stopInNewLeader(this.#out, moment);
         return this.#lose(moment, at, one, false);
       case "DiskError":
         this.#failLog(moment);
         return this.#lose(moment, at, one, false);
       case "CrashInLoadData":
       case "CrashInDiscovery":
-        return this.#killElected(moment);
+        return killElected(this.#out, moment);
       case "Crash":
       case "PowerCut":
       case "Upgrade":
@@ -291,29 +288,6 @@ class Translator {
     for (const at of steps) this.#take(this.#moments[at]!, at);
   }
 
-  /** The third server's handler completes the quorum for the new epoch, and fails to write it. */
-  #failEpoch({ action, before }: Moment, leader: Server, follower: Server): void {
-    const third: Server = [...this.#letters.keys()].find((server) => ![leader, follower].includes(server))!;
-    if (before.peer[third].state !== "LOOKING")
-      throw new Obstacle(`${action} needs a third server that looks for a leader`);
-    const to = this.#out.name(leader);
-    const held = (server: Server) => ({ types: ["FOLLOWERINFO"], from: this.#out.name(server), to }) as const;
-    this.#out.say({ do: "hold", ...held(follower) }, { do: "hold", ...held(third) });
-    this.#out.bringBack(leader);
-    for (const server of [follower, third] as readonly Server[]) {
-      this.#out.bringBack(server);
-      this.#out.say({ do: "await message", ...held(server) });
-    }
-    this.#out.say(
-      step.breakAt(breakpoints[action]!, to),
-      { do: "release", ...held(third) },
-      step.awaitBreak(to),
-    );
-    this.#out.cut(third);
-    this.#out.say({ do: "release", ...held(follower) });
-    this.#out.meet(leader, follower, []);
-  }
-
   /** Differs: the followers are killed, because they would take as long as their leader to notice a partition. */
   #depose({ before, after }: Moment, leader: Server): void {
     this.#settle(before);
@@ -323,17 +297,6 @@ class Translator {
       if (isLooking(after, server) && !isLooking(before, server)) this.#out.kill(server);
   }
 
-  /** A follower gets NEWLEADER, and comes as far as the action's breakpoint. */
-  #stopInNewLeader({ action, servers: [follower, leader] }: Moment): void {
-    const [from, to] = [this.#out.name(leader!), this.#out.name(follower!)];
-    this.#out.dropPasses(from, to);
-    this.#out.say(
-      step.breakAt(breakpoints[action]!, to),
-      step.pass("NEWLEADER", from, to),
-      step.awaitBreak(to),
-    );
-  }
-
   /** The log thread waits with a transaction (`keepFromLogging`), and now fails to write it. */
   #failLog({ before, servers: [server], parameters: [, leaves] }: Moment): void {
     const name = this.#out.name(server!);
@@ -341,23 +304,6 @@ class Translator {
     this.#settle(before);
     const failure = leaves === "nothing" ? breakpoints["DiskError"]! : tornWrite;
     this.#out.say(step.breakAt(failure, name), step.continueOn(name), step.awaitBreak(name));
-  }
-
-  /** A server is elected, and killed before it has synchronized its follower. */
-  #killElected({ action, servers, parameters: [, , isAccepted] }: Moment): void {
-    const [leader, follower] = servers as readonly [Server, Server];
-    const [from, to] = [this.#out.name(leader), this.#out.name(follower)];
-    const last =
-      isAccepted === true
-        ? ({ types: ["ACKEPOCH"], from: to, to: from } as const)
-        : ({ types: ["LEADERINFO"], from, to } as const);
-    const breakpoint = breakpoints[action];
-    this.#out.say(breakpoint === undefined ? { do: "hold", ...last } : step.breakAt(breakpoint, from));
-    for (const server of servers) this.#out.bringBack(server);
-    this.#out.say(breakpoint === undefined ? { do: "await message", ...last } : step.awaitBreak(from));
-    this.#out.kill(leader);
-    this.#out.cut(follower);
-    if (breakpoint === undefined) this.#out.say({ do: "release", ...last });
   }
 
   #receive({ before, after }: Moment, follower: Server, leader: Server): void {
@@ -457,23 +403,16 @@ class Translator {
     // A remaining server has nobody to elect, so the leader stays until it is hit itself.
     const isLeft = apart.length < looking.length || dying !== undefined;
     const [last, ...first] = isLeft ? [undefined, ...apart] : apart;
-    for (const server of first) this.#part(moment, server!);
+    for (const server of first) part(this.#out, moment, server!);
     if (isCrash) this.#out.kill(lost, moment.action === "PowerCut" ? "power-cut" : "kill");
-    else this.#part(moment, lost);
+    else part(this.#out, moment, lost);
     if (this.#deposed.delete(lost)) this.#out.say(step.undo("partition", this.#out.name(lost)));
-    if (last !== undefined) this.#part(moment, last);
+    if (last !== undefined) part(this.#out, moment, last);
     for (const server of looking.filter((each) => free.includes(each)))
       this.#out.say(
         ...this.#out.threads.endTerm(server, after),
         step.awaitRole(this.#out.name(server), "is down"),
       );
-  }
-
-  /** Makes a server lose its connections. */
-  #part({ before, after }: Moment, server: Server): void {
-    if (waitsForQuorum(before, server))
-      throw new Obstacle("a leader that waits for a quorum does not notice that its follower is gone");
-    this.#out.cut(server, this.#out.threads.endTerm(server, after));
   }
 
   /** Waits until the servers have caught up with those in the model. */
