@@ -21,6 +21,19 @@ test("an epoch counts when its file is renamed, and other files do not count", (
   ).toEqual(["synced log.1", "epoch currentEpoch 12", "truncated log.1"]);
 });
 
+test("a sync counts if another thread ends meanwhile", () => {
+  const reader = new DiskEventReader();
+  // As strace 6.1 writes it.
+  const lines = [
+    "20    1798330221.102000 +++ exited with 0 +++",
+    "19    1798330221.100000 fdatasync(8</datalog/version-2/log.1> <unfinished ...>",
+    ")                                       = 0 <0.015000>",
+  ];
+  expect(lines.flatMap((line) => reader.read(line))).toEqual([
+    { timeMs: expect.closeTo(1_798_330_221_115, 1), what: "synced log.1" },
+  ]);
+});
+
 test("finds every record, wherever the writes divide them", () => {
   fc.assert(
     fc.property(

@@ -13,6 +13,9 @@ export interface DiskEvent {
 const form =
   /^\d+ +(\d+\.\d+) (\w+)\((?:\d+<|(?:AT_FDCWD\S* )?")[\w/]*\/version-2\/([\w.]+)(?:>, "([^"]*)")?.* = (\d+)(?: <([\d.]+)>)?$/;
 
+/** If another thread ends during a call, strace ends the call's line with this, and continues on the next one. */
+const unfinished = " <unfinished ...>";
+
 const fileHeaderBytes = 16;
 /** A record is a checksum (8 bytes), a length (4), a session (8), a cxid (4), a zxid (8), the rest, and one byte at its end. */
 const record = { length: 8, zxid: 24, head: 32, frame: 13 } as const;
@@ -25,8 +28,12 @@ export class DiskEventReader {
    * For each log: the start of a record whose zxid has not arrived yet, and the bytes that remain of the previous record.
    */
   readonly #logs = new Map<string, { readonly begun: Buffer; readonly left: number }>();
+  #interrupted = "";
 
-  read(line: string): readonly DiskEvent[] {
+  read(piece: string): readonly DiskEvent[] {
+    const line = this.#interrupted + piece;
+    this.#interrupted = line.endsWith(unfinished) ? line.slice(0, -unfinished.length) : "";
+    if (this.#interrupted !== "") return [];
     const [, seconds, call, file = "", data = "", count, took = "0"] = form.exec(line) ?? [];
     if (call === undefined) return [];
     return this.#events(call, file, data, Number(count)).map((what) => ({
