@@ -4,18 +4,19 @@ import { basename, dirname, join, resolve } from "node:path";
 import type { Command } from "commander";
 import { readHistory, worst, diagnose } from "../../../checkers/index.ts";
 import { InputError } from "../../../model/errors.ts";
-import { faultEvents, parseRelease, releases } from "../../../model/index.ts";
+import { faultEvents, parseRelease, plural, releases } from "../../../model/index.ts";
 import { findRun, isRun, runFiles, readRunManifest } from "../../../results/index.ts";
 import { damagedOnPurpose } from "../../judge/judge-disks.ts";
 import { compilePatterns, readLogPatterns } from "../../judge/log-patterns.ts";
-import { exitWith, print, printJson, resultsOption, oneOf } from "../../terminal/command-line.ts";
+import { exitWith, printJson, resultsOption, oneOf } from "../../terminal/command-line.ts";
 import { counted, knownDefectsOption, type KnownDefects } from "../../terminal/known-defects.ts";
 import { makeProgress } from "../../terminal/progress.ts";
+import { addVerbosity, tell, type Verbosity } from "../../terminal/story.ts";
 import { writeReport } from "../check/history-page.ts";
 import { gather } from "./given-files.ts";
-import { diagnosisLines } from "./text.ts";
+import { briefDiagnosisLines, diagnosisLines } from "./text.ts";
 
-interface DiagnoseFlags {
+interface DiagnoseFlags extends Verbosity {
   readonly history?: string;
   readonly release?: string;
   readonly timeline?: boolean;
@@ -40,7 +41,7 @@ export function defineDiagnose(command: Command): void {
       "the release that the servers will run (default: the last one in their logs, or the newest)",
       (given) => (parseRelease(given) === undefined ? oneOf("release", releases)(given) : given),
     )
-    .option("--timeline", "print every event of the logs, not only the last ones")
+    .option("--timeline", "like --verbose, with every event of the logs")
     .option("--report <file>", "write an HTML page with the timeline and the znodes at any zxid")
     .option("--history <file>", "a history of the clients; every acknowledged write must be on a quorum")
     .option(
@@ -55,7 +56,8 @@ export function defineDiagnose(command: Command): void {
     .option("--log-patterns <file>", "additional patterns for those files, as JSON (see below)")
     .addOption(knownDefectsOption())
     .addOption(resultsOption())
-    .option("--json", "print one JSON object")
+    .option("--json", "print one JSON object");
+  addVerbosity(command)
     .addHelpText(
       "after",
       `
@@ -83,7 +85,7 @@ async function diagnoseCommand(paths: readonly string[], asked: DiagnoseFlags): 
   const run = paths.length === 1 && isRun(only, asked.results) ? findRun(only, asked.results) : undefined;
   const given = run === undefined ? paths : [join(run, runFiles.servers)];
   const flags = run === undefined ? asked : { history: join(run, runFiles.history), ...asked };
-  const progress = await makeProgress();
+  const progress = await makeProgress(flags);
   const scratch = mkdtempSync(join(tmpdir(), "zabcheck-diagnose-"));
   try {
     const patterns =
@@ -125,13 +127,23 @@ async function diagnoseCommand(paths: readonly string[], asked: DiagnoseFlags): 
         filesOfServers: Object.fromEntries(files.files),
         unread: files.unread,
       });
-    else
-      for (const line of [
-        ...diagnosisLines(diagnosis, files, flags.timeline === true),
-        "",
-        `verdict: ${worst(outcomes)}`,
-      ])
-        print(line);
+    else {
+      const verbose = flags.verbose === true || flags.timeline === true;
+      tell(
+        {
+          brief: () => briefDiagnosisLines(diagnosis, files),
+          full: () => diagnosisLines(diagnosis, files, flags.timeline === true),
+          outcome: worst(outcomes),
+          about: `the files of ${plural(servers.length, "server")}`,
+          next: verbose
+            ? []
+            : [
+                "next:   add --verbose for the timeline and the znodes that differ, or --report FILE for a page",
+              ],
+        },
+        { ...flags, verbose },
+      );
+    }
     if (flags.report !== undefined) {
       const { diagnosisPage } = await import("./page.ts");
       writeReport(flags.report, diagnosisPage(diagnosis, files.servers, paths.join(" ")));

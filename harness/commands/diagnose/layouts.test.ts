@@ -43,7 +43,7 @@ const mismatch = "Digests are not matching. Value is Zxid. Last value:4294967301
 describe.each(Object.entries(layouts))("a log in the layout of %s", (_, layout) => {
   test("holds without an error", async () => {
     writeFileSync(join(root, "zk1.log"), `${layout("INFO", started)}\n`);
-    expect(await main(["diagnose", root])).toBe(0);
+    expect(await main(["diagnose", "--verbose", root])).toBe(0);
   });
 
   test("shows an error, also from a rotated and compressed file", async () => {
@@ -52,7 +52,7 @@ describe.each(Object.entries(layouts))("a log in the layout of %s", (_, layout) 
       join(root, "zk1.log.1.gz"),
       gzipSync(`${layout("INFO", started)}\n${layout("ERROR", mismatch)}\n`),
     );
-    expect(await main(["diagnose", root])).toBeOneOf([1, 2, 3]);
+    expect(await main(["diagnose", "--verbose", root])).toBeOneOf([1, 2, 3]);
     expect(stdout).toMatch(/server-logs +zk.*: Its data differ from what the leader had/);
   });
 });
@@ -74,7 +74,7 @@ describe.skipIf(!existsSync(cases))(`broken ensembles (in ${cases}; set ZABCHECK
     ["07-logs-alone", 0, /^What was given shows nothing wrong, but no disk was given/],
     ["08-without-version-2", 0, /^Nothing was found wrong/],
   ])("%s", async (name, code, text) => {
-    expect(await main(["diagnose", join(cases, name)])).toBe(code);
+    expect(await main(["diagnose", "--verbose", join(cases, name)])).toBe(code);
     expect(stdout).toMatch(text);
   });
 
@@ -87,7 +87,7 @@ describe.skipIf(!existsSync(cases))(`broken ensembles (in ${cases}; set ZABCHECK
         join(root, `${name}.tar.gz`),
         ".",
       ]);
-    expect(await main(["diagnose", root, "--report", join(root, "page.html")])).toBe(1);
+    expect(await main(["diagnose", "--verbose", root, "--report", join(root, "page.html")])).toBe(1);
     expect(readFileSync(join(root, "page.html"), "utf8")).toContain("Transactions were lost: zk1 refused");
   });
 });

@@ -26,7 +26,7 @@ afterEach(() => {
 
 function checkLogs(...words: readonly string[]): Promise<number> {
   forgetPrinted();
-  return main(["diagnose", root, ...words]);
+  return main(["diagnose", "--verbose", root, ...words]);
 }
 
 const nullPointer = `2026-12-18 03:51:29,023 [x] WARN Follower - Exception when following the leader

@@ -2,20 +2,54 @@ import { basename } from "node:path";
 import type { Diagnosis } from "../../../checkers/index.ts";
 import { isDiskFile } from "../../../clusters/index.ts";
 import { formatLoggedZxid, parseZxid } from "../../../model/index.ts";
+import { briefVerdictLines, namesLine } from "../../terminal/brief-verdicts.ts";
+import { wrap } from "../../terminal/story.ts";
 import { allVerdictLines } from "../../terminal/verdicts.ts";
 import type { GivenFiles } from "./given-files.ts";
 
 const timelineMax = 20;
 
-/** A diagnosis for people. */
+/** What is wrong and what to do about it, within the width of the screen. */
+export function briefDiagnosisLines(diagnosis: Diagnosis, { unread }: GivenFiles): readonly string[] {
+  const { summary, remedies, checks, advice } = diagnosis;
+  return [
+    ...wrap("", summary),
+    "",
+    ...table(serverTable(diagnosis)),
+    "",
+    ...briefVerdictLines(checks),
+    ...namesLine(
+      "not read",
+      "",
+      unread.map(({ file }) => ({ name: file })),
+    ),
+    ...section(
+      "Remedies",
+      remedies.flatMap((remedy) => wrap("  ", remedy)),
+    ),
+    ...section("What is safe", [
+      ...advice.sentences.flatMap((sentence) => wrap("  ", sentence)),
+      ...advice.steps.flatMap((step, at) => wrap(`  ${at + 1}. `, step)),
+    ]),
+  ];
+}
+
+function section(title: string, lines: readonly string[]): readonly string[] {
+  return lines.length === 0 ? [] : ["", title, ...lines];
+}
+
+/** The whole diagnosis. `isWhole`: with every event of the timeline. */
 export function diagnosisLines(
   diagnosis: Diagnosis,
   { files, unread }: GivenFiles,
   isWhole: boolean,
 ): readonly string[] {
   const { summary, remedies, checks, advice, differences, timeline } = diagnosis;
-  const section = (title: string, lines: readonly string[]): readonly string[] =>
-    lines.length === 0 ? [] : ["", title, ...lines.map((line) => `  ${line}`)];
+  const indented = (title: string, lines: readonly string[]): readonly string[] =>
+    section(
+      title,
+      lines.map((line) => `  ${line}`),
+    );
   const recent = isWhole ? timeline : timeline.slice(-timelineMax);
   const listed = (paths: readonly string[]): string => {
     const ofDisk = paths.filter((path) => isDiskFile(path) || basename(path) === "myid");
@@ -31,22 +65,22 @@ export function diagnosisLines(
     summary,
     "",
     ...table(serverTable(diagnosis)),
-    ...section("Remedies", remedies),
+    ...indented("Remedies", remedies),
     "",
     ...allVerdictLines(checks),
-    ...section("What is safe", [
+    ...indented("What is safe", [
       ...advice.sentences,
       ...advice.steps.map((step, at) => `${at + 1}. ${step}`),
     ]),
-    ...section("Znodes that differ", differences),
-    ...section(
+    ...indented("Znodes that differ", differences),
+    ...indented(
       recent.length < timeline.length
         ? `The last ${recent.length} of ${timeline.length} events (--timeline shows all)`
         : "Timeline",
       table(timelineRows(recent)),
     ),
-    ...section("Files", table([...files].map(([name, paths]) => [name, listed(paths)]))),
-    ...section(
+    ...indented("Files", table([...files].map(([name, paths]) => [name, listed(paths)]))),
+    ...indented(
       "Not read",
       unread.map(({ file, reason }) => `${file}: ${reason}`),
     ),

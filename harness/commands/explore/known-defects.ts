@@ -149,8 +149,8 @@ export function defectLines(
   // A counterexample fills the screen. A pass must name all that it did not look for.
   if (isBrief && result.counterexample !== null && others.length > 0) {
     const names = others.map(({ id }) => ({ name: shortId(id) }));
-    const repaired = chosen === undefined ? "" : ", repaired here";
-    return [...namesLine(`other defects${repaired} (all: --verbose):`, "", names), ...command];
+    const left = chosen === undefined ? "" : ", left out here";
+    return [...namesLine(`other defects${left} (all: --verbose):`, "", names), ...command];
   }
   const about =
     chosen === undefined
