@@ -12,6 +12,12 @@ export type FourLetterWord =
   | "cons"
   | "isro"
   | "wchs"
+  | "wchc"
+  | "wchp"
+  | "dirs"
+  | "hash"
+  | "crst"
+  | "srst"
   | "dump"
   | "envi";
 

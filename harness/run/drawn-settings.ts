@@ -59,6 +59,21 @@ const varied: readonly VariedSetting[] = [
       "leader.closeSocketAsync": true,
     }),
   },
+  // These limits delay requests and count connections. They are too high to refuse one of a run's few clients.
+  {
+    share: 0.25,
+    draw: () => ({
+      request_throttle_max_requests: 30,
+      request_throttle_stall_time: 2,
+      largeRequestThreshold: 50_000,
+      connection_throttle_tokens: 1000,
+      connection_throttle_weight_enabled: true,
+    }),
+  },
+  // A server then begins a new log file without taking a snapshot.
+  { share: 0.2, draw: () => ({ txnLogSizeLimitInKb: 200 }) },
+  // It matters only with Netty.
+  { share: 0.5, draw: () => ({ "netty.advancedFlowControl.enabled": true }) },
 ];
 
 const readOnlyShare = 0.2;

@@ -11,6 +11,7 @@ import {
   type ModelPicture,
   writeAtomically,
 } from "../../results/index.ts";
+import { monitor } from "../clients/monitor.ts";
 import { RunContext, type FaultContext } from "../clients/run-context.ts";
 import { ScriptedOperations } from "../clients/scripted-operations.ts";
 import { Session } from "../clients/session.ts";
@@ -196,7 +197,7 @@ async function record(
       // In virtual time, every workload writes often enough. A user's own ensemble gets only the requested load, and a
       // schedule may ask for silence.
       const isSteady = cluster.kind === "docker" && context.options.scripted === undefined;
-      const besides = isSteady ? [writeSteadily(context)] : [];
+      const besides = isSteady ? [writeSteadily(context), ...(spec.vary ? [monitor(context)] : [])] : [];
       const failure = firstFailure([...workers, ...besides, faulting]);
       await Promise.race([timeUp(context, startNs + spec.time * 1e6), failure]);
       isTimeUp = true;

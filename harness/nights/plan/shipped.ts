@@ -99,12 +99,12 @@ async function dockerPlan(
     ...common,
     time: formatDuration(quietMs),
   };
-  // Watching the disks slows the servers down, so one run does it.
-  const watchedRuns = Math.min(1, quietRuns - 1);
+  // Each of these gets one run. Watching the disks slows the servers down, and a standalone server has code of its own.
+  const special = [{ diskEvents: true }, { servers: 1 }].slice(0, quietRuns - 1);
   const quietParts = [
-    { ...quiet, seeds: seedsFor(quietRuns, releases.length), runsMax: quietRuns - watchedRuns },
-    { ...quiet, diskEvents: true, seeds: 1, runsMax: watchedRuns },
-  ].filter(({ runsMax }) => runsMax > 0);
+    { ...quiet, seeds: seedsFor(quietRuns, releases.length), runsMax: quietRuns - special.length },
+    ...special.map((options) => ({ ...quiet, ...options, seeds: 1, runsMax: 1 })),
+  ];
   const leftMs = timeMs - (quietRuns / parallel) * (quietMs + dockerOverheadMs);
   let [dueMs, plannedMs] = [0, 0];
   const runs = dockerParts.flatMap(({ share, ...part }) => {
