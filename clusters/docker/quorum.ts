@@ -2,7 +2,6 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { ServerName } from "../../model/fault.ts";
 import { OperationError, startupDefect } from "../../model/index.ts";
 import { askServer, parseServerStatus, type ServerStatus } from "../protocol/index.ts";
-import { all } from "./all.ts";
 import type { DockerServer } from "./docker-server.ts";
 
 const pollMs = 50;
@@ -110,12 +109,12 @@ async function noQuorum(
 ): Promise<OperationError> {
   const roles = [...statuses].map(([server, status]) => `${server} ${status?.role ?? "silent"}`).join(", ");
   const allSilent = [...statuses.values()].every((status) => status === undefined);
-  const lines = await all(watched.members().slice(0, 1), async (member) =>
-    starting ? member.startFailure() : `its log ends: ${await member.lastLogLines()}`,
-  );
+  const members = watched.members();
+  const member = members.find(({ name }) => (statuses.get(name)?.role ?? "none") === "none") ?? members[0]!;
+  const reason = starting ? await member.startFailure() : `its log ends: ${await member.lastLogLines()}`;
   return new OperationError(
     "no-quorum",
-    `no quorum within ${timeoutMs} ms: ${roles}; as for server-1, ${lines[0] ?? ""}`,
+    `no quorum within ${timeoutMs} ms: ${roles}; as for ${member.name}, ${reason}`,
     allSilent
       ? "can this machine reach containers' addresses? Where the engine is elsewhere (or Docker Desktop), use --publish"
       : starting

@@ -146,7 +146,7 @@ async function repairLog(member: DockerServer, ensemble: DockerEnsemble): Promis
   if (lost === undefined) return;
   const emptied = await othersServe(member.name, ensemble);
   if (emptied) await member.emptyData();
-  const summary = `After an error of its disk it logged on behind what it could not write: ${lost}. ${outcome(emptied)}`;
+  const summary = `After a disk error it continued its log and left a hole: ${lost}. ${outcome(emptied)}`;
   // A disk error leaves the hole even if the server has not noticed it yet.
   for (const { issue } of issuesWith("has a hole in its log"))
     ensemble.found({ server: member.name, issue, summary });

@@ -1,6 +1,5 @@
 import { existsSync } from "node:fs";
 import { availableParallelism, totalmem } from "node:os";
-import { worst } from "../../../checkers/index.ts";
 import { InputError, type Json, type JsonObject, defaultRelease, fieldsOf } from "../../../model/index.ts";
 import { verdictsOf, type NightSummary } from "../../../results/nights/index.ts";
 import { readLogPatterns } from "../../judge/log-patterns.ts";
@@ -8,7 +7,7 @@ import { type RunOptions, clusterKindOf } from "../../run/spec.ts";
 import { print, printJson } from "../../terminal/command-line.ts";
 import { exitCodeOf, exitCodes } from "../../terminal/exit-codes.ts";
 import { withInterruption } from "../../terminal/interruption.ts";
-import { counted, type KnownDefects } from "../../terminal/known-defects.ts";
+import type { KnownDefects } from "../../terminal/known-defects.ts";
 import { ownCommand } from "../../terminal/own-command.ts";
 import { tell, type Verbosity } from "../../terminal/story.ts";
 import { Hunt } from "../hunt/hunt.ts";
@@ -25,7 +24,7 @@ import { nightStory } from "../summary/text.ts";
 import { writeSummary } from "../summary/write-summary.ts";
 import { makeDisplay, type Display } from "./display.ts";
 import { followUp } from "./follow-up.ts";
-import { summarize } from "./summarize.ts";
+import { decidingOutcome, summarize } from "./summarize.ts";
 
 /** The options of `zabcheck nightly`. */
 export interface NightlyFlags extends Verbosity {
@@ -185,8 +184,7 @@ async function carryOut(
         }),
       display.note,
     );
-    const { knownDefects = "fail" } = flags;
-    let summary = { ...summarize(night, outcome, earlier, word), knownDefects };
+    let summary = summarize(night, outcome, earlier, word, flags.knownDefects);
     writeSummary(directory, summary);
     if (outcome.ending === "finished" || outcome.ending === "out of time") {
       const options = {
@@ -249,12 +247,9 @@ function capacityOf(
   };
 }
 
-function exitCodeOfNight({ ending, jobs, knownDefects }: NightSummary): number {
-  const outcomes = jobs.flatMap(({ verdict, failed, status }) => [
-    ...[verdict, ...failed.map((each) => each.verdict)],
-    ...(status === "done" ? [] : ["unknown" as const]),
-  ]);
-  const verdict = worst(counted(outcomes, knownDefects));
+function exitCodeOfNight(summary: NightSummary): number {
+  const { ending, jobs } = summary;
+  const verdict = decidingOutcome(summary);
   if (verdict === "violated") return exitCodes.violated;
   const nothingStarted = jobs.every(({ status }) => status === "could not start");
   return ending === "the disk is full" || nothingStarted ? exitCodes.internal : exitCodeOf(verdict);

@@ -41,6 +41,7 @@ function night(
   results: readonly (readonly [Job, JobResult])[],
   earlier: readonly NightSummary[] = [],
   ending: NightSummary["ending"] = "finished",
+  knownDefects: NightSummary["knownDefects"] = "fail",
 ): NightSummary {
   const startedAt = new Date(Date.UTC(2026, 0, 1 + nights++)).toISOString();
   const of: Night = {
@@ -53,7 +54,7 @@ function night(
     results: new Map(results.map(([each, result]) => [each.id, result])),
     starts: new Map(results.map(([each]) => [each.id, 1])),
   };
-  const summary = summarize(of, outcome, earlier, "plan.json");
+  const summary = summarize(of, outcome, earlier, "plan.json", knownDefects);
   expect(nightSummarySchema.safeParse(summary).error).toBeUndefined();
   return summary;
 }
@@ -121,6 +122,14 @@ test("an interrupted night counts its unfinished jobs neither as new failures no
   expect(found.failures.map(({ property }) => property)).toEqual(["watches"]);
   const third = night([[job("a"), done(broken("order"))]], [first, second]);
   expect(third.failures[0]).toMatchObject({ isNew: false, since: first.startedAt });
+});
+
+test("a night that only reports known defects is unknown if that is what fails it", () => {
+  const defect = { name: "ZOOKEEPER-4882", verdict: "known-defect", summary: "server-2: a hole" } as const;
+  const known = [job("d"), done({ verdict: "known-defect", failed: [defect] })] as const;
+  const open = [job("u"), done({ verdict: "unknown" })] as const;
+  expect(night([known], [], "finished", "report").verdict).toBe("known-defect");
+  expect(night([known, open], [], "finished", "report").verdict).toBe("unknown");
 });
 
 test("a known defect is a failure of its own, between what is violated and what is unknown", () => {

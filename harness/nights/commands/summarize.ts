@@ -1,4 +1,4 @@
-import { worst } from "../../../checkers/index.ts";
+import { type Outcome, worst } from "../../../checkers/index.ts";
 import {
   failuresOf,
   goneSince,
@@ -7,6 +7,7 @@ import {
   type NightSummary,
 } from "../../../results/nights/index.ts";
 import { quoted } from "../../terminal/command-line.ts";
+import { counted, type KnownDefects } from "../../terminal/known-defects.ts";
 import { version } from "../../terminal/version.ts";
 import type { NightOutcome } from "../scheduler/job-scheduler.ts";
 import type { Night } from "../scheduler/night.ts";
@@ -18,6 +19,7 @@ export function summarize(
   outcome: NightOutcome,
   earlier: readonly NightSummary[],
   planWord: string,
+  knownDefects: KnownDefects = "fail",
 ): NightSummary {
   const { jobs, startedAt, name, seed } = night;
   const { results, starts, ending } = outcome;
@@ -29,6 +31,7 @@ export function summarize(
     const { evidence: _, ...rest } = result;
     return [{ id, topic, ...rest, starts: starts.get(id) ?? 0 }];
   });
+  const deciding = decidingOutcome({ jobs: summaries, knownDefects });
   return {
     format: "zabcheck-night-summary",
     formatVersion: 2,
@@ -38,7 +41,9 @@ export function summarize(
     startedAt,
     endedAt: new Date().toISOString(),
     ending,
-    verdict: worst(summaries.map(({ verdict }) => verdict)),
+    // A known defect that passes must not stand before what fails the night.
+    verdict: deciding === "holds" ? worst(summaries.map(({ verdict }) => verdict)) : deciding,
+    knownDefects,
     failures,
     gone: goneSince(before, failures, jobs, results),
     comparedWith: before?.startedAt ?? null,
@@ -46,4 +51,16 @@ export function summarize(
     coverage: coverageOf(jobs, results, earlier),
     command: `zabcheck nightly ${quoted(planWord)} --fresh --seed ${seed}`,
   };
+}
+
+/** The outcome that decides a night's exit code. */
+export function decidingOutcome({
+  jobs,
+  knownDefects,
+}: Pick<NightSummary, "jobs" | "knownDefects">): Outcome {
+  const outcomes = jobs.flatMap(({ verdict, failed, status }) => [
+    ...[verdict, ...failed.map((each) => each.verdict)],
+    ...(status === "done" ? [] : ["unknown" as const]),
+  ]);
+  return worst(counted(outcomes, knownDefects));
 }
