@@ -1,6 +1,13 @@
 import { existsSync } from "node:fs";
 import { availableParallelism, totalmem } from "node:os";
-import { InputError, type Json, type JsonObject, defaultRelease, fieldsOf } from "../../../model/index.ts";
+import {
+  InputError,
+  type Json,
+  type JsonObject,
+  defaultRelease,
+  fieldsOf,
+  plural,
+} from "../../../model/index.ts";
 import { verdictsOf, type NightSummary } from "../../../results/nights/index.ts";
 import { readLogPatterns } from "../../judge/log-patterns.ts";
 import { type RunOptions, clusterKindOf } from "../../run/spec.ts";
@@ -78,7 +85,7 @@ export async function nightlyCommand(word: string, flags: NightlyFlags, build: R
   const display = await makeDisplay(() => night.jobs.length, state?.results.size ?? 0, flags);
   display.note(
     state === undefined
-      ? `night ${night.directory}, seed ${night.seed}, ${night.jobs.length} jobs`
+      ? `night ${night.directory}, seed ${night.seed}, ${plural(night.jobs.length, "job")}`
       : `resuming ${night.directory}: ${state.results.size} of ${night.jobs.length} jobs are done`,
   );
   const summary = await carryOut(night, state, display, word, flags);
