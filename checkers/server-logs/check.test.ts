@@ -351,3 +351,16 @@ test("a request that outlives its server's term is routine, and another null in 
   const other = proposalAfterTerm.replace("getLeader()", "getZKDatabase()");
   expect(await outcomesOn(started("3.9.6") + other)).toEqual(["server-logs unknown"]);
 });
+
+/** From a server of 3.9.6 with a secure client port. */
+const brokenHandshakes = `2026-12-27 00:24:08,423 [zkNetty-EpollEventLoopGroup-7-4] ERROR org.apache.zookeeper.server.NettyServerCnxnFactory - Unsuccessful handshake with session 0x0
+2026-12-27 00:24:24,532 [zkNetty-EpollEventLoopGroup-5-4] WARN io.netty.util.concurrent.DefaultPromise - An exception was thrown by org.apache.zookeeper.server.NettyServerCnxnFactory$CertificateVerifier.operationComplete()
+java.lang.NullPointerException: Cannot invoke "org.apache.zookeeper.server.ZooKeeperServer.serverStats()" because "this.this$0.zkServer" is null
+	at org.apache.zookeeper.server.NettyServerCnxnFactory$CertificateVerifier.operationComplete(NettyServerCnxnFactory.java:468)
+`;
+
+test("a TLS handshake that breaks off is routine", async () => {
+  expect(await verdictsOn(brokenHandshakes)).toMatchObject([
+    { verdict: "holds", counts: { connections: 2 } },
+  ]);
+});

@@ -81,6 +81,12 @@ const table: readonly Ordinary[] = [
     cause: "connections",
     pattern: /^(java\.net|java\.nio\.channels|javax\.net|javax\.security|io\.netty)\./,
   },
+  {
+    // A client has hung up during its TLS handshake. A server that does not serve fails to count that.
+    cause: "connections",
+    pattern:
+      /^Unsuccessful handshake with session 0x0$|^java\.lang\.NullPointerException: .*zkServer" is null at NettyServerCnxnFactory\$CertificateVerifier\./,
+  },
   { cause: "connections", pattern: /^java\.io\.(EOFException|InterruptedIOException)\b/ },
   {
     cause: "connections",

@@ -51,7 +51,7 @@ export function testedVerdict(run: RunToTest): Verdict {
   return {
     ...named,
     verdict: "holds",
-    detail: `${answered} of ${plural(invoked, "operation")} ${invoked === 1 ? "was" : "were"} answered${struck}`,
+    detail: `${answered.toLocaleString("en")} of ${plural(invoked, "operation")} ${invoked === 1 ? "was" : "were"} answered${struck}`,
     counts,
   };
 }
