@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import { asIssue, serverDefect } from "../../../model/index.ts";
 import { RunDirectory, type ReproductionManifest } from "../../../results/index.ts";
 import { nightFiles } from "../../../results/nights/index.ts";
 import { jobsOf } from "../plan/jobs-of-plan.ts";
@@ -51,4 +52,21 @@ test("a failing reproduction reports what it means for the harness, not what it 
     verdict: "violated",
     failed: [{ name: "finds-4925", summary }],
   });
+});
+
+test("a job names a known defect once, whichever properties have met it", async () => {
+  const [job] = jobsOf(
+    await parsePlan({ runs: [{ workloads: ["register"], faults: ["none"] }] }, "plan.json"),
+    1,
+  );
+  const issue = asIssue(serverDefect("ZOOKEEPER-4394")!);
+  const verdicts = [
+    { name: "zxid-order", verdict: "known-defect", detail: "it went back in its log", issues: [issue] },
+    { name: "ZOOKEEPER-4394", verdict: "known-defect", detail: "it threw an exception" },
+  ] as const;
+  RunDirectory.create(join(night, nightFiles.runs, job!.id), manifest({ outcome: "known-defect", verdicts }));
+  const end = { code: 3, signal: null, ending: undefined, killed: false, ms: 1000 };
+  expect(outcomeOfJob(job!, end as never, night).result.failed.map(({ name }) => name)).toEqual([
+    "ZOOKEEPER-4394",
+  ]);
 });

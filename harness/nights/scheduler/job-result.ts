@@ -132,9 +132,10 @@ function resultOf(
 
 /** Replaces the violations that a known defect has caused by one entry for that defect. They are no news. */
 function withoutKnownCauses(verdicts: readonly Verdict[]): readonly Verdict[] {
-  const renamed = verdicts.map(({ causedBy, ...verdict }): Verdict =>
-    causedBy === undefined ? verdict : { name: causedBy, verdict: "known-defect", detail: verdict.detail },
-  );
+  const renamed = verdicts.map(({ causedBy, ...verdict }): Verdict => {
+    const name = causedBy ?? (verdict.verdict === "known-defect" ? verdict.issues?.[0]?.issue : undefined);
+    return name === undefined ? verdict : { name, verdict: "known-defect", detail: verdict.detail };
+  });
   return renamed.filter(
     (verdict) =>
       verdict.verdict !== "known-defect" || renamed.find(({ name }) => name === verdict.name) === verdict,
