@@ -75,8 +75,8 @@ class LogReplay implements Replayed {
   #isExact: boolean;
   readonly #foreign: ForeignClients | undefined;
   readonly #restricted: RestrictedPaths | undefined;
-  /** The last transaction's request, and its answer. */
-  #applied: readonly [Exchange | undefined, ZnodeAnswer] | undefined;
+  /** The last transaction's request, and its answer. That is unknown if the tree may have had the transaction's effect before. */
+  #applied: readonly [Exchange | undefined, ZnodeAnswer | undefined] | undefined;
   /** The transaction that is being applied; -1 between them. */
   #cause: Zxid = -1;
 
@@ -139,7 +139,8 @@ class LogReplay implements Replayed {
     }
     this.#restricted?.note(body);
     this.#cause = header.zxid;
-    this.#applied = [exchange, this.#server.apply(header, body)];
+    const answer = this.#server.apply(header, body);
+    this.#applied = [exchange, this.#isExact ? answer : undefined];
     this.#cause = -1;
     this.#isExact ||= digest?.version === digestVersion && Number(digest.value) === this.#server.tree.digest;
   }
@@ -147,7 +148,8 @@ class LogReplay implements Replayed {
   #answer(exchange: Exchange): void {
     const { conversation, completion, invocation } = exchange;
     conversation.identities = exchange.identities;
-    if (this.#isExact) {
+    const [written, applied] = this.#applied ?? [];
+    if (this.#isExact && (written !== exchange || applied !== undefined)) {
       const quirk = this.#quirkOf(exchange);
       const unexpected = this.#differenceOf(exchange);
       const difference = unexpected ?? quirk?.difference;
