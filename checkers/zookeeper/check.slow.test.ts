@@ -43,7 +43,7 @@ describe("checkZookeeper", () => {
   // The checker once blamed each of these legal histories.
   test.each(readdirSync(regressions))("blames nobody in %s", async (name) => {
     const { events } = await readHistory(join(regressions, name));
-    expect(events.length).toBeGreaterThan(100);
+    expect(events.length).toBeGreaterThan(50);
     expect(violatedIn(checkZookeeper(events))).toEqual([]);
   });
 

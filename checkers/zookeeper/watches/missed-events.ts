@@ -46,9 +46,11 @@ export class ServerWatches extends WatchTable {
     return this.#firedThen.has(change);
   }
 
-  /** Forgets all events that are due. */
+  /** Forgets all events, whether due or delivered. Another server may lag behind, and send the same ones. */
   forget(): void {
     this.#fired.clear();
+    this.#firedThen.clear();
+    this.#firedAt = -1;
   }
 
   /** Applies all transactions up to a zxid. The events of earlier ones must have been delivered. */
