@@ -50,11 +50,13 @@ test.each([
   ["membership", "final-members"],
   ["configuration", "configuration-last"],
 ])("a program takes part in %s, and its mistake breaks %s", { timeout: 300_000 }, async (workload, check) => {
-  const flags = ["--time", "3s", "--seed", "1", "--session-timeout", "1s", "--faults", "kill-client"];
+  const flags = ["--time", "3s", "--seed", "1", "--session-timeout", "1s"];
   const command = `${process.execPath} ${recipes}`;
-  const [right, wrong] = await Promise.all(
-    ["", " wrong"].map((mistake) => runOf(command + mistake, workload, ...flags)),
-  );
+  const [right, wrong] = await Promise.all([
+    runOf(command, workload, ...flags, "--faults", "kill-client"),
+    // A kill can wipe out the traces of a mistake.
+    runOf(`${command} wrong`, workload, ...flags, "--faults", "none"),
+  ]);
   expect(right).toMatch(new RegExp(`^holds +${check} `, "m"));
   expect(right).toMatch(/^holds +progress /m);
   expect(right).toMatch(/^holds: /m);

@@ -36,8 +36,9 @@ describe.skipIf(docker.reason !== undefined)(docker.title("the workload api on r
     const score = await scoreMutant(findMutants("m14")[0]!, jobs, 240_000, place, signal);
     expect(score).toMatchObject({
       tookEffect: true,
-      caughtBy: expect.arrayContaining(["transactions", "answers"]),
       blamedOn: [],
     });
+    // The first forbidden request may be a write or a read.
+    expect(score.caughtBy.join()).toMatch(/\b(transactions|answers)\b/);
   });
 });
