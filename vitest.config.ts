@@ -43,6 +43,7 @@ const config: ViteUserConfigFnObject = defineConfig(({ mode }) => ({
     ],
     exclude: ["**/node_modules/**", "dist/**", "results/runs/**", "**/*.large.test.ts"],
     server: { deps: { external: [/\/dist\//] } },
+    setupFiles: ["harness/testing/property-seed.ts"],
     testTimeout: 120_000,
     hookTimeout: 60_000,
     // See results/page/testing/index.ts. No other failure is repeated.

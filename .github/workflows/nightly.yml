@@ -9,7 +9,7 @@ jobs:
     timeout-minutes: 350
     strategy:
       fail-fast: false
-      matrix: { series: [large, defects] }
+      matrix: { series: [large, defects, seeds] }
     steps:
       - uses: actions/checkout@v4
       - run: docker run --rm --privileged -v /var/lib/docker -v "$PWD:/zabcheck" node:20-bookworm /zabcheck/.ci/run ${{ matrix.series }}
