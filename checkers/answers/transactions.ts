@@ -87,7 +87,7 @@ export class TransactionJudge {
     )
       return {
         wrong: `${refusal.error}, because its server had not made the local session global`,
-        ...(request.op === "multi" ? { symptom: "does not upgrade a local session" } : {}),
+        symptom: "does not upgrade a local session",
       };
     if (request.op === "reconfig" || request.op === "closeSession" || sessionErrors.has(refusal?.error))
       return undefined;

@@ -71,6 +71,7 @@ export type Symptom =
   | "forgets its accepted epoch"
   | "forgets its accepted epoch in a power cut"
   | "keeps transactions through a synchronization"
+  | "counts an observer in its quorum"
   // On its disk.
   | "has a hole in its log"
   | "lacks the end of an epoch"
@@ -89,6 +90,7 @@ export type Symptom =
   | "answers exists without the permission to read"
   | "removes half of a persistent watch"
   | "skips an answer after a late handshake"
+  | "accepts a global session without a leader"
   | "does not upgrade a local session"
   | "confirms the watch of another client"
   | "applies a write of a session that has returned"

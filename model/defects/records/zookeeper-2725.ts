@@ -2,7 +2,7 @@ import type { ServerDefect } from "../defect.ts";
 
 export const zookeeper2725: ServerDefect = {
   id: "ZOOKEEPER-2725",
-  summary: "A multi that creates an ephemeral znode does not upgrade its local session, and is refused.",
+  summary: "A multi or a create2 of an ephemeral znode does not upgrade its local session, and is refused.",
   loses: "nothing that was promised",
   needs: "local sessions",
   method: "QuorumZooKeeperServer.checkUpgradeSession",

@@ -119,6 +119,8 @@ export type SessionEvent =
       readonly resumed: boolean;
       readonly timeoutMs: number;
       readonly lastZxidSeen: Zxid;
+      /** The server had no leader, although the session is global. */
+      readonly withoutLeader?: true;
     }
   | {
       readonly f: "disconnect";
@@ -173,6 +175,7 @@ export function parseSessionEvent(event: Event): SessionEvent | undefined {
         resumed: fields["resumed"] === true,
         timeoutMs: integer(event, fields, "timeoutMs"),
         lastZxidSeen: integer(event, fields, "lastZxidSeen"),
+        ...(fields["withoutLeader"] === true ? { withoutLeader: true } : {}),
       };
     case "disconnect":
       return {

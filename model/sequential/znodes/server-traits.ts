@@ -1,4 +1,4 @@
-import { compareReleases, defaultRelease } from "../../releases.ts";
+import { compareReleases, defaultRelease, includesChange } from "../../releases.ts";
 import { serverFeatures, type ServerFeatures } from "./server-version.ts";
 
 /** How the release and the settings of a server change its answers. */
@@ -30,7 +30,8 @@ export function serverTraits(release: string, configuration?: ServerConfiguratio
   return {
     features,
     extendedTypes:
-      features.extendedOperations &&
+      // 3.5.3 has TTLs in a format that was dropped again.
+      includesChange(release, ["3.5.4"]) &&
       (configuration === undefined || setting("extendedTypesEnabled") === "true"),
     optimizedWatches:
       features.persistentWatches && setting("watchManagerName")?.endsWith("Optimized") === true,

@@ -13,6 +13,8 @@ export interface ServerFeatures {
   readonly closeSessionListsPaths: boolean;
   /** delete checks the parent's ACL before it looks for the node: NoAuth rather than NoNode (3.6). */
   readonly deleteChecksAclFirst: boolean;
+  /** getACL asks for READ or ADMIN, and hides hashes from a client without ADMIN (3.4.14, 3.5.5; ZOOKEEPER-1392). */
+  readonly guardsAcls: boolean;
   /** whoAmI and hard quotas exist (3.7). */
   readonly hardQuotas: boolean;
   /** Watch events carry their trigger's zxid (3.9, ZOOKEEPER-4655). */
@@ -45,6 +47,7 @@ export function serverFeatures(version: string): ServerFeatures {
     persistentWatches: since("3.6.0"),
     closeSessionListsPaths: since("3.6.0"),
     deleteChecksAclFirst: since("3.6.0"),
+    guardsAcls: since("3.4.14", "3.5.5"),
     hardQuotas: since("3.7.0"),
     eventZxids: since("3.9.0"),
     watchModesCoexist: since("3.9.0"),

@@ -114,11 +114,7 @@ export class ZnodeServer<Watcher> implements TreeListener {
           return { error: null, zxid, result: { children, stat: statOf(node) } };
         });
       case "getACL":
-        return this.#read(request.path, watcher, permission.read | permission.admin, (node) => {
-          const admin = isPermitted(node.acl, permission.admin, this.#identities(watcher));
-          const acl = admin ? node.acl : maskedAcl(node.acl);
-          return { error: null, zxid, result: { acl, stat: statOf(node) } };
-        });
+        return this.#getAcl(request.path, watcher);
       case "sync":
         return { error: null, zxid, result: { path: request.path } };
       case "addWatch":
@@ -204,6 +200,17 @@ export class ZnodeServer<Watcher> implements TreeListener {
     if (node === undefined) return { error: "NoNode", zxid };
     if (!isPermitted(node.acl, wanted, this.#identities(watcher))) return { error: "NoAuth", zxid };
     return answer(node);
+  }
+
+  #getAcl(path: string, watcher: Watcher): ZnodeAnswer {
+    const node = this.#tree.node(path);
+    const zxid = this.#tree.lastProcessedZxid;
+    if (node === undefined) return { error: "NoNode", zxid };
+    const may = (wanted: number): boolean =>
+      !this.features.guardsAcls || isPermitted(node.acl, wanted, this.#identities(watcher));
+    if (!may(permission.read | permission.admin)) return { error: "NoAuth", zxid };
+    const acl = may(permission.admin) ? node.acl : maskedAcl(node.acl);
+    return { error: null, zxid, result: { acl, stat: statOf(node) } };
   }
 
   #exists(path: string, watch: Watcher | undefined, watcher: Watcher): ZnodeAnswer {

@@ -1,0 +1,17 @@
+import type { ServerDefect } from "../defect.ts";
+
+export const zookeeper2623: ServerDefect = {
+  id: "ZOOKEEPER-2623",
+  summary: "A check outside a multi is logged as a transaction that no server can read again.",
+  loses: "a server",
+  needs: "a client that sends a check alone",
+  method: "Request.isValid",
+  fixedIn: ["3.8.5", "3.9.3"],
+  suspectIf: ["a server showed it"],
+  logPatterns: [
+    {
+      pattern: /Unsupported Txn with type=(%d)?13\b/,
+      summary: "It could not read the transaction of a check outside a multi.",
+    },
+  ],
+};

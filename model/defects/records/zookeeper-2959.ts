@@ -1,0 +1,12 @@
+import type { ServerDefect } from "../defect.ts";
+
+export const zookeeper2959: ServerDefect = {
+  id: "ZOOKEEPER-2959",
+  summary:
+    "A leader counts observers when it waits for a quorum, so it may choose an epoch that another leader has used.",
+  loses: "agreement",
+  needs: "an observer that connects before the followers",
+  method: "Leader.getEpochToPropose",
+  fixedIn: ["3.4.13", "3.5.4"],
+  symptoms: ["counts an observer in its quorum"],
+};

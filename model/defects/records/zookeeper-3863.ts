@@ -1,0 +1,11 @@
+import type { ServerDefect } from "../defect.ts";
+
+export const zookeeper3863: ServerDefect = {
+  id: "ZOOKEEPER-3863",
+  summary: "A server in read-only mode accepts global sessions, although no leader hears of them.",
+  loses: "nothing that was promised",
+  needs: "readonlymode.enabled, and a client that accepts it",
+  method: "ReadOnlyZooKeeperServer.validateSession",
+  fixedIn: ["3.7.0"],
+  symptoms: ["accepts a global session without a leader"],
+};

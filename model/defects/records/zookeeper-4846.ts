@@ -1,0 +1,18 @@
+import type { ServerDefect } from "../defect.ts";
+
+export const zookeeper4846: ServerDefect = {
+  id: "ZOOKEEPER-4846",
+  summary:
+    "After a restart from a fuzzy snapshot, a new znode has the ACL of another one, or none, and the server may fail.",
+  loses: "agreement",
+  needs: "a new ACL during a snapshot, and a restart",
+  method: "DataTree.createNode",
+  fixedIn: ["3.8.5", "3.9.4"],
+  suspectIf: ["a server showed it"],
+  logPatterns: [
+    {
+      pattern: /ACL not available for long \d|Failed to fetch acls for \d/,
+      summary: "A znode refers to an ACL that is not in its table.",
+    },
+  ],
+};
