@@ -539,3 +539,25 @@ it("wants a follower to sync a transaction before it acknowledges it", () => {
   expect(verdictAfter("synced log.1", 110)).toBe("violated");
   expect(verdictAfter("unwatched", 500)).toBe("violated");
 });
+
+/** From servers of 3.5.3. */
+const observerFirst = [
+  "712.226 pass 4>3 2888 3.5 1 OBSERVERINFO 0 server=4",
+  "735.528 pass 3>4 2888 3.5 1 LEADERINFO 100000000",
+  "1540.537 pass 2>3 2888 3.6 1 FOLLOWERINFO 0 server=2",
+  "1588.617 pass 3>2 2888 3.6 1 LEADERINFO 100000000",
+].map(parseMessageLine);
+
+it("rejects a leader that chooses its epoch when only an observer has connected", () => {
+  expect(checkConformance(observerFirst, { voters: 3 })).toMatchObject({
+    verdict: "violated",
+    detail: expect.stringContaining("server-3 proposes epoch 1 to the observer server-4 before a quorum"),
+    issues: [{ issue: "ZOOKEEPER-2959" }],
+  });
+});
+
+it("lets an observer hear the epoch first, even if the follower leaves before its answer", () => {
+  const inTime = observerFirst.with(2, { ...observerFirst[2]!, timeMs: 720 });
+  for (const events of [inTime, inTime.slice(0, 3)])
+    expect(checkConformance(events, { voters: 3 }).verdict).toBe("holds");
+});

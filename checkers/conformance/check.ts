@@ -34,7 +34,7 @@ export interface RecordEnd {
 
 /**
  * Judges whether the recorded messages of a run are a behaviour of the Zab model, and reports the first that is not.
- * `events` may be in any order. Observers are left out, because the model has none.
+ * `events` may be in any order. The model has no observers, so only the epochs that they are told are judged.
  */
 export function checkConformance(events: readonly MessageEvent[], options: ConformanceOptions): Verdict {
   const sorted = events.toSorted((one, other) => one.timeMs - other.timeMs);

@@ -1,6 +1,7 @@
 import type { MessageEvent } from "../../model/index.ts";
 import type { ZabZxid } from "../../model/zab/index.ts";
 import { type Deviation, Impossible } from "./deviation.ts";
+import { Discoveries } from "./discoveries.ts";
 import { endOf, type LearnerConnection, linksOf } from "./links.ts";
 import { ModelServers } from "./model-servers.ts";
 import { RecordedMoments } from "./recorded-moments.ts";
@@ -51,6 +52,7 @@ class Walker {
   /** By server: the position of the last message that it sent to its leader or a learner. */
   readonly #lastSent = new Map<number, number>();
   readonly #unheard = new UnheardEpochs();
+  readonly #discoveries: Discoveries;
   #at = 0;
 
   constructor(events: readonly MessageEvent[], voters: number) {
@@ -60,6 +62,7 @@ class Walker {
     this.#said = new SaidHistories(events, voters);
     this.#servers = new ModelServers(voters);
     this.#quorum = Math.floor(voters / 2) + 1;
+    this.#discoveries = new Discoveries(this.#links, this.#quorum);
   }
 
   run(): WalkResult {
@@ -80,6 +83,7 @@ class Walker {
   #follow(event: MessageEvent): void {
     if (event.port !== 2888) return;
     const link = this.#links.get(event.link);
+    if (event.type === "LEADERINFO") this.#discoveries.told(event, this.#at);
     if (link === undefined) return;
     if (link.epoch === undefined) return this.#ignore(event, link);
     if (event.action === "close" || event.action === "cut") return this.#close(event.link, link);
