@@ -364,3 +364,8 @@ test("a TLS handshake that breaks off is routine", async () => {
     { verdict: "holds", counts: { connections: 2 } },
   ]);
 });
+
+test("an observer that is too far behind its observer master is routine", async () => {
+  const log = `2026-12-27 04:48:14,350 [myid:] - ERROR [LearnerHandler-/10.0.0.4:40622:o.a.z.s.q.ObserverMaster@298] - LearnerHandler is too far behind (0x4000002ce < 0x500000001), disconnecting 4 at /10.0.0.4:40622\n`;
+  expect(await verdictsOn(log)).toMatchObject([{ verdict: "holds", counts: { elections: 1 } }]);
+});

@@ -94,6 +94,11 @@ const table: readonly Ordinary[] = [
       /^java\.io\.IOException: (ZooKeeperServer not running|ZK down|Connection |Failed connect to |Broken pipe|Unreasonable length|Len error)/,
   },
   {
+    // An observer master lacks transactions that its observer needs. The observer connects again, and gets a snapshot.
+    cause: "elections",
+    pattern: /^LearnerHandler is too far behind \(/,
+  },
+  {
     // A leader and a learner find that they are incompatible, and look for a leader again.
     cause: "elections",
     pattern:
