@@ -1,0 +1,25 @@
+import { expect, test } from "vitest";
+import { HistoryBuilder, sessionEventDraft } from "../../model/index.ts";
+import { checkReadOnlyMode } from "./read-only-mode.ts";
+
+test("only a server without a leader must refuse a global session", () => {
+  const history = new HistoryBuilder();
+  const connect = {
+    f: "connect",
+    session: "0x1",
+    process: 0,
+    resumed: true,
+    timeoutMs: 2000,
+    lastZxidSeen: 0,
+  } as const;
+  history.add(sessionEventDraft({ ...connect, server: "server-1" }));
+  expect(checkReadOnlyMode(history.events)).toEqual([]);
+  history.add(sessionEventDraft({ ...connect, server: "server-2", withoutLeader: true }));
+  expect(checkReadOnlyMode(history.events)).toMatchObject([
+    {
+      verdict: "violated",
+      causedBy: "ZOOKEEPER-3863",
+      detail: expect.stringMatching(/^server-2 had no leader/),
+    },
+  ]);
+});

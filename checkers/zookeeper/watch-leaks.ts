@@ -1,0 +1,42 @@
+import type { ServerName } from "../../model/index.ts";
+import type { Verdict } from "../verdict.ts";
+
+/** What a server answers to two four-letter words when no client is connecting. */
+export interface WatchLists {
+  readonly server: ServerName;
+  /** A line for each connection. */
+  readonly cons: string;
+  /** A line for each session with data watches, and an indented line for each of its paths. */
+  readonly wchc: string;
+}
+
+/** The sessions that have watches on the server, and no connection to it. */
+export function leakedSessions({ cons, wchc }: WatchLists): readonly string[] {
+  const connected = new Set([...cons.matchAll(/\bsid=(0x[\da-f]+)/g)].map(([, session]) => session));
+  return [...wchc.matchAll(/^(0x[\da-f]+)\r?\n\t/gm)]
+    .map(([, session]) => session!)
+    .filter((session) => !connected.has(session));
+}
+
+/** Finds servers that keep the watches of closed connections. Such a server runs out of memory in the end. */
+export function checkWatchLeaks(lists: readonly WatchLists[]): Verdict {
+  const named = {
+    name: "watch-leaks",
+    meaning: "A server drops the watches of a connection that has ended.",
+  };
+  const leaks = lists.flatMap((each) => {
+    const [first, ...others] = leakedSessions(each);
+    const more = others.length === 0 ? "" : ` and ${others.length} more`;
+    return first === undefined
+      ? []
+      : [`${each.server} keeps the watches of ended connections: session ${first}${more}`];
+  });
+  const summary = leaks.join("; ");
+  return leaks.length > 0
+    ? { ...named, verdict: "violated", detail: summary, violation: { summary, events: [] } }
+    : {
+        ...named,
+        verdict: "holds",
+        detail: `At the end, ${lists.map(({ server }) => server).join(", ")} had data watches only for open connections.`,
+      };
+}
