@@ -69,6 +69,8 @@ export interface ClusterClient {
   readonly server: ServerName;
   readonly credentials: SessionCredentials;
   readonly connected: boolean;
+  /** True if the server has said that it has no leader, and only answers reads. */
+  readonly isReadOnly?: boolean;
   request(request: ClientRequest): Promise<RequestOutcome>;
   /** Closes the session, then the connection. */
   close(): Promise<void>;

@@ -126,15 +126,14 @@ export type PeerType = "participant" | "observer";
 
 /** A server in zoo.cfg. */
 export interface Peer {
-  /** Counted from 1. */
-  readonly number: number;
+  readonly id: number;
   readonly address: string;
   readonly type: PeerType;
 }
 
 /** The line of one server with its client port, as reconfig needs it (3.5 and later). */
-export function memberLine(number: number, address: string, type: PeerType): string {
-  return `server.${number}=${address}:${learnerPort}:${electionPort}:${type};0.0.0.0:${clientPort}`;
+export function memberLine(id: number, address: string, type: PeerType): string {
+  return `server.${id}=${address}:${learnerPort}:${electionPort}:${type};0.0.0.0:${clientPort}`;
 }
 
 function textOf(settings: Settings): readonly string[] {
@@ -153,9 +152,9 @@ export function configurationOf(
   const lines = [...textOf(settings)];
   if (own === "observer") lines.push("peerType=observer");
   if (peers.length > 1) {
-    for (const { number, address, type } of peers) {
+    for (const { id, address, type } of peers) {
       const suffix = type === "observer" ? ":observer" : "";
-      lines.push(`server.${number}=${address}:${learnerPort}:${electionPort}${suffix}`);
+      lines.push(`server.${id}=${address}:${learnerPort}:${electionPort}${suffix}`);
     }
   }
   return `${lines.join("\n")}\n`;
@@ -185,7 +184,7 @@ export function dynamicConfigurationOf(
     "DigestAuthenticationProvider.superDigest": `super:${createHash("sha1").update(superuser).digest("base64")}`,
     dynamicConfigFile: `/${membersFile}`,
   });
-  const members = peers.map(({ number, address, type }) => memberLine(number, address, type));
+  const members = peers.map(({ id, address, type }) => memberLine(id, address, type));
   return { "conf/zoo.cfg": `${lines.join("\n")}\n`, [membersFile]: `${members.join("\n")}\n` };
 }
 

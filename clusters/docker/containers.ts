@@ -5,8 +5,10 @@ import { jvmFlagsWith } from "./configuration.ts";
 /** The parts of a member. */
 export interface MemberPlan {
   readonly name: ServerName;
-  /** The number in myid, from 1. */
+  /** Its position, from 1. */
   readonly number: number;
+  /** The number in myid and zoo.cfg. */
+  readonly id: number;
   readonly run: string;
   readonly labels: Record<string, string>;
   readonly network: string;
@@ -116,7 +118,7 @@ export function serverOptions(plan: MemberPlan, image: string): ContainerCreateO
     Env: [
       `JVMFLAGS=${jvmFlagsWith(plan.jvmFlags).join(" ")}`,
       "JMXDISABLE=true",
-      `ZOO_MY_ID=${plan.number}`,
+      `ZOO_MY_ID=${plan.id}`,
       ...plan.environment,
     ],
     Labels: { ...plan.labels, "zabcheck.role": "server", "zabcheck.server": plan.name },

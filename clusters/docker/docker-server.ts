@@ -364,7 +364,7 @@ export class DockerServer {
     const path = /^dynamicConfigFile=\/?(.+)$/m.exec(String(files["conf/zoo.cfg"]))?.[1] ?? membersFile;
     const { [path]: members } =
       path in files ? files : await this.readFiles(`/${path}`, (name) => name === path);
-    return new RegExp(`^server\\.${this.plan.number}=`, "m").test(String(members));
+    return new RegExp(`^server\\.${this.plan.id}=`, "m").test(String(members));
   }
 
   /** Restores the configuration with which the server was created. */

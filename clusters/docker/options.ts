@@ -19,6 +19,8 @@ export interface DockerClusterOptions {
   readonly servers: number;
   /** The number of observers, 0 to 9; 0 by default. They are named after the voters. */
   readonly observers?: number | undefined;
+  /** The myid of server-1; 1 by default. The others count on from it. */
+  readonly firstId?: number | undefined;
   /** The release that the `upgrade` fault upgrades to. */
   readonly upgradeTo?: string | undefined;
   /** A whole zoo.cfg. By default that of `image`; if it has none, settings with short times. */

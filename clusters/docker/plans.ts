@@ -68,6 +68,7 @@ export async function planMembers(wanted: MembersWanted): Promise<PlannedMembers
     return new DockerServer(engine, {
       name,
       number: i + 1,
+      id: i + (options.firstId ?? 1),
       run: wanted.run,
       labels: place.labels,
       network: wanted.network,
@@ -109,7 +110,7 @@ export async function planMembers(wanted: MembersWanted): Promise<PlannedMembers
 
 function filesOf(wanted: MembersWanted, member: DockerServer): Record<string, string | Buffer> {
   const { prepared, voters, spares, names } = wanted;
-  const { number, disk } = member.plan;
+  const { id, disk } = member.plan;
   const settings: Settings = {
     ...wanted.settings,
     ...(disk === undefined ? {} : { dataLogDir: "/data" }),
@@ -118,19 +119,19 @@ function filesOf(wanted: MembersWanted, member: DockerServer): Record<string, st
   const known = names.length - spares;
   const peers = names
     .map((_, i): Peer => ({
-      number: i + 1,
+      id: i + (wanted.options.firstId ?? 1),
       address: wanted.addressOf(i),
       type: i >= voters && i < known ? "observer" : "participant",
     }))
-    .filter((peer) => peer.number <= known || peer.number === number);
-  const own = peers.find((peer) => peer.number === number)!.type;
+    .filter((peer, i) => i < known || peer.id === id);
+  const own = peers.find((peer) => peer.id === id)!.type;
   return {
     ...(prepared.has("spare")
       ? dynamicConfigurationOf(peers, settings, own)
       : { "conf/zoo.cfg": configurationOf(peers, settings, own) }),
     ...(prepared.has("false-clock") ? falseClockFiles : {}),
     ...keyStoresOf(settings),
-    "data/myid": `${number}\n`,
+    "data/myid": `${id}\n`,
   };
 }
 

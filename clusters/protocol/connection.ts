@@ -63,6 +63,7 @@ interface OpenRequest {
  */
 export class ServerConnection implements ClusterClient {
   readonly server: ServerName;
+  readonly isReadOnly: boolean;
   readonly #options: ConnectionOptions;
   readonly #socket: Socket;
   readonly #frames: FrameReader;
@@ -90,6 +91,7 @@ export class ServerConnection implements ClusterClient {
 
   constructor(options: ConnectionOptions, socket: Socket, frames: FrameReader, response: ConnectResponse) {
     this.server = options.server;
+    this.isReadOnly = response.readOnly;
     this.#options = options;
     this.#socket = socket;
     this.#frames = frames;

@@ -36,7 +36,7 @@ export type FourLetterReply =
 
 /** Sends a server one of its four-letter words, or lines of another text protocol. Never throws: it is normal here that a server does not answer. */
 export function askServer(
-  word: FourLetterWord | `${string}\r\n`,
+  word: FourLetterWord | `${string}\r\n` | Buffer,
   options: FourLetterOptions,
 ): Promise<FourLetterReply> {
   const timeoutMs = options.timeoutMs ?? 2_000;

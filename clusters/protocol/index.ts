@@ -5,3 +5,5 @@ export { askServer, parseServerStatus, type ServerStatus } from "./four-letter-w
 export * from "./disk/index.ts";
 
 export { grantedSession, writeDetector, type WriteKind } from "./write-detector.ts";
+
+export { sendLoneCheck } from "./lone-check.ts";

@@ -49,7 +49,7 @@ export const reconfig: FaultEntry = {
 
 async function join(server: ServerName, ensemble: DockerEnsemble): Promise<void> {
   const member = ensemble.member(server);
-  const { number, address } = member.plan;
+  const { id, address } = member.plan;
   // A server must follow the leader before it can be added. If it was restarted while it was removed, it has read that it is
   // not a member ("My id 1 not in the peer list"), and has exited.
   if ((await ensemble.awaitServing(server, 0)) !== "serves") {
@@ -57,14 +57,14 @@ async function join(server: ServerName, ensemble: DockerEnsemble): Promise<void>
   }
   await ensemble.awaitServing(server, servingMsMax);
   await change(server, true, ensemble, {
-    joining: memberLine(number, address, "participant"),
+    joining: memberLine(id, address, "participant"),
     leaving: null,
   });
 }
 
 async function leave(server: ServerName, ensemble: DockerEnsemble): Promise<void> {
-  const { number } = ensemble.member(server).plan;
-  await change(server, false, ensemble, { joining: null, leaving: String(number) });
+  const { id } = ensemble.member(server).plan;
+  await change(server, false, ensemble, { joining: null, leaving: String(id) });
 }
 
 /**
@@ -77,12 +77,12 @@ async function change(
   ensemble: DockerEnsemble,
   wanted: { readonly joining: string | null; readonly leaving: string | null },
 ): Promise<void> {
-  const { number } = ensemble.member(server).plan;
+  const { id } = ensemble.member(server).plan;
   const deadline = performance.now() + changeMsMax;
   let last = "no server answered";
   while (performance.now() < deadline) {
     const members = await membersNow(server, ensemble);
-    if (members?.has(number) === isIn) return;
+    if (members?.has(id) === isIn) return;
     const request = { op: "reconfig", ...wanted, members: null, version: -1 } as const;
     const answer = await ensemble.ask(request, [server], askMs);
     if (answer !== undefined) last = answer.error ?? "it was granted";
@@ -95,7 +95,7 @@ async function change(
   );
 }
 
-/** The numbers of the servers in the ensemble's configuration. */
+/** The ids of the servers in the ensemble's configuration. */
 async function membersNow(
   server: ServerName,
   ensemble: DockerEnsemble,
