@@ -1,4 +1,9 @@
-import { askServer } from "../../clusters/index.ts";
+import { mkdirSync } from "node:fs";
+import { join } from "node:path";
+import { leakedSessions } from "../../checkers/index.ts";
+import { type Endpoint, askServer } from "../../clusters/index.ts";
+import { type ServerName, watchesProcess } from "../../model/index.ts";
+import { writeAtomically } from "../../results/index.ts";
 import type { RunContext } from "./run-context.ts";
 
 /** What monitoring tools and operators ask. Most of these walk through sessions, watches or connections while they change. */
@@ -32,4 +37,34 @@ export async function monitor(context: RunContext): Promise<void> {
     await askServer(random.pick(words), { ...random.pick(endpoints), timeoutMs: 500 });
     await context.sleep(restMs);
   }
+}
+
+/** A server closes a connection first, and then drops its watches. So a leak counts only if it stays. */
+const looksMax = 15;
+
+/** Saves what each server says about its connections and watches at the end of a run, in its own sub-folder. */
+export async function saveWatchLists(
+  { cluster, traits, recorder }: RunContext,
+  folder: string,
+): Promise<void> {
+  // The optimized manager drops watches lazily, and `cons` lists only the connections of its own port.
+  if (traits.optimizedWatches || cluster.build?.settings["secureClientPort"] !== undefined) return;
+  if (!recorder.events.some(({ process }) => process === watchesProcess)) return;
+  const save = async ([server, endpoint]: readonly [ServerName, Endpoint]): Promise<void> => {
+    for (let looks = 1; looks <= looksMax; looks++) {
+      const cons = await askServer("cons", endpoint);
+      const wchc = await askServer("wchc", endpoint);
+      if (cons.answered && wchc.answered && cons.text.includes("queued=")) {
+        const lists = { cons: cons.text, wchc: wchc.text };
+        if (looks === looksMax || leakedSessions({ server, ...lists }).length === 0) {
+          mkdirSync(join(folder, server), { recursive: true });
+          for (const [word, text] of Object.entries(lists))
+            writeAtomically(join(folder, server, `${word}.txt`), text);
+          return;
+        }
+      }
+      await cluster.clock.sleep(restMs);
+    }
+  };
+  await Promise.all([...(cluster.endpoints?.() ?? [])].map(save));
 }

@@ -269,13 +269,16 @@ export class Session {
     let connection: Connection | undefined;
     const early: WatchEvent[] = [];
     this.#lastServer = server;
+    // A server in read-only mode must refuse this, even if the client would accept such a server.
+    const isGlobal =
+      resume !== undefined && this.#context.cluster.kind === "docker" && !this.#context.traits.localSessions;
     const result = await this.#context.cluster.connect({
       server,
       sessionTimeoutMs,
       connectTimeoutMs,
       requestTimeoutMs,
       ...(resume === undefined ? {} : { resume }),
-      ...(this.#options.readOnly === true ? { readOnly: true } : {}),
+      ...(this.#options.readOnly === true || isGlobal ? { readOnly: true } : {}),
       onEvent: (event) => {
         if (connection === undefined) early.push(event);
         else this.#watchFired(connection, event);
@@ -300,6 +303,7 @@ export class Session {
     this.#connection = connection;
     this.#credentials = client.credentials;
     const { session, timeoutMs } = client.credentials;
+    const withoutLeader = isGlobal && client.isReadOnly === true;
     this.#context.record(
       sessionEventDraft({
         f: "connect",
@@ -309,8 +313,13 @@ export class Session {
         resumed: resume !== undefined,
         timeoutMs,
         lastZxidSeen: resume?.lastZxidSeen ?? 0,
+        ...(withoutLeader ? { withoutLeader } : {}),
       }),
     );
+    if (withoutLeader) {
+      this.move();
+      return "refused";
+    }
     for (const event of early) this.#watchFired(connection, event);
     return undefined;
   }

@@ -1,4 +1,4 @@
-import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -81,4 +81,34 @@ test("a repair began when the disk fault ended, even if its finding is recorded 
   expect(part?.detail).toContain("when a server was repaired");
   // The record ends at 4446 s, so only the earlier time cuts it short.
   expect(part?.counts?.["messages"]).toBeLessThan(whole?.counts?.["messages"] ?? 0);
+});
+
+test("a repair during a rolling restart began with that fault", () => {
+  const fault = { kind: "rolling-restart", servers: ["server-1"] } as const;
+  const finding = { server: "server-1", issue: "ZOOKEEPER-2332", summary: "" };
+  const events = [
+    [4430, { action: "apply", fault }],
+    [9998, { action: "undo" }],
+    [9999, { action: "finding", ...finding }],
+  ] as const;
+  const recorded = events.map(([seconds, value], index): Event => {
+    return {
+      index,
+      time: seconds * 1e9,
+      process: faultsProcess,
+      type: "info",
+      f: fault.kind,
+      value: { id: 0, ...value },
+    };
+  });
+  const [verdict] = judgeMessages({ ...input, path, events: recorded });
+  expect(verdict?.detail).toContain("up to 4430.0 s");
+});
+
+test("votes name servers by their myid", () => {
+  const high = join(folder, "high.log");
+  writeFileSync(high, readFileSync(path, "utf8").replaceAll(/\bleader=(\d)/g, "leader=20$1"));
+  const [usual] = judgeMessages({ ...input, path });
+  expect(judgeMessages({ ...input, path: high, firstId: 201 })).toEqual([usual]);
+  expect(judgeMessages({ ...input, path: high })).not.toEqual([usual]);
 });

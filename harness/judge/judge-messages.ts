@@ -7,7 +7,14 @@ import {
 } from "../../checkers/conformance/index.ts";
 import type { Verdict } from "../../checkers/index.ts";
 import { readMessageRecord } from "../../clusters/interposer/index.ts";
-import { InputError, type Event, type Fault, faultEvents, serversOf } from "../../model/index.ts";
+import {
+  InputError,
+  type Event,
+  type Fault,
+  type MessageEvent,
+  faultEvents,
+  serversOf,
+} from "../../model/index.ts";
 
 /** The record of what a run's servers sent each other. */
 export interface MessageInput {
@@ -17,12 +24,15 @@ export interface MessageInput {
   /** The history of the run, with its faults. */
   readonly events: readonly Event[];
   readonly voters: number;
+  /** The myid of server-1; 1 by default. */
+  readonly firstId?: number;
   /** The history's time 0 on the clock of the messages, in ms. */
   readonly zeroMs: number;
 }
 
 /** Judges whether the servers followed Zab. Returns nothing for a run whose messages were not recorded. */
-export function judgeMessages({ path, disks, events, voters, zeroMs }: MessageInput): readonly Verdict[] {
+export function judgeMessages(input: MessageInput): readonly Verdict[] {
+  const { path, disks, events, voters, firstId = 1, zeroMs } = input;
   if (!existsSync(path)) return [];
   const end = endOfModel(events, zeroMs);
   const powerCuts = faultEvents(events).flatMap(({ fault, time }) =>
@@ -31,7 +41,7 @@ export function judgeMessages({ path, disks, events, voters, zeroMs }: MessageIn
       : [],
   );
   try {
-    const messages = readMessageRecord(path);
+    const messages = readMessageRecord(path).map((message) => byPosition(message, firstId));
     return [
       checkConformance(messages, { voters, zeroMs, powerCuts, ...(end === undefined ? {} : { end }) }),
       ...(disks !== undefined && existsSync(disks)
@@ -42,6 +52,14 @@ export function judgeMessages({ path, disks, events, voters, zeroMs }: MessageIn
     if (!(error instanceof InputError)) throw error;
     return [{ name: "follows-zab", verdict: "unknown", detail: `${path}: ${error.message}` }];
   }
+}
+
+/** The record names servers by their position, but a vote names its leader by myid. */
+function byPosition(message: MessageEvent, firstId: number): MessageEvent {
+  const { details } = message;
+  return details?.["leader"] === undefined
+    ? message
+    : { ...message, details: { ...details, leader: String(Number(details["leader"]) - firstId + 1) } };
 }
 
 function readDiskRecord(path: string): readonly RecordedDiskEvent[] {
@@ -70,7 +88,9 @@ function endOfModel(events: readonly Event[], zeroMs: number): RecordEnd | undef
   const ends: RecordEnd[] = [];
   for (const { id, action, fault, finding, time } of faultEvents(events)) {
     const timeMs = zeroMs + time / 1e6;
-    if (action === "undo") undone.set(id, timeMs);
+    // These restart their servers while they are applied.
+    const restarts = fault?.kind === "rolling-restart" || fault?.kind === "upgrade";
+    if ((action === "undo" || restarts) && !undone.has(id)) undone.set(id, timeMs);
     const reason = fault === undefined ? undefined : beyondModel[fault.kind];
     if (action === "apply" && reason !== undefined) ends.push({ timeMs, reason });
     if (fault !== undefined && /^disk-|^power-cut$/.test(fault.kind))

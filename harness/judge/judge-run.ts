@@ -7,6 +7,7 @@ import {
   withSameCauses,
   worst,
   checkLiveSessions,
+  checkReadOnlyMode,
   checkWireProtocol,
   checkAvailability,
   type Observation,
@@ -39,6 +40,7 @@ import type { Check, Workload } from "../workloads/workload.ts";
 import { judgeDisks } from "./judge-disks.ts";
 import { judgeMessages } from "./judge-messages.ts";
 import { judgeServers } from "./judge-servers.ts";
+import { judgeWatchLists } from "./judge-watch-lists.ts";
 import { withKnownCauses } from "./known-causes.ts";
 import { compilePatterns, readLogPatterns } from "./log-patterns.ts";
 import { runEvidence } from "./run-evidence.ts";
@@ -115,6 +117,7 @@ export async function judgeRun(directory: string, options: JudgingOptions = {}):
           disks: file("disks"),
           events,
           voters: cluster.voters.length,
+          firstId: Number(manifest.spec["firstId"] ?? 1),
           zeroMs: messagesZeroMs,
         });
   const servers = await judgeServers({
@@ -141,7 +144,7 @@ export async function judgeRun(directory: string, options: JudgingOptions = {}):
     ...(isApplication ? [applicationVerdict(events)] : []),
     ...history.verdicts,
     // It needs to know every fault, which only a run on our own servers does.
-    ...(cluster.kind === "docker" ? [checkLiveSessions(events)] : []),
+    ...(cluster.kind === "docker" ? [checkLiveSessions(events), ...checkReadOnlyMode(events)] : []),
     ...(cluster.kind === "docker" || cluster.kind === "connected" ? [checkWireProtocol(events)] : []),
     ...(isSteady && manifest.build !== undefined
       ? [
@@ -153,6 +156,7 @@ export async function judgeRun(directory: string, options: JudgingOptions = {}):
         ]
       : []),
     ...disks,
+    ...judgeWatchLists(file("servers")),
     ...messages,
     ...servers.verdicts,
   ];

@@ -24,6 +24,8 @@ import {
  */
 const leadsTo: { readonly [kind in FaultKind]?: readonly Cause[] } = {
   kill: ["damaged files"],
+  "rolling-restart": ["damaged files"],
+  upgrade: ["damaged files"],
   "power-cut": ["damaged files"],
   "disk-error": ["disk", "damaged files"],
   damage: ["damaged files"],

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { firstFinalProcess } from "../../model/history/index.ts";
 import { HistoryBuilder, type Event } from "../../model/index.ts";
 import type { Schedule, TimedFault } from "../faults/schedule.ts";
-import { testedVerdict, type RunToTest } from "./tested.ts";
+import { lacksAnswers, testedVerdict, type RunToTest } from "./tested.ts";
 
 const clients = 2;
 const kill = { startMs: 1000, holdMs: 1000, family: "kill", plan: { target: "leader" } } as const;
@@ -104,4 +104,9 @@ test("is unknown if the workload's own check had nothing to judge", () => {
   expect(detailOf({ ...run(3, "ok"), own: idle })).toBe(
     "unknown: Nothing tested the workload's own properties: mutual-exclusion had nothing to judge.",
   );
+});
+
+test("a run lacks answers until its workers have got some", () => {
+  expect(lacksAnswers(run(20, "info").events, clients)).toBe(true);
+  expect(lacksAnswers(run(1, "ok").events, clients)).toBe(false);
 });

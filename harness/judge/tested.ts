@@ -62,7 +62,10 @@ interface Answers {
 }
 
 /** By operation, for workers only. The setup and the final reads test nothing. */
-function countOperations({ events, clients }: RunToTest): ReadonlyMap<string, Answers> {
+function countOperations({
+  events,
+  clients,
+}: Pick<RunToTest, "events" | "clients">): ReadonlyMap<string, Answers> {
   const counts = new Map<string, Answers>();
   // Programs do not reveal their requests, only what they do with them.
   const programs =
@@ -83,6 +86,11 @@ function countOperations({ events, clients }: RunToTest): ReadonlyMap<string, An
 
 function total(counts: ReadonlyMap<string, Answers>, what: keyof Answers): number {
   return [...counts.values()].reduce((sum, count) => sum + count[what], 0);
+}
+
+/** True if the workers have got too few answers so far for the run to count as a test. */
+export function lacksAnswers(events: readonly Event[], clients: number): boolean {
+  return missingAnswers(countOperations({ events, clients })).length > 0;
 }
 
 function missingAnswers(counts: ReadonlyMap<string, Answers>): readonly string[] {

@@ -52,7 +52,7 @@ export async function makeCluster(
     bytemanRules:
       spec.mutant === undefined ? undefined : readTextFile(spec.mutant, "expected a file of Byteman rules"),
     ...{ servers, observers, image, upgradeTo, release: release?.split("+"), publishPort: publish },
-    ...{ distribution, settings: spec.set, jvmFlags: spec.jvm },
+    ...{ distribution, settings: spec.set, jvmFlags: spec.jvm, firstId: spec.firstId },
     configuration: config && parseSettings(config.join("\n"), "--config"),
     system: system === undefined ? undefined : named("system", system, systems),
     progress: tell,

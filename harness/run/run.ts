@@ -11,7 +11,7 @@ import {
   type ModelPicture,
   writeAtomically,
 } from "../../results/index.ts";
-import { monitor } from "../clients/monitor.ts";
+import { monitor, saveWatchLists } from "../clients/monitor.ts";
 import { RunContext, type FaultContext } from "../clients/run-context.ts";
 import { ScriptedOperations } from "../clients/scripted-operations.ts";
 import { Session } from "../clients/session.ts";
@@ -24,7 +24,7 @@ import { formatStep } from "../faults/step-text.ts";
 import { judgeRun, saveJudgement } from "../judge/judge-run.ts";
 import { inRoles, pictureOfLogs } from "../judge/log-picture.ts";
 import { writeReadableLogs } from "../judge/readable-log.ts";
-import { outage } from "../judge/tested.ts";
+import { lacksAnswers, outage } from "../judge/tested.ts";
 import { longestWriteGap } from "../judge/write-gap.ts";
 import { quoted } from "../terminal/command-line.ts";
 import { hostOf } from "../terminal/host.ts";
@@ -203,11 +203,7 @@ async function record(
       isTimeUp = true;
       // Real servers can take long to finish a restart or an upgrade. That tests nothing unless clients see it.
       if (cluster.kind === "docker") await Promise.race([faulting, failure]);
-      if (isSteady)
-        await Promise.race([
-          timeUp(context, cluster.clock.now() + 1e6 * overtimeMs(context, spec.time)),
-          failure,
-        ]);
+      if (isSteady) await Promise.race([workOvertime(context, spec.time), failure]);
       context.stop();
       await faulting;
       settles = await Promise.all(workers);
@@ -217,6 +213,8 @@ async function record(
     }
     progress.stage("healing, and reading from every server");
     const recovery = await recover(request, context, faults, settles);
+    if (cluster.kind === "docker" && recovery.verdict === "holds")
+      await saveWatchLists(context, directory.file("servers"));
     const { stoppedAt } = faults;
     directory.update({
       ...{ recovery, stoppedNs: context.stoppedNs, seenDefects: cluster.seenDefects },
@@ -239,10 +237,21 @@ async function record(
   directory.update({ status: interruption.aborted ? "interrupted" : "checking" });
 }
 
-/** If overlapping faults have kept the ensemble down for most of a run, clients get this long to test what came back. */
-function overtimeMs(context: RunContext, durationMs: number): number {
-  const gapMs = longestWriteGap(context.recorder.events, context.now())?.ms ?? 0;
-  return durationMs >= outage.fromRunMs && gapMs > 0.7 * durationMs ? 0.6 * gapMs : 0;
+/** How much longer a run may wait for its first answers of each kind. */
+const slowStartMs = 30_000;
+
+/**
+ * If overlapping faults have kept the ensemble down for most of a run, clients get time to test what came back. They also get
+ * time if a busy machine has let a short run end before the servers were warm.
+ */
+async function workOvertime(context: RunContext, durationMs: number): Promise<void> {
+  const { cluster, recorder, options } = context;
+  const gapMs = longestWriteGap(recorder.events, context.now())?.ms ?? 0;
+  if (durationMs >= outage.fromRunMs && gapMs > 0.7 * durationMs)
+    await timeUp(context, cluster.clock.now() + 0.6e6 * gapMs);
+  const untilNs = cluster.clock.now() + 1e6 * slowStartMs;
+  while (!context.stopping && cluster.clock.now() < untilNs && lacksAnswers(recorder.events, options.workers))
+    await context.sleep(1000);
 }
 
 /** The run as its faults see it. It can end for them before it ends for the clients. */

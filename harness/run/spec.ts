@@ -176,6 +176,13 @@ export class RunOptionTable {
         vary === true && servers !== 1 ? drawEnsemble(seed).observers : 0,
     },
   };
+  readonly firstId: RunOption<number | undefined> = {
+    // With TTL znodes, ZooKeeper allows ids up to 254.
+    ...whole(1, 236),
+    group: "Servers",
+    help: "the myid of server-1; the others count on from it",
+    clusters: zookeeperInDocker,
+  };
   readonly release: RunOption<string | undefined> = {
     ...text(
       "version",

@@ -27,7 +27,8 @@ export const places: {
   counted: `${apiRoot}/counted`,
   full: `${apiRoot}/full`,
   large: `${apiRoot}/large`,
-  ballast: `${apiRoot}/ballast`,
+  // In the order of Java's hashes, this name comes before "queue". So a snapshot lists the queue long after its table of ACLs.
+  ballast: `${apiRoot}/bulk`,
 };
 
 /** The children of `places.queue` with this prefix are ephemeral. */
@@ -105,7 +106,7 @@ export class ApiRequests {
       sync: 80,
       getACL: 20,
       setACL: 15,
-      queue: 40,
+      queue: 70,
       quota: 30,
       large: 0.5,
       lease: given(features.extendedOperations, 30),
@@ -202,11 +203,20 @@ export class ApiRequests {
   }
 
   #queue(): ClientRequest {
-    if (this.#random.chance(0.1)) return { op: "getChildren", path: places.queue, watch: true };
-    const oldest = this.#items.length > rememberedMax ? this.#items.shift() : undefined;
-    if (oldest !== undefined) return { op: "delete", path: oldest, version: -1 };
-    const mode = this.#random.pick(["persistent-sequential", "ephemeral-sequential"] as const);
-    return { op: "create", path: `${places.queue}/item-`, data: this.#unique(), mode, acl: this.#newAcl() };
+    const [items, random] = [this.#items, this.#random];
+    const op = random.weighted({ list: 1, getACL: items.length > 0 ? 1 : 0, passing: 3, change: 5 });
+    if (op === "list") return { op: "getChildren", path: places.queue, watch: true };
+    if (op === "getACL") return { op, path: random.pick(items) };
+    const create = { op: "create", data: this.#unique(), acl: this.#newAcl() } as const;
+    if (op === "passing") {
+      // It leaves a gap in the table of ACLs. A server that restarts then numbers the later ones differently.
+      const path = `${places.queue}/passing`;
+      const remove = { op: "delete", path, version: -1 } as const;
+      return { op: "multi", operations: [{ ...create, path, mode: "persistent" }, remove] };
+    }
+    if (items.length > rememberedMax) return { op: "delete", path: items.shift()!, version: -1 };
+    const mode = random.pick(["persistent-sequential", "ephemeral-sequential"] as const);
+    return { ...create, path: `${places.queue}/item-`, mode };
   }
 
   #quota(): ClientRequest {

@@ -1,3 +1,4 @@
+import { sendLoneCheck } from "../../clusters/index.ts";
 import { faultEvents } from "../../model/index.ts";
 import { ClientOperations } from "../clients/client-operations.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
@@ -15,12 +16,15 @@ export interface ApiOptions {
   readonly pipeline: number;
   /** The size of a large value in bytes. */
   readonly size: number;
+  /** If 1, the first client ends by sending real servers a `check` outside a multi, which they must survive. */
+  readonly loneCheck: number;
 }
 
 /** The first clients have these identities; every third has none. */
 const digests = ["alice:a", "bob:b", undefined];
 
 const creationsPerMulti = 100;
+const itemsReadMax = 200;
 const lookAgainMs = 100;
 const patienceMs = 600;
 
@@ -38,6 +42,7 @@ export const api: Workload<ApiOptions> = {
     nodes: count(1000, 0, 1_000_000),
     pipeline: count(6, 1, 1000),
     size: count(100_000, 0, 1_000_000),
+    loneCheck: count(0, 0, 1),
   },
 
   async setup(session, { nodes }) {
@@ -61,7 +66,7 @@ export const api: Workload<ApiOptions> = {
     }
   },
 
-  async work(worker, { pipeline, size }) {
+  async work(worker, { pipeline, size, loneCheck }) {
     const { random, number, context } = worker;
     const session = worker.session({ digest: digests[number % digests.length] });
     const requests = new ApiRequests(random, context.traits, String(number), size);
@@ -77,12 +82,19 @@ export const api: Workload<ApiOptions> = {
       const next = random.weighted({ stay: 940, move: 50, close: 8, crash: 2 });
       if (next !== "stay") await session[next]();
     }
+    const endpoints = [...(context.cluster.endpoints?.().values() ?? [])];
+    if (loneCheck === 1 && number === 0 && endpoints.length > 0) await sendLoneCheck(random.pick(endpoints));
     return () => awaitCollection(worker, session);
   },
 
   async read(session) {
-    for (const path of [places.tree, places.queue])
-      await session.perform({ op: "getChildren", path }, { synced: true });
+    await session.perform({ op: "getChildren", path: places.tree }, { synced: true });
+    const queue = await session.perform({ op: "getChildren", path: places.queue }, { synced: true });
+    // No digest covers ACLs, and each item has its own.
+    const items = queue.type === "ok" ? (queue.answer.result.children ?? []) : [];
+    await session.pipeline(
+      items.slice(0, itemsReadMax).map((name) => ({ op: "getACL", path: `${places.queue}/${name}` })),
+    );
   },
 
   functions: ["await-collection"],

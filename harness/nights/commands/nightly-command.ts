@@ -121,6 +121,9 @@ function withBuild({ name, written }: NamedPlan, build: RunOptions): NamedPlan {
   const changed = (run: JsonObject): JsonObject => ({
     ...Object.fromEntries(Object.entries(run).filter(([key]) => !replaced.includes(key))),
     ...(build as JsonObject),
+    // These add to those of the plan.
+    ...(build.set === undefined ? {} : { set: { ...fieldsOf(run["set"]), ...fieldsOf(build.set) } }),
+    ...(build.jvm === undefined ? {} : { jvm: [run["jvm"] ?? [], build.jvm as Json].flat() }),
   });
   return { name, written: { ...written, runs: runs.map((run) => (isInDocker(run) ? changed(run) : run)) } };
 }

@@ -160,9 +160,13 @@ test("gives the user's build and settings to every run of the plan docker", asyn
     "my/zk",
     "--set",
     "snapCount=50",
+    "--jvm=-Xmx1g",
     "--print",
   ]);
   const { runs } = JSON.parse(stdout) as { readonly runs: readonly object[] };
   for (const run of runs) expect(run).toMatchObject({ image: "my/zk", set: { snapCount: "50" } });
   expect(stdout).not.toContain("releases");
+  expect(runs).toContainEqual(
+    expect.objectContaining({ jvm: ["-Dzookeeper.snapCount=200", expect.any(String), "-Xmx1g"] }),
+  );
 });

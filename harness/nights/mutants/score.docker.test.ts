@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { dockerForTests } from "../../../clusters/testing/index.ts";
 import { parseRunSpec } from "../../run/parse-spec.ts";
+import type { RunOptions } from "../../run/spec.ts";
 import { installed } from "../../testing/index.ts";
 import { runJob } from "../plan/jobs-of-plan.ts";
 import { doJob } from "../scheduler/do-job.ts";
@@ -15,24 +16,31 @@ const docker = await dockerForTests();
 describe.skipIf(docker.reason !== undefined)(docker.title("the workload api on real servers"), () => {
   const place = { directory: mkdtempSync(join(tmpdir(), "zabcheck-mutants-")), command: [zabcheck] };
   afterAll(() => rmSync(place.directory, { recursive: true, force: true }));
-  const jobFor = (time: string) =>
+  const jobFor = (time: string, more: RunOptions = {}) =>
     runJob(
       `api-${time}`,
-      parseRunSpec("api", { cluster: "docker", time, rate: 1000, seed: 1, set: { snapCount: 400 } }),
+      parseRunSpec("api", { cluster: "docker", time, rate: 1000, seed: 1, set: { snapCount: 400 }, ...more }),
     );
   const { signal } = new AbortController();
 
   test("a stock server answers like the znode model", { timeout: 120_000 }, async () => {
-    const { result } = await doJob(jobFor("4s"), place, signal);
+    const { result } = await doJob(jobFor("4s", { firstId: 201, options: { loneCheck: 1 } }), place, signal);
     expect(result.failed).toEqual([]);
     expect(result.held).toEqual(
-      expect.arrayContaining(["transactions", "answers", "watch-events", "request-order", "wire-protocol"]),
+      expect.arrayContaining([
+        "transactions",
+        "answers",
+        "watch-events",
+        "request-order",
+        "wire-protocol",
+        "watch-leaks",
+      ]),
     );
   });
 
   test("a server that checks no ACLs is caught", { timeout: 300_000 }, async () => {
     // On a busy machine, a short run may end before any request that an ACL forbids.
-    const jobs = ["6s", "30s"].map(jobFor);
+    const jobs = [jobFor("6s"), jobFor("30s")];
     const score = await scoreMutant(findMutants("m14")[0]!, jobs, 240_000, place, signal);
     expect(score).toMatchObject({
       tookEffect: true,

@@ -65,20 +65,41 @@ const quietMs = 6000;
 /** The share of the time for runs without faults. */
 const quietShare = 0.2;
 
+/** Each of these gets one run without faults. */
+const specialRuns = [
+  // Watching the disks slows the servers down.
+  { diskEvents: true },
+  // A standalone server has code of its own.
+  { servers: 1 },
+  // A session's id begins with that of its server, so it is negative from 128 on.
+  { firstId: 201 },
+  // It wrecks older releases.
+  { options: { loneCheck: 1 } },
+];
+
 /** The parts of the plan `docker`, with their shares of its time. The first ones find the most. */
 const dockerParts = [
   { share: 0.25, workloads: ["api"], faults: ["aimed"], rate: 600 },
-  { share: 0.2, workloads: ["api"], faults: ["no-disks"], rate: 1000 },
+  { share: 0.15, workloads: ["api"], faults: ["no-disks"], rate: 1000 },
+  // Snapshots are frequent and slow, so servers restart from very fuzzy ones. A setting in zoo.cfg overrides these flags.
+  {
+    share: 0.12,
+    workloads: ["api"],
+    faults: ["kill"],
+    rate: 600,
+    options: { nodes: 10_000 },
+    jvm: ["-Dzookeeper.snapCount=200", "-Dzookeeper.snapshot.compression.method=gz"],
+  },
   // These show every loss of a write or of a session, and few enough writes allow a DIFF.
   { share: 0.2, workloads: ["register", "set", "sessions"], faults: ["aimed"] },
   {
-    share: 0.25,
+    share: 0.2,
     workloads: workloadNames.filter((name) => name !== "api"),
     faults: ["no-disks"],
     rate: 1000,
   },
   // Every release has open defects that these faults provoke.
-  { share: 0.1, workloads: ["register", "set"], faults: ["disks"], rate: 1000 },
+  { share: 0.08, workloads: ["register", "set"], faults: ["disks"], rate: 1000 },
 ];
 
 /**
@@ -99,8 +120,7 @@ async function dockerPlan(
     ...common,
     time: formatDuration(quietMs),
   };
-  // Each of these gets one run. Watching the disks slows the servers down, and a standalone server has code of its own.
-  const special = [{ diskEvents: true }, { servers: 1 }].slice(0, quietRuns - 1);
+  const special = specialRuns.slice(0, quietRuns - 1);
   const quietParts = [
     { ...quiet, seeds: seedsFor(quietRuns, releases.length), runsMax: quietRuns - special.length },
     ...special.map((options) => ({ ...quiet, ...options, seeds: 1, runsMax: 1 })),
