@@ -72,11 +72,12 @@ const shownByMessages: ReadonlySet<string> = new Set(
     "acknowledges a proposal before NEWLEADER",
     "forgets its accepted epoch",
     "forgets its accepted epoch in a power cut",
+    "counts an observer in its quorum",
   ).map(({ issue }) => issue),
 );
 
 /** Violations that no lost write explains. */
-const unrelated: ReadonlySet<string> = new Set(["recovery", "server-logs", "epochs"]);
+const unrelated: ReadonlySet<string> = new Set(["recovery", "server-logs", "epochs", "watch-leaks"]);
 /** Violations that a lost write explains only if the servers' disks show that one is lost. */
 const consequences: ReadonlySet<string> = new Set(["progress", "no-herd"]);
 const ofEphemerals: ReadonlySet<string> = new Set(["ephemerals", "ephemerals-go", "own-ephemerals-stay"]);

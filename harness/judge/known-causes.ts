@@ -37,6 +37,8 @@ const unrelated: ReadonlySet<string> = new Set([
   "synced-acks",
   "request-order",
   "live-sessions",
+  "watch-leaks",
+  "read-only-mode",
 ]);
 
 /** The checks that judge by the logs whatever these judge by the history, and more. */
