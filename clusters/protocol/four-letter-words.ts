@@ -39,6 +39,7 @@ export function askServer(
   word: FourLetterWord | `${string}\r\n` | Buffer,
   options: FourLetterOptions,
 ): Promise<FourLetterReply> {
+  const asked = typeof word === "string" ? word : "a request";
   const timeoutMs = options.timeoutMs ?? 2_000;
   const replyBytesMax = options.replyBytesMax ?? 1024 * 1024;
   return new Promise((resolve) => {
@@ -51,7 +52,7 @@ export function askServer(
       resolve(reply);
     };
     const timer = setTimeout(
-      () => finish({ answered: false, reason: `no full answer to ${word} within ${timeoutMs} ms` }),
+      () => finish({ answered: false, reason: `no full answer to ${asked} within ${timeoutMs} ms` }),
       timeoutMs,
     );
     socket.on("connect", () => socket.write(word));
@@ -59,12 +60,12 @@ export function askServer(
       received += chunk.length;
       chunks.push(chunk);
       if (received > replyBytesMax) {
-        finish({ answered: false, reason: `the answer to ${word} is longer than ${replyBytesMax} bytes` });
+        finish({ answered: false, reason: `the answer to ${asked} is longer than ${replyBytesMax} bytes` });
       }
     });
     socket.on("error", (error) => finish({ answered: false, reason: error.message }));
     socket.on("close", () => {
-      if (received === 0) finish({ answered: false, reason: `an empty answer to ${word}` });
+      if (received === 0) finish({ answered: false, reason: `an empty answer to ${asked}` });
       else finish({ answered: true, text: Buffer.concat(chunks).toString("utf8") });
     });
   });
