@@ -1,6 +1,13 @@
 import { expect, test } from "vitest";
 import type { Verdict } from "../../checkers/index.ts";
-import { faultEventDraft, HistoryBuilder, issuesWith, type Event } from "../../model/index.ts";
+import {
+  asIssue,
+  faultEventDraft,
+  HistoryBuilder,
+  issuesWith,
+  serverDefect,
+  type Event,
+} from "../../model/index.ts";
 import { withKnownCauses } from "./known-causes.ts";
 
 const issues = issuesWith("has a hole in its log");
@@ -55,4 +62,24 @@ test("a defect that the release has fixed is a regression", () => {
   expect(judged([verdict], "3.8.0")[0]?.causedBy).toBe("ZOOKEEPER-4026");
   expect(judged([verdict])[0]?.causedBy).toBeUndefined();
   expect(judged([verdict])[0]?.detail).toContain("a regression: 3.9.6 has the fix of ZOOKEEPER-4026");
+});
+
+test("a leader that leaves out what it got by DIFF explains the loss that follows, and no other leader does", () => {
+  // As in a night on stock servers of 3.8.7.
+  const causesWith = (leader: string): readonly (string | undefined)[] => {
+    const because = "3.8.7 has it, and server-1 lost its leader after it had been synchronized by DIFF";
+    const deviation: Verdict = {
+      name: "follows-zab",
+      verdict: "known-defect",
+      detail: `At 67.2 s ${leader} synchronizes server-3 by TRUNC without 2:1, which is in its own history`,
+      issues: [{ ...asIssue(serverDefect("ZOOKEEPER-4394")!), because }],
+      messages: [{ time: 67.2, from: leader, to: "server-3", text: "NEWLEADER 4:0", isUnexplained: true }],
+    };
+    const verdicts = [violated("ephemerals", "", 73), violated("watches", "", 60), deviation];
+    return withKnownCauses(verdicts, { events: [], seen: [], releases: ["3.8.7"], zeroMs: 0 })
+      .slice(0, 2)
+      .map(({ causedBy }) => causedBy);
+  };
+  expect(causesWith("server-1")).toEqual(["ZOOKEEPER-4394", undefined]);
+  expect(causesWith("server-2")).toEqual([undefined, undefined]);
 });

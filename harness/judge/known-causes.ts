@@ -55,7 +55,9 @@ const needsDiskError = ({ suspectIf = [] }: ServerDefect): boolean => suspectIf.
  * defect that needs a disk error is not even named.
  */
 export function withKnownCauses(verdicts: readonly Verdict[], input: CausesInput): readonly Verdict[] {
-  const trigger = triggersIn(input).find((each) => verdicts.some((verdict) => hasSymptom(verdict, each)));
+  const trigger = [...triggersIn(input), ...verdicts.flatMap(triggersInMessages)]
+    .toSorted((a, b) => a.time - b.time)
+    .find((each) => verdicts.some((verdict) => hasSymptom(verdict, each)));
   return verdicts.map((verdict) => {
     if (verdict.verdict !== "violated") return verdict;
     if (verdict.causedBy !== undefined) {
@@ -121,7 +123,23 @@ function triggersIn({ events, seen, releases, zeroMs }: CausesInput): readonly T
       ? [{ issue, server, time: (timeMs - zeroMs) * 1e6 }]
       : [],
   );
-  return [...byDisks, ...shown].toSorted((a, b) => a.time - b.time);
+  return [...byDisks, ...shown];
+}
+
+/** A message that shows a loss counts if its sender is the server that met the defect's circumstance. */
+function triggersInMessages({ messages = [], issues = [] }: Verdict): readonly Trigger[] {
+  const message = messages.find(({ isUnexplained }) => isUnexplained === true);
+  if (message === undefined) return [];
+  return issues
+    .filter(
+      ({ issue, because = "" }) =>
+        serverDefect(issue)?.loses === "acknowledged writes" && mentions(because, message.from),
+    )
+    .map(({ issue }) => ({ issue, server: message.from, time: message.time * 1e9 }));
+}
+
+function mentions(text: string, server: ServerName): boolean {
+  return new RegExp(`\\b${server.replace("-", "[- ]")}\\b`).test(text);
 }
 
 /** True if the verdict is about that server's disk or messages, and names the defect by its symptom. */
@@ -130,9 +148,5 @@ function hasSymptom(
   { issue, server }: Trigger,
 ): boolean {
   const isOfServers = verdict !== "holds" && violation?.earliest === undefined;
-  return (
-    isOfServers &&
-    new RegExp(`\\b${server.replace("-", "[- ]")}\\b`).test(detail) &&
-    issues.some((each) => each.issue === issue)
-  );
+  return isOfServers && mentions(detail, server) && issues.some((each) => each.issue === issue);
 }
