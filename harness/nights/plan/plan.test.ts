@@ -304,7 +304,7 @@ test("the docker plan is three releases with every workload and every fault, as 
     parsePlan(await shippedPlans["docker"]!(hours * 3_600_000, parallel), "shipped");
   const total = (plan: NightlyPlan): number =>
     jobsOf(plan, 1).reduce((sum, { expectedMs }) => sum + expectedMs, 0) / 3_600_000;
-  for (const hours of [1, 4, 8]) {
+  for (const hours of [1, 5, 8]) {
     const plan = await of(hours);
     const expanded = jobsOf(plan, 1);
     const pairs = new Set(expanded.map(({ topic }) => `${topic.name} ${topic.where}`));
