@@ -77,13 +77,14 @@ const specialRuns = [
   { options: { loneCheck: 1 } },
 ];
 
-/** The parts of the plan `docker`, with their shares of its time. The first ones find the most. */
+/** The parts of the plan `docker`, with their shares of its time. The first ones find the most. A night shorter than `fromMs` lacks that part. */
 const dockerParts = [
   { share: 0.25, workloads: ["api"], faults: ["aimed"], rate: 600 },
   { share: 0.15, workloads: ["api"], faults: ["no-disks"], rate: 1000 },
   // Snapshots are frequent and slow, so servers restart from very fuzzy ones. A setting in zoo.cfg overrides these flags.
   {
     share: 0.12,
+    fromMs: 600_000,
     workloads: ["api"],
     faults: ["kill"],
     rate: 600,
@@ -127,7 +128,8 @@ async function dockerPlan(
   ];
   const leftMs = timeMs - (quietRuns / parallel) * (quietMs + dockerOverheadMs);
   let [dueMs, plannedMs] = [0, 0];
-  const runs = dockerParts.flatMap(({ share, ...part }) => {
+  const runs = dockerParts.flatMap(({ share, fromMs = 0, ...part }) => {
+    if (timeMs < fromMs) return [];
     const time = part.faults[0] === "aimed" ? aimedMs : runMs;
     const eachMs = time + dockerOverheadMs;
     dueMs += share * leftMs;
