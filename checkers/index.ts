@@ -13,6 +13,8 @@ export * from "./recipes/index.ts";
 
 export { checkLiveSessions } from "./zookeeper/live-sessions.ts";
 
+export { checkReadOnlyMode } from "./zookeeper/read-only-mode.ts";
+export { checkWatchLeaks, leakedSessions } from "./zookeeper/watch-leaks.ts";
 export { checkWireProtocol } from "./zookeeper/wire-protocol.ts";
 export * from "./answers/index.ts";
 

@@ -17,7 +17,3 @@ export { judgesRequest } from "./history/operation-kinds.ts";
 export { checkPartial, judgePartial } from "./partial/check.ts";
 export { readEvents } from "./history/read-events.ts";
 export type { ZookeeperHistory } from "./history/zookeeper-history.ts";
-
-export { checkWatchLeaks, leakedSessions } from "./watch-leaks.ts";
-
-export { checkReadOnlyMode } from "./read-only-mode.ts";
