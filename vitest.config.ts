@@ -39,7 +39,8 @@ const config: ViteUserConfigFnObject = defineConfig(({ mode }) => ({
       // `npm test`: they need nothing but Node.
       { extends: true, test: { name: "fast", include: [`${rooms}/**/*.test.ts`], exclude: [slow] } },
       // `npm run test:all` adds those that take long, or need Docker, a browser, Java or Redis.
-      { extends: true, test: { name: "slow", include: [`${rooms}/${slow}`] } },
+      // Three files share the processors, so the limit only has to catch a hang.
+      { extends: true, test: { name: "slow", include: [`${rooms}/${slow}`], testTimeout: 400_000 } },
     ],
     exclude: ["**/node_modules/**", "dist/**", "results/runs/**", "**/*.large.test.ts"],
     server: { deps: { external: [/\/dist\//] } },
