@@ -34,7 +34,7 @@ export interface RecordEnd {
 
 /**
  * Judges whether the recorded messages of a run are a behaviour of the Zab model, and reports the first that is not.
- * `events` may be in any order. The model has no observers, so only the epochs that they are told are judged.
+ * `events` may be in any order. The model has no observers. For them, it only checks when a leader sends its new epoch.
  */
 export function checkConformance(events: readonly MessageEvent[], options: ConformanceOptions): Verdict {
   const sorted = events.toSorted((one, other) => one.timeMs - other.timeMs);

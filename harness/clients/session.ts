@@ -269,7 +269,7 @@ export class Session {
     let connection: Connection | undefined;
     const early: WatchEvent[] = [];
     this.#lastServer = server;
-    // A server in read-only mode must refuse this, even if the client would accept such a server.
+    // The client offers to accept a read-only server, to test that such a server refuses a global session.
     const isGlobal =
       resume !== undefined && this.#context.cluster.kind === "docker" && !this.#context.traits.localSessions;
     const result = await this.#context.cluster.connect({

@@ -88,7 +88,7 @@ function total(counts: ReadonlyMap<string, Answers>, what: keyof Answers): numbe
   return [...counts.values()].reduce((sum, count) => sum + count[what], 0);
 }
 
-/** True if the workers have got too few answers so far for the run to count as a test. */
+/** True if the workers have received too few answers so far for the run to count as a test. */
 export function lacksAnswers(events: readonly Event[], clients: number): boolean {
   return missingAnswers(countOperations({ events, clients })).length > 0;
 }

@@ -73,11 +73,14 @@ const specialRuns = [
   { servers: 1 },
   // A session's id begins with that of its server, so it is negative from 128 on.
   { firstId: 201 },
-  // It wrecks older releases.
+  // A check outside a multi corrupts the logs of older releases.
   { options: { loneCheck: 1 } },
 ];
 
-/** The parts of the plan `docker`, with their shares of its time. The first ones find the most. A night shorter than `fromMs` lacks that part. */
+/**
+ * The parts of the plan `docker`, with their shares of its time. The first ones find the most. A night that is shorter than a
+ * part's `fromMs` skips it.
+ */
 const dockerParts = [
   { share: 0.25, workloads: ["api"], faults: ["aimed"], rate: 600 },
   { share: 0.15, workloads: ["api"], faults: ["no-disks"], rate: 1000 },
