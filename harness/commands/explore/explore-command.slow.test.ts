@@ -201,3 +201,16 @@ describe("zabcheck explore without a model", () => {
     expect(text).toContain("        all holds\n");
   });
 });
+
+test("of a long path, the story has the steps that matter, and --verbose has all", async () => {
+  const words = ["explore", "zookeeper", "--defect", "4925", "--results", folder];
+  const { text } = await zabcheck(...words);
+  const stepsIn = (output: string): readonly string[] => output.match(/^ *[\d-]+(?=\. )/gm) ?? [];
+  expect(text.trimEnd().split("\n").length).toBeLessThanOrEqual(18);
+  expect(text).toContain(`${stepsIn(text).length} of 18 steps; --verbose shows all`);
+  expect(text).toMatch(
+    /a client writes 1:2.*is killed.*without adding that to its DIFF cache.*DIFF leaves out 1:2.* 18\. /s,
+  );
+  expect(text).toContain("10 not decided; --continue judges them");
+  expect(stepsIn((await zabcheck(...words, "--verbose")).text)).toHaveLength(18);
+});

@@ -27,3 +27,13 @@ it("joins no steps across a remark, of different servers, or beyond the screen's
   ];
   expect(joinSteps(lines)).toEqual(lines);
 });
+
+it("joins no steps across a gap, or after a sentence about two servers", () => {
+  const lines = [
+    "  1. s1 sends A",
+    "  3. s1 sends B",
+    "  4. s2 and s3 lose their connection",
+    "  5. s2 sends C",
+  ];
+  expect(joinSteps(lines)).toEqual(lines);
+});

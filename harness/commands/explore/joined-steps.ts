@@ -15,7 +15,7 @@ export function joinSteps(lines: readonly string[]): readonly string[] {
   for (const line of lines) {
     const [, step, text = line] = /^ *(\d+)\. (.*)/.exec(line) ?? [];
     const last = joined.at(-1);
-    const both = step === undefined || last?.steps === undefined ? undefined : join(last.text, text);
+    const both = Number(step) === Number(last?.steps?.[1]) + 1 ? join(last!.text, text) : undefined;
     if (both !== undefined && labelWidth + both.length <= columnsMax)
       joined[joined.length - 1] = { steps: [last!.steps![0], step!], text: both };
     else joined.push(step === undefined ? { text } : { steps: [step, step], text });
@@ -30,8 +30,8 @@ export function joinSteps(lines: readonly string[]): readonly string[] {
 function join(first: string, second: string): string | undefined {
   const [, subject, verb, rest] = /^([a-z]+\d+) ([a-z]+) (.*)/.exec(second) ?? [];
   if (subject === undefined || !first.startsWith(`${subject} `)) return undefined;
-  // "It" would seem to mean the other server.
-  if (first.includes(", which ")) return undefined;
+  // "It" could mean the other server.
+  if (first.includes(", which ") || first.startsWith(`${subject} and `)) return undefined;
   const isList = first.startsWith(`${subject} ${verb} `) && !/[.;]|, and /.test(first);
   return isList ? `${first}, ${rest}` : `${first.replace(/\.$/, "")}. It ${verb} ${rest}`;
 }

@@ -9,10 +9,10 @@ import {
   defaultRelease,
   hasDefect,
   losses,
+  plural,
   serverDefects,
   shortId,
 } from "../../../model/index.ts";
-import { namesLine } from "../../terminal/brief-verdicts.ts";
 import { hintOfNames } from "../../terminal/names.ts";
 import { commandLines, wrap, wrapList } from "../../terminal/story.ts";
 import { type Flags, hasKnownDefects } from "./flags.ts";
@@ -138,20 +138,15 @@ export function defectLines(
   const namesOf = (some: readonly ServerDefect[]): string => some.map(({ id }) => shortId(id)).join(", ");
   const inModel = others.filter(({ explorations }) => explorations !== undefined);
   const outside = others.filter((defect) => !inModel.includes(defect));
-  const command = inModel
-    .slice(0, 1)
-    .flatMap(({ id }) =>
-      commandLines(
-        `zabcheck explore zookeeper --release ${release} --defect ${shortId(id)}`,
-        "  for each, as in: ",
-      ),
-    );
+  const command = (head: string): readonly string[] =>
+    inModel
+      .slice(0, 1)
+      .flatMap(({ id }) =>
+        commandLines(`zabcheck explore zookeeper --release ${release} --defect ${shortId(id)}`, head),
+      );
   // A counterexample fills the screen. A pass must name all that it did not look for.
-  if (isBrief && result.counterexample !== null && others.length > 0) {
-    const names = others.map(({ id }) => ({ name: shortId(id) }));
-    const left = chosen === undefined ? "" : ", left out here";
-    return [...namesLine(`other defects${left} (all: --verbose):`, "", names), ...command];
-  }
+  if (isBrief && result.counterexample !== null && inModel.length > 0)
+    return command(`${plural(others.length, "more defect")}, such as: `);
   const about =
     chosen === undefined
       ? ""
@@ -170,6 +165,6 @@ export function defectLines(
     ...(outside.length === 0
       ? []
       : wrapList("  without --defect (see zabcheck defects): ", namesOf(outside))),
-    ...command,
+    ...command("  for each, as in: "),
   ];
 }

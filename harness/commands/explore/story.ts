@@ -6,8 +6,10 @@ import {
   pathLines,
   withoutBounds,
   type Counterexample,
+  type ExplorationResult,
 } from "../../../checkers/exploration/index.ts";
-import { worst, type Verdict } from "../../../checkers/verdict.ts";
+import { groupByCause } from "../../../checkers/same-cause.ts";
+import { worst, type Outcome, type Verdict } from "../../../checkers/verdict.ts";
 import { isMeasuring, plural, type Model, type ModelDefinition } from "../../../model/index.ts";
 import { briefVerdictLines, marked, namesLine } from "../../terminal/brief-verdicts.ts";
 import {
@@ -21,6 +23,7 @@ import {
 } from "../../terminal/story.ts";
 import type { ShownExploration } from "./histories.ts";
 import { joinSteps } from "./joined-steps.ts";
+import { rankSteps } from "./key-steps.ts";
 import { type DefectChoice, defectLines } from "./known-defects.ts";
 import { counterexamplesOf, linesOf, pathHeading, type ShownDetails, whyLines } from "./text.ts";
 
@@ -42,9 +45,10 @@ export interface ToldExploration {
   readonly choice: DefectChoice | undefined;
 }
 
-/** A path with gaps is hard to follow, so it is shown whole up to this many steps. Of a longer one, the last few are shown. */
-const stepsMax = 20;
-const lastSteps = 14;
+/** A story has about this many lines above its verdict. */
+const linesMax = 12;
+/** Fewer lines than this cannot tell a path. */
+const pathLinesMin = 8;
 
 /** What an exploration tells at its end. */
 export function explorationStory(told: ToldExploration): Story {
@@ -61,7 +65,7 @@ export function explorationStory(told: ToldExploration): Story {
   const defects = (isBrief: boolean): readonly string[] =>
     choice === undefined ? [] : defectLines(choice, result, isBrief);
   return {
-    brief: () => [...briefLines(told), ...defects(true), ...written],
+    brief: () => briefLines(told, [...defects(true), ...written]),
     full: () => [...linesOf(explored, shown, directory), ...defects(false), ...written],
     outcome: worst(result.verdicts.map(({ verdict }) => verdict)),
     about:
@@ -75,7 +79,7 @@ export function explorationStory(told: ToldExploration): Story {
   };
 }
 
-function briefLines(told: ToldExploration): readonly string[] {
+function briefLines(told: ToldExploration, last: readonly string[]): readonly string[] {
   const { result } = told.explored;
   const { variant, whyOf } = told.shown;
   const paths = counterexamplesOf(result);
@@ -87,14 +91,14 @@ function briefLines(told: ToldExploration): readonly string[] {
     if (path === undefined || (step ?? explanation) !== undefined) return [];
     return whyLines(whyOf(path)).flatMap((line) => wrap(`     ${/^ */.exec(line)![0]}`, line, 2));
   };
-  return [
-    ...wrapList(`${result.model}: `, boundsOf(told)),
+  const bounds = `${result.model}: `;
+  const head = [
+    // Bounds limit a pass, but say little about a counterexample.
+    ...(paths.length === 0 ? wrapList(bounds, boundsOf(told)) : wrap(bounds, boundsOf(told), 1)),
     ...(variant === undefined ? [] : wrap(`variant ${result.variant}: `, variant, 2)),
-    ...paths.flatMap((path, index) => [
-      ...(index === 0 ? [] : [""]),
-      ...(paths.length > 1 || path.kind === "witness" ? wrap("", pathHeading(path, result.mode)) : []),
-      ...briefPath(path, told),
-    ]),
+  ];
+  const violated = verdicts.filter(({ verdict }) => verdict === "violated");
+  const tail = [
     ...(paths.length === 0 ? coverageLines(told) : []),
     ...[...new Set(result.notJudged.map(({ reason }) => reason))].flatMap((reason) =>
       namesLine(
@@ -103,8 +107,34 @@ function briefLines(told: ToldExploration): readonly string[] {
         result.notJudged.filter((each) => each.reason === reason),
       ),
     ),
-    ...briefVerdictLines(verdicts, why),
+    ...(violated.length === 0
+      ? briefVerdictLines(verdicts)
+      : [...othersLine(verdicts, result), ...briefVerdictLines(violated, why)]),
+    ...last,
   ];
+  const room = Math.max(pathLinesMin, linesMax - head.length - tail.length);
+  return [
+    ...head,
+    ...paths.flatMap((path, index) => [
+      ...(index === 0 ? [] : [""]),
+      ...(paths.length > 1 || path.kind === "witness" ? wrap("", pathHeading(path, result.mode)) : []),
+      ...briefPath(path, told, room),
+    ]),
+    ...tail,
+  ];
+}
+
+/** Beside a violation, the other properties are only counted. */
+function othersLine(verdicts: readonly Verdict[], { ending }: ExplorationResult): readonly string[] {
+  const count = (outcome: Outcome): number => verdicts.filter(({ verdict }) => verdict === outcome).length;
+  const { untested } = groupByCause(verdicts);
+  const holding = count("holds") - untested.filter(({ verdict }) => verdict === "holds").length;
+  const parts = [
+    [holding, holding === 1 ? "holds" : "hold"],
+    [untested.length, "not tested"],
+    [count("unknown"), `not decided${ending === "violation" ? "; --continue judges them" : ""}`],
+  ].filter(([number]) => number !== 0);
+  return parts.length === 0 ? [] : marked("others", parts.map((part) => part.join(" ")).join(", "));
 }
 
 /** The bounds, without the switches that are off as usual. The variant has a line of its own. */
@@ -122,14 +152,14 @@ function boundsOf({ definition, explored: { result }, choice }: ToldExploration)
 function briefly(verdict: Verdict, { model, explored: { result } }: ToldExploration): Verdict {
   const { name, violation } = verdict;
   const detail = withoutBounds(verdict.detail, result);
-  if (verdict.verdict === "unknown" && result.ending === "violation" && detail.endsWith("judges it"))
-    return { ...verdict, detail: "not decided; --continue judges them" };
   if (violation === undefined) return { ...verdict, detail };
   const path = counterexamplesOf(result).find(({ property }) => property === name);
   const sentence = path === undefined ? undefined : findingOf(model, path)?.sentence;
   const summary = sentence === undefined || sentence.startsWith(name) ? violation.summary : sentence;
+  const { meaning: _, ...withoutMeaning } = verdict;
   return {
-    ...verdict,
+    // What happened says more than what the property means.
+    ...(summary === sentence ? withoutMeaning : verdict),
     detail,
     violation: { ...violation, summary: summary.replace(`${name} is broken`, "broken") },
   };
@@ -146,28 +176,32 @@ function coverageLines({ explored: { result }, shown: { measures } }: ToldExplor
   ];
 }
 
-/** A sentence for each step. Of a long path, the first steps are left out. */
-function briefPath(path: Counterexample, { model, shown, wantsValues }: ToldExploration): readonly string[] {
+/** A sentence for each step. If that takes more than `room` lines, only the steps that tell the most. */
+function briefPath(
+  path: Counterexample,
+  { model, shown, wantsValues }: ToldExploration,
+  room: number,
+): readonly string[] {
   const words = shown.wordsOf(path);
-  const sentences = detailsOf(model, path).steps.map(
-    ({ explanation }, index) => explanation ?? words[index] ?? null,
-  );
+  const details = detailsOf(model, path);
+  const sentences = details.steps.map(({ explanation }, index) => explanation ?? words[index] ?? null);
   const all = pathLines(path, sentences, { ...shown, isCompact: !wantsValues });
-  // The steps of a loop, and those that show a trap, are the point of a path.
-  const leading = path.loop?.at ?? Math.min(path.steps.length, path.length - 1);
-  const isWhole = wantsValues || path.steps.length <= stepsMax;
-  const left = isWhole ? 0 : Math.min(path.steps.length - lastSteps, leading - 1);
-  const lineOf = (step: number): number => all.findIndex((line) => line.trimStart().startsWith(`${step}. `));
-  const lines =
-    left < 2
-      ? all
-      : [
-          ...all.slice(0, lineOf(1)),
-          `     ${left} earlier steps; --verbose shows them`,
-          ...all.slice(lineOf(left + 1)),
-        ];
-  return (wantsValues ? lines : joinSteps(lines)).flatMap((line) => {
-    const [head] = /^ *(?:[\d-]+\. )?/.exec(line)!;
-    return wrap(head, line.slice(head.length), wantsValues ? Infinity : 2);
-  });
+  const wrapped = (lines: readonly string[]): readonly string[] =>
+    lines.flatMap((line) => {
+      const [head] = /^ *(?:[\d-]+\. )?/.exec(line)!;
+      return wrap(head, line.slice(head.length), wantsValues ? Infinity : 2);
+    });
+  const whole = wrapped(wantsValues ? all : joinSteps(all));
+  // A path with gaps is harder to follow, so they must save more than a line.
+  if (wantsValues || whole.length <= room + 1) return whole;
+  const { needed, others } = rankSteps(model, path, details);
+  const linesWith = (count: number): readonly string[] => {
+    const left = new Set(others.slice(count));
+    const kept = all.filter((line) => !left.has(Number(/^ *(\d+)\. /.exec(line)?.[1])));
+    const note = `     ${needed.length + count} of ${path.steps.length} steps; --verbose shows all`;
+    return wrapped(joinSteps(left.size === 0 ? kept : [note, ...kept]));
+  };
+  let count = 0;
+  while (count < others.length && linesWith(count + 1).length <= room) count++;
+  return linesWith(count);
 }

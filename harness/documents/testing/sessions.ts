@@ -113,15 +113,13 @@ class Shell {
   }
 }
 
-/** A counterexample needs a line or two for each step, besides these. */
+/** A story aims at 15 lines. */
 const linesMax = 20;
 
 function expectOneScreen(output: string): void {
   const lines = output.trimEnd().split("\n");
   expect(lines.filter(({ length }) => length > columnsMax)).toEqual([]);
-  expect(lines.filter((line) => !/^(?: +\d+\. | {5}\S)/.test(line)).length, output).toBeLessThanOrEqual(
-    linesMax,
-  );
+  expect(lines.length, output).toBeLessThanOrEqual(linesMax);
 }
 
 async function takePicture(report: string | undefined, path: string): Promise<void> {
