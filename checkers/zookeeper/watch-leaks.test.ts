@@ -13,14 +13,22 @@ const connection = (session: string): string =>
   ` /10.0.0.1:42560[1](queued=0,recved=9,sent=9,sid=${session},lop=PING,est=1798347782000,to=2000)\n`;
 
 test("finds the watches of sessions that have no connection", () => {
-  const verdict = checkWatchLeaks([{ server: "server-3", cons: asking, wchc }]);
+  const verdict = checkWatchLeaks([{ server: "s3", cons: asking, wchc }]);
   expect([verdict.verdict, verdict.detail]).toEqual([
     "violated",
-    "server-3 keeps the watches of ended connections: session 0xcb0004e10a680003 and 1 more",
+    "s3 keeps the watches of ended connections: session 0xcb0004e10a680003 and 1 more",
   ]);
 });
 
 test("accepts the watches of open connections", () => {
   const cons = asking + connection("0xcb0004e10a680003") + connection("0xc90004e10a520005");
-  expect(checkWatchLeaks([{ server: "server-3", cons, wchc }]).verdict).toBe("holds");
+  expect(checkWatchLeaks([{ server: "s3", cons, wchc }]).verdict).toBe("holds");
+});
+
+test("says which servers it skipped, and is vacuous without any", () => {
+  expect(checkWatchLeaks([{ server: "s3", cons: asking, wchc: "" }], ["s1", "s2"])).toMatchObject({
+    detail: expect.stringContaining("Not judged: s1, s2."),
+    counts: { "not judged": 2 },
+  });
+  expect(checkWatchLeaks([], ["s1"]).vacuous).toBe(true);
 });

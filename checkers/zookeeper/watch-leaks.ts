@@ -18,8 +18,11 @@ export function leakedSessions({ cons, wchc }: WatchLists): readonly string[] {
     .filter((session) => !connected.has(session));
 }
 
-/** Finds servers that keep the watches of closed connections. Such a server runs out of memory in the end. */
-export function checkWatchLeaks(lists: readonly WatchLists[]): Verdict {
+/**
+ * Finds servers that keep the watches of closed connections. Such a server runs out of memory in the end. `skipped` names the
+ * servers that gave no lists. The verdict is vacuous if none did.
+ */
+export function checkWatchLeaks(lists: readonly WatchLists[], skipped: readonly ServerName[] = []): Verdict {
   const named = {
     name: "watch-leaks",
     meaning: "A server drops the watches of a connection that has ended.",
@@ -32,11 +35,18 @@ export function checkWatchLeaks(lists: readonly WatchLists[]): Verdict {
       : [`${each.server} keeps the watches of ended connections: session ${first}${more}`];
   });
   const summary = leaks.join("; ");
-  return leaks.length > 0
-    ? { ...named, verdict: "violated", detail: summary, violation: { summary, events: [] } }
+  if (leaks.length > 0)
+    return { ...named, verdict: "violated", detail: summary, violation: { summary, events: [] } };
+  const reason = "A server is skipped if it does not answer, or has TLS or the optimized watch manager.";
+  if (lists.length === 0)
+    return { ...named, verdict: "holds", vacuous: true, detail: `No server's watches were read. ${reason}` };
+  const detail = `At the end, ${lists.map(({ server }) => server).join(", ")} had data watches only for open connections.`;
+  return skipped.length === 0
+    ? { ...named, verdict: "holds", detail }
     : {
         ...named,
         verdict: "holds",
-        detail: `At the end, ${lists.map(({ server }) => server).join(", ")} had data watches only for open connections.`,
+        detail: `${detail} Not judged: ${skipped.join(", ")}. ${reason}`,
+        counts: { "not judged": skipped.length },
       };
 }

@@ -156,7 +156,7 @@ export async function judgeRun(directory: string, options: JudgingOptions = {}):
         ]
       : []),
     ...disks,
-    ...judgeWatchLists(file("servers")),
+    ...(cluster.kind === "docker" ? judgeWatchLists(file("servers"), cluster.servers, events) : []),
     ...messages,
     ...servers.verdicts,
   ];
