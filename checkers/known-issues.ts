@@ -7,7 +7,7 @@ import {
 } from "../model/defects/index.ts";
 import type { Verdict } from "./verdict.ts";
 
-/** "ZOOKEEPER-4925 (fixed in 3.9.4): A server that ... 3.9.3 has it, and server-2 led after ...". */
+/** "ZOOKEEPER-4925 (fixed in 3.9.4): A server that ... 3.9.3 has it, and s2 led after ...". */
 export function describeIssue(known: KnownIssue): string {
   const { issue, summary, because } = known;
   const reason = because === undefined ? "" : ` Likely, as ${because}.`;

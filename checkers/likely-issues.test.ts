@@ -11,9 +11,7 @@ const violated = (name: string): Verdict => {
 const findings: Findings = {
   releases: ["3.9.3"],
   seen: [],
-  servers: new Map([
-    ["server-2", [{ kind: "DIFF" }, { kind: "leads" }].map((event) => ({ timeMs: 0, ...event }))],
-  ]),
+  servers: new Map([["s2", [{ kind: "DIFF" }, { kind: "leads" }].map((event) => ({ timeMs: 0, ...event }))]]),
   disksFailed: false,
 } as unknown as Findings;
 

@@ -7,7 +7,8 @@ import type {
   ClientRequest,
   Zxid,
 } from "../model/index.ts";
-import type { Fault, FaultKind, Link, ServerName } from "../model/fault.ts";
+import type { Fault, FaultKind, Link } from "../model/fault.ts";
+import type { ServerName } from "../model/server-names.ts";
 
 /**
  * The clock of a cluster: real time for Docker, virtual time for the embedded ensemble.

@@ -1,5 +1,6 @@
 import type { ServerRole } from "./cluster.ts";
-import { type Fault, type FaultKind, type FaultOf, serversOf, type ServerName } from "../model/fault.ts";
+import { type Fault, type FaultKind, type FaultOf, serversOf } from "../model/fault.ts";
+import type { ServerName } from "../model/server-names.ts";
 
 /**
  * The reason why logs may not be damaged now; undefined if they may. What one server loses must be safe on the

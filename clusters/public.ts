@@ -4,7 +4,8 @@
  * listed here are stable; rooms use `index.ts`.
  */
 export type { ClusterClient, Cluster, ConnectOptions, ConnectResult, RequestOutcome } from "./cluster.ts";
-export type { Fault, FaultKind, ServerName } from "../model/fault.ts";
+export type { Fault, FaultKind } from "../model/fault.ts";
+export type { ServerName } from "../model/server-names.ts";
 export { createDockerCluster, type DockerCluster } from "./docker/docker-cluster.ts";
 export type { DockerClusterOptions } from "./docker/options.ts";
 export { EmbeddedCluster, type EmbeddedOptions } from "./embedded/index.ts";

@@ -166,7 +166,7 @@ class SideBySide {
 
   async #connect(side: Side, resume?: ClusterClient["credentials"]): Promise<ClusterClient> {
     const result: ConnectResult = await this.#cluster.connect({
-      server: "server-1",
+      server: "s1",
       sessionTimeoutMs: 10_000,
       onEvent: (event) => side.real.push(event),
       ...(resume === undefined ? {} : { resume }),

@@ -24,7 +24,7 @@ beforeAll(async () => {
   const lines = events.map((event, index) => ({ index, time: index, ...event }));
   const history = [{ format: "zabcheck-history", version: 1 }, ...lines];
   writeFileSync(join(folder, "history.jsonl"), history.map((line) => `${JSON.stringify(line)}\n`).join(""));
-  for (const server of ["server-1", "server-2", "server-3"]) {
+  for (const server of ["s1", "s2", "s3"]) {
     mkdirSync(join(folder, server, "version-2"), { recursive: true });
     writeFileSync(join(folder, server, "version-2", "log.100000001"), logFile([create]));
   }
@@ -58,7 +58,7 @@ const commands: { readonly [name: string]: { readonly valid?: string; readonly b
   explore: { valid: "explore two-phase-commit --no-keep", bad: "explore zab --servers 99" },
   run: { valid: "run register --time 1s --seed 1", bad: "run register --time 60" },
   check: { valid: "check history.jsonl --as register", bad: "check history.jsonl --as registr" },
-  diagnose: { valid: "diagnose server-1 server-2 server-3", bad: "diagnose nowhere" },
+  diagnose: { valid: "diagnose s1 s2 s3", bad: "diagnose nowhere" },
   nightly: { valid: "nightly embedded --print", bad: "nightly embedded --memory much" },
   worker: { bad: "worker --queue nowhere" },
   replay: { valid: "replay latest --results kept", bad: "replay nothing" },

@@ -85,7 +85,7 @@ async function cutOff(cluster: Cluster, fault: Fault): Promise<string> {
   await cluster.stop();
   return reply.outcome;
 }
-const fault: Fault = { kind: "kill", servers: ["server-2"] };
+const fault: Fault = { kind: "kill", servers: ["s2"] };
 export const onRealServers = async () => cutOff(await createDockerCluster({ release: "3.9.5", servers: 3 }), fault);
 export const manifest: (directory: string) => Manifest = readManifest;
 // @ts-expect-error: this is not an outcome; an unresolved type would let it pass

@@ -1,8 +1,6 @@
 import type { Breakpoint } from "./breakpoint.ts";
 import type { MessageType } from "./quorum/index.ts";
-
-/** "server-1", "server-2", ... */
-export type ServerName = string;
+import type { ServerName } from "./server-names.ts";
 
 /** A one-way link: the packets that the first server sends to the second. */
 export type Link = readonly [from: ServerName, to: ServerName];

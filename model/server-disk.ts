@@ -7,7 +7,7 @@ import type { Zxid } from "./zxid.ts";
  * compares servers.
  */
 export interface ServerDisk {
-  /** "server-1", or whatever its directory is called. */
+  /** "s1", or whatever its directory is called. */
   readonly name: string;
   /** Equal for the paths of one server's files (`placeOfServer`). */
   readonly place?: string;

@@ -14,7 +14,7 @@ import {
 import { exchangesOf } from "./exchanges.ts";
 import { replay } from "./replay.ts";
 
-const where = { session: "0x1", server: "server-1" };
+const where = { session: "0x1", server: "s1" };
 
 function creation(zxid: number): Transaction {
   return {

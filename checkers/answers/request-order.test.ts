@@ -14,7 +14,7 @@ import { checkRequestOrder, withGrowingXids } from "./request-order.ts";
 const session = "0x1";
 const request = { op: "setData", path: "/a", data: "", version: -1 } as const;
 
-/** Write 1 stays unanswered on server-1, and write 2 is answered by server-2. Then the session may go to `next`. */
+/** Write 1 stays unanswered on s1, and write 2 is answered by s2. Then the session may go to `next`. */
 function verdictOn(logged: readonly number[], next?: string): Verdict {
   const history = new HistoryBuilder();
   const connect = (server: string): unknown =>
@@ -30,7 +30,7 @@ function verdictOn(logged: readonly number[], next?: string): Verdict {
       }),
     );
   for (const xid of [1, 2]) {
-    const where = { session, server: `server-${xid}` };
+    const where = { session, server: `s${xid}` };
     const answer = { error: null, zxid: logged.indexOf(2) + 1, result: {} };
     connect(where.server);
     history.add({ ...znodeInvocation(xid, request), ...where });
@@ -64,7 +64,7 @@ test("an unanswered write may take effect before the next one, or never", () => 
 test("a session that counts its xids again is left out, because the log cannot tell its writes apart", () => {
   const kept = (...xids: readonly number[]): number => {
     const history = new HistoryBuilder();
-    const where = { session, server: "server-1" };
+    const where = { session, server: "s1" };
     history.add(
       sessionEventDraft({
         f: "connect",
@@ -85,12 +85,8 @@ test("a session that counts its xids again is left out, because the log cannot t
 });
 
 test("a late write is the known defect only if its session has returned to that server", () => {
-  expect(verdictOn([2, 1], "server-1")).toMatchObject({ verdict: "violated", causedBy: "session-returns" });
-  for (const verdict of [
-    verdictOn([2, 1]),
-    verdictOn([2, 1], "server-3"),
-    verdictOn([1, 1, 2], "server-1"),
-  ]) {
+  expect(verdictOn([2, 1], "s1")).toMatchObject({ verdict: "violated", causedBy: "session-returns" });
+  for (const verdict of [verdictOn([2, 1]), verdictOn([2, 1], "s3"), verdictOn([1, 1, 2], "s1")]) {
     expect(verdict.verdict).toBe("violated");
     expect(verdict.causedBy).toBeUndefined();
   }

@@ -39,9 +39,7 @@ it("reports which transaction a synchronization leaves out", () => {
   const hole = recorded.filter((event) => event.link !== link || event.zxid !== zxid || event.type === "ACK");
   const verdict = checkConformance(hole, { voters: 3 });
   expect(verdict.verdict).toBe("violated");
-  expect(verdict.detail).toMatch(
-    /synchronizes server-\d by DIFF without \d+:\d+, which is in its own history/,
-  );
+  expect(verdict.detail).toMatch(/synchronizes s\d by DIFF without \d+:\d+, which is in its own history/);
   const shown = verdict.messages!;
   expect(shown.find(({ isUnexplained }) => isUnexplained)?.text).toMatch(/^NEWLEADER \d+:0$/);
   expect(shown.map(({ time }) => time)).toEqual(shown.map(({ time }) => time).toSorted((a, b) => a - b));
@@ -79,9 +77,7 @@ it("judges up to the first message that was dropped on purpose", () => {
   const at = indexOf(({ type }, at) => type === "PROPOSAL" && at > recorded.length / 2);
   const verdict = checkConformance(recorded.with(at, { ...recorded[at]!, action: "drop" }), { voters: 3 });
   expect(verdict.verdict).toBe("holds");
-  expect(verdict.detail).toMatch(
-    /up to \d+\.\d s, when a message from server-\d to server-\d was dropped on purpose/,
-  );
+  expect(verdict.detail).toMatch(/up to \d+\.\d s, when a message from s\d to s\d was dropped on purpose/);
 });
 
 it("cannot judge what it cannot decode", () => {
@@ -220,7 +216,7 @@ it("lets a leader synchronize a learner that is ahead of it once it has a quorum
     return walk(record, 3).deviation?.text;
   };
   expect(deviationWith("1>3 3.1 ACKEPOCH 0 epoch=0")).toBeUndefined();
-  expect(deviationWith()).toBe("sends NEWLEADER to server-2 without a quorum");
+  expect(deviationWith()).toBe("sends NEWLEADER to s2 without a quorum");
 });
 
 it("takes from its next vote whether a server wrote the epoch of a synchronization that broke off", () => {
@@ -250,8 +246,8 @@ it("takes from its next vote whether a server wrote the epoch of a synchronizati
     return walk(record, 3).deviation?.text;
   };
   expect(deviationWith(2, 0)).toBeUndefined();
-  expect(deviationWith(2, 3)).toBe("sends NEWLEADER to server-1 without a quorum");
-  expect(deviationWith(1, 1)).toBe("sends NEWLEADER to server-1 without a quorum");
+  expect(deviationWith(2, 3)).toBe("sends NEWLEADER to s1 without a quorum");
+  expect(deviationWith(1, 1)).toBe("sends NEWLEADER to s1 without a quorum");
 });
 
 /** A learner joins server 5 in epoch 1, up to its acknowledgement of NEWLEADER. */
@@ -471,7 +467,7 @@ it("rejects a leader that announces an epoch that it did not propose, or has not
     "sends NEWLEADER with 1:1, which is not an epoch",
   );
   expect(deviationWith((line) => (line.includes("DIFF") ? [] : [line]))).toMatch(
-    /^sends NEWLEADER without having synchronized server-\d$/,
+    /^sends NEWLEADER without having synchronized s\d$/,
   );
 });
 
@@ -551,7 +547,7 @@ const observerFirst = [
 it("rejects a leader that chooses its epoch when only an observer has connected", () => {
   expect(checkConformance(observerFirst, { voters: 3 })).toMatchObject({
     verdict: "violated",
-    detail: expect.stringContaining("server-3 proposes epoch 1 to the observer server-4 before a quorum"),
+    detail: expect.stringContaining("s3 proposes epoch 1 to the observer s4 before a quorum"),
     issues: [{ issue: "ZOOKEEPER-2959" }],
   });
 });

@@ -1,4 +1,4 @@
-import { type MessageEvent, issuesWith } from "../../model/index.ts";
+import { type MessageEvent, issuesWith, serverName } from "../../model/index.ts";
 import type { ServerMessage, Verdict } from "../verdict.ts";
 import { checkBroadcast } from "./broadcast-rules.ts";
 import type { Deviation } from "./deviation.ts";
@@ -71,7 +71,7 @@ export function checkConformance(events: readonly MessageEvent[], options: Confo
       deviation.symptom === "forgets its accepted epoch" && lostPower
         ? "forgets its accepted epoch in a power cut"
         : deviation.symptom;
-    const summary = `At ${when(event.timeMs)} server-${server} ${text}`;
+    const summary = `At ${when(event.timeMs)} ${serverName(server)} ${text}`;
     return {
       name,
       verdict: "violated",
@@ -101,8 +101,12 @@ function endOfSense(events: readonly MessageEvent[]): RecordEnd | undefined {
   if (event === undefined) return undefined;
   const { timeMs, action, from, to } = event;
   return action === "drop"
-    ? { timeMs, reason: `a message from server-${from} to server-${to} was dropped on purpose` }
-    : { timeMs, reason: `server-${from} sent server-${to} what cannot be decoded`, isUnreadable: true };
+    ? { timeMs, reason: `a message from ${serverName(from)} to ${serverName(to)} was dropped on purpose` }
+    : {
+        timeMs,
+        reason: `${serverName(from)} sent ${serverName(to)} what cannot be decoded`,
+        isUnreadable: true,
+      };
 }
 
 /** The messages to and from the server at which the model stopped. */
@@ -121,8 +125,8 @@ function messagesAround(
     const end = zxid === undefined || type === "UPTODATE" ? "" : ` ${showZxid(zxidOf(zxid))}`;
     return {
       time: (timeMs - zeroMs) / 1000,
-      from: `server-${from}`,
-      to: `server-${to}`,
+      from: serverName(from),
+      to: serverName(to),
       text: `${type ?? action}${end}`,
       ...(event === unexplained ? { isUnexplained: true } : {}),
     };

@@ -1,4 +1,4 @@
-import type { MessageEvent } from "../../model/index.ts";
+import { type MessageEvent, serverName } from "../../model/index.ts";
 import { Impossible } from "./deviation.ts";
 import type { LearnerConnection } from "./links.ts";
 import { zxidOf } from "./zxids.ts";
@@ -32,7 +32,7 @@ export class Discoveries {
     if (new Set(heard.map(({ learner }) => learner)).size + 1 < this.#quorum)
       throw new Impossible(
         leader,
-        `proposes epoch ${epoch} to the observer server-${to} before a quorum of voters has connected`,
+        `proposes epoch ${epoch} to the observer ${serverName(to)} before a quorum of voters has connected`,
         "counts an observer in its quorum",
       );
   }

@@ -1,3 +1,4 @@
+import { serverName } from "../../model/server-names.ts";
 import type { MessageEvent } from "../../model/quorum/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { showZxid, zxidOf } from "./zxids.ts";
@@ -61,6 +62,6 @@ export function checkSyncedAcks(
       detail: `Each of ${acks.length} acknowledgements came after the sync of its transaction.`,
       ...(acks.length === 0 ? { vacuous: true } : {}),
     };
-  const summary = `At ${((first.timeMs - zeroMs) / 1000).toFixed(1)} s server-${first.from} acknowledges ${showZxid(zxidOf(first.zxid ?? "0"))}, which it has not synced (${early.length} of ${acks.length} acknowledgements)`;
+  const summary = `At ${((first.timeMs - zeroMs) / 1000).toFixed(1)} s ${serverName(first.from)} acknowledges ${showZxid(zxidOf(first.zxid ?? "0"))}, which it has not synced (${early.length} of ${acks.length} acknowledgements)`;
   return { ...named, verdict: "violated", detail: summary, violation: { summary, events: [] } };
 }

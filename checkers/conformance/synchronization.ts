@@ -1,3 +1,4 @@
+import { serverName } from "../../model/server-names.ts";
 import type { ZabZxid } from "../../model/zab/index.ts";
 import { Impossible } from "./deviation.ts";
 import type { LearnerConnection } from "./links.ts";
@@ -14,7 +15,7 @@ export function refuseWrongSync(servers: ModelServers, link: LearnerConnection, 
   if (wanted === undefined) {
     throw new Impossible(
       i,
-      `leaves ${showZxid(kept)} in the history of server-${j} by ${mode}; its own history lacks it`,
+      `leaves ${showZxid(kept)} in the history of ${serverName(j)} by ${mode}; its own history lacks it`,
       "keeps transactions through a synchronization",
     );
   }
@@ -23,14 +24,14 @@ export function refuseWrongSync(servers: ModelServers, link: LearnerConnection, 
   if (lacking !== undefined) {
     throw new Impossible(
       i,
-      `synchronizes server-${j} by ${mode} without ${showZxid(lacking)}, which is in its own history`,
+      `synchronizes ${serverName(j)} by ${mode} without ${showZxid(lacking)}, which is in its own history`,
       "leaves transactions out of a synchronization",
     );
   }
   if (given.length > wanted.length) {
     throw new Impossible(
       i,
-      `gives ${showZxid(given[wanted.length]!)} to server-${j}; its own history lacks it`,
+      `gives ${showZxid(given[wanted.length]!)} to ${serverName(j)}; its own history lacks it`,
       "keeps transactions through a synchronization",
     );
   }

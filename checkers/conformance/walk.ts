@@ -1,4 +1,4 @@
-import type { MessageEvent } from "../../model/index.ts";
+import { type MessageEvent, serverName } from "../../model/index.ts";
 import type { ZabZxid } from "../../model/zab/index.ts";
 import { type Deviation, Impossible } from "./deviation.ts";
 import { Discoveries } from "./discoveries.ts";
@@ -205,7 +205,10 @@ class Walker {
       throw new Impossible(link.leader, `is the leader of epoch ${epoch}; it proposed epoch ${link.epoch}`);
     }
     if (link.sync.mode === undefined) {
-      throw new Impossible(link.leader, `sends NEWLEADER without having synchronized server-${link.learner}`);
+      throw new Impossible(
+        link.leader,
+        `sends NEWLEADER without having synchronized ${serverName(link.learner)}`,
+      );
     }
     this.#reach(link.leader, this.#endAt(link));
     this.#synchronize(link);
@@ -459,7 +462,7 @@ class Walker {
           break;
       }
     }
-    if (!sent()) throw new Impossible(i, `sends ${wanted} to server-${j} without a quorum`);
+    if (!sent()) throw new Impossible(i, `sends ${wanted} to ${serverName(j)} without a quorum`);
   }
 
   #tolerate(name: string): void {

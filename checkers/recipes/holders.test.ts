@@ -35,7 +35,7 @@ describe("one holder", () => {
     const [verdict] = checkHolders(both);
     expect(verdict?.verdict).toBe("violated");
     expect(verdict?.detail).toContain(
-      "client-0 still had the role when client-1 got it: both believed it for 7.0 s, with client-0 awake",
+      "c0 still had the role when c1 got it: both believed it for 7.0 s, with c0 awake",
     );
     expect(verdict?.detail).toContain("'python mine.py' does not notice that it has lost its session");
   });
@@ -59,7 +59,7 @@ describe("one holder", () => {
     );
     expect(verdict?.verdict).toBe("violated");
     expect(verdict?.detail).toContain(
-      "client-0 still had the role when client-1 got it; it had got the role 100 ms before, so its session of 2.0 s cannot have expired",
+      "c0 still had the role when c1 got it; it had got the role 100 ms before, so its session of 2.0 s cannot have expired",
     );
   });
 

@@ -176,7 +176,7 @@ function checkFences(operations: readonly LockOperation[]): readonly Verdict[] {
       if (order > 0 || greatest === undefined || (order === 0 && operation.owner === greatest.owner))
         continue;
       const what = `${nameOfProcess(operation.process)} was given the token ${operation.fence}`;
-      const before = `after process ${greatest.process} was given ${greatest.fence}`;
+      const before = `after ${nameOfProcess(greatest.process)} was given ${greatest.fence}`;
       promise.broken(`${what} ${before}`, operation.completion as Event, [
         operation.invocation,
         greatest.completion,

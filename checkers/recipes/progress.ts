@@ -1,4 +1,4 @@
-import { type Event, pairOperations, fieldsOf, noOwner, nodeName } from "../../model/index.ts";
+import { type Event, pairOperations, fieldsOf, noOwner, nodeName, nameOfProcess } from "../../model/index.ts";
 import { clientOfProgram, programOf, hindranceOf, isSettling } from "../../model/recipes/index.ts";
 import { PromiseCheck } from "../promise-check.ts";
 import type { Verdict } from "../verdict.ts";
@@ -25,7 +25,7 @@ export function checkProgress(events: readonly Event[]): Verdict {
     if (completion !== undefined && completion.index < end.index) continue;
     const waitedNs = end.time - Math.max(begin.time, invocation.time);
     const late = 2 * waitedNs < allNs ? "its client was still busy when the time was up" : undefined;
-    const what = `${process}'s ${f}, begun at event ${invocation.index}, has not ended after ${Math.round(waitedNs / 1e6)} ms without a fault`;
+    const what = `${nameOfProcess(process)}'s ${f}, begun at event ${invocation.index}, has not ended after ${Math.round(waitedNs / 1e6)} ms without a fault`;
     promise.broken(what + whatProgramOwes(events, process, f) + znodes, end, [invocation], hindrance ?? late);
   }
   return promise.verdict(what, "operations");
@@ -39,7 +39,7 @@ function whatProgramOwes(events: readonly Event[], client: string, operation: st
   if (open === undefined && operation !== "lead") return "";
   const what =
     open === undefined ? "has joined, and never says that it leads" : `does not answer ${String(open.value)}`;
-  return `: '${program.command}' ${what} (see ${client}.txt)`;
+  return `: '${program.command}' ${what} (see ${nameOfProcess(client)}.txt)`;
 }
 
 const znodesShown = 8;
@@ -48,7 +48,7 @@ const znodesShown = 8;
 function ephemeralsAfter(events: readonly Event[], end: Event): string {
   const clients = new Map(
     events.flatMap(({ f, process, value }) =>
-      f === "session" ? [[value, clientOfProgram(process)] as const] : [],
+      f === "session" ? [[value, nameOfProcess(process)] as const] : [],
     ),
   );
   const owners = new Map<string, string>();

@@ -102,7 +102,7 @@ describe("what sessions prove", () => {
       const builder = new HistoryBuilder();
       const event = { type: "NodeDeleted", path: "/l/n-0000000001", zxid: 7 } as const;
       for (const session of sessions)
-        builder.add(watchEventDraft(event, { session, server: "server-1", process: 1 }));
+        builder.add(watchEventDraft(event, { session, server: "s1", process: 1 }));
       return [checkHerd(builder.events, () => true)];
     };
     expect(outcome(woken("0x1"), "no-herd")).toBe("holds");

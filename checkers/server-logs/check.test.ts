@@ -13,7 +13,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 async function verdictsOn(log: string, options: Partial<ServerLogOptions> = {}): Promise<readonly Verdict[]> {
   const path = join(folder, "server.log");
   writeFileSync(path, log);
-  const read = await readServerLog(path, { server: "server-3", ...options });
+  const read = await readServerLog(path, { server: "s3", ...options });
   return judgeServerLogs(read === undefined ? [] : [read]).verdicts;
 }
 
@@ -24,7 +24,7 @@ async function outcomesOn(log: string, options: Partial<ServerLogOptions> = {}):
 const started = (release: string): string =>
   `2026-12-18 03:51:20,000 [myid:3] - INFO  [main:o.a.z.Environment@98] - Server environment:zookeeper.version=${release}-6ad6d364c7c0bcf0de452d54ebefa3058098ab56, built on 2024-02-12 22:16 UTC\n`;
 
-/** From server-3 in a run of 3.8.4 under faults. */
+/** From s3 in a run of 3.8.4 under faults. */
 const nullPointers = `2026-12-18 03:51:28,389 [myid:] - INFO  [QuorumPeer[myid=3](plain=0.0.0.0:2181)(secure=disabled):o.a.z.s.q.Learner@565] - Getting a diff from the leader 0x50000026f
 2026-12-18 03:51:29,023 [myid:] - WARN  [QuorumPeer[myid=3](plain=0.0.0.0:2181)(secure=disabled):o.a.z.s.q.Follower@128] - Exception when following the leader
 java.lang.NullPointerException: Cannot read field "hdr" because "pif" is null
@@ -44,7 +44,7 @@ const consequences = `2026-12-18 03:51:34,219 [myid:3] - ERROR [main:o.a.z.s.p.F
 , actual digest is 17942630927, 
 `;
 
-/** From server-1 in a run of 3.9.5 whose disk was full. */
+/** From s1 in a run of 3.9.5 whose disk was full. */
 const sessionInShutdown = `2026-12-23 13:47:12,166 [CommitProcessor:1] WARN org.apache.zookeeper.server.ZooKeeperServer - Failed to register with JMX
 java.lang.NullPointerException: Cannot read field "jmxServerBean" because "this.zkServer" is null
 	at org.apache.zookeeper.server.ServerCnxnFactory.registerConnection(ServerCnxnFactory.java:220)
@@ -61,7 +61,7 @@ describe("defects that a server's log shows", () => {
     ]);
     const [first] = await verdictsOn(nullPointers);
     expect(first).toMatchObject({
-      detail: expect.stringContaining("server-3 at 2026-12-18 03:51:29.023: "),
+      detail: expect.stringContaining("s3 at 2026-12-18 03:51:29.023: "),
       issues: [{ issue: "ZOOKEEPER-4394", fixedIn: ["3.9.3"] }],
     });
   });
@@ -89,7 +89,7 @@ describe("defects that a server's log shows", () => {
     const log = synchronizedAndLeads + consequences;
     const [likely] = await verdictsOn(started("3.9.3") + log);
     expect(likely).toMatchObject({ name: "ZOOKEEPER-4925", verdict: "known-defect" });
-    expect(likely?.issues?.[0]?.because).toMatch(/^3\.9\.3 has it, and server-3 led after/);
+    expect(likely?.issues?.[0]?.because).toMatch(/^3\.9\.3 has it, and s3 led after/);
     expect(await outcomesOn(started("3.9.5") + log)).toEqual(["server-logs unknown"]);
   });
 
@@ -134,14 +134,14 @@ describe("defects that a server's log shows", () => {
       path,
       "2026-12-18 03:51:29,023 [main] ERROR ZKDatabase - Committed proposal cached out of order: 0x3\n",
     );
-    const read = await readServerLog(path, { server: "server-3" });
-    const seen = [{ server: "server-3", issue: "ZOOKEEPER-4882", summary: "A hole." }];
+    const read = await readServerLog(path, { server: "s3" });
+    const seen = [{ server: "s3", issue: "ZOOKEEPER-4882", summary: "A hole." }];
     const outcomes = (harmed: string): readonly string[] =>
       judgeServerLogs([read!], { seen, diskWasHarmed: (server) => server === harmed }).verdicts.map(
         ({ name, verdict }) => `${name} ${verdict}`,
       );
-    expect(outcomes("server-3")).toEqual(["ZOOKEEPER-4882 known-defect", "server-logs holds"]);
-    expect(outcomes("server-1")).toEqual(["server-logs violated"]);
+    expect(outcomes("s3")).toEqual(["ZOOKEEPER-4882 known-defect", "server-logs holds"]);
+    expect(outcomes("s1")).toEqual(["server-logs violated"]);
     // The same if only the repair has seen it.
     const alone = judgeServerLogs([{ ...read!, complaints: [] }], { seen, diskWasHarmed: () => false });
     expect(alone.verdicts).toMatchObject([{ verdict: "violated" }]);
@@ -161,12 +161,12 @@ describe("defects that a server's log shows", () => {
     const path = join(folder, "repaired.log");
     const line = "Committed proposal cached out of order: 0x3 is not the next proposal of 0x1";
     writeFileSync(path, `2026-12-18 03:51:29,023 [main] ERROR ZKDatabase - ${line}\n`);
-    const read = await readServerLog(path, { server: "server-3" });
-    const seen = [{ server: "server-3", issue: "ZOOKEEPER-4882", summary: "A hole. Its data were emptied." }];
+    const read = await readServerLog(path, { server: "s3" });
+    const seen = [{ server: "s3", issue: "ZOOKEEPER-4882", summary: "A hole. Its data were emptied." }];
     const [first] = judgeServerLogs([read!], { seen }).verdicts;
     expect(first).toMatchObject({
       name: "ZOOKEEPER-4882",
-      detail: "server-3: A hole. Its data were emptied.",
+      detail: "s3: A hole. Its data were emptied.",
       counts: { times: 1 },
     });
   });
@@ -209,7 +209,7 @@ describe("other errors", () => {
     const [only] = await verdictsOn(exception("java.lang.IllegalStateException: impossible"));
     expect(only).toMatchObject({ name: "server-logs", verdict: "unknown" });
     expect(only?.detail).toBe(
-      "server-3 at 2026-12-18 03:51:29.023: java.lang.IllegalStateException: impossible at X.run",
+      "s3 at 2026-12-18 03:51:29.023: java.lang.IllegalStateException: impossible at X.run",
     );
   });
 
@@ -322,7 +322,7 @@ describe("a user's patterns", () => {
     expect(only).toMatchObject({
       name: "server-logs",
       verdict: "violated",
-      violation: { summary: "server-3 at 2026-12-18 03:51:29.023: A slow disk." },
+      violation: { summary: "s3 at 2026-12-18 03:51:29.023: A slow disk." },
     });
   });
 

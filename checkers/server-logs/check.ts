@@ -224,7 +224,7 @@ function otherErrors(
   };
 }
 
-/** "server-2, 3 times, first at 12.3 s". */
+/** "s2, 3 times, first at 12.3 s". */
 function placeOf(
   { server, count = 1, timeMs }: Omit<SeenDefect, "issue">,
   when: (timeMs: number) => string,

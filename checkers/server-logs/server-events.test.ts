@@ -11,7 +11,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 async function kindsIn(log: string, kind: "embedded" | "zookeeper" = "zookeeper"): Promise<unknown> {
   const path = join(folder, "server.log");
   writeFileSync(path, log);
-  return (await readServerLog(path, { server: "server-1", kind }))?.events.map((event) => event.kind);
+  return (await readServerLog(path, { server: "s1", kind }))?.events.map((event) => event.kind);
 }
 
 /** Lines from real servers: the relevant ones of each release, with some of the lines in between. */
@@ -61,7 +61,7 @@ for (const release of ["3.4.14", "3.6.4", "3.8.6", "3.9.5"] as const) {
 test("times are UTC, and a line without one happened when the line before it did", async () => {
   const path = join(folder, "times.log");
   writeFileSync(path, logs["3.4.14"]);
-  const log = await readServerLog(path, { server: "server-1" });
+  const log = await readServerLog(path, { server: "s1" });
   expect(log?.events[3]).toEqual({ kind: "is deposed", timeMs: Date.UTC(2026, 10, 28, 14, 53, 55, 137) });
 });
 
@@ -95,14 +95,14 @@ test("the embedded ensemble's notes say the same; a leader that is killed is not
     "0.000000 starts",
     "0.354000 looks for a leader: started",
     "0.808000 leads in epoch 1, 0 transactions",
-    "5.000000 loses server-2: no word from it",
+    "5.000000 loses s2: no word from it",
     "5.554000 looks for a leader: no quorum follows any more",
     "5.893853 synchronized by TRUNC, epoch 2, 1334 transactions",
     "7.000000 leads in epoch 3, 2000 transactions",
     "8.000000 is killed",
     "9.000000 starts",
     "9.400000 looks for a leader: started",
-    "9.600000 observes server-1, synchronized by SNAP",
+    "9.600000 observes s1, synchronized by SNAP",
   ];
   expect(await kindsIn(notes.join("\n"), "embedded")).toEqual([
     ...deposed,
@@ -117,5 +117,5 @@ test("the embedded ensemble's notes say the same; a leader that is killed is not
 
 test("a file that is missing or is not a log does not count as an empty log", async () => {
   expect(await kindsIn("hello\nworld\n")).toBeUndefined();
-  expect(await readServerLog(join(folder, "missing.log"), { server: "server-1" })).toBeUndefined();
+  expect(await readServerLog(join(folder, "missing.log"), { server: "s1" })).toBeUndefined();
 });

@@ -171,7 +171,7 @@ export class EmbeddedEvents {
     if (note === undefined) return;
     this.understood = true;
     const timeMs = Number(seconds) * 1000;
-    // One note may report two events: "observes server-1, synchronized by SNAP".
+    // One note may report two events: "observes s1, synchronized by SNAP".
     for (const { kind, pattern } of embeddedSigns) {
       const found = pattern.exec(note);
       if (found === null) continue;

@@ -32,7 +32,7 @@ describe("checkTransactionLogs", () => {
         const disks = servers.map(({ records, sorted, snapshots }, index) => {
           const log = records.map(({ zxid: [epoch, counter], data }) => at(epoch * 10 + counter, data));
           if (sorted) log.sort((a, b) => a.transaction.header.zxid - b.transaction.header.zxid);
-          return disk(`server-${index + 1}`, log, {
+          return disk(`s${index + 1}`, log, {
             snapshots: snapshots.map(([epoch, counter]) => zxidOf(epoch, counter)),
             currentEpoch: 3,
             acceptedEpoch: 3,
@@ -56,27 +56,27 @@ describe("checkTransactionLogs", () => {
   });
 
   test("leaves a single server undecided, and says why", () => {
-    const alone = checkTransactionLogs([disk("server-1", [at(11), at(12)])]);
+    const alone = checkTransactionLogs([disk("s1", [at(11), at(12)])]);
     expect(worst(alone.map(({ verdict }) => verdict))).toBe("unknown");
     expect(alone.find(({ name }) => name === "same-transaction")?.vacuous).toBe(true);
     expect(alone.find(({ name }) => name === "nothing-missing")?.detail).toBe(
       "only one server was given, so there is nothing to compare",
     );
-    const others = [disk("server-1", [at(11)]), disk("server-2", []), disk("server-3", [])];
+    const others = [disk("s1", [at(11)]), disk("s2", []), disk("s3", [])];
     expect(outcomeOf(others)).toBe("unknown");
-    expect(detailOf("nothing-missing", others)).toMatch(/^only server-1 has transactions in its log, of 3 /);
-    const empty = checkTransactionLogs([disk("server-1", []), disk("server-2", [])]);
+    expect(detailOf("nothing-missing", others)).toMatch(/^only s1 has transactions in its log, of 3 /);
+    const empty = checkTransactionLogs([disk("s1", []), disk("s2", [])]);
     expect(empty[0]).toMatchObject({ name: "logs-readable", verdict: "unknown" });
   });
 
   test("finds violations in a single server that need no comparison", () => {
-    expect(violatedChecks([disk("server-1", [at(12), at(11)])])).toEqual(["zxid-order"]);
-    expect(violatedChecks([disk("server-1", [at(11), at(13)])])).toEqual(["nothing-missing"]);
-    expect(violatedChecks([disk("server-1", [at(21)], { currentEpoch: 1 })])).toEqual(["epochs"]);
+    expect(violatedChecks([disk("s1", [at(12), at(11)])])).toEqual(["zxid-order"]);
+    expect(violatedChecks([disk("s1", [at(11), at(13)])])).toEqual(["nothing-missing"]);
+    expect(violatedChecks([disk("s1", [at(21)], { currentEpoch: 1 })])).toEqual(["epochs"]);
   });
 
   test("judges a standalone server by its answers to clients", () => {
-    const standalone = [disk("server-1", [at(1), at(2)])];
+    const standalone = [disk("s1", [at(1), at(2)])];
     expect(outcomeOf(standalone)).toBe("unknown");
     expect(worst(checkTransactionLogs(standalone, { history: [] }).map(({ verdict }) => verdict))).toBe(
       "holds",

@@ -54,11 +54,11 @@ describe("what is legal", () => {
 
   test("is reported as a warning if users should know about it", () => {
     expect(detailOf("zxid-order", three([at(11), at(11)], [at(11)]))).toMatch(
-      /warning: server-1 logged 1:1 twice, with the same content/,
+      /warning: s1 logged 1:1 twice, with the same content/,
     );
-    const torn = disk("server-1", [at(11)], { end: { kind: "torn", offset: 60, reason: "cut" } });
+    const torn = disk("s1", [at(11)], { end: { kind: "torn", offset: 60, reason: "cut" } });
     expect(detailOf("logs-readable", [torn])).toMatch(
-      /warning: server-1: log.100000001 ends in a torn record at byte 60/,
+      /warning: s1: log.100000001 ends in a torn record at byte 60/,
     );
   });
 });
@@ -123,7 +123,7 @@ describe("the set of voters", () => {
   const logs = [at(11), at(12)];
   const numbered = (count: number, configuration?: string): ServerDisk[] =>
     Array.from({ length: count }, (_, index) => ({
-      ...disk(`server-${index + 1}`, logs),
+      ...disk(`s${index + 1}`, logs),
       id: index + 1,
       ...(configuration === undefined ? {} : { configurations: [configuration] }),
     }));
@@ -143,12 +143,12 @@ describe("the set of voters", () => {
       version: -1,
     } as const;
     const changed = numbered(5, text(...Array.from({ length: 5 }, () => "participant")));
-    const log = disk("server-5", [...logs, record(zxidOf(1, 3), { body })]);
+    const log = disk("s5", [...logs, record(zxidOf(1, 3), { body })]);
     expect(detail([...changed.slice(0, 4), { ...log, id: 5 }])).toMatch(/a quorum \(2 of 3\)/);
   });
 
   test("excludes a spare server that never joined, which has neither epochs nor transactions", () => {
-    const spare = disk("server-4", []);
+    const spare = disk("s4", []);
     expect(detail([...numbered(3), spare])).toMatch(/a quorum \(2 of 3\)/);
     const own = {
       ...spare,
@@ -161,7 +161,7 @@ describe("the set of voters", () => {
   });
 
   test("can be given by the caller", () => {
-    expect(detail(numbered(5), ["server-1", "server-2", "server-3"])).toMatch(/a quorum \(2 of 3\)/);
+    expect(detail(numbered(5), ["s1", "s2", "s3"])).toMatch(/a quorum \(2 of 3\)/);
   });
 
   test("counts servers whose disks were not given", () => {
@@ -169,8 +169,8 @@ describe("the set of voters", () => {
     const [one, two, three] = numbered(3, five);
     const disks = [
       one!,
-      { ...two!, logs: disk("server-2", [at(11)]).logs },
-      { ...three!, logs: disk("server-3", [at(11), at(21)]).logs },
+      { ...two!, logs: disk("s2", [at(11)]).logs },
+      { ...three!, logs: disk("s3", [at(11), at(21)]).logs },
     ];
     // It is unknown whether 1:2 was committed: two more servers may have had it.
     expect(violatedChecks(disks)).toEqual([]);

@@ -18,99 +18,99 @@ describe("seeded defects", () => {
       "a record that one server lost",
       ["prefixes-agree", "nothing-missing"],
       three([at(11), at(12), at(13)], [at(11), at(13)], [at(11), at(12), at(13)]),
-      /server-2 lacks 1:2, which server-1 and server-3 logged, a quorum/,
+      /s2 lacks 1:2, which s1 and s3 logged, a quorum/,
     ],
     [
       "a record that one server lost, with later epochs only behind it",
       ["prefixes-agree", "nothing-missing"],
       three([at(11), at(12), at(21)], [at(11), at(21)], [at(11), at(12), at(21)]),
-      /server-2 lacks 1:2/,
+      /s2 lacks 1:2/,
     ],
     [
       "a record of its leader that a server skipped, though no quorum logged it",
       ["nothing-missing"],
       three([at(11), at(12)], [at(11), at(13)], [at(11)]),
-      /server-2 lacks 1:2, .*though it has later ones of epoch 1/,
+      /s2 lacks 1:2, .*though it has later ones of epoch 1/,
     ],
     [
       "a record that nobody has",
       ["nothing-missing"],
       three([at(11), at(13)], [at(11), at(13)], [at(11), at(13)]),
-      /server-1 lacks 1:2, which nobody logged/,
+      /s1 lacks 1:2, which nobody logged/,
     ],
     [
       "an epoch that does not begin with its first transaction",
       ["nothing-missing"],
       three([at(11), at(22)], [at(11), at(22)]),
-      /server-1 lacks 2:1, which nobody logged/,
+      /s1 lacks 2:1, which nobody logged/,
     ],
     [
       "a transaction that was never committed and is kept",
       ["prefixes-agree", "nothing-kept"],
       three([at(11), at(12), at(21)], [at(11), at(21)], [at(11), at(21)]),
-      /server-1 keeps 1:2, which no quorum logged and server-2 and server-3 went past in a later epoch/,
+      /s1 keeps 1:2, which no quorum logged and s2 and s3 went past in a later epoch/,
     ],
     [
       "kept by one and lost by another, where a snapshot hides which",
       ["prefixes-agree", "nothing-missing"],
       [
-        disk("server-1", [at(11), at(12), at(21)]),
-        disk("server-2", [at(11), at(21)]),
-        disk("server-3", [at(22)], { snapshots: [zxidOf(2, 1)] }),
+        disk("s1", [at(11), at(12), at(21)]),
+        disk("s2", [at(11), at(21)]),
+        disk("s3", [at(22)], { snapshots: [zxidOf(2, 1)] }),
       ],
-      /server-2 lacks 1:2, .*snapshots hide whether server-3 had it, too/,
+      /s2 lacks 1:2, .*snapshots hide whether s3 had it, too/,
     ],
     [
       "two transactions of one zxid",
       ["same-transaction"],
       three([at(11), at(12, "x")], [at(11), at(12, "x")], [at(11), at(12, "y")]),
-      /1:2 is setData \/a .* on server-1 .*and with other content setData \/a .* on server-3/,
+      /1:2 is setData \/a .* on s1 .*and with other content setData \/a .* on s3/,
     ],
     [
       "two transactions of one zxid in one log",
       ["same-transaction"],
       three([at(11), at(12, "x"), at(12, "y")], [at(11), at(12, "x")]),
-      /server-1 logged 1:2 twice with different content/,
+      /s1 logged 1:2 twice with different content/,
     ],
     [
       "swapped records",
       ["zxid-order"],
       three([at(11), at(13), at(12)], [at(11), at(12), at(13)]),
-      /server-1 logged 1:2 .*behind 1:3/,
+      /s1 logged 1:2 .*behind 1:3/,
     ],
     [
       "an old epoch's record behind a new epoch's",
       ["zxid-order"],
       three([at(11), at(21), at(12)], [at(11), at(12)], [at(11), at(12)]),
-      /server-1 logged 1:2 .*behind 2:1 .*of a later epoch/,
+      /s1 logged 1:2 .*behind 2:1 .*of a later epoch/,
     ],
     [
       "a log of an epoch that the server never entered",
       ["epochs"],
-      [disk("server-1", [at(11), at(21)], { currentEpoch: 1, acceptedEpoch: 2 })],
+      [disk("s1", [at(11), at(21)], { currentEpoch: 1, acceptedEpoch: 2 })],
       /currentEpoch is 1, below that of its newest transaction, 2:1/,
     ],
     [
       "an accepted epoch below the current one",
       ["epochs"],
-      [disk("server-1", [at(11)], { currentEpoch: 2, acceptedEpoch: 1 })],
+      [disk("s1", [at(11)], { currentEpoch: 2, acceptedEpoch: 1 })],
       /acceptedEpoch is 1, below currentEpoch, which is 2/,
     ],
     [
       "records behind a torn one",
       ["logs-readable"],
       [
-        disk("server-1", [at(11)], { end: behind(at(13)) }),
-        disk("server-2", [at(11)], { end: behind(at(13)) }),
-        disk("server-3", [at(11), at(12), at(13)]),
+        disk("s1", [at(11)], { end: behind(at(13)) }),
+        disk("s2", [at(11)], { end: behind(at(13)) }),
+        disk("s3", [at(11), at(12), at(13)]),
       ],
-      /server-1: log.100000001 has 1 whole record behind its end at byte 60.*the first lost is 1:3/,
+      /s1: log.100000001 has 1 whole record behind its end at byte 60.*the first lost is 1:3/,
     ],
     [
       "a damaged record",
       ["logs-readable"],
       [
-        disk("server-1", [at(11)], {
+        disk("s1", [at(11)], {
           end: { kind: "damaged", offset: 60, reason: "expected the checksum 0x1" },
         }),
       ],
@@ -120,7 +120,7 @@ describe("seeded defects", () => {
       "digests that differ",
       ["digests"],
       three([record(zxidOf(1, 1), { digest: "0x1" })], [record(zxidOf(1, 1), { digest: "0x2" })]),
-      /1:1 leaves the tree with digest 0x1 on server-1 .*and 0x2 on server-2/,
+      /1:1 leaves the tree with digest 0x1 on s1 .*and 0x2 on s2/,
     ],
   ])("%s", (_, checks, disks, detail) => {
     expect(violatedChecks(disks)).toEqual(checks);
@@ -190,7 +190,7 @@ describe("seeded defects", () => {
       );
     const snapshots = [snapshot(0, [])];
     if (records === undefined) throw new Error("no server without snapshots logged enough");
-    const whole = [disk("server-1", records, { snapshots }), disk("server-2", records, { snapshots })];
+    const whole = [disk("s1", records, { snapshots }), disk("s2", records, { snapshots })];
     expect(violatedChecks(whole)).toEqual([]);
     const replayed = checkTransactionLogs(whole).find(({ name }) => name === "digests")?.counts?.["replayed"];
     expect(replayed).toBe(2 * records.length);
@@ -202,7 +202,7 @@ describe("seeded defects", () => {
             transaction: { ...each.transaction, body: { type: "createSession" as const, timeoutMs: 1 } },
           },
     );
-    const other = disk("server-2", changed, { snapshots });
-    expect(violatedChecks([disk("server-1", records, { snapshots }), other])).toContain("digests");
+    const other = disk("s2", changed, { snapshots });
+    expect(violatedChecks([disk("s1", records, { snapshots }), other])).toContain("digests");
   });
 });

@@ -5,7 +5,7 @@ export interface TreeDifference {
   readonly path: string;
   /** "missing" if only one of the trees has the node. */
   readonly field: "missing" | "data" | keyof Stat;
-  /** "/a has the data "x" (written by 1:3) on server-1, and "y" on server-2". */
+  /** "/a has the data "x" (written by 1:3) on s1, and "y" on s2". */
   readonly text: string;
 }
 

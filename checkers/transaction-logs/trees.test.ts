@@ -29,26 +29,26 @@ function verdictOf(name: string, disks: readonly ServerDisk[], events?: Event[])
 
 /** Two servers without a defect, and a third. */
 const beside = (third: ServerDisk, log = history): ServerDisk[] => [
-  disk("server-1", log, { snapshots: [empty] }),
-  disk("server-2", log, { snapshots: [empty] }),
+  disk("s1", log, { snapshots: [empty] }),
+  disk("s2", log, { snapshots: [empty] }),
   third,
 ];
 
 describe("a server's trees", () => {
   test("are those of its log and snapshots, which may hold effects of later transactions", () => {
     const fuzzy = { ...snapshot(zxidOf(1, 2), history.slice(0, 3)) };
-    const third = disk("server-3", history, { snapshots: [empty, fuzzy] });
+    const third = disk("s3", history, { snapshots: [empty, fuzzy] });
     expect(verdictOf("digests", beside(third))).toMatchObject({ verdict: "holds", counts: { trees: 3 } });
   });
 
   test("differ from the log where a snapshot keeps what the log had to give up (ZOOKEEPER-1549)", () => {
     const uncommitted = at(14, create("/kept", 2));
     const kept = snapshot(zxidOf(1, 3), [...history.slice(0, 3), uncommitted]);
-    const third = disk("server-3", history, { snapshots: [empty, kept] });
+    const third = disk("s3", history, { snapshots: [empty, kept] });
     const verdict = verdictOf("digests", beside(third));
     expect(verdict?.verdict).toBe("violated");
     expect(verdict?.detail).toMatch(
-      /server-3: snapshot.100000003 does not hold the znodes that the log builds: \/kept .* is on the tree of snapshot/,
+      /s3: snapshot.100000003 does not hold the znodes that the log builds: \/kept .* is on the tree of snapshot/,
     );
     expect(verdict?.issues?.map(({ issue }) => issue)).toEqual(["ZOOKEEPER-1549"]);
   });
@@ -56,10 +56,10 @@ describe("a server's trees", () => {
   test("differ between servers where a snapshot that covers a gap lacks what was in it", () => {
     const wrong = snapshot(zxidOf(2, 0), begin);
     const log = [...history, at(21, create("/c", 3))];
-    const third = disk("server-3", [...begin, log.at(-1)!], { snapshots: [empty, wrong] });
+    const third = disk("s3", [...begin, log.at(-1)!], { snapshots: [empty, wrong] });
     expect(verdictOf("nothing-missing", beside(third, log))?.verdict).toBe("holds");
     expect(verdictOf("digests", beside(third, log))?.detail).toMatch(
-      /server-3 and server-1 have different znodes behind 2:1: \/a has the data "y" .* and "x"/,
+      /s3 and s1 have different znodes behind 2:1: \/a has the data "y" .* and "x"/,
     );
   });
 
@@ -70,33 +70,31 @@ describe("a server's trees", () => {
     });
     const noted = { ...snapshot(zxidOf(1, 3)), digest: { zxid: zxidOf(1, 3), version: 2, value: "0xabc" } };
     const disks = (value: string): ServerDisk[] => [
-      disk("server-1", [...begin, digested(value)]),
-      disk("server-2", [], { snapshots: [noted] }),
+      disk("s1", [...begin, digested(value)]),
+      disk("s2", [], { snapshots: [noted] }),
     ];
     expect(verdictOf("digests", disks("0xabc"))?.verdict).toBe("holds");
     expect(verdictOf("digests", disks("0xdef"))?.detail).toMatch(
-      /1:3 leaves the tree with digest 0xdef on server-1 .* and 0xabc on server-2 \(snapshot.100000003\)/,
+      /1:3 leaves the tree with digest 0xdef on s1 .* and 0xabc on s2 \(snapshot.100000003\)/,
     );
   });
 
   test("are compared by snapshots alone if there is nothing else", () => {
-    const one = disk("server-1", [], { snapshots: [snapshot(zxidOf(1, 2), begin)] });
+    const one = disk("s1", [], { snapshots: [snapshot(zxidOf(1, 2), begin)] });
     const other = [begin[0] as LoggedTransaction, set(12, "other")];
-    const two = disk("server-2", [], { snapshots: [snapshot(zxidOf(1, 2), other)] });
+    const two = disk("s2", [], { snapshots: [snapshot(zxidOf(1, 2), other)] });
     expect(verdictOf("digests", [one, two])?.detail).toMatch(/differ.*\/a has the data "x" .* and "other"/);
   });
 });
 
 describe("a log that goes back", () => {
   const again = (count: number): ServerDisk =>
-    disk("server-3", [...history, ...history.slice(1, 1 + count)], { snapshots: [empty] });
+    disk("s3", [...history, ...history.slice(1, 1 + count)], { snapshots: [empty] });
 
   test("is a known defect if it reaches its end again", () => {
     const verdict = verdictOf("zxid-order", beside(again(3)));
     expect(verdict).toMatchObject({ verdict: "known-defect" });
-    expect(verdict?.detail).toMatch(
-      /^server-3 went back in its log, and logged 3 transactions a second time/,
-    );
+    expect(verdict?.detail).toMatch(/^s3 went back in its log, and logged 3 transactions a second time/);
     expect(verdictOf("digests", beside(again(3)))?.verdict).toBe("holds");
   });
 
@@ -104,7 +102,7 @@ describe("a log that goes back", () => {
     const verdicts = checkTransactionLogs(beside(again(1)));
     expect(worst(verdicts.map(({ verdict }) => verdict))).toBe("violated");
     expect(verdictOf("digests", beside(again(1)))?.detail).toMatch(
-      /\/a has the data "y" .* on server-1, and "x" .* on server-3/,
+      /\/a has the data "y" .* on s1, and "x" .* on s3/,
     );
   });
 });
@@ -128,21 +126,19 @@ describe("an acknowledged write", () => {
   test("is looked for in the znodes, as a later snapshot need not have it", () => {
     const snapshots = [empty, snapshot(zxidOf(2, 0), begin)];
     const log = [...begin, at(21, create("/c", 2))];
-    const disks = [1, 2, 3].map((server) => disk(`server-${server}`, log, { snapshots }));
+    const disks = [1, 2, 3].map((server) => disk(`s${server}`, log, { snapshots }));
     expect(worst(checkTransactionLogs(disks).map(({ verdict }) => verdict))).toBe("holds");
     expect(verdictOf("acknowledged-on-disk", disks, events)?.detail).toMatch(
-      /is gone from the znodes of server-1 and server-2 and server-3: \/a was last written by 1:2/,
+      /is gone from the znodes of s1 and s2 and s3: \/a was last written by 1:2/,
     );
-    expect(verdictOf("acknowledged-on-disk", beside(disk("server-3", history)), events)?.verdict).toBe(
-      "holds",
-    );
+    expect(verdictOf("acknowledged-on-disk", beside(disk("s3", history)), events)?.verdict).toBe("holds");
   });
 
   test("may have been overwritten or deleted since", () => {
     const deleted = [...history, at(15, { type: "delete", path: "/a" })];
     const recreated = [...deleted, at(16, create("/a", 3))];
     for (const log of [[...history, set(15, "z")], deleted, recreated]) {
-      const disks = beside(disk("server-3", log, { snapshots: [empty] }), log);
+      const disks = beside(disk("s3", log, { snapshots: [empty] }), log);
       expect(verdictOf("acknowledged-on-disk", disks, events)?.verdict).toBe("holds");
     }
   });

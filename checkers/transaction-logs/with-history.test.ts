@@ -49,7 +49,7 @@ describe("joined with a history", () => {
       "acknowledged-on-disk",
       three([at(11), at(12)], [at(11)], [at(11)]),
       ok(0, 12),
-      /setData of event 1, acknowledged as 1:2, is on server-1; a quorum is 2 of 3/,
+      /setData of event 1, acknowledged as 1:2, is on s1; a quorum is 2 of 3/,
     ],
     [
       "an acknowledged write on no server",
@@ -63,7 +63,7 @@ describe("joined with a history", () => {
       "acknowledged-on-disk",
       three([at(11), at(12), at(13)], [at(11), at(12), at(13)], [at(11), at(13)]),
       ok(0, 12),
-      /was skipped by server-3/,
+      /was skipped by s3/,
     ],
     [
       "another transaction than the acknowledged one",
@@ -110,7 +110,7 @@ describe("joined with a history", () => {
             f: "setData",
             became: "happened",
             zxid: "0x100000001",
-            servers: ["server-1", "server-2"],
+            servers: ["s1", "s2"],
           },
           { event: 2, f: "setData", became: "neverLogged" },
           { event: 4, f: "setData", became: "unresolved" },

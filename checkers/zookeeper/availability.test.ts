@@ -3,9 +3,9 @@ import { faultEventDraft, HistoryBuilder, sessionEventDraft } from "../../model/
 import { checkAvailability } from "./availability.ts";
 import { checkWireProtocol } from "./wire-protocol.ts";
 
-const voters = ["server-1", "server-2", "server-3"];
+const voters = ["s1", "s2", "s3"];
 
-/** While these servers are paused, server-1 answers writes at these seconds. The run ends at 30 s. */
+/** While these servers are paused, s1 answers writes at these seconds. The run ends at 30 s. */
 function verdictOn(paused: readonly string[], seconds: readonly number[]): string {
   const history = new HistoryBuilder();
   history.add(
@@ -13,7 +13,7 @@ function verdictOn(paused: readonly string[], seconds: readonly number[]): strin
   );
   for (const second of seconds) {
     history.at(second * 1e9).add({ process: 0, type: "invoke", f: "setData", value: {} });
-    history.add({ process: 0, type: "ok", f: "setData", value: {}, server: "server-1" });
+    history.add({ process: 0, type: "ok", f: "setData", value: {}, server: "s1" });
   }
   history.at(31e9).add({ process: "run", type: "info", f: "settling", value: null });
   const { verdict, vacuous } = checkAvailability(history.events, { voters, boundMs: 15_000, untilNs: 30e9 });
@@ -21,24 +21,24 @@ function verdictOn(paused: readonly string[], seconds: readonly number[]): strin
 }
 
 test("a healthy server of a healthy majority must not fall silent, also at the end", () => {
-  expect(verdictOn(["server-2"], [1, 15, 29])).toBe("holds");
-  expect(verdictOn(["server-2"], [1, 20, 29])).toBe("violated");
+  expect(verdictOn(["s2"], [1, 15, 29])).toBe("holds");
+  expect(verdictOn(["s2"], [1, 20, 29])).toBe("violated");
   expect(verdictOn([], [1, 2])).toBe("violated");
 });
 
 test("a fault of the server or of a majority is an excuse", () => {
-  expect(verdictOn(["server-1"], [1, 20])).toBe("vacuous");
-  expect(verdictOn(["server-2", "server-3"], [1, 20])).toBe("vacuous");
+  expect(verdictOn(["s1"], [1, 20])).toBe("vacuous");
+  expect(verdictOn(["s2", "s3"], [1, 20])).toBe("vacuous");
 });
 
 test("a reply out of order is a violation, and a lost connection is not", () => {
   const verdictFor = (reason: string): string =>
     checkWireProtocol(
       new HistoryBuilder().add(
-        sessionEventDraft({ f: "disconnect", session: "0x1", process: 0, server: "server-1", reason }),
+        sessionEventDraft({ f: "disconnect", session: "0x1", process: 0, server: "s1", reason }),
       ).events,
     ).verdict;
-  expect(verdictFor("server-1 broke the protocol: xid: expected 4, the oldest open request's, found 5")).toBe(
+  expect(verdictFor("s1 broke the protocol: xid: expected 4, the oldest open request's, found 5")).toBe(
     "violated",
   );
   expect(verdictFor("the server closed the connection")).toBe("holds");

@@ -1,4 +1,5 @@
-import { type ServerName, serversOf } from "../../model/fault.ts";
+import { serversOf } from "../../model/fault.ts";
+import type { ServerName } from "../../model/server-names.ts";
 import { type Event, parseFaultEvent } from "../../model/history/index.ts";
 import { PromiseCheck } from "../promise-check.ts";
 import type { Verdict } from "../verdict.ts";

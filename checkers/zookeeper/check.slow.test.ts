@@ -55,7 +55,7 @@ describe("checkZookeeper", () => {
       mode: string,
       zxid?: number,
     ): object[] => {
-      const common = { process, f: "create", value: { path, data: "", mode }, session, server: "server-1" };
+      const common = { process, f: "create", value: { path, data: "", mode }, session, server: "s1" };
       const end = zxid === undefined ? { type: "info", error: "connection lost" } : { type: "ok", zxid };
       return [
         { ...common, type: "invoke" },
@@ -115,7 +115,7 @@ describe("checkZookeeper", () => {
 
   test("blames nobody for what happened before an excerpt begins", () => {
     const history = new SmallHistory();
-    const one: Caller = { process: 0, session: "0x1", server: "server-1" };
+    const one: Caller = { process: 0, session: "0x1", server: "s1" };
     // Older nodes are written, listed and deleted, and disappear with their sessions.
     history.ok(
       one,

@@ -6,7 +6,7 @@ const usual = {
   firstMs: 5000,
   writeMs: 5600,
   lastMs: 5700,
-  writer: "server-2",
+  writer: "s2",
   epoch: 1,
   faultMs: -1,
   closes: false,
@@ -15,14 +15,14 @@ const usual = {
 /** A session of 2 s that is reported as expired at 6 s. */
 function verdictOn(change: Partial<typeof usual>): string {
   const { firstMs, writeMs, lastMs, writer, epoch, faultMs, closes } = { ...usual, ...change };
-  const own = { session: "0x1", server: "server-2", zxid: 2 ** 32 + 1 };
+  const own = { session: "0x1", server: "s2", zxid: 2 ** 32 + 1 };
   const history = new HistoryBuilder();
   const at = (ms: number): HistoryBuilder => history.at(ms * 1e6);
   history.add(
     sessionEventDraft({
       f: "connect",
       session: "0x1",
-      server: "server-2",
+      server: "s2",
       process: 0,
       resumed: false,
       timeoutMs: 2000,
@@ -35,7 +35,7 @@ function verdictOn(change: Partial<typeof usual>): string {
         family: "pause",
         id: 0,
         action: "apply",
-        fault: { kind: "pause", servers: ["server-1"] },
+        fault: { kind: "pause", servers: ["s1"] },
       }),
     );
     at(faultMs).add(faultEventDraft({ family: "pause", id: 0, action: "undone" }));
@@ -66,7 +66,7 @@ test.each([
   ["it was silent until just before", { firstMs: 3000 }],
   ["the leader may not have asked yet", { writeMs: 5100 }],
   ["it may have been over before the write", { lastMs: 5500 }],
-  ["only another server reached the leader", { writer: "server-3" }],
+  ["only another server reached the leader", { writer: "s3" }],
   ["the leader changed", { epoch: 2 }],
   ["a fault was in force", { faultMs: 3000 }],
   ["its client closed it", { closes: true }],

@@ -12,14 +12,14 @@ test("only a server without a leader must refuse a global session", () => {
     timeoutMs: 2000,
     lastZxidSeen: 0,
   } as const;
-  history.add(sessionEventDraft({ ...connect, server: "server-1" }));
+  history.add(sessionEventDraft({ ...connect, server: "s1" }));
   expect(checkReadOnlyMode(history.events)).toEqual([]);
-  history.add(sessionEventDraft({ ...connect, server: "server-2", withoutLeader: true }));
+  history.add(sessionEventDraft({ ...connect, server: "s2", withoutLeader: true }));
   expect(checkReadOnlyMode(history.events)).toMatchObject([
     {
       verdict: "violated",
       causedBy: "ZOOKEEPER-3863",
-      detail: expect.stringMatching(/^server-2 had no leader/),
+      detail: expect.stringMatching(/^s2 had no leader/),
     },
   ]);
 });

@@ -8,6 +8,7 @@ import {
   type FaultKind,
   type ServerName,
   compareReleases,
+  serverName,
 } from "../../model/index.ts";
 import type {
   AppliedFault,
@@ -28,7 +29,7 @@ import { eventFromInside, inFolder } from "./folder.ts";
 import { Keeper } from "./keeper.ts";
 
 export interface ConnectedOptions {
-  /** In the order of the servers' names: the first is server-1. */
+  /** In the order of the servers' names: the first is s1. */
   readonly endpoints: readonly Endpoint[];
   readonly tls?: TlsOptions;
   /** "user:password" of the digest scheme. */
@@ -75,7 +76,7 @@ export class ConnectedCluster implements Cluster {
   constructor(options: ConnectedOptions) {
     this.#options = options;
     this.#faults = options.faultCommand === undefined ? undefined : new FaultCommand(options.faultCommand);
-    this.servers = options.endpoints.map((_, i) => `server-${i + 1}`);
+    this.servers = options.endpoints.map((_, i) => serverName(i + 1));
     this.voters = this.servers;
   }
 

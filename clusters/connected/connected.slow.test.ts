@@ -35,7 +35,7 @@ async function connected(
 }
 
 /** A client that sees the whole ensemble. */
-async function outside(served: ServedCluster, server: string = "server-1"): Promise<ClusterClient> {
+async function outside(served: ServedCluster, server: string = "s1"): Promise<ClusterClient> {
   const endpoint = served.endpoints().get(server)!;
   const result = await connectToServer({ server, ...endpoint, sessionTimeoutMs: 5000 });
   if (!result.connected) throw new Error(result.reason);
@@ -53,7 +53,7 @@ test("a client lives in its folder, and nothing is left when the run ends", asyn
   const cluster = await connected(served);
   const events: string[] = [];
   const result = await cluster.connect({
-    server: "server-2",
+    server: "s2",
     sessionTimeoutMs: 5000,
     onEvent: ({ path }) => events.push(path),
   });
@@ -96,7 +96,7 @@ test("a run removes what a killed run has left, but nothing of a run that has no
 test("a name and password are sent to the servers", async () => {
   const served = await ensemble();
   const cluster = await connected(served, { digest: "me:secret" });
-  const result = await cluster.connect({ server: "server-1", sessionTimeoutMs: 5000 });
+  const result = await cluster.connect({ server: "s1", sessionTimeoutMs: 5000 });
   if (!result.connected) throw new Error(result.reason);
   const acl = [{ permissions: 31, scheme: "auth", id: "" }];
   const create = { op: "create", path: "/a", data: "", mode: "persistent", acl } as const;
@@ -111,8 +111,8 @@ test("a name and password are sent to the servers", async () => {
 test("the liveness marker moves to another server when its own dies", async () => {
   const served = await ensemble();
   const cluster = await connected(served);
-  const watcher = await outside(served, "server-2");
-  const fault = await served.apply({ kind: "kill", servers: ["server-1"] });
+  const watcher = await outside(served, "s2");
+  const fault = await served.apply({ kind: "kill", servers: ["s1"] });
   // Longer than the session would last without a connection.
   await served.clock.sleep(11_000);
   const sign = { op: "exists", path: `${cluster.folder}/running` } as const;
@@ -160,7 +160,7 @@ test("servers behind TLS are reached with the right certificate, and not without
   const subject = ["-subj", "/CN=localhost", "-addext", "subjectAltName=DNS:localhost"];
   const files = ["-nodes", "-keyout", key, "-out", cert, "-days", "1"];
   execFileSync("openssl", ["req", "-x509", "-newkey", "rsa:2048", ...files, ...subject], { stdio: "ignore" });
-  const { port } = served.endpoints().get("server-1")!;
+  const { port } = served.endpoints().get("s1")!;
   const options = { key: readFileSync(key), cert: readFileSync(cert) };
   const gate = createServer(options, (secure) => {
     const plain = connect(port, "127.0.0.1").on("error", () => secure.destroy());
@@ -184,5 +184,5 @@ test("servers behind TLS are reached with the right certificate, and not without
 
 test("an ensemble that does not answer is named", async () => {
   const cluster = new ConnectedCluster({ endpoints: [{ host: "127.0.0.1", port: 1 }] });
-  await expect(cluster.start()).rejects.toThrow(/no server opened a session: server-1: .*ECONNREFUSED/);
+  await expect(cluster.start()).rejects.toThrow(/no server opened a session: s1: .*ECONNREFUSED/);
 });

@@ -1,4 +1,4 @@
-import type { ServerName } from "../../model/fault.ts";
+import type { ServerName } from "../../model/server-names.ts";
 import type { ZnodeAnswer, ZnodeRequest } from "../../model/index.ts";
 import type { Cluster } from "../cluster.ts";
 import { superuser } from "./configuration.ts";

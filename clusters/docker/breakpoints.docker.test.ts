@@ -58,7 +58,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("breakpoints"), () => 
       servers: 3,
       breakpoints: [starts],
     });
-    const servers = ["server-1"];
+    const servers = ["s1"];
     try {
       await cluster.prepare(["breakpoint", "upgrade"]);
       await cluster.start();
@@ -66,7 +66,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("breakpoints"), () => 
       await cluster.apply({ kind: "breakpoint", servers, ...starts });
       await cluster.apply({ kind: "upgrade", servers });
       await death.undo();
-      await expect.poll(() => cluster.hasReached("server-1", starts), { timeout: 60_000 }).toBe(true);
+      await expect.poll(() => cluster.hasReached("s1", starts), { timeout: 60_000 }).toBe(true);
       expect(cluster.version).toContain("3.9.6");
     } finally {
       await cluster.stop();

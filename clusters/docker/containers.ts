@@ -1,5 +1,5 @@
 import type { ContainerCreateOptions, HostConfig } from "dockerode";
-import type { ServerName } from "../../model/fault.ts";
+import type { ServerName } from "../../model/server-names.ts";
 import { jvmFlagsWith } from "./configuration.ts";
 
 /** The parts of a member. */

@@ -1,6 +1,6 @@
 import type { Container, HostConfig } from "dockerode";
 import { OperationError } from "../../model/index.ts";
-import type { ServerName } from "../../model/fault.ts";
+import type { ServerName } from "../../model/server-names.ts";
 import { archiveOf } from "./archive.ts";
 import { toolText } from "./data-files.ts";
 import { type Engine, engineFailure } from "./engine.ts";

@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Fault, FaultKind, Link, ServerName } from "../../model/fault.ts";
+import type { Fault, FaultKind, Link } from "../../model/fault.ts";
+import type { ServerName } from "../../model/server-names.ts";
 import {
   type Breakpoint,
   InputError,
@@ -8,6 +9,7 @@ import {
   OperationError,
   type SeenDefect,
   describeSubstitution,
+  serverName,
 } from "../../model/index.ts";
 import type {
   AppliedFault,
@@ -127,7 +129,7 @@ export class DockerCluster implements Cluster {
       .replaceAll(/[-:]|\..*/g, "")
       .toLowerCase()}-${randomBytes(3).toString("hex")}`;
     const { servers, observers = 0 } = options;
-    this.servers = Array.from({ length: servers + observers }, (_, i) => `server-${i + 1}`);
+    this.servers = Array.from({ length: servers + observers }, (_, i) => serverName(i + 1));
     this.voters = this.servers.slice(0, servers);
     this.#scratch = makeScratch("run");
     this.#journal = new UndoJournal(this.#scratch);
@@ -164,7 +166,7 @@ export class DockerCluster implements Cluster {
   }
 
   get spares(): readonly ServerName[] {
-    return this.#prepared.has("spare") ? [`server-${this.servers.length + 1}`] : [];
+    return this.#prepared.has("spare") ? [serverName(this.servers.length + 1)] : [];
   }
 
   get seenDefects(): readonly SeenDefect[] {

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Container } from "dockerode";
 import { OperationError } from "../../model/index.ts";
-import type { ServerName } from "../../model/fault.ts";
+import type { ServerName } from "../../model/server-names.ts";
 import { all } from "./all.ts";
 import { archiveOf, extractFiles, filesOf } from "./archive.ts";
 import { logOf } from "./container-log.ts";

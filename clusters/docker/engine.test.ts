@@ -35,7 +35,7 @@ test("without an Engine, tests are skipped with the reason, or fail if one is re
 
 test("the Engine's errors say what was tried and what helps", () => {
   const answer = (text: string): OperationError =>
-    engineFailure("make server-1", new Error(`(HTTP code 500) server error - ${text} `));
+    engineFailure("make s1", new Error(`(HTTP code 500) server error - ${text} `));
   const busy =
     "driver failed programming external connectivity on endpoint x (1a): Bind for 127.0.0.1:2181 failed: port is already allocated";
   expect(answer(busy)).toMatchObject({
@@ -50,6 +50,6 @@ test("the Engine's errors say what was tried and what helps", () => {
   });
   expect(answer("write /x: no space left on device").hint).toContain("disk");
   expect(answer("something\nodd")).toMatchObject({
-    message: "Docker could not make server-1: something odd",
+    message: "Docker could not make s1: something odd",
   });
 });

@@ -1,6 +1,7 @@
 import { OperationError } from "../../model/index.ts";
 import type { AppliedFault } from "../cluster.ts";
-import { type Fault, serversOf, type ServerName } from "../../model/fault.ts";
+import { type Fault, serversOf } from "../../model/fault.ts";
+import type { ServerName } from "../../model/server-names.ts";
 import { all } from "./all.ts";
 import { entries, type DockerEnsemble, mechanismsInOrder } from "./faults/index.ts";
 import { lifecycle } from "./faults/lifecycle.ts";

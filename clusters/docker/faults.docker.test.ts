@@ -5,7 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import type { Link, ServerName } from "../../model/fault.ts";
+import type { Link } from "../../model/fault.ts";
+import type { ServerName } from "../../model/server-names.ts";
 import { createDockerCluster, type DockerCluster } from "./docker-cluster.ts";
 import { dockerForTests } from "../testing/docker.ts";
 import {
@@ -54,39 +55,39 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
   ];
 
   test("delay: packets of one direction arrive later", { timeout: timeoutMs }, async () => {
-    expect(await dial(cluster, "server-1", "server-2")).toBeLessThan(100);
+    expect(await dial(cluster, "s1", "s2")).toBeLessThan(100);
     const fault = await cluster.apply({
       kind: "delay",
-      links: [["server-1", "server-2"]],
+      links: [["s1", "s2"]],
       delayMs: [300, 400],
     });
-    expect(await dial(cluster, "server-1", "server-2")).toBeGreaterThanOrEqual(290);
+    expect(await dial(cluster, "s1", "s2")).toBeGreaterThanOrEqual(290);
     // The connection in the other direction is late because of its answer.
-    expect(await dial(cluster, "server-2", "server-1")).toBeGreaterThanOrEqual(290);
-    expect(await dial(cluster, "server-1", "server-3")).toBeLessThan(100);
+    expect(await dial(cluster, "s2", "s1")).toBeGreaterThanOrEqual(290);
+    expect(await dial(cluster, "s1", "s3")).toBeLessThan(100);
     await fault.undo();
-    expect(await dial(cluster, "server-1", "server-2")).toBeLessThan(100);
+    expect(await dial(cluster, "s1", "s2")).toBeLessThan(100);
     // Held packets are still sent.
-    const left = () => inside(cluster, "server-1", "side", "ip link | grep -c slow; pgrep -r S,R,D -c perl");
+    const left = () => inside(cluster, "s1", "side", "ip link | grep -c slow; pgrep -r S,R,D -c perl");
     await until(async () => (await left()) === "0\n0", "end of the process that holds packets");
   });
 
   test("loss: about that share of the packets is lost", { timeout: timeoutMs }, async () => {
     const received = async (): Promise<number> => {
-      const address = await inside(cluster, "server-2", "side", "hostname -i");
+      const address = await inside(cluster, "s2", "side", "hostname -i");
       const listen = `use Socket; socket(S, AF_INET, SOCK_DGRAM, 0); bind(S, pack_sockaddr_in(9, INADDR_ANY));
         my $n = 0; my $r = ""; vec($r, fileno(S), 1) = 1; print STDERR "listens\\n";
         # The sender may start late; its packets follow each other closely.
         while (select(my $x = $r, undef, undef, $n ? 0.6 : 15) > 0) { recv(S, my $b, 100, 0); $n++ } print $n`;
       const send = `use Socket; socket(S, AF_INET, SOCK_DGRAM, 0);
         for (1..400) { send(S, "x", 0, pack_sockaddr_in(9, inet_aton("${address}"))); select(undef, undef, undef, 0.0005) }`;
-      const counted = inside(cluster, "server-2", "side", `perl -e '${listen}' 2>/dev/null`);
+      const counted = inside(cluster, "s2", "side", `perl -e '${listen}' 2>/dev/null`);
       await cluster.clock.sleep(200);
-      await inside(cluster, "server-1", "side", `perl -e '${send}'`);
+      await inside(cluster, "s1", "side", `perl -e '${send}'`);
       return Number(await counted);
     };
     expect(await received()).toBe(400);
-    const fault = await cluster.apply({ kind: "loss", links: [["server-1", "server-2"]], share: 0.5 });
+    const fault = await cluster.apply({ kind: "loss", links: [["s1", "s2"]], share: 0.5 });
     const half = await received();
     expect(half).toBeGreaterThan(120);
     expect(half).toBeLessThan(280);
@@ -116,7 +117,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
 
   test("starve: the server's container gets that share of a processor", { timeout: timeoutMs }, async () => {
     // Other load also slows a program down, so the test asks the kernel how often it has enforced the quota.
-    const run = (command: string): Promise<string> => inside(cluster, "server-1", "server", command);
+    const run = (command: string): Promise<string> => inside(cluster, "s1", "server", command);
     const throttledPeriods = async (): Promise<number> => {
       const statistics = await run("cat /sys/fs/cgroup/cpu.stat /sys/fs/cgroup/cpu/cpu.stat");
       return Number(/^nr_throttled (\d+)$/m.exec(statistics)![1]);
@@ -129,7 +130,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
       );
       return { share: Number(share), throttled: (await throttledPeriods()) - before };
     };
-    const fault = await cluster.apply({ kind: "starve", servers: ["server-1"], share: 0.05 });
+    const fault = await cluster.apply({ kind: "starve", servers: ["s1"], share: 0.05 });
     const starved = await spin();
     expect(starved.throttled).toBeGreaterThan(0);
     expect(starved.share).toBeGreaterThan(0);
@@ -162,7 +163,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
     await until(async () => (await write(cluster, "/slow", "slow")) >= 200, "slow write");
     await fault.undo();
     expect(await write(cluster, "/slow", "after")).toBeLessThan(150);
-    expect(await inside(cluster, "server-1", "server", "pgrep -c strace")).toBe("0");
+    expect(await inside(cluster, "s1", "server", "pgrep -c strace")).toBe("0");
   });
 
   /**
@@ -264,7 +265,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
       const leader = await leaderOf(cluster);
       const removed = await cluster.apply({ kind: "reconfig", leaving: [leader], joining: [] });
       expect(await membersOf(cluster)).toBe(
-        ["1", "2", "3"].filter((number) => `server-${number}` !== leader).join(" "),
+        ["1", "2", "3"].filter((number) => `s${number}` !== leader).join(" "),
       );
       await removed.undo();
       expect(await membersOf(cluster)).toBe("1 2 3");
@@ -289,8 +290,8 @@ describe.skipIf(docker.reason !== undefined)(docker.title("a power cut"), () => 
         await fault.undo();
         await cluster.awaitQuorum(20_000);
       }
-      expect(await read(cluster, "/kill", "server-1")).toBe("acknowledged");
-      expect(await read(cluster, "/power-cut", "server-1")).toBe(null);
+      expect(await read(cluster, "/kill", "s1")).toBe("acknowledged");
+      expect(await read(cluster, "/power-cut", "s1")).toBe(null);
     } finally {
       await cluster.stop();
     }
@@ -313,8 +314,8 @@ describe.skipIf(docker.reason !== undefined)(docker.title("a power cut"), () => 
         await fault.undo();
         await cluster.awaitQuorum(20_000);
         await write(cluster, "/after", "acknowledged");
-        expect(await read(cluster, "/before", "server-1")).toBe("acknowledged");
-        expect(await read(cluster, "/after", "server-1")).toBe("acknowledged");
+        expect(await read(cluster, "/before", "s1")).toBe("acknowledged");
+        expect(await read(cluster, "/after", "s1")).toBe("acknowledged");
       } finally {
         holder?.kill("SIGKILL");
         await cluster.stop();

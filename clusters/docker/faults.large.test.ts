@@ -86,23 +86,23 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
   });
 
   test("reconfig: a server that starts while it is removed gives up, but comes back", async () => {
-    const removed = await cluster.apply({ kind: "reconfig", leaving: ["server-1"], joining: [] });
-    await (await cluster.apply({ kind: "kill", servers: ["server-1"] })).undo();
-    await until(async () => /My id 1 not in the peer list/.test(await logOf(cluster, "server-1")), "refusal");
+    const removed = await cluster.apply({ kind: "reconfig", leaving: ["s1"], joining: [] });
+    await (await cluster.apply({ kind: "kill", servers: ["s1"] })).undo();
+    await until(async () => /My id 1 not in the peer list/.test(await logOf(cluster, "s1")), "refusal");
     await removed.undo();
     expect(await membersOf(cluster)).toBe("1 2 3");
   });
 
   test("reconfig: a server that is added back while frozen, and dies before it learns that, serves again", async () => {
-    const removed = await cluster.apply({ kind: "reconfig", leaving: ["server-1"], joining: [] });
-    const frozen = await cluster.apply({ kind: "pause", servers: ["server-1"] });
+    const removed = await cluster.apply({ kind: "reconfig", leaving: ["s1"], joining: [] });
+    const frozen = await cluster.apply({ kind: "pause", servers: ["s1"] });
     await removed.undo();
     expect(await membersOf(cluster)).toBe("1 2 3");
-    const killed = await cluster.apply({ kind: "kill", servers: ["server-1"] });
+    const killed = await cluster.apply({ kind: "kill", servers: ["s1"] });
     await frozen.undo();
     await killed.undo();
     await cluster.awaitQuorum(30_000);
-    expect((await cluster.roles()).get("server-1")).not.toBe("none");
+    expect((await cluster.roles()).get("s1")).not.toBe("none");
   });
 
   test("disk error, writes: finds the hole that 3.9.5 leaves in its log, and repairs the server", async () => {
@@ -121,14 +121,14 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
     const fresh = await createDockerCluster({ release: "3.9.5", servers: 3 });
     try {
       await fresh.start();
-      const torn = { kind: "damage", servers: ["server-1"], damage: "torn" } as const;
+      const torn = { kind: "damage", servers: ["s1"], damage: "torn" } as const;
       await expect(fresh.apply(torn)).rejects.toMatchObject({
         code: "fault",
         message: /has logged nothing yet/,
       });
       await fresh.awaitQuorum(20_000);
-      expect((await fresh.roles()).get("server-1")).not.toBe("none");
-      const unprepared = { kind: "disk-full", servers: ["server-1"] } as const;
+      expect((await fresh.roles()).get("s1")).not.toBe("none");
+      const unprepared = { kind: "disk-full", servers: ["s1"] } as const;
       await expect(fresh.apply(unprepared)).rejects.toMatchObject({ message: /was not prepared/ });
     } finally {
       await fresh.stop();
@@ -157,7 +157,7 @@ test.skipIf(docker.reason !== undefined)(
       expect(runningMin).toBe(2);
       await cluster.awaitQuorum(20_000);
       expect(cluster.version).toBe("zookeeper 3.8.6, upgraded to 3.9.5");
-      expect(await read(cluster, "/kept", "server-1")).toBe("by the old release");
+      expect(await read(cluster, "/kept", "s1")).toBe("by the old release");
       await expect(cluster.apply({ kind: "upgrade", servers: cluster.servers })).rejects.toMatchObject({
         code: "fault",
         message: "no upgrade now: the servers are upgraded already",

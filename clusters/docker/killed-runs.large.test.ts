@@ -10,24 +10,24 @@ import { containersOf, tracesOf } from "../testing/docker-driver.ts";
 
 const docker = await dockerForTests();
 
-/** One fault of each kind that is possible here. It hits server-1 and server-2, even if neither leads. */
+/** One fault of each kind that is possible here. It hits s1 and s2, even if neither leads. */
 const faults: readonly Fault[] = [
-  { kind: "partition", cuts: [["server-1", "server-2"]] },
-  { kind: "loss", links: [["server-1", "server-2"]], share: 0.5 },
-  { kind: "delay", links: [["server-1", "server-2"]], delayMs: [100, 200] },
-  { kind: "reset", links: [["server-1", "server-2"]] },
-  { kind: "kill", servers: ["server-1", "server-2"] },
-  { kind: "pause", servers: ["server-1", "server-2"] },
-  { kind: "power-cut", servers: ["server-1", "server-2"] },
-  { kind: "starve", servers: ["server-1", "server-2"], share: 0.1 },
-  { kind: "disk-full", servers: ["server-1", "server-2"] },
-  { kind: "disk-error", servers: ["server-1", "server-2"], operation: "write" },
-  { kind: "slow-disk", servers: ["server-1", "server-2"], delayMs: 300 },
-  { kind: "damage", servers: ["server-1"], damage: "flipped" },
-  { kind: "clock", servers: ["server-1"], offsetMs: -3_600_000 },
-  { kind: "rolling-restart", servers: ["server-1", "server-2"] },
-  { kind: "upgrade", servers: ["server-1", "server-2"] },
-  { kind: "reconfig", leaving: ["server-1"], joining: ["server-4"] },
+  { kind: "partition", cuts: [["s1", "s2"]] },
+  { kind: "loss", links: [["s1", "s2"]], share: 0.5 },
+  { kind: "delay", links: [["s1", "s2"]], delayMs: [100, 200] },
+  { kind: "reset", links: [["s1", "s2"]] },
+  { kind: "kill", servers: ["s1", "s2"] },
+  { kind: "pause", servers: ["s1", "s2"] },
+  { kind: "power-cut", servers: ["s1", "s2"] },
+  { kind: "starve", servers: ["s1", "s2"], share: 0.1 },
+  { kind: "disk-full", servers: ["s1", "s2"] },
+  { kind: "disk-error", servers: ["s1", "s2"], operation: "write" },
+  { kind: "slow-disk", servers: ["s1", "s2"], delayMs: 300 },
+  { kind: "damage", servers: ["s1"], damage: "flipped" },
+  { kind: "clock", servers: ["s1"], offsetMs: -3_600_000 },
+  { kind: "rolling-restart", servers: ["s1", "s2"] },
+  { kind: "upgrade", servers: ["s1", "s2"] },
+  { kind: "reconfig", leaving: ["s1"], joining: ["s4"] },
 ];
 const needed: readonly FaultKind[] = ["delay", "power-cut", "disk-full", "clock", "reconfig"];
 

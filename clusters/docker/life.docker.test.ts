@@ -30,8 +30,8 @@ describe.skipIf(docker.reason !== undefined)(docker.title("what a run leaves"), 
     const cluster = await createDockerCluster({ release: "3.9.5", servers: 3 });
     await cluster.start();
     expect(await kept(engine, cluster.run)).toEqual([6, 1, 9]);
-    await cluster.apply({ kind: "pause", servers: ["server-1"] });
-    await cluster.apply({ kind: "kill", servers: ["server-2"] });
+    await cluster.apply({ kind: "pause", servers: ["s1"] });
+    await cluster.apply({ kind: "kill", servers: ["s2"] });
     await sweep(engine);
     expect(await kept(engine, cluster.run)).toEqual([6, 1, 9]);
     await cluster.stop();
@@ -47,17 +47,17 @@ describe.skipIf(docker.reason !== undefined)(docker.title("what a run leaves"), 
       const { child, run } = await startOtherRun({
         prepared: ["delay", "disk-full", "clock", "reconfig"],
         faults: [
-          { kind: "reconfig", leaving: [], joining: ["server-4"] },
-          { kind: "slow-disk", servers: ["server-1"], delayMs: 200 },
-          { kind: "delay", links: [["server-1", "server-2"]], delayMs: [200, 300] },
-          { kind: "loss", links: [["server-1", "server-2"]], share: 0.2 },
-          { kind: "starve", servers: ["server-2"], share: 0.1 },
-          { kind: "clock", servers: ["server-1"], offsetMs: 3_600_000 },
-          { kind: "disk-full", servers: ["server-2"] },
-          { kind: "reset", links: [["server-2", "server-3"]] },
-          { kind: "partition", cuts: [["server-1", "server-2"]] },
-          { kind: "pause", servers: ["server-1"] },
-          { kind: "kill", servers: ["server-3"] },
+          { kind: "reconfig", leaving: [], joining: ["s4"] },
+          { kind: "slow-disk", servers: ["s1"], delayMs: 200 },
+          { kind: "delay", links: [["s1", "s2"]], delayMs: [200, 300] },
+          { kind: "loss", links: [["s1", "s2"]], share: 0.2 },
+          { kind: "starve", servers: ["s2"], share: 0.1 },
+          { kind: "clock", servers: ["s1"], offsetMs: 3_600_000 },
+          { kind: "disk-full", servers: ["s2"] },
+          { kind: "reset", links: [["s2", "s3"]] },
+          { kind: "partition", cuts: [["s1", "s2"]] },
+          { kind: "pause", servers: ["s1"] },
+          { kind: "kill", servers: ["s3"] },
         ],
       });
       const containers = await containersOf(run);
@@ -88,15 +88,15 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults that overlap")
   }, timeoutMs);
   afterAll(() => cluster?.stop(), timeoutMs);
 
-  const role = async (): Promise<string | undefined> => (await cluster.roles()).get("server-1");
+  const role = async (): Promise<string | undefined> => (await cluster.roles()).get("s1");
 
   test(
     "a server that was killed twice returns when both faults are undone, and is paused if another fault paused it",
     { timeout: timeoutMs },
     async () => {
-      const first = await cluster.apply({ kind: "kill", servers: ["server-1"] });
-      const second = await cluster.apply({ kind: "kill", servers: ["server-1", "server-2"] });
-      const pause = await cluster.apply({ kind: "pause", servers: ["server-1"] });
+      const first = await cluster.apply({ kind: "kill", servers: ["s1"] });
+      const second = await cluster.apply({ kind: "kill", servers: ["s1", "s2"] });
+      const pause = await cluster.apply({ kind: "pause", servers: ["s1"] });
       await first.undo();
       await cluster.clock.sleep(200);
       expect(await role()).toBe("none");
@@ -113,10 +113,10 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults that overlap")
     "a partition holds through a kill and restart of the server that it cuts off",
     { timeout: timeoutMs },
     async () => {
-      const others = cluster.servers.filter((server) => server !== "server-1");
-      const cuts = others.flatMap((other) => [[other, "server-1"] as const, ["server-1", other] as const]);
+      const others = cluster.servers.filter((server) => server !== "s1");
+      const cuts = others.flatMap((other) => [[other, "s1"] as const, ["s1", other] as const]);
       const partition = await cluster.apply({ kind: "partition", cuts });
-      const killed = await cluster.apply({ kind: "kill", servers: ["server-1"] });
+      const killed = await cluster.apply({ kind: "kill", servers: ["s1"] });
       await killed.undo();
       await cluster.awaitQuorum(20_000);
       // Long enough for it to join if it were not cut off.
@@ -132,11 +132,11 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults that overlap")
     "names what hinders a server without a fault, and does not blame the server",
     { timeout: timeoutMs },
     async () => {
-      const server = (await connectEngine()).getContainer(`zabcheck-${cluster.run}-server-2`);
-      const filter = (rule: string) => () => inside(cluster, "server-2", "side", `iptables ${rule}`);
+      const server = (await connectEngine()).getContainer(`zabcheck-${cluster.run}-s2`);
+      const filter = (rule: string) => () => inside(cluster, "s2", "side", `iptables ${rule}`);
       const hindrances = [
-        [() => server.pause(), () => server.unpause(), "server-2 is still frozen"],
-        [filter("-A INPUT -j DROP"), filter("-F"), "server-2 still has a packet filter"],
+        [() => server.pause(), () => server.unpause(), "s2 is still frozen"],
+        [filter("-A INPUT -j DROP"), filter("-F"), "s2 still has a packet filter"],
       ] as const;
       for (const [hinder, release, message] of hindrances) {
         await hinder();
@@ -153,13 +153,13 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults that overlap")
     async () => {
       const engine = await connectEngine();
       const filters = {
-        label: [`${runLabel}=${cluster.run}`, "zabcheck.role=server", "zabcheck.server=server-3"],
+        label: [`${runLabel}=${cluster.run}`, "zabcheck.role=server", "zabcheck.server=s3"],
       };
       const [server] = await engine.listContainers({ filters });
       await engine.getContainer(server!.Id).kill();
       await expect(cluster.awaitQuorum(10_000)).rejects.toMatchObject({
         code: "hindered",
-        message: "server-3 was killed by somebody else (SIGKILL)",
+        message: "s3 was killed by somebody else (SIGKILL)",
       });
     },
   );

@@ -19,7 +19,7 @@ export interface DockerClusterOptions {
   readonly servers: number;
   /** The number of observers, 0 to 9; 0 by default. They are named after the voters. */
   readonly observers?: number | undefined;
-  /** The myid of server-1; 1 by default. The others count on from it. */
+  /** The myid of s1; 1 by default. The others count on from it. */
   readonly firstId?: number | undefined;
   /** The release that the `upgrade` fault upgrades to. */
   readonly upgradeTo?: string | undefined;

@@ -1,16 +1,17 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { positionOf } from "../../model/server-names.ts";
 import type { Fault, Link } from "../../model/fault.ts";
 import { filterOf, openFilter, tableOf } from "./packet-filter.ts";
 
-const addressOf = (server: string): string => `10.0.0.${Number(server.slice("server-".length)) + 1}`;
-const link: Link = ["server-1", "server-2"];
+const addressOf = (server: string): string => `10.0.0.${positionOf(server) + 1}`;
+const link: Link = ["s1", "s2"];
 
 test("a cut drops the sender's packets only at the receiver", () => {
   const cut: Fault = { kind: "partition", cuts: [link] };
-  expect(filterOf("server-2", [cut], addressOf)).toEqual({ ...openFilter, dropFrom: ["10.0.0.2"] });
-  expect(filterOf("server-1", [cut], addressOf)).toEqual(openFilter);
-  expect(filterOf("server-3", [cut], addressOf)).toEqual(openFilter);
+  expect(filterOf("s2", [cut], addressOf)).toEqual({ ...openFilter, dropFrom: ["10.0.0.2"] });
+  expect(filterOf("s1", [cut], addressOf)).toEqual(openFilter);
+  expect(filterOf("s3", [cut], addressOf)).toEqual(openFilter);
 });
 
 test("resets and losses act where packets arrive, delays where they are sent", () => {
@@ -18,12 +19,12 @@ test("resets and losses act where packets arrive, delays where they are sent", (
   const loss: Fault = { kind: "loss", links: [link], share: 0.25 };
   const delay: Fault = { kind: "delay", links: [link], delayMs: [1, 2] };
   const loseFrom = [{ address: "10.0.0.2", share: 0.25 }];
-  expect(filterOf("server-2", [reset, loss, delay], addressOf)).toEqual({
+  expect(filterOf("s2", [reset, loss, delay], addressOf)).toEqual({
     ...openFilter,
     resetFrom: ["10.0.0.2"],
     loseFrom,
   });
-  expect(filterOf("server-1", [reset, loss, delay], addressOf)).toEqual({
+  expect(filterOf("s1", [reset, loss, delay], addressOf)).toEqual({
     ...openFilter,
     slowTo: ["10.0.0.3"],
   });
@@ -31,9 +32,7 @@ test("resets and losses act where packets arrive, delays where they are sent", (
 
 test("two losses on one link are independent", () => {
   const half: Fault = { kind: "loss", links: [link], share: 0.5 };
-  expect(filterOf("server-2", [half, half], addressOf).loseFrom).toEqual([
-    { address: "10.0.0.2", share: 0.75 },
-  ]);
+  expect(filterOf("s2", [half, half], addressOf).loseFrom).toEqual([{ address: "10.0.0.2", share: 0.75 }]);
 });
 
 test("the table replaces the whole filter", () => {
@@ -65,7 +64,7 @@ test("the table of marks exists if links can be slow, even if none is", () => {
 });
 
 test("any list of cuts drops exactly its packets", () => {
-  const servers = ["server-1", "server-2", "server-3", "server-4", "server-5"];
+  const servers = ["s1", "s2", "s3", "s4", "s5"];
   const pair = fc.tuple(fc.constantFrom(...servers), fc.constantFrom(...servers));
   fc.assert(
     fc.property(fc.array(pair, { maxLength: 40 }), fc.integer({ min: 1, max: 4 }), (cuts, faults) => {

@@ -1,5 +1,6 @@
 import { OperationError } from "../../model/index.ts";
-import type { Fault, ServerName } from "../../model/fault.ts";
+import type { Fault } from "../../model/fault.ts";
+import type { ServerName } from "../../model/server-names.ts";
 import type { Shell } from "./shell.ts";
 
 /** The packet filter of one server, by address: what happens to packets that it receives and that it sends. */

@@ -1,4 +1,4 @@
-import type { ServerName } from "../../model/fault.ts";
+import type { ServerName } from "../../model/server-names.ts";
 import { bundleRelay, relayPath } from "../interposer/bundle-relay.ts";
 import { all } from "./all.ts";
 import { archiveOf } from "./archive.ts";

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { ServerName } from "../../model/fault.ts";
+import type { ServerName } from "../../model/server-names.ts";
 import { OperationError, startupDefect } from "../../model/index.ts";
 import { askServer, parseServerStatus, type ServerStatus } from "../protocol/index.ts";
 import type { DockerServer } from "./docker-server.ts";

@@ -5,7 +5,8 @@ import { Readable } from "node:stream";
 import { describe, expect, test } from "vitest";
 import { OperationError } from "../../model/index.ts";
 import type { ClusterClient, Cluster } from "../cluster.ts";
-import { type FaultKind, faultKinds, type ServerName } from "../../model/fault.ts";
+import { type FaultKind, faultKinds } from "../../model/fault.ts";
+import type { ServerName } from "../../model/server-names.ts";
 import { archiveOf } from "./archive.ts";
 import { createDockerCluster } from "./docker-cluster.ts";
 import { connectEngine, type Engine } from "./engine.ts";
@@ -27,7 +28,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("older releases"), () 
       try {
         await cluster.start();
         expect(cluster.version).toBe(`zookeeper ${release}`);
-        const client = await connect(cluster, "server-1");
+        const client = await connect(cluster, "s1");
         await write(client, "before");
         client.disconnect();
         const leader = await leaderOf(cluster);
@@ -57,10 +58,10 @@ describe.skipIf(docker.reason !== undefined)(docker.title("older releases"), () 
       expect([...(await cluster.roles()).values()].toSorted()).toEqual([
         ...["follower", "follower", "leader", "observer"],
       ]);
-      const client = await connect(cluster, "server-4");
+      const client = await connect(cluster, "s4");
       await write(client, "through an observer");
       // It does not count for a quorum: two of the three voters form one.
-      await cluster.apply({ kind: "kill", servers: [await followerOf(cluster), "server-4"] });
+      await cluster.apply({ kind: "kill", servers: [await followerOf(cluster), "s4"] });
       await write(await connect(cluster, await leaderOf(cluster)), "through the leader", "/other");
       await cluster.heal();
       await cluster.awaitQuorum(30_000);
@@ -133,11 +134,11 @@ describe.skipIf(docker.reason !== undefined)(docker.title("older releases"), () 
     try {
       await cluster.start();
       expect([...(await cluster.roles()).values()]).toEqual(["standalone"]);
-      await write(await connect(cluster, "server-1"), "x");
-      await cluster.apply({ kind: "kill", servers: ["server-1"] });
+      await write(await connect(cluster, "s1"), "x");
+      await cluster.apply({ kind: "kill", servers: ["s1"] });
       await cluster.collect(folder);
-      expect(readdirSync(join(folder, "server-1")).toSorted()).toEqual(["data", "datalog", "server.log"]);
-      expect(readdirSync(join(folder, "server-1/datalog/version-2"))).toContain("log.1");
+      expect(readdirSync(join(folder, "s1")).toSorted()).toEqual(["data", "datalog", "server.log"]);
+      expect(readdirSync(join(folder, "s1/datalog/version-2"))).toContain("log.1");
     } finally {
       await cluster.stop();
       rmSync(folder, { recursive: true });

@@ -12,7 +12,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-const fault: Fault = { kind: "pause", servers: ["server-1"] };
+const fault: Fault = { kind: "pause", servers: ["s1"] };
 const unpause = (container: string): UndoStep => ({ step: "unpause", container });
 
 test("returns the steps that were not undone, the latest first", () => {

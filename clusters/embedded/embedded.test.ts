@@ -70,10 +70,10 @@ describe("the embedded ensemble", () => {
     const cluster = await started({ seed: 1 });
     const closedAt = new Promise<number>((resolve) => {
       const onClose = (): void => resolve(cluster.clock.now());
-      void cluster.connect({ server: "server-1", sessionTimeoutMs: 400, onClose });
+      void cluster.connect({ server: "s1", sessionTimeoutMs: 400, onClose });
     });
     await cluster.clock.sleep(1_000);
-    await cluster.apply({ kind: "pause", servers: ["server-1"] });
+    await cluster.apply({ kind: "pause", servers: ["s1"] });
     await cluster.clock.sleep(2_000);
     expect(await closedAt).toSatisfy(Number.isSafeInteger);
   });
@@ -103,12 +103,12 @@ describe("the embedded ensemble", () => {
   it("serves as a standalone server", async () => {
     const cluster = await started({ seed: 1, servers: 1 });
     expect([...(await cluster.roles()).values()]).toEqual(["standalone"]);
-    const client = await connect(cluster, "server-1");
+    const client = await connect(cluster, "s1");
     await client.request({ op: "create", path: "/a", data: "kept", mode: "persistent" });
-    const kill = await cluster.apply({ kind: "kill", servers: ["server-1"] });
+    const kill = await cluster.apply({ kind: "kill", servers: ["s1"] });
     await kill.undo();
     await cluster.awaitQuorum(10_000);
-    const again = await connect(cluster, "server-1");
+    const again = await connect(cluster, "s1");
     const read = await again.request({ op: "getData", path: "/a" });
     expect(read).toMatchObject({ answer: { result: { data: "kept" } } });
   });
@@ -118,21 +118,21 @@ describe("the embedded ensemble", () => {
     expect([...(await cluster.roles()).values()].sort()).toEqual([
       ...["follower", "follower", "leader", "observer", "observer"],
     ]);
-    const client = await connect(cluster, "server-4");
+    const client = await connect(cluster, "s4");
     await client.request({ op: "create", path: "/a", data: "", mode: "persistent" });
-    await cluster.apply({ kind: "kill", servers: ["server-5"] });
+    await cluster.apply({ kind: "kill", servers: ["s5"] });
     for (let i = 0; i < 20; i++) {
       const written = await client.request({ op: "setData", path: "/a", data: `${i}`, version: -1 });
       expect(written).toMatchObject({ outcome: "answered", answer: { error: null } });
     }
     await cluster.heal();
     await cluster.awaitQuorum(20_000);
-    const other = await connect(cluster, "server-5");
+    const other = await connect(cluster, "s5");
     await other.request({ op: "sync", path: "/a" });
     expect(await other.request({ op: "getData", path: "/a" })).toMatchObject({
       answer: { result: { data: "19" } },
     });
-    await cluster.apply({ kind: "kill", servers: ["server-1", "server-2"] });
+    await cluster.apply({ kind: "kill", servers: ["s1", "s2"] });
     await cluster.clock.sleep(10_000);
     await expect(cluster.awaitQuorum(1000)).rejects.toThrow(/no quorum/);
   });
@@ -140,9 +140,9 @@ describe("the embedded ensemble", () => {
   it("has observers that miss no transaction while they are synchronized", async () => {
     const cluster = await started({ seed: 4, observers: 1 });
     const leader = await leaderOf(cluster);
-    const killed = await cluster.apply({ kind: "kill", servers: ["server-4"] });
+    const killed = await cluster.apply({ kind: "kill", servers: ["s4"] });
     // The leader knows the observer for some time before it is asked for the history.
-    await cluster.apply({ kind: "delay", links: [["server-4", leader]], delayMs: [300, 300] });
+    await cluster.apply({ kind: "delay", links: [["s4", leader]], delayMs: [300, 300] });
     const client = await connect(cluster, leader);
     await client.request(create("/a", ""));
     await killed.undo();
@@ -165,7 +165,7 @@ describe("the embedded ensemble", () => {
     const cuts = voters.flatMap((other) => [[old, other] as const, [other, old] as const]);
     await cluster.apply({ kind: "clock-rate", servers: [old], rate: 0.05 });
     await cluster.apply({ kind: "partition", cuts });
-    await (await cluster.apply({ kind: "kill", servers: ["server-4"] })).undo();
+    await (await cluster.apply({ kind: "kill", servers: ["s4"] })).undo();
     await cluster.clock.sleep(5_000);
     const { servers } = cluster.ensemble;
     const [deposed, observer] = [servers.find(({ name }) => name === old)!, servers[3]!];
@@ -179,7 +179,7 @@ describe("the embedded ensemble", () => {
 
   it("writes disks in ZooKeeper's format", async () => {
     const cluster = await started({ seed: 1 });
-    const client = await connect(cluster, "server-1");
+    const client = await connect(cluster, "s1");
     await client.request({ op: "create", path: "/a", data: "one", mode: "persistent" });
     await client.request({ op: "setData", path: "/a", data: "two", version: 7 });
     await client.close();
@@ -222,7 +222,7 @@ describe("whatever happens to its servers, in whichever order", () => {
     run: async (allowed, cluster) => void (await run(allowed, cluster)),
     toString: () => name,
   });
-  const servers = fc.constantFrom("server-1", "server-2", "server-3");
+  const servers = fc.constantFrom("s1", "s2", "s3");
   const write = (server: ServerName) =>
     command(`write at ${server}`, async (allowed, cluster) => {
       const connection = await cluster.connect({ server, sessionTimeoutMs: 4000, requestTimeoutMs: 1000 });
@@ -241,10 +241,7 @@ describe("whatever happens to its servers, in whichever order", () => {
     servers.map(write),
     servers.map(write),
     fc
-      .tuple(
-        fc.constantFrom("kill", "power-cut"),
-        fc.subarray(["server-1", "server-2", "server-3"], { minLength: 1 }),
-      )
+      .tuple(fc.constantFrom("kill", "power-cut"), fc.subarray(["s1", "s2", "s3"], { minLength: 1 }))
       .map(([kind, some]) =>
         command(`${kind} ${some.join()}`, async (_, cluster) =>
           (await cluster.apply({ kind, servers: some })).undo(),
@@ -261,7 +258,7 @@ describe("whatever happens to its servers, in whichever order", () => {
   const keepsWrites = (options: Partial<EmbeddedOptions>) =>
     fc.asyncProperty(commands, async (all) => {
       const cluster = await started({ seed: 1, ...options });
-      await (await connect(cluster, "server-1")).request(create("/a", "first"));
+      await (await connect(cluster, "s1")).request(create("/a", "first"));
       await fc.asyncModelRun(
         () => ({ model: { values: ["first"], written: 0 }, real: cluster }),
         [...all, healAndRead],
@@ -301,7 +298,7 @@ describe("seeded defects", () => {
   for (const variant of [undefined, "ack-before-log"] as const) {
     it(`${variant ?? "no defect"}: a crash of all loses an acknowledged write: ${variant !== undefined}`, async () => {
       const cluster = await started({ seed: 1, ...(variant === undefined ? {} : { variant }) });
-      const client = await connect(cluster, "server-1");
+      const client = await connect(cluster, "s1");
       await client.request(create("/a", "before"));
       await cluster.clock.sleep(3_000);
       const outcome = await client.request({ op: "setData", path: "/a", data: "after", version: -1 });
@@ -309,7 +306,7 @@ describe("seeded defects", () => {
       const kill = await cluster.apply({ kind: "kill", servers: cluster.servers });
       await kill.undo();
       await cluster.awaitQuorum(20_000);
-      expect(await read(cluster, "server-1", "/a")).toBe(variant === undefined ? "after" : "before");
+      expect(await read(cluster, "s1", "/a")).toBe(variant === undefined ? "after" : "before");
     });
   }
 

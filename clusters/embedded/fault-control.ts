@@ -1,7 +1,8 @@
 import { OperationError, type MessageType } from "../../model/index.ts";
 import type { AppliedFault } from "../cluster.ts";
 import { refuseDamage, refuseDamageOf } from "../disk-rules.ts";
-import { type Fault, type FaultKind, linksOf, serversOf, type ServerName } from "../../model/fault.ts";
+import { type Fault, type FaultKind, linksOf, serversOf } from "../../model/fault.ts";
+import type { ServerName } from "../../model/server-names.ts";
 import type { EmbeddedEnsemble } from "./ensemble.ts";
 import type { Weather } from "./network.ts";
 import type { ServerConditions, EmbeddedServer } from "./server.ts";

@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { OperationError } from "../../model/index.ts";
 import type { ClusterClient } from "../cluster.ts";
-import type { Fault, Link, ServerName } from "../../model/fault.ts";
+import type { Fault, Link } from "../../model/fault.ts";
+import type { ServerName } from "../../model/server-names.ts";
 import { EmbeddedCluster } from "./embedded-cluster.ts";
 import { fairWeather, Route } from "./network.ts";
 import type { EmbeddedOptions } from "./options.ts";
@@ -67,14 +68,14 @@ describe("faults of the embedded ensemble", () => {
     // second tells it to.
     const killed = await cluster.apply({ kind: "kill", servers: cluster.servers });
     const links: readonly Link[] = [
-      ["server-1", "server-3"],
-      ["server-3", "server-1"],
+      ["s1", "s3"],
+      ["s3", "s1"],
     ];
     const reset = await cluster.apply({ kind: "reset", links });
     await killed.undo();
     await cluster.clock.sleep(8_000);
     expect([...(await cluster.roles()).values()]).toEqual(["none", "follower", "leader"]);
-    expect(server(cluster, "server-3").notes.filter((note) => /loses server-1/.test(note))).toEqual([]);
+    expect(server(cluster, "s3").notes.filter((note) => /loses s1/.test(note))).toEqual([]);
     await reset.undo();
     await cluster.awaitQuorum(20_000);
   });
@@ -148,7 +149,7 @@ describe("faults of the embedded ensemble", () => {
       const fault = await cluster.apply({ kind, servers: cluster.servers });
       await fault.undo();
       await cluster.awaitQuorum(20_000);
-      expect(await read(cluster, "/a", "server-1")).toBe(kept ? "after" : "before");
+      expect(await read(cluster, "/a", "s1")).toBe(kept ? "after" : "before");
     });
   }
 
@@ -275,7 +276,7 @@ describe("faults of the embedded ensemble", () => {
   it("refuses faults that need another release or another configuration, with the reason", async () => {
     const cluster = await started();
     expect(await cluster.supports("upgrade")).toMatchObject({ supported: false });
-    const leave: Fault = { kind: "reconfig", leaving: ["server-1"], joining: [] };
+    const leave: Fault = { kind: "reconfig", leaving: ["s1"], joining: [] };
     await expect(cluster.apply(leave)).rejects.toThrow(/no reconfiguration/);
     await expect(cluster.prepare(["kill", "upgrade"])).rejects.toBeInstanceOf(OperationError);
   });

@@ -1,4 +1,4 @@
-import type { ServerName } from "../../model/fault.ts";
+import type { ServerName } from "../../model/server-names.ts";
 import type { Host } from "./event-queue.ts";
 import { wireTypesOf, type LinkMessage, type ZabMessage } from "./messages.ts";
 import { Pipe, type PipeOptions, type Route } from "./network.ts";

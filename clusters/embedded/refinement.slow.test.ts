@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { ServerName } from "../../model/fault.ts";
+import type { ServerName } from "../../model/server-names.ts";
 import { Random } from "../../model/random.ts";
 import { drawFaults, drive, type DrivenFault, drawFault } from "../testing/embedded-driver.ts";
 import { EmbeddedCluster } from "./embedded-cluster.ts";

@@ -1,5 +1,5 @@
 import type { ZnodeServer } from "../../model/index.ts";
-import type { ServerName } from "../../model/fault.ts";
+import type { ServerName } from "../../model/server-names.ts";
 import type { ClientConnection, PendingRequest } from "./client-connection.ts";
 import type { Synchronization } from "./learner-sync.ts";
 import type { ServerVariant, EnsembleSettings, Timing } from "./options.ts";

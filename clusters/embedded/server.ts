@@ -1,6 +1,7 @@
-import type { ZnodeServer } from "../../model/index.ts";
+import { type ZnodeServer, serverName } from "../../model/index.ts";
 import type { ServerRole } from "../cluster.ts";
-import type { LogDamage, ServerName } from "../../model/fault.ts";
+import type { LogDamage } from "../../model/fault.ts";
+import type { ServerName } from "../../model/server-names.ts";
 import { ClientConnection, type ToClient, type ToServer } from "./client-connection.ts";
 import { ClientService, type ServingProcess } from "./client-service.ts";
 import { type ElectingServer, FastLeaderElection } from "./election.ts";
@@ -96,7 +97,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
 
   constructor(ensemble: ServerContext, id: ServerId, random: Random) {
     this.id = id;
-    this.name = `server-${id + 1}`;
+    this.name = serverName(id + 1);
     this.host = { name: this.name, incarnation: 0, paused: false, held: [], eventNs: 0, freeNs: 0 };
     this.settings = ensemble.settings;
     this.voters = Array.from({ length: this.settings.voters }, (_, voter) => voter);

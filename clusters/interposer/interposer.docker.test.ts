@@ -19,23 +19,23 @@ test.skipIf(docker.reason !== undefined)(
     await cluster.prepare(["hold"]);
     try {
       await cluster.start();
-      const address = await inside(cluster, "server-1", "side", "hostname -i");
+      const address = await inside(cluster, "s1", "side", "hostname -i");
       const dial = (port: number): Promise<string> =>
         inside(
           cluster,
-          "server-2",
+          "s2",
           "side",
           `perl -e 'use Socket; socket(S, AF_INET, SOCK_STREAM, 0);
             print connect(S, pack_sockaddr_in(${port}, inet_aton("${address}"))) ? "accepted" : "$!";
             $SIG{PIPE} = "IGNORE"; syswrite(S, "test")'`,
         );
-      await cluster.apply({ kind: "kill", servers: ["server-1"] });
+      await cluster.apply({ kind: "kill", servers: ["s1"] });
       for (const port of [2888, 3888]) {
         expect(await dial(port)).toBe("Connection refused");
         // Server 2 also connects to the election port, so the listener waits for our own connection.
         const listening = inside(
           cluster,
-          "server-1",
+          "s1",
           "side",
           `perl -e 'use Socket; socket(S, AF_INET, SOCK_STREAM, 0); setsockopt(S, SOL_SOCKET, SO_REUSEADDR, 1);
             bind(S, pack_sockaddr_in(${port + 20_000}, INADDR_ANY)) or die; listen(S, 1);

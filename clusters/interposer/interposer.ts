@@ -1,5 +1,5 @@
 import { closeSync, openSync, writeSync } from "node:fs";
-import type { ServerName } from "../../model/fault.ts";
+import type { ServerName } from "../../model/server-names.ts";
 import { OperationError, parseMessageLine, type MessageEvent } from "../../model/index.ts";
 import { relayPath } from "./bundle-relay.ts";
 import type { RelayOptions } from "./relay.ts";

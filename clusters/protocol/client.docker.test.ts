@@ -27,7 +27,7 @@ describe.skipIf(docker.reason !== undefined).each(releases)(
     const log: string[] = [];
 
     async function connect(options: Partial<ConnectOptions> = {}): Promise<ConnectResult> {
-      return cluster.connect({ server: "server-1", sessionTimeoutMs: 4_000, ...options });
+      return cluster.connect({ server: "s1", sessionTimeoutMs: 4_000, ...options });
     }
     async function connected(options: Partial<ConnectOptions> = {}): Promise<ClusterClient> {
       const result = await connect(options);

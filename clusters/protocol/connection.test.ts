@@ -24,7 +24,7 @@ async function fake(options: FakeServerOptions): Promise<FakeServer> {
 
 function connect(port: number, options: Partial<ConnectionOptions> = {}): Promise<ConnectResult> {
   return connectToServer({
-    server: "server-1",
+    server: "s1",
     host: "127.0.0.1",
     port,
     sessionTimeoutMs: 10_000,
@@ -266,7 +266,7 @@ test("keeps an event behind a reply that came in the chunk before it", async () 
   const socket = new Duplex({ read() {}, write: (_chunk, _encoding, done) => done() });
   const seen: string[] = [];
   const client = new ServerConnection(
-    { server: "server-1", host: "", port: 0, sessionTimeoutMs: 10_000, onEvent: () => seen.push("event") },
+    { server: "s1", host: "", port: 0, sessionTimeoutMs: 10_000, onEvent: () => seen.push("event") },
     socket as Socket,
     new FrameReader(1024),
     { protocolVersion: 0, session: "0x1", password: "", timeoutMs: 10_000, readOnly: false },

@@ -44,7 +44,7 @@ async function send(socket: Socket, pieces: readonly Buffer[], hangUp: boolean):
 
 function connect(): Promise<ConnectResult> {
   return connectToServer({
-    server: "server-1",
+    server: "s1",
     host: "127.0.0.1",
     port: (server.address() as AddressInfo).port,
     sessionTimeoutMs: 10_000,
@@ -160,7 +160,7 @@ describe("a connection to a hostile server", () => {
     const outcome = await outcomeOf([bytes]);
     expect(outcome).toMatchObject({ outcome: "unknown", xid: 1 });
     expect(outcome.outcome === "unknown" && outcome.reason).toMatch(message);
-    expect(outcome.outcome === "unknown" && outcome.reason).toMatch(/^server-1 broke the protocol: /);
+    expect(outcome.outcome === "unknown" && outcome.reason).toMatch(/^s1 broke the protocol: /);
   });
 
   test("gives unanswered requests an outcome when the server closes the connection within a frame", async () => {

@@ -1,5 +1,5 @@
 import { createServer, type AddressInfo, type Server, type Socket } from "node:net";
-import type { ServerName } from "../../model/fault.ts";
+import type { ServerName } from "../../model/server-names.ts";
 import { znodeCompletion, znodeInvocation, type EventDraft } from "../../model/sequential/znodes/index.ts";
 import { Dialogue, Recording } from "../capture/index.ts";
 import type { Endpoint } from "../cluster.ts";

@@ -28,7 +28,7 @@ afterAll(() => ensemble.stop());
 const port = (server = 1): number => ensemble.ports[server - 1] ?? 0;
 
 function tryConnect(server = 1, options: Partial<ConnectOptions> = {}): Promise<ConnectResult> {
-  const name = `server-${server}`;
+  const name = `s${server}`;
   return connectToServer({
     server: name,
     host: "127.0.0.1",
@@ -106,7 +106,7 @@ test("notifies watchers on other servers, and hangs up on the clients of a kille
   const writer = await open(3);
   await ask(writer, { op: "create", path: "/watched", data: "", mode: "ephemeral" });
   await expect.poll(() => events).toMatchObject([{ type: "NodeCreated", path: "/watched" }]);
-  const fault = await ensemble.apply({ kind: "kill", servers: ["server-2"] });
+  const fault = await ensemble.apply({ kind: "kill", servers: ["s2"] });
   await expect.poll(() => reason).not.toBe("");
   expect(await tryConnect(2)).toMatchObject({ connected: false });
   await fault.undo();
@@ -122,7 +122,7 @@ test("answers four-letter words as servers do", async () => {
   const srvr = await askServer("srvr", at);
   const roles = await ensemble.roles();
   expect(srvr.answered && parseServerStatus(srvr.text)).toMatchObject({
-    role: roles.get("server-1"),
+    role: roles.get("s1"),
     release: defaultRelease,
   });
   const mntr = await askServer("mntr", at);

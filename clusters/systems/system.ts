@@ -1,5 +1,6 @@
 import type { Endpoint, ServerRole } from "../cluster.ts";
-import type { FaultKind, ServerName } from "../../model/fault.ts";
+import type { FaultKind } from "../../model/fault.ts";
+import type { ServerName } from "../../model/server-names.ts";
 
 /** The faults that work without knowing which system they hit. */
 export const faultsOfSystems: ReadonlySet<FaultKind> = new Set([

@@ -1,6 +1,7 @@
 import type { ZnodeAnswer, ZnodeRequest } from "../../model/index.ts";
 import type { AppliedFault, ClusterClient, Cluster, ConnectOptions, RequestOutcome } from "../cluster.ts";
-import type { Fault, FaultKind, ServerName } from "../../model/fault.ts";
+import type { Fault, FaultKind } from "../../model/fault.ts";
+import type { ServerName } from "../../model/server-names.ts";
 
 /** Time limits, in the cluster's own time (Cluster.clock) unless noted otherwise. */
 export interface ContractOptions {

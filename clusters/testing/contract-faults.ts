@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { expect } from "vitest";
 import { OperationError } from "../../model/index.ts";
 import type { Cluster } from "../cluster.ts";
-import { type Fault, type FaultKind, faultKinds, type ServerName } from "../../model/fault.ts";
+import { type Fault, type FaultKind, faultKinds } from "../../model/fault.ts";
+import type { ServerName } from "../../model/server-names.ts";
 import { type Declare, create, getData, setData, ok } from "./contract-context.ts";
 
 export function declarePartitions(test: Declare): void {
@@ -189,9 +190,7 @@ export function declareLifeCycle(test: Declare): void {
   });
 
   test("refuses a fault on a server that it does not have", async (context) => {
-    await expect(context.cluster.apply({ kind: "kill", servers: ["server-99"] })).rejects.toThrow(
-      /server-99/,
-    );
+    await expect(context.cluster.apply({ kind: "kill", servers: ["s99"] })).rejects.toThrow(/s99/);
   });
 
   test("refuses an unsupported kind of fault and says why", async (context) => {

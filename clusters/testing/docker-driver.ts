@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { ZnodeAnswer, ZnodeRequest } from "../../model/index.ts";
+import { type ZnodeAnswer, type ZnodeRequest, positionOf } from "../../model/index.ts";
 import type { ClusterClient } from "../cluster.ts";
-import type { ServerName } from "../../model/fault.ts";
+import type { ServerName } from "../../model/server-names.ts";
 import type { DockerCluster } from "../docker/docker-cluster.ts";
 import { connectEngine } from "../docker/engine.ts";
 import { Shell } from "../docker/shell.ts";
@@ -17,7 +17,7 @@ export async function inside(
   where: "server" | "side" | "disks",
   command: string,
 ): Promise<string> {
-  const number = Number(server.slice("server-".length));
+  const number = positionOf(server);
   const names = { server: server, side: `side-${number}`, disks: "disks" };
   const shell = await Shell.open(await connectEngine(), `zabcheck-${cluster.run}-${names[where]}`);
   try {

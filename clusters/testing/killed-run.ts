@@ -32,7 +32,7 @@ export async function startOtherRun(options: OtherRunOptions): Promise<OtherRun>
     const cluster = await createDockerCluster({ release: "3.9.5", servers: 3, ...(upgradeTo === null ? {} : { upgradeTo }) });
     await cluster.prepare(${JSON.stringify(prepared)});
     await cluster.start();
-    const { client } = await cluster.connect({ server: "server-1", sessionTimeoutMs: 30_000 });
+    const { client } = await cluster.connect({ server: "s1", sessionTimeoutMs: 30_000 });
     await client.request({ op: "create", path: "/a", data: "", mode: "persistent" });
     console.log("run " + cluster.run);
     const faults = ${JSON.stringify(faults)};

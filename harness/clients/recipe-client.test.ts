@@ -36,7 +36,7 @@ function scriptedWorker(...outcomes: readonly Script[]): {
   const performed: { request: ZnodeRequest; synced: boolean | undefined }[] = [];
   const session = {
     id: "0x1",
-    connectedTo: "server-1",
+    connectedTo: "s1",
     perform: async (request: ZnodeRequest, { synced }: { synced?: boolean }): Promise<Performed> => {
       performed.push({ request, synced });
       await Promise.resolve();

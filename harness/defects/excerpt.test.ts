@@ -3,8 +3,8 @@ import { type MessageEvent, makeZxid } from "../../model/index.ts";
 import { rangesOf, timelineOf } from "./excerpt.ts";
 
 const letters = new Map([
-  ["server-3", "L"],
-  ["server-1", "A"],
+  ["s3", "L"],
+  ["s1", "A"],
 ]);
 const sent = (timeMs: number, type: NonNullable<MessageEvent["type"]>, zxid: string): MessageEvent => ({
   ...{ timeMs, type, zxid, action: "pass", from: 3, to: 1, port: 2888, link: "3.1" },

@@ -10,6 +10,7 @@ import {
   counterOf,
   faultEvents,
   formatZxid,
+  serverName,
 } from "../../model/index.ts";
 import { type FinalDisk, type RunExcerpt, type ExcerptEntry, runFiles } from "../../results/index.ts";
 import type { RunResult } from "../run/run.ts";
@@ -63,7 +64,7 @@ function stepsIn(events: readonly Event[]): readonly ExcerptEntry[] {
 function lettersOf(servers: readonly string[], before: readonly MessageEvent[]): ReadonlyMap<string, string> {
   const leader = before.findLast(({ type }) => type === "UPTODATE");
   if (leader === undefined) return new Map();
-  const name = `server-${leader.from}`;
+  const name = serverName(leader.from);
   const others = servers.filter((server) => server !== name);
   return new Map([[name, "L"], ...others.map((each, i) => [each, String.fromCodePoint(65 + i)] as const)]);
 }
@@ -74,7 +75,7 @@ export function timelineOf(
   messages: readonly MessageEvent[],
   letters: ReadonlyMap<string, string>,
 ): readonly ExcerptEntry[] {
-  const nameOf = (server: number): string => letters.get(`server-${server}`) ?? `server-${server}`;
+  const nameOf = (server: number): string => letters.get(serverName(server)) ?? serverName(server);
   const told = messages.filter(({ port, type }) => port === 2888 && type !== undefined && type !== "PING");
   const keyOf = ({ link, from, position }: MessageEvent): string => `${link} ${from} ${position}`;
   const held = new Set(told.filter(({ action }) => action !== "pass").map(keyOf));

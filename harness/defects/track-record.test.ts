@@ -51,11 +51,8 @@ test("a change of a step, an option or the symptom is another recipe", () => {
 });
 
 test("a run counts only if it has every sign of the defect", () => {
-  mkdirSync(join(scratch, "servers/server-2"), { recursive: true });
-  writeFileSync(
-    join(scratch, "servers/server-2/server.log"),
-    "12:00 INFO started\n12:01 WARN Truncating to 0x5\n",
-  );
+  mkdirSync(join(scratch, "servers/s2"), { recursive: true });
+  writeFileSync(join(scratch, "servers/s2/server.log"), "12:00 INFO started\n12:01 WARN Truncating to 0x5\n");
   const verdicts: readonly Verdict[] = [
     { name: "acknowledged-writes", verdict: "violated", detail: "1 write is missing" },
     { name: "recovery", verdict: "holds", detail: "Every server served." },
@@ -64,7 +61,7 @@ test("a run counts only if it has every sign of the defect", () => {
     symptomIn({ directory: scratch, verdicts }, "kept-ack", signs.flat());
   expect(symptom({ violates: "acknowledged-writes" }, { logs: /Truncating/ })).toEqual([
     "1 write is missing",
-    "server-2 logged: Truncating to 0x5",
+    "s2 logged: Truncating to 0x5",
   ]);
   expect(symptom({ violates: "acknowledged-writes" }, { logs: /Refusing/ })).toBeUndefined();
   expect(symptom({ violates: "acknowledged-writes", saying: /was lost/ })).toBeUndefined();

@@ -45,7 +45,7 @@ test("in whichever order the cluster answers, a fault is recorded before it is a
   });
   await fc.assert(
     fc.asyncProperty(fc.scheduler(), fates, fc.nat(20), async (order, fate, stopsAfter) => {
-      const servers = fate.map((_, id) => `server-${id + 1}`);
+      const servers = fate.map((_, id) => `s${id + 1}`);
       const told = fate.map((): string[] => []);
       let turns = 0;
       const turn = async (fails = false): Promise<void> => {

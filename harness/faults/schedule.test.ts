@@ -15,7 +15,7 @@ const bounds = (servers: number, durationMs = 60_000) =>
 const endOf = ({ startMs, holdMs }: TimedFault): number => startMs + holdMs;
 
 function view(voters: number, leader = 0, observers = 0): EnsembleView {
-  const names = Array.from({ length: voters + observers }, (_, i) => `server-${i + 1}`);
+  const names = Array.from({ length: voters + observers }, (_, i) => `s${i + 1}`);
   return { servers: names, voters: names.slice(0, voters), spares: [], leader: names[leader] };
 }
 
@@ -138,14 +138,14 @@ test("ring: every server hears a majority, and no two hear the same one", () => 
 
 test("leader-alone cuts both directions, one-way only one", () => {
   expect(cuts({ shape: "leader-alone" }, view(3, 1))).toEqual([
-    ["server-2", "server-1"],
-    ["server-1", "server-2"],
-    ["server-2", "server-3"],
-    ["server-3", "server-2"],
+    ["s2", "s1"],
+    ["s1", "s2"],
+    ["s2", "s3"],
+    ["s3", "s2"],
   ]);
   expect(cuts({ shape: "one-way", direction: "to" }, view(3, 1))).toEqual([
-    ["server-1", "server-2"],
-    ["server-3", "server-2"],
+    ["s1", "s2"],
+    ["s3", "s2"],
   ]);
   expect(cuts({ shape: "leader-alone" }, { ...view(3), leader: undefined })).toEqual([]);
 });
@@ -164,11 +164,11 @@ test("halves: a majority on one side hears nothing from the other", () => {
 test("targets are resolved when they are applied", () => {
   expect(kill.resolve({ target: "leader", first: 0 }, view(3, 2))).toEqual({
     kind: "kill",
-    servers: ["server-3"],
+    servers: ["s3"],
   });
   expect(kill.resolve({ target: "majority", first: 2 }, view(3))).toEqual({
     kind: "kill",
-    servers: ["server-3", "server-1"],
+    servers: ["s3", "s1"],
   });
   expect(kill.resolve({ target: "leader", first: 0 }, { ...view(3), leader: undefined })).toBeUndefined();
 });
@@ -182,9 +182,8 @@ test("bridge: one server hears both halves, which do not hear each other", () =>
     const of = view(voters, 0, observers);
     const cut = cuts({ shape: "bridge", first: 1 }, of);
     const hears = (a: string, b: string): boolean => !cut.some(([from, to]) => from === b && to === a);
-    const rest = of.servers.filter((server) => server !== "server-2");
-    for (const server of rest)
-      expect([hears("server-2", server), hears(server, "server-2")]).toEqual([true, true]);
+    const rest = of.servers.filter((server) => server !== "s2");
+    for (const server of rest) expect([hears("s2", server), hears(server, "s2")]).toEqual([true, true]);
     const half = rest.filter((server) => !hears(rest.at(-1)!, server));
     expect(half).toHaveLength(Math.floor((voters - 1) / 2));
     for (const one of half) {
@@ -196,7 +195,7 @@ test("bridge: one server hears both halves, which do not hear each other", () =>
 test("one: any server can be isolated, also an observer", () => {
   const cut = cuts({ shape: "one", first: 3 }, view(3, 0, 2));
   expect(cut).toHaveLength(8);
-  expect(cut.every((pair) => pair.includes("server-4"))).toBe(true);
+  expect(cut.every((pair) => pair.includes("s4"))).toBe(true);
 });
 
 test("every plan of a family gives a fault of its own kind, on existing servers", () => {
@@ -217,7 +216,7 @@ test("every plan of a family gives a fault of its own kind, on existing servers"
   fc.assert(
     fc.property(drawn, fc.nat(4), (drawn, spare) => {
       const [family, plan, seen] = drawn;
-      const spares = spare > 0 ? ["server-9"] : [];
+      const spares = spare > 0 ? ["s9"] : [];
       const fault = family.resolve(plan, { ...seen, spares });
       if (fault === undefined) return;
       resolved.add(family.name);
@@ -262,7 +261,7 @@ test("limits the numbers of a plan from a file to valid values", () => {
 test("rolling restarts and upgrades need a leader and end with it", () => {
   for (const name of ["rolling-restart", "upgrade"]) {
     expect(named(name).resolve({}, view(3, 0, 1))).toMatchObject({
-      servers: ["server-2", "server-3", "server-4", "server-1"],
+      servers: ["s2", "s3", "s4", "s1"],
     });
     expect(named(name).resolve({}, { ...view(3), leader: undefined })).toBeUndefined();
   }
@@ -272,12 +271,12 @@ test("one-way links lead either from the chosen server or to it", () => {
   const resolve = (direction: string) =>
     named("reset").resolve({ around: "one", first: 1, direction }, view(3)) as { links: readonly unknown[] };
   expect(resolve("from").links).toEqual([
-    ["server-2", "server-1"],
-    ["server-2", "server-3"],
+    ["s2", "s1"],
+    ["s2", "s3"],
   ]);
   expect(resolve("to").links).toEqual([
-    ["server-1", "server-2"],
-    ["server-3", "server-2"],
+    ["s1", "s2"],
+    ["s3", "s2"],
   ]);
   expect(resolve("both").links).toHaveLength(4);
 });

@@ -7,6 +7,7 @@ import {
   type ServerName,
   assert,
   placeOf,
+  serverName,
 } from "../../model/index.ts";
 import type { FaultContext } from "../clients/run-context.ts";
 import type { ScriptedOperations } from "../clients/scripted-operations.ts";
@@ -235,7 +236,7 @@ export class Script {
     const links = new Set((await this.#links(step)).map(([from, to]) => `${from} ${to}`));
     const matches = (event: MessageEvent): boolean => {
       const { action, from, to } = event;
-      const link = [`server-${from}`, `server-${to}`] as const;
+      const link = [serverName(from), serverName(to)] as const;
       if (!isSelected(step, event) || !links.has(link.join(" "))) return false;
       // The script is not waiting for messages that passed just before the hold took effect.
       return action !== "pass" || !this.#isHeld(link, event);

@@ -1,5 +1,5 @@
 import type { Cluster } from "../../clusters/cluster.ts";
-import type { MessageEvent, MessageType, Link } from "../../model/index.ts";
+import { type MessageEvent, type MessageType, type Link, serverName } from "../../model/index.ts";
 
 /** The messages that one script has seen. */
 export interface MessageLog {
@@ -45,7 +45,7 @@ export class SeenMessages {
   /** The message that is held on its way from one server to another. */
   held([from, to]: Link): MessageEvent | undefined {
     return [...this.#held.values()].find(
-      (event) => from === `server-${event.from}` && to === `server-${event.to}`,
+      (event) => from === serverName(event.from) && to === serverName(event.to),
     );
   }
 

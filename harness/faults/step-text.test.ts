@@ -7,7 +7,7 @@ import { faultOfStep } from "./step.ts";
 test.each([
   ["kill leader", { do: "fault", kind: "kill", server: "leader" }],
   ["slow-disk A by 200ms", { do: "fault", kind: "slow-disk", server: "A", amount: 200 }],
-  ["start server-2", { do: "undo", kinds: ["kill", "power-cut"], server: "server-2" }],
+  ["start s2", { do: "undo", kinds: ["kill", "power-cut"], server: "s2" }],
   ["undo disk-full B", { do: "undo", kinds: ["disk-full"], server: "B" }],
   ["hold PROPOSAL,COMMIT from L to all", { do: "hold", types: ["PROPOSAL", "COMMIT"], from: "L", to: "all" }],
   ["wait for NEWLEADER from L to A", { do: "await message", types: ["NEWLEADER"], from: "L", to: "A" }],
@@ -35,7 +35,7 @@ test.each([
   ],
   ["wait for break or 2s", { do: "await break", server: "all", orMs: 2000 }],
   ["continue A", { do: "continue", server: "A" }],
-  ["clock server-1 by -1h", { do: "fault", kind: "clock", server: "server-1", amount: -3_600_000 }],
+  ["clock s1 by -1h", { do: "fault", kind: "clock", server: "s1", amount: -3_600_000 }],
   ["loss L by 20%", { do: "fault", kind: "loss", server: "L", amount: 20 }],
   ["damage B flipped", { do: "fault", kind: "damage", server: "B", mode: "flipped" }],
   ["expire all", { do: "expire", session: "all" }],
@@ -54,7 +54,7 @@ test.each([
   ["fail FileTxnLog.commit on L with NullPointerException", /is not a step/],
   ['break at Leader.lead after x"); on L', /is not a step/],
   ["loss L by 200%", /is not a step/],
-  ["kill server-1 server-2", /is not a step/],
+  ["kill s1 s2", /is not a step/],
 ])("refuses '%s'", (text, message) => {
   expect(() => parseStep(text)).toThrow(InputError);
   expect(() => parseStep(text)).toThrow(message);
@@ -62,8 +62,8 @@ test.each([
 
 test("a partition cuts a server off from all others, both ways", () => {
   const step = parseStep("partition A") as Parameters<typeof faultOfStep>[0];
-  const fault = faultOfStep(step, ["server-1"], {
-    servers: ["server-1", "server-2", "server-3"],
+  const fault = faultOfStep(step, ["s1"], {
+    servers: ["s1", "s2", "s3"],
     spares: [],
   });
   expect(fault.kind === "partition" && fault.cuts).toHaveLength(4);

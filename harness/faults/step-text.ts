@@ -37,7 +37,7 @@ const argumentsOfFaults: {
 };
 
 const faults = `(${faultKinds.filter((kind) => !["hold", "hold-thread", "breakpoint"].includes(kind)).join("|")})`;
-const server = String.raw`(server-\d+|leader|all|[A-Z])`;
+const server = String.raw`(s\d+|leader|all|[A-Z])`;
 const messages = String.raw`([A-Z,]+(?: \d{1,6}:\d{1,9})?) from ${server} to ${server}`;
 const method = String.raw`([A-Z][\w$]*\.\w+)`;
 const orTime = String.raw`(?: or (\S+))?`;
@@ -53,7 +53,7 @@ const forms: readonly (readonly [example: string, pattern: string, parse: (parts
       ([kind, target, rest]) => parseFault(kind as StepFault, target, rest),
     ],
     ["command", "command", () => step.fault("command", "all")],
-    ["start server-1", `start ${server}`, ([target]) => step.start(target)],
+    ["start s1", `start ${server}`, ([target]) => step.start(target)],
     ["resume A", `resume ${server}`, ([target]) => step.undo("pause", target)],
     [
       "undo partition L",
@@ -150,6 +150,8 @@ const triggers: ReadonlyMap<string, MessageType> = new Map([
 export function parseStep(text: string): ScheduleStep {
   const inMessages = text
     .trim()
+    // Older schedules say "server-1".
+    .replaceAll(/\bserver-(?=\d)/g, "s")
     .replaceAll(/(\w+) at /g, (words, action: string) =>
       triggers.has(action) ? `${triggers.get(action)} from all to ` : words,
     );

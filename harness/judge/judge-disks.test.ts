@@ -16,7 +16,7 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 const session = "0x1000012ab340000";
-const voters = ["server-1", "server-2", "server-3"];
+const voters = ["s1", "s2", "s3"];
 const transactions = [1, 2, 3, 4].map((counter): Transaction => {
   const header = { session, cxid: counter, zxid: 0x1_0000_0000 + counter, timeMs: counter };
   if (counter > 1)
@@ -63,25 +63,25 @@ test("gives one verdict for disks that agree, with the amount of compared data",
 
 test("reports missing transactions with their consequences", () => {
   for (const server of voters.slice(1)) put(server, logFile(transactions));
-  put("server-1", logFile([transactions[0]!, transactions[3]!]));
+  put("s1", logFile([transactions[0]!, transactions[3]!]));
   const verdicts = judgeDisks({ folder, events, voters });
   expect(verdicts.map(({ name, sameCauseAs }) => [name, sameCauseAs])).toEqual([
     ["prefixes-agree", "nothing-missing"],
     ["nothing-missing", undefined],
     ["acknowledged-on-disk", "nothing-missing"],
   ]);
-  expect(verdicts[1]?.detail).toMatch(/^server-1 lacks 1:2 to 1:3, which server-2 and server-3/);
+  expect(verdicts[1]?.detail).toMatch(/^s1 lacks 1:2 to 1:3, which s2 and s3/);
 });
 
 test("does not blame a server for a log that a fault has damaged", () => {
   for (const server of voters.slice(1)) put(server, logFile(transactions));
   const flipped = Buffer.from(logRecord(transactions[3]!));
   flipped[20]! ^= 1;
-  put("server-1", logFile([...transactions.slice(0, 3), flipped]));
+  put("s1", logFile([...transactions.slice(0, 3), flipped]));
   expect(judgeDisks({ folder, events, voters })).toMatchObject([
     { name: "logs-readable", verdict: "violated" },
   ]);
-  const fault = { kind: "damage", servers: ["server-1"], damage: "flipped" };
+  const fault = { kind: "damage", servers: ["s1"], damage: "flipped" };
   const damage: Event = {
     index: 99,
     time: 99,
@@ -95,22 +95,22 @@ test("does not blame a server for a log that a fault has damaged", () => {
 
 test("is unknown if the disks were not collected or are empty", () => {
   expect(judgeDisks({ folder, events, voters })).toMatchObject([{ name: "disks", verdict: "unknown" }]);
-  mkdirSync(join(folder, "server-1"));
+  mkdirSync(join(folder, "s1"));
   expect(judgeDisks({ folder, events, voters })).toMatchObject([
     { verdict: "unknown", detail: expect.stringMatching(/found no version-2 folder/) },
   ]);
 });
 
 test("judges a single server by its answers", () => {
-  put("server-1", logFile(transactions));
-  expect(judgeDisks({ folder, events, voters: ["server-1"] })).toMatchObject([{ verdict: "holds" }]);
+  put("s1", logFile(transactions));
+  expect(judgeDisks({ folder, events, voters: ["s1"] })).toMatchObject([{ verdict: "holds" }]);
 });
 
 test("the page gets each server's log up to its first gap", () => {
-  put("server-1", logFile(transactions.toSpliced(1, 1)));
-  put("server-2", logFile(transactions.toSpliced(2, 1)));
+  put("s1", logFile(transactions.toSpliced(1, 1)));
+  put("s2", logFile(transactions.toSpliced(2, 1)));
   judgeDisks({ folder, events, voters, onRead: (disks) => writeReadableLogs(folder, disks) });
-  const texts = ["server-1", "server-2"].map((name) => readFileSync(join(folder, name, "log.jsonl"), "utf8"));
+  const texts = ["s1", "s2"].map((name) => readFileSync(join(folder, name, "log.jsonl"), "utf8"));
   expect(texts.map((text) => text.match(/0x1\d{8}\b/g))).toEqual([
     ["0x100000001"],
     ["0x100000001", "0x100000002"],

@@ -27,7 +27,7 @@ test("a run without a record has no verdict, and one with a record that was edit
 });
 
 test("messages are judged until a fault changed the members of the ensemble", () => {
-  const fault = { kind: "reconfig", leaving: ["server-3"], joining: ["server-4"] };
+  const fault = { kind: "reconfig", leaving: ["s3"], joining: ["s4"] };
   const event: Event = {
     index: 0,
     time: 1,
@@ -59,7 +59,7 @@ test("messages are judged until a server that a disk fault had damaged was repai
 
 test("a repair began when the disk fault ended, even if its finding is recorded with another fault", () => {
   const drafts = [
-    [1, { family: "disk-full", id: 0, action: "apply", fault: { kind: "disk-full", servers: ["server-1"] } }],
+    [1, { family: "disk-full", id: 0, action: "apply", fault: { kind: "disk-full", servers: ["s1"] } }],
     [4430, { family: "disk-full", id: 0, action: "undo" }],
     [9998, { family: "pause", id: 1, action: "undo" }],
     [
@@ -68,7 +68,7 @@ test("a repair began when the disk fault ended, even if its finding is recorded 
         family: "pause",
         id: 1,
         action: "finding",
-        finding: { server: "server-1", issue: "ZOOKEEPER-4882", summary: "" },
+        finding: { server: "s1", issue: "ZOOKEEPER-4882", summary: "" },
       },
     ],
   ] as const;
@@ -84,8 +84,8 @@ test("a repair began when the disk fault ended, even if its finding is recorded 
 });
 
 test("a repair during a rolling restart began with that fault", () => {
-  const fault = { kind: "rolling-restart", servers: ["server-1"] } as const;
-  const finding = { server: "server-1", issue: "ZOOKEEPER-2332", summary: "" };
+  const fault = { kind: "rolling-restart", servers: ["s1"] } as const;
+  const finding = { server: "s1", issue: "ZOOKEEPER-2332", summary: "" };
   const events = [
     [4430, { action: "apply", fault }],
     [9998, { action: "undo" }],

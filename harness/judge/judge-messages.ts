@@ -14,6 +14,7 @@ import {
   type MessageEvent,
   faultEvents,
   serversOf,
+  positionOf,
 } from "../../model/index.ts";
 
 /** The record of what a run's servers sent each other. */
@@ -24,7 +25,7 @@ export interface MessageInput {
   /** The history of the run, with its faults. */
   readonly events: readonly Event[];
   readonly voters: number;
-  /** The myid of server-1; 1 by default. */
+  /** The myid of s1; 1 by default. */
   readonly firstId?: number;
   /** The history's time 0 on the clock of the messages, in ms. */
   readonly zeroMs: number;
@@ -37,7 +38,7 @@ export function judgeMessages(input: MessageInput): readonly Verdict[] {
   const end = endOfModel(events, zeroMs);
   const powerCuts = faultEvents(events).flatMap(({ fault, time }) =>
     fault?.kind === "power-cut"
-      ? fault.servers.map((name) => ({ server: Number(name.split("-").at(-1)), timeMs: zeroMs + time / 1e6 }))
+      ? fault.servers.map((name) => ({ server: positionOf(name), timeMs: zeroMs + time / 1e6 }))
       : [],
   );
   try {
@@ -63,10 +64,10 @@ function byPosition(message: MessageEvent, firstId: number): MessageEvent {
 }
 
 function readDiskRecord(path: string): readonly RecordedDiskEvent[] {
-  return [...readFileSync(path, "utf8").matchAll(/^([\d.]+) server-(\d+) (.+)$/gm)].map(
-    ([, timeMs, server, what = ""]) => ({
+  return [...readFileSync(path, "utf8").matchAll(/^([\d.]+) (\S+) (.+)$/gm)].map(
+    ([, timeMs, server = "", what = ""]) => ({
       timeMs: Number(timeMs),
-      server: Number(server),
+      server: positionOf(server),
       what,
     }),
   );

@@ -23,9 +23,9 @@ function violated(name: string, detail: string, seconds?: number): Verdict {
   };
 }
 
-/** The disk of server-3 is full at 10 s. */
+/** The disk of s3 is full at 10 s. */
 function judged(verdicts: readonly Verdict[], release: string = "3.9.6"): readonly Verdict[] {
-  const fault = { kind: "disk-full", servers: ["server-3"] } as const;
+  const fault = { kind: "disk-full", servers: ["s3"] } as const;
   const { events } = new HistoryBuilder()
     .at(10e9)
     .add(faultEventDraft({ family: "disk-full", id: 0, action: "apply", fault }));
@@ -34,7 +34,7 @@ function judged(verdicts: readonly Verdict[], release: string = "3.9.6"): readon
 
 test("a hole on the server whose disk failed explains what clients saw afterwards, and nothing before", () => {
   const verdicts = judged([
-    violated("nothing-missing", "server-3 lacks 1:7"),
+    violated("nothing-missing", "s3 lacks 1:7"),
     violated("reads-from-snapshot", "", 20),
     violated("watches", "", 5),
     violated("wire-protocol", "", 20),
@@ -48,10 +48,7 @@ test("a hole on the server whose disk failed explains what clients saw afterward
 });
 
 test("a hole on another server is a new finding", () => {
-  for (const verdict of judged([
-    violated("nothing-missing", "server-1 lacks 1:7"),
-    violated("multi", "", 20),
-  ])) {
+  for (const verdict of judged([violated("nothing-missing", "s1 lacks 1:7"), violated("multi", "", 20)])) {
     expect(verdict.causedBy).toBeUndefined();
     expect(verdict.issues).toBeUndefined();
   }
@@ -67,19 +64,19 @@ test("a defect that the release has fixed is a regression", () => {
 test("a leader that leaves out what it got by DIFF explains the loss that follows, and no other leader does", () => {
   // As in a night on stock servers of 3.8.7.
   const causesWith = (leader: string): readonly (string | undefined)[] => {
-    const because = "3.8.7 has it, and server-1 lost its leader after it had been synchronized by DIFF";
+    const because = "3.8.7 has it, and s1 lost its leader after it had been synchronized by DIFF";
     const deviation: Verdict = {
       name: "follows-zab",
       verdict: "known-defect",
-      detail: `At 67.2 s ${leader} synchronizes server-3 by TRUNC without 2:1, which is in its own history`,
+      detail: `At 67.2 s ${leader} synchronizes s3 by TRUNC without 2:1, which is in its own history`,
       issues: [{ ...asIssue(serverDefect("ZOOKEEPER-4394")!), because }],
-      messages: [{ time: 67.2, from: leader, to: "server-3", text: "NEWLEADER 4:0", isUnexplained: true }],
+      messages: [{ time: 67.2, from: leader, to: "s3", text: "NEWLEADER 4:0", isUnexplained: true }],
     };
     const verdicts = [violated("ephemerals", "", 73), violated("watches", "", 60), deviation];
     return withKnownCauses(verdicts, { events: [], seen: [], releases: ["3.8.7"], zeroMs: 0 })
       .slice(0, 2)
       .map(({ causedBy }) => causedBy);
   };
-  expect(causesWith("server-1")).toEqual(["ZOOKEEPER-4394", undefined]);
-  expect(causesWith("server-2")).toEqual([undefined, undefined]);
+  expect(causesWith("s1")).toEqual(["ZOOKEEPER-4394", undefined]);
+  expect(causesWith("s2")).toEqual([undefined, undefined]);
 });

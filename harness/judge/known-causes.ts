@@ -11,6 +11,7 @@ import {
   serverDefect,
   serverDefects,
   serversOf,
+  positionOf,
 } from "../../model/index.ts";
 
 /** A moment at which a server met the trigger of a defect. */
@@ -138,8 +139,9 @@ function triggersInMessages({ messages = [], issues = [] }: Verdict): readonly T
     .map(({ issue }) => ({ issue, server: message.from, time: message.time * 1e9 }));
 }
 
+/** The checks of messages write "s1" even for an older run, whose disks and faults say "server-1". */
 function mentions(text: string, server: ServerName): boolean {
-  return new RegExp(`\\b${server.replace("-", "[- ]")}\\b`).test(text);
+  return new RegExp(`\\b(s|server[- ])${positionOf(server)}\\b`).test(text);
 }
 
 /** True if the verdict is about that server's disk or messages, and names the defect by its symptom. */

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { type Event, HistoryBuilder, makeZxid, type ServerDisk } from "../../model/index.ts";
-import { inRoles, pictureOfLogs } from "./log-picture.ts";
+import { pictureOfLogs, withRealNames } from "./log-picture.ts";
 
 const acknowledged = (epoch: number, counter: number): readonly Event[] =>
   new HistoryBuilder().invoke(0, "setData", null).ok(0, null, { zxid: makeZxid(epoch, counter) }).events;
@@ -17,7 +17,7 @@ function three(...logs: readonly (readonly number[])[]): readonly ServerDisk[] {
     const zxids = log.map((digits) => makeZxid(Math.floor(digits / 10), digits % 10));
     const runs = zxids.map((zxid) => ({ from: zxid, to: zxid, sum: 0 }));
     const skimmed = [{ path: "log", firstZxid: zxids[0]!, runs, end: { kind: "clean", offset: 0 } as const }];
-    return { name: `server-${index + 1}`, skimmed, logs: [], snapshots: [] };
+    return { name: `s${index + 1}`, skimmed, logs: [], snapshots: [] };
   });
 }
 
@@ -31,7 +31,7 @@ it("draws logs that agree as one block", () => {
 it("marks an acknowledged write that a server has skipped", () => {
   const disks = three(whole, whole, withHole);
   expect(logsOf(disks, acknowledged(1, 3))[2]).toBe("1:1–1:2, lost 1:3, 2:1");
-  expect(pictureOfLogs(disks, acknowledged(1, 3)).marked).toEqual(["1:3", "server-3"]);
+  expect(pictureOfLogs(disks, acknowledged(1, 3)).marked).toEqual(["1:3", "s3"]);
 });
 
 it("marks an acknowledged write that no server has", () => {
@@ -42,20 +42,32 @@ it("marks a write that was only read", () => {
   const { events } = new HistoryBuilder()
     .invoke(0, "getData", null)
     .ok(0, { stat: { mzxid: makeZxid(1, 3) } });
-  expect(pictureOfLogs(three(whole, whole, withHole), events).marked).toEqual(["1:3", "server-3"]);
+  expect(pictureOfLogs(three(whole, whole, withHole), events).marked).toEqual(["1:3", "s3"]);
 });
 
-it("puts the servers into the order of the model's", () => {
-  const value = { id: 0, action: "apply", plan: { step: "kill L" }, leader: "server-3" };
+it("names the model's servers after the real ones that played them", () => {
+  const value = { id: 0, action: "apply", plan: { step: "kill L" }, leader: "s3" };
   const builder = new HistoryBuilder();
   builder.add({ process: "faults", type: "info", f: "step", value });
-  const model = { picture: [], marked: [], sentence: "", cast: { L: "s1", A: "s3", B: "s2" } };
-  const { picture } = inRoles(pictureOfLogs(three(whole, whole, whole), []), model, builder.events);
-  expect(picture.map(({ name, role }) => `${name} ${role}`)).toEqual([
-    "server-3 as s1",
-    "server-2 as s2",
-    "server-1 as s3",
-  ]);
+  const model = {
+    picture: [
+      { name: "s1", facts: [], rows: [] },
+      { name: "s2", facts: ["follows s1"], rows: [] },
+      { name: "s3", facts: ["is down"], rows: [] },
+    ],
+    marked: ["s1", "1:2"],
+    sentence: "s1 serves the write 1:2, but s3 serves without it",
+    cast: { L: "s1", A: "s3", B: "s2" },
+  };
+  expect(withRealNames(model, ["s1", "s2", "s3"], builder.events)).toMatchObject({
+    picture: [
+      { name: "s1", facts: ["is down"] },
+      { name: "s2", facts: ["follows s3"] },
+      { name: "s3", facts: [] },
+    ],
+    marked: ["s3", "1:2"],
+    sentence: "s3 serves the write 1:2, but s1 serves without it",
+  });
 });
 
 it("calls nothing lost that was not acknowledged, or that a server has yet to get", () => {

@@ -57,24 +57,22 @@ export function pictureOfLogs(disks: readonly ServerDisk[], events: readonly Eve
   return { picture, marked: [...lost.map(textOf), ...losers.map(({ name }) => name)] };
 }
 
-/** The same picture, with the servers in the order of the model's, and each with the name that it has there. */
-export function inRoles(
-  logs: MarkedPicture,
-  { cast }: ModelPicture,
+/** The model's picture with the names of the real servers that played its parts, and in their order. */
+export function withRealNames(
+  model: ModelPicture,
+  servers: readonly string[],
   events: readonly Event[],
-): MarkedPicture {
-  const letters = [
-    ...lettersIn(
-      events,
-      logs.picture.map(({ name }) => name),
-    ),
-  ];
-  if (letters.length === 0) return logs;
-  const parts = logs.picture.map((part) => {
-    const [letter = ""] = letters.find(([, server]) => server === part.name) ?? [];
-    return { ...part, role: `as ${cast[letter] ?? letter}` };
-  });
-  return { ...logs, picture: parts.toSorted((one, other) => one.role.localeCompare(other.role)) };
+): ModelPicture {
+  const players = new Map(
+    [...lettersIn(events, servers)].map(([letter, server]) => [model.cast[letter], server]),
+  );
+  const renamed = JSON.parse(
+    JSON.stringify(model).replaceAll(/\bs\d+\b/g, (name) => players.get(name) ?? name),
+  ) as ModelPicture;
+  return {
+    ...renamed,
+    picture: renamed.picture.toSorted((one, other) => one.name.localeCompare(other.name)),
+  };
 }
 
 function columnsOf(disks: readonly ServerDisk[], events: readonly Event[]): readonly Column[] {

@@ -30,7 +30,7 @@ class Story {
   }
 
   fault(atMs: number, id: number, action: string): this {
-    const fault = { kind: "pause", servers: ["server-1"] };
+    const fault = { kind: "pause", servers: ["s1"] };
     const more = action === "apply" ? { plan: { target: "leader" }, fault } : {};
     return this.add(atMs, { process: "faults", type: "info", f: "pause", value: { id, action, ...more } });
   }
@@ -39,7 +39,7 @@ class Story {
     const value = { path: "/a", ...(watch ? { watch } : {}) };
     this.#builder.at(fromMs * ms).invoke(0, "getData", value);
     this.#builder.at(toMs * ms);
-    if (how === "ok") this.#builder.ok(0, value, { session, server: "server-1" });
+    if (how === "ok") this.#builder.ok(0, value, { session, server: "s1" });
     else this.#builder.info(0, value, { session, error: "no answer" });
     return this;
   }
@@ -51,10 +51,7 @@ class Story {
   }
 
   ends(atMs: number, reason: string): this {
-    return this.add(
-      atMs,
-      sessionEventDraft({ f: "disconnect", session, process: 0, server: "server-1", reason }),
-    );
+    return this.add(atMs, sessionEventDraft({ f: "disconnect", session, process: 0, server: "s1", reason }));
   }
 
   connects(atMs: number, server: string): this {
@@ -97,12 +94,12 @@ function during(what: (story: Story) => void): Story {
 test("names a fault without an effect", async () => {
   const evidence = await evidenceOf(during((story) => story.quiet(11_000, 20_000)));
   expect(evidence.faults[0]).toMatchObject({
-    label: "pause leader: server-1",
+    label: "pause leader: s1",
     outcome: "applied",
     effects: {},
   });
   expect(withoutEffect(evidence).map(({ id }) => id)).toEqual([0]);
-  expect(evidenceLines(evidence).at(-1)).toBe("no effect pause leader: server-1 (fault 0)");
+  expect(evidenceLines(evidence).at(-1)).toBe("no effect pause leader: s1 (fault 0)");
 });
 
 test("counts a lost connection as an effect, but not one that its client closed", async () => {
@@ -129,13 +126,13 @@ test("counts answers that take three times as long as usual as an effect, except
 
 test("counts events in the servers' logs, and converts their times to the history's clock", async () => {
   log(
-    "server-1",
+    "s1",
     "1.000000 starts",
     "2.000000 leads in epoch 1, 0 transactions",
     "15.000000 looks for a leader: x",
   );
-  log("server-2", "1.000000 starts", "16.000000 synchronized by TRUNC, epoch 2, 9 transactions");
-  log("server-3", "1.000000 starts", "16.000000 leads in epoch 2, 9 transactions");
+  log("s2", "1.000000 starts", "16.000000 synchronized by TRUNC, epoch 2, 9 transactions");
+  log("s3", "1.000000 starts", "16.000000 leads in epoch 2, 9 transactions");
   const evidence = await evidenceOf(during((story) => story.quiet(11_000, 20_000)));
   expect(evidence).toMatchObject({
     elections: 2,
@@ -171,7 +168,7 @@ test("says that elections are unknown without logs", async () => {
 });
 
 test("counts operations in flight and pending watches at the beginning of a fault", async () => {
-  const story = new Story().connects(0, "server-1").read(1000, 1001, "ok", true).read(2000, 2001, "ok", true);
+  const story = new Story().connects(0, "s1").read(1000, 1001, "ok", true).read(2000, 2001, "ok", true);
   story.add(9_000, {
     process: 3,
     type: "invoke",
@@ -196,7 +193,7 @@ test("counts operations in flight and pending watches at the beginning of a faul
 });
 
 test("counts a session that continues on another server as moved, but not one that returns", async () => {
-  const story = new Story().connects(0, "server-1").connects(1000, "server-1").connects(2000, "server-2");
+  const story = new Story().connects(0, "s1").connects(1000, "s1").connects(2000, "s2");
   story.add(3000, sessionEventDraft({ f: "session-expired", session, process: 0 }));
   const evidence = await evidenceOf(story, []);
   expect([evidence.movedSessions, evidence.expiredSessions, evidence.staleReads]).toEqual([1, 1, 4]);

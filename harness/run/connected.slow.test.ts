@@ -69,7 +69,7 @@ test(
     expect(text).toMatch(/ operations to 3 servers in /);
     expect(code).toBe(0);
     await expectSameWhenChecked(findRun("latest", folder));
-    const result = await connectToServer({ server: "server-1", ...endpoints[0]!, sessionTimeoutMs: 5000 });
+    const result = await connectToServer({ server: "s1", ...endpoints[0]!, sessionTimeoutMs: 5000 });
     if (!result.connected) throw new Error(result.reason);
     const left = await result.client.request({ op: "exists", path: "/zabcheck-runs" });
     expect(left).toMatchObject({ answer: { error: "NoNode" } });
@@ -81,7 +81,7 @@ test(
 test("a program gets a path in the run's own folder", { timeout: 180_000 }, async () => {
   const served = new ServedCluster({ seed: 1, port: 0 });
   await served.start();
-  const { host, port } = served.endpoints().get("server-1")!;
+  const { host, port } = served.endpoints().get("s1")!;
   const subject = ["--subject", "echo $ZABCHECK_PATH; cat", "--clients", "1"];
   const { text } = await run("--connect", `${host}:${port}`, ...subject);
   await served.stop();

@@ -55,7 +55,7 @@ describe("startEnsemble", () => {
     await using zk = await startEnsemble({ seed: 1, variant });
     const ask = async (request: ZnodeRequest): Promise<void> => {
       const connection = await connectToServer({
-        server: "server-1",
+        server: "s1",
         host: "127.0.0.1",
         port: zk.ports[0]!,
         sessionTimeoutMs: 30_000,

@@ -81,8 +81,8 @@ describe.skipIf(docker.reason !== undefined)(docker.title("the messages between 
     expect(verdict).toMatchObject({ verdict: "holds" });
     expect(verdict.counts?.["steps"]).toBeGreaterThan(30);
     const disks = readFileSync(join(folder, "disks.log"), "utf8");
-    expect(disks).toMatch(/ (server-\d) logged (log\.\w+) \d00000004\n[^]* \1 synced \2\n/);
-    expect(disks).toMatch(/ (server-\d) unwatched\n[^]* \1 watched\n/);
+    expect(disks).toMatch(/ (s\d) logged (log\.\w+) \d00000004\n[^]* \1 synced \2\n/);
+    expect(disks).toMatch(/ (s\d) unwatched\n[^]* \1 watched\n/);
     rmSync(folder, { recursive: true });
   });
 });

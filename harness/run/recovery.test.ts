@@ -39,19 +39,19 @@ async function verdictWith(
 }
 
 const failing = (code: OperationErrorCode) => () =>
-  Promise.reject(new OperationError(code, "server-1 is still frozen", ""));
+  Promise.reject(new OperationError(code, "s1 is still frozen", ""));
 
 test("does not blame the servers for a fault that cannot be undone", async () => {
   expect(await recoveryWith({ heal: failing("disk") })).toMatchObject({
     verdict: "unknown",
-    detail: expect.stringMatching(/^A fault could not be undone.*server-1 is still frozen/),
+    detail: expect.stringMatching(/^A fault could not be undone.*s1 is still frozen/),
   });
 });
 
 test("blames an ensemble that does not recover, unless something else hinders it", async () => {
   expect(await recoveryWith({ awaitQuorum: failing("hindered") })).toMatchObject({
     verdict: "unknown",
-    detail: expect.stringContaining("server-1 is still frozen"),
+    detail: expect.stringContaining("s1 is still frozen"),
   });
   expect(await recoveryWith({ awaitQuorum: failing("no-quorum") })).toMatchObject({ verdict: "violated" });
 });

@@ -83,7 +83,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("runs against real ser
       expect(code, stderr).toBe(0);
       expect(stderr).toContain("dataDir=/data instead of /var/zk");
       const directory = findRun("latest", results);
-      expect(readFileSync(join(directory, "servers", "server-1", "server.log"), "utf8")).toContain(
+      expect(readFileSync(join(directory, "servers", "s1", "server.log"), "utf8")).toContain(
         "Created server with tickTime 500",
       );
       expect(readRunManifest(directory).build?.settings).toMatchObject({ snapCount: "20" });

@@ -51,7 +51,7 @@ test("stores a run's manifest, history, faults, servers' data, report, and the l
     "report.html",
     "servers",
   ]);
-  expect(readdirSync(join(output.directory, "servers"))).toEqual(["server-1", "server-2", "server-3"]);
+  expect(readdirSync(join(output.directory, "servers"))).toEqual(["s1", "s2", "s3"]);
   expect(findRun("latest", results)).toBe(output.directory);
   expect(readlinkSync(join(results, "register", "latest"))).toMatch(/^\d{8}T\d{6}Z-3$/);
   const manifest = readRunManifest(output.directory);

@@ -22,7 +22,7 @@ import { needsMessages, formatSchedule, scriptedClientsIn } from "../faults/sche
 import { SeenMessages } from "../faults/seen-messages.ts";
 import { formatStep } from "../faults/step-text.ts";
 import { judgeRun, saveJudgement } from "../judge/judge-run.ts";
-import { inRoles, pictureOfLogs } from "../judge/log-picture.ts";
+import { pictureOfLogs, withRealNames } from "../judge/log-picture.ts";
 import { writeReadableLogs } from "../judge/readable-log.ts";
 import { lacksAnswers, outage } from "../judge/tested.ts";
 import { longestWriteGap } from "../judge/write-gap.ts";
@@ -82,7 +82,7 @@ export async function performRun(
       if (cluster.kind === "docker") writeReadableLogs(directory.file("servers"), disks);
       const servers = pictureOfLogs(disks, events);
       const logs: LogPictures =
-        model === undefined ? { servers } : { servers: inRoles(servers, model, events), model };
+        model === undefined ? { servers } : { servers, model: withRealNames(model, cluster.servers, events) };
       writeAtomically(directory.file("logs"), JSON.stringify(logs));
     };
     saveJudgement(directory, await judgeRun(directory.path, { events, workload, progress, onDisks }));

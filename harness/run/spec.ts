@@ -180,7 +180,7 @@ export class RunOptionTable {
     // With TTL znodes, ZooKeeper allows ids up to 254.
     ...whole(1, 236),
     group: "Servers",
-    help: "the myid of server-1; the others count on from it",
+    help: "the myid of s1; the others count on from it",
     clusters: zookeeperInDocker,
   };
   readonly release: RunOption<string | undefined> = {

@@ -15,7 +15,7 @@ async function echo(): Promise<ClientNetwork> {
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   ending.push(() => new Promise((resolve) => server.close(resolve)));
   const { port } = server.address() as AddressInfo;
-  const network = await ClientNetwork.open(new Map([["server-1", { host: "127.0.0.1", port }]]));
+  const network = await ClientNetwork.open(new Map([["s1", { host: "127.0.0.1", port }]]));
   ending.push(() => network.close());
   return network;
 }
@@ -67,7 +67,7 @@ test("a lost reply: the write is applied, and its client cannot know", async () 
   const port = Number(network.addresses.split(/[:,]/)[1]);
   const ask = async (request: ZnodeRequest): Promise<unknown> => {
     const connection = await connectToServer({
-      server: "server-1",
+      server: "s1",
       host: "127.0.0.1",
       port,
       sessionTimeoutMs: 10_000,

@@ -1,6 +1,6 @@
 import { dirname, join } from "node:path";
 import type { Endpoint } from "../../clusters/cluster.ts";
-import { OperationError, type Json, type ServerName } from "../../model/index.ts";
+import { OperationError, type Json, type ServerName, nameOfClient } from "../../model/index.ts";
 import { type ProgramEvent, programProcess } from "../../model/recipes/index.ts";
 import { ClientOperations } from "../clients/client-operations.ts";
 import type { Worker } from "../clients/worker.ts";
@@ -77,7 +77,7 @@ export class SubjectClient {
     return this.#operations.open === "start" ? undefined : this.#operations.open;
   }
 
-  /** "client-0". */
+  /** Its process in the history: "client-0". */
   get name(): string {
     return this.#operations.process;
   }
@@ -283,11 +283,11 @@ export class SubjectClient {
       environment: {
         ZABCHECK_SERVERS: this.#network.addresses,
         ZABCHECK_PATH: path,
-        ZABCHECK_CLIENT: this.#operations.process,
+        ZABCHECK_CLIENT: nameOfClient(number),
         ZABCHECK_SESSION_MS: String(sessionMs),
         ...own,
       },
-      transcript: join(dirname(context.recorder.path), `client-${number}.txt`),
+      transcript: join(dirname(context.recorder.path), `${nameOfClient(number)}.txt`),
       onEvent: ({ value, token }) => this.#believe(value, token),
       onFailure: (error, hasEnded) => {
         // A program may end when it has lost its session. It is started again, as a supervisor would.

@@ -18,7 +18,7 @@ interface Started {
 }
 
 async function start(script: string, image?: string): Promise<Started> {
-  const transcript = join(mkdtempSync(join(tmpdir(), "zabcheck-program-")), "client-0.txt");
+  const transcript = join(mkdtempSync(join(tmpdir(), "zabcheck-program-")), "c0.txt");
   const events: SubjectEvent[] = [];
   let fail: (error: OperationError) => void;
   const failure = new Promise<OperationError>((resolve) => (fail = resolve));
@@ -61,7 +61,7 @@ test.each([
   const { message: text, hint } = await failure;
   expect(text).toMatch(message);
   expect(text).toContain(script);
-  expect(hint).toContain("client-0.txt");
+  expect(hint).toContain("c0.txt");
   expect(await answer).toBeUndefined();
   await program.close();
 });

@@ -8,7 +8,7 @@ import { runOutput } from "../../results/schemas/testing/index.ts";
 import { main } from "../main.ts";
 
 const finding = {
-  server: "server-2",
+  server: "s2",
   issue: "ZOOKEEPER-4882",
   summary: "There is a hole in its transaction log, and it refuses to start.",
 };
@@ -36,7 +36,7 @@ const run = ["run", "register", "--time", "2s", "--rate", "100", "--seed", "1"];
 
 test("exits 3 if a server showed a known defect, and reports it in the terminal, the manifest and the report", async () => {
   expect(await main([...run, "--results", results])).toBe(3);
-  expect(stdout).toMatch(/^DEFECT {4}ZOOKEEPER-4882 +server-2: There is a hole/m);
+  expect(stdout).toMatch(/^DEFECT {4}ZOOKEEPER-4882 +s2: There is a hole/m);
   expect(stdout).toMatch(/^known-defect: register on/m);
   const directory = findRun("latest", results);
   expect(readManifest(directory).outcome).toBe("known-defect");

@@ -4,7 +4,7 @@ import { allVerdictLines } from "./verdicts.ts";
 
 test("a known issue is described once, with each new reason", () => {
   const issue = knownIssue("ZOOKEEPER-4925");
-  const reasons = ["server-1 led", "server-1 led", "server-2 led"];
+  const reasons = ["s1 led", "s1 led", "s2 led"];
   const lines = allVerdictLines(
     reasons.map((because, at) => ({
       ...{ name: `property-${at}`, verdict: "violated", detail: "broken" },
@@ -12,8 +12,8 @@ test("a known issue is described once, with each new reason", () => {
     })),
   );
   expect(lines.filter((line) => line.includes("ZOOKEEPER-4925"))).toEqual([
-    expect.stringContaining(`${issue.summary} Likely, as server-1 led.`),
+    expect.stringContaining(`${issue.summary} Likely, as s1 led.`),
     "          ZOOKEEPER-4925, described above.",
-    "          ZOOKEEPER-4925, described above. Likely, as server-2 led.",
+    "          ZOOKEEPER-4925, described above. Likely, as s2 led.",
   ]);
 });

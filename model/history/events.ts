@@ -48,7 +48,7 @@ export function isStat(value: unknown): value is Stat {
 export interface Evidence {
   /** The reply's zxid: the write's own position, or the snapshot that a read was answered from. */
   readonly zxid?: Zxid;
-  /** The server that answered, by name: "server-1". */
+  /** The server that answered, by name: "s1". */
   readonly server?: string;
   /** The session, in hex: "0x1000012ab340000". */
   readonly session?: string;

@@ -1,4 +1,5 @@
-import { faultKinds, type Fault, type ServerName } from "../fault.ts";
+import { faultKinds, type Fault } from "../fault.ts";
+import type { ServerName } from "../server-names.ts";
 import { isRecord, type Json, type JsonObject } from "../json.ts";
 import type { Event } from "./events.ts";
 

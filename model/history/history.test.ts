@@ -73,7 +73,7 @@ describe("history", () => {
   const sample = new HistoryBuilder()
     .invoke(0, "write", 1)
     .invoke(1, "read")
-    .ok(1, "é😀", { zxid: 7, server: "server-1", session: "0x1", xid: 3 })
+    .ok(1, "é😀", { zxid: 7, server: "s1", session: "0x1", xid: 3 })
     .add({ process: "faults", type: "info", f: "partition", value: { cuts: [] } })
     .info(0, undefined, { error: "timeout" }).events;
 

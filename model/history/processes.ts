@@ -12,10 +12,17 @@ export function workerOf(process: number, clients: number): number | undefined {
   return worker < clients && process < firstFinalProcess(clients) ? worker : undefined;
 }
 
+/** The name of a worker's client in sentences and pictures: "c0", as in the models. */
+export function nameOfClient(worker: number | string): string {
+  return `c${worker}`;
+}
+
 /**
- * A process as sentences and pictures name it. A client and its program are both "client-0". A numbered process, which sends
- * requests until one stays unanswered, is "process 7".
+ * A process as sentences and pictures name it. The processes "client-0" and "program-0" of a history are both "c0". A numbered
+ * process, which sends requests until one stays unanswered, is "process 7".
  */
 export function nameOfProcess(process: number | string): string {
-  return typeof process === "number" ? `process ${process}` : process.replace(/^program-/, "client-");
+  return typeof process === "number"
+    ? `process ${process}`
+    : process.replace(/^(?:client|program)-(\d+)/, (_, worker: string) => nameOfClient(worker));
 }

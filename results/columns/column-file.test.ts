@@ -6,7 +6,7 @@ import { HistoryIntake } from "./history-intake.ts";
 const builder = new HistoryBuilder();
 // This value looks like the place of an array.
 builder.add({ process: "faults", type: "info", f: "kill", value: { type: "Int32Array", at: 0, length: 1 } });
-builder.invoke(0, "getData", { path: "/größe" }).at(5).ok(0, null, { zxid: 7, server: "server-1" });
+builder.invoke(0, "getData", { path: "/größe" }).at(5).ok(0, null, { zxid: 7, server: "s1" });
 builder.invoke(0, "setData", { path: "/a" }).invoke(1, "sync", null);
 const intake = new HistoryIntake("history.jsonl");
 intake.write(Buffer.from(`${encodeHeader()}${builder.events.map(encodeEvent).join("")}{"ind`));

@@ -69,7 +69,7 @@ const value: fc.Arbitrary<Json> = fc.oneof(
 const evidence = fc.record(
   {
     zxid: fc.constantFrom(1, 4294967301, 2 ** 53 - 1),
-    server: fc.constantFrom("server-1", 'a"', "", "ü"),
+    server: fc.constantFrom("s1", 'a"', "", "ü"),
     session: fc.constantFrom("0x1", "0x2"),
     xid: fc.constantFrom(-4, 1, 12),
     error: fc.constantFrom("NoNode", 'lost "it"'),

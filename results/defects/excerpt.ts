@@ -21,7 +21,7 @@ export interface ExcerptEntry {
 }
 
 export interface FinalDisk {
-  /** "L (server-3)". */
+  /** "L (s3)". */
   readonly server: string;
   /** The zxids in its transaction log: "1:1 to 1:7, 2:1". */
   readonly log: string;

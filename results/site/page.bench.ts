@@ -9,7 +9,7 @@ import { availableParallelism, loadavg, tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { chromium } from "playwright-core";
-import { encodeEvent, encodeHeader, type Event } from "../../model/index.ts";
+import { encodeEvent, encodeHeader, type Event, serverName } from "../../model/index.ts";
 import { manifestFor } from "../page/testing/store.ts";
 import { readPageFiles } from "./page-files.ts";
 import { servePage } from "./server.ts";
@@ -44,7 +44,7 @@ async function writeHistory(path: string): Promise<void> {
       // The recorder writes fields in this order, too, and the page reads such lines faster.
       const f = isWrite ? "setData" : "getData";
       const head = { index: 2 * first + at, time: (2 * first + at) * 10_000, process };
-      const where = { server: `server-${(process % 3) + 1}`, session: "0x29b76daaa630000" };
+      const where = { server: serverName((process % 3) + 1), session: "0x29b76daaa630000" };
       if (at < clients) return { ...head, type: "invoke", f, value, ...where };
       const answer = { ...value, data: `${process}.${first}`, stat };
       return {

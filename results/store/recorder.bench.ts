@@ -23,7 +23,7 @@ try {
           f: "setData",
           value: { path: "/zabcheck/register-1", data: `3.${i}`, version: -1 },
           zxid: 4294967296 + i,
-          server: "server-1",
+          server: "s1",
           session: "0x1000012ab340000",
         });
       }

@@ -1,5 +1,5 @@
 import { linksOf, serversOf } from "../../model/fault.ts";
-import { type Event, type FaultEvent, faultEvents } from "../../model/history/index.ts";
+import { type Event, type FaultEvent, faultEvents, nameOfProcess } from "../../model/history/index.ts";
 
 export interface FaultInterval {
   /** The position in the schedule. */
@@ -48,7 +48,7 @@ export function faultLabel({
   const servers = names.length > 0 ? `: ${names.join(", ")}` : "";
   const aimed = what === "leader-alone" || plan["around"] === "leader";
   const leader = aimed && typeof leading === "string" ? `: ${leading}` : "";
-  const words = typeof what === "string" && what !== "one" ? ` ${what}` : "";
+  const words = typeof what === "string" && what !== "one" ? ` ${nameOfProcess(what)}` : "";
   return `${family}${words}${servers}${leader}`.replace(/^([\w-]+): /, "$1 ");
 }
 

@@ -4,7 +4,7 @@ import { explorationHeadline, headlineOf } from "./headline.ts";
 
 const holds: Verdict = { name: "session-order", verdict: "holds", detail: "5 pairs" };
 const unknown: Verdict = { name: "recovery", verdict: "unknown", detail: "no fault was applied" };
-const defect: Verdict = { name: "ZOOKEEPER-4882", verdict: "known-defect", detail: "server-1: a hole" };
+const defect: Verdict = { name: "ZOOKEEPER-4882", verdict: "known-defect", detail: "s1: a hole" };
 const violated: Verdict = {
   name: "acknowledged-writes",
   verdict: "violated",
@@ -14,7 +14,7 @@ const violated: Verdict = {
 
 it("begins with the worst verdict, whatever their order", () => {
   expect(headlineOf([holds, unknown, defect, violated])).toBe("1 acknowledged write was lost");
-  expect(headlineOf([holds, unknown, defect])).toContain("known defect: server-1: a hole");
+  expect(headlineOf([holds, unknown, defect])).toContain("known defect: s1: a hole");
   expect(headlineOf([holds, unknown])).toContain("recovery is undecided: no fault was applied");
 });
 

@@ -87,7 +87,7 @@ export class ElectionRecorder {
       answer = this.#server.apply(header, this.#leader.prepare(header, request as WriteRequest));
       this.#leader.applied(this.#zxid);
     } else answer = this.#server.answer(request as never, session);
-    const where = { session, server: "server-1" };
+    const where = { session, server: "s1" };
     this.builder.add(znodeCompletion(process, request, { outcome: "answered", answer, xid: 1 }, where));
     return answer.error === null ? (answer.result.stat?.czxid ?? 0) : 0;
   }

@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import type { Event, LoggedTransaction, ServerDisk } from "../../../model/index.ts";
+import { type Event, type LoggedTransaction, type ServerDisk, serverName } from "../../../model/index.ts";
 import { worst } from "../../verdict.ts";
 import { checkTransactionLogs } from "../check.ts";
 import type { LogCheck } from "../findings.ts";
@@ -22,7 +22,7 @@ export function detailOf(name: LogCheck, disks: readonly ServerDisk[]): string {
 
 /** The disks of three servers with these logs. */
 export const three = (...logs: readonly (readonly LoggedTransaction[])[]): ServerDisk[] =>
-  logs.map((log, index) => disk(`server-${index + 1}`, log));
+  logs.map((log, index) => disk(serverName(index + 1), log));
 
 /** A logged transaction whose epoch and counter are one digit each. */
 export const at = (digits: number, data = ""): LoggedTransaction =>

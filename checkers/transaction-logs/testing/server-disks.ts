@@ -6,6 +6,7 @@ import {
   type TransactionBody,
   ZnodeTree,
   type Zxid,
+  serverName,
 } from "../../../model/index.ts";
 
 // Simulates correct ensembles move by move and produces their disks for tests: Zab as it appears on disk.
@@ -140,7 +141,7 @@ export class DefectFreeEnsemble {
 
   disks(): ServerDisk[] {
     return this.servers.map((server, index) =>
-      disk(`server-${index + 1}`, server.log, {
+      disk(serverName(index + 1), server.log, {
         snapshots: server.snapshots,
         currentEpoch: server.currentEpoch,
         acceptedEpoch: server.acceptedEpoch,

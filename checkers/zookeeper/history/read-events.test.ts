@@ -21,7 +21,7 @@ function lastOf(builder: HistoryBuilder): Step {
 }
 
 describe("a read", () => {
-  const here = { session: first, server: "server-1" };
+  const here = { session: first, server: "s1" };
 
   function syncedSince(...between: readonly ((builder: HistoryBuilder) => void)[]): number | undefined {
     const builder = new HistoryBuilder();
@@ -36,9 +36,7 @@ describe("a read", () => {
   });
 
   test("is not synced on another server, by another process or session, or after another request", () => {
-    expect(
-      syncedSince((builder) => ask(builder, 0, "getData", { ...here, server: "server-2" })),
-    ).toBeUndefined();
+    expect(syncedSince((builder) => ask(builder, 0, "getData", { ...here, server: "s2" }))).toBeUndefined();
     expect(syncedSince((builder) => ask(builder, 1, "getData", here))).toBeUndefined();
     expect(
       syncedSince((builder) => ask(builder, 0, "getData", { ...here, session: second })),
@@ -109,10 +107,10 @@ describe("a step", () => {
   });
 
   test("has the session and server of its completion, if it names them", () => {
-    const asked = { session: first, server: "server-1" };
+    const asked = { session: first, server: "s1" };
     const build = (): HistoryBuilder => new HistoryBuilder().invoke(0, "setData", request, asked);
     expect(lastOf(build().ok(0, request, { zxid: 1 }))).toMatchObject(asked);
-    const told = { session: second, server: "server-2" };
+    const told = { session: second, server: "s2" };
     expect(lastOf(build().ok(0, request, { ...told, zxid: 1 }))).toMatchObject(told);
   });
 });

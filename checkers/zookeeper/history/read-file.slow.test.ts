@@ -129,7 +129,7 @@ const operations = fc.array(
     ends: fc.constantFrom("ok", "rejected", "unsent", "unknown", "not at all"),
     more: fc.constantFrom<Fields>({}, {}, { acl }, { ttlMs: 4 }, { final: true }),
     session: fc.constantFrom("0x1", "0x2"),
-    server: fc.constantFrom("server-1", "server-2"),
+    server: fc.constantFrom("s1", "s2"),
     zxids: fc.nat(2),
   }),
   { maxLength: 20 },

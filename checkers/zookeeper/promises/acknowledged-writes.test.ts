@@ -5,7 +5,7 @@ import { simulatedHistory } from "../testing/simulated-history.ts";
 import { client, SmallHistory, statAt } from "../testing/small-history.ts";
 
 const epoch = 2 ** 32;
-const servers = ["server-1", "server-2", "server-3"];
+const servers = ["s1", "s2", "s3"];
 
 function verdictOf(history: SmallHistory, name = "acknowledged-writes"): Verdict | undefined {
   return checkZookeeper(history.events).find((verdict) => verdict.name === name);
@@ -30,7 +30,7 @@ describe("acknowledged-writes", () => {
   test("names a write that no server has any more, who acknowledged it, and since when it is missing", () => {
     const verdict = verdictOf(written("x", "x", "x"));
     expect(verdict?.detail).toBe(
-      "1 acknowledged write was lost: `y` to `/a`, acknowledged by server-1 at 0.004 s, missing everywhere from 0.006 s on",
+      "1 acknowledged write was lost: `y` to `/a`, acknowledged by s1 at 0.004 s, missing everywhere from 0.006 s on",
     );
     // The write, its acknowledgement, and one answer of each server.
     expect(verdict?.violation?.events.map(({ index }) => index)).toEqual([2, 3, 4, 5, 6, 7, 8, 9]);
@@ -38,7 +38,7 @@ describe("acknowledged-writes", () => {
 
   test("distinguishes a write that some servers lack from one that all have lost", () => {
     expect(verdictOf(written("y", "x", "y"))?.detail).toContain(
-      "1 acknowledged write is missing on server-2: `y` to `/a`",
+      "1 acknowledged write is missing on s2: `y` to `/a`",
     );
     expect(verdictOf(written("y", "y", "y"))?.verdict).toBe("holds");
   });
@@ -85,7 +85,7 @@ describe("acknowledged-writes", () => {
       );
     }
     expect(verdictOf(history)?.evidence).toContainEqual(
-      expect.objectContaining({ write: "`0` to `/a`", missingOn: ["server-2", "server-3"] }),
+      expect.objectContaining({ write: "`0` to `/a`", missingOn: ["s2", "s3"] }),
     );
   });
 
@@ -94,7 +94,7 @@ describe("acknowledged-writes", () => {
     expect(verdictOf(history, "reads-from-snapshot")?.sameCauseAs).toBe("acknowledged-writes");
     // There is a second, unrelated fault.
     const wrong = { data: "w", ...statAt(epoch + 1, { mzxid: epoch + 2, version: 1, dataLength: 1 }) };
-    history.ok(client(5, "server-3"), "getData", { path: "/a" }, epoch + 8, wrong);
+    history.ok(client(5, "s3"), "getData", { path: "/a" }, epoch + 8, wrong);
     expect(verdictOf(history, "reads-from-snapshot")?.sameCauseAs).toBeUndefined();
   });
 

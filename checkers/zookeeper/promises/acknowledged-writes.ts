@@ -50,7 +50,7 @@ export function acknowledgedWrites(history: ZookeeperHistory, { lost }: LostWrit
   };
 }
 
-/** "1 acknowledged write was lost: `x` to `/a`, acknowledged by server-2 at 25.4 s, missing everywhere from 26.5 s on" */
+/** "1 acknowledged write was lost: `x` to `/a`, acknowledged by s2 at 25.4 s, missing everywhere from 26.5 s on" */
 function sentence(
   first: LostWrite,
   lost: readonly LostWrite[],

@@ -29,7 +29,7 @@ function staleOn(servers: readonly string[], zxid: number): Verdict | undefined 
 }
 
 test("servers of a deposed leader may answer a sync with old data", () => {
-  expect(staleOn(["server-2", "server-3"], nextEpoch)).toMatchObject({
+  expect(staleOn(["s2", "s3"], nextEpoch)).toMatchObject({
     verdict: "holds",
     issues: [{ issue: "ZOOKEEPER-1675" }],
   });
@@ -37,10 +37,10 @@ test("servers of a deposed leader may answer a sync with old data", () => {
 
 test("without a deposed leader, no issue is named, and only the leader itself is excused", () => {
   expect(staleOn([], 2)).toMatchObject({ verdict: "holds", counts: { synced: 1, "stale-sync": 0 } });
-  expect(staleOn(["server-2", "server-2"], 2)).toMatchObject({
+  expect(staleOn(["s2", "s2"], 2)).toMatchObject({
     verdict: "holds",
     counts: { "stale-sync": 2 },
   });
-  expect(staleOn(["server-2"], 2)).not.toHaveProperty("issues");
-  expect(staleOn(["server-2", "server-3"], 2)).toMatchObject({ verdict: "violated" });
+  expect(staleOn(["s2"], 2)).not.toHaveProperty("issues");
+  expect(staleOn(["s2", "s3"], 2)).toMatchObject({ verdict: "violated" });
 });

@@ -18,6 +18,7 @@ import {
   type ZnodeAnswer,
   type ZnodeRequest,
   ZnodeServer,
+  serverName,
 } from "../../../model/index.ts";
 
 import { RandomRequests, parents, registers, type Drawn, type RequestOptions } from "./random-requests.ts";
@@ -443,7 +444,7 @@ class Simulation {
   }
 
   #nameOf(server: number): string {
-    return `server-${server + 1}`;
+    return serverName(server + 1);
   }
 
   #timeMs(): number {

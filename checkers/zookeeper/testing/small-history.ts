@@ -11,7 +11,7 @@ export interface Caller {
 }
 
 /** A client with its own session. The number is its process. */
-export function client(process: number, server = "server-1"): Caller {
+export function client(process: number, server = "s1"): Caller {
   return { process, session: `0x${process + 1}`, server };
 }
 

@@ -1,6 +1,7 @@
 import { OperationError } from "../../../model/index.ts";
 import { refuseDamage, refuseDamageOf } from "../../disk-rules.ts";
-import type { LogDamage, ServerName } from "../../../model/fault.ts";
+import type { LogDamage } from "../../../model/fault.ts";
+import type { ServerName } from "../../../model/server-names.ts";
 import { bufferSource, readLog } from "../../protocol/index.ts";
 import type { DockerServer } from "../docker-server.ts";
 import { type DockerEnsemble, type FaultEntry } from "./effect.ts";

@@ -1,4 +1,5 @@
-import type { FaultKind, Fault, ServerName } from "../../../model/fault.ts";
+import type { FaultKind, Fault } from "../../../model/fault.ts";
+import type { ServerName } from "../../../model/server-names.ts";
 import type { SeenDefect, ZnodeAnswer, ZnodeRequest } from "../../../model/index.ts";
 import type { ServerRole } from "../../cluster.ts";
 import type { MessageRule } from "../../interposer/rules.ts";

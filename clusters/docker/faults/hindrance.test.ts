@@ -18,7 +18,7 @@ async function found(
   member: Partial<DockerServer> = {},
 ): Promise<string | undefined> {
   const sound: Partial<DockerServer> = {
-    name: "server-1",
+    name: "s1",
     killed: false,
     state: () => Promise.resolve({ ...well, ...state }),
     isFiltered: () => Promise.resolve(false),
@@ -31,7 +31,7 @@ async function found(
     disks: undefined,
     member: () => ({ ...sound, ...member }) as DockerServer,
   } as unknown as DockerEnsemble;
-  return (await hindranceIn(["server-1"], ensemble))?.message;
+  return (await hindranceIn(["s1"], ensemble))?.message;
 }
 
 test("blames servers that nothing hinders, including one that ended by itself", async () => {
@@ -62,7 +62,7 @@ test.each([
     "has a disk that cannot be written: No space left",
   ],
 ])("%o, %o: %s", async (state, member, reason) => {
-  expect(await found(state, member)).toBe(`server-1 ${reason}`);
+  expect(await found(state, member)).toBe(`s1 ${reason}`);
 });
 
 test("names a busy host if nothing else hinders a server", async () => {
@@ -70,5 +70,5 @@ test("names a busy host if nothing else hinders a server", async () => {
   expect(await found({}, { processorShare })).toBe(
     "the Docker host is too busy: a process gets 8 % of a processor",
   );
-  expect(await found({ paused: true }, { processorShare })).toBe("server-1 is still frozen");
+  expect(await found({ paused: true }, { processorShare })).toBe("s1 is still frozen");
 });

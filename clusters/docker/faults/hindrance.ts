@@ -1,5 +1,6 @@
 import { OperationError } from "../../../model/index.ts";
-import { serversOf, type ServerName } from "../../../model/fault.ts";
+import { serversOf } from "../../../model/fault.ts";
+import type { ServerName } from "../../../model/server-names.ts";
 import type { DockerEnsemble } from "./effect.ts";
 import { mechanismsInOrder } from "./index.ts";
 

@@ -1,4 +1,5 @@
-import type { DiskOperation, Fault, ServerName } from "../../../model/fault.ts";
+import type { DiskOperation, Fault } from "../../../model/fault.ts";
+import type { ServerName } from "../../../model/server-names.ts";
 import { traceContainerOf, traceHost } from "../containers.ts";
 import type { DockerServer } from "../docker-server.ts";
 import { tryOut } from "../try-out.ts";

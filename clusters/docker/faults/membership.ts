@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { OperationError } from "../../../model/index.ts";
-import type { ServerName } from "../../../model/fault.ts";
+import type { ServerName } from "../../../model/server-names.ts";
 import { memberLine } from "../configuration.ts";
 import { always, type DockerEnsemble, type FaultEntry } from "./effect.ts";
 import { restart, servingMsMax } from "./repair.ts";

@@ -1,4 +1,5 @@
-import { type Fault, linksOf, type ServerName } from "../../../model/fault.ts";
+import { type Fault, linksOf } from "../../../model/fault.ts";
+import { positionOf } from "../../../model/server-names.ts";
 import type { MessageRule } from "../../interposer/rules.ts";
 import type { DockerEnsemble, Mechanism } from "./effect.ts";
 
@@ -19,7 +20,7 @@ export async function followFaults(_: Fault, ensemble: DockerEnsemble): Promise<
 /** The interposer's rules for the active faults. */
 function rulesOf(inForce: readonly Fault[]): readonly MessageRule[] {
   const rules = inForce.flatMap((fault): readonly MessageRule[] => {
-    const links = linksOf(fault).map(([from, to]) => ({ from: numberOf(from), to: numberOf(to) }));
+    const links = linksOf(fault).map(([from, to]) => ({ from: positionOf(from), to: positionOf(to) }));
     if (fault.kind === "reset") return links.map((link) => ({ action: "cut", ...link }));
     if (fault.kind !== "hold") return [];
     const { types, zxid, instead } = fault;
@@ -27,8 +28,4 @@ function rulesOf(inForce: readonly Fault[]): readonly MessageRule[] {
   });
   // The first rule that matches decides.
   return rules.toSorted((one, other) => one.action.localeCompare(other.action));
-}
-
-function numberOf(server: ServerName): number {
-  return Number(server.replace("server-", ""));
 }

@@ -14,7 +14,7 @@ function ensembleOf(startedMeanwhile: boolean) {
   const findings: SeenDefect[] = [];
   let running = false;
   const member = {
-    name: "server-2",
+    name: "s2",
     log: async () => "The current epoch, 1, is older than the last zxid, 8589934807",
     state: async () => ({ running, paused: false }),
     emptyData: async () => did.push("emptied"),
@@ -22,10 +22,10 @@ function ensembleOf(startedMeanwhile: boolean) {
     namesItself: async () => true,
   } as unknown as DockerServer;
   const ensemble = {
-    voters: ["server-1", "server-2", "server-3"],
+    voters: ["s1", "s2", "s3"],
     member: () => member,
-    inForce: () => [{ kind: "kill", servers: ["server-2"] }],
-    roles: async () => new Map([["server-1", "leader"]]),
+    inForce: () => [{ kind: "kill", servers: ["s2"] }],
+    roles: async () => new Map([["s1", "leader"]]),
     awaitServing: async () => "ended",
     found: (finding: SeenDefect) => void findings.push(finding),
     inTurn: async <T>(work: () => Promise<T>) => {
@@ -38,7 +38,7 @@ function ensembleOf(startedMeanwhile: boolean) {
 
 test("a server that refuses to start for a known reason is given an empty disk", async () => {
   const { ensemble, did, findings } = ensembleOf(false);
-  await repairWhereRefused("server-2", ensemble);
+  await repairWhereRefused("s2", ensemble);
   expect(did).toEqual(["emptied"]);
   expect(findings[0]?.issue).toBe("ZOOKEEPER-1653");
   expect(findings[0]?.summary).toContain("Its data were emptied");
@@ -46,7 +46,7 @@ test("a server that refuses to start for a known reason is given an empty disk",
 
 test("a server that another fault has started in the meantime keeps its files", async () => {
   const { ensemble, did, findings } = ensembleOf(true);
-  await repairWhereRefused("server-2", ensemble);
+  await repairWhereRefused("s2", ensemble);
   expect(did).toEqual([]);
   expect(findings[0]?.summary).toContain("It was left as it is");
 });
@@ -56,7 +56,7 @@ async function doneWithForgetful(inForce: readonly Fault[]): Promise<readonly st
   const did: string[] = [];
   let running = false;
   const member = {
-    name: "server-1",
+    name: "s1",
     log: async () => "java.lang.RuntimeException: My id 1 not in the peer list",
     state: async () => ({ running, paused: false }),
     namesItself: async () => did.includes("reset"),
@@ -67,14 +67,14 @@ async function doneWithForgetful(inForce: readonly Fault[]): Promise<readonly st
     },
   } as unknown as DockerServer;
   const ensemble = {
-    voters: ["server-1", "server-2", "server-3"],
+    voters: ["s1", "s2", "s3"],
     member: () => member,
     inForce: () => inForce,
     awaitServing: async () => (running ? "serves" : "ended"),
     found: () => did.push("blamed"),
     inTurn: async <T>(work: () => Promise<T>) => await work(),
   } as unknown as DockerEnsemble;
-  await repairWhereRefused("server-1", ensemble);
+  await repairWhereRefused("s1", ensemble);
   return did;
 }
 
@@ -83,5 +83,5 @@ test("a server that was removed, and died before it learned that it had been add
 });
 
 test("a server that is still removed need not serve", async () => {
-  expect(await doneWithForgetful([{ kind: "reconfig", leaving: ["server-1"], joining: [] }])).toEqual([]);
+  expect(await doneWithForgetful([{ kind: "reconfig", leaving: ["s1"], joining: [] }])).toEqual([]);
 });

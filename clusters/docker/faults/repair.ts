@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Fault, serversOf, type ServerName } from "../../../model/fault.ts";
+import { type Fault, serversOf } from "../../../model/fault.ts";
+import type { ServerName } from "../../../model/server-names.ts";
 import { OperationError, type Zxid, startupDefect, issuesWith } from "../../../model/index.ts";
 import type { DockerServer } from "../docker-server.ts";
 import { type DockerEnsemble, heldDead, isRemoved } from "./effect.ts";

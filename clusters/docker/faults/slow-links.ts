@@ -1,5 +1,6 @@
 import { OperationError } from "../../../model/index.ts";
-import type { Fault, ServerName } from "../../../model/fault.ts";
+import type { Fault } from "../../../model/fault.ts";
+import type { ServerName } from "../../../model/server-names.ts";
 import { sideHost } from "../containers.ts";
 import { toolText } from "../data-files.ts";
 import type { DockerServer } from "../docker-server.ts";

@@ -58,14 +58,15 @@ describe("a server's directory", () => {
   test("stands for several servers if each of its folders is one", () => {
     for (const ensemble of ["a", "b"]) {
       for (const server of [1, 2])
-        put(`${ensemble}/server-${server}/version-2/log.100000001`, logFile([setData(1)]));
+        put(`${ensemble}/s${server}/version-2/log.100000001`, logFile([setData(1)]));
     }
-    expect(readServerDisks([join(root, "a")]).map(({ name }) => name)).toEqual(["server-1", "server-2"]);
+    expect(readServerDisks([join(root, "a")]).map(({ name }) => name)).toEqual(["s1", "s2"]);
     expect(readServerDisks([root])).toHaveLength(4);
-    expect(() => readServerDisks([join(root, "a"), join(root, "a", "server-1")])).toThrow(/is given twice/);
-    expect(
-      readServerDisks([join(root, "a", "server-1"), join(root, "b", "server-1")]).map(({ name }) => name),
-    ).toEqual(["a/server-1", "b/server-1"]);
+    expect(() => readServerDisks([join(root, "a"), join(root, "a", "s1")])).toThrow(/is given twice/);
+    expect(readServerDisks([join(root, "a", "s1"), join(root, "b", "s1")]).map(({ name }) => name)).toEqual([
+      "a/s1",
+      "b/s1",
+    ]);
   });
 
   test("is refused in one line if there is no version-2 folder, and no file that belongs in one", () => {
@@ -128,12 +129,12 @@ describe("a server's directory", () => {
   });
 
   test("has the server's number and the configurations beside its data", () => {
-    put("server-1/data/myid", "7\n");
-    put("server-1/data/version-2/log.1", logFile([setData(1)]));
-    put("server-1/conf/zoo.cfg", "server.7=a:1:2\n");
-    put("server-1/zoo.cfg.dynamic.100000000", "server.7=a:1:2:participant;3\n");
-    put("server-1/zookeeper.txt", "not ours");
-    const [server] = readServerDisks([join(root, "server-1")]);
+    put("s1/data/myid", "7\n");
+    put("s1/data/version-2/log.1", logFile([setData(1)]));
+    put("s1/conf/zoo.cfg", "server.7=a:1:2\n");
+    put("s1/zoo.cfg.dynamic.100000000", "server.7=a:1:2:participant;3\n");
+    put("s1/zookeeper.txt", "not ours");
+    const [server] = readServerDisks([join(root, "s1")]);
     expect(server?.id).toBe(7);
     expect(server?.configurations).toEqual(["server.7=a:1:2\n", "server.7=a:1:2:participant;3\n"]);
   });

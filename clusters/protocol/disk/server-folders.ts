@@ -111,7 +111,7 @@ export function serverFolders(directories: readonly string[]): readonly ServerFo
   }));
 }
 
-/** "server-1", or "a/server-1" and "b/server-1". */
+/** "s1", or "a/s1" and "b/s1". */
 export function distinctNames(places: readonly string[]): readonly string[] {
   for (let count = 1; count < 32; count += 1) {
     const names = places.map((place) => place.split("/").slice(-count).join("/") || "server");

@@ -39,7 +39,7 @@ async function captured(example: string, mutant?: string) {
     tcpdump.kill("SIGINT");
     await ended;
     // Other ensembles may run on this machine.
-    const logs = join(report.directory, "servers/server-1");
+    const logs = join(report.directory, "servers/s1");
     const [network] = /\b\d+\.\d+\.\d+\.(?=\d+:3888)/.exec(readFileSync(join(logs, "server.log"), "utf8"))!;
     writeFileSync(
       file,

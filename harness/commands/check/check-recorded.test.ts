@@ -62,7 +62,7 @@ test("a run's directory also gets its servers' disks judged; its history alone g
     JSON.stringify({ ...stored, recovery: { ...stored.recovery, verdict: "unknown" } }),
   );
   expect(await main(["check", run])).toBe(2);
-  for (const server of ["server-2", "server-3"]) {
+  for (const server of ["s2", "s3"]) {
     const log = join(run, "servers", server, "version-2", "log.100000001");
     truncateSync(log, Math.floor(statSync(log).size / 2));
   }

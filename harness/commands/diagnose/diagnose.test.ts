@@ -62,10 +62,10 @@ const broken = ({ output }: Judged): string[] =>
 
 describe("diagnose", () => {
   test("holds for three equal logs", async () => {
-    for (const name of ["server-1", "server-2", "server-3"]) putServer(name, logFile(whole, 4096));
+    for (const name of ["s1", "s2", "s3"]) putServer(name, logFile(whole, 4096));
     const judged = await checkLogs(root);
     expect(judged.code).toBe(0);
-    expect(judged.output).toMatchObject({ verdict: "holds", servers: ["server-1", "server-2", "server-3"] });
+    expect(judged.output).toMatchObject({ verdict: "holds", servers: ["s1", "s2", "s3"] });
   });
 
   const without = (counter: number): Transaction[] => whole.filter(({ header }) => header.cxid !== counter);
@@ -93,16 +93,16 @@ describe("diagnose", () => {
         .concat(logFile(whole)),
     ],
   ])("finds %s", async (_, checks, logs) => {
-    logs.forEach((log, index) => putServer(`server-${index + 1}`, log));
+    logs.forEach((log, index) => putServer(`s${index + 1}`, log));
     const judged = await checkLogs(root);
     expect(judged.code).toBe(1);
     expect(broken(judged)).toEqual(checks);
   });
 
   test("joins the logs with a history", async () => {
-    putServer("server-1", logFile(whole));
-    putServer("server-2", logFile(without(4)));
-    putServer("server-3", logFile(without(4)));
+    putServer("s1", logFile(whole));
+    putServer("s2", logFile(without(4)));
+    putServer("s3", logFile(without(4)));
     const value = { path: "/a", data: "value 4", version: -1 };
     const invocation: Event = { index: 0, time: 0, process: 0, type: "invoke", f: "setData", value };
     const evidence = { zxid: 0x1_0000_0004, session: "0x1000012ab340000", xid: 4 };
@@ -116,7 +116,7 @@ describe("diagnose", () => {
           encodeEvent({ ...invocation, index: 1, time: 1, ...completion }),
         ].join(""),
       );
-    const servers = ["server-1", "server-2", "server-3"].map((name) => join(root, name));
+    const servers = ["s1", "s2", "s3"].map((name) => join(root, name));
     record({ type: "ok", ...evidence });
     const acknowledged = await checkLogs(...servers, "--history", history);
     expect(broken(acknowledged)).toEqual(["acknowledged-on-disk"]);
@@ -127,34 +127,34 @@ describe("diagnose", () => {
   });
 
   test("begins with what was lost, and accepts a list of voters", async () => {
-    putServer("server-1", logFile(whole));
-    putServer("server-2", logFile(whole));
-    putServer("server-3", logFile(without(3)));
+    putServer("s1", logFile(whole));
+    putServer("s2", logFile(whole));
+    putServer("s3", logFile(without(3)));
     const lost = await checkLogs(root);
     expect(lost.output.summary).toBe(
-      "1 transaction is missing: server-3 lacks 1:3, which server-1 and server-2 logged, a quorum.",
+      "1 transaction is missing: s3 lacks 1:3, which s1 and s2 logged, a quorum.",
     );
-    const { output } = await checkLogs(root, "--voters", "server-1,server-2");
+    const { output } = await checkLogs(root, "--voters", "s1,s2");
     expect(output.checks.find(({ name }) => name === "nothing-missing")?.verdict).toBe("violated");
-    const refused = await checkLogs(root, "--voters", "server-1,server-9");
+    const refused = await checkLogs(root, "--voters", "s1,s9");
     expect(refused.code).toBe(64);
-    expect(refused.errors).toMatch(/--voters server-9: no server has this name/);
-    putServer("server-3", logFile(whole));
+    expect(refused.errors).toMatch(/--voters s9: no server has this name/);
+    putServer("s3", logFile(whole));
     expect((await checkLogs(root)).output.summary).toBe(
       "Nothing was found wrong: the disks agree on 4 transactions. They cannot show what all of them have lost.",
     );
-    expect((await checkLogs(join(root, "server-1"))).output.summary).toBe(
+    expect((await checkLogs(join(root, "s1"))).output.summary).toBe(
       "It is unknown whether all is well: only one server was given, so there is nothing to compare.",
     );
   });
 
   test("finds equal ids, and then advises against wiping", async () => {
     for (const [at, id] of [1, 2, 2].entries()) {
-      putServer(`server-${at + 1}`, logFile(whole));
-      writeFileSync(join(root, `server-${at + 1}`, "myid"), `${id}\n`);
+      putServer(`s${at + 1}`, logFile(whole));
+      writeFileSync(join(root, `s${at + 1}`, "myid"), `${id}\n`);
     }
     const judged = await checkLogs(root, "--release", "3.4.14");
-    expect(judged.output.summary).toBe("server-2 and server-3 have the same id, 2.");
+    expect(judged.output.summary).toBe("s2 and s3 have the same id, 2.");
     expect(judged.output).toMatchObject({ advice: { replaceable: [] } });
   });
 
@@ -213,8 +213,8 @@ describe.skipIf(!existsSync(join(cases, "servers")))(
       const judged = await checkLogs(join(cases, "servers/4925-on-3.9.3"));
       expect(judged.code).toBe(1);
       const detail = detailOf(judged, "nothing-missing");
-      expect(detail).toMatch(/server-2 lacks 1:168 to 1:171, which server-1 and server-3 logged/);
-      expect(detail).toMatch(/server-3 lacks 3:218 to 3:221, which server-1 and server-2 logged/);
+      expect(detail).toMatch(/s2 lacks 1:168 to 1:171, which s1 and s3 logged/);
+      expect(detail).toMatch(/s3 lacks 3:218 to 3:221, which s1 and s2 logged/);
       const { issues } = judged.output.checks.find(({ name }) => name === "nothing-missing")!;
       expect(issues?.[0]?.issue).toBe("ZOOKEEPER-4925");
     });
@@ -222,7 +222,7 @@ describe.skipIf(!existsSync(join(cases, "servers")))(
     test("reports transactions that were logged twice out of order as a known defect (ZOOKEEPER-4712)", async () => {
       const judged = await checkLogs(join(cases, "servers/4712-4394-on-3.8.4"));
       expect(judged.code).toBe(3);
-      expect(detailOf(judged, "zxid-order")).toMatch(/server-3 .* logged 631 transactions a second time/);
+      expect(detailOf(judged, "zxid-order")).toMatch(/s3 .* logged 631 transactions a second time/);
     });
 
     test("judges a log with an incomplete header, with a warning", async () => {
@@ -242,15 +242,15 @@ describe.skipIf(!existsSync(recorded))(
   `disks of real ensembles (in ${recorded}; set ZABCHECK_TRANSACTION_LOGS)`,
   () => {
     const verdicts: { readonly [name: string]: readonly [string, RegExp] } = {
-      "3.4.11-2845": ["violated", /server-3 keeps 1:3/],
+      "3.4.11-2845": ["violated", /s3 keeps 1:3/],
       "3.4.12-2845": ["holds", /^/],
       "3.8.4-4643": ["holds", /^/],
-      "3.8.6-4394": ["holds", /warning: server-1 logged 1:3 twice, with the same content/],
-      "3.8.6-4712": ["violated", /server-1 logged 1:3 .* behind 2:2/],
+      "3.8.6-4394": ["holds", /warning: s1 logged 1:3 twice, with the same content/],
+      "3.8.6-4712": ["violated", /s1 logged 1:3 .* behind 2:2/],
       "3.9.3-4712": ["holds", /^/],
-      "3.9.3-4925": ["violated", /server-1 lacks 1:3/],
+      "3.9.3-4925": ["violated", /s1 lacks 1:3/],
       "3.9.4-4925": ["holds", /^/],
-      "3.9.5-4882": ["violated", /server-1 lacks 1:4/],
+      "3.9.5-4882": ["violated", /s1 lacks 1:4/],
     };
     test.each(Object.entries(verdicts))("%s has the expected verdicts", async (name, [verdict, detail]) => {
       const { output } = await checkLogs(join(recorded, name));
@@ -282,7 +282,7 @@ describe.skipIf(!existsSync(recorded))(
       const judged = await checkLogs(join(recorded, "3.8.4-4643"), "--history", history);
       expect(broken(judged)).toEqual(["acknowledged-on-disk"]);
       expect(judged.output.checks.find(({ name }) => name === "acknowledged-on-disk")?.detail).toMatch(
-        /acknowledged as 1:3, is on server-3; a quorum is 2 of 3/,
+        /acknowledged as 1:3, is on s3; a quorum is 2 of 3/,
       );
     });
 

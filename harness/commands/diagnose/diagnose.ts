@@ -46,7 +46,7 @@ export function defineDiagnose(command: Command): void {
     .option("--history <file>", "a history of the clients; every acknowledged write must be on a quorum")
     .option(
       "--voters <list>",
-      "the servers with a vote, such as server-1,server-2,server-3 (default: from the configuration on the disks)",
+      "the servers with a vote, such as s1,s2,s3 (default: from the configuration on the disks)",
       (text: string) => text.split(",").filter((name) => name !== ""),
     )
     .option(
@@ -71,10 +71,10 @@ Its verdict is violated, unknown, known-defect (with an "issue") or holds, which
    { "pattern": "fsync-ing the write ahead log", "verdict": "holds" }]
 
 Examples:
-  zabcheck diagnose server-1 server-2 server-3
+  zabcheck diagnose zk1 zk2 zk3
   zabcheck diagnose zk1.tar.gz zk2.tar.gz zk3.tar.gz --release 3.8.4
   zabcheck diagnose latest
-  zabcheck diagnose server-1 server-2 server-3 --server-log zookeeper-1.log zookeeper-2.log zookeeper-3.log`,
+  zabcheck diagnose zk1 zk2 zk3 --server-log zookeeper-1.log zookeeper-2.log zookeeper-3.log`,
     )
     .action(diagnoseCommand);
 }

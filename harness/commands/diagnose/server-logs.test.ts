@@ -15,7 +15,7 @@ beforeEach(() => {
     header: { session: "0x1000012ab340000", cxid: 1, zxid: 0x1_0000_0001, timeMs: 1 },
     body: { type: "setData", path: "/a", data: "1", version: 1 },
   } as const;
-  for (const server of ["server-1", "server-2", "server-3"]) {
+  for (const server of ["s1", "s2", "s3"]) {
     mkdirSync(join(root, server, "version-2"), { recursive: true });
     writeFileSync(join(root, server, "version-2", "log.100000001"), logFile([transaction]));
   }
@@ -36,9 +36,9 @@ java.lang.NullPointerException: Cannot read field "hdr" because "pif" is null
 
 test("exits 3 for a known defect in a server's log, or 0 with --known-defects report", async () => {
   expect(await checkLogs()).toBe(0);
-  writeFileSync(join(root, "server-2", "server.log"), nullPointer);
+  writeFileSync(join(root, "s2", "server.log"), nullPointer);
   expect(await checkLogs()).toBe(3);
-  expect(stdout).toMatch(/^DEFECT +ZOOKEEPER-4394 +server-2 at /m);
+  expect(stdout).toMatch(/^DEFECT +ZOOKEEPER-4394 +s2 at /m);
   expect(await checkLogs("--known-defects", "report")).toBe(0);
   expect(stdout).toMatch(/^DEFECT +ZOOKEEPER-4394/m);
 });
@@ -59,7 +59,7 @@ test("accepts logs by option or in the directories, and refuses files that are n
 
 test("applies and validates a user's patterns", async () => {
   writeFileSync(
-    join(root, "server-1", "zookeeper.log"),
+    join(root, "s1", "zookeeper.log"),
     "2026-12-18 03:51:29,023 [x] WARN X - Too many connections\n",
   );
   const patterns = (...list: readonly object[]): readonly string[] => [
@@ -68,7 +68,7 @@ test("applies and validates a user's patterns", async () => {
   ];
   expect(await checkLogs()).toBe(0);
   expect(await checkLogs(...patterns({ pattern: "Too many", verdict: "violated" }))).toBe(1);
-  expect(stdout).toMatch(/^VIOLATED +server-logs +server-1 at .*Too many connections/m);
+  expect(stdout).toMatch(/^VIOLATED +server-logs +s1 at .*Too many connections/m);
   expect(await checkLogs(...patterns({ pattern: "Too (many", verdict: "violated" }))).toBe(64);
   expect(stderr).toContain("--log-patterns: [0].pattern: expected a regular expression");
   expect(await checkLogs(...patterns({ pattern: "x", verdict: "known-defect" }))).toBe(64);

@@ -48,13 +48,13 @@ async function start(...words: readonly string[]): Promise<Started> {
 
 test("takes faults over HTTP, serves four-letter words, and ends cleanly with Ctrl-C", async () => {
   const { ports, ended, ask } = await start();
-  expect(await ask("POST", "kill server-1\nwait until server-2 serves")).toEqual([
+  expect(await ask("POST", "kill s1\nwait until s2 serves")).toEqual([
     200,
-    expect.stringContaining('"faults":[{"kind":"kill","servers":["server-1"]}]'),
+    expect.stringContaining('"faults":[{"kind":"kill","servers":["s1"]}]'),
   ]);
   const answer = (port = 0) => askServer("ruok", { host: "127.0.0.1", port });
   expect(await answer(ports[0])).toMatchObject({ answered: false });
-  expect(await ask("POST", '["start server-1", "wait until server-1 serves"]')).toEqual([
+  expect(await ask("POST", '["start s1", "wait until s1 serves"]')).toEqual([
     200,
     expect.stringContaining('"faults":[]'),
   ]);
@@ -65,10 +65,7 @@ test("takes faults over HTTP, serves four-letter words, and ends cleanly with Ct
     expect.stringMatching(/^'kill everybody' is not a step \(/),
   ]);
   expect(await ask("POST", '["kill", 1]')).toEqual([400, expect.stringContaining("not a list of texts")]);
-  expect(await ask("POST", "kill server-9")).toEqual([
-    409,
-    expect.stringContaining("there is no server server-9"),
-  ]);
+  expect(await ask("POST", "kill s9")).toEqual([409, expect.stringContaining("there is no server s9")]);
   expect(await ask("POST", "kill leader", { origin: "http://example.org" })).toEqual([
     403,
     expect.anything(),
@@ -86,7 +83,7 @@ test("disconnects and expires clients on request", async () => {
   let reason = "";
   const connect = (resume?: SessionCredentials): Promise<ConnectResult> =>
     connectToServer({
-      server: "server-1",
+      server: "s1",
       host: "127.0.0.1",
       port: ports[0] ?? 0,
       sessionTimeoutMs: 30_000,
@@ -118,9 +115,7 @@ test("disconnects and expires clients on request", async () => {
 
 test("applies the random faults of a seed", async () => {
   const { ended, ask } = await start("--faults", "kill", "--seed", "7");
-  await expect
-    .poll(() => stderr, { timeout: 120_000 })
-    .toMatch(/^seed 7\n\d+\.\d s: fault 0: kill server-\d/);
+  await expect.poll(() => stderr, { timeout: 120_000 }).toMatch(/^seed 7\n\d+\.\d s: fault 0: kill s\d/);
   expect((await ask("GET"))[0]).toBe(200);
   process.emit("SIGINT");
   expect(await ended).toBe(0);
@@ -154,7 +149,7 @@ test("--record writes a history with pipelined requests, which check accepts", a
   const file = join(folder, "history.jsonl");
   const { ports, ended } = await start("--record", file);
   const result = await connectToServer({
-    server: "server-1",
+    server: "s1",
     host: "127.0.0.1",
     port: ports[0]!,
     sessionTimeoutMs: 4000,

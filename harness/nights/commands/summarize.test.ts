@@ -125,7 +125,7 @@ test("an interrupted night counts its unfinished jobs neither as new failures no
 });
 
 test("a night that only reports known defects is unknown if that is what fails it", () => {
-  const defect = { name: "ZOOKEEPER-4882", verdict: "known-defect", summary: "server-2: a hole" } as const;
+  const defect = { name: "ZOOKEEPER-4882", verdict: "known-defect", summary: "s2: a hole" } as const;
   const known = [job("d"), done({ verdict: "known-defect", failed: [defect] })] as const;
   const open = [job("u"), done({ verdict: "unknown" })] as const;
   expect(night([known], [], "finished", "report").verdict).toBe("known-defect");
@@ -133,7 +133,7 @@ test("a night that only reports known defects is unknown if that is what fails i
 });
 
 test("a known defect is a failure of its own, between what is violated and what is unknown", () => {
-  const defect = { name: "ZOOKEEPER-4882", verdict: "known-defect", summary: "server-2: a hole" } as const;
+  const defect = { name: "ZOOKEEPER-4882", verdict: "known-defect", summary: "s2: a hole" } as const;
   const { failures, verdict } = night([
     [job("h"), { ...notRun(job("h"), "it did not end"), status: "hung" }],
     [job("d"), done({ verdict: "known-defect", failed: [defect] })],

@@ -95,11 +95,11 @@ describe("a hunt", { timeout: 600_000 }, () => {
           : undefined;
       const shown = {
         outcome: "violated",
-        verdicts: [{ name: name ?? "", verdict: "violated", detail: "server-3 differs" }],
+        verdicts: [{ name: name ?? "", verdict: "violated", detail: "s3 differs" }],
       } as const;
       RunDirectory.create(folder, manifest(name === undefined ? {} : shown));
     });
-    expect(report(night, "ZOOKEEPER-1549")).toMatch(/On unmodified servers: 1 of 3 runs[^]*server-3 differs/);
+    expect(report(night, "ZOOKEEPER-1549")).toMatch(/On unmodified servers: 1 of 3 runs[^]*s3 differs/);
     expect(report(night, "unexplained-session-order")).toContain("No known defect explains it");
   });
 

@@ -29,7 +29,7 @@ export function manifest(change: Partial<RunManifest> = {}): RunManifest {
     zabcheck: "0",
     scenario: "register",
     seed: 7,
-    cluster: { kind: "embedded", version: "embedded", servers: ["server-1"], voters: ["server-1"] },
+    cluster: { kind: "embedded", version: "embedded", servers: ["s1"], voters: ["s1"] },
     command: null,
     spec: { workload: "register" },
     durationMs: 5000,

@@ -12,16 +12,7 @@ export const curator696: OtherDefect = {
       unaffected: ["5.7.0", "5.3.0", "5.8.0", "5.9.0"],
       shows: { violates: "one-holder" },
       run: { workload: "leader-election", ...twoCandidates, time: "60s" },
-      steps: [
-        "wait 3s",
-        "kill server-1",
-        "kill server-2",
-        "kill server-3",
-        "wait 6s",
-        "heal",
-        "wait 18s",
-        "end",
-      ],
+      steps: ["wait 3s", "kill s1", "kill s2", "kill s3", "wait 6s", "heal", "wait 18s", "end"],
     },
   ],
 };

@@ -19,7 +19,7 @@ export const eurekaPeers: OtherDefect = {
         sessionTimeout: "20s",
         options: { keepMs: 7000 },
       },
-      steps: ["partition server-1", "wait 16s", "heal", "end"],
+      steps: ["partition s1", "wait 16s", "heal", "end"],
     },
   ],
 };

@@ -22,7 +22,7 @@ export const unwrittenEpoch: ServerDefect = {
     {
       affected: ["3.9.6"],
       shows: [
-        { violates: "acknowledged-writes", saying: /acknowledged write is missing on server-\d:/ },
+        { violates: "acknowledged-writes", saying: /acknowledged write is missing on s\d:/ },
         { violates: "writes-linearizable", saying: /were both acknowledged at zxid/ },
       ],
       loses: "agreement",

@@ -15,7 +15,7 @@ export const zookeeper3598: ServerDefect = {
     {
       affected: ["3.9.6"],
       shows: [
-        { violates: "acknowledged-writes", saying: /acknowledged write is missing on server-\d:/ },
+        { violates: "acknowledged-writes", saying: /acknowledged write is missing on s\d:/ },
         { violates: "final-agreement", saying: /"written by 1" on the/ },
       ],
       steps: [

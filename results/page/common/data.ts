@@ -58,7 +58,7 @@ export interface Listing {
 }
 
 export interface StoredFile {
-  /** Relative to the entry's directory, with "/": "history.jsonl", "servers/server-1/zookeeper.log". */
+  /** Relative to the entry's directory, with "/": "history.jsonl", "servers/s1/zookeeper.log". */
   readonly path: string;
   readonly bytes: number;
 }

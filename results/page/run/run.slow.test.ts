@@ -26,11 +26,11 @@ function history(): readonly Event[] {
     builder.at(i * 10_000_000);
     if (i === 100) {
       const plan = { target: "leader" };
-      const killed = { kind: "kill", servers: ["server-2"] };
+      const killed = { kind: "kill", servers: ["s2"] };
       builder.add({ ...fault, value: { id: 0, action: "apply", plan, fault: killed } });
     }
     if (i === 200) builder.add({ ...fault, value: { id: 0, action: "undone" } });
-    const evidence = { server: `server-${(i % 3) + 1}`, zxid: 4294967296 + i };
+    const evidence = { server: `s${(i % 3) + 1}`, zxid: 4294967296 + i };
     if (i % 5 === 0) {
       const written = { path, data: i === 300 ? hostile : `value ${i}`, version: -1 };
       builder.invoke(process, "setData", written).at(i * 10_000_000 + 6_000_000);
@@ -165,10 +165,10 @@ test("the visible part can be saved for Perfetto and for ShiViz, also from a fil
       readonly traceEvents: readonly { readonly name: string }[];
     };
     expect(trace.traceEvents.filter(({ name }) => name === "getData")).toHaveLength(80);
-    expect(trace.traceEvents.some(({ name }) => name === "kill leader: server-2")).toBe(true);
+    expect(trace.traceEvents.some(({ name }) => name === "kill leader: s2")).toBe(true);
     const logged = page.waitForEvent("download");
     await page.getByRole("button", { name: "ShiViz" }).click();
-    expect(readFileSync(await (await logged).path(), "utf8")).toMatch(/^client-\d \{"client-\d":1\}\n/);
+    expect(readFileSync(await (await logged).path(), "utf8")).toMatch(/^c\d \{"c\d":1\}\n/);
   });
 });
 
@@ -194,7 +194,7 @@ test("a large history opens from its columns, unless it has changed since", asyn
 test("messages between servers are arrows that say what they carry", async () => {
   const builder = new HistoryBuilder().invoke(0, "sync", null).at(2e9).ok(0, null);
   const { id, run } = storeRun(builder.events, { seed: 3, logsZeroMs: 0, messagesZeroMs: 5000 });
-  for (const server of ["server-1", "server-2"]) {
+  for (const server of ["s1", "s2"]) {
     mkdirSync(join(run.file("servers"), server), { recursive: true });
     writeFileSync(join(run.file("servers"), server, "server.log"), "0.000000 starts\n");
   }
@@ -210,9 +210,9 @@ test("messages between servers are arrows that say what they carry", async () =>
       if (type === "PING") return;
       const { width, height } = (await canvas.boundingBox())!;
       await canvas.hover({ position: { x: width - 3, y: height - 5 } });
-      await text("server-2 to server-1: COMMIT 1:1");
+      await text("s2 to s1: COMMIT 1:1");
       await page.getByText("in view, as text").press("Enter");
-      await page.locator("details").getByText("server-2 to server-1: COMMIT").waitFor();
+      await page.locator("details").getByText("s2 to s1: COMMIT").waitFor();
     });
   }
   expect(new Set(pictures).size).toBe(2);

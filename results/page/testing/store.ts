@@ -9,7 +9,7 @@ export function manifestFor(change: Partial<RunManifest> = {}): RunManifest {
     zabcheck: "0.1.0",
     scenario: "register",
     seed: 1,
-    cluster: { kind: "embedded", version: "embedded", servers: ["server-1"], voters: ["server-1"] },
+    cluster: { kind: "embedded", version: "embedded", servers: ["s1"], voters: ["s1"] },
     command: "zabcheck run register --seed 1",
     spec: { workload: "register" },
     durationMs: 5000,

@@ -8,12 +8,12 @@ import { seenOperations } from "./seen-operations.ts";
 import { shivizLog } from "./shiviz.ts";
 
 const builder = new HistoryBuilder();
-builder.invoke(0, "setData", { path: "/a", data: "1" }).at(2000).ok(0, null, { server: "server-1", zxid: 5 });
+builder.invoke(0, "setData", { path: "/a", data: "1" }).at(2000).ok(0, null, { server: "s1", zxid: 5 });
 builder
   .at(5000)
   .invoke(1, "getData", { path: "/a" })
   .at(9000)
-  .ok(1, { data: "1" }, { server: "server-2", zxid: 5 });
+  .ok(1, { data: "1" }, { server: "s2", zxid: 5 });
 builder.at(20_000).invoke(0, "getData", { path: "/b" });
 const history = historyOf(builder.events);
 const lanes = arrangeLanes(history, "process");
@@ -49,14 +49,7 @@ test("in a log for ShiViz, a read happens after the write that it shows, on anot
     .trimEnd()
     .split("\n");
   const clocks = lines.filter((_, at) => at % 2 === 0).map((line) => line.split(" ", 2) as [string, string]);
-  expect(clocks.map(([host]) => host)).toEqual([
-    "client-0",
-    "server-1",
-    "client-0",
-    "client-1",
-    "server-2",
-    "client-1",
-  ]);
-  expect(JSON.parse(clocks[4]![1])).toEqual({ "client-0": 1, "server-1": 1, "client-1": 1, "server-2": 1 });
-  expect(JSON.parse(clocks[3]![1])).toEqual({ "client-1": 1 });
+  expect(clocks.map(([host]) => host)).toEqual(["c0", "s1", "c0", "c1", "s2", "c1"]);
+  expect(JSON.parse(clocks[4]![1])).toEqual({ c0: 1, s1: 1, c1: 1, s2: 1 });
+  expect(JSON.parse(clocks[3]![1])).toEqual({ c1: 1 });
 });

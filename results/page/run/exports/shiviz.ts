@@ -1,3 +1,4 @@
+import { nameOfClient } from "../../../../model/history/index.ts";
 import { formatZxid } from "../../../../model/zxid.ts";
 import type { SeenOperation } from "./seen-operations.ts";
 
@@ -29,7 +30,7 @@ export function shivizLog(operations: readonly SeenOperation[]): string {
   ]);
   for (const { isEnd, operation } of steps.toSorted((one, other) => one.at - other.at)) {
     const { process, server, f, key, zxid, text = `${f} ${key}` } = operation;
-    const client = `client-${hostOf(process)}`;
+    const client = nameOfClient(hostOf(process));
     if (!isEnd) {
       asked.set(operation, happen(client, `${f} ${key}`, []));
       continue;

@@ -10,11 +10,11 @@ test("a real follower's leader and epoch are those of the LEADERINFO that it rec
   ];
   const messages = messagesIn(`${record.join("\n")}\n`, (timeMs) => timeMs - 10);
   const spans = [0, 10, 20].map((from) => ({ from, to: from + 10, label: "follows", colour: "" }));
-  const [band] = withLeaders([{ label: "server-1", spans, moments: [] }], messages);
+  const [band] = withLeaders([{ label: "s1", spans, moments: [] }], messages);
   expect(band!.spans.map(({ label }) => label)).toEqual([
-    "follows server-3, epoch 1",
+    "follows s3, epoch 1",
     "follows",
-    "follows server-2, epoch 10",
+    "follows s2, epoch 10",
   ]);
 });
 
@@ -22,7 +22,7 @@ test("a pause interrupts the roles that it covers", () => {
   const part = (label: string, from: number, to: number) => ({ label, from, to, colour: "" });
   const pause = part("is paused", 3, 5);
   const spans = [part("follows", 0, 1), part("leads", 1, 9), pause];
-  expect(withPausesApart({ label: "server-1", spans, moments: [] }).spans).toEqual([
+  expect(withPausesApart({ label: "s1", spans, moments: [] }).spans).toEqual([
     part("follows", 0, 1),
     part("leads", 1, 3),
     part("leads", 5, 9),

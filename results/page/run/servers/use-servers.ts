@@ -65,7 +65,9 @@ async function readServers({ listing, manifest }: RunFiles, history: History): P
   const hasMessages =
     messagesZeroMs !== undefined && listing.files.some(({ path }) => path === "messages.log");
   const at = (timeMs: number): number => (timeMs - messagesZeroMs!) * 1e6 - originNs;
-  const all = hasMessages ? ((await attempt("messages.log", (text) => messagesIn(text, at))) ?? []) : [];
+  const all = hasMessages
+    ? ((await attempt("messages.log", (text) => messagesIn(text, at, cluster.servers))) ?? [])
+    : [];
   const messages = all.filter(({ at }) => at >= 0 && at <= spanNs);
   return { bands: withLeaders(bands, all).map(withPausesApart), messages, problems };
 }

@@ -10,7 +10,7 @@ test("a process that replaces another one gets its row, and what clients do abov
   builder.invoke(0, "getData").invoke(1, "getData").info(0).invoke(5, "getData").ok(5).ok(1);
   builder.invoke(10, "getData").ok(10).ok("client-3");
   const lanes = arrangeLanes(historyOf(builder.events), "process");
-  expect(lanes.labels).toEqual(["client-3", "client-0 requests", "client-1 requests"]);
+  expect(lanes.labels).toEqual(["c3", "c0 requests", "c1 requests"]);
   expect([...lanes.laneOf]).toEqual([0, 1, 2, 1, 1]);
 });
 
@@ -18,7 +18,7 @@ test("in a run, a process gets the row of its own client, whichever row is free"
   const builder = new HistoryBuilder().invoke(2, "create").ok(2);
   builder.invoke(0, "getData").invoke(1, "getData").info(0).info(1).invoke(4, "getData").ok(4);
   const { labels, laneOf } = arrangeLanes(historyOf(builder.events), "process", {}, 2);
-  expect([...laneOf].map((lane) => labels[lane])).toEqual(["harness", "client-0", "client-1", "client-1"]);
+  expect([...laneOf].map((lane) => labels[lane])).toEqual(["harness", "c0", "c1", "c1"]);
 });
 
 test("rows by znode stack concurrent operations", () => {
@@ -36,10 +36,10 @@ test("rows by znode stack concurrent operations", () => {
 test("filters leave out operations, and rows without any", () => {
   const builder = new HistoryBuilder();
   builder.invoke(0, "getData", { path: "/a" }).invoke(1, "getData", { path: "/a" });
-  builder.ok(0, null, { server: "server-1" }).fail(1, null, { server: "server-2" });
+  builder.ok(0, null, { server: "s1" }).fail(1, null, { server: "s2" });
   const history = historyOf(builder.events);
-  expect(arrangeLanes(history, "process", { outcome: "fail" }).labels).toEqual(["client-1"]);
-  expect(arrangeLanes(history, "server", { process: "0", key: "/a" }).labels).toEqual(["server-1"]);
+  expect(arrangeLanes(history, "process", { outcome: "fail" }).labels).toEqual(["c1"]);
+  expect(arrangeLanes(history, "server", { process: "0", key: "/a" }).labels).toEqual(["s1"]);
   expect(arrangeLanes(history, "process", { key: "/none" }).labels).toEqual([]);
 });
 

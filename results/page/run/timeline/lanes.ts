@@ -1,4 +1,4 @@
-import { nameOfProcess } from "../../../../model/history/index.ts";
+import { nameOfProcess, nameOfClient } from "../../../../model/history/index.ts";
 import { workerOf } from "../../../../model/history/index.ts";
 import type { History } from "../history/history.ts";
 import { kinds, type Kind } from "../../../columns/operation-table.ts";
@@ -186,7 +186,7 @@ function workers({ operations, processes }: History, clients: number | undefined
     groups[number] = row;
   }
   // What clients do above znodes, such as holding a lock, comes before their requests.
-  const isOfRecipe = (row: number): boolean => nameOfProcess(rows[row]!.name).startsWith("client-");
+  const isOfRecipe = (row: number): boolean => /^(client|program)-/.test(rows[row]!.name);
   const rank = (row: number): number => (isOfRecipe(row) ? 0 : rows[row]!.isNumber ? 1 : 2);
   const suffix = rows.some((_, row) => isOfRecipe(row)) ? " requests" : "";
   const sorted = rows
@@ -196,7 +196,7 @@ function workers({ operations, processes }: History, clients: number | undefined
   sorted.forEach((row, place) => (places[row] = place));
   return {
     labels: sorted.map((row) =>
-      rows[row]!.isNumber ? `client-${rows[row]!.name}${suffix}` : nameOfProcess(rows[row]!.name),
+      rows[row]!.isNumber ? nameOfClient(rows[row]!.name) + suffix : nameOfProcess(rows[row]!.name),
     ),
     groupOf: (operation) => places[groups[process[operation]!]!]!,
   };
@@ -208,10 +208,10 @@ function compare(one: string, other: string): number {
   return collator.compare(one, other);
 }
 
-/** A process as the row of its client is named: "client-3". `clients` is undefined for a history without a run. */
+/** A process as the row of its client is named: "c3". `clients` is undefined for a history without a run. */
 export function clientName(process: number | string, clients: number | undefined): string {
   if (!/^\d+$/.test(String(process))) return nameOfProcess(process);
   if (clients === undefined) return nameOfProcess(Number(process));
   const worker = workerOf(Number(process), clients);
-  return worker === undefined ? "harness" : `client-${worker}`;
+  return worker === undefined ? "harness" : nameOfClient(worker);
 }
