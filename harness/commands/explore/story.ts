@@ -158,8 +158,8 @@ function briefly(verdict: Verdict, { model, explored: { result } }: ToldExplorat
   const summary = sentence === undefined || sentence.startsWith(name) ? violation.summary : sentence;
   const { meaning: _, ...withoutMeaning } = verdict;
   return {
-    // What happened says more than what the property means.
-    ...(summary === sentence ? withoutMeaning : verdict),
+    // The description of a known defect takes the place of the property's meaning.
+    ...((verdict.issues ?? []).length > 0 ? withoutMeaning : verdict),
     detail,
     violation: { ...violation, summary: summary.replace(`${name} is broken`, "broken") },
   };
