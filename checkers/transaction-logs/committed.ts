@@ -48,7 +48,10 @@ export function committedLog(disks: readonly ServerDisk[]): CommittedLog | undef
   return { start, records: records.filter(({ transaction }) => transaction.header.zxid > oldest.zxid) };
 }
 
-/** The transaction before the first one of an epoch; 0 if there is none, and undefined if no disk shows it. */
+/**
+ * The transaction before the first one of an epoch; 0 if there is none, and undefined if no disk shows it. After an epoch without
+ * transactions, only its snapshot may be known, such as 1:0.
+ */
 function endOfPreviousEpoch(first: Zxid, servers: readonly ServerLog[]): Zxid | undefined {
   if (epochOf(first) <= 1) return 0;
   const witnesses = servers
@@ -59,6 +62,7 @@ function endOfPreviousEpoch(first: Zxid, servers: readonly ServerLog[]): Zxid | 
     });
   return (
     witnesses.find(({ received }) => received === undefined)?.logged ??
-    witnesses.find(({ received = 0 }) => counterOf(received) > 0)?.received
+    witnesses.find(({ received = 0 }) => counterOf(received) > 0)?.received ??
+    witnesses[0]?.received
   );
 }
