@@ -128,6 +128,38 @@ describe("defects that a server's log shows", () => {
     expect(await outcomesOn(`${line}\n${exit}\n`)).toEqual([`${issue} known-defect`, "server-logs holds"]);
   });
 
+  describe("a refusal to start is a known defect only after its trigger", () => {
+    const info = (text: string): string =>
+      `2026-12-27 09:53:58,727 [main] INFO org.apache.zookeeper.server.quorum.Learner - ${text}\n`;
+    const refusal = (text: string): string =>
+      `2026-12-27 09:54:12,000 [main] ERROR org.apache.zookeeper.server.quorum.QuorumPeer - Unable to load database on disk\njava.io.IOException: ${text}\n`;
+    const oldEpoch = refusal("The current epoch, 1, is older than the last zxid, 8589934618");
+    const noSnapshot = refusal("No snapshot found, but there are log entries. Something is broken!");
+    const diff = info("Getting a diff from the leader 0x20000001a");
+    const written = info("Set the current epoch to 2");
+    const serves = info("Peer state changed: following - broadcast");
+    const isNew = ["server-logs violated"];
+    const known = (issue: number): readonly string[] => [
+      `ZOOKEEPER-${issue} known-defect`,
+      "server-logs holds",
+    ];
+
+    test.each([
+      ["killed during a synchronization", serves + diff + oldEpoch, false, known(1653)],
+      ["killed after it wrote the epoch", diff + written + oldEpoch, false, isNew],
+      ["killed while it served", diff + serves + oldEpoch, false, isNew],
+      ["a power cut after it wrote the epoch", diff + written + oldEpoch, true, known(1653)],
+      ["no snapshot after a power cut", noSnapshot, true, known(2310)],
+      ["no snapshot after a kill", noSnapshot, false, isNew],
+    ])("%s", async (_, log, lostPower, outcomes) => {
+      const path = join(folder, "refusal.log");
+      writeFileSync(path, log);
+      const read = await readServerLog(path, { server: "s1" });
+      const { verdicts } = judgeServerLogs([read!], { mayHaveLostFiles: () => lostPower });
+      expect(verdicts.map(({ name, verdict }) => `${name} ${verdict}`)).toEqual(outcomes);
+    });
+  });
+
   test("a hole in the log is a new finding on a server whose disk has not failed", async () => {
     const path = join(folder, "hole.log");
     writeFileSync(

@@ -22,6 +22,8 @@ export interface ServerLogContext {
   readonly disksFailed?: boolean;
   /** Whether a fault had harmed this server's disk by that time. Absent if the faults are not known. */
   readonly diskWasHarmed?: (server: string, timeMs: number | undefined) => boolean;
+  /** Whether any fault may have taken away what this server had written. Absent if the faults are not known. */
+  readonly mayHaveLostFiles?: (server: string) => boolean;
   /** Formats a time for people: "at 12.3 s". By default date and time. */
   readonly when?: (timeMs: number) => string;
 }
@@ -45,23 +47,40 @@ interface Found extends Complaint {
 /** Judges what servers have logged. `logs` has no entry for a server whose log could not be read. */
 export function judgeServerLogs(
   logs: readonly ReadServerLog[],
-  { seen: told = [], disksFailed = false, diskWasHarmed, when = dateAndTime }: ServerLogContext = {},
+  {
+    seen: told = [],
+    disksFailed = false,
+    diskWasHarmed,
+    mayHaveLostFiles,
+    when = dateAndTime,
+  }: ServerLogContext = {},
 ): JudgedServerLogs {
   // A finding from elsewhere says more than the log line about the same defect.
   const isTold = ({ server, issue }: Found): boolean =>
     told.some((each) => each.server === server && each.issue === issue);
-  // A defect that needs a disk error does not explain a server that had none.
-  const lacksTrigger = ({ server, issue = "", timeMs }: Found | SeenDefect): boolean =>
-    serverDefect(issue)?.suspectIf?.includes("a disk failed") === true &&
-    diskWasHarmed?.(server, timeMs) === false &&
-    logs.every((log) => log.server !== server || !log.ordinary.has("disk"));
-  const given = told.filter((each) => !lacksTrigger(each));
+  /** Why this server cannot have met the defect; undefined if it can. */
+  const objection = ({ server, issue = "", timeMs }: Found | SeenDefect): string | undefined => {
+    const log = logs.find((each) => each.server === server);
+    const { suspectIf = [], symptoms = [] } = serverDefect(issue) ?? {};
+    if (log?.ordinary.has("disk") === true) return undefined;
+    if (suspectIf.includes("a disk failed") && diskWasHarmed?.(server, timeMs) === false)
+      return "Its disk had not failed";
+    if (mayHaveLostFiles?.(server) !== false) return undefined;
+    if (symptoms.includes("has an epoch below its last zxid") && log?.hasLostEpoch === true)
+      return "Its log says that it had written the epoch";
+    return symptoms.includes("has a log and no snapshot") ? "It had not lost power" : undefined;
+  };
+  const asNew = (finding: Found | SeenDefect): readonly Found[] => {
+    const why = objection(finding);
+    return why === undefined ? [] : [asNewFinding(finding, why)];
+  };
+  const given = told.filter((each) => objection(each) === undefined);
   const found = [
     ...logs
       .flatMap(foundIn)
       .filter((each) => !isTold(each))
-      .map((each) => (lacksTrigger(each) ? asNewFinding(each) : each)),
-    ...told.filter(lacksTrigger).map(asNewFinding),
+      .map((each) => asNew(each)[0] ?? each),
+    ...told.flatMap(asNew),
   ];
   const before = [...given, ...logs.flatMap(shownByEvents)];
   const seen = [...before, ...found.flatMap(seenDefect)];
@@ -97,7 +116,7 @@ export function judgeServerLogs(
   };
 }
 
-function asNewFinding(finding: Found | SeenDefect): Found {
+function asNewFinding(finding: Found | SeenDefect, objection: string): Found {
   const { server, issue, summary, count = 1, timeMs } = finding;
   const place = "line" in finding ? finding : { text: summary, line: 0 };
   return {
@@ -107,7 +126,7 @@ function asNewFinding(finding: Found | SeenDefect): Found {
     timeMs,
     verdict: "violated",
     issue: undefined,
-    summary: `${summary} Its disk had not failed, so this is not ${issue}.`,
+    summary: `${summary} ${objection}, so this is not ${issue}.`,
   };
 }
 

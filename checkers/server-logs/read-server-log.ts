@@ -15,6 +15,8 @@ export interface ReadServerLog {
   readonly events: readonly ServerEvent[];
   /** Signs of defects, and errors that nothing explains. Empty for embedded servers, which log no errors. */
   readonly complaints: readonly Complaint[];
+  /** True if it refused to start because of an old epoch, although it had finished writing the new one. */
+  readonly hasLostEpoch?: boolean;
   /** Absent for embedded servers. */
   readonly facts?: Readonly<LogFacts>;
   /** How many errors had an ordinary cause. */
@@ -68,6 +70,7 @@ export async function readServerLines(
   return {
     server,
     releases: [...events.releases],
+    hasLostEpoch: events.hasLostEpoch,
     events: events.events,
     facts,
     complaints: complaints.all,

@@ -97,6 +97,12 @@ export class ZookeeperEvents {
   /** Where its history ended when it last began an election, in hex. */
   #ownZxid: string | undefined;
 
+  /** False from the start of a synchronization until the server has written the new epoch. */
+  #hasWrittenEpoch = false;
+
+  /** True if the server refused to start because of an old epoch, although it had finished writing the new one. */
+  hasLostEpoch = false;
+
   /** Releases that the server ran: more than one after an upgrade. */
   readonly releases: Set<string> = new Set();
 
@@ -114,9 +120,18 @@ export class ZookeeperEvents {
     for (const text of [message, ...exceptions.map(({ what }) => what)]) {
       const sign = zookeeperSigns.find(({ pattern }) => pattern.test(text));
       if (sign !== undefined) this.#events.add(sign.kind, timeMs, this.#detailsOf(sign, text));
+      this.#followEpoch(text, sign?.kind);
     }
     this.#compareSnapshot(message, timeMs);
     this.#compareRefusal(message, timeMs);
+  }
+
+  #followEpoch(text: string, kind: ServerEventKind | undefined): void {
+    if (kind === "DIFF" || kind === "TRUNC" || kind === "SNAP") this.#hasWrittenEpoch = false;
+    if (/^Set the current epoch to |^Peer state changed: \w+ - broadcast/.test(text))
+      this.#hasWrittenEpoch = true;
+    if (this.#hasWrittenEpoch && /The current epoch, \S+, is older than the last zxid/.test(text))
+      this.hasLostEpoch = true;
   }
 
   #detailsOf({ kind, pattern }: Sign, text: string): string | undefined {

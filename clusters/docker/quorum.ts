@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ServerName } from "../../model/server-names.ts";
-import { OperationError, startupDefect } from "../../model/index.ts";
+import { OperationError } from "../../model/index.ts";
 import { askServer, parseServerStatus, type ServerStatus } from "../protocol/index.ts";
 import type { DockerServer } from "./docker-server.ts";
 
@@ -88,15 +88,12 @@ async function assertAlive(watched: Watched, starting: boolean): Promise<void> {
     if (running) continue;
     const why = outOfMemory ? "out of memory" : `exit code ${exitCode}`;
     const lines = await member.lastLogLines();
-    const defect = startupDefect(lines);
     throw new OperationError(
       "server-died",
       `${member.name} (${member.image}) ended by itself${starting ? " at its start" : ""}, ${why}; ${starting ? await member.startFailure() : `its log ends: ${lines}`}`,
       starting
         ? "is a setting wrong, or does the image not keep the official image's contract (/conf/zoo.cfg, /data/myid)?"
-        : defect === undefined
-          ? "its whole log is in the run's folder"
-          : `${defect.issue}: ${defect.summary}`,
+        : "its whole log is in the run's folder",
     );
   }
 }

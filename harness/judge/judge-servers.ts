@@ -65,11 +65,18 @@ export async function judgeServers(input: ServerLogInput): Promise<JudgedServers
   const faults = faultsOf(input);
   const diskWasHarmed = (server: ServerName, timeMs: number | undefined): boolean =>
     faults.some((fault) => fault.explains(server, "disk", timeMs));
+  const mayHaveLostFiles = (server: ServerName): boolean =>
+    faultEvents(events).some(
+      ({ fault }) =>
+        fault !== undefined &&
+        (failsDisk(fault) || fault.kind === "power-cut" || fault.kind === "damage") &&
+        serversOf(fault).includes(server),
+    );
   const judged = judgeServerLogs(logs, {
     seen,
     disksFailed,
     when,
-    ...(cluster === "docker" ? { diskWasHarmed } : {}),
+    ...(cluster === "docker" ? { diskWasHarmed, mayHaveLostFiles } : {}),
   });
   const verdicts = judged.verdicts.filter(({ name }) => cluster === "docker" || name !== "server-logs");
   return { ...judged, verdicts, logs };

@@ -80,3 +80,14 @@ test("a leader that leaves out what it got by DIFF explains the loss that follow
   expect(causesWith("s1")).toEqual(["ZOOKEEPER-4394", undefined]);
   expect(causesWith("s2")).toEqual([undefined, undefined]);
 });
+
+test("a disk with an old epoch names its defect only if a server showed it", () => {
+  const epochs = {
+    ...violated("epochs", "s1: currentEpoch is 1"),
+    issues: issuesWith("has an epoch below its last zxid"),
+  };
+  const seen = [{ server: "s1", issue: "ZOOKEEPER-1653", summary: "" }];
+  const input = { events: [], releases: ["3.9.6"], zeroMs: 0 };
+  expect(withKnownCauses([epochs], { ...input, seen })[0]?.issues).toEqual(epochs.issues);
+  expect(withKnownCauses([epochs], { ...input, seen: [] })[0]?.issues).toBeUndefined();
+});

@@ -85,7 +85,9 @@ export function withKnownCauses(verdicts: readonly Verdict[], input: CausesInput
     const kept = issues.filter(
       ({ issue, because }) =>
         !(unrelated.has(verdict.name) && because !== undefined) &&
-        !serverDefects.some((each) => each.id === issue && needsDiskError(each)),
+        !serverDefects.some((each) => each.id === issue && needsDiskError(each)) &&
+        // A disk with an old epoch looks the same whatever caused it. Only the server's log can tell.
+        (verdict.name !== "epochs" || input.seen.some((each) => each.issue === issue)),
     );
     return kept.length === 0 ? rest : { ...rest, issues: kept };
   });

@@ -77,6 +77,7 @@ export type Symptom =
   | "lacks the end of an epoch"
   | "keeps an uncommitted transaction"
   | "has an epoch below its last zxid"
+  | "has a log and no snapshot"
   | "logs out of order"
   | "logs transactions twice"
   | "has a snapshot that differs from its log"

@@ -15,8 +15,7 @@ export const zookeeper1653: ServerDefect = {
     {
       // The fix of ZOOKEEPER-4643 made it possible: it writes the transactions first, then the epoch.
       pattern: /The current epoch, \S+, is older than the last zxid/,
-      summary:
-        "It ended between logging transactions of a new epoch and writing the epoch, and refuses to start.",
+      summary: "Its current epoch is older than its last transaction, and it refuses to start.",
       preventsStart: true,
     },
   ],

@@ -10,12 +10,12 @@ export const zookeeper2310: ServerDefect = {
   method: "FileTxnSnapLog.save",
   fixedIn: [],
   proposal: "every snapshot is synced to the disk",
+  symptoms: ["has a log and no snapshot"],
   logPatterns: [
     {
       // Seen on 3.9.5, although the tracker says that 3.6.0 fixed it. The server does not sync its first snapshot.
       pattern: /No snapshot found, but there are log entries/,
-      summary:
-        "Its first snapshot was lost with the power, and it refuses to start with a log and no snapshot.",
+      summary: "It has a log and no snapshot, and refuses to start.",
       preventsStart: true,
     },
   ],
