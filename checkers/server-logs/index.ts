@@ -7,6 +7,7 @@ export {
   type ReadServerLog,
   type ServerLogOptions,
 } from "./read-server-log.ts";
+export { shownByReplays } from "./replays.ts";
 export type { ServerEvent, ServerEventKind } from "./server-events.ts";
 
 export { headOf, unwrap } from "./layouts.ts";

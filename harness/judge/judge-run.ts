@@ -109,6 +109,7 @@ export async function judgeRun(directory: string, options: JudgingOptions = {}):
       })
     : [];
   if (messagesZeroMs !== undefined) progress.stage("comparing the servers' messages with the model of Zab");
+  const firstId = Number(manifest.spec["firstId"] ?? 1);
   const messages =
     messagesZeroMs === undefined
       ? []
@@ -117,11 +118,11 @@ export async function judgeRun(directory: string, options: JudgingOptions = {}):
           disks: file("disks"),
           events,
           voters: cluster.voters.length,
-          firstId: Number(manifest.spec["firstId"] ?? 1),
+          firstId,
           zeroMs: messagesZeroMs,
         });
   const servers = await judgeServers({
-    ...{ events, cluster: cluster.kind, logs: file("servers"), zeroMs: logsZeroMs },
+    ...{ events, cluster: cluster.kind, logs: file("servers"), zeroMs: logsZeroMs, disks, firstId },
     seen: manifest.seenDefects ?? faultEvents(events).flatMap(({ finding }) => finding ?? []),
     patterns: compilePatterns(readLogPatterns(manifest.spec["logPatterns"] ?? [])),
   });

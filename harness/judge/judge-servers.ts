@@ -3,10 +3,12 @@ import { join } from "node:path";
 import {
   judgeServerLogs,
   readServerLog,
+  shownByReplays,
   type Cause,
   type JudgedServerLogs,
   type LogPattern,
   type ReadServerLog,
+  type Verdict,
 } from "../../checkers/index.ts";
 import type { Cluster } from "../../clusters/cluster.ts";
 import { failsDisk, serversOf } from "../../model/fault.ts";
@@ -45,6 +47,10 @@ export interface ServerLogInput {
   readonly zeroMs: number;
   /** Known defects that the cluster saw when it repaired its servers. */
   readonly seen: readonly SeenDefect[];
+  /** The verdicts on the servers' disks. */
+  readonly disks?: readonly Verdict[];
+  /** The myid of s1; 1 by default. */
+  readonly firstId?: number;
   readonly patterns?: readonly LogPattern[];
 }
 
@@ -58,7 +64,7 @@ export interface JudgedServers extends JudgedServerLogs {
  * no errors, so their logs are only read.
  */
 export async function judgeServers(input: ServerLogInput): Promise<JudgedServers> {
-  const { events, zeroMs, seen, cluster } = input;
+  const { events, zeroMs, seen, cluster, disks = [], firstId } = input;
   const logs = await readServerLogs(input);
   const disksFailed = faultEvents(events).some(({ fault }) => fault !== undefined && failsDisk(fault));
   const when = (timeMs: number): string => `at ${((timeMs - zeroMs) / 1000).toFixed(1)} s`;
@@ -73,7 +79,7 @@ export async function judgeServers(input: ServerLogInput): Promise<JudgedServers
         serversOf(fault).includes(server),
     );
   const judged = judgeServerLogs(logs, {
-    seen,
+    seen: [...seen, ...shownByReplays(logs, disks, firstId)],
     disksFailed,
     when,
     ...(cluster === "docker" ? { diskWasHarmed, mayHaveLostFiles } : {}),

@@ -78,6 +78,7 @@ export type Symptom =
   | "keeps an uncommitted transaction"
   | "has an epoch below its last zxid"
   | "has a log and no snapshot"
+  | "is synchronized from logs across a snapshot"
   | "logs out of order"
   | "logs transactions twice"
   | "has a snapshot that differs from its log"

@@ -12,6 +12,8 @@ export const zookeeper2846: ServerDefect = {
   since: ["3.5.0"],
   fixedIn: [],
   proposal: "the leader sends a snapshot, as with snapshotSizeFactor=-1",
+  symptoms: ["is synchronized from logs across a snapshot"],
+  suspectIf: ["a server showed it"],
   explorations: [
     {
       release: "3.9.5",
