@@ -10,11 +10,14 @@ test("only a server without a leader must refuse a global session", () => {
     process: 0,
     resumed: true,
     timeoutMs: 2000,
-    lastZxidSeen: 0,
+    lastZxidSeen: 7,
   } as const;
   history.add(sessionEventDraft({ ...connect, server: "s1" }));
   expect(checkReadOnlyMode(history.events)).toEqual([]);
   history.add(sessionEventDraft({ ...connect, server: "s2", withoutLeader: true }));
+  // Seen on 3.9.6: the session had expired, so the server did not know it.
+  expect(checkReadOnlyMode(history.events)).toEqual([]);
+  history.add(sessionEventDraft({ ...connect, server: "s1" }));
   expect(checkReadOnlyMode(history.events)).toMatchObject([
     {
       verdict: "violated",
