@@ -4,7 +4,8 @@ import { expect, test } from "vitest";
 import { sendLoneCheck } from "./lone-check.ts";
 
 test("sends a handshake, and then a check of the root in any version", async () => {
-  const check = "00000011" + "00000001" + "0000000d" + "000000012f" + "ffffffff";
+  // Length, xid, opcode, path and version.
+  const check = ["00000011", "00000001", "0000000d", "000000012f", "ffffffff"].join("");
   let received = "";
   const server = createServer((socket) =>
     socket.on("data", (bytes: Buffer) => {

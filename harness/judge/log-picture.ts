@@ -63,15 +63,19 @@ export function withRealNames(
   servers: readonly string[],
   events: readonly Event[],
 ): ModelPicture {
-  const players = new Map(
-    [...lettersIn(events, servers)].map(([letter, server]) => [model.cast[letter], server]),
-  );
-  const renamed = JSON.parse(
-    JSON.stringify(model).replaceAll(/\bs\d+\b/g, (name) => players.get(name) ?? name),
-  ) as ModelPicture;
+  const letters = [...lettersIn(events, servers)];
+  const players = new Map(letters.map(([letter, server]) => [model.cast[letter], server]));
+  const rename = (text: string): string => text.replaceAll(/\bs\d+\b/g, (name) => players.get(name) ?? name);
+  const picture = model.picture.map(({ name, facts = [], ...rest }) => ({
+    ...rest,
+    name: rename(name),
+    facts: facts.map(rename),
+  }));
   return {
-    ...renamed,
-    picture: renamed.picture.toSorted((one, other) => one.name.localeCompare(other.name)),
+    picture: picture.toSorted((one, other) => one.name.localeCompare(other.name)),
+    marked: model.marked.map(rename),
+    sentence: rename(model.sentence),
+    cast: Object.fromEntries(letters),
   };
 }
 
