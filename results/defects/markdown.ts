@@ -1,6 +1,6 @@
 import type { RunExcerpt } from "./excerpt.ts";
 import { markdownTable } from "./markdown-table.ts";
-import { diskRows, legend, numberedLines, placeOf, timelineLines } from "./parts.ts";
+import { diskRows, legendOf, numberedLines, placeOf, timelineLines } from "./parts.ts";
 import type { DefectReport, DefectFinding } from "./report.ts";
 
 /** The name of that report in the directory of a reproduction. */
@@ -43,7 +43,7 @@ function evidence(excerpt: RunExcerpt): readonly string[] {
   return [
     `## One run on ${on}`,
     fenced("text", symptom),
-    legend,
+    legendOf(excerpt),
     ...(timeline.length === 0 ? [] : ["### Steps and messages", fenced("text", timelineLines(excerpt))]),
     ...(servers.length === 0
       ? []

@@ -3,9 +3,25 @@ import type { QuotedCode } from "./report.ts";
 
 /* The parts of a defect's report that its page and its Markdown file share. */
 
+/** An excerpt stores a server with its letter in the schedule: "L (s3)". */
+const withLetter = /^([A-Z]) \((.+)\)$/;
+
+/** The server that each letter stands for. */
+function serversOf({ servers }: RunExcerpt): ReadonlyMap<string, string> {
+  return new Map(
+    servers.flatMap(({ server }) => {
+      const [, letter, name = ""] = withLetter.exec(server) ?? [];
+      return letter === undefined ? [] : [[letter, name] as const];
+    }),
+  );
+}
+
 /** How to read an excerpt. */
-export const legend =
-  "L led when the steps began; A, B, ... are the others. The zxid 2:1 is 0x200000001: the first transaction of epoch 2.";
+export function legendOf(excerpt: RunExcerpt): string {
+  const parts = [...serversOf(excerpt)].map(([letter, name]) => `${letter} is ${name}`);
+  const here = parts.length === 0 ? "" : ` In this run, ${parts.join(", ")}.`;
+  return `A schedule calls its first leader L, and the others A, B, ...${here} The zxid 2:1 is 0x200000001: the first transaction of epoch 2.`;
+}
 
 /** "Leader.java, line 1382, at release-3.9.5", and its address. */
 export function placeOf({ file, release, line }: QuotedCode): {
@@ -27,10 +43,13 @@ export function numberedLines({ firstLine, line, lines }: QuotedCode): readonly 
 }
 
 /** Steps stand at the left, and messages are indented. */
-export function timelineLines({ timeline }: RunExcerpt): readonly string[] {
-  return timeline.map(
+export function timelineLines(excerpt: RunExcerpt): readonly string[] {
+  const servers = serversOf(excerpt);
+  const named = (text: string): string =>
+    text.replaceAll(/\b[A-Z]\b/g, (letter) => servers.get(letter) ?? letter);
+  return excerpt.timeline.map(
     ({ seconds, link, text }) =>
-      `${seconds.toFixed(2).padStart(6)} s  ${link === undefined ? happened(text) : `    ${link}  ${text}`}`,
+      `${seconds.toFixed(2).padStart(6)} s  ${link === undefined ? named(happened(text)) : `    ${named(link)}  ${text}`}`,
   );
 }
 
@@ -45,6 +64,11 @@ function happened(step: string): string {
 export function diskRows({ servers }: RunExcerpt): readonly (readonly string[])[] {
   return [
     ["server", "transaction log", "snapshots", "epochs"],
-    ...servers.map(({ server, log, snapshots, epochs }) => [server, log, snapshots, epochs]),
+    ...servers.map(({ server, log, snapshots, epochs }) => [
+      server.replace(withLetter, "$2"),
+      log,
+      snapshots,
+      epochs,
+    ]),
   ];
 }

@@ -1,6 +1,6 @@
 import type { ComponentChild } from "preact";
 import type { RunExcerpt } from "../../../defects/excerpt.ts";
-import { diskRows, legend, numberedLines, placeOf, timelineLines } from "../../../defects/parts.ts";
+import { diskRows, legendOf, numberedLines, placeOf, timelineLines } from "../../../defects/parts.ts";
 import type { DefectReport, DefectFinding } from "../../../defects/report.ts";
 import { CommandLine } from "../../common/command.tsx";
 import { Data } from "../../common/text.tsx";
@@ -111,7 +111,7 @@ function Evidence({ excerpt }: { readonly excerpt: RunExcerpt }): ComponentChild
           <Sentence text={line} />
         </p>
       ))}
-      <p class="note">{legend}</p>
+      <p class="note">{legendOf(excerpt)}</p>
       {excerpt.timeline.length === 0 ? null : <Lines lines={timelineLines(excerpt)} />}
       <h3>The disks at the end</h3>
       <div class="scroll">
