@@ -7,7 +7,7 @@ export {
   type ReadServerLog,
   type ServerLogOptions,
 } from "./read-server-log.ts";
-export { shownByReplays } from "./replays.ts";
+export { shownByDiffs } from "./diffs-from-files.ts";
 export type { ServerEvent, ServerEventKind } from "./server-events.ts";
 
 export { headOf, unwrap } from "./layouts.ts";

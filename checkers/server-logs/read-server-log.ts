@@ -5,7 +5,7 @@ import { LogEntries } from "./log-entries.ts";
 import { LogFacts } from "./log-facts.ts";
 import type { Cause } from "./ordinary.ts";
 import type { LogPattern } from "./patterns.ts";
-import { type Replay, Replays } from "./replays.ts";
+import { type DiffFromFiles, DiffsFromFiles } from "./diffs-from-files.ts";
 import { EmbeddedEvents, ZookeeperEvents, type ServerEvent } from "./server-events.ts";
 
 /** What the log of one server shows. */
@@ -18,7 +18,7 @@ export interface ReadServerLog {
   readonly complaints: readonly Complaint[];
   /** True if it refused to start because of an old epoch, although it had finished writing the new one. */
   readonly hasLostEpoch?: boolean;
-  readonly replays?: readonly Replay[];
+  readonly diffs?: readonly DiffFromFiles[];
   /** Absent for embedded servers. */
   readonly facts?: Readonly<LogFacts>;
   /** How many errors had an ordinary cause. */
@@ -60,12 +60,12 @@ export async function readServerLines(
   }
   const events = new ZookeeperEvents();
   const facts = new LogFacts();
-  const replays = new Replays();
+  const diffs = new DiffsFromFiles();
   const complaints = new Complaints(explains, patterns);
   const entries = new LogEntries((entry) => {
     events.take(entry);
     facts.take(entry);
-    replays.take(entry);
+    diffs.take(entry);
     complaints.take(entry);
   });
   for await (const line of lines) entries.write(line);
@@ -76,7 +76,7 @@ export async function readServerLines(
     releases: [...events.releases],
     hasLostEpoch: events.hasLostEpoch,
     events: events.events,
-    replays: replays.all,
+    diffs: diffs.all,
     facts,
     complaints: complaints.all,
     ordinary: complaints.ordinary,

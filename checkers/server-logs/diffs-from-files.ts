@@ -10,7 +10,7 @@ import type { Verdict } from "../verdict.ts";
 import type { LogEntry } from "./log-entries.ts";
 
 /** A synchronization from log files that spans a snapshot which the sender had received. Its files are wrong in that range. */
-export interface Replay {
+export interface DiffFromFiles {
   /** The learner's myid. */
   readonly learner: number;
   /** The learner's last transaction, and the snapshot's. */
@@ -20,8 +20,8 @@ export interface Replay {
 }
 
 /** Reads such synchronizations from the log of a leader or an observer master. */
-export class Replays {
-  readonly all: Replay[] = [];
+export class DiffsFromFiles {
+  readonly all: DiffFromFiles[] = [];
   #snapshot: Zxid = 0;
   /** By myid. */
   readonly #lastZxids = new Map<string, Zxid>();
@@ -40,17 +40,15 @@ export class Replays {
 }
 
 /**
- * The known defect, for each learner whose disk lacks or keeps transactions within a replay that it received. Empty if the `disks`
- * verdicts have any such violation outside of the replays. `firstId` is the myid of s1.
+ * The known defect, for each learner whose disk lacks or keeps transactions within such a DIFF that it received. Empty if the `disks`
+ * verdicts have any such violation outside of them. `firstId` is the myid of s1.
  */
-export function shownByReplays(
-  logs: readonly { readonly server: string; readonly replays?: readonly Replay[] }[],
+export function shownByDiffs(
+  logs: readonly { readonly server: string; readonly diffs?: readonly DiffFromFiles[] }[],
   disks: readonly Verdict[],
   firstId: number = 1,
 ): readonly SeenDefect[] {
-  const sent = logs.flatMap(({ server, replays = [] }) =>
-    replays.map((replay) => ({ ...replay, sender: server })),
-  );
+  const sent = logs.flatMap(({ server, diffs = [] }) => diffs.map((diff) => ({ ...diff, sender: server })));
   const violated = disks.filter(
     ({ name, verdict }) => verdict === "violated" && /^nothing-(missing|kept)$/.test(name),
   );
@@ -58,15 +56,13 @@ export function shownByReplays(
     const { findings } = fieldsOf(evidence ?? null);
     return (Array.isArray(findings) ? findings.map(fieldsOf) : []).flatMap(
       ({ severity, server, zxid, to = zxid }) => {
-        const replay = sent.find(
+        const diff = sent.find(
           (each) =>
             each.learner === firstId + positionOf(String(server)) - 1 &&
             each.after < Number(zxid) &&
             Number(to) <= each.to,
         );
-        return severity === "violation" && replay !== undefined
-          ? [{ ...replay, server: String(server) }]
-          : [];
+        return severity === "violation" && diff !== undefined ? [{ ...diff, server: String(server) }] : [];
       },
     );
   });

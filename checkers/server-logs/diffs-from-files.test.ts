@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import type { Verdict } from "../verdict.ts";
 import { readServerLines } from "./read-server-log.ts";
-import { shownByReplays } from "./replays.ts";
+import { shownByDiffs } from "./diffs-from-files.ts";
 
 /** From an observer master of 3.9.6. */
-const [snapshot, ...replay] = [
+const [snapshot, ...diff] = [
   "Getting a snapshot from leader 0x900000080",
   "Synchronizing with Learner sid: 4 maxCommittedLog=0x9000000ab minCommittedLog=0x900000081 lastProcessedZxid=0x9000000ab peerLastZxid=0x8000002ba",
   "Use txnlog and committedLog for peer sid: 4",
@@ -28,17 +28,17 @@ async function blamed(
     evidence: { findings },
   };
   const log = await readServerLines(lines, { server: "s3" });
-  return shownByReplays([log!], [missing], firstId).map(({ server, issue }) => `${server} ${issue}`);
+  return shownByDiffs([log!], [missing], firstId).map(({ server, issue }) => `${server} ${issue}`);
 }
 
 test("a hole where the sender had only a snapshot is the known defect", async () => {
-  expect(await blamed([snapshot!, ...replay], [hole])).toEqual(["s4 ZOOKEEPER-2846"]);
-  expect(await blamed([snapshot!, ...replay], [["s2", hole[1], hole[2]]], 3)).toEqual(["s2 ZOOKEEPER-2846"]);
+  expect(await blamed([snapshot!, ...diff], [hole])).toEqual(["s4 ZOOKEEPER-2846"]);
+  expect(await blamed([snapshot!, ...diff], [["s2", hole[1], hole[2]]], 3)).toEqual(["s2 ZOOKEEPER-2846"]);
 });
 
 test("it is new without the snapshot, on another server, outside the range, or beside another hole", async () => {
   const later: Hole = ["s4", "0x900000081", "0x900000081"];
-  expect(await blamed(replay, [hole])).toEqual([]);
+  expect(await blamed(diff, [hole])).toEqual([]);
   for (const holes of [[["s1", hole[1], hole[2]] as const], [later], [hole, later]])
-    expect(await blamed([snapshot!, ...replay], holes)).toEqual([]);
+    expect(await blamed([snapshot!, ...diff], holes)).toEqual([]);
 });
