@@ -42,3 +42,12 @@ test("it is new without the snapshot, on another server, outside the range, or b
   for (const holes of [[["s1", hole[1], hole[2]] as const], [later], [hole, later]])
     expect(await blamed([snapshot!, ...diff], holes)).toEqual([]);
 });
+
+test("it is new if the sender found the gap, and sent a snapshot instead", async () => {
+  const gap = snapshot!.replace(
+    /Getting.*/,
+    "Detected gap between end of txnlog: 0x8000002ba and start of committedLog: 0x900000081",
+  );
+  expect(await blamed([snapshot!, ...diff, gap], [hole])).toEqual([]);
+  expect(await blamed([snapshot!, ...diff, ...diff, gap], [hole])).toEqual(["s4 ZOOKEEPER-2846"]);
+});

@@ -23,6 +23,8 @@ export interface DiffFromFiles {
 export class DiffsFromFiles {
   readonly all: DiffFromFiles[] = [];
   #snapshot: Zxid = 0;
+  /** True if the last synchronization from log files is the last one in `all`. */
+  #isNewest = false;
   /** By myid. */
   readonly #lastZxids = new Map<string, Zxid>();
 
@@ -32,10 +34,14 @@ export class DiffsFromFiles {
     const [, peer, last = ""] =
       /^Synchronizing with \w+ sid: (\d+) .* peerLastZxid=0x([0-9a-f]+)/.exec(message) ?? [];
     if (peer !== undefined) this.#lastZxids.set(peer, Number.parseInt(last, 16));
+    // The sender found a gap in its files, and sends a snapshot instead. The message does not name the learner.
+    if (message.startsWith("Detected gap between end of txnlog") && this.#isNewest) this.all.pop();
+    if (/^Detected gap between|^Use txnlog/.test(message)) this.#isNewest = false;
     const [, learner = ""] = /^Use txnlog and committedLog for peer sid: (\d+)/.exec(message) ?? [];
     const after = this.#lastZxids.get(learner) ?? Infinity;
-    if (after < this.#snapshot)
-      this.all.push({ learner: Number(learner), after, to: this.#snapshot, timeMs });
+    if (after >= this.#snapshot) return;
+    this.all.push({ learner: Number(learner), after, to: this.#snapshot, timeMs });
+    this.#isNewest = true;
   }
 }
 

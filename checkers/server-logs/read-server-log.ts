@@ -18,6 +18,7 @@ export interface ReadServerLog {
   readonly complaints: readonly Complaint[];
   /** True if it refused to start because of an old epoch, although it had finished writing the new one. */
   readonly hasLostEpoch?: boolean;
+  /** What it sent from log files across a snapshot that it had received. */
   readonly diffs?: readonly DiffFromFiles[];
   /** Absent for embedded servers. */
   readonly facts?: Readonly<LogFacts>;
