@@ -7,7 +7,7 @@ import type { Verdict } from "../verdict.ts";
  * Finds global sessions that a server in read-only mode has accepted. The leader does not hear of them, and expires them while
  * their clients are connected. A refusal leaves no trace in a history, so there is a verdict only for a violation.
  *
- * Every release accepts a session that it does not know. So a session counts only if the server must have known it: its client
+ * Even 3.9.6 accepts a session that it does not know. So a session counts only if the server must have known it: its client
  * had seen a zxid, and a server with a leader resumed it later, which shows that it had not ended.
  */
 export function checkReadOnlyMode(events: readonly Event[]): readonly Verdict[] {

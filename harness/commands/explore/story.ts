@@ -47,7 +47,7 @@ export interface ToldExploration {
 
 /** A story has about this many lines above its verdict. */
 const linesMax = 12;
-/** Fewer lines than this cannot tell a path. */
+/** A path gets at least this many lines. */
 const pathLinesMin = 8;
 
 /** What an exploration tells at its end. */
@@ -143,7 +143,7 @@ function boundsOf({ definition, explored: { result }, choice }: ToldExploration)
   const off: readonly unknown[] = result.counterexample === null ? [false] : [false, 0, "none"];
   const parameters = Object.entries(result.parameters)
     .filter(([name, value]) => !off.includes(value) || definition.parameters[name]?.default !== value)
-    // A sentence at the end says that all other defects are repaired.
+    // The lines about other defects stand for this long list.
     .filter(([name]) => name !== "with" || choice?.chosen === undefined);
   return describeBounds({ ...result, parameters: Object.fromEntries(parameters), variant: null });
 }
@@ -192,7 +192,7 @@ function briefPath(
       return wrap(head, line.slice(head.length), wantsValues ? Infinity : 2);
     });
   const whole = wrapped(wantsValues ? all : joinSteps(all));
-  // A path with gaps is harder to follow, so they must save more than a line.
+  // Gaps make a path harder to follow, so one extra line is allowed.
   if (wantsValues || whole.length <= room + 1) return whole;
   const { needed, others } = rankSteps(model, path, details);
   const linesWith = (count: number): readonly string[] => {
