@@ -213,8 +213,8 @@ describe.skipIf(!existsSync(join(cases, "servers")))(
       const judged = await checkLogs(join(cases, "servers/4925-on-3.9.3"));
       expect(judged.code).toBe(1);
       const detail = detailOf(judged, "nothing-missing");
-      expect(detail).toMatch(/s2 lacks 1:168 to 1:171, which s1 and s3 logged/);
-      expect(detail).toMatch(/s3 lacks 3:218 to 3:221, which s1 and s2 logged/);
+      expect(detail).toMatch(/server-2 lacks 1:168 to 1:171, which server-1 and server-3 logged/);
+      expect(detail).toMatch(/server-3 lacks 3:218 to 3:221, which server-1 and server-2 logged/);
       const { issues } = judged.output.checks.find(({ name }) => name === "nothing-missing")!;
       expect(issues?.[0]?.issue).toBe("ZOOKEEPER-4925");
     });
@@ -222,7 +222,7 @@ describe.skipIf(!existsSync(join(cases, "servers")))(
     test("reports transactions that were logged twice out of order as a known defect (ZOOKEEPER-4712)", async () => {
       const judged = await checkLogs(join(cases, "servers/4712-4394-on-3.8.4"));
       expect(judged.code).toBe(3);
-      expect(detailOf(judged, "zxid-order")).toMatch(/s3 .* logged 631 transactions a second time/);
+      expect(detailOf(judged, "zxid-order")).toMatch(/server-3 .* logged 631 transactions a second time/);
     });
 
     test("judges a log with an incomplete header, with a warning", async () => {
@@ -242,15 +242,15 @@ describe.skipIf(!existsSync(recorded))(
   `disks of real ensembles (in ${recorded}; set ZABCHECK_TRANSACTION_LOGS)`,
   () => {
     const verdicts: { readonly [name: string]: readonly [string, RegExp] } = {
-      "3.4.11-2845": ["violated", /s3 keeps 1:3/],
+      "3.4.11-2845": ["violated", /server-3 keeps 1:3/],
       "3.4.12-2845": ["holds", /^/],
       "3.8.4-4643": ["holds", /^/],
-      "3.8.6-4394": ["holds", /warning: s1 logged 1:3 twice, with the same content/],
-      "3.8.6-4712": ["violated", /s1 logged 1:3 .* behind 2:2/],
+      "3.8.6-4394": ["holds", /warning: server-1 logged 1:3 twice, with the same content/],
+      "3.8.6-4712": ["violated", /server-1 logged 1:3 .* behind 2:2/],
       "3.9.3-4712": ["holds", /^/],
-      "3.9.3-4925": ["violated", /s1 lacks 1:3/],
+      "3.9.3-4925": ["violated", /server-1 lacks 1:3/],
       "3.9.4-4925": ["holds", /^/],
-      "3.9.5-4882": ["violated", /s1 lacks 1:4/],
+      "3.9.5-4882": ["violated", /server-1 lacks 1:4/],
     };
     test.each(Object.entries(verdicts))("%s has the expected verdicts", async (name, [verdict, detail]) => {
       const { output } = await checkLogs(join(recorded, name));
@@ -282,7 +282,7 @@ describe.skipIf(!existsSync(recorded))(
       const judged = await checkLogs(join(recorded, "3.8.4-4643"), "--history", history);
       expect(broken(judged)).toEqual(["acknowledged-on-disk"]);
       expect(judged.output.checks.find(({ name }) => name === "acknowledged-on-disk")?.detail).toMatch(
-        /acknowledged as 1:3, is on s3; a quorum is 2 of 3/,
+        /acknowledged as 1:3, is on server-3; a quorum is 2 of 3/,
       );
     });
 
