@@ -41,6 +41,8 @@ interface JoinedWrite {
 interface Broken {
   readonly summary: string;
   readonly operation: Operation;
+  /** For a lost write: the servers that lack it. */
+  readonly missingOn?: readonly ServerLog[];
 }
 
 /**
@@ -172,16 +174,19 @@ function acknowledged(
     else if (having.length > 0) counts.inSnapshotsOnly += 1;
     if (having.filter((server) => voters.has(server)).length < quorum) {
       const where = having.length === 0 ? "no server" : namesOf(having);
-      broken.push({ operation, summary: `${what} is on ${where}; ${of}` });
+      const missingOn = servers.filter((server) => !having.includes(server));
+      broken.push({ operation, missingOn, summary: `${what} is on ${where}; ${of}` });
     } else if (skipping.length > 0) {
-      broken.push({ operation, summary: `${what} was skipped by ${namesOf(skipping)}` });
+      broken.push({ operation, missingOn: skipping, summary: `${what} was skipped by ${namesOf(skipping)}` });
     } else if (gone[0] !== undefined) {
-      const summary = `${what} is gone from the znodes of ${namesOf(gone.map(({ server }) => server))}: ${gone[0].where}`;
-      broken.push({ operation, summary });
+      const missingOn = gone.map(({ server }) => server);
+      const summary = `${what} is gone from the znodes of ${namesOf(missingOn)}: ${gone[0].where}`;
+      broken.push({ operation, missingOn, summary });
     } else if (entry !== undefined && !isAnswerOf(operation, entry)) {
       const found = describeTransaction(entry.record);
       broken.push({
         operation,
+        missingOn: having,
         summary: `${what} is ${found} in the log ${entry.file.path} at byte ${entry.record.offset}`,
       });
     }
@@ -305,6 +310,14 @@ function verdict(
       earliest,
     },
     counts: { ...counts, violations: broken.length },
-    evidence: { violations: broken.slice(0, 100).map(({ summary }) => summary) },
+    evidence: broken.slice(0, 100).map(evidenceOf),
+  };
+}
+
+function evidenceOf({ summary, operation: { invocation, completion }, missingOn }: Broken): Json {
+  return {
+    summary,
+    events: [invocation.index, (completion ?? invocation).index],
+    ...(missingOn === undefined ? {} : { missingOn: missingOn.map(({ name }) => name) }),
   };
 }

@@ -164,9 +164,11 @@ export async function judgeRun(directory: string, options: JudgingOptions = {}):
   const kept = history.problem === undefined ? [] : keptVerdicts(manifest, now, history.problem);
   const named = withLikelyIssues(withSameCauses([...now, ...kept]), servers.findings);
   const { seen, findings } = servers;
+  const hasObserverMasters = manifest.build?.settings["observerMasterPort"] !== undefined;
+  const relayed = hasObserverMasters ? cluster.servers.filter((each) => !cluster.voters.includes(each)) : [];
   const verdicts =
     cluster.kind === "docker"
-      ? withKnownCauses(named, { events, seen, releases: findings.releases, zeroMs: logsZeroMs })
+      ? withKnownCauses(named, { ...findings, events, seen, relayed, zeroMs: logsZeroMs })
       : named;
   return {
     outcome: worst(verdicts.map(({ verdict }) => verdict)),

@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import type { Verdict } from "../../checkers/index.ts";
 import {
   asIssue,
@@ -8,7 +8,7 @@ import {
   serverDefect,
   type Event,
 } from "../../model/index.ts";
-import { withKnownCauses } from "./known-causes.ts";
+import { type CausesInput, withKnownCauses } from "./known-causes.ts";
 
 const issues = issuesWith("has a hole in its log");
 
@@ -24,12 +24,16 @@ function violated(name: string, detail: string, seconds?: number): Verdict {
 }
 
 /** The disk of s3 is full at 10 s. */
-function judged(verdicts: readonly Verdict[], release: string = "3.9.6"): readonly Verdict[] {
+function judged(
+  verdicts: readonly Verdict[],
+  release: string = "3.9.6",
+  more: Partial<CausesInput> = {},
+): readonly Verdict[] {
   const fault = { kind: "disk-full", servers: ["s3"] } as const;
   const { events } = new HistoryBuilder()
     .at(10e9)
     .add(faultEventDraft({ family: "disk-full", id: 0, action: "apply", fault }));
-  return withKnownCauses(verdicts, { events, seen: [], releases: [release], zeroMs: 0 });
+  return withKnownCauses(verdicts, { events, seen: [], releases: [release], zeroMs: 0, ...more });
 }
 
 test("a hole on the server whose disk failed explains what clients saw afterwards, and nothing before", () => {
@@ -90,4 +94,96 @@ test("a disk with an old epoch names its defect only if a server showed it", () 
   const input = { events: [], releases: ["3.9.6"], zeroMs: 0 };
   expect(withKnownCauses([epochs], { ...input, seen })[0]?.issues).toEqual(epochs.issues);
   expect(withKnownCauses([epochs], { ...input, seen: [] })[0]?.issues).toBeUndefined();
+});
+
+/** As the check of disks reports it. Its text also names the servers that have the transaction. */
+function holesOn(...servers: readonly string[]): Verdict {
+  const findings = servers.map((server) => ({ severity: "violation", server }));
+  const detail = `${servers.join(" and ")} lacks 1:7, which s1, s2 and s3 should have`;
+  return { ...violated("nothing-missing", detail), evidence: { findings } };
+}
+
+function answeredBy(server: string, seconds: number): Verdict {
+  const event = { time: seconds * 1e9, server } as Event;
+  return { ...violated("multi", ""), violation: { summary: "", events: [event], earliest: event } };
+}
+
+/** The terms of s3, in seconds. */
+function leading(from: number, to: number = Infinity): Partial<CausesInput> {
+  const events = [
+    { kind: "leads", timeMs: from * 1000 },
+    { kind: "looks for a leader", timeMs: to * 1000 },
+  ] as const;
+  return { servers: new Map([["s3", events]]) };
+}
+
+const causesOf = (verdicts: readonly Verdict[]): readonly string[] =>
+  verdicts.filter(({ verdict }) => verdict === "violated").map(({ causedBy = "new" }) => causedBy);
+
+describe("a defect of s3 hides nothing on other servers", () => {
+  test("a hole on s1 is new, although its text names s3", () => {
+    expect(causesOf(judged([holesOn("s1")]))).toEqual(["new"]);
+  });
+
+  test("holes on s3 and s1 are new, and the verdict names no defect", () => {
+    const [verdict] = judged([holesOn("s3", "s1")]);
+    expect(verdict).not.toHaveProperty("causedBy");
+    expect(verdict).not.toHaveProperty("issues");
+  });
+
+  test.each([
+    ["s3 never leads", {}, "new"],
+    ["s3 led before its disk failed", leading(1, 5), "new"],
+    ["s3 leads only later", leading(30), "new"],
+    ["s3 leads while its disk fails", leading(1, 11), "ZOOKEEPER-4882"],
+    ["s3 has led since", leading(15, 16), "ZOOKEEPER-4882"],
+    ["s3 may be its observer master", { relayed: ["s1"] }, "ZOOKEEPER-4882"],
+  ])("a wrong answer of s1 when %s", (_, more, cause) => {
+    const verdicts = judged([holesOn("s3"), answeredBy("s3", 20), answeredBy("s1", 20)], "3.9.6", more);
+    expect(causesOf(verdicts)).toEqual(["ZOOKEEPER-4882", "ZOOKEEPER-4882", cause]);
+  });
+
+  test.each([
+    [5, "s3", "new"],
+    [20, "s2", "new"],
+    [20, "s3", "ZOOKEEPER-4882"],
+  ])("a wrong message at %d s from s1 to %s", (time, to, cause) => {
+    const messages = [{ time, from: "s1", to, text: "ACK 1:9", isUnexplained: true }] as const;
+    expect(causesOf(judged([holesOn("s3"), { ...violated("follows-zab", ""), messages }]))[1]).toBe(cause);
+  });
+});
+
+describe("a lost write", () => {
+  /** The write was acknowledged at 9 s. The disk of s3 fails at `failsAt`, and s2 truncates its log at 20 s. */
+  function causeOfLoss(missingOn: readonly string[], more: Partial<CausesInput>, failsAt = 10): string {
+    const fault = { kind: "disk-full", servers: ["s3"] } as const;
+    const { events } = new HistoryBuilder()
+      .at(9e9)
+      .add({ process: 0, type: "invoke", f: "setData", value: null })
+      .at(failsAt * 1e9)
+      .add(faultEventDraft({ family: "disk-full", id: 0, action: "apply", fault }));
+    const issue = "ZOOKEEPER-1549";
+    const verdicts: readonly Verdict[] = [
+      { ...violated("acknowledged-on-disk", "", 9), issues: [], evidence: [{ events: [0], missingOn }] },
+      { name: issue, verdict: "known-defect", detail: "s2", issues: [asIssue(serverDefect(issue)!)] },
+    ];
+    const seen = [{ server: "s2", issue, summary: "", timeMs: 20_000 }];
+    return causesOf(judged(verdicts, "3.9.6", { ...more, events, seen }))[0]!;
+  }
+
+  test("is not explained by the snapshot of a server that had to truncate it, even if that server leads later", () => {
+    const servers = new Map([["s2", [{ kind: "leads", timeMs: 30_000 }] as const]]);
+    expect(causeOfLoss(["s1", "s3"], {})).toBe("new");
+    expect(causeOfLoss(["s1", "s2", "s3"], { servers })).toBe("new");
+  });
+
+  test("is explained by that snapshot if only that server lacks it", () => {
+    expect(causeOfLoss(["s2"], {})).toBe("ZOOKEEPER-1549");
+  });
+
+  // As in `reproduce 4882-model` on stock servers.
+  test("is explained by a leader whose disk failed at the time of the write", () => {
+    expect(causeOfLoss(["s1", "s3"], leading(19))).toBe("ZOOKEEPER-4882");
+    expect(causeOfLoss(["s1", "s3"], leading(19), 17)).toBe("new");
+  });
 });

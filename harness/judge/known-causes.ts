@@ -1,4 +1,4 @@
-import { type Verdict, isPossibleIn } from "../../checkers/index.ts";
+import { type Findings, type Verdict, isPossibleIn } from "../../checkers/index.ts";
 import {
   type Event,
   type SeenDefect,
@@ -11,8 +11,8 @@ import {
   serverDefect,
   serverDefects,
   serversOf,
-  positionOf,
 } from "../../model/index.ts";
+import { type Sighting, serversIn, sightingsOf } from "./sightings.ts";
 
 /** A moment at which a server met the trigger of a defect. */
 interface Trigger {
@@ -20,6 +20,17 @@ interface Trigger {
   readonly server: ServerName;
   /** In ns of the history's time. */
   readonly time: number;
+  readonly isLeading?: true;
+}
+
+/** How far the effects of a trigger can have come. Times are in ns, and infinite for "never". */
+interface Reach extends Trigger {
+  readonly losesWrites: boolean;
+  /** The server itself, and those that may learn from it while it follows. */
+  readonly near: readonly ServerName[];
+  readonly ledAt: number;
+  /** From then on, any server can have the wrong data. */
+  readonly spreadAt: number;
 }
 
 export interface CausesInput {
@@ -29,7 +40,14 @@ export interface CausesInput {
   readonly releases: readonly string[];
   /** The history's time 0 on the clock of the servers' logs, in ms. */
   readonly zeroMs: number;
+  /** What happened to each server, according to its log. */
+  readonly servers?: Findings["servers"];
+  /** The observers that may learn from any follower, as with observer masters. */
+  readonly relayed?: readonly ServerName[];
 }
+
+/** How long a follower may take to log a write that others have acknowledged. */
+const unloggedNs = 5e9;
 
 /** Violations that no lost or differing data explain. */
 const unrelated: ReadonlySet<string> = new Set([
@@ -52,13 +70,30 @@ const needsDiskError = ({ suspectIf = [] }: ServerDefect): boolean => suspectIf.
 
 /**
  * Marks the violations that a known defect has caused. The evidence for that is a server that met the defect's trigger, and
- * whose own disk or messages have its symptom. It then explains what clients saw after the trigger. Without such evidence, a
- * defect that needs a disk error is not even named.
+ * whose own disk or messages have its symptom. The defect then explains what that server shows after the trigger. It explains what
+ * other servers show only once it can have spread to them. A verdict with one sighting that no defect explains is a new finding.
+ * Without such evidence, a defect that needs a disk error is not even named.
  */
 export function withKnownCauses(verdicts: readonly Verdict[], input: CausesInput): readonly Verdict[] {
-  const trigger = [...triggersIn(input), ...verdicts.flatMap(triggersInMessages)]
+  const sightings = new Map(
+    verdicts.flatMap((each) => (each.verdict === "holds" ? [] : [[each, sightingsOf(each, input.events)]])),
+  );
+  const losses = [...sightings.values()].flat().filter(({ isLoss }) => isLoss === true);
+  const reaches = [...triggersIn(input), ...verdicts.flatMap(triggersInMessages)]
     .toSorted((a, b) => a.time - b.time)
-    .find((each) => verdicts.some((verdict) => hasSymptom(verdict, each)));
+    .map((trigger) => reachOf(trigger, losses, input))
+    .filter(
+      (reach) =>
+        [...sightings].some(([verdict, own]) => hasSymptom(verdict, own, reach)) ||
+        ledWithoutWrite(reach, losses),
+    );
+  const causeOf = (verdict: Verdict): string | undefined => {
+    const root = verdicts.find(({ name }) => name === verdict.sameCauseAs && name === "acknowledged-writes");
+    const causes = (sightings.get(root ?? verdict) ?? []).map((sighting) =>
+      reaches.find((reach) => explains(reach, sighting)),
+    );
+    return unrelated.has(verdict.name) || causes.includes(undefined) ? undefined : causes[0]?.issue;
+  };
   return verdicts.map((verdict) => {
     if (verdict.verdict !== "violated") return verdict;
     if (verdict.causedBy !== undefined) {
@@ -72,19 +107,16 @@ export function withKnownCauses(verdicts: readonly Verdict[], input: CausesInput
     if (twin?.causedBy !== undefined && isPossibleIn(input.releases, twin.causedBy))
       return { ...verdict, causedBy: twin.causedBy, issues: twin.issues ?? [] };
     const { issues = [], ...rest } = verdict;
-    const time = verdict.violation?.earliest?.time ?? Infinity;
-    if (
-      trigger !== undefined &&
-      !unrelated.has(verdict.name) &&
-      (time >= trigger.time || isAboutLoss(verdict))
-    ) {
-      const known =
-        issues.find(({ issue }) => issue === trigger.issue) ?? asIssue(serverDefect(trigger.issue)!);
-      return { ...rest, causedBy: trigger.issue, issues: [known] };
+    const causedBy = causeOf(verdict);
+    if (causedBy !== undefined) {
+      const known = issues.find(({ issue }) => issue === causedBy) ?? asIssue(serverDefect(causedBy)!);
+      return { ...rest, causedBy, issues: [known] };
     }
     const kept = issues.filter(
       ({ issue, because }) =>
         !(unrelated.has(verdict.name) && because !== undefined) &&
+        // The run met this defect, but not where this violation shows.
+        !reaches.some((each) => each.issue === issue) &&
         !serverDefects.some((each) => each.id === issue && needsDiskError(each)) &&
         // A disk with an old epoch looks the same whatever caused it. Only the server's log can tell.
         (verdict.name !== "epochs" || input.seen.some((each) => each.issue === issue)),
@@ -101,10 +133,52 @@ function asRegression(blamed: Verdict, releases: readonly string[]): Verdict {
   };
 }
 
-/** Their evidence is the lost write, which may be older than the trigger. */
-function isAboutLoss({ name, sameCauseAs }: Verdict): boolean {
-  return [name, sameCauseAs].some(
-    (each) => each === "acknowledged-writes" || each === "acknowledged-on-disk",
+function reachOf(trigger: Trigger, losses: readonly Sighting[], input: CausesInput): Reach {
+  const [server = trigger.server] = serversIn(trigger.server);
+  const losesWrites = serverDefect(trigger.issue)?.loses === "acknowledged writes";
+  const ledAt = trigger.isLeading === true ? trigger.time : firstLeads(trigger, input);
+  // A server that has lost a write can also vote for a leader that never had it.
+  const hasSpread =
+    losesWrites && losses.some(({ servers }) => servers.length > 1 && servers.includes(server));
+  return {
+    ...{ ...trigger, server, losesWrites, ledAt },
+    near: [server, ...(input.relayed ?? []).flatMap(serversIn)],
+    spreadAt: hasSpread ? trigger.time : ledAt,
+  };
+}
+
+/** When the server first leads from its trigger on; infinite if it never does. */
+function firstLeads({ server, time }: Trigger, { events, servers, zeroMs }: CausesInput): number {
+  const roles = (servers?.get(server) ?? [])
+    .filter(({ kind }) => kind === "leads" || kind === "looks for a leader" || kind === "starts")
+    .map(({ kind, timeMs = 0 }) => ({ leads: kind === "leads", time: (timeMs - zeroMs) * 1e6 }));
+  // The times in a log are useless after a fault changed its server's clock.
+  const isTurned = faultEvents(events).some(
+    ({ fault }) => fault?.kind === "clock" && serversOf(fault).includes(server),
+  );
+  const term = roles.find(({ leads }, at) => leads && (isTurned || (roles[at + 1]?.time ?? Infinity) > time));
+  return term === undefined ? Infinity : isTurned ? time : Math.max(time, term.time);
+}
+
+function explains(reach: Reach, { servers, time, isLoss }: Sighting): boolean {
+  const isNear = (server: ServerName): boolean => reach.near.includes(server);
+  const hasSpread = reach.spreadAt < Infinity;
+  // A defect can take away a write that is older than its trigger. One that only makes a server differ cannot take it from others.
+  if (isLoss === true && reach.losesWrites) return hasSpread || servers.some(isNear);
+  if (hasSpread && time >= reach.spreadAt) return true;
+  if (isLoss === true) return servers.every(isNear);
+  return time >= reach.time && (servers.length === 0 || servers.some(isNear));
+}
+
+/** A leader makes the other logs equal to its own. So the only trace of its hole can be a write from the time when its disk failed. */
+function ledWithoutWrite(reach: Reach, losses: readonly Sighting[]): boolean {
+  return (
+    needsDiskError(serverDefect(reach.issue)!) &&
+    reach.ledAt < Infinity &&
+    losses.some(
+      ({ servers, time }) =>
+        servers.includes(reach.server) && time >= reach.time - unloggedNs && time < reach.ledAt,
+    )
   );
 }
 
@@ -136,21 +210,20 @@ function triggersInMessages({ messages = [], issues = [] }: Verdict): readonly T
   return issues
     .filter(
       ({ issue, because = "" }) =>
-        serverDefect(issue)?.loses === "acknowledged writes" && mentions(because, message.from),
+        serverDefect(issue)?.loses === "acknowledged writes" && serversIn(because).includes(message.from),
     )
-    .map(({ issue }) => ({ issue, server: message.from, time: message.time * 1e9 }));
-}
-
-/** The checks of messages write "s1" even for an older run, whose disks and faults say "server-1". */
-function mentions(text: string, server: ServerName): boolean {
-  return new RegExp(`\\b(s|server[- ])${positionOf(server)}\\b`).test(text);
+    .map(({ issue }) => ({ issue, server: message.from, time: message.time * 1e9, isLeading: true }));
 }
 
 /** True if the verdict is about that server's disk or messages, and names the defect by its symptom. */
 function hasSymptom(
-  { verdict, detail, issues = [], violation }: Verdict,
+  { issues = [], violation }: Verdict,
+  sightings: readonly Sighting[],
   { issue, server }: Trigger,
 ): boolean {
-  const isOfServers = verdict !== "holds" && violation?.earliest === undefined;
-  return isOfServers && mentions(detail, server) && issues.some((each) => each.issue === issue);
+  return (
+    violation?.earliest === undefined &&
+    sightings.some(({ servers }) => servers.includes(server)) &&
+    issues.some((each) => each.issue === issue)
+  );
 }

@@ -1,0 +1,66 @@
+import type { Verdict } from "../../checkers/index.ts";
+import {
+  type Event,
+  type Json,
+  type JsonObject,
+  type ServerName,
+  fieldsOf,
+  positionOf,
+  serverName,
+} from "../../model/index.ts";
+
+/** Where and when a violation shows. A verdict can have several sightings, with different causes. */
+export interface Sighting {
+  /** The servers that may be at fault. Empty if the verdict names none. */
+  readonly servers: readonly ServerName[];
+  /** In ns of the history's time. For a lost write, the time of its acknowledgement. Infinite for disks at the end of a run. */
+  readonly time: number;
+  /** True for an acknowledged write that all of these servers lack. */
+  readonly isLoss?: true;
+}
+
+const ofLosses: ReadonlySet<string> = new Set(["acknowledged-writes", "acknowledged-on-disk"]);
+
+/** These checks find that two disks differ, but cannot tell which one is wrong. */
+const ofPairs: ReadonlySet<string> = new Set(["same-transaction", "prefixes-agree", "digests"]);
+
+/** The sightings of a verdict, as far as its evidence lists them; at least one. */
+export function sightingsOf(verdict: Verdict, events: readonly Event[]): readonly Sighting[] {
+  const { name, detail, evidence, violation, messages = [] } = verdict;
+  const listed = ofLosses.has(name) ? lostWrites(evidence, events) : onDisks(verdict);
+  if (listed.length > 0) return listed;
+  const message = messages.find(({ isUnexplained }) => isUnexplained === true);
+  if (message !== undefined)
+    return [{ servers: serversIn(`${message.from} ${message.to}`), time: message.time * 1e9 }];
+  const answering = violation?.events.flatMap(({ server }) => server ?? []) ?? [];
+  return [
+    { servers: serversIn([detail, ...answering].join(" ")), time: violation?.earliest?.time ?? Infinity },
+  ];
+}
+
+/** The servers that a text names. An older run's "server-1" counts as "s1". */
+export function serversIn(text: string): readonly ServerName[] {
+  const names = text.match(/\b(?:s|server[- ])\d+\b/g) ?? [];
+  return [...new Set(names.map((name) => serverName(positionOf(name))))];
+}
+
+function lostWrites(evidence: Json | undefined, history: readonly Event[]): readonly Sighting[] {
+  return objectsIn(evidence).map(({ missingOn, events }) => ({
+    servers: serversIn(String(missingOn)),
+    time: history[Array.isArray(events) ? Number(events.at(-1)) : -1]?.time ?? 0,
+    isLoss: true,
+  }));
+}
+
+function onDisks({ name, evidence }: Verdict): readonly Sighting[] {
+  return objectsIn(fieldsOf(evidence)["findings"])
+    .filter(({ severity }) => severity === "violation" || severity === "defect")
+    .map(({ server, text }) => ({
+      servers: serversIn(String(ofPairs.has(name) ? [server, text] : server)),
+      time: Infinity,
+    }));
+}
+
+function objectsIn(list: Json | undefined): readonly JsonObject[] {
+  return Array.isArray(list) ? list.map(fieldsOf) : [];
+}
