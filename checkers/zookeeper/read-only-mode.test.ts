@@ -16,7 +16,9 @@ test("only a server without a leader must refuse a global session", () => {
   expect(checkReadOnlyMode(history.events)).toEqual([]);
   history.add(sessionEventDraft({ ...connect, server: "s2", withoutLeader: true }));
   // Seen on 3.9.6: the session had expired, so the server did not know it.
-  expect(checkReadOnlyMode(history.events)).toEqual([]);
+  expect(checkReadOnlyMode(history.events)).toMatchObject([
+    { verdict: "holds", vacuous: true, detail: expect.stringMatching(/^Not judged: 1 connection to/) },
+  ]);
   history.add(sessionEventDraft({ ...connect, server: "s1" }));
   expect(checkReadOnlyMode(history.events)).toMatchObject([
     {

@@ -1,23 +1,25 @@
-import { type Event, parseSessionEvent } from "../../model/index.ts";
+import { type Event, parseSessionEvent, plural } from "../../model/index.ts";
 import { withShownDefect } from "../known-issues.ts";
 import { PromiseCheck } from "../promise-check.ts";
 import type { Verdict } from "../verdict.ts";
 
 /**
  * Finds global sessions that a server in read-only mode has accepted. The leader does not hear of them, and expires them while
- * their clients are connected. A refusal leaves no trace in a history, so there is a verdict only for a violation.
+ * their clients are connected. A refusal leaves no trace in a history, so there is a verdict only if one was accepted.
  *
- * Even 3.9.6 accepts a session that it does not know. So a session counts only if the server must have known it: its client
+ * Even 3.9.6 accepts a session that it does not know (the defect `expired-session`). So a session counts only if the server must have known it: its client
  * had seen a zxid, and a server with a leader resumed it later, which shows that it had not ended.
  */
 export function checkReadOnlyMode(events: readonly Event[]): readonly Verdict[] {
   const promise = new PromiseCheck("read-only-mode", "A server without a leader accepts no global session.");
   const suspects = new Map<string, readonly { readonly server: string; readonly event: Event }[]>();
+  let accepted = 0;
   for (const event of events) {
     const said = parseSessionEvent(event);
     if (said?.f !== "connect") continue;
     const { session, server, withoutLeader, lastZxidSeen } = said;
     const earlier = suspects.get(session) ?? [];
+    if (withoutLeader === true) accepted++;
     if (withoutLeader !== true) {
       for (const each of earlier)
         promise.broken(
@@ -27,8 +29,11 @@ export function checkReadOnlyMode(events: readonly Event[]): readonly Verdict[] 
       suspects.delete(session);
     } else if (lastZxidSeen > 0) suspects.set(session, [...earlier, { server, event }]);
   }
+  if (accepted === 0) return [];
+  promise.count("accepted without a leader", accepted);
   const verdict = promise.verdict("", "sessions");
-  return verdict.verdict === "violated"
-    ? [withShownDefect(verdict, "accepts a global session without a leader")]
-    : [];
+  if (verdict.verdict === "violated")
+    return [withShownDefect(verdict, "accepts a global session without a leader")];
+  const detail = `Not judged: ${plural(accepted, "connection")} to a server without a leader. Such a server accepts a session that has expired.`;
+  return [{ ...verdict, detail }];
 }

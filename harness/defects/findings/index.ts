@@ -1,5 +1,6 @@
 // To explain a defect, create its file in this folder and add its row here.
 export * from "./accepted-epoch.ts";
+export * from "./expired-session.ts";
 export * from "./growing-snapshot.ts";
 export * from "./kept-ack.ts";
 export * from "./leader-zxid.ts";

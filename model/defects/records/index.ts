@@ -7,6 +7,7 @@ export * from "./curator-724.ts";
 export * from "./etcd-stale-reads.ts";
 export * from "./etcd3-election.ts";
 export * from "./eureka-peers.ts";
+export * from "./expired-session.ts";
 export * from "./foreign-watches.ts";
 export * from "./growing-snapshot.ts";
 export * from "./kazoo-lock.ts";

@@ -1,0 +1,36 @@
+import type { ServerDefect } from "../defect.ts";
+
+export const expiredSession: ServerDefect = {
+  id: "expired-session",
+  summary: "A server in read-only mode refuses a live session, but accepts one that has expired.",
+  loses: "nothing that was promised",
+  needs: "readonlymode.enabled without local sessions, which ZooKeeper's guide does not support",
+  seenOn: ["3.9.6"],
+  method: "LearnerSessionTracker.touchSession",
+  since: ["3.7.0"],
+  fixedIn: [],
+  reproductions: [
+    {
+      affected: ["3.9.6"],
+      shows: [{ counts: ["accepted without a leader"], atLeast: 1 }, { logs: /Expiring session/ }],
+      run: { jvm: ["-Dreadonlymode.enabled=true"], set: { maxSessionTimeout: 10_000 } },
+      steps: [
+        "write at L",
+        "wait for answer 1",
+        "wait until quiet",
+        // The client gives up its handshake, and stays away until its session has expired.
+        { decisive: ["hold REVALIDATE from A to L"] },
+        "connect at A",
+        { decisive: ["wait 12s", "release all", "wait 500ms"], otherwise: ["wait for answer 2"] },
+        "reset A",
+        "wait until A is down",
+        // A starts its read-only server after two seconds without a leader.
+        "wait 3s",
+        "connect at A",
+        "wait 1s",
+        "heal",
+        "end",
+      ],
+    },
+  ],
+};
