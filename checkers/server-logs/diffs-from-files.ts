@@ -17,12 +17,15 @@ export interface DiffFromFiles {
   readonly after: Zxid;
   readonly to: Zxid;
   readonly timeMs: number | undefined;
+  /** When the sender received the snapshot. */
+  readonly snapshotMs: number | undefined;
 }
 
 /** Reads such synchronizations from the log of a leader or an observer master. */
 export class DiffsFromFiles {
   readonly all: DiffFromFiles[] = [];
   #snapshot: Zxid = 0;
+  #snapshotMs: number | undefined;
   /** True if the last synchronization from log files is the last one in `all`. */
   #isNewest = false;
   /** By myid. */
@@ -30,7 +33,10 @@ export class DiffsFromFiles {
 
   take({ message, timeMs }: LogEntry): void {
     const [, snapshot] = /^Getting a snapshot from leader 0x([0-9a-f]+)/.exec(message) ?? [];
-    if (snapshot !== undefined) this.#snapshot = Number.parseInt(snapshot, 16);
+    if (snapshot !== undefined) {
+      this.#snapshot = Number.parseInt(snapshot, 16);
+      this.#snapshotMs = timeMs;
+    }
     const [, peer, last = ""] =
       /^Synchronizing with \w+ sid: (\d+) .* peerLastZxid=0x([0-9a-f]+)/.exec(message) ?? [];
     if (peer !== undefined) this.#lastZxids.set(peer, Number.parseInt(last, 16));
@@ -40,7 +46,13 @@ export class DiffsFromFiles {
     const [, learner = ""] = /^Use txnlog and committedLog for peer sid: (\d+)/.exec(message) ?? [];
     const after = this.#lastZxids.get(learner) ?? Infinity;
     if (after >= this.#snapshot) return;
-    this.all.push({ learner: Number(learner), after, to: this.#snapshot, timeMs });
+    this.all.push({
+      learner: Number(learner),
+      after,
+      to: this.#snapshot,
+      timeMs,
+      snapshotMs: this.#snapshotMs,
+    });
     this.#isNewest = true;
   }
 }
@@ -74,9 +86,10 @@ export function shownByDiffs(
   });
   if (shown.length < violated.reduce((sum, { counts = {} }) => sum + (counts["violations"] ?? 1), 0))
     return [];
-  const seen = shown.flatMap(({ server, sender, to, timeMs }) =>
+  const seen = shown.flatMap(({ server, sender, to, timeMs, snapshotMs }) =>
     issuesWith("is synchronized from logs across a snapshot").map(({ issue }) => ({
       ...{ server, issue, timeMs },
+      source: { server: sender, timeMs: snapshotMs },
       summary: `${sender} synchronized it from log files, although it had everything up to ${formatZxid(to)} only by a snapshot.`,
     })),
   );

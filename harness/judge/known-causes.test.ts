@@ -164,7 +164,7 @@ describe("a lost write", () => {
       .add(faultEventDraft({ family: "disk-full", id: 0, action: "apply", fault }));
     const issue = "ZOOKEEPER-1549";
     const verdicts: readonly Verdict[] = [
-      { ...violated("acknowledged-on-disk", "", 9), issues: [], evidence: [{ events: [0], missingOn }] },
+      { ...violated("acknowledged-on-disk", "", 9), issues: [], evidence: [{ events: [0, 0], missingOn }] },
       { name: issue, verdict: "known-defect", detail: "s2", issues: [asIssue(serverDefect(issue)!)] },
     ];
     const seen = [{ server: "s2", issue, summary: "", timeMs: 20_000 }];
@@ -186,4 +186,31 @@ describe("a lost write", () => {
     expect(causeOfLoss(["s1", "s3"], leading(19))).toBe("ZOOKEEPER-4882");
     expect(causeOfLoss(["s1", "s3"], leading(19), 17)).toBe("new");
   });
+});
+
+// As in `reproduce 2846` on stock servers, but s3 never leads.
+test("the sender of a wrong DIFF, and a learner that shows a write that never was, are both to blame", () => {
+  const issue = "ZOOKEEPER-2846";
+  const named: Verdict = {
+    name: issue,
+    verdict: "known-defect",
+    detail: "s4: s3 synchronized it from log files",
+    issues: [asIssue(serverDefect(issue)!)],
+  };
+  const causesWith = (reader: string): readonly string[] => {
+    const events = [
+      { process: 1, f: "setData", time: 1e9 },
+      { process: 2, f: "getData", time: 7e9, server: reader },
+    ] as Event[];
+    const source = { server: "s3", timeMs: 3000 };
+    const seen = [{ server: "s4", issue, summary: "", timeMs: 6000, source }];
+    const lost = {
+      ...violated("acknowledged-writes", "", 7),
+      evidence: [{ events: [0, 1], missingOn: ["s1"] }],
+    };
+    const verdicts = [named, lost, answeredBy("s3", 4), answeredBy("s3", 2)];
+    return causesOf(judged(verdicts, "3.9.6", { events, seen }));
+  };
+  expect(causesWith("s4")).toEqual([issue, issue, "new"]);
+  expect(causesWith("s2")).toEqual(["new", issue, "new"]);
 });

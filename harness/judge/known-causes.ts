@@ -160,9 +160,11 @@ function firstLeads({ server, time }: Trigger, { events, servers, zeroMs }: Caus
   return term === undefined ? Infinity : isTurned ? time : Math.max(time, term.time);
 }
 
-function explains(reach: Reach, { servers, time, isLoss }: Sighting): boolean {
+function explains(reach: Reach, { servers, time, isLoss, readOn }: Sighting): boolean {
   const isNear = (server: ServerName): boolean => reach.near.includes(server);
   const hasSpread = reach.spreadAt < Infinity;
+  // The server may be the one that is wrong, if it showed a write that nobody acknowledged.
+  if (readOn !== undefined && isNear(readOn) && time >= reach.time) return true;
   // A defect can take away a write that is older than its trigger. One that only makes a server differ cannot take it from others.
   if (isLoss === true && reach.losesWrites) return hasSpread || servers.some(isNear);
   if (hasSpread && time >= reach.spreadAt) return true;
@@ -191,7 +193,8 @@ function triggersIn({ events, seen, releases, zeroMs }: CausesInput): readonly T
           .flatMap(({ id }) => serversOf(fault).map((server) => ({ issue: id, server, time })))
       : [],
   );
-  const shown = seen.flatMap(({ issue, server, timeMs }) =>
+  const sources = seen.flatMap(({ issue, source }) => (source === undefined ? [] : [{ issue, ...source }]));
+  const shown = [...seen, ...sources].flatMap(({ issue, server, timeMs }) =>
     timeMs !== undefined &&
     possible.some(
       (each) =>

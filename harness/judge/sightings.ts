@@ -15,8 +15,10 @@ export interface Sighting {
   readonly servers: readonly ServerName[];
   /** In ns of the history's time. For a lost write, the time of its acknowledgement. Infinite for disks at the end of a run. */
   readonly time: number;
-  /** True for an acknowledged write that all of these servers lack. */
+  /** True for a write that all of these servers lack. */
   readonly isLoss?: true;
+  /** For a lost write without an acknowledgement: the server on which a client has read it, at `time`. */
+  readonly readOn?: ServerName | undefined;
 }
 
 const ofLosses: ReadonlySet<string> = new Set(["acknowledged-writes", "acknowledged-on-disk"]);
@@ -45,11 +47,16 @@ export function serversIn(text: string): readonly ServerName[] {
 }
 
 function lostWrites(evidence: Json | undefined, history: readonly Event[]): readonly Sighting[] {
-  return objectsIn(evidence).map(({ missingOn, events }) => ({
-    servers: serversIn(String(missingOn)),
-    time: history[Array.isArray(events) ? Number(events.at(-1)) : -1]?.time ?? 0,
-    isLoss: true,
-  }));
+  return objectsIn(evidence).map(({ missingOn, events }) => {
+    const [sent, known] = (Array.isArray(events) ? events : []).map((index) => history[Number(index)]);
+    const isRead = known?.process !== sent?.process || known?.f !== sent?.f;
+    return {
+      servers: serversIn(String(missingOn)),
+      time: known?.time ?? 0,
+      isLoss: true,
+      readOn: isRead ? serversIn(known?.server ?? "")[0] : undefined,
+    };
+  });
 }
 
 function onDisks({ name, evidence }: Verdict): readonly Sighting[] {

@@ -201,4 +201,6 @@ export interface SeenDefect {
   readonly count?: number;
   /** When it first happened, according to the server's log. */
   readonly timeMs?: number | undefined;
+  /** The server from which it got the wrong data, and when that one met the defect's trigger. */
+  readonly source?: { readonly server: string; readonly timeMs: number | undefined };
 }
