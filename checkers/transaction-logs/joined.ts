@@ -174,7 +174,7 @@ function acknowledged(
     else if (having.length > 0) counts.inSnapshotsOnly += 1;
     if (having.filter((server) => voters.has(server)).length < quorum) {
       const where = having.length === 0 ? "no server" : namesOf(having);
-      const missingOn = servers.filter((server) => !having.includes(server));
+      const missingOn = [...voters].filter((server) => !having.includes(server));
       broken.push({ operation, missingOn, summary: `${what} is on ${where}; ${of}` });
     } else if (skipping.length > 0) {
       broken.push({ operation, missingOn: skipping, summary: `${what} was skipped by ${namesOf(skipping)}` });

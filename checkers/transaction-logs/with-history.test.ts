@@ -86,6 +86,14 @@ describe("joined with a history", () => {
     expect(verdict?.violation?.events.length).toBe(2);
   });
 
+  test("the evidence names the servers that lack a write", () => {
+    const disks = three([at(11), at(12)], [at(11)], [at(11)]);
+    const verdicts = checkTransactionLogs(disks, { history: ok(0, 12) });
+    expect(verdicts.find(({ name }) => name === "acknowledged-on-disk")?.evidence).toMatchObject([
+      { events: [0, 1], missingOn: ["s2", "s3"] },
+    ]);
+  });
+
   test("an acknowledged write that nothing identifies is unknown, never a pass", () => {
     const verdicts = checkTransactionLogs(three([at(11)], [at(11)]), { history: write("ok", 0) });
     expect(verdicts.find(({ name }) => name === "acknowledged-on-disk")?.verdict).toBe("unknown");
