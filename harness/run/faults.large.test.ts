@@ -71,7 +71,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("every fault against r
     ["--servers", "1"],
     ["--servers", "5"],
     ["--servers", "3", "--observers", "2"],
-    ["--servers", "3", "--release", "3.8.6,3.9.5"],
+    ["--servers", "3", "--release", "3.8.6+3.9.5"],
     ["--servers", "3", "--release", "3.8.6"],
     ["--servers", "3", "--release", "3.6.4"],
     ["--servers", "3", "--release", "3.4.14"],
