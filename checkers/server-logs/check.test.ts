@@ -273,7 +273,7 @@ describe("other errors", () => {
     expect(only).toMatchObject({ name: "server-logs", verdict: "holds", counts: { shutdown: 1 } });
   });
 
-  test("a standalone server may be asked for its status before it has a database", async () => {
+  test("a standalone server may be asked for its status, or for a session, before it has a database", async () => {
     const log = `2026-12-26 11:46:01,000 [NIOWorkerThread-1] ERROR ServerCnxn - Error closing a command socket
 java.lang.NullPointerException: Cannot invoke "org.apache.zookeeper.server.ZKDatabase.removeCnxn(org.apache.zookeeper.server.ServerCnxn)" because "this.zkDb" is null
 \tat org.apache.zookeeper.server.ZooKeeperServer.removeCnxn(ZooKeeperServer.java:332)
@@ -282,6 +282,9 @@ java.lang.NullPointerException: Cannot invoke "org.apache.zookeeper.server.ZKDat
 \tat org.apache.zookeeper.server.ServerCnxn.cleanupWriterSocket(ServerCnxn.java:545)
 `;
     expect(await outcomesOn(log)).toEqual(["server-logs holds"]);
+    const from = (caller: string): string => log.replace("ServerCnxn.cleanupWriterSocket", caller);
+    expect(await outcomesOn(from("NIOServerCnxn.doIO"))).toEqual(["server-logs holds"]);
+    expect(await outcomesOn(from("NIOServerCnxnFactory.closeSession"))).toEqual(["server-logs unknown"]);
   });
 
   test("a transaction that repeats after a snapshot with it may have another digest, but much later ones may not", async () => {

@@ -55,10 +55,10 @@ const table: readonly Ordinary[] = [
       /\bMy id \d+ not in the peer list\b|\bchanges proposed in reconfig\b|\/zoo\.cfg\S* \(Permission denied\)|^setLastSeenQuorumVerifier called with stale config/,
   },
   {
-    // A standalone server accepts a four-letter word before it has a database, and then fails to forget that connection.
+    // A standalone server accepts a client or a four-letter word before it has a database, and then fails to forget that connection.
     cause: "connections",
     pattern:
-      /^java\.lang\.NullPointerException.* at ZooKeeperServer\.removeCnxn, NIOServerCnxn\.close, .*ServerCnxn\.cleanupWriterSocket/,
+      /^java\.lang\.NullPointerException.* at ZooKeeperServer\.removeCnxn, NIOServerCnxn\.close, .*ServerCnxn\.(cleanupWriterSocket|doIO)/,
   },
   { cause: "shutdown", pattern: /^java\.lang\.Exception: shutdown (Leader|Follower|Observer)\b/ },
   {
