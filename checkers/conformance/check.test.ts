@@ -522,18 +522,23 @@ it("wants a follower to sync a transaction before it acknowledges it", () => {
   };
   const verdictAfter = (what: string, timeMs: number): string => {
     const server = ack.from;
-    return checkSyncedAcks(
+    const { verdict, vacuous } = checkSyncedAcks(
       [ack],
       [
         { timeMs: 90, server, what: "logged log.1 100000002" },
         { timeMs, server, what },
       ],
       0,
-    ).verdict;
+    );
+    return vacuous === true ? "vacuous" : verdict;
   };
   expect(verdictAfter("synced log.1", 99)).toBe("holds");
   expect(verdictAfter("synced log.1", 110)).toBe("violated");
   expect(verdictAfter("unwatched", 500)).toBe("violated");
+  // A server that never syncs, in a record that is still open.
+  expect(verdictAfter("logged log.1 100000003", 110)).toBe("violated");
+  expect(verdictAfter("logged log.1 100000003", 95)).toBe("vacuous");
+  expect(verdictAfter("unwatched", 95)).toBe("vacuous");
 });
 
 /** From servers of 3.5.3. */

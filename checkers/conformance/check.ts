@@ -1,15 +1,11 @@
 import { type MessageEvent, issuesWith, serverName } from "../../model/index.ts";
-import type { ServerMessage, Verdict } from "../verdict.ts";
+import type { Verdict } from "../verdict.ts";
 import { checkBroadcast } from "./broadcast-rules.ts";
-import type { Deviation } from "./deviation.ts";
+import { messagesAround } from "./deviation.ts";
 import { walk } from "./walk.ts";
-import { showZxid, zxidOf } from "./zxids.ts";
 
 const name = "follows-zab";
 const meaning = "Every message between the servers is one that the model of Zab allows there.";
-/** The number of messages that a violation shows up to the unexplained one, and after it. */
-const shownBefore = 16;
-const shownAfter = 4;
 
 /** What is known about an ensemble besides its messages. */
 export interface ConformanceOptions {
@@ -71,7 +67,7 @@ export function checkConformance(events: readonly MessageEvent[], options: Confo
       deviation.symptom === "forgets its accepted epoch" && lostPower
         ? "forgets its accepted epoch in a power cut"
         : deviation.symptom;
-    const summary = `At ${when(event.timeMs)} ${serverName(server)} ${text}`;
+    const summary = `At ${when(event.timeMs)}, ${serverName(server)} ${text}`;
     return {
       name,
       verdict: "violated",
@@ -107,28 +103,4 @@ function endOfSense(events: readonly MessageEvent[]): RecordEnd | undefined {
         reason: `${serverName(from)} sent ${serverName(to)} what cannot be decoded`,
         isUnreadable: true,
       };
-}
-
-/** The messages to and from the server at which the model stopped. */
-function messagesAround(
-  events: readonly MessageEvent[],
-  { at, server, event: unexplained }: Deviation,
-  zeroMs: number,
-): readonly ServerMessage[] {
-  const noise: readonly MessageEvent["type"][] = ["PING", "REQUEST", "REVALIDATE"];
-  const isShown = ({ port, from, to, type }: MessageEvent): boolean =>
-    port === 2888 && [from, to].includes(server) && !noise.includes(type);
-  const before = events.slice(0, at + 1).filter(isShown);
-  const after = events.slice(at + 1).filter(isShown);
-  return [...before.slice(-shownBefore), ...after.slice(0, shownAfter)].map((event) => {
-    const { timeMs, action, from, to, type, zxid } = event;
-    const end = zxid === undefined || type === "UPTODATE" ? "" : ` ${showZxid(zxidOf(zxid))}`;
-    return {
-      time: (timeMs - zeroMs) / 1000,
-      from: serverName(from),
-      to: serverName(to),
-      text: `${type ?? action}${end}`,
-      ...(event === unexplained ? { isUnexplained: true } : {}),
-    };
-  });
 }

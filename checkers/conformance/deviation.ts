@@ -1,4 +1,6 @@
-import type { MessageEvent, Symptom } from "../../model/index.ts";
+import { type MessageEvent, type Symptom, serverName } from "../../model/index.ts";
+import type { ServerMessage } from "../verdict.ts";
+import { showZxid, zxidOf } from "./zxids.ts";
 
 /** The first event that the Zab model does not explain. */
 export interface Deviation {
@@ -21,4 +23,32 @@ export class Impossible extends Error {
     this.server = server;
     this.symptom = symptom;
   }
+}
+
+/** The number of messages that a violation shows up to the unexplained one, and after it. */
+const shownBefore = 16;
+const shownAfter = 4;
+
+/** The messages to and from the server that broke a rule. `events` are in order of time. */
+export function messagesAround(
+  events: readonly MessageEvent[],
+  { at, server, event: unexplained }: Pick<Deviation, "at" | "server" | "event">,
+  zeroMs: number,
+): readonly ServerMessage[] {
+  const noise: readonly MessageEvent["type"][] = ["PING", "REQUEST", "REVALIDATE"];
+  const isShown = ({ port, from, to, type }: MessageEvent): boolean =>
+    port === 2888 && [from, to].includes(server) && !noise.includes(type);
+  const before = events.slice(0, at + 1).filter(isShown);
+  const after = events.slice(at + 1).filter(isShown);
+  return [...before.slice(-shownBefore), ...after.slice(0, shownAfter)].map((event) => {
+    const { timeMs, action, from, to, type, zxid } = event;
+    const end = zxid === undefined || type === "UPTODATE" ? "" : ` ${showZxid(zxidOf(zxid))}`;
+    return {
+      time: (timeMs - zeroMs) / 1000,
+      from: serverName(from),
+      to: serverName(to),
+      text: `${type ?? action}${end}`,
+      ...(event === unexplained ? { isUnexplained: true } : {}),
+    };
+  });
 }

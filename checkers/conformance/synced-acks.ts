@@ -1,6 +1,7 @@
 import { serverName } from "../../model/server-names.ts";
 import type { MessageEvent } from "../../model/quorum/index.ts";
 import type { Verdict } from "../verdict.ts";
+import { messagesAround } from "./deviation.ts";
 import { showZxid, zxidOf } from "./zxids.ts";
 
 /** Something that a server did to its disk, as `--disk-events` records it. */
@@ -24,31 +25,17 @@ export function checkSyncedAcks(
   disks: readonly RecordedDiskEvent[],
   zeroMs: number,
 ): Verdict {
-  /** By server and zxid: when it was first synced, or when the record of that process ended without a sync. */
-  const synced = new Map<string, number>();
-  const waiting = new Map<string, string[]>();
-  const settle = (file: string, timeMs: number): void => {
-    for (const key of waiting.get(file) ?? []) if (!synced.has(key)) synced.set(key, timeMs);
-    waiting.delete(file);
-  };
-  for (const { timeMs, server, what } of disks) {
-    const [kind, name, zxid] = what.split(" ");
-    const file = `${server} ${name}`;
-    if (kind === "logged")
-      waiting
-        .set(file, waiting.get(file) ?? [])
-        .get(file)!
-        .push(`${server} ${zxid}`);
-    else if (kind === "synced") settle(file, timeMs);
-    else if (kind === "unwatched")
-      for (const each of waiting.keys()) if (each.startsWith(`${server} `)) settle(each, timeMs);
-  }
-  const acks = messages.filter(
-    ({ type, action, from, zxid }) => type === "ACK" && action === "pass" && synced.has(`${from} ${zxid}`),
-  );
-  const early = acks.filter(
-    ({ from, zxid, timeMs }) => timeMs + toleranceMs < synced.get(`${from} ${zxid}`)!,
-  );
+  const records = syncsIn(disks);
+  const sorted = messages.toSorted((one, other) => one.timeMs - other.timeMs);
+  const acks = sorted.flatMap((event, at) => {
+    const { type, action, from, zxid, timeMs } = event;
+    const record = type === "ACK" && action === "pass" ? records.get(`${from} ${zxid}`) : undefined;
+    if (record === undefined) return [];
+    const isEarly = timeMs + toleranceMs < record.timeMs;
+    // Nothing is known about the time after a record has ended.
+    return isEarly || record.isSynced ? [{ at, event, server: from, isEarly }] : [];
+  });
+  const early = acks.filter(({ isEarly }) => isEarly);
   const named = {
     name: "synced-acks",
     meaning: "A follower acknowledges only what it has synced to its disk.",
@@ -62,6 +49,44 @@ export function checkSyncedAcks(
       detail: `Each of ${acks.length} acknowledgements came after the sync of its transaction.`,
       ...(acks.length === 0 ? { vacuous: true } : {}),
     };
-  const summary = `At ${((first.timeMs - zeroMs) / 1000).toFixed(1)} s ${serverName(first.from)} acknowledges ${showZxid(zxidOf(first.zxid ?? "0"))}, which it has not synced (${early.length} of ${acks.length} acknowledgements)`;
-  return { ...named, verdict: "violated", detail: summary, violation: { summary, events: [] } };
+  const summary = `At ${((first.event.timeMs - zeroMs) / 1000).toFixed(1)} s, ${serverName(first.server)} acknowledges ${showZxid(zxidOf(first.event.zxid ?? "0"))}, which it has not synced (${early.length} of ${acks.length} acknowledgements)`;
+  return {
+    ...named,
+    verdict: "violated",
+    detail: summary,
+    violation: { summary, events: [] },
+    messages: messagesAround(sorted, first, zeroMs),
+  };
+}
+
+/** When a transaction was first synced, or when the record of its server ended without a sync. */
+interface Sync {
+  readonly timeMs: number;
+  readonly isSynced: boolean;
+}
+
+/** By server and zxid. */
+function syncsIn(disks: readonly RecordedDiskEvent[]): ReadonlyMap<string, Sync> {
+  const syncs = new Map<string, Sync>();
+  const waiting = new Map<string, string[]>();
+  const settle = (file: string, sync: Sync): void => {
+    for (const key of waiting.get(file) ?? []) if (!syncs.has(key)) syncs.set(key, sync);
+    waiting.delete(file);
+  };
+  // A run is judged while its servers are still watched. Each record then ends with its last event.
+  const ends = new Map(disks.map((event) => [event.server, { ...event, what: "unwatched" }]));
+  for (const { timeMs, server, what } of [...disks, ...ends.values()]) {
+    const [kind, name, zxid] = what.split(" ");
+    const file = `${server} ${name}`;
+    if (kind === "logged")
+      waiting
+        .set(file, waiting.get(file) ?? [])
+        .get(file)!
+        .push(`${server} ${zxid}`);
+    else if (kind === "synced") settle(file, { timeMs, isSynced: true });
+    else if (kind === "unwatched")
+      for (const each of waiting.keys())
+        if (each.startsWith(`${server} `)) settle(each, { timeMs, isSynced: false });
+  }
+  return syncs;
 }
