@@ -1,7 +1,10 @@
-import { readFileSync } from "node:fs";
-import { basename } from "node:path";
-import { expect, test } from "vitest";
-import { findMutants } from "./score.ts";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { type MutantScore, findMutants } from "./score.ts";
+import { openScoreSheet } from "./score-sheet.ts";
+import { linesOfScore, mutantsStory } from "./story.ts";
 
 test("each of the 40 mutants says what it does, and prints when it takes effect", () => {
   const all = findMutants(undefined);
@@ -18,4 +21,63 @@ test("finds mutants by the beginning of their names", () => {
     "m14-acl-not-checked.btm",
   ]);
   expect(() => findMutants("m99")).toThrow("'m99' names no rules");
+});
+
+const caught: MutantScore = {
+  mutant: "a",
+  tookEffect: true,
+  caughtBy: ["answers"],
+  blamedOn: [],
+  excusedBy: [],
+  seconds: 40,
+  runs: 1,
+  directory: "runs/a",
+};
+
+/** A night of two mutants that has scored the first. */
+function interrupted() {
+  const results = mkdtempSync(join(tmpdir(), "zabcheck-scores-"));
+  onTestFinished(() => rmSync(results, { recursive: true }));
+  const rules = [join(results, "a.btm"), join(results, "b.btm")] as const;
+  for (const path of rules) writeFileSync(path, "RULE");
+  const request = { results, name: "mutants", written: { time: "15m" }, seed: undefined, fresh: false };
+  const sheet = openScoreSheet({ ...request, seed: 5 }, rules);
+  sheet.add(caught);
+  return { request, rules, sheet };
+}
+
+test("continues an interrupted night with its seed, but not a finished one", () => {
+  const { request, rules, sheet } = interrupted();
+  const again = openScoreSheet(request, rules);
+  expect(again).toMatchObject({ directory: sheet.directory, seed: 5, scores: [caught] });
+  again.add({ ...caught, mutant: "b" });
+  expect(openScoreSheet(request, rules).scores).toEqual([]);
+});
+
+test.each([{ fresh: true }, { seed: 6 }, { written: { time: "5m" } }])(
+  "begins a new night for %j",
+  (change) => {
+    const { request, rules } = interrupted();
+    expect(openScoreSheet({ ...request, ...change }, rules).scores).toEqual([]);
+  },
+);
+
+test("begins a new night after a rule was edited", () => {
+  const { request, rules } = interrupted();
+  writeFileSync(rules[0], "RULE other");
+  expect(openScoreSheet(request, rules).scores).toEqual([]);
+});
+
+test("a mutant that was not tried is neither caught nor missed", () => {
+  expect(mutantsStory([caught], 2, ".")).toMatchObject({
+    outcome: "unknown",
+    about: "the night caught 1 of 1 mutant so far",
+  });
+  expect(mutantsStory([caught], 1, ".").outcome).toBe("holds");
+});
+
+test("says if a known defect may have hidden a mutant", () => {
+  expect(linesOfScore({ ...caught, caughtBy: [], excusedBy: ["ZOOKEEPER-4882"] })).toEqual([
+    "MISSED  a: it took effect in 40 s and 1 run; a run excused a violation as ZOOKEEPER-4882",
+  ]);
 });

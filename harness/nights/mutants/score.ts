@@ -3,7 +3,6 @@ import { basename, join, resolve } from "node:path";
 import { packagePath } from "../../../clusters/index.ts";
 import { InputError, OperationError } from "../../../model/index.ts";
 import { runFiles } from "../../../results/index.ts";
-import { duration } from "../../terminal/progress.ts";
 import type { Job } from "../plan/job.ts";
 import { jobId } from "../plan/jobs-of-plan.ts";
 import { type JobEnvironment, doJob } from "../scheduler/do-job.ts";
@@ -18,6 +17,8 @@ export interface MutantScore {
   readonly caughtBy: readonly string[];
   /** The known defects that these violations name. */
   readonly blamedOn: readonly string[];
+  /** The known defects that excused other violations in runs in which it took effect. The mutant may be their real cause. */
+  readonly excusedBy: readonly string[];
   readonly seconds: number;
   readonly runs: number;
   /** The run that caught it, relative to the night's directory. */
@@ -32,7 +33,7 @@ export function findMutants(list: string | undefined): readonly string[] {
       .toSorted()
       .map((name) => resolve(folder, name));
   const builtIn = rulesIn(packagePath("harness/nights/mutants/rules"));
-  return (list?.split(",") ?? [""]).flatMap((word) => {
+  const files = (list?.split(",") ?? [""]).flatMap((word) => {
     const given = statSync(word, { throwIfNoEntry: false });
     const found =
       given === undefined
@@ -47,6 +48,16 @@ export function findMutants(list: string | undefined): readonly string[] {
       );
     return found;
   });
+  const unique = [...new Set(files)];
+  const twice = unique.map(mutantName).find((name, at, all) => all.indexOf(name) < at);
+  if (twice !== undefined)
+    throw new InputError(`--mutants: two files have the name '${twice}'`, "rename one of them");
+  return unique;
+}
+
+/** A mutant is named after its file. */
+export function mutantName(rules: string): string {
+  return basename(rules, ".btm");
 }
 
 /** Runs a night's jobs against a mutant until one has a violation or the time is up. */
@@ -57,12 +68,13 @@ export async function scoreMutant(
   place: JobEnvironment,
   stop: AbortSignal,
 ): Promise<MutantScore> {
-  const mutant = basename(rules, ".btm");
+  const mutant = mutantName(rules);
   let score: MutantScore = {
     mutant,
     tookEffect: false,
     caughtBy: [],
     blamedOn: [],
+    excusedBy: [],
     seconds: 0,
     runs: 0,
     directory: null,
@@ -88,8 +100,10 @@ export async function scoreMutant(
         "see docs/mutants.md",
       );
     const tookEffect = run !== undefined && hasFired(run.directory);
+    const excuses = tookEffect ? run.manifest.verdicts.flatMap(({ causedBy }) => causedBy ?? []) : [];
     score = {
       ...score,
+      excusedBy: [...new Set([...score.excusedBy, ...excuses])],
       tookEffect: score.tookEffect || tookEffect,
       seconds: score.seconds + result.seconds,
       runs: score.runs + 1,
@@ -116,13 +130,4 @@ function hasFired(run: string): boolean {
     ? readdirSync(servers).map((server) => join(servers, server, "server.log"))
     : [];
   return logs.some((log) => existsSync(log) && /MUTANT \S+ fired/.test(readFileSync(log, "latin1")));
-}
-
-/** "caught  m07-follower-pings-ignored, after 48 s in run 1, by live-sessions". */
-export function lineOfScore({ mutant, tookEffect, caughtBy, blamedOn, seconds, runs }: MutantScore): string {
-  const after = `${duration(1000 * Math.round(seconds))} and ${runs} ${runs === 1 ? "run" : "runs"}`;
-  if (caughtBy.length === 0)
-    return `MISSED  ${mutant}: ${tookEffect ? "it took effect" : "it never took effect"} in ${after}`;
-  const blame = blamedOn.length === 0 ? "" : `; blamed on ${blamedOn.join(", ")}`;
-  return `caught  ${mutant}: it took effect, and broke ${caughtBy.join(", ")} after ${after}${blame}`;
 }

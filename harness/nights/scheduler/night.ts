@@ -132,7 +132,11 @@ function readNight(directory: string): Omit<Night, "plan"> | undefined {
   return { directory, name, written: plan as WrittenPlan, seed, startedAt, jobs, zabcheck };
 }
 
-function refuseIfAlive({ directory, name }: Night, { owner }: OwnedNightState): void {
+/** Throws OperationError if another process still works on the night. */
+export function refuseIfAlive(
+  { directory, name }: Pick<Night, "directory" | "name">,
+  { owner }: Pick<OwnedNightState, "owner">,
+): void {
   if (owner === undefined || owner.pid === process.pid || livenessOf(owner) !== "alive") return;
   throw new OperationError(
     "night-in-use",

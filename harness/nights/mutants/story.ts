@@ -1,0 +1,35 @@
+import { join } from "node:path";
+import { plural } from "../../../model/index.ts";
+import { duration } from "../../terminal/progress.ts";
+import { type Story, fileLine, wrap } from "../../terminal/story.ts";
+import type { MutantScore } from "./score.ts";
+import { scoresFile } from "./score-sheet.ts";
+
+/** "caught  m07-follower-pings-ignored: it took effect, and broke live-sessions after 48 s and 1 run". */
+export function linesOfScore(score: MutantScore): readonly string[] {
+  const { mutant, tookEffect, caughtBy, blamedOn, excusedBy, seconds, runs } = score;
+  const spent = `${duration(1000 * Math.round(seconds))} and ${plural(runs, "run")}`;
+  const clauses = [
+    caughtBy.length > 0
+      ? `it took effect, and broke ${caughtBy.join(", ")} after ${spent}`
+      : `it ${tookEffect ? "" : "never "}took effect in ${spent}`,
+    ...(blamedOn.length === 0 ? [] : [`blamed on ${blamedOn.join(", ")}`]),
+    ...(excusedBy.length === 0 ? [] : [`a run excused a violation as ${excusedBy.join(", ")}`]),
+  ];
+  return wrap(caughtBy.length > 0 ? "caught  " : "MISSED  ", `${mutant}: ${clauses.join("; ")}`);
+}
+
+/** How a night of `total` mutants ends. The scores themselves are printed as they come. */
+export function mutantsStory(scores: readonly MutantScore[], total: number, directory: string): Story {
+  const caught = scores.filter(({ caughtBy }) => caughtBy.length > 0).length;
+  const left = total - scores.length;
+  const lines = (): readonly string[] =>
+    left === 0 ? [] : [`skipped ${plural(left, "mutant")}; run the same command again to continue`];
+  return {
+    brief: lines,
+    full: lines,
+    outcome: caught === total ? "holds" : "unknown",
+    about: `the night caught ${caught} of ${plural(scores.length, "mutant")}${left === 0 ? "" : " so far"}`,
+    next: [fileLine("scores", join(directory, scoresFile))],
+  };
+}
