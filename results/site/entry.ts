@@ -74,7 +74,7 @@ function setupOf(manifest: Manifest): string {
   );
   return [
     ...(origin === undefined ? [] : [`${origin.kind} of ${basename(origin.of)}`]),
-    ...[told("subject", "program"), told("app", "application"), told("mutant")].flat(),
+    ...[told("subject", "program"), told("app", "application")].flat(),
     ...(spec["schedule"] === undefined ? told("faults", "faults:") : ["a fixed schedule"]),
     ...options,
     `seed ${seed}`,

@@ -116,8 +116,16 @@ export interface ReproductionManifest extends ManifestBase {
 /** "register on zookeeper 3.9.5", "the model zab, variant half-quorum". */
 export function titleOf(manifest: Manifest): string {
   switch (manifest.kind) {
-    case "run":
-      return `${manifest.scenario} on ${manifest.cluster.version}${manifest.build?.name ? ` (${manifest.build.name})` : ""}`;
+    case "run": {
+      const {
+        scenario,
+        cluster,
+        build,
+        spec: { mutant },
+      } = manifest;
+      const seeded = typeof mutant === "string" ? ` with ${mutant.replaceAll(/^.*\/|\.btm$/g, "")}` : "";
+      return `${scenario} on ${cluster.version}${build?.name ? ` (${build.name})` : ""}${seeded}`;
+    }
     case "exploration":
       return `the model ${manifest.model}${manifest.variant === null ? "" : `, variant ${manifest.variant}`}`;
     case "reproduction":

@@ -3,7 +3,6 @@ import { useMemo, useReducer, useEffect, useRef, useState } from "preact/hooks";
 import { count } from "../common/format.ts";
 import { setParameters } from "../common/route.ts";
 import { visible } from "../common/text.tsx";
-import { timeAround } from "./evidence/evidence-of.ts";
 import { Exports } from "./exports/exports.tsx";
 import type { NameList } from "../../columns/names.ts";
 import type { History } from "./history/history.ts";
@@ -30,14 +29,10 @@ export function Controls({
   readonly filter: Filter;
   readonly search: Search;
 }): ComponentChild {
-  const { history, window, selected, marked } = scene;
+  const { history, window, selected, focus } = scene;
   const isFiltered = grouping !== "process" || Object.keys(filter).length > 0;
   const [hasMore, setMore] = useState(isFiltered);
   useEffect(() => setMore((was) => was || isFiltered), [isFiltered]);
-  const goToViolation = (): void => {
-    const around = timeAround(history, marked.keys());
-    if (around !== undefined) window.glideTo(around.from, around.to);
-  };
   return (
     <div class="controls">
       <div class="line">
@@ -50,8 +45,8 @@ export function Controls({
         <button type="button" onClick={() => window.glideTo(0, window.spanNs)}>
           Whole run
         </button>
-        {marked.size === 0 ? null : (
-          <button type="button" class="to-violation" onClick={goToViolation}>
+        {focus === undefined ? null : (
+          <button type="button" class="to-violation" onClick={() => window.glideTo(focus.from, focus.to)}>
             Go to the violation
           </button>
         )}

@@ -13,6 +13,7 @@ import { VerdictSection } from "../common/verdicts.tsx";
 import type { ViewProps } from "../common/view.ts";
 import { LiveRun } from "../live/run.tsx";
 import { LatencyTable } from "./charts/latency-table.tsx";
+import { diskFindingsOf, violationInFocus } from "./evidence/evidence-of.ts";
 import { Again } from "./facts/again.tsx";
 import { Defect } from "./facts/defect.tsx";
 import { Diagnosis } from "./facts/diagnosis.tsx";
@@ -73,6 +74,7 @@ function WithOperations({ listing, parameters, facts }: Props & { readonly facts
     [id, hasLogs],
   );
   const logs = loaded.state === "loaded" ? loaded.value : undefined;
+  const isOnDisks = diskFindingsOf(violationInFocus(verdicts, parameters.get("verdict"))).length > 0;
   const observations = "observations" in facts ? facts.observations : undefined;
   const timeline = (): ComponentChild => (
     <>
@@ -85,7 +87,7 @@ function WithOperations({ listing, parameters, facts }: Props & { readonly facts
           history={opened.state === "open" ? opened.history : undefined}
         />
       )}
-      {logs?.model === undefined ? null : <Logs logs={logs} isBrief />}
+      {logs !== undefined && (logs.model !== undefined || isOnDisks) ? <Logs logs={logs} isBrief /> : null}
       <WithHistory opened={opened}>
         {(history) => (
           <RunHistory

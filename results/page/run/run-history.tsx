@@ -7,7 +7,7 @@ import { setParameters } from "../common/route.ts";
 import { fromTheWorst } from "../../text/headline.ts";
 import { Charts } from "./charts/charts.tsx";
 import { Evidence } from "./evidence/evidence.tsx";
-import { numbersOf, timeAround, violationInFocus } from "./evidence/evidence-of.ts";
+import { focusOf, numbersOf, periodAround, violationInFocus } from "./evidence/evidence-of.ts";
 import { ZnodePicture } from "./evidence/znode-picture.tsx";
 import type { History } from "./history/history.ts";
 import type { useRunHistory } from "./history/use-run-history.ts";
@@ -18,7 +18,7 @@ import { faultBands, leadershipBands } from "./timeline/bands.ts";
 import { Controls } from "./controls.tsx";
 import { useFound } from "./timeline/search.tsx";
 import { arrangeLanes, groupings, outcomes, type Filter } from "./timeline/lanes.ts";
-import { TimeWindow } from "./timeline/time-window.ts";
+import { type Focus, TimeWindow } from "./timeline/time-window.ts";
 import { Legend } from "./timeline/legend.tsx";
 import { Timeline } from "./timeline/timeline.tsx";
 import "./run.css";
@@ -62,7 +62,8 @@ export function RunHistory({
   const { read, operations } = history;
   const verdict = violationInFocus(verdicts, parameters.get("verdict"));
   const marked = useMemo(() => numbersOf(verdict, history), [verdict, history]);
-  const window = useTimeWindow(history, parameters, marked);
+  const focus = useMemo(() => focusOf(verdict, history), [verdict, history]);
+  const window = useTimeWindow(history, parameters, focus);
   const grouping = groupings.find((each) => each === parameters.get("by")) ?? "process";
   const filter = filterOf(parameters);
   const clients = files.manifest?.clients;
@@ -86,7 +87,18 @@ export function RunHistory({
     [bands],
   );
   const { messages, problems } = servers;
-  const scene = { history, lanes, bands, messages, shades, window, marked, selected, found: search.found };
+  const scene = {
+    history,
+    lanes,
+    bands,
+    messages,
+    shades,
+    window,
+    marked,
+    focus,
+    selected,
+    found: search.found,
+  };
   return (
     <div class="run-panes">
       <section id="timeline">
@@ -99,7 +111,7 @@ export function RunHistory({
           <Notice key={problem}>{problem}</Notice>
         ))}
         <Timeline {...scene} />
-        <Legend hasMessages={messages.length > 0} />
+        <Legend hasMessages={messages.length > 0} hasViolation={focus !== undefined} />
         {marked.size === 0 ? null : <ZnodePicture history={history} clients={clients} numbers={marked} />}
         <Charts {...scene} />
         <BandList {...scene} />
@@ -115,7 +127,7 @@ export function RunHistory({
             verdict={verdict}
             history={history}
             numbers={marked}
-            faults={shades}
+            faults={shades.filter(({ from }) => focus !== undefined && from <= focus.at)}
             isHeadline={verdict === fromTheWorst(verdicts)[0]}
           />
         )}
@@ -149,11 +161,7 @@ const settledMs = 350;
  * The time window of a run. It starts at the moment in the address, or else at the chosen operation, or else at the
  * violation. It follows the address when a link changes it, and the address follows the reader's movements.
  */
-function useTimeWindow(
-  history: History,
-  parameters: URLSearchParams,
-  marked: ReadonlyMap<number, number>,
-): TimeWindow {
+function useTimeWindow(history: History, parameters: URLSearchParams, focus: Focus | undefined): TimeWindow {
   const { spanNs } = history.read;
   const [window] = useState(() => new TimeWindow(spanNs));
   const written = useRef<string | undefined>(undefined);
@@ -172,11 +180,9 @@ function useTimeWindow(
     hasOpened.current = true;
     const row = event === null ? -1 : history.rowInvokedAt(Number(event));
     if (moment !== "" && (isOpening || row === -1)) return;
-    const around = timeAround(history, row === -1 ? marked.keys() : [row]);
-    const isSeen =
-      row !== -1 &&
-      history.operations.end[row]! >= window.from &&
-      history.operations.start[row]! <= window.to;
+    const { start, end } = history.operations;
+    const around = row === -1 ? focus : periodAround([start[row]!, end[row]!]);
+    const isSeen = row !== -1 && end[row]! >= window.from && start[row]! <= window.to;
     if (around !== undefined && (isOpening || !isSeen)) window.glideTo(around.from, around.to);
   }, [event, parameters.get("verdict")]);
   useEffect(() => {

@@ -217,3 +217,44 @@ test("messages between servers are arrows that say what they carry", async () =>
   }
   expect(new Set(pictures).size).toBe(2);
 });
+
+const ack = { from: "s1", to: "s2", text: "ACK 1:250" };
+const expiry = {
+  index: 9999,
+  time: 2.5e9,
+  process: "sessions",
+  type: "info",
+  f: "session-expired",
+  value: null,
+} as const;
+const withoutOperations: { readonly [what: string]: Partial<Verdict> } = {
+  "a message": {
+    messages: [
+      { ...ack, time: 2.4 },
+      { ...ack, time: 2.5, isUnexplained: true },
+    ],
+  },
+  "an event of a session": { violation: { summary: "It is wrong.", events: [expiry], earliest: expiry } },
+  "a disk": {
+    evidence: { findings: [{ severity: "violation", text: "s2 lacks 1:250", zxid: "0x1000000fa" }] },
+  },
+};
+
+for (const [what, evidence] of Object.entries(withoutOperations)) {
+  test(`a violation by ${what} opens in focus, too`, async () => {
+    const violation = { summary: "It is wrong.", events: [] };
+    const verdicts: readonly Verdict[] = [
+      { name: "rule", verdict: "violated", detail: "", violation, ...evidence },
+      { name: "disks", verdict: "holds", detail: "", counts: { acknowledged: 72 } },
+    ];
+    const { id } = storeRun([...history(), { ...expiry, time: 60e9 }], { outcome: "violated", verdicts });
+    await served({ hash: `#/run/${id}` }, async ({ page, text }) => {
+      expect(await text("The last fault before it: kill")).toContain("0 acknowledged: 72");
+      await expect
+        .poll(async () => Number((await parameters(page)).get("to") ?? 60), { timeout: 60_000 })
+        .toBeLessThan(11);
+      const { from, to } = Object.fromEntries(await parameters(page));
+      expect([Number(from) < 2.5, Number(to) > 2.5]).toEqual([true, true]);
+    });
+  });
+}

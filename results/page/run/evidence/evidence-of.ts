@@ -1,6 +1,8 @@
 import type { Verdict } from "../../../../checkers/verdict.ts";
+import { fieldsOf, type JsonObject } from "../../../../model/json.ts";
 import { fromTheWorst } from "../../../text/headline.ts";
 import type { History } from "../history/history.ts";
+import type { Focus, Period } from "../timeline/time-window.ts";
 
 /** The violation that is in focus: the one that was chosen by name, or the worst. */
 export function violationInFocus(verdicts: readonly Verdict[], name: string | null): Verdict | undefined {
@@ -18,17 +20,48 @@ export function numbersOf(verdict: Verdict | undefined, history: History): Reado
   return numbers;
 }
 
-/** The time around some operations, with a margin on both sides, in ns since the first event. */
-export function timeAround(
-  { operations }: History,
-  rows: Iterable<number>,
-): { readonly from: number; readonly to: number } | undefined {
-  let [from, to] = [Infinity, -Infinity];
-  for (const row of rows) {
-    from = Math.min(from, operations.start[row]!);
-    to = Math.max(to, operations.end[row]!);
+/** Finds a violation in time by its events, or else its messages, or else its transaction. Undefined if it has none of them. */
+export function focusOf(verdict: Verdict | undefined, history: History): Focus | undefined {
+  if (verdict?.violation === undefined) return undefined;
+  const { violation, messages = [] } = verdict;
+  const { operations, read } = history;
+  const last = violation.earliest ?? violation.events.at(-1);
+  if (last !== undefined) {
+    const times = [last, ...violation.events].flatMap((event) => {
+      const row = history.rowOf(event);
+      return row === -1 ? [event.time - read.originNs] : [operations.start[row]!, operations.end[row]!];
+    });
+    return { ...periodAround(times), at: last.time - read.originNs };
   }
-  if (to < from) return undefined;
+  const sent = messages.map(({ time }) => time * 1e9 - read.originNs);
+  const wrong = sent[messages.findIndex(({ isUnexplained }) => isUnexplained === true)];
+  if (wrong !== undefined) return { ...periodAround(sent), at: wrong };
+  const at = firstAnswerFrom(Number(diskFindingsOf(verdict)[0]?.["zxid"]), history);
+  return at === Infinity ? undefined : { from: at - recoveryNs, to: at + recoveryNs, at };
+}
+
+/** A disk goes wrong in a fault or in the recovery after it, which take seconds. */
+const recoveryNs = 5e9;
+
+/** What a verdict has found wrong on the servers' disks; empty if it is about something else. */
+export function diskFindingsOf(verdict: Verdict | undefined): readonly JsonObject[] {
+  const { findings } = fieldsOf(verdict?.evidence);
+  return Array.isArray(findings)
+    ? findings.map(fieldsOf).filter(({ severity }) => severity === "violation")
+    : [];
+}
+
+/** When a client first saw this zxid or a later one; infinite if none did. */
+function firstAnswerFrom(zxid: number, { operations }: History): number {
+  let first = Infinity;
+  for (let row = 0; row < operations.count; row++)
+    if (operations.zxid[row]! >= zxid) first = Math.min(first, operations.end[row]!);
+  return first;
+}
+
+/** The period with these times, and a margin on both sides. */
+export function periodAround(times: readonly number[]): Period {
+  const [from, to] = [Math.min(...times), Math.max(...times)];
   const margin = Math.max(2e6, (to - from) * 0.4);
   return { from: from - margin, to: to + margin };
 }

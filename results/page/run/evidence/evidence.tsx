@@ -9,11 +9,12 @@ import { Data } from "../../common/text.tsx";
 import type { History } from "../history/history.ts";
 import type { Span } from "../timeline/bands.ts";
 import { clientName } from "../timeline/lanes.ts";
+import { diskFindingsOf } from "./evidence-of.ts";
 import "./evidence.css";
 
 /** Why something is a violation: what was promised, the smallest evidence, and the last fault before it. */
 export function Evidence({
-  verdict: { name, meaning, violation, issues = [], messages = [] },
+  verdict,
   history,
   clients,
   numbers,
@@ -24,14 +25,15 @@ export function Evidence({
   readonly history: History;
   readonly clients: number | undefined;
   readonly numbers: ReadonlyMap<number, number>;
+  /** Those that began before the violation. */
   readonly faults: readonly Span[];
   /** True if the head of the page already says what was seen. */
   readonly isHeadline: boolean;
 }): ComponentChild {
+  const { name, meaning, violation, issues = [], messages = [] } = verdict;
   if (violation === undefined) return null;
   const { events, earliest, summary } = violation;
-  const at = (earliest?.time ?? -Infinity) - history.read.originNs;
-  const [fault] = faults.filter(({ from }) => from <= at).toSorted((one, other) => other.from - one.from);
+  const [fault] = faults.toSorted((one, other) => other.from - one.from);
   // A request and its answer share one entry.
   const groups = Map.groupBy(events, (event) => numbers.get(history.rowOf(event)) ?? `event ${event.index}`);
   return (
@@ -78,6 +80,13 @@ export function Evidence({
             <Data text={text} />
           </li>
         ))}
+        {diskFindingsOf(verdict)
+          .slice(0, findingsMax)
+          .map(({ text }, index) => (
+            <li key={`finding ${index}`} class="message">
+              <Data text={String(text)} max={600} isSentence />
+            </li>
+          ))}
       </ol>
     </div>
   );
@@ -85,6 +94,7 @@ export function Evidence({
 
 /** The tab of the verdicts draws all of them. */
 const messagesMax = 30;
+const findingsMax = 8;
 
 function Operation({
   number,

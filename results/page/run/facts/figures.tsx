@@ -26,11 +26,7 @@ export function Figures({
   const quantile = (share: number): string =>
     lengthText(latencies![Math.ceil(share * latencies!.length) - 1]!);
   const hasLatencies = latencies !== undefined && latencies.length > 0;
-  const writes = verdicts.find(
-    ({ name, verdict, vacuous }) =>
-      name === "acknowledged-writes" && verdict !== "unknown" && vacuous !== true,
-  );
-  const { violations: lost, checked = 0 } = writes?.counts ?? {};
+  const { lost, checked = 0 } = lossesIn(verdicts);
   const evidence = manifest?.evidence;
   const gap = evidence?.longestWriteGap;
   const applied = evidence?.faults.filter(({ outcome }) => outcome === "applied");
@@ -60,6 +56,16 @@ export function Figures({
       </Figure>
     </dl>
   );
+}
+
+/** By the clients' reads. If a workload has no such check, by the servers' disks. */
+function lossesIn(verdicts: readonly Verdict[]): { readonly lost?: number; readonly checked?: number } {
+  const judged = verdicts.filter(({ verdict, vacuous }) => verdict !== "unknown" && vacuous !== true);
+  const counts = ["acknowledged-writes", "acknowledged-on-disk", "disks"]
+    .map((check) => judged.find(({ name }) => name === check)?.counts)
+    .find((each) => each !== undefined);
+  if (counts === undefined) return {};
+  return { lost: counts["violations"] ?? 0, checked: counts["checked"] ?? counts["acknowledged"] ?? 0 };
 }
 
 function Figure({

@@ -80,7 +80,7 @@ export class OperationTexts {
 /** "setData /a data=5 → version 3": the request and the answer in short. */
 export function textOf({ invocation, completion }: EventPair): string {
   if (typeof invocation === "string") return invocation.slice(0, 200);
-  const asked = `${invocation.f} ${brief(invocation.value)}`;
+  const asked = invocation.value === null ? invocation.f : `${invocation.f} ${brief(invocation.value)}`;
   if (completion === undefined) return `${asked} → no answer`;
   if (typeof completion === "string") return asked;
   const { type, error, value } = completion;

@@ -1,7 +1,7 @@
 import { visible } from "../../common/text.tsx";
 import type { Band, Span } from "./bands.ts";
 import { axisOf, drawText, gutterOf, type Sheet } from "./drawing.ts";
-import { ticksOf, type TimeWindow } from "./time-window.ts";
+import { ticksOf, type Focus, type TimeWindow } from "./time-window.ts";
 
 export const axisHeight = 24;
 export const bandHeight = 20;
@@ -65,4 +65,16 @@ export function drawGrid(
     context.fillRect(left, 0, Math.max(1, Math.min(width, x(to)) - left), height);
   }
   context.globalAlpha = 1;
+}
+
+/** A line at the moment of the violation, from `top` down. */
+export function drawViolation(
+  { context, width, height, colour }: Sheet,
+  window: TimeWindow,
+  focus: Focus | undefined,
+  top: number,
+): void {
+  if (focus === undefined || focus.at < window.from || focus.at > window.to) return;
+  context.fillStyle = colour("--violated");
+  context.fillRect(axisOf(window, width).x(focus.at) - 1, top, 2, height - top);
 }

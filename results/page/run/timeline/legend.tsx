@@ -9,7 +9,13 @@ const entries = [
 ] as const;
 
 /** What the bars mean, and how to move the timeline. */
-export function Legend({ hasMessages }: { readonly hasMessages: boolean }): ComponentChild {
+export function Legend({
+  hasMessages,
+  hasViolation,
+}: {
+  readonly hasMessages: boolean;
+  readonly hasViolation: boolean;
+}): ComponentChild {
   return (
     <div class="legend">
       {entries.map(([kind, text]) => (
@@ -20,6 +26,12 @@ export function Legend({ hasMessages }: { readonly hasMessages: boolean }): Comp
       ))}
       <span>● a line of a log</span>
       {hasMessages ? <span>↓ a message</span> : null}
+      {hasViolation ? (
+        <span>
+          <i class="swatch violation" />
+          the violation
+        </span>
+      ) : null}
       <span class="hint" title="Shift and drag chooses a part. A click or Enter shows an operation.">
         Drag to move, Ctrl and wheel to zoom
       </span>

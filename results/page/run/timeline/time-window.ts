@@ -3,6 +3,17 @@ const spanMinNs = 1000;
 /** The duration of an animated movement, one that the reader did not make by hand. */
 const glideMs = 180;
 
+/** A part of a run, in ns since its first event. */
+export interface Period {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** The period with a violation's evidence, and the moment at which the promise broke. */
+export interface Focus extends Period {
+  readonly at: number;
+}
+
 /** The visible part of a run, in ns since its start. Everything on the time axis follows it, so it all moves together. */
 export class TimeWindow {
   #from = 0;

@@ -8,13 +8,13 @@ import type { History } from "../history/history.ts";
 import { OperationTexts } from "../history/operation-texts.ts";
 import type { Arrow, Band, Span } from "./bands.ts";
 import { drawArrows, seenArrows } from "./draw-arrows.ts";
-import { axisHeight, bandHeight, drawBands, drawGrid } from "./draw-bands.ts";
+import { axisHeight, bandHeight, drawBands, drawGrid, drawViolation } from "./draw-bands.ts";
 import { drawOperations, operationAt, positionOf } from "./draw-operations.ts";
 import { axisOf, drawText, gutterOf, useDrawing } from "./drawing.ts";
 import { useGestures, type CanvasPoint } from "./gestures.ts";
 import type { Lanes } from "./lanes.ts";
 import { Overview } from "./overview.tsx";
-import { lengthText, timeText, type TimeWindow } from "./time-window.ts";
+import { lengthText, timeText, type Focus, type TimeWindow } from "./time-window.ts";
 import "./timeline.css";
 
 /** The height of the part with the operations, in pixels. More rows can be scrolled. */
@@ -32,6 +32,8 @@ export interface TimelineView {
   readonly window: TimeWindow;
   /** The operations of the violation, with their numbers. */
   readonly marked: ReadonlyMap<number, number>;
+  /** When the violation happened; undefined if that is not known. */
+  readonly focus: Focus | undefined;
   /** -1 for none. */
   readonly selected: number;
   /** 1 for each operation that the search has found; undefined if there is no search. */
@@ -40,7 +42,7 @@ export interface TimelineView {
 
 /** The operations of a run as bars on a time axis, with the faults above them and the whole run below. */
 export function Timeline(scene: TimelineView): ComponentChild {
-  const { history, lanes, bands, messages, window, marked, selected, found, shades } = scene;
+  const { history, lanes, bands, messages, window, marked, focus, selected, found, shades } = scene;
   const [, drawAgain] = useReducer((round: number) => round + 1, 0);
   const texts = useMemo(() => new OperationTexts(history, () => drawAgain(undefined)), [history]);
   const [tip, setTip] = useState<Tip>();
@@ -52,6 +54,7 @@ export function Timeline(scene: TimelineView): ComponentChild {
   const above = useDrawing(window, (sheet) => {
     drawArrows(sheet, messages, bands, window);
     drawBands(sheet, bands, window);
+    drawViolation(sheet, window, focus, axisHeight);
   });
   const rowsFrom = (): { readonly first: number; readonly top: number; readonly laneHeight: number } => {
     const scrolled = scroller.current?.scrollTop ?? 0;
@@ -62,6 +65,7 @@ export function Timeline(scene: TimelineView): ComponentChild {
     const rows = rowsFrom();
     const { context, colour } = sheet;
     drawGrid(sheet, window, shades);
+    drawViolation(sheet, window, focus, 0);
     context.fillStyle = colour("--soft");
     for (
       let lane = rows.first, y = rows.top;
