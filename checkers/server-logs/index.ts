@@ -7,7 +7,7 @@ export {
   type ReadServerLog,
   type ServerLogOptions,
 } from "./read-server-log.ts";
-export { shownByDiffs } from "./diffs-from-files.ts";
+export { shownOnDisks } from "./suspect-ranges.ts";
 export type { ServerEvent, ServerEventKind } from "./server-events.ts";
 
 export { headOf, unwrap } from "./layouts.ts";

@@ -5,8 +5,10 @@ import { LogEntries } from "./log-entries.ts";
 import { LogFacts } from "./log-facts.ts";
 import type { Cause } from "./ordinary.ts";
 import type { LogPattern } from "./patterns.ts";
-import { type DiffFromFiles, DiffsFromFiles } from "./diffs-from-files.ts";
+import { DiffsFromFiles } from "./diffs-from-files.ts";
 import { EmbeddedEvents, ZookeeperEvents, type ServerEvent } from "./server-events.ts";
+import type { SuspectRange } from "./suspect-ranges.ts";
+import { UnfinishedSyncs } from "./unfinished-syncs.ts";
 
 /** What the log of one server shows. */
 export interface ReadServerLog {
@@ -18,8 +20,8 @@ export interface ReadServerLog {
   readonly complaints: readonly Complaint[];
   /** True if it refused to start because of an old epoch, although it had finished writing the new one. */
   readonly hasLostEpoch?: boolean;
-  /** What it sent from log files across a snapshot that it had received. */
-  readonly diffs?: readonly DiffFromFiles[];
+  /** The transactions for which it met the trigger of a known defect. */
+  readonly ranges?: readonly SuspectRange[];
   /** Absent for embedded servers. */
   readonly facts?: Readonly<LogFacts>;
   /** How many errors had an ordinary cause. */
@@ -62,11 +64,13 @@ export async function readServerLines(
   const events = new ZookeeperEvents();
   const facts = new LogFacts();
   const diffs = new DiffsFromFiles();
+  const syncs = new UnfinishedSyncs();
   const complaints = new Complaints(explains, patterns);
   const entries = new LogEntries((entry) => {
     events.take(entry);
     facts.take(entry);
     diffs.take(entry);
+    syncs.take(entry);
     complaints.take(entry);
   });
   for await (const line of lines) entries.write(line);
@@ -77,7 +81,7 @@ export async function readServerLines(
     releases: [...events.releases],
     hasLostEpoch: events.hasLostEpoch,
     events: events.events,
-    diffs: diffs.all,
+    ranges: [...diffs.all, ...syncs.all],
     facts,
     complaints: complaints.all,
     ordinary: complaints.ordinary,

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import {
   judgeServerLogs,
   readServerLog,
-  shownByDiffs,
+  shownOnDisks,
   type Cause,
   type JudgedServerLogs,
   type LogPattern,
@@ -79,7 +79,7 @@ export async function judgeServers(input: ServerLogInput): Promise<JudgedServers
         serversOf(fault).includes(server),
     );
   const judged = judgeServerLogs(logs, {
-    seen: [...seen, ...shownByDiffs(logs, disks, firstId)],
+    seen: [...seen, ...shownOnDisks(logs, disks, firstId)],
     disksFailed,
     when,
     ...(cluster === "docker" ? { diskWasHarmed, mayHaveLostFiles } : {}),

@@ -79,6 +79,7 @@ export type Symptom =
   | "has an epoch below its last zxid"
   | "has a log and no snapshot"
   | "is synchronized from logs across a snapshot"
+  | "votes without what it logged in a synchronization"
   | "logs out of order"
   | "logs transactions twice"
   | "has a snapshot that differs from its log"

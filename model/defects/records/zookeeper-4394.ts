@@ -16,6 +16,7 @@ export const zookeeper4394: ServerDefect = {
     "leaves transactions out of a synchronization",
     "lacks the end of an epoch",
     "logs transactions twice",
+    "votes without what it logged in a synchronization",
   ],
   suspectIf: ["a server showed it", "a server lost its leader after DIFF"],
   logPatterns: [
