@@ -5,7 +5,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { logRecord } from "../../clusters/index.ts";
 import { logFile } from "../../clusters/protocol/disk/testing/index.ts";
 import { faultsProcess } from "../../model/history/index.ts";
-import type { Event, Transaction } from "../../model/index.ts";
+import { type Event, type Transaction, ensembleTraits } from "../../model/index.ts";
 import { judgeDisks } from "./judge-disks.ts";
 import { writeReadableLogs } from "./readable-log.ts";
 
@@ -71,6 +71,11 @@ test("reports missing transactions with their consequences", () => {
     ["acknowledged-on-disk", "nothing-missing"],
   ]);
   expect(verdicts[1]?.detail).toMatch(/^s1 lacks 1:2 to 1:3, which s2 and s3/);
+  const traits = ensembleTraits("zookeeper 3.9.6");
+  expect(judgeDisks({ folder, events, voters, traits }).at(-1)).toMatchObject({
+    name: "answers",
+    vacuous: true,
+  });
 });
 
 test("does not blame a server for a log that a fault has damaged", () => {

@@ -22,6 +22,14 @@ const named = {
   meaning: "The servers' transaction logs and snapshots agree, and hold every acknowledged write.",
 };
 
+/** Stands for the checks that need one log for all servers. */
+export const withoutCommonLog: Verdict = {
+  name: "answers",
+  verdict: "holds",
+  vacuous: true,
+  detail: "The disks disagree, so no transaction, answer or watch event was compared with the znode model.",
+};
+
 /**
  * Judges the transaction logs and snapshots of a run's servers together with its history, like `diagnose`. Returns
  * a verdict for each property that does not hold. If all hold, it returns one verdict named `disks`.
@@ -44,9 +52,13 @@ export function judgeDisks({
     onRead?.(disks);
     const verdicts = checkTransactionLogs(disks, { history: events, voters, damaged });
     const wrong = verdicts.filter(({ verdict }) => verdict !== "holds");
-    // Disks that disagree have no common log.
-    const hasLog = traits !== undefined && wrong.every(({ verdict }) => verdict !== "violated");
-    const answers = hasLog ? checkAnswers({ events, disks, traits, foreign }) : [];
+    const hasLog = wrong.every(({ verdict }) => verdict !== "violated");
+    const answers =
+      traits === undefined
+        ? []
+        : hasLog
+          ? checkAnswers({ events, disks, traits, foreign })
+          : [withoutCommonLog];
     return [...(wrong.length === 0 ? [agreement(verdicts, directories.length)] : wrong), ...answers];
   } catch (error) {
     // An error here must not hide the other verdicts.

@@ -37,7 +37,7 @@ import { type Progress, noProgress } from "../terminal/progress.ts";
 import { judgesOf, runCheck, zookeeperPromises } from "../workloads/checks.ts";
 import { loadWorkload } from "../workloads/index.ts";
 import type { Check, Workload } from "../workloads/workload.ts";
-import { judgeDisks } from "./judge-disks.ts";
+import { judgeDisks, withoutCommonLog } from "./judge-disks.ts";
 import { judgeMessages } from "./judge-messages.ts";
 import { judgeServers } from "./judge-servers.ts";
 import { judgeWatchLists } from "./judge-watch-lists.ts";
@@ -136,7 +136,10 @@ export async function judgeRun(directory: string, options: JudgingOptions = {}):
     workedMs: stoppedNs / 1e6,
     interrupted,
     writeGap: isSteady && schedule.steps.length === 0 ? longestWriteGap(events, stoppedNs) : undefined,
-    own: history.needsLogs ? disks.filter(({ name }) => name === "answers") : history.own,
+    // Disks that disagree are a finding, so such a run was not idle.
+    own: history.needsLogs
+      ? disks.filter((each) => each.name === "answers" && each !== withoutCommonLog)
+      : history.own,
   });
 
   const now = [
