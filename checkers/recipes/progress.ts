@@ -7,7 +7,7 @@ import type { Verdict } from "../verdict.ts";
  * Checks that nobody waits forever, as far as a run can show. Operations begun before or after all faults were undone must
  * end before the clients stop waiting (model/recipes/client-operations.ts: SETTLING). An unanswered operation counts as
  * ended, because its client gave up. The result is unknown for an operation begun in the second half of that time, which may
- * have been cut off, or if the machine was too busy. O(n).
+ * have been cut off, or if the machine was too busy. An invocation can say in `waitsFor` what it waits for. O(n).
  */
 export function checkProgress(events: readonly Event[]): Verdict {
   const promise = new PromiseCheck("progress", "Nobody waits forever once all faults are undone.");
@@ -25,8 +25,11 @@ export function checkProgress(events: readonly Event[]): Verdict {
     if (completion !== undefined && completion.index < end.index) continue;
     const waitedNs = end.time - Math.max(begin.time, invocation.time);
     const late = 2 * waitedNs < allNs ? "its client was still busy when the time was up" : undefined;
-    const what = `${nameOfProcess(process)}'s ${f}, begun at event ${invocation.index}, has not ended after ${Math.round(waitedNs / 1e6)} ms without a fault`;
-    promise.broken(what + whatProgramOwes(events, process, f) + znodes, end, [invocation], hindrance ?? late);
+    const what = `${nameOfProcess(process)}'s ${f} has not ended after ${(waitedNs / 1e9).toFixed(1)} s without a fault`;
+    const { waitsFor } = fieldsOf(invocation.value);
+    const why =
+      typeof waitsFor === "string" ? `: it waits for ${waitsFor}` : whatProgramOwes(events, process, f);
+    promise.broken(what + why + znodes, end, [invocation], hindrance ?? late);
   }
   return promise.verdict(what, "operations");
 }
@@ -56,7 +59,7 @@ function ephemeralsAfter(events: readonly Event[], end: Event): string {
     const { path, stat } = fieldsOf(value);
     const owner = fieldsOf(stat)["ephemeralOwner"];
     if (type === "ok" && typeof path === "string" && typeof owner === "string" && owner !== noOwner)
-      owners.set(path, `${clients.get(owner) ?? "a client"}, session ${owner}`);
+      owners.set(path, `${clients.has(owner) ? `${clients.get(owner)}, ` : ""}session ${owner}`);
   }
   const lines = [...owners].map(([path, owner]) => `${nodeName(path)} (${owner})`).toSorted();
   const more = lines.length > znodesShown ? `, and ${lines.length - znodesShown} more` : "";

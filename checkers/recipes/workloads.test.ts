@@ -88,10 +88,13 @@ describe("what sessions prove", () => {
   test("an operation that began late, or ran on a busy machine, may only be slow", () => {
     const left = (invokedMs: number, hindrance?: string): Verdict[] => {
       const builder = new HistoryBuilder().add(settlingDraft("settling"));
-      builder.at(invokedMs * 1e6).invoke("client-0", "dequeue");
+      builder.at(invokedMs * 1e6).invoke("client-0", "dequeue", { waitsFor: "an item" });
       return [checkProgress(builder.at(30e9).add(settlingDraft("settled", hindrance)).events)];
     };
     expect(outcome(left(14_000), "progress")).toBe("violated");
+    expect(left(14_000)[0]?.detail).toBe(
+      "c0's dequeue has not ended after 16.0 s without a fault: it waits for an item",
+    );
     expect(outcome(left(16_000), "progress")).toBe("unknown");
     const [busy] = left(0, "the Docker host is too busy");
     expect(busy).toMatchObject({ verdict: "unknown", detail: expect.stringContaining("the Docker host") });

@@ -114,7 +114,9 @@ async function awaitCollection(worker: Worker, session: Session): Promise<void> 
   const { context } = worker;
   const operations = new ClientOperations(worker);
   await session.close();
-  operations.invoke("await-collection");
+  operations.invoke("await-collection", {
+    waitsFor: "the servers to delete empty containers, expired TTL znodes and the znodes of ended sessions",
+  });
   const doomed = [`${places.queue}/${ephemeralPrefix}`, ...(await createDoomed(worker, session))];
   while (!context.stopping) {
     const parents = [places.queue, places.leases];
@@ -127,7 +129,7 @@ async function awaitCollection(worker: Worker, session: Session): Promise<void> 
         ),
     );
     if (!isLeft) {
-      operations.ok(session.id);
+      operations.ok(session.id, "deleted");
       break;
     }
     await context.sleep(lookAgainMs);
