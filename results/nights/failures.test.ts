@@ -50,3 +50,11 @@ it("hides neither a new failure behind an old one, nor one known defect behind a
     "ZOOKEEPER-4712",
   ]);
 });
+
+it("puts what is undecided before a known defect, because that is why the night failed", () => {
+  const failures = [
+    failure("ZOOKEEPER-4882", "zookeeper 3.9.6", "a b", { verdict: "known-defect" }),
+    failure("server-logs", "lock on zookeeper 3.9.6", "c", { verdict: "unknown" }),
+  ];
+  expect(causesOf(failures)[0]?.groups[0]?.property).toBe("server-logs");
+});

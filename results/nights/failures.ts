@@ -11,8 +11,8 @@ interface Failure {
   readonly result: JobResult;
 }
 
-/** From the worst to the mildest. */
-const byWeight = ["violated", "known-defect", "unknown"] as const;
+/** News comes first. By default, a known defect does not fail a night. */
+const byWeight = ["violated", "unknown", "known-defect"] as const;
 
 /**
  * The failures of a night, grouped by property and place, the worst and newest first. If a night ended before its

@@ -132,7 +132,7 @@ test("a night that only reports known defects is unknown if that is what fails i
   expect(night([known, open], [], "finished", "report").verdict).toBe("unknown");
 });
 
-test("a known defect is a failure of its own, between what is violated and what is unknown", () => {
+test("a known defect is a failure of its own, listed after what is unknown", () => {
   const defect = { name: "ZOOKEEPER-4882", verdict: "known-defect", summary: "s2: a hole" } as const;
   const { failures, verdict } = night([
     [job("h"), { ...notRun(job("h"), "it did not end"), status: "hung" }],
@@ -140,8 +140,8 @@ test("a known defect is a failure of its own, between what is violated and what 
   ]);
   expect(verdict).toBe("known-defect");
   expect(failures.map(({ property, verdict: each }) => [property, each])).toEqual([
-    ["ZOOKEEPER-4882", "known-defect"],
     ["hung", "unknown"],
+    ["ZOOKEEPER-4882", "known-defect"],
   ]);
 });
 

@@ -67,7 +67,7 @@ function briefLines({ failures, gone, coverage, jobs }: NightSummary): readonly 
         ...(root.baseline === undefined ? [] : marked("", root.baseline, 1)),
         ...namesLine("", "the same jobs also: ", names(root.others)),
       ]),
-    ...(["violated", "known-defect", "unknown"] as const).flatMap((outcome) =>
+    ...(["violated", "unknown", "known-defect"] as const).flatMap((outcome) =>
       namesLine(verdictMarks[outcome], "also: ", named(later.filter(({ verdict }) => verdict === outcome))),
     ),
   ];
