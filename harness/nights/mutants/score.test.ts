@@ -78,6 +78,7 @@ test("a mutant that was not tried is neither caught nor missed", () => {
 
 test("says if a known defect may have hidden a mutant", () => {
   expect(linesOfScore({ ...caught, caughtBy: [], excusedBy: ["ZOOKEEPER-4882"] })).toEqual([
-    "MISSED  a: it took effect in 40 s and 1 run; a run excused a violation as ZOOKEEPER-4882",
+    "MISSED  a, after 40 s and 1 run",
+    "        it took effect, and broke no check; a run excused a violation as ZOOKEEPER-4882",
   ]);
 });

@@ -5,18 +5,17 @@ import { type Story, fileLine, wrap } from "../../terminal/story.ts";
 import type { MutantScore } from "./score.ts";
 import { scoresFile } from "./score-sheet.ts";
 
-/** "caught  m07-follower-pings-ignored: it took effect, and broke live-sessions after 48 s and 1 run". */
+/** "caught  m07-follower-pings-ignored, after 48 s and 1 run", and below it what the mutant did. */
 export function linesOfScore(score: MutantScore): readonly string[] {
   const { mutant, tookEffect, caughtBy, blamedOn, excusedBy, seconds, runs } = score;
   const spent = `${duration(1000 * Math.round(seconds))} and ${plural(runs, "run")}`;
   const clauses = [
-    caughtBy.length > 0
-      ? `it took effect, and broke ${caughtBy.join(", ")} after ${spent}`
-      : `it ${tookEffect ? "" : "never "}took effect in ${spent}`,
+    tookEffect ? `it took effect, and broke ${caughtBy.join(", ") || "no check"}` : "it never took effect",
     ...(blamedOn.length === 0 ? [] : [`blamed on ${blamedOn.join(", ")}`]),
     ...(excusedBy.length === 0 ? [] : [`a run excused a violation as ${excusedBy.join(", ")}`]),
   ];
-  return wrap(caughtBy.length > 0 ? "caught  " : "MISSED  ", `${mutant}: ${clauses.join("; ")}`);
+  const mark = caughtBy.length > 0 ? "caught  " : "MISSED  ";
+  return [...wrap(mark, `${mutant}, after ${spent}`), ...wrap(" ".repeat(mark.length), clauses.join("; "))];
 }
 
 /** How a night of `total` mutants ends. The scores themselves are printed as they come. */
