@@ -6,6 +6,7 @@ import {
   type FaultEvent,
   faultEventDraft,
 } from "../../model/index.ts";
+import { withServerNames } from "../../results/index.ts";
 import type { FaultContext } from "../clients/run-context.ts";
 import type { ScriptedOperations } from "../clients/scripted-operations.ts";
 import { type StrikeClients, isClientFault } from "./client-faults.ts";
@@ -200,12 +201,14 @@ export class FaultRunner {
     const { clock } = this.#context.cluster;
     const untilNs = clock.now() + busyFactor * entry.holdMs * 1e6;
     const begun = new Map<number, Part>();
-    const script = new Script({
+    const script: Script = new Script({
       run: this.#context,
       seen: this.#seen,
       apply: async (step, fault) => {
+        // Each aimed fault gives the letters a new meaning, so a reader could not resolve them.
+        const text = withServerNames(formatStep(steps[step]!), script.letters);
         const part = {
-          entry: { family: fault.kind, plan: { step: formatStep(steps[step]!) } },
+          entry: { family: fault.kind, plan: { step: text } },
           id: this.#nextPart++,
         };
         const handle = await this.#begin(part.entry, part.id, { fault, leader: undefined });

@@ -101,6 +101,11 @@ export class Script {
     await this.#undo(() => true);
   }
 
+  /** The server that each letter stands for, once the script has begun. */
+  get letters(): ReadonlyMap<string, ServerName> {
+    return this.#names;
+  }
+
   /** L is the leader, and A, B, ... are the others. */
   async #nameServers(): Promise<void> {
     const { cluster } = this.#context.run;

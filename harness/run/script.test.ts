@@ -52,6 +52,11 @@ test("an aimed fault is one entry of the schedule, and its kills have their own 
   expect(tested?.detail).toMatch(/1 of 1 fault took effect/);
   const kills = (await stepsOf(result)).filter(({ f, value }) => f === "kill" && "fault" in Object(value));
   expect(new Set(kills.map(({ value }) => JSON.stringify(Object(value).fault.servers))).size).toBe(3);
+  expect(kills.map(({ value }) => String(Object(value).plan.step)).toSorted()).toEqual([
+    "kill s1",
+    "kill s2",
+    "kill s3",
+  ]);
 });
 
 test("a wait with a time limit continues when the limit is reached", async () => {

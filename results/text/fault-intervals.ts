@@ -64,3 +64,8 @@ export function lettersIn(events: readonly Event[], servers: readonly string[]):
     ...others.map((server, i) => [String.fromCodePoint(65 + i), server] as const),
   ]);
 }
+
+/** "kill s2" for the step "kill L". */
+export function withServerNames(step: string, letters: ReadonlyMap<string, string>): string {
+  return step.replaceAll(/(?<= )[A-Z](?= |$)/g, (letter) => letters.get(letter) ?? letter);
+}

@@ -1,5 +1,11 @@
 export { markup, type Html } from "./html.ts";
-export { faultIntervals, faultLabel, lettersIn, type FaultInterval } from "./fault-intervals.ts";
+export {
+  faultIntervals,
+  faultLabel,
+  lettersIn,
+  withServerNames,
+  type FaultInterval,
+} from "./fault-intervals.ts";
 export { gravest } from "./headline.ts";
 export { cut, formatEvent } from "./event-text.ts";
 export { duration, workSentence } from "./run-words.ts";

@@ -1,6 +1,6 @@
 import type { Event } from "../../../../model/history/index.ts";
 import { isRecord } from "../../../../model/json.ts";
-import { faultIntervals, lettersIn } from "../../../text/fault-intervals.ts";
+import { faultIntervals, lettersIn, withServerNames } from "../../../text/fault-intervals.ts";
 
 /**
  * A row above the operations: faults, what servers did, which clients believed that they led. Times are ns since the
@@ -41,7 +41,7 @@ export function faultBands(
   const letters = lettersIn(events, servers);
   const spans = faultIntervals(events, originNs + spanNs).map(
     ({ family, label: step, startNs, endNs }): Span => {
-      const label = step.replaceAll(/(?<= )[A-Z](?= |$)/g, (letter) => letters.get(letter) ?? letter);
+      const label = withServerNames(step, letters);
       // The name comes from a history, so it may be anything.
       const colour = /^[a-z][a-z-]{0,30}$/.test(family) ? `--${family}` : "--fault";
       return { from: startNs - originNs, to: endNs - originNs, label, colour, isShading: true };
