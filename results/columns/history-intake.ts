@@ -11,8 +11,8 @@ import { EventScanner, newVocabulary, watchesProcess, type SharedTexts } from ".
 import { grown, Names } from "./names.ts";
 import { kinds, type Kind, type ReadHistory } from "./operation-table.ts";
 
-const reads = /^(sync\+)?(get\w+|exists|read|list|check)$/;
-const others = /^(sync|setWatches|addWatch|removeWatches|addAuth|closeSession|lead)$/;
+const reads = /^(sync\+)?(get\w+|exists|read|list|check|multiRead)$/;
+const others = /^(sync|setWatches|addWatch|removeWatches|checkWatches|whoAmI|addAuth|closeSession|lead)$/;
 
 /** The colour of an operation with this name that ended like this. */
 export function kindOf(f: string, type: EventType | undefined): Kind {

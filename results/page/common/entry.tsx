@@ -52,9 +52,9 @@ export function Head({
   readonly says: string;
   readonly children: ComponentChild;
 }): ComponentChild {
-  // A long sentence often has its point before a colon.
+  // A long text often has its point before a colon, or in its first sentence.
   const [, point = says, details] =
-    (says.length > longSentence && /^([^`]{15,90}?:) (.+)$/s.exec(says)) || [];
+    (says.length > longSentence && /^([^`]{15,90}?[:.]) (.+)$/s.exec(says)) || [];
   return (
     <header class="top">
       {badge}

@@ -28,7 +28,7 @@ export function Legend({
       {hasMessages ? <span>↓ a message</span> : null}
       {hasViolation ? (
         <span>
-          <i class="swatch violation" />
+          <i class="swatch moment" />
           the violation
         </span>
       ) : null}

@@ -116,9 +116,10 @@ export function Timeline(scene: TimelineView): ComponentChild {
       setTip(text === "" ? undefined : { x: event.clientX, y: event.clientY, text });
     },
   });
-  // The selected operation, or else the last one of the violation, may be in a row that is out of view.
+  // Scrolls to the selected operation, or else to the last one of the violation, or else to one from that time.
   useEffect(() => {
-    const lane = lanes.laneOf[selected] ?? lanes.laneOf[[...marked.keys()].at(-1) ?? -1] ?? -1;
+    const next = focus === undefined ? -1 : history.operations.start.findIndex((at) => at >= focus.at);
+    const lane = lanes.laneOf[selected] ?? lanes.laneOf[[...marked.keys()].at(-1) ?? next] ?? -1;
     const box = scroller.current;
     if (lane === -1 || box === null) return;
     const y = lane * laneHeight;
