@@ -189,6 +189,19 @@ describe("defects that a server's log shows", () => {
     expect(await outcomesOn(log)).toEqual([`server-logs ${verdict}`]);
   });
 
+  // From a server of 3.9.6 that took the snapshot while it applied a multi.
+  test.each([
+    [0x1_0000_01ea, "holds"],
+    [0x1_0000_01eb, "unknown"],
+    [0x1_0000_01e9, "unknown"],
+  ])("after a start from a fuzzy snapshot, another digest at %i is %s", async (zxid, verdict) => {
+    const log = [
+      "INFO DataTree - The digest in the snapshot has digest version of 2, with zxid as 0x1000001ea, and digest value as 2278600429527",
+      `WARN DataTree - Message:Digests are not matching. Value is Zxid. Value:${zxid}`,
+    ].map((line) => `2026-12-27 21:01:38,937 [main] ${line}\n`);
+    expect(await outcomesOn(log.join(""))).toEqual([`server-logs ${verdict}`]);
+  });
+
   test("a defect that was also seen elsewhere is reported once", async () => {
     const path = join(folder, "repaired.log");
     const line = "Committed proposal cached out of order: 0x3 is not the next proposal of 0x1";

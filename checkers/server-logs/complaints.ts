@@ -62,6 +62,8 @@ export class Complaints {
   /** The last transaction in the last snapshot that a leader sent. */
   #snapshotEnd = Number.NEGATIVE_INFINITY;
   #snapshotMs: number | undefined;
+  /** The transaction whose digest is in the last snapshot that it read from its disk. */
+  #digestInSnapshot: number | undefined;
 
   constructor(explains: Explains, patterns: readonly LogPattern[]) {
     this.#explains = explains;
@@ -81,7 +83,9 @@ export class Complaints {
     const { level, message, text, exceptions } = entry;
     const [, end] = /^Getting a snapshot from leader 0x([0-9a-f]+)/.exec(message) ?? [];
     if (end !== undefined) [this.#snapshotEnd, this.#snapshotMs] = [Number.parseInt(end, 16), entry.timeMs];
-    if (this.#isRepeated(entry)) return;
+    const [, digested] = /^The digest in the snapshot .* with zxid as (0x[0-9a-f]+)/.exec(message) ?? [];
+    if (digested !== undefined) this.#digestInSnapshot = Number(digested);
+    if (this.#isFromFuzzySnapshot(entry)) return;
     if (!this.#byPattern(text, entry)) this.#message(message, level === "ERROR" || level === "FATAL", entry);
     for (const exception of exceptions) {
       const line = textOfException(exception);
@@ -93,9 +97,13 @@ export class Complaints {
    * A serving leader resends transactions that its snapshot already contains. Their digests describe the earlier tree. The
    * snapshot is fuzzy, so it also contains some that the leader applied while it was sending. A tree that really differs still
    * shows in the digests on the disks.
+   *
+   * A snapshot on disk can contain a part of the transaction that follows its digest. The server then warns about that one zxid
+   * when it starts. If its tree really differs, it also warns about the next ones.
    */
-  #isRepeated({ message, timeMs = Infinity }: LogEntry): boolean {
+  #isFromFuzzySnapshot({ message, timeMs = Infinity }: LogEntry): boolean {
     const [, value, zxid = value] = otherDigest.exec(message) ?? [];
+    if (Number(zxid) === this.#digestInSnapshot) return true;
     const isJustAfter = timeMs - (this.#snapshotMs ?? -Infinity) <= fuzzyMs;
     return zxid !== undefined && Number(zxid) <= this.#snapshotEnd + (isJustAfter ? fuzzyTransactionsMax : 0);
   }
