@@ -157,7 +157,7 @@ const symptomEvents: readonly (readonly [symptom: Symptom & ServerEventKind, sum
   ],
   [
     "serves before it has caught up",
-    "It refused a client that had seen a transaction of the synchronization before which it must not serve.",
+    "It began to serve before it had applied all of its synchronization, and so refused a client that had seen more.",
   ],
 ];
 

@@ -18,7 +18,7 @@ export const logChecks = {
   "zxid-order": "Every server logs transactions in the order of their zxids.",
   "same-transaction": "Servers that logged the same zxid logged the same transaction.",
   "prefixes-agree": "The logs of two servers are equal from their newest snapshots on, up to what both have.",
-  "nothing-missing": "A server that went past a committed transaction has it.",
+  "nothing-missing": "No server skips a committed transaction.",
   "nothing-kept": "No server keeps a transaction that was never committed.",
   digests: "Servers that applied the same transactions have the same znodes.",
   "acknowledged-on-disk": "Every acknowledged write is on a quorum of the servers.",
