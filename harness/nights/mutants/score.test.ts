@@ -2,7 +2,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { type MutantScore, findMutants } from "./score.ts";
+import { job, standIn } from "../testing/jobs.ts";
+import { type MutantScore, findMutants, scoreMutant } from "./score.ts";
 import { openScoreSheet } from "./score-sheet.ts";
 import { linesOfScore, mutantsStory } from "./story.ts";
 
@@ -81,4 +82,14 @@ test("says if a known defect may have hidden a mutant", () => {
     "MISSED  a, after 40 s and 1 run",
     "        it took effect, and broke no check; a run excused a violation as ZOOKEEPER-4882",
   ]);
+});
+
+test("a slow job does not get more than the mutant's time", async () => {
+  const { sheet, rules } = interrupted();
+  const place = { directory: sheet.directory, ...standIn(sheet.directory) };
+  const jobs = [job("slow", ["hangs"], { limitMs: 3_600_000 }), job("next", ["holds"])];
+  expect(await scoreMutant(rules[0], jobs, 500, place, new AbortController().signal)).toMatchObject({
+    runs: 1,
+    caughtBy: [],
+  });
 });

@@ -86,13 +86,16 @@ export async function scoreMutant(
       id: jobId(mutant, ordinary.id),
       words: [...ordinary.words, "--mutant", rules],
     };
-    const { kind, result } = await doJob(job, place, stop);
+    // As in a night, a job ends when the time is up, and what it has done is judged.
+    const timeUp = AbortSignal.timeout(Math.ceil(timeMs - 1000 * score.seconds));
+    const { kind, result } = await doJob(job, place, AbortSignal.any([stop, timeUp]));
     const run = newestRun(place.directory, job);
     if (
       run === undefined &&
       (kind === "could not start" || result.status === "refused") &&
       score.runs === 0 &&
-      !stop.aborted
+      !stop.aborted &&
+      !timeUp.aborted
     )
       throw new OperationError(
         "server-died",
