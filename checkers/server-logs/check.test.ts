@@ -202,6 +202,27 @@ describe("defects that a server's log shows", () => {
     expect(await outcomesOn(log.join(""))).toEqual([`server-logs ${verdict}`]);
   });
 
+  // From an observer of 3.8.7 that had received a wrong DIFF.
+  test("an answer without a Stat belongs to a known defect only while that server's tree differs", async () => {
+    const differs = "WARN RateLogger - Message:Digests are not matching. Value is Zxid. Value:12884901889";
+    const snapshot = "INFO Learner - Getting a snapshot from leader 0x300000020";
+    const crash = `ERROR ZooKeeperCriticalThread - Severe unrecoverable error, from thread : CommitProcessor:4
+java.lang.NullPointerException: Cannot invoke "org.apache.jute.Record.serialize(org.apache.jute.OutputArchive, String)" because "r" is null
+\tat org.apache.jute.BinaryOutputArchive.writeRecord(BinaryOutputArchive.java:126)
+\tat org.apache.zookeeper.proto.Create2Response.serialize(Create2Response.java:52)`;
+    const verdictOn = async (entries: readonly string[], issues = ["ZOOKEEPER-2846"]) => {
+      const path = join(folder, "without-stat.log");
+      writeFileSync(path, entries.map((entry) => `2026-12-27 22:13:40,587 [x] ${entry}\n`).join(""));
+      const seen = issues.map((issue) => ({ server: "s4", issue, summary: "" }));
+      return judgeServerLogs([(await readServerLog(path, { server: "s4" }))!], { seen }).verdicts.at(-1)
+        ?.verdict;
+    };
+    expect(await verdictOn([differs, crash])).toBe("holds");
+    expect(await verdictOn([differs, crash], [])).toBe("unknown");
+    expect(await verdictOn([crash, differs])).toBe("unknown");
+    expect(await verdictOn([differs, snapshot, crash])).toBe("unknown");
+  });
+
   test("a defect that was also seen elsewhere is reported once", async () => {
     const path = join(folder, "repaired.log");
     const line = "Committed proposal cached out of order: 0x3 is not the next proposal of 0x1";

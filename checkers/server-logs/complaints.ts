@@ -47,6 +47,15 @@ const endOfProcess =
 const otherDigest =
   /\bDigests are not matching\b.*\b(?:Value|Last value):(\d+)|^First digest mismatch on txn: -?\d+,-?\d+,(\d+),/;
 
+/** A committed write failed on the server's own tree, so the answer has no Stat to serialize. */
+const answerWithoutStat =
+  /^java\.lang\.NullPointerException\b.* at (Create2|SetData|SetACL)Response\.serialize\b/;
+const unapplied: Kind = {
+  verdict: undefined,
+  issue: undefined,
+  summary: "A committed write failed on its differing data, and the answer ended in a NullPointerException.",
+};
+
 /** How long after a snapshot a server applies what the leader did while it was sending, and how much that can be. */
 const fuzzyMs = 5000;
 const fuzzyTransactionsMax = 1000;
@@ -64,6 +73,8 @@ export class Complaints {
   #snapshotMs: number | undefined;
   /** The transaction whose digest is in the last snapshot that it read from its disk. */
   #digestInSnapshot: number | undefined;
+  /** True if it has reported a tree that differs from the leader's, and has received no snapshot since. */
+  #hasOtherTree = false;
 
   constructor(explains: Explains, patterns: readonly LogPattern[]) {
     this.#explains = explains;
@@ -86,6 +97,7 @@ export class Complaints {
     const [, digested] = /^The digest in the snapshot .* with zxid as (0x[0-9a-f]+)/.exec(message) ?? [];
     if (digested !== undefined) this.#digestInSnapshot = Number(digested);
     if (this.#isFromFuzzySnapshot(entry)) return;
+    this.#hasOtherTree = end === undefined && (this.#hasOtherTree || otherDigest.test(message));
     if (!this.#byPattern(text, entry)) this.#message(message, level === "ERROR" || level === "FATAL", entry);
     for (const exception of exceptions) {
       const line = textOfException(exception);
@@ -143,6 +155,7 @@ export class Complaints {
       this.#ordinary.set(cause, (this.#ordinary.get(cause) ?? 0) + 1);
       return;
     }
+    if (this.#hasOtherTree && answerWithoutStat.test(text)) return this.#add(unapplied, text, entry);
     this.#add({ verdict: "unknown", issue: undefined, summary: shortened(text) }, text, entry);
   }
 
