@@ -214,3 +214,12 @@ test("the sender of a wrong DIFF, and a learner that shows a write that never wa
   expect(causesWith("s4")).toEqual([issue, issue, "new"]);
   expect(causesWith("s2")).toEqual(["new", issue, "new"]);
 });
+
+test("an acknowledgement without a sync is not the trigger of a known defect", () => {
+  const early: Verdict = {
+    ...violated("synced-acks", "s1 acknowledges 1:1, which it has not synced"),
+    issues: [{ ...asIssue(serverDefect("ZOOKEEPER-4394")!), because: "s1 lost its leader" }],
+    messages: [{ time: 1, from: "s1", to: "s2", text: "ACK 1:1", isUnexplained: true }],
+  };
+  expect(causesOf(judged([early, answeredBy("s2", 4)], "3.8.7"))).toEqual(["new", "new"]);
+});

@@ -207,9 +207,9 @@ function triggersIn({ events, seen, releases, zeroMs }: CausesInput): readonly T
 }
 
 /** A message that shows a loss counts if its sender is the server that met the defect's circumstance. */
-function triggersInMessages({ messages = [], issues = [] }: Verdict): readonly Trigger[] {
+function triggersInMessages({ name, messages = [], issues = [] }: Verdict): readonly Trigger[] {
   const message = messages.find(({ isUnexplained }) => isUnexplained === true);
-  if (message === undefined) return [];
+  if (message === undefined || unrelated.has(name)) return [];
   return issues
     .filter(
       ({ issue, because = "" }) =>
