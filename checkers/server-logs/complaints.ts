@@ -53,7 +53,7 @@ const answerWithoutStat =
 const unapplied: Kind = {
   verdict: undefined,
   issue: undefined,
-  summary: "A committed write failed on its differing data, and the answer ended in a NullPointerException.",
+  summary: "Its data differ from the leader's, so a committed write failed with a NullPointerException.",
 };
 
 /** How long after a snapshot a server applies what the leader did while it was sending, and how much that can be. */

@@ -100,3 +100,10 @@ test.each([
 ])("it is new on %s, after the line %s", async (release, next) => {
   expect(await blamed(unfinishedSync(release, next), [lacks("0x500000001")])).toEqual([]);
 });
+
+test("it is new beyond the number of transactions that the follower logged", async () => {
+  expect(await blamed(unfinishedSync(), [lacks("0x500000002")])).toEqual([]);
+  const sameEpoch = unfinishedSync().map((line) => line.replace("0x400000052", "0x500000052"));
+  expect(await blamed(sameEpoch, [lacks("0x500000053")])).toEqual(["s1 ZOOKEEPER-4394"]);
+  expect(await blamed(sameEpoch, [lacks("0x500000054")])).toEqual([]);
+});
