@@ -47,6 +47,8 @@ const config: ViteUserConfigFnObject = defineConfig(({ mode }) => ({
     setupFiles: ["harness/testing/property-seed.ts"],
     testTimeout: 120_000,
     hookTimeout: 60_000,
+    // The default of one second is too short for a busy machine.
+    expect: { poll: { timeout: 60_000 } },
     // See results/page/testing/index.ts. No other failure is repeated.
     retry: { count: 2, condition: /ERR_NETWORK_CHANGED/ },
     maxWorkers: 3,

@@ -21,7 +21,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("breakpoints"), () => 
     const set = (breakpoint: Breakpoint) =>
       cluster.apply({ kind: "breakpoint", servers: [server], ...breakpoint });
     const reached = (breakpoint: Breakpoint) =>
-      expect.poll(() => cluster.hasReached(server, breakpoint), { timeout: 20_000 }).toBe(true);
+      expect.poll(() => cluster.hasReached(server, breakpoint)).toBe(true);
     try {
       await cluster.prepare(["breakpoint"]);
       await cluster.start();
@@ -66,7 +66,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("breakpoints"), () => 
       await cluster.apply({ kind: "breakpoint", servers, ...starts });
       await cluster.apply({ kind: "upgrade", servers });
       await death.undo();
-      await expect.poll(() => cluster.hasReached("s1", starts), { timeout: 60_000 }).toBe(true);
+      await expect.poll(() => cluster.hasReached("s1", starts)).toBe(true);
       expect(cluster.version).toContain("3.9.6");
     } finally {
       await cluster.stop();

@@ -25,7 +25,7 @@ test("the page of a run shows what its servers did, and a lost write in the tree
       await bands.hover({ position: { x: width - 20, y: height / 2 } });
       return page.innerText("#timeline");
     };
-    await expect.poll(pointAtFirstServer, { timeout: 60_000 }).toContain("follows s2, epoch 2");
+    await expect.poll(pointAtFirstServer).toContain("follows s2, epoch 2");
 
     await page.getByRole("button", { name: "show operation 1 in the timeline" }).first().click();
     await page.getByText("The tree then").click();

@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -41,6 +41,11 @@ describe.skipIf(docker.reason !== undefined)(docker.title("runs against real ser
       await sleep(200);
     }
     throw new Error("no run has begun");
+  }
+
+  async function recorded(directory: string, bytes: number): Promise<void> {
+    const size = (): number => statSync(join(directory, runFiles.history)).size;
+    await expect.poll(size, { timeout: 120_000 }).toBeGreaterThan(bytes);
   }
 
   test("ZooKeeper keeps its promises under a fault", { timeout: 180_000 }, async () => {
@@ -117,14 +122,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("runs against real ser
     async () => {
       const child = startProcess(zabcheckPath, words("--faults", "pause", "--time", "120s", "--seed", "1"));
       const directory = await begun();
-      for (let i = 0; i < 300; i++) {
-        if (
-          readdirSync(directory).includes(runFiles.history) &&
-          readFileSync(join(directory, runFiles.history)).length > 200_000
-        )
-          break;
-        await sleep(200);
-      }
+      await recorded(directory, 200_000);
       child.process.kill("SIGKILL");
       expect((await child.ended).signal).toBe("SIGKILL");
 
@@ -151,8 +149,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("runs against real ser
         words("--faults", "pause", "--time", "600s", "--seed", "2", "--json"),
       );
       const directory = await begun();
-      for (let i = 0; i < 300 && !readdirSync(directory).includes(runFiles.history); i++) await sleep(200);
-      await sleep(3000);
+      await recorded(directory, 20_000);
       child.process.kill("SIGINT");
       const { code, stdout, stderr } = await child.ended;
       // Its first fault had not started yet.

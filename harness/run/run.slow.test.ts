@@ -113,13 +113,13 @@ test("finds a seeded defect, prints it, and exits 1", async () => {
 });
 
 /** Interrupts the current run when its history says that a fault took effect. */
-function interruptAfterFault(): void {
+function interruptAfter(recorded: string): void {
   const runs = join(results, "register");
   const timer = setInterval(() => {
-    const struck = (existsSync(runs) ? readdirSync(runs) : [])
+    const isDue = (existsSync(runs) ? readdirSync(runs) : [])
       .map((run) => join(runs, run, "history.jsonl"))
-      .some((history) => existsSync(history) && readFileSync(history, "utf8").includes('"applied"'));
-    if (!struck) return;
+      .some((history) => existsSync(history) && readFileSync(history, "utf8").includes(recorded));
+    if (!isDue) return;
     clearInterval(timer);
     process.emit("SIGINT");
   }, 20);
@@ -127,7 +127,7 @@ function interruptAfterFault(): void {
 }
 
 test("an interrupted run heals the ensemble, and checks and keeps its results", async () => {
-  interruptAfterFault();
+  interruptAfter('"applied"');
   const code = await zabcheck(
     "run",
     "register",
@@ -151,8 +151,7 @@ test("a run that is interrupted before its first fault is unknown, and says so",
   const schedule = join(results, "late.json");
   const late = { startMs: 3.6e9, holdMs: 1000, family: "pause", plan: { target: "leader" } };
   writeFileSync(schedule, JSON.stringify([late]));
-  const timer = setTimeout(() => process.emit("SIGINT"), 400);
-  onTestFinished(() => clearTimeout(timer));
+  interruptAfter('"ok"');
   expect(await zabcheck("run", "register", "--time", "999h", "--schedule", schedule, "--rate", "200")).toBe(
     2,
   );

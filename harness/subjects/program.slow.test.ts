@@ -98,11 +98,11 @@ test.skipIf(docker.reason !== undefined)(
     const { program, transcript } = await start(echo, image);
     expect(await program.request("start")).toEqual({ id: 1, ok: true, value: 7 });
     program.freeze();
-    await expect.poll(states, { timeout: 10_000 }).toEqual(["paused"]);
+    await expect.poll(states).toEqual(["paused"]);
     program.thaw();
     await program.close();
     expect(readFileSync(transcript, "utf8")).toContain('{"id": 1, "ok": true, "value": 7}');
-    await expect.poll(states, { timeout: 10_000 }).toEqual([]);
+    await expect.poll(states).toEqual([]);
   },
 );
 

@@ -12,7 +12,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, test } from "vitest";
 import { thisOwner } from "../../../clusters/index.ts";
 import { nightFiles, type JobResult } from "../../../results/nights/index.ts";
 import type { Job } from "../plan/job.ts";
@@ -24,7 +24,8 @@ import { runJobs, type NightOutcome, type JobSchedulerOptions } from "./job-sche
 import { readJournal } from "./journal.ts";
 import type { Night } from "./night.ts";
 
-vi.setConfig({ testTimeout: 120_000 });
+/** For the tests of time limits: even a busy machine starts a process in this time. */
+const startMsMax = 10_000;
 
 let folder = "";
 let program: { readonly command: readonly string[]; readonly calls: string };
@@ -65,6 +66,22 @@ function callsOf(id: string): number {
     .filter((line) => line.endsWith(` ${id}`)).length;
 }
 
+/** Runs a night, and interrupts it when its jobs have come far enough. */
+async function interruptedNight(
+  jobs: readonly Job[],
+  isDue: () => boolean,
+  more: Partial<JobSchedulerOptions> = {},
+): Promise<NightOutcome> {
+  const interruption = new AbortController();
+  const outcome = night(jobs, { ...more, interruption: interruption.signal });
+  try {
+    await expect.poll(isDue).toBe(true);
+  } finally {
+    interruption.abort();
+  }
+  return outcome;
+}
+
 function told({ results }: NightOutcome, id: string): Pick<JobResult, "status" | "verdict"> {
   const { status, verdict } = results.get(id)!;
   return { status, verdict };
@@ -75,8 +92,8 @@ test("every job gets its verdict, whatever the others do", async () => {
     job("good", ["holds"]),
     job("bad", ["violates"]),
     job("undecided", ["unknown"]),
-    job("hanging", ["hangs"], { limitMs: 1500 }),
-    job("deaf", ["deaf"], { limitMs: 1500, graceMs: 300 }),
+    job("hanging", ["hangs"], { limitMs: startMsMax }),
+    job("deaf", ["deaf"], { limitMs: startMsMax, graceMs: 300 }),
     job("broken", ["crashes"]),
     job("killed", ["dies"]),
     job("misspelt", ["refuses"]),
@@ -98,7 +115,7 @@ test("every job gets its verdict, whatever the others do", async () => {
     greedy: { status: "out of memory", verdict: "unknown" },
   });
   const detail = (id: string): string => outcome.results.get(id)?.detail ?? "";
-  expect(detail("hanging")).toBe("it did not end within 1.5 s");
+  expect(detail("hanging")).toBe("it did not end within 10 s");
   expect(detail("deaf")).toContain("and had to be killed");
   expect(detail("killed")).toContain("killed by SIGKILL; nothing in what it recorded is violated");
   expect(detail("broken")).toContain("exit code 70: internal error");
@@ -139,17 +156,8 @@ test("runs as many jobs together as processors and memory allow", async () => {
 
 test("an interrupted night resumes with the remaining jobs, and repeats nothing", async () => {
   const jobs = [job("first", ["holds"]), job("second", ["hangs"]), job("third", ["holds"])];
-  const interruption = new AbortController();
   const one = { memoryBytes: 1, processors: 1 };
-  const observer = {
-    started: ({ id }: Job) => {
-      if (id === "second") setTimeout(() => interruption.abort(), 700);
-    },
-    ended() {},
-    postponed() {},
-    note() {},
-  };
-  const cut = await night(jobs, { interruption: interruption.signal, capacity: one, observer });
+  const cut = await interruptedNight(jobs, () => callsOf("second") > 0, { capacity: one });
   expect(cut.ending).toBe("ended early");
   expect(jobs.map(({ id }) => told(cut, id).status)).toEqual(["done", "not run", "not run"]);
   expect(readJournal(join(folder, nightFiles.journal)).finished).toBe(false);
@@ -161,11 +169,8 @@ test("an interrupted night resumes with the remaining jobs, and repeats nothing"
 });
 
 test("keeps a violation that an interrupted job has found", async () => {
-  const interruption = new AbortController();
-  setTimeout(() => interruption.abort(), 700);
-  const outcome = await night([job("bad", ["confesses"]), job("slow", ["hangs"])], {
-    interruption: interruption.signal,
-  });
+  const jobs = [job("bad", ["confesses"]), job("slow", ["hangs"])];
+  const outcome = await interruptedNight(jobs, () => jobs.every(({ id }) => callsOf(id) > 0));
   expect(told(outcome, "bad")).toEqual({ status: "ended early", verdict: "violated" });
   const journal = readJournal(join(folder, nightFiles.journal));
   expect([...journal.results.keys()]).toEqual(["bad"]);
@@ -177,7 +182,7 @@ test("starts no job that would not end in time, and ends running jobs when the t
     job("long", ["hangs"], { expectedMs: 1000 }),
     job("late", ["holds"], { expectedMs: 60_000 }),
   ];
-  const outcome = await night(jobs, { budgetMs: 4000 });
+  const outcome = await night(jobs, { budgetMs: startMsMax });
   expect(outcome.ending).toBe("out of time");
   expect(jobs.map(({ id }) => told(outcome, id).status)).toEqual(["done", "ended early", "not run"]);
   expect(outcome.results.get("late")?.detail).toBe("there was no time left");
@@ -251,11 +256,9 @@ test("a process that cannot be started is the failure of its job", async () => {
 
 test("after the supervisor's death, a job counts as done if its run was, and otherwise runs again", async () => {
   const journal = join(folder, nightFiles.journal);
-  const interruption = new AbortController();
   const jobs = [job("done", ["holds"]), job("cut", ["hangs"])];
   // Both jobs are started by a process that, according to its journal, dies before either has ended.
-  setTimeout(() => interruption.abort(), 1500);
-  await night(jobs, { interruption: interruption.signal });
+  await interruptedNight(jobs, () => callsOf("cut") > 0 && readJournal(journal).results.has("done"));
   const lines = readFileSync(journal, "utf8").split("\n");
   writeFileSync(journal, lines.filter((line) => !line.includes('"ended"')).join("\n"));
   jobs[1] = job("cut", ["holds"]);

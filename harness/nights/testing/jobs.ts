@@ -11,8 +11,8 @@ export function job(id: string, words: readonly string[], more: Partial<Job> = {
     topic: { kind: "run", name: "register", where: "embedded", faults: "kill", seed: 7 },
     words,
     expectedMs: 100,
-    limitMs: 20_000,
-    graceMs: 1000,
+    limitMs: 100_000,
+    graceMs: 30_000,
     memoryBytes: 1,
     processBytes: 2 ** 30,
     processors: 1,
@@ -64,7 +64,7 @@ const unknown = {
  * Writes a stand-in for zabcheck into `folder` and returns the command line that starts it. Its first argument selects its
  * behaviour: holds, violates, unknown, hangs (ends when asked), confesses (hangs, with a violation), deaf (does not end when
  * asked), crashes (after its first operation), dies (killed by itself), refuses, absent (cannot start), eats (memory),
- * sleeps MS. Each call adds a line to `calls`.
+ * sleeps MS. Each call adds a line to `calls`, as soon as it is ready for signals.
  */
 export function standIn(folder: string): { readonly command: readonly string[]; readonly calls: string } {
   const calls = join(folder, "calls");
@@ -80,6 +80,12 @@ if (what === "check") {
   writeFileSync(join(argument, "manifest.json"), JSON.stringify(${JSON.stringify(manifest({ status: "interrupted", operations: 3 }))}));
   process.exit(0);
 }
+const onInterrupt = {
+  hangs() { keep({ status: "interrupted" }); process.exit(0); },
+  confesses() { keep({ ...${JSON.stringify(violated)}, status: "interrupted" }); process.exit(1); },
+  deaf() {},
+};
+if (what in onInterrupt) process.on("SIGINT", onInterrupt[what]);
 appendFileSync(${JSON.stringify(calls)}, [what, argument, results.split("/").at(-1)].join(" ") + "\\n");
 let run = 0;
 function keep(change, history = true) {
@@ -98,9 +104,8 @@ switch (what) {
   case "violates": keep(${JSON.stringify(violated)}); process.exitCode = 1; break;
   case "unknown": keep(${JSON.stringify(unknown)}); process.exitCode = 2; break;
   case "sleeps": supervised(); setTimeout(() => { keep({}); process.exit(0); }, Number(argument)); break;
-  case "hangs": keep(running); supervised(); process.on("SIGINT", () => { keep({ status: "interrupted" }); process.exit(0); }); forever(); break;
-  case "confesses": keep(running); process.on("SIGINT", () => { keep({ ...${JSON.stringify(violated)}, status: "interrupted" }); process.exit(1); }); forever(); break;
-  case "deaf": keep(running); process.on("SIGINT", () => {}); forever(); break;
+  case "hangs": case "confesses": keep(running); supervised(); forever(); break;
+  case "deaf": keep(running); forever(); break;
   case "crashes": keep(running); console.error("zabcheck: internal error"); process.exit(70);
   case "dies": keep(running); process.kill(process.pid, "SIGKILL"); break;
   case "refuses": console.error("zabcheck: unknown fault 'flood' (there are: kill)"); process.exit(64);
