@@ -40,7 +40,10 @@ const config: ViteUserConfigFnObject = defineConfig(({ mode }) => ({
       { extends: true, test: { name: "fast", include: [`${rooms}/**/*.test.ts`], exclude: [slow] } },
       // `npm run test:all` adds those that take long, or need Docker, a browser, Java or Redis.
       // Three files share the processors, so the limit only has to catch a hang.
-      { extends: true, test: { name: "slow", include: [`${rooms}/${slow}`], testTimeout: 400_000 } },
+      {
+        extends: true,
+        test: { name: "slow", include: [`${rooms}/${slow}`], testTimeout: 400_000, hookTimeout: 400_000 },
+      },
     ],
     exclude: ["**/node_modules/**", "dist/**", "results/runs/**", "**/*.large.test.ts"],
     server: { deps: { external: [/\/dist\//] } },

@@ -40,13 +40,13 @@ describe.skipIf(docker.reason !== undefined).each(releases)(
     beforeAll(async () => {
       cluster = await createDockerCluster({ release, servers: 1 });
       await cluster.start();
-    }, 120_000);
+    });
 
     afterAll(async () => {
       await cluster?.stop();
     });
 
-    test("random operations give the same answers and events", { timeout: 240_000 }, async () => {
+    test("random operations give the same answers and events", async () => {
       let list = 0;
       const addAuth = { op: "addAuth", scheme: "digest", auth: "u:p" } as const;
       const acl = [{ permissions: 31, scheme: "auth", id: "" }];

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { startProcess, type EndedProcess } from "../results/testing/index.ts";
 import { installed } from "./testing/index.ts";
 
-vi.setConfig({ testTimeout: 240_000, hookTimeout: 300_000, maxConcurrency: 3 });
+vi.setConfig({ maxConcurrency: 3 });
 
 /** An embedded ensemble with a defect, and a seed that soon shows it. */
 const broken =

@@ -10,12 +10,10 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { afterAll, beforeAll, expect, test } from "vitest";
 import { dockerForTests } from "../clusters/testing/index.ts";
 import { startProcess } from "../results/testing/index.ts";
 import { installed } from "./testing/index.ts";
-
-vi.setConfig({ testTimeout: 300_000 });
 
 const repository = join(import.meta.dirname, "..");
 const docker = await dockerForTests();
@@ -31,7 +29,7 @@ beforeAll(async () => {
   for (const name of ["vitest", "node-zookeeper-client", "@types/node", "@types/node-zookeeper-client"])
     symlinkSync(join(repository, "node_modules", name), join(project, "node_modules", name));
   writeFileSync(join(project, "package.json"), '{ "type": "module" }');
-}, 300_000);
+});
 afterAll(() => rmSync(project, { recursive: true, force: true }));
 
 const tool = (name: string, ...words: readonly string[]) =>

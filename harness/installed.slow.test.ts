@@ -8,7 +8,7 @@ import { startProcess, type EndedProcess } from "../results/testing/index.ts";
 import { makeProgram } from "./main.ts";
 import { installed } from "./testing/index.ts";
 
-vi.setConfig({ testTimeout: 240_000, hookTimeout: 300_000, maxConcurrency: 3 });
+vi.setConfig({ maxConcurrency: 3 });
 
 let command = "";
 let folder = "";

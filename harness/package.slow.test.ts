@@ -30,7 +30,7 @@ beforeAll(async () => {
     ["run", "register", "--time", "1s", "--seed", "1", "--results", "short"],
     folder,
   );
-}, 300_000);
+});
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 test("the installed command runs", async () => {
@@ -108,21 +108,17 @@ test("the verdict on a stored run needs neither Docker's client nor the librarie
   for (const heavy of ["dockerode", "rolldown"]) expect([...packages]).not.toContain(heavy);
 });
 
-test(
-  "the installed command runs an ensemble and stores the run in the current folder",
-  { timeout: 180_000 },
-  async () => {
-    const zabcheck = join(folder, "node_modules", ".bin", "zabcheck");
-    const stdout = await run(
-      zabcheck,
-      ["run", "register", "--time", "10s", "--seed", "1", "--faults", "kill", "--json"],
-      folder,
-    );
-    const { verdict, directory } = JSON.parse(stdout) as { verdict: string; directory: string };
-    expect(verdict).toBe("holds");
-    expect(directory.startsWith(join(folder, "results", "runs", "register"))).toBe(true);
-  },
-);
+test("the installed command runs an ensemble and stores the run in the current folder", async () => {
+  const zabcheck = join(folder, "node_modules", ".bin", "zabcheck");
+  const stdout = await run(
+    zabcheck,
+    ["run", "register", "--time", "10s", "--seed", "1", "--faults", "kill", "--json"],
+    folder,
+  );
+  const { verdict, directory } = JSON.parse(stdout) as { verdict: string; directory: string };
+  expect(verdict).toBe("holds");
+  expect(directory.startsWith(join(folder, "results", "runs", "register"))).toBe(true);
+});
 
 test("a user's own specification judges a history in 20 lines", async () => {
   const source = `import { linearizable } from "zabcheck/checkers";

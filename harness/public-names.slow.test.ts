@@ -114,7 +114,7 @@ beforeAll(async () => {
     "tsconfig.json",
     JSON.stringify({ compilerOptions: { ...options, outDir: "out" }, files: ["all.ts"] }),
   );
-}, 300_000);
+});
 afterAll(() => rmSync(project, { recursive: true, force: true }));
 
 const write = (file: string, text: string): void => writeFileSync(join(project, file), text);
@@ -133,7 +133,7 @@ test("each entry exports exactly the public names", () => {
   }
 });
 
-test("a program that uses the installed package compiles and runs", { timeout: 180_000 }, async () => {
+test("a program that uses the installed package compiles and runs", async () => {
   const lines = Object.entries(publicNames).map(([entry, { values, types }]) => {
     const names = [...wordsOf(values), ...wordsOf(types).map((name) => `type ${name}`)];
     return `import { ${names.map((name) => `${name} as ${entry}_${name.replace("type ", "")}`).join(", ")} } from "zabcheck/${entry}";`;
@@ -149,7 +149,7 @@ test("a program that uses the installed package compiles and runs", { timeout: 1
   expect(stdout).toBe("3 violated holds\nanswered\n");
 });
 
-test("the examples in the documents run", { timeout: 180_000 }, async () => {
+test("the examples in the documents run", async () => {
   const page = (name: string): string => readFileSync(join(repository, "docs", name), "utf8");
   const [model = ""] = /(?<=```js\n)[^]*?(?=```)/.exec(page("models.md")) ?? [];
   const [, file = "", words = ""] = /^\/\/ (\S+): zabcheck (.*)/.exec(model) ?? [];

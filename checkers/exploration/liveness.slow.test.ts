@@ -23,27 +23,21 @@ import { graphOf, graphPlan } from "./testing/random-graphs.ts";
 import { judgeNaively } from "./testing/slow-liveness.ts";
 import { judgeWholeGraph } from "./whole-graph.ts";
 
-const slowMs = 120_000;
-
-it(
-  "agrees with its slow twin on random graphs with random fairness, and shows fair behaviours",
-  { timeout: slowMs },
-  async () => {
-    await fc.assert(
-      fc.asyncProperty(graphPlan, async (plan) => {
-        fc.pre(plan.initial.some((at) => at < plan.bound));
-        const model = graphOf(plan);
-        const { verdicts, counterexample } = await explore(model);
-        const [verdict] = verdicts;
-        fc.pre(verdict?.detail.startsWith("nothing was tested") === false);
-        expect(verdict.verdict).toBe(judgeNaively(model, model.temporalProperties![0]!));
-        if (counterexample !== null)
-          expect(replay(definitionOf(model), traceOf(model, null, counterexample)).outcome).toBe("broken");
-      }),
-      { numRuns: 300 },
-    );
-  },
-);
+it("agrees with its slow twin on random graphs with random fairness, and shows fair behaviours", async () => {
+  await fc.assert(
+    fc.asyncProperty(graphPlan, async (plan) => {
+      fc.pre(plan.initial.some((at) => at < plan.bound));
+      const model = graphOf(plan);
+      const { verdicts, counterexample } = await explore(model);
+      const [verdict] = verdicts;
+      fc.pre(verdict?.detail.startsWith("nothing was tested") === false);
+      expect(verdict.verdict).toBe(judgeNaively(model, model.temporalProperties![0]!));
+      if (counterexample !== null)
+        expect(replay(definitionOf(model), traceOf(model, null, counterexample)).outcome).toBe("broken");
+    }),
+    { numRuns: 300 },
+  );
+});
 
 function definitionOf(model: Model<unknown>): Parameters<typeof exploreEach>[0] {
   return { kind: "model", name: model.name, summary: "", parameters: {}, build: () => model };
@@ -87,7 +81,6 @@ const rows: readonly Row[] = [
 
 it.each(rows.map((row) => [row[0].name, row[0].parameters, ...row] as const))(
   "judges the published specification %s as TLC does: %j",
-  { timeout: slowMs },
   async (_, __, model, counts, holds) => {
     const result = await exploreEach(definitionOf(model), {});
     expect([result.generated, result.distinct, result.depth]).toEqual(counts);

@@ -150,7 +150,7 @@ async function withWalk(run: (walk: ModelDefinition, module: string) => Promise<
   }
 }
 
-it("shows a path whose steps only workers have met", { timeout: 300_000 }, async () => {
+it("shows a path whose steps only workers have met", async () => {
   await withWalk(async (walk, module) => {
     const size = 37;
     const { counterexample, distinct } = await explore(walk, {
@@ -164,7 +164,7 @@ it("shows a path whose steps only workers have met", { timeout: 300_000 }, async
   });
 });
 
-it("counts the same with several workers if states differ only in ghosts", { timeout: 300_000 }, async () => {
+it("counts the same with several workers if states differ only in ghosts", async () => {
   await withWalk(async (walk, module) => {
     const distance = fc.oneof(
       { weight: 2, arbitrary: fc.constant(0) },

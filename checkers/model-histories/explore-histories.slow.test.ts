@@ -13,8 +13,6 @@ import { buildModel, explore, replay, traceOf, type ExplorationOptions } from ".
 import { exploreHistories, type HistoryExploration } from "./explore-histories.ts";
 import { observer, withPromises } from "./tally.ts";
 
-const slowMs = 60_000;
-
 function modelOf(parameters: ModelParameters, variant?: string): Model<unknown> {
   return buildModel(replicatedService, { parameters, ...(variant === undefined ? {} : { variant }) });
 }
@@ -34,51 +32,39 @@ function found({ examples }: HistoryExploration): { readonly [name: string]: num
 const symmetric: ExplorationOptions = { symmetry: true };
 
 describe("the histories of the replicated service", () => {
-  it(
-    "are linearizable in their writes, not in their reads; syncs may be stale, sessions run forwards",
-    { timeout: slowMs },
-    async () => {
-      const exploration = await exploreHistories(modelOf({ operations: 2 }), symmetric);
-      expect(exploration.coverage).toBe("every");
-      expect(said(exploration)).toEqual({
-        WritesLinearizable: "holds",
-        ReadsLinearizable: "violated",
-        SessionOrder: "holds",
-        SingleSystemImage: "holds",
-        SyncedReads: "holds",
-      });
-      expect(found(exploration)).toEqual({ "ReadsLinearizable violation": 7, "SyncedReads anomaly": 8 });
-      const [read, sync] = exploration.examples;
-      expect(read?.events.at(-1)).toMatchObject({ type: "ok", f: "getData", value: { data: "" } });
-      expect(read?.violation?.summary).toContain("can't be explained");
-      expect(sync?.events.at(-1)).toMatchObject({ type: "ok", f: "sync+getData", value: { data: "" } });
-    },
-  );
+  it("are linearizable in their writes, not in their reads; syncs may be stale, sessions run forwards", async () => {
+    const exploration = await exploreHistories(modelOf({ operations: 2 }), symmetric);
+    expect(exploration.coverage).toBe("every");
+    expect(said(exploration)).toEqual({
+      WritesLinearizable: "holds",
+      ReadsLinearizable: "violated",
+      SessionOrder: "holds",
+      SingleSystemImage: "holds",
+      SyncedReads: "holds",
+    });
+    expect(found(exploration)).toEqual({ "ReadsLinearizable violation": 7, "SyncedReads anomaly": 8 });
+    const [read, sync] = exploration.examples;
+    expect(read?.events.at(-1)).toMatchObject({ type: "ok", f: "getData", value: { data: "" } });
+    expect(read?.violation?.summary).toContain("can't be explained");
+    expect(sync?.events.at(-1)).toMatchObject({ type: "ok", f: "sync+getData", value: { data: "" } });
+  });
 
-  it(
-    "are linearizable in their reads, too, and never stale, if reads ask a quorum",
-    { timeout: slowMs },
-    async () => {
-      const exploration = await exploreHistories(modelOf({ operations: 2 }, "quorum-reads"), symmetric);
-      expect(new Set(Object.values(said(exploration)))).toEqual(new Set(["holds"]));
-      expect(exploration.examples).toEqual([]);
-    },
-  );
+  it("are linearizable in their reads, too, and never stale, if reads ask a quorum", async () => {
+    const exploration = await exploreHistories(modelOf({ operations: 2 }, "quorum-reads"), symmetric);
+    expect(new Set(Object.values(said(exploration)))).toEqual(new Set(["holds"]));
+    expect(exploration.examples).toEqual([]);
+  });
 
   it.each([
     ["lost-write", "WritesLinearizable", 9],
     ["takes-anybody", "SingleSystemImage", 8],
     ["old-snapshot", "SessionOrder", 8],
-  ] as const)(
-    "break with %s the promise %s, in %d states",
-    { timeout: slowMs },
-    async (variant, promise, states) => {
-      expect(replicatedService.variants?.[variant]?.property).toBe(promise);
-      const exploration = await exploreHistories(modelOf({}, variant), symmetric);
-      expect(said(exploration)[promise]).toBe("violated");
-      expect(found(exploration)[`${promise} violation`]).toBe(states);
-    },
-  );
+  ] as const)("break with %s the promise %s, in %d states", async (variant, promise, states) => {
+    expect(replicatedService.variants?.[variant]?.property).toBe(promise);
+    const exploration = await exploreHistories(modelOf({}, variant), symmetric);
+    expect(said(exploration)[promise]).toBe("violated");
+    expect(found(exploration)[`${promise} violation`]).toBe(states);
+  });
 
   it("break every promise in some variant, or show the anomaly that it is about", () => {
     const promises = modelOf({}).history?.promises.map(({ name }) => name) ?? [];

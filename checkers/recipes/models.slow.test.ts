@@ -14,8 +14,6 @@ import { recipeModels } from "../../model/registry.ts";
 import { buildModel, explore } from "../exploration/index.ts";
 import { sayings } from "./testing/models.ts";
 
-const slowMs = 120_000;
-
 /** Every mistake, and the states of its shortest counterexample within the variant's own bounds. */
 const mistakes: readonly (readonly [ModelDefinition, string, number])[] = [
   [leaderElectionModel, "no-protection", 3],
@@ -91,7 +89,6 @@ describe("a recipe", () => {
     })),
   )(
     "$name $variant keeps its promises, each of them exercised: $parameters",
-    { timeout: slowMs },
     async ({ definition, variant, parameters }) => {
       const result = await explore(definition, {
         parameters,
@@ -128,27 +125,22 @@ describe("a client that waits", () => {
     name: definition.name,
     definition,
   }));
-  it.each(waiting)(
-    "gets its turn in $name, under failures, too",
-    { timeout: slowMs },
-    async ({ definition }) => {
-      const bounds = { clients: 2, "sessions-expire": 1, "connection-losses": 1 };
-      const parameters = definition === leaderElectionModel ? { ...bounds, candidacies: 1 } : bounds;
-      const options = { parameters, symmetry: true, liveness: true };
-      const name = definition === leaderElectionModel ? "EveryCandidateLeads" : "WhoWaitsHolds";
-      const { verdicts } = await explore(definition, { ...options, properties: [name] });
-      expect(verdicts).toMatchObject([{ name, verdict: "holds" }]);
-      expect(verdicts[0]?.vacuous).not.toBe(true);
-      const broken = await explore(definition, { ...options, variant: "lost-wake-up", properties: [name] });
-      expect(broken.verdicts).toMatchObject([{ name, verdict: "violated" }]);
-    },
-  );
+  it.each(waiting)("gets its turn in $name, under failures, too", async ({ definition }) => {
+    const bounds = { clients: 2, "sessions-expire": 1, "connection-losses": 1 };
+    const parameters = definition === leaderElectionModel ? { ...bounds, candidacies: 1 } : bounds;
+    const options = { parameters, symmetry: true, liveness: true };
+    const name = definition === leaderElectionModel ? "EveryCandidateLeads" : "WhoWaitsHolds";
+    const { verdicts } = await explore(definition, { ...options, properties: [name] });
+    expect(verdicts).toMatchObject([{ name, verdict: "holds" }]);
+    expect(verdicts[0]?.vacuous).not.toBe(true);
+    const broken = await explore(definition, { ...options, variant: "lost-wake-up", properties: [name] });
+    expect(broken.verdicts).toMatchObject([{ name, verdict: "violated" }]);
+  });
 });
 
 describe("the service's reductions", () => {
   it.each(recipeModels.map((definition) => ({ name: definition.name, definition })))(
     "agree with the plain service on $name",
-    { timeout: slowMs },
     async ({ definition }) => {
       for (const [expiries, losses] of [
         [1, 0],
@@ -165,18 +157,14 @@ describe("the service's reductions", () => {
 describe("a mistake in a recipe", () => {
   it.each(
     mistakes.map(([definition, variant, states]) => ({ name: definition.name, definition, variant, states })),
-  )(
-    "$name $variant is found in $states states",
-    { timeout: slowMs },
-    async ({ definition, variant, states }) => {
-      // A mistake that makes the goal unreachable breaks the temporal property, too.
-      const liveness = variant.startsWith("never-re");
-      const { verdicts, counterexample } = await explore(definition, { variant, symmetry: true, liveness });
-      const violated = verdicts.filter(({ verdict }) => verdict === "violated");
-      expect(violated.map(({ name }) => name)).toEqual([definition.variants?.[variant]?.property]);
-      expect(counterexample?.length).toBe(states);
-    },
-  );
+  )("$name $variant is found in $states states", async ({ definition, variant, states }) => {
+    // A mistake that makes the goal unreachable breaks the temporal property, too.
+    const liveness = variant.startsWith("never-re");
+    const { verdicts, counterexample } = await explore(definition, { variant, symmetry: true, liveness });
+    const violated = verdicts.filter(({ verdict }) => verdict === "violated");
+    expect(violated.map(({ name }) => name)).toEqual([definition.variants?.[variant]?.property]);
+    expect(counterexample?.length).toBe(states);
+  });
 
   it("is known for every property of every recipe", () => {
     for (const definition of recipeModels) {

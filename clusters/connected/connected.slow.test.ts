@@ -119,7 +119,7 @@ test("the liveness marker moves to another server when its own dies", async () =
   expect(await answer(watcher, sign)).toHaveProperty("stat");
   await fault.undo();
   await watcher.close();
-}, 30_000);
+});
 
 test("a fault by a command is undone when the cluster is healed, and at the latest when it stops", async () => {
   const served = await ensemble();

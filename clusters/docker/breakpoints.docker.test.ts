@@ -11,7 +11,7 @@ const atLine: Breakpoint = { method: "SyncRequestProcessor.flush", at: "line 235
 const fullDisk: Breakpoint = { method: "FileTxnLog.append", fails: "at once" };
 
 describe.skipIf(docker.reason !== undefined)(docker.title("breakpoints"), () => {
-  test("stop one thread until they are undone, or fail a write", { timeout: 120_000 }, async () => {
+  test("stop one thread until they are undone, or fail a write", async () => {
     const cluster = await createDockerCluster({
       release: "3.9.5",
       servers: 1,
@@ -50,7 +50,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("breakpoints"), () => 
     }
   });
 
-  test("work in a server that was upgraded while it was dead", { timeout: 120_000 }, async () => {
+  test("work in a server that was upgraded while it was dead", async () => {
     const starts: Breakpoint = { method: "Learner.syncWithLeader" };
     const cluster = await createDockerCluster({
       release: "3.9.5",

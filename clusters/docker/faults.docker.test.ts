@@ -24,7 +24,6 @@ import {
 } from "../testing/docker-driver.ts";
 
 const docker = await dockerForTests();
-const timeoutMs = 90_000;
 
 /**
  * Every fault has an effect that is visible without ZooKeeper's help, and the ensemble serves after it is undone.
@@ -37,15 +36,15 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
     await cluster.prepare(["delay", "clock", "disk-full", "reconfig"]);
     await cluster.start();
     await write(cluster, "/kept", "from the beginning");
-  }, timeoutMs);
+  });
   afterEach(async () => {
     await cluster.heal();
     await cluster.awaitQuorum(30_000);
     for (const server of cluster.servers) {
       expect(await read(cluster, "/kept", server)).toBe("from the beginning");
     }
-  }, timeoutMs);
-  afterAll(() => cluster?.stop(), timeoutMs);
+  });
+  afterAll(() => cluster?.stop());
 
   const others = (server: ServerName): readonly ServerName[] =>
     cluster.servers.filter((other) => other !== server);
@@ -54,7 +53,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
     [b, a],
   ];
 
-  test("delay: packets of one direction arrive later", { timeout: timeoutMs }, async () => {
+  test("delay: packets of one direction arrive later", async () => {
     expect(await dial(cluster, "s1", "s2")).toBeLessThan(100);
     const fault = await cluster.apply({
       kind: "delay",
@@ -72,7 +71,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
     await until(async () => (await left()) === "0\n0", "end of the process that holds packets");
   });
 
-  test("loss: about that share of the packets is lost", { timeout: timeoutMs }, async () => {
+  test("loss: about that share of the packets is lost", async () => {
     const received = async (): Promise<number> => {
       const address = await inside(cluster, "s2", "side", "hostname -i");
       const listen = `use Socket; socket(S, AF_INET, SOCK_DGRAM, 0); bind(S, pack_sockaddr_in(9, INADDR_ANY));
@@ -95,27 +94,23 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
     expect(await received()).toBe(400);
   });
 
-  test(
-    "reset: a leader loses its followers at once, and finds none until it is undone",
-    { timeout: timeoutMs },
-    async () => {
-      const leader = await leaderOf(cluster);
-      expect(await dial(cluster, leader, others(leader)[0]!)).toBeTypeOf("number");
-      const fault = await cluster.apply({
-        kind: "reset",
-        links: others(leader).flatMap((other) => both(leader, other)),
-      });
-      expect(await dial(cluster, leader, others(leader)[0]!)).toMatch(/refused/i);
-      await until(async () => {
-        const roles = await cluster.roles();
-        return others(leader).some((other) => roles.get(other) === "leader");
-      }, "other leader");
-      await fault.undo();
-      expect(await dial(cluster, leader, others(leader)[0]!)).toBeTypeOf("number");
-    },
-  );
+  test("reset: a leader loses its followers at once, and finds none until it is undone", async () => {
+    const leader = await leaderOf(cluster);
+    expect(await dial(cluster, leader, others(leader)[0]!)).toBeTypeOf("number");
+    const fault = await cluster.apply({
+      kind: "reset",
+      links: others(leader).flatMap((other) => both(leader, other)),
+    });
+    expect(await dial(cluster, leader, others(leader)[0]!)).toMatch(/refused/i);
+    await until(async () => {
+      const roles = await cluster.roles();
+      return others(leader).some((other) => roles.get(other) === "leader");
+    }, "other leader");
+    await fault.undo();
+    expect(await dial(cluster, leader, others(leader)[0]!)).toBeTypeOf("number");
+  });
 
-  test("starve: the server's container gets that share of a processor", { timeout: timeoutMs }, async () => {
+  test("starve: the server's container gets that share of a processor", async () => {
     // Other load also slows a program down, so the test asks the kernel how often it has enforced the quota.
     const run = (command: string): Promise<string> => inside(cluster, "s1", "server", command);
     const throttledPeriods = async (): Promise<number> => {
@@ -139,7 +134,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
     expect((await spin()).throttled).toBe(0);
   });
 
-  test("clock: a leader's clock jumps, and what it writes says so", { timeout: timeoutMs }, async () => {
+  test("clock: a leader's clock jumps, and what it writes says so", async () => {
     const offsetS = async (): Promise<number> => {
       await write(cluster, "/clock", String(performance.now()));
       const answer = await ask(await connect(cluster), { op: "exists", path: "/clock" });
@@ -157,7 +152,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
     await until(async () => Math.abs(await offsetS()) < 5, "right clock");
   });
 
-  test("slow disk: a write waits for the fsync of a majority", { timeout: timeoutMs }, async () => {
+  test("slow disk: a write waits for the fsync of a majority", async () => {
     expect(await write(cluster, "/slow", "before")).toBeLessThan(150);
     const fault = await cluster.apply({ kind: "slow-disk", servers: cluster.servers, delayMs: 200 });
     await until(async () => (await write(cluster, "/slow", "slow")) >= 200, "slow write");
@@ -190,45 +185,37 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
     throw new Error(`${server} does not serve while its thread is held`);
   };
 
-  test(
-    "hold thread: it stands still, and the server serves on, until it is released",
-    { timeout: timeoutMs },
-    async () => {
-      const server = await followerOf(cluster);
-      const ofThread = `$(grep -lx 'SyncThread:.*' /proc/1/task/*/comm | head -n 1 | sed s/comm/status/)`;
-      const state = () => inside(cluster, server, "server", `sed -n 's/^State:.//p' ${ofThread}`);
-      const { fault } = await writeWhileHeld(server);
-      await until(async () => (await state()) === "t (tracing stop)", "thread that stands still");
-      expect((await cluster.roles()).get(server)).toBe("follower");
-      await write(cluster, "/held", "by the others");
-      expect(await state()).toBe("t (tracing stop)");
-      await fault.undo();
-      expect(await state()).not.toBe("t (tracing stop)");
-      expect(await inside(cluster, server, "server", "pgrep -c strace")).toBe("0");
-    },
-  );
+  test("hold thread: it stands still, and the server serves on, until it is released", async () => {
+    const server = await followerOf(cluster);
+    const ofThread = `$(grep -lx 'SyncThread:.*' /proc/1/task/*/comm | head -n 1 | sed s/comm/status/)`;
+    const state = () => inside(cluster, server, "server", `sed -n 's/^State:.//p' ${ofThread}`);
+    const { fault } = await writeWhileHeld(server);
+    await until(async () => (await state()) === "t (tracing stop)", "thread that stands still");
+    expect((await cluster.roles()).get(server)).toBe("follower");
+    await write(cluster, "/held", "by the others");
+    expect(await state()).toBe("t (tracing stop)");
+    await fault.undo();
+    expect(await state()).not.toBe("t (tracing stop)");
+    expect(await inside(cluster, server, "server", "pgrep -c strace")).toBe("0");
+  });
 
-  test(
-    "kill: a server does not write what its held thread was about to",
-    { timeout: timeoutMs },
-    async () => {
-      const server = await followerOf(cluster);
-      const folder = mkdtempSync(join(tmpdir(), "zabcheck-killed-"));
-      try {
-        const { data } = await writeWhileHeld(server);
-        await cluster.apply({ kind: "kill", servers: [server] });
-        await cluster.collect(folder);
-        const files = readdirSync(folder, { recursive: true, encoding: "utf8" });
-        const logs = files.filter((file) => /\/log\.[0-9a-f]+$/.test(file));
-        const having = logs.filter((file) => readFileSync(join(folder, file)).includes(data));
-        expect(having.map((file) => file.split("/")[0]).toSorted()).toEqual(others(server));
-      } finally {
-        rmSync(folder, { recursive: true });
-      }
-    },
-  );
+  test("kill: a server does not write what its held thread was about to", async () => {
+    const server = await followerOf(cluster);
+    const folder = mkdtempSync(join(tmpdir(), "zabcheck-killed-"));
+    try {
+      const { data } = await writeWhileHeld(server);
+      await cluster.apply({ kind: "kill", servers: [server] });
+      await cluster.collect(folder);
+      const files = readdirSync(folder, { recursive: true, encoding: "utf8" });
+      const logs = files.filter((file) => /\/log\.[0-9a-f]+$/.test(file));
+      const having = logs.filter((file) => readFileSync(join(folder, file)).includes(data));
+      expect(having.map((file) => file.split("/")[0]).toSorted()).toEqual(others(server));
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
+  });
 
-  test("disk full: nothing can be logged until there is space again", { timeout: timeoutMs }, async () => {
+  test("disk full: nothing can be logged until there is space again", async () => {
     const follower = await followerOf(cluster);
     const free = () => inside(cluster, follower, "server", "stat -f -c %a /data");
     expect(Number(await free())).toBeGreaterThan(10_000);
@@ -244,41 +231,33 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
     expect((await read(cluster, "/full", follower))?.length).toBe(10_000);
   });
 
-  test(
-    "damage: a server with a flipped bit does not start until its log is restored",
-    { timeout: timeoutMs },
-    async () => {
-      const follower = await followerOf(cluster);
-      const fault = await cluster.apply({ kind: "damage", servers: [follower], damage: "flipped" });
-      expect((await cluster.roles()).get(follower)).toBe("none");
-      expect(await logOf(cluster, follower)).toContain("CRC check failed");
-      await fault.undo();
-      await cluster.awaitQuorum(20_000);
-    },
-  );
+  test("damage: a server with a flipped bit does not start until its log is restored", async () => {
+    const follower = await followerOf(cluster);
+    const fault = await cluster.apply({ kind: "damage", servers: [follower], damage: "flipped" });
+    expect((await cluster.roles()).get(follower)).toBe("none");
+    expect(await logOf(cluster, follower)).toContain("CRC check failed");
+    await fault.undo();
+    await cluster.awaitQuorum(20_000);
+  });
 
-  test(
-    "reconfig: servers leave and join, and the ensemble's configuration says so",
-    { timeout: timeoutMs },
-    async () => {
-      expect(await membersOf(cluster)).toBe("1 2 3");
-      const leader = await leaderOf(cluster);
-      const removed = await cluster.apply({ kind: "reconfig", leaving: [leader], joining: [] });
-      expect(await membersOf(cluster)).toBe(
-        ["1", "2", "3"].filter((number) => `s${number}` !== leader).join(" "),
-      );
-      await removed.undo();
-      expect(await membersOf(cluster)).toBe("1 2 3");
-      const added = await cluster.apply({ kind: "reconfig", leaving: [], joining: cluster.spares });
-      expect(await membersOf(cluster)).toBe("1 2 3 4");
-      await added.undo();
-      expect(await membersOf(cluster)).toBe("1 2 3");
-    },
-  );
+  test("reconfig: servers leave and join, and the ensemble's configuration says so", async () => {
+    expect(await membersOf(cluster)).toBe("1 2 3");
+    const leader = await leaderOf(cluster);
+    const removed = await cluster.apply({ kind: "reconfig", leaving: [leader], joining: [] });
+    expect(await membersOf(cluster)).toBe(
+      ["1", "2", "3"].filter((number) => `s${number}` !== leader).join(" "),
+    );
+    await removed.undo();
+    expect(await membersOf(cluster)).toBe("1 2 3");
+    const added = await cluster.apply({ kind: "reconfig", leaving: [], joining: cluster.spares });
+    expect(await membersOf(cluster)).toBe("1 2 3 4");
+    await added.undo();
+    expect(await membersOf(cluster)).toBe("1 2 3");
+  });
 });
 
 describe.skipIf(docker.reason !== undefined)(docker.title("a power cut"), () => {
-  test("loses writes that were not synced, which a kill keeps", { timeout: timeoutMs }, async () => {
+  test("loses writes that were not synced, which a kill keeps", async () => {
     const settings = { forceSync: "no" };
     const cluster = await createDockerCluster({ release: "3.9.5", servers: 1, settings });
     try {
@@ -297,29 +276,25 @@ describe.skipIf(docker.reason !== undefined)(docker.title("a power cut"), () => 
     }
   });
 
-  test(
-    "does not affect the restarted server, even if another process still uses the old file system",
-    { timeout: timeoutMs },
-    async () => {
-      const cluster = await createDockerCluster({ release: "3.9.5", servers: 1 });
-      let holder: ChildProcess | undefined;
-      try {
-        await cluster.prepare(["power-cut"]);
-        await cluster.start();
-        await write(cluster, "/before", "acknowledged");
-        // A new mount namespace copies every mount of the host, and keeps it when the Engine unmounts it.
-        holder = spawn("unshare", ["--mount", "sleep", "60"], { stdio: "ignore" });
-        await cluster.clock.sleep(500);
-        const fault = await cluster.apply({ kind: "power-cut", servers: cluster.servers });
-        await fault.undo();
-        await cluster.awaitQuorum(20_000);
-        await write(cluster, "/after", "acknowledged");
-        expect(await read(cluster, "/before", "s1")).toBe("acknowledged");
-        expect(await read(cluster, "/after", "s1")).toBe("acknowledged");
-      } finally {
-        holder?.kill("SIGKILL");
-        await cluster.stop();
-      }
-    },
-  );
+  test("does not affect the restarted server, even if another process still uses the old file system", async () => {
+    const cluster = await createDockerCluster({ release: "3.9.5", servers: 1 });
+    let holder: ChildProcess | undefined;
+    try {
+      await cluster.prepare(["power-cut"]);
+      await cluster.start();
+      await write(cluster, "/before", "acknowledged");
+      // A new mount namespace copies every mount of the host, and keeps it when the Engine unmounts it.
+      holder = spawn("unshare", ["--mount", "sleep", "60"], { stdio: "ignore" });
+      await cluster.clock.sleep(500);
+      const fault = await cluster.apply({ kind: "power-cut", servers: cluster.servers });
+      await fault.undo();
+      await cluster.awaitQuorum(20_000);
+      await write(cluster, "/after", "acknowledged");
+      expect(await read(cluster, "/before", "s1")).toBe("acknowledged");
+      expect(await read(cluster, "/after", "s1")).toBe("acknowledged");
+    } finally {
+      holder?.kill("SIGKILL");
+      await cluster.stop();
+    }
+  });
 });

@@ -11,7 +11,6 @@ import type { DockerClusterOptions } from "./options.ts";
 import { runLabel, sweep } from "./undo-killed-runs.ts";
 
 const docker = await dockerForTests();
-const timeoutMs = 90_000;
 
 /** The number of a run's containers, networks and volumes. */
 async function kept(engine: Engine, run: string): Promise<readonly [number, number, number]> {
@@ -25,7 +24,7 @@ async function kept(engine: Engine, run: string): Promise<readonly [number, numb
 }
 
 describe.skipIf(docker.reason !== undefined)(docker.title("what a run leaves"), () => {
-  test("is nothing after it was stopped, even with faults in force", { timeout: timeoutMs }, async () => {
+  test("is nothing after it was stopped, even with faults in force", async () => {
     const engine = await connectEngine();
     const cluster = await createDockerCluster({ release: "3.9.5", servers: 3 });
     await cluster.start();
@@ -38,46 +37,42 @@ describe.skipIf(docker.reason !== undefined)(docker.title("what a run leaves"), 
     expect(await kept(engine, cluster.run)).toEqual([0, 0, 0]);
   });
 
-  test(
-    "is removed by the next run if its process was killed, and running ones are not touched",
-    { timeout: timeoutMs },
-    async () => {
-      const engine = await connectEngine();
-      // All kinds of changes at once: packet filters, held packets, tracers, a full disk, a quota and a spare.
-      const { child, run } = await startOtherRun({
-        prepared: ["delay", "disk-full", "clock", "reconfig"],
-        faults: [
-          { kind: "reconfig", leaving: [], joining: ["s4"] },
-          { kind: "slow-disk", servers: ["s1"], delayMs: 200 },
-          { kind: "delay", links: [["s1", "s2"]], delayMs: [200, 300] },
-          { kind: "loss", links: [["s1", "s2"]], share: 0.2 },
-          { kind: "starve", servers: ["s2"], share: 0.1 },
-          { kind: "clock", servers: ["s1"], offsetMs: 3_600_000 },
-          { kind: "disk-full", servers: ["s2"] },
-          { kind: "reset", links: [["s2", "s3"]] },
-          { kind: "partition", cuts: [["s1", "s2"]] },
-          { kind: "pause", servers: ["s1"] },
-          { kind: "kill", servers: ["s3"] },
-        ],
-      });
-      const containers = await containersOf(run);
-      try {
-        await sweep(engine);
-        expect(await kept(engine, run)).toEqual([10, 1, 13]);
-      } finally {
-        child.kill("SIGKILL");
-        await once(child, "exit");
-      }
+  test("is removed by the next run if its process was killed, and running ones are not touched", async () => {
+    const engine = await connectEngine();
+    // All kinds of changes at once: packet filters, held packets, tracers, a full disk, a quota and a spare.
+    const { child, run } = await startOtherRun({
+      prepared: ["delay", "disk-full", "clock", "reconfig"],
+      faults: [
+        { kind: "reconfig", leaving: [], joining: ["s4"] },
+        { kind: "slow-disk", servers: ["s1"], delayMs: 200 },
+        { kind: "delay", links: [["s1", "s2"]], delayMs: [200, 300] },
+        { kind: "loss", links: [["s1", "s2"]], share: 0.2 },
+        { kind: "starve", servers: ["s2"], share: 0.1 },
+        { kind: "clock", servers: ["s1"], offsetMs: 3_600_000 },
+        { kind: "disk-full", servers: ["s2"] },
+        { kind: "reset", links: [["s2", "s3"]] },
+        { kind: "partition", cuts: [["s1", "s2"]] },
+        { kind: "pause", servers: ["s1"] },
+        { kind: "kill", servers: ["s3"] },
+      ],
+    });
+    const containers = await containersOf(run);
+    try {
+      await sweep(engine);
       expect(await kept(engine, run)).toEqual([10, 1, 13]);
-      const traces = tracesOf(run, containers).join("\n");
-      expect(traces.match(/^loop/gm)).toHaveLength(4);
-      for (const what of ["strace ", "slow-links.pl", "a mount"]) expect(traces).toContain(what);
-      const next = await createDockerCluster({ release: "3.9.5", servers: 1 });
-      expect(await kept(engine, run)).toEqual([0, 0, 0]);
-      expect(tracesOf(run, containers)).toEqual([]);
-      await next.stop();
-    },
-  );
+    } finally {
+      child.kill("SIGKILL");
+      await once(child, "exit");
+    }
+    expect(await kept(engine, run)).toEqual([10, 1, 13]);
+    const traces = tracesOf(run, containers).join("\n");
+    expect(traces.match(/^loop/gm)).toHaveLength(4);
+    for (const what of ["strace ", "slow-links.pl", "a mount"]) expect(traces).toContain(what);
+    const next = await createDockerCluster({ release: "3.9.5", servers: 1 });
+    expect(await kept(engine, run)).toEqual([0, 0, 0]);
+    expect(tracesOf(run, containers)).toEqual([]);
+    await next.stop();
+  });
 });
 
 describe.skipIf(docker.reason !== undefined)(docker.title("faults that overlap"), () => {
@@ -85,84 +80,68 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults that overlap")
   beforeAll(async () => {
     cluster = await createDockerCluster({ release: "3.9.5", servers: 3 });
     await cluster.start();
-  }, timeoutMs);
-  afterAll(() => cluster?.stop(), timeoutMs);
+  });
+  afterAll(() => cluster?.stop());
 
   const role = async (): Promise<string | undefined> => (await cluster.roles()).get("s1");
 
-  test(
-    "a server that was killed twice returns when both faults are undone, and is paused if another fault paused it",
-    { timeout: timeoutMs },
-    async () => {
-      const first = await cluster.apply({ kind: "kill", servers: ["s1"] });
-      const second = await cluster.apply({ kind: "kill", servers: ["s1", "s2"] });
-      const pause = await cluster.apply({ kind: "pause", servers: ["s1"] });
-      await first.undo();
-      await cluster.clock.sleep(200);
-      expect(await role()).toBe("none");
-      await second.undo();
-      await cluster.clock.sleep(1_000);
-      expect(await role()).toBe("none");
-      await pause.undo();
-      await cluster.awaitQuorum(20_000);
-      expect(await role()).not.toBe("none");
-    },
-  );
+  test("a server that was killed twice returns when both faults are undone, and is paused if another fault paused it", async () => {
+    const first = await cluster.apply({ kind: "kill", servers: ["s1"] });
+    const second = await cluster.apply({ kind: "kill", servers: ["s1", "s2"] });
+    const pause = await cluster.apply({ kind: "pause", servers: ["s1"] });
+    await first.undo();
+    await cluster.clock.sleep(200);
+    expect(await role()).toBe("none");
+    await second.undo();
+    await cluster.clock.sleep(1_000);
+    expect(await role()).toBe("none");
+    await pause.undo();
+    await cluster.awaitQuorum(20_000);
+    expect(await role()).not.toBe("none");
+  });
 
-  test(
-    "a partition holds through a kill and restart of the server that it cuts off",
-    { timeout: timeoutMs },
-    async () => {
-      const others = cluster.servers.filter((server) => server !== "s1");
-      const cuts = others.flatMap((other) => [[other, "s1"] as const, ["s1", other] as const]);
-      const partition = await cluster.apply({ kind: "partition", cuts });
-      const killed = await cluster.apply({ kind: "kill", servers: ["s1"] });
-      await killed.undo();
-      await cluster.awaitQuorum(20_000);
-      // Long enough for it to join if it were not cut off.
-      await cluster.clock.sleep(4_000);
-      expect(await role()).toBe("none");
-      await partition.undo();
-      await cluster.awaitQuorum(20_000);
-      expect(await role()).toBe("follower");
-    },
-  );
+  test("a partition holds through a kill and restart of the server that it cuts off", async () => {
+    const others = cluster.servers.filter((server) => server !== "s1");
+    const cuts = others.flatMap((other) => [[other, "s1"] as const, ["s1", other] as const]);
+    const partition = await cluster.apply({ kind: "partition", cuts });
+    const killed = await cluster.apply({ kind: "kill", servers: ["s1"] });
+    await killed.undo();
+    await cluster.awaitQuorum(20_000);
+    // Long enough for it to join if it were not cut off.
+    await cluster.clock.sleep(4_000);
+    expect(await role()).toBe("none");
+    await partition.undo();
+    await cluster.awaitQuorum(20_000);
+    expect(await role()).toBe("follower");
+  });
 
-  test(
-    "names what hinders a server without a fault, and does not blame the server",
-    { timeout: timeoutMs },
-    async () => {
-      const server = (await connectEngine()).getContainer(`zabcheck-${cluster.run}-s2`);
-      const filter = (rule: string) => () => inside(cluster, "s2", "side", `iptables ${rule}`);
-      const hindrances = [
-        [() => server.pause(), () => server.unpause(), "s2 is still frozen"],
-        [filter("-A INPUT -j DROP"), filter("-F"), "s2 still has a packet filter"],
-      ] as const;
-      for (const [hinder, release, message] of hindrances) {
-        await hinder();
-        await expect(cluster.awaitQuorum(4_000)).rejects.toMatchObject({ code: "hindered", message });
-        await release();
-        await cluster.awaitQuorum(20_000);
-      }
-    },
-  );
+  test("names what hinders a server without a fault, and does not blame the server", async () => {
+    const server = (await connectEngine()).getContainer(`zabcheck-${cluster.run}-s2`);
+    const filter = (rule: string) => () => inside(cluster, "s2", "side", `iptables ${rule}`);
+    const hindrances = [
+      [() => server.pause(), () => server.unpause(), "s2 is still frozen"],
+      [filter("-A INPUT -j DROP"), filter("-F"), "s2 still has a packet filter"],
+    ] as const;
+    for (const [hinder, release, message] of hindrances) {
+      await hinder();
+      await expect(cluster.awaitQuorum(4_000)).rejects.toMatchObject({ code: "hindered", message });
+      await release();
+      await cluster.awaitQuorum(20_000);
+    }
+  });
 
-  test(
-    "names a server that somebody else has killed, and does not blame it",
-    { timeout: timeoutMs },
-    async () => {
-      const engine = await connectEngine();
-      const filters = {
-        label: [`${runLabel}=${cluster.run}`, "zabcheck.role=server", "zabcheck.server=s3"],
-      };
-      const [server] = await engine.listContainers({ filters });
-      await engine.getContainer(server!.Id).kill();
-      await expect(cluster.awaitQuorum(10_000)).rejects.toMatchObject({
-        code: "hindered",
-        message: "s3 was killed by somebody else (SIGKILL)",
-      });
-    },
-  );
+  test("names a server that somebody else has killed, and does not blame it", async () => {
+    const engine = await connectEngine();
+    const filters = {
+      label: [`${runLabel}=${cluster.run}`, "zabcheck.role=server", "zabcheck.server=s3"],
+    };
+    const [server] = await engine.listContainers({ filters });
+    await engine.getContainer(server!.Id).kill();
+    await expect(cluster.awaitQuorum(10_000)).rejects.toMatchObject({
+      code: "hindered",
+      message: "s3 was killed by somebody else (SIGKILL)",
+    });
+  });
 });
 
 describe.skipIf(docker.reason !== undefined)(docker.title("a cluster that cannot be brought up"), () => {
@@ -183,27 +162,27 @@ describe.skipIf(docker.reason !== undefined)(docker.title("a cluster that cannot
     throw new Error("it came up");
   };
 
-  test("if the image does not exist", { timeout: timeoutMs }, async () => {
+  test("if the image does not exist", async () => {
     expect(await failureOf({ image: "nobody/nothing:1" })).toMatchObject({ code: "unknown-image" });
     expect((await failureOf({ image: "zookeeper:3.9.0" })).hint).toContain(
       "zabcheck docker image --release 3.9.0",
     );
   });
 
-  test("if the image contains no server", { timeout: timeoutMs }, async () => {
+  test("if the image contains no server", async () => {
     expect((await failureOf({ image: "zabcheck/base:bookworm" })).hint).toContain("contract");
   });
 
-  test("if the server ends at its start, with its last output", { timeout: timeoutMs }, async () => {
+  test("if the server ends at its start, with its last output", async () => {
     const failure = await failureOf({ release: "3.9.5", settings: { snapCount: 50, electionAlg: "often" } });
     expect(failure).toMatchObject({ code: "server-died", message: expect.stringContaining("often") });
   });
 
-  test("if its subnet is in use", { timeout: timeoutMs }, async () => {
+  test("if its subnet is in use", async () => {
     expect(await failureOf({ release: "3.9.5", subnet: "127.0.0.0/24" })).toMatchObject({ code: "subnet" });
   });
 
-  test("if its port is in use", { timeout: timeoutMs }, async () => {
+  test("if its port is in use", async () => {
     const listener: Server = createServer().listen(0, "127.0.0.1");
     await once(listener, "listening");
     const address = listener.address();

@@ -14,7 +14,6 @@ import { dockerForTests } from "../testing/docker.ts";
 import type { DockerClusterOptions } from "./options.ts";
 
 const docker = await dockerForTests();
-const timeoutMs = 120_000;
 
 /**
  * Shorter than the contract, for releases that differ from the newest in their features, but not in how they are run.
@@ -22,7 +21,6 @@ const timeoutMs = 120_000;
 describe.skipIf(docker.reason !== undefined)(docker.title("older releases"), () => {
   test.for(["3.8.7", "3.6.4", "3.4.14"])(
     "%s serves, loses its leader and elects another",
-    { timeout: timeoutMs },
     async (release) => {
       const cluster = await createDockerCluster({ release, servers: 3 });
       try {
@@ -50,7 +48,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("older releases"), () 
     },
   );
 
-  test("servers of two releases form one ensemble, with an observer", { timeout: timeoutMs }, async () => {
+  test("servers of two releases form one ensemble, with an observer", async () => {
     const cluster = await createDockerCluster({ release: ["3.8.7", "3.9.5"], servers: 3, observers: 1 });
     try {
       await cluster.start();
@@ -128,7 +126,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("older releases"), () 
     }
   });
 
-  test("a single server serves, and leaves its files when it has died", { timeout: timeoutMs }, async () => {
+  test("a single server serves, and leaves its files when it has died", async () => {
     const cluster = await createDockerCluster({ release: "3.9.5", servers: 1 });
     const folder = mkdtempSync(join(tmpdir(), "zabcheck-collected-"));
     try {

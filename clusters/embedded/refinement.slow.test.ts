@@ -76,7 +76,7 @@ const actions = [
 ];
 
 describe("the embedded ensemble refines the model of Zab", () => {
-  it("takes only steps of the model under faults, and every one of them", { timeout: 120_000 }, async () => {
+  it("takes only steps of the model under faults, and every one of them", async () => {
     const taken = new Set<string>();
     const synchronizations = new Set<string>();
     for (const seed of [1, 2, 3, 4, 5, 6]) {
@@ -91,7 +91,7 @@ describe("the embedded ensemble refines the model of Zab", () => {
     expect(synchronizations).toContain("SNAP");
   });
 
-  it("takes only steps of the model, whatever the faults", { timeout: 120_000 }, async () => {
+  it("takes only steps of the model, whatever the faults", async () => {
     // The seed decides only the delays of messages and the requests of clients.
     const timed = fc.record({
       atMs: fc.nat(10_000),
@@ -126,7 +126,7 @@ describe("the embedded ensemble refines the model of Zab", () => {
     "unadopted-history",
     "reused-epoch",
   ] as const) {
-    it(`notices ${variant}`, { timeout: 60_000 }, async () => {
+    it(`notices ${variant}`, async () => {
       const failures: string[] = [];
       for (let seed = 1; seed <= 6 && failures.length === 0; seed++) {
         const { failure } = await walk(seed, { variant });

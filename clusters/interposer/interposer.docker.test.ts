@@ -4,7 +4,6 @@ import { inside, until } from "../testing/docker-driver.ts";
 import { dockerForTests } from "../testing/docker.ts";
 
 const docker = await dockerForTests();
-const timeoutMs = 90_000;
 
 /**
  * The kernel asks whether a server listens before it delivers a connection. A server that begins to listen between the two
@@ -13,7 +12,6 @@ const timeoutMs = 90_000;
  */
 test.skipIf(docker.reason !== undefined)(
   docker.title("a connection that comes just before a server listens cannot reach it past the interposer"),
-  { timeout: timeoutMs },
   async () => {
     const cluster = await createDockerCluster({ release: "3.9.5", servers: 2 });
     await cluster.prepare(["hold"]);

@@ -51,11 +51,11 @@ describe.skipIf(docker.reason !== undefined).each(releases)(
       });
       await cluster.start();
       client = await connected({ onEvent: told });
-    }, 120_000);
+    });
     afterAll(async () => {
       client?.disconnect();
       await cluster?.stop();
-    }, 60_000);
+    });
 
     test("creates nodes of every mode that the release has", async () => {
       expect(await ask({ op: "create", path: "/a", data: "hé", mode: "persistent" })).toMatchObject({
@@ -295,6 +295,6 @@ describe.skipIf(docker.reason !== undefined).each(releases)(
       } finally {
         rmSync(folder, { recursive: true, force: true });
       }
-    }, 60_000);
+    });
   },
 );

@@ -10,7 +10,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(results, { recursive: true, force: true }));
 
-it("the demonstration holds and finds its seeded defect", { timeout: 120_000 }, async () => {
+it("the demonstration holds and finds its seeded defect", async () => {
   let stdout = "";
   const out = vi.spyOn(process.stdout, "write").mockImplementation((text) => {
     stdout += String(text);

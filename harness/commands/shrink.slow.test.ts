@@ -7,7 +7,6 @@ import { shrinkOutput } from "../../results/schemas/testing/index.ts";
 import { main } from "../main.ts";
 import { catchPrinted, forgetPrinted, stderr, stdout } from "../testing/printed.ts";
 
-vi.setConfig({ testTimeout: 240_000 });
 catchPrinted();
 
 let results = "";

@@ -8,7 +8,7 @@ import { installed } from "../testing/index.ts";
 const root = new URL("../../", import.meta.url);
 const documents = readdirSync(new URL("docs/", root)).map((name) => `docs/${name}`);
 
-test("the models in the documents do what the text beside them says", { timeout: 300_000 }, async () => {
+test("the models in the documents do what the text beside them says", async () => {
   const { zabcheck } = await installed();
   const folder = mkdtempSync(join(tmpdir(), "zabcheck-documents-"));
   const said: Record<string, string> = {};

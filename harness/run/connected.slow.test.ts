@@ -45,40 +45,36 @@ async function run(...flags: readonly string[]): Promise<{ readonly code: unknow
   });
 }
 
-test(
-  "a run against an ensemble that is already running, with a fault by a command",
-  { timeout: 180_000 },
-  async () => {
-    const served = new ServedCluster({ seed: 1, port: 0 });
-    await served.start();
-    const endpoints = [...served.endpoints().values()];
-    const connect = endpoints.map(({ host, port }) => `${host}:${port}`).join(",");
-    const { code, text } = await run(
-      "--connect",
-      connect,
-      "--time",
-      "6s",
-      "--seed",
-      "1",
-      "--fault-command",
-      "echo",
-    );
-    expect(text).toMatch(/^apply\n(?:[^]*\n)?undo\n/m);
-    expect(text).toMatch(/^holds {5}acknowledged-writes /m);
-    expect(text).toMatch(/^holds: register on zookeeper [\d.]+, seed 1$/m);
-    expect(text).toMatch(/ operations to 3 servers in /);
-    expect(code).toBe(0);
-    await expectSameWhenChecked(findRun("latest", folder));
-    const result = await connectToServer({ server: "s1", ...endpoints[0]!, sessionTimeoutMs: 5000 });
-    if (!result.connected) throw new Error(result.reason);
-    const left = await result.client.request({ op: "exists", path: "/zabcheck-runs" });
-    expect(left).toMatchObject({ answer: { error: "NoNode" } });
-    await result.client.close();
-    await served.stop();
-  },
-);
+test("a run against an ensemble that is already running, with a fault by a command", async () => {
+  const served = new ServedCluster({ seed: 1, port: 0 });
+  await served.start();
+  const endpoints = [...served.endpoints().values()];
+  const connect = endpoints.map(({ host, port }) => `${host}:${port}`).join(",");
+  const { code, text } = await run(
+    "--connect",
+    connect,
+    "--time",
+    "6s",
+    "--seed",
+    "1",
+    "--fault-command",
+    "echo",
+  );
+  expect(text).toMatch(/^apply\n(?:[^]*\n)?undo\n/m);
+  expect(text).toMatch(/^holds {5}acknowledged-writes /m);
+  expect(text).toMatch(/^holds: register on zookeeper [\d.]+, seed 1$/m);
+  expect(text).toMatch(/ operations to 3 servers in /);
+  expect(code).toBe(0);
+  await expectSameWhenChecked(findRun("latest", folder));
+  const result = await connectToServer({ server: "s1", ...endpoints[0]!, sessionTimeoutMs: 5000 });
+  if (!result.connected) throw new Error(result.reason);
+  const left = await result.client.request({ op: "exists", path: "/zabcheck-runs" });
+  expect(left).toMatchObject({ answer: { error: "NoNode" } });
+  await result.client.close();
+  await served.stop();
+});
 
-test("a program gets a path in the run's own folder", { timeout: 180_000 }, async () => {
+test("a program gets a path in the run's own folder", async () => {
   const served = new ServedCluster({ seed: 1, port: 0 });
   await served.start();
   const { host, port } = served.endpoints().get("s1")!;
@@ -88,7 +84,7 @@ test("a program gets a path in the run's own folder", { timeout: 180_000 }, asyn
   expect(text).toMatch(/\/zabcheck-runs\/\w+\/zabcheck\/programs/);
 });
 
-test("an ensemble on other machines is not touched without confirmation", { timeout: 180_000 }, async () => {
+test("an ensemble on other machines is not touched without confirmation", async () => {
   const { code, text } = await run("--connect", "192.0.2.1:2181");
   expect(text).toMatch(/^zabcheck: --connect: 192.0.2.1:2181 is on another machine \(.*--yes\)\n$/);
   expect(code).toBe(64);

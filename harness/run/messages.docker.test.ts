@@ -28,7 +28,7 @@ async function dataAt(client: ClusterClient): Promise<unknown> {
 }
 
 describe.skipIf(docker.reason !== undefined)(docker.title("the messages between real servers"), () => {
-  test("can be held one by one, and follow the model of Zab", { timeout: 120_000 }, async () => {
+  test("can be held one by one, and follow the model of Zab", async () => {
     const folder = mkdtempSync(join(tmpdir(), "zabcheck-messages-"));
     const record = join(folder, "messages.log");
     const cluster = await createDockerCluster({ release: "3.9.5", servers: 3 });
@@ -62,9 +62,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("the messages between 
       const cutting = await cluster.apply({ kind: "hold", links: [[leader, behind!]], ...cut });
       for (const data of ["passes", "cuts"])
         await writer.request({ op: "setData", path: "/x", data, version: -1 });
-      await expect
-        .poll(() => seen.events.find(({ action }) => action === "cut")?.zxid, { timeout: 10_000 })
-        .toBe(zxid);
+      await expect.poll(() => seen.events.find(({ action }) => action === "cut")?.zxid).toBe(zxid);
       await cutting.undo();
       await expect.poll(() => reader.connected).toBe(false);
       await cluster.awaitQuorum(60_000);

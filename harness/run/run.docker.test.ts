@@ -48,7 +48,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("runs against real ser
     await expect.poll(size, { timeout: 120_000 }).toBeGreaterThan(bytes);
   }
 
-  test("ZooKeeper keeps its promises under a fault", { timeout: 180_000 }, async () => {
+  test("ZooKeeper keeps its promises under a fault", async () => {
     const { code, stdout, stderr } = await zabcheck(
       "--faults",
       "kill",
@@ -70,37 +70,33 @@ describe.skipIf(docker.reason !== undefined)(docker.title("runs against real ser
     await expectSameWhenChecked(directory);
   });
 
-  test(
-    "a user's zoo.cfg is in force, and a setting that stops the server gets its reason",
-    { timeout: 180_000 },
-    async () => {
-      const config = ["tickTime=500", "initLimit=10", "syncLimit=4", "snapCount=20", "dataDir=/var/zk"];
-      const { code, stderr } = await zabcheck(
-        "--servers",
-        "1",
-        "--time",
-        "2s",
-        "--rate",
-        "100",
-        "--config",
-        JSON.stringify(config),
-      );
-      expect(code, stderr).toBe(0);
-      expect(stderr).toContain("dataDir=/data instead of /var/zk");
-      const directory = findRun("latest", results);
-      expect(readFileSync(join(directory, "servers", "s1", "server.log"), "utf8")).toContain(
-        "Created server with tickTime 500",
-      );
-      expect(readRunManifest(directory).build?.settings).toMatchObject({ snapCount: "20" });
-      const refused = await zabcheck("--servers", "1", "--set", "serverCnxnFactory=no.such.Class");
-      expect([refused.code, refused.stderr.trimEnd().split("\n").at(-1)]).toEqual([
-        70,
-        expect.stringContaining("no.such.Class"),
-      ]);
-    },
-  );
+  test("a user's zoo.cfg is in force, and a setting that stops the server gets its reason", async () => {
+    const config = ["tickTime=500", "initLimit=10", "syncLimit=4", "snapCount=20", "dataDir=/var/zk"];
+    const { code, stderr } = await zabcheck(
+      "--servers",
+      "1",
+      "--time",
+      "2s",
+      "--rate",
+      "100",
+      "--config",
+      JSON.stringify(config),
+    );
+    expect(code, stderr).toBe(0);
+    expect(stderr).toContain("dataDir=/data instead of /var/zk");
+    const directory = findRun("latest", results);
+    expect(readFileSync(join(directory, "servers", "s1", "server.log"), "utf8")).toContain(
+      "Created server with tickTime 500",
+    );
+    expect(readRunManifest(directory).build?.settings).toMatchObject({ snapCount: "20" });
+    const refused = await zabcheck("--servers", "1", "--set", "serverCnxnFactory=no.such.Class");
+    expect([refused.code, refused.stderr.trimEnd().split("\n").at(-1)]).toEqual([
+      70,
+      expect.stringContaining("no.such.Class"),
+    ]);
+  });
 
-  test("a user's pattern makes a run violated, and `check` agrees", { timeout: 180_000 }, async () => {
+  test("a user's pattern makes a run violated, and `check` agrees", async () => {
     const patterns = [
       { pattern: "LEADER ELECTION TOOK", verdict: "violated", summary: "An election happened." },
     ];
@@ -116,66 +112,54 @@ describe.skipIf(docker.reason !== undefined)(docker.title("runs against real ser
     await expectSameWhenChecked(findRun("latest", results));
   });
 
-  test(
-    "a killed run leaves a history that can be judged, and nothing on the machine after a sweep",
-    { timeout: 180_000 },
-    async () => {
-      const child = startProcess(zabcheckPath, words("--faults", "pause", "--time", "120s", "--seed", "1"));
-      const directory = await begun();
-      await recorded(directory, 200_000);
-      child.process.kill("SIGKILL");
-      expect((await child.ended).signal).toBe("SIGKILL");
+  test("a killed run leaves a history that can be judged, and nothing on the machine after a sweep", async () => {
+    const child = startProcess(zabcheckPath, words("--faults", "pause", "--time", "120s", "--seed", "1"));
+    const directory = await begun();
+    await recorded(directory, 200_000);
+    child.process.kill("SIGKILL");
+    expect((await child.ended).signal).toBe("SIGKILL");
 
-      const { events } = await readHistory(join(directory, runFiles.history));
-      expect(events.length).toBeGreaterThan(100);
-      const verdicts = checkZookeeper(events);
-      expect(verdicts.filter(({ verdict }) => verdict === "violated")).toEqual([]);
-      expect(readManifest(directory).status).toBe("running");
-      expect(readFileSync(await renderRun(directory), "utf8")).toContain("The run was killed");
+    const { events } = await readHistory(join(directory, runFiles.history));
+    expect(events.length).toBeGreaterThan(100);
+    const verdicts = checkZookeeper(events);
+    expect(verdicts.filter(({ verdict }) => verdict === "violated")).toEqual([]);
+    expect(readManifest(directory).status).toBe("running");
+    expect(readFileSync(await renderRun(directory), "utf8")).toContain("The run was killed");
 
-      const swept = await sweep(await connectEngine());
-      expect(swept.containers + swept.networks).toBeGreaterThan(0);
-      const again = await sweep(await connectEngine());
-      expect([again.containers, again.networks, again.volumes]).toEqual([0, 0, 0]);
-    },
-  );
+    const swept = await sweep(await connectEngine());
+    expect(swept.containers + swept.networks).toBeGreaterThan(0);
+    const again = await sweep(await connectEngine());
+    expect([again.containers, again.networks, again.volumes]).toEqual([0, 0, 0]);
+  });
 
-  test(
-    "an interrupted run is judged and kept, and its containers are removed",
-    { timeout: 180_000 },
-    async () => {
-      const child = startProcess(
-        zabcheckPath,
-        words("--faults", "pause", "--time", "600s", "--seed", "2", "--json"),
-      );
-      const directory = await begun();
-      await recorded(directory, 20_000);
-      child.process.kill("SIGINT");
-      const { code, stdout, stderr } = await child.ended;
-      // Its first fault had not started yet.
-      expect(code, stderr).toBe(2);
-      expect((JSON.parse(stdout) as { operations: number }).operations).toBeGreaterThan(0);
-      expect(readManifest(directory).status).toBe("interrupted");
-    },
-  );
+  test("an interrupted run is judged and kept, and its containers are removed", async () => {
+    const child = startProcess(
+      zabcheckPath,
+      words("--faults", "pause", "--time", "600s", "--seed", "2", "--json"),
+    );
+    const directory = await begun();
+    await recorded(directory, 20_000);
+    child.process.kill("SIGINT");
+    const { code, stdout, stderr } = await child.ended;
+    // Its first fault had not started yet.
+    expect(code, stderr).toBe(2);
+    expect((JSON.parse(stdout) as { operations: number }).operations).toBeGreaterThan(0);
+    expect(readManifest(directory).status).toBe("interrupted");
+  });
 
-  test(
-    "an unknown image and a port in use give one line and leave nothing behind",
-    { timeout: 180_000 },
-    async () => {
-      const unknown = await zabcheck("--image", "zabcheck/no-such-image:1", "--time", "1s");
-      expect([unknown.code, unknown.stdout]).toEqual([70, ""]);
-      expect(unknown.stderr.trimEnd().split("\n").at(-1)).toMatch(/^zabcheck: .*no-such-image.* \(.+\)$/);
+  test("an unknown image and a port in use give one line and leave nothing behind", async () => {
+    const unknown = await zabcheck("--image", "zabcheck/no-such-image:1", "--time", "1s");
+    expect([unknown.code, unknown.stdout]).toEqual([70, ""]);
+    expect(unknown.stderr.trimEnd().split("\n").at(-1)).toMatch(/^zabcheck: .*no-such-image.* \(.+\)$/);
 
-      const taken = createServer().listen(0, "127.0.0.1");
-      await new Promise((resolve) => taken.once("listening", resolve));
-      const address = taken.address();
-      const port = typeof address === "object" ? (address?.port ?? 0) : 0;
-      const inUse = await zabcheck("--publish", String(port), "--servers", "1", "--time", "1s");
-      taken.close();
-      expect([inUse.code, inUse.stdout], inUse.stderr).toEqual([70, ""]);
-      expect(inUse.stderr.trimEnd().split("\n").at(-1)).toMatch(/^zabcheck: .* \(.+\)$/);
-      expect(readdirSync(results)).toEqual([]);
-    },
-  );
+    const taken = createServer().listen(0, "127.0.0.1");
+    await new Promise((resolve) => taken.once("listening", resolve));
+    const address = taken.address();
+    const port = typeof address === "object" ? (address?.port ?? 0) : 0;
+    const inUse = await zabcheck("--publish", String(port), "--servers", "1", "--time", "1s");
+    taken.close();
+    expect([inUse.code, inUse.stdout], inUse.stderr).toEqual([70, ""]);
+    expect(inUse.stderr.trimEnd().split("\n").at(-1)).toMatch(/^zabcheck: .* \(.+\)$/);
+    expect(readdirSync(results)).toEqual([]);
+  });
 });

@@ -9,15 +9,13 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
 import { readHistory } from "../../checkers/index.ts";
 import { findRun, readRunManifest } from "../../results/index.ts";
 import { runOutput } from "../../results/schemas/testing/index.ts";
 import { main } from "../main.ts";
 import { catchPrinted, stderr, stdout } from "../testing/printed.ts";
 
-// The tests take seconds on an idle machine, and longer on a busy one.
-vi.setConfig({ testTimeout: 180_000 });
 catchPrinted();
 
 let results = "";
@@ -112,7 +110,7 @@ test("finds a seeded defect, prints it, and exits 1", async () => {
   expect(report).toMatch(/Evidence:\n.*event \d+ at/);
 });
 
-/** Interrupts the current run when its history says that a fault took effect. */
+/** Interrupts the current run when its history contains this text. */
 function interruptAfter(recorded: string): void {
   const runs = join(results, "register");
   const timer = setInterval(() => {

@@ -19,7 +19,7 @@ const cases = systems
   .map(({ name, workloads }) => [name, workloads[0]!] as const);
 
 describe.skipIf(docker.reason !== undefined)(docker.title("other systems"), () => {
-  test.each(cases)("%s runs %s", { timeout: 180_000 }, async (system, workload) => {
+  test.each(cases)("%s runs %s", async (system, workload) => {
     const words = ["run", workload, "--system", system, "--time", "2s", "--json", "--results", results];
     expect(await main(words), stdout + stderr).toBe(0);
     const { operations } = JSON.parse(stdout) as { readonly operations: number };

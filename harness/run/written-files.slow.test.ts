@@ -35,7 +35,7 @@ function written(name: string, seed: number): Promise<RunResult> {
   });
 }
 
-describe.each(workloadNames)("what a run of %s writes", { timeout: 180_000 }, (name) => {
+describe.each(workloadNames)("what a run of %s writes", (name) => {
   test("can be read again, and gives the same verdicts", async () => {
     for (const seed of seeds) {
       const { directory, history, manifest } = await written(name, seed);

@@ -38,7 +38,7 @@ test("the example leads as it should, and one that does not wait for its turn is
   expect(first).toMatch(/^holds {5}one-holder /m);
   expect(first).toMatch(/^holds {5}progress /m);
   expect(second).toMatch(/^VIOLATED {2}one-holder /m);
-}, 300_000);
+});
 
 const recipes = join(import.meta.dirname, "testing", "recipes.mjs");
 
@@ -49,7 +49,7 @@ test.each([
   ["double-barrier", "double-barrier"],
   ["membership", "final-members"],
   ["configuration", "configuration-last"],
-])("a program takes part in %s, and its mistake breaks %s", { timeout: 300_000 }, async (workload, check) => {
+])("a program takes part in %s, and its mistake breaks %s", async (workload, check) => {
   const flags = ["--time", "3s", "--seed", "1", "--session-timeout", "1s"];
   const command = `${process.execPath} ${recipes}`;
   const [right, wrong] = await Promise.all([
@@ -79,4 +79,4 @@ test("a program that has said that it lost the lock is still asked to release it
   const printed = await runOf(`${process.execPath} ${join(folder, "lock.cjs")}`, "lock", ...flags);
   rmSync(folder, { recursive: true });
   expect(printed).toMatch(/^holds +progress /m);
-}, 300_000);
+});

@@ -88,7 +88,6 @@ const docker = await dockerForTests();
 
 test.skipIf(docker.reason !== undefined)(
   docker.title("a program in a container answers, freezes, and leaves nothing behind"),
-  { timeout: 120_000 },
   async () => {
     const engine = await connectEngine();
     const filters = { label: [`zabcheck.pid=${process.pid}`] };

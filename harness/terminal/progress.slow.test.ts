@@ -13,7 +13,6 @@ const asTerminal = "data:text/javascript,process.stderr.isTTY=true;process.env.T
 
 test.each(["run register --time 5s --rate 200", "nightly plan.json"])(
   "%s draws a bar on a terminal",
-  { timeout: 300_000 },
   async (line) => {
     const plan = { runs: [{ workloads: ["register"], time: "1s", rate: 50 }] };
     writeFileSync(join(folder, "plan.json"), JSON.stringify(plan));

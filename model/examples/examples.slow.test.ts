@@ -5,8 +5,6 @@ import type { ModelDefinition, Parameters } from "../index.ts";
 import { completeParameters } from "../../checkers/exploration/input/parameters.ts";
 import { explore } from "../../checkers/exploration/explore.ts";
 
-const slowMs = 120_000;
-
 /** [generated, distinct, depth] as TLC counts them. */
 type Row = readonly [
   ModelDefinition,
@@ -37,7 +35,6 @@ const rows: readonly Row[] = [
 
 it.each(rows.map((row) => [row[0].name, ...row] as const))(
   "counts %s as TLC does",
-  { timeout: slowMs },
   async (_, definition, parameters, symmetry, counts) => {
     const result = await explore(definition, { parameters, symmetry: symmetry === "symmetry" });
     expect([result.generated, result.distinct, result.depth]).toEqual(counts);
@@ -46,7 +43,7 @@ it.each(rows.map((row) => [row[0].name, ...row] as const))(
   },
 );
 
-it("counts redlock without its invariant as TLC does", { timeout: slowMs }, async () => {
+it("counts redlock without its invariant as TLC does", async () => {
   const model = redlock.build(completeParameters(redlock, { ttl: 1, maxTime: 1 }));
   const { generated, distinct, depth } = await explore({ ...model, invariants: [] });
   expect([generated, distinct, depth]).toEqual([72_384, 22_855, 23]);
@@ -67,7 +64,6 @@ const lengths: readonly (readonly [ModelDefinition, string, number])[] = [
 describe("a seeded defect", () => {
   it.each(lengths.map((row) => [row[0].name, row[1], row[2], row[0]] as const))(
     "of %s, %s, is found in %i states",
-    { timeout: slowMs },
     async (_, variant, states, definition) => {
       const declared = definition.variants?.[variant];
       const { verdicts, counterexample } = await explore(definition, {
@@ -81,7 +77,7 @@ describe("a seeded defect", () => {
   );
 });
 
-it("finds Kleppmann's objection to Redlock in 15 states", { timeout: slowMs }, async () => {
+it("finds Kleppmann's objection to Redlock in 15 states", async () => {
   const { verdicts, counterexample } = await explore(redlock);
   expect(verdicts).toMatchObject([{ name: "MutualExclusion", verdict: "violated" }]);
   expect(counterexample?.length).toBe(15);

@@ -5,8 +5,6 @@ import { exploreNaively } from "../../checkers/exploration/testing/slow-twin.ts"
 import { completeParameters } from "../../checkers/exploration/input/parameters.ts";
 import { explore } from "../../checkers/exploration/explore.ts";
 
-const slowMs = 120_000;
-
 /** With a restart that needs only its own budget: the published table's rows. */
 const separate = [
   {
@@ -70,32 +68,24 @@ const lengths: { readonly [variant: string]: number } = {
 };
 
 describe("a seeded defect", () => {
-  it.each(Object.entries(lengths))(
-    "%s is found in %i states",
-    { timeout: slowMs },
-    async (variant, states) => {
-      const declared = zabModel.variants?.[variant];
-      const { verdicts, counterexample } = await explore(zabModel, {
-        ...withParameters(declared?.parameters),
-        variant,
-      });
-      const violated = verdicts.filter(({ verdict }) => verdict === "violated");
-      expect(violated.map(({ name }) => name)).toEqual([declared?.property]);
-      expect(counterexample?.length).toBe(states);
-    },
-  );
+  it.each(Object.entries(lengths))("%s is found in %i states", async (variant, states) => {
+    const declared = zabModel.variants?.[variant];
+    const { verdicts, counterexample } = await explore(zabModel, {
+      ...withParameters(declared?.parameters),
+      variant,
+    });
+    const violated = verdicts.filter(({ verdict }) => verdict === "violated");
+    expect(violated.map(({ name }) => name)).toEqual([declared?.property]);
+    expect(counterexample?.length).toBe(states);
+  });
 
-  it(
-    "that reads beyond a history is an error of the model, as it is for TLC",
-    { timeout: slowMs },
-    async () => {
-      const exploration = explore(zabModel, { variant: "least-recent-history" });
-      await expect(exploration).rejects.toThrow(InputError);
-      await expect(exploration).rejects.toThrow(
-        /PrefixConsistency.*position 1 is outside of a sequence of length 0/,
-      );
-    },
-  );
+  it("that reads beyond a history is an error of the model, as it is for TLC", async () => {
+    const exploration = explore(zabModel, { variant: "least-recent-history" });
+    await expect(exploration).rejects.toThrow(InputError);
+    await expect(exploration).rejects.toThrow(
+      /PrefixConsistency.*position 1 is outside of a sequence of length 0/,
+    );
+  });
 
   it("that leaves the leader's own acknowledgement out can't always be recovered from", async () => {
     const parameters = { transactions: 0 };

@@ -13,7 +13,6 @@ import { baseImageTag, releaseLabel } from "./names.ts";
 import { imageOfRelease, makeServerImage } from "./server-image.ts";
 
 const docker = await dockerForTests();
-const timeoutMs = 300_000;
 const run = `image-test-${process.pid}`;
 const tag = `zabcheck/test-image:${process.pid}`;
 
@@ -32,7 +31,7 @@ describe.skipIf(docker.reason !== undefined)(
       await extractFiles(await container.getArchive({ path: "/opt/zookeeper/lib" }), jars);
       await container.remove({ v: true });
       await makeServerImage(engine, { jars: join(jars, "lib"), base: baseImageTag, tag });
-    }, timeoutMs);
+    });
     afterEach(async () => {
       const filters = { label: [`${runLabel}=${run}`] };
       for (const { Id } of await engine.listContainers({ all: true, filters })) {
@@ -42,7 +41,7 @@ describe.skipIf(docker.reason !== undefined)(
     afterAll(async () => {
       rmSync(jars, { recursive: true });
       await engine.getImage(tag).remove({ force: true });
-    }, timeoutMs);
+    });
 
     const labels = (): Record<string, string> => ({ [runLabel]: run, ...labelsOf(thisOwner()) });
 
@@ -75,42 +74,38 @@ describe.skipIf(docker.reason !== undefined)(
       expect(readdirSync(join(jars, "lib"))).toContain("zookeeper-3.9.5.jar");
     });
 
-    test(
-      "writes its configuration from the variables of the official image, and serves as user 1000",
-      { timeout: timeoutMs },
-      async () => {
-        const shell = await serve([
-          "ZOO_MY_ID=7",
-          "ZOO_SERVERS=server.7=localhost:2888:3888;2181",
-          "ZOO_TICK_TIME=300",
-          "ZOO_4LW_COMMANDS_WHITELIST=*",
-          "ZOO_CFG_EXTRA=a.b=c d.e=f",
-          "JVMFLAGS=-Xmx128m",
-        ]);
-        const { output } = await shell.run(
-          "cat /conf/zoo.cfg /data/myid; stat -c %u /proc/1 /data /datalog /logs; tr '\\0' ' ' </proc/1/cmdline",
-        );
-        for (const line of [
-          "tickTime=300",
-          "initLimit=5",
-          "syncLimit=2",
-          "maxClientCnxns=60",
-          "4lw.commands.whitelist=*",
-          "a.b=c",
-          "d.e=f",
-          "dataLogDir=/datalog",
-          "server.7=localhost:2888:3888;2181",
-          "7",
-        ]) {
-          expect(output.split("\n")).toContain(line);
-        }
-        expect(output).toMatch(/^1000\n1000\n1000\n1000$/m);
-        expect(output).toMatch(/java .*-Xmx1000m .*-Xmx128m .*QuorumPeerMain/);
-        shell.close();
-      },
-    );
+    test("writes its configuration from the variables of the official image, and serves as user 1000", async () => {
+      const shell = await serve([
+        "ZOO_MY_ID=7",
+        "ZOO_SERVERS=server.7=localhost:2888:3888;2181",
+        "ZOO_TICK_TIME=300",
+        "ZOO_4LW_COMMANDS_WHITELIST=*",
+        "ZOO_CFG_EXTRA=a.b=c d.e=f",
+        "JVMFLAGS=-Xmx128m",
+      ]);
+      const { output } = await shell.run(
+        "cat /conf/zoo.cfg /data/myid; stat -c %u /proc/1 /data /datalog /logs; tr '\\0' ' ' </proc/1/cmdline",
+      );
+      for (const line of [
+        "tickTime=300",
+        "initLimit=5",
+        "syncLimit=2",
+        "maxClientCnxns=60",
+        "4lw.commands.whitelist=*",
+        "a.b=c",
+        "d.e=f",
+        "dataLogDir=/datalog",
+        "server.7=localhost:2888:3888;2181",
+        "7",
+      ]) {
+        expect(output.split("\n")).toContain(line);
+      }
+      expect(output).toMatch(/^1000\n1000\n1000\n1000$/m);
+      expect(output).toMatch(/java .*-Xmx1000m .*-Xmx128m .*QuorumPeerMain/);
+      shell.close();
+    });
 
-    test("does not change an existing configuration", { timeout: timeoutMs }, async () => {
+    test("does not change an existing configuration", async () => {
       const own = "dataDir=/data\nclientPort=2181\nadmin.enableServer=false\n4lw.commands.whitelist=ruok\n";
       const shell = await serve(
         ["ZOO_MY_ID=7"],

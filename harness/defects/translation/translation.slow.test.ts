@@ -42,15 +42,11 @@ test.each([
   "observer-sync",
   "snapshot-in-place",
   "sync-disk-error",
-])(
-  "the steps and the options for %s stay the same",
-  async (id) => {
-    const { steps, options } = (await translationOf(id)) as TranslatedSchedule;
-    const lines = [performingCommand("3.9.6", "schedule.json", options), ...steps.map(formatStep)];
-    await expect(`${lines.join("\n")}\n`).toMatchFileSnapshot(`testing/${id}.txt`);
-  },
-  120_000,
-);
+])("the steps and the options for %s stay the same", async (id) => {
+  const { steps, options } = (await translationOf(id)) as TranslatedSchedule;
+  const lines = [performingCommand("3.9.6", "schedule.json", options), ...steps.map(formatStep)];
+  await expect(`${lines.join("\n")}\n`).toMatchFileSnapshot(`testing/${id}.txt`);
+});
 
 test("every action of the model has a translation", () => {
   const source = readFileSync(new URL("translation.ts", import.meta.url), "utf8");
@@ -77,7 +73,7 @@ test("finds a schedule with simple faults for the defect of a walk with a slow d
   const counterexample = result.counterexample!;
   const { steps } = (await scheduleNear(result, counterexample))!;
   expect(steps.map(formatStep).map(parseStep)).toEqual(steps);
-}, 120_000);
+});
 
 /** Translates steps such as "Elect s2 s1", whether or not they break a property. */
 function translatePath(parameters: Parameters, ...lines: readonly string[]): Translation {

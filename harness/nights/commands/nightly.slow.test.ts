@@ -3,14 +3,12 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { afterAll, afterEach, beforeAll, beforeEach, expect, test, vi } from "vitest";
+import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
 import { Random } from "../../../model/random.ts";
 import { nightFiles, nightsOf, type NightSummary } from "../../../results/nights/index.ts";
 import { nightlyOutput } from "../../../results/schemas/testing/index.ts";
 import { installedCommand } from "../../testing/index.ts";
 import { checkNight, killRepeatedly } from "../testing/kills.ts";
-
-vi.setConfig({ testTimeout: 240_000, hookTimeout: 120_000 });
 
 let command: readonly string[] = [];
 let results = "";

@@ -9,15 +9,13 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { describe, expect, test, vi } from "vitest";
+import { describe, expect, test } from "vitest";
 import { installedCommand } from "../../testing/index.ts";
 import { job } from "../testing/jobs.ts";
 import { checkNight } from "../testing/kills.ts";
 import { parseQueueAddress } from "../queue/address.ts";
 import { freePort, QueueSetting, redisForTests, start, summaryOf, until } from "../testing/queue.ts";
 import { ArchiveTooLarge, sendFolder, takeArchive } from "../queue/archive.ts";
-
-vi.setConfig({ testTimeout: 180_000, hookTimeout: 120_000 });
 
 test("refuses invalid addresses, and shows an address without its password", () => {
   for (const url of ["localhost:6379", "http://a", "redis://", "redis:///0", "redis://a/x", "redis://a?b=c"])

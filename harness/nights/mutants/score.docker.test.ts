@@ -23,7 +23,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("the workload api on r
     );
   const { signal } = new AbortController();
 
-  test("a stock server answers like the znode model", { timeout: 120_000 }, async () => {
+  test("a stock server answers like the znode model", async () => {
     const { result } = await doJob(jobFor("4s", { firstId: 201, options: { loneCheck: 1 } }), place, signal);
     expect(result.failed).toEqual([]);
     expect(result.held).toEqual(
@@ -38,7 +38,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("the workload api on r
     );
   });
 
-  test("a server that checks no ACLs is caught", { timeout: 300_000 }, async () => {
+  test("a server that checks no ACLs is caught", async () => {
     // On a busy machine, a short run may end before any request that an ACL forbids.
     const jobs = [jobFor("6s"), jobFor("30s")];
     const score = await scoreMutant(findMutants("m14")[0]!, jobs, 240_000, place, signal);

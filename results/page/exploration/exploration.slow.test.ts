@@ -42,7 +42,7 @@ let noProtection = "";
 beforeAll(async () => {
   halfQuorum = await keep(zabModel, "half-quorum");
   noProtection = await keep(leaderElectionModel, "no-protection");
-}, 300_000);
+});
 
 test("keys, the slider and clicks walk along a counterexample, and the address remembers the step", async () => {
   await served({ hash: `#/exploration/${halfQuorum}?pane=step` }, async ({ page, text }) => {

@@ -203,9 +203,7 @@ test("messages between servers are arrows that say what they carry", async () =>
     writeFileSync(run.file("messages"), `rules 1\n6999.000 pass 2>1 2888 2.1 6 ${type} 100000001\n`);
     await served({ hash: `#/run/${id}` }, async ({ page, text }) => {
       const canvas = page.locator(".timeline > canvas").first();
-      await expect
-        .poll(async () => (await canvas.boundingBox())?.height, { timeout: 60_000 })
-        .toBeGreaterThan(50);
+      await expect.poll(async () => (await canvas.boundingBox())?.height).toBeGreaterThan(50);
       pictures.push((await canvas.screenshot()).toString("base64"));
       if (type === "PING") return;
       const { width, height } = (await canvas.boundingBox())!;
@@ -250,9 +248,7 @@ for (const [what, evidence] of Object.entries(withoutOperations)) {
     const { id } = storeRun([...history(), { ...expiry, time: 60e9 }], { outcome: "violated", verdicts });
     await served({ hash: `#/run/${id}` }, async ({ page, text }) => {
       expect(await text("The last fault before it: kill")).toContain("0 acknowledged: 72");
-      await expect
-        .poll(async () => Number((await parameters(page)).get("to") ?? 60), { timeout: 60_000 })
-        .toBeLessThan(11);
+      await expect.poll(async () => Number((await parameters(page)).get("to") ?? 60)).toBeLessThan(11);
       const { from, to } = Object.fromEntries(await parameters(page));
       expect([Number(from) < 2.5, Number(to) > 2.5]).toEqual([true, true]);
     });
