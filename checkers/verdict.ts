@@ -1,4 +1,5 @@
 import type { Event, Json, KnownIssue } from "../model/index.ts";
+import { fieldsOf, type JsonObject } from "../model/json.ts";
 
 /**
  * Neither `unknown` nor `known-defect` is a pass. `unknown` says what was not tested or not decided. `known-defect` says
@@ -60,6 +61,17 @@ export const byWeight: readonly Outcome[] = ["violated", "known-defect", "unknow
 export function worst(outcomes: Iterable<Outcome>): Outcome {
   const present = new Set(outcomes);
   return byWeight.find((outcome) => present.has(outcome)) ?? "holds";
+}
+
+/** The findings about servers' disks in a verdict's evidence; empty if the verdict is about something else. */
+export function diskFindingsOf(verdict: Verdict | undefined): readonly JsonObject[] {
+  const { findings } = fieldsOf(verdict?.evidence);
+  return Array.isArray(findings) ? findings.map(fieldsOf) : [];
+}
+
+/** Those of `diskFindingsOf` that break the property. */
+export function diskViolationsOf(verdict: Verdict | undefined): readonly JsonObject[] {
+  return diskFindingsOf(verdict).filter(({ severity }) => severity === "violation");
 }
 
 /** A verdict that can be stored and printed: without a checker's additional fields, and with few events. */

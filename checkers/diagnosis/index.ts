@@ -1,4 +1,4 @@
-import { type Json, defaultRelease, fieldsOf, hexZxid, serverDefect } from "../../model/index.ts";
+import { defaultRelease, hexZxid, serverDefect } from "../../model/index.ts";
 import { withLikelyIssues } from "../likely-issues.ts";
 import { judgeServerLogs } from "../server-logs/index.ts";
 import {
@@ -6,7 +6,7 @@ import {
   configuredVoters,
   type TransactionLogOptions,
 } from "../transaction-logs/index.ts";
-import { type Verdict, worst } from "../verdict.ts";
+import { type Verdict, diskViolationsOf, worst } from "../verdict.ts";
 import { type Advice, adviceOn } from "./advice.ts";
 import { checkNothingForgotten, differingZnodes, treeAtStart } from "./loss.ts";
 import { checkOneEnsemble, checkServes, checkStarts, remediesFor, roleOf } from "./members.ts";
@@ -157,13 +157,8 @@ function likelyRelease(all: readonly GivenServer[]): string {
 
 /** The servers whose data are wrong. Their epochs and unreadable files show in whether they start. */
 function suspectsIn(verdicts: readonly Verdict[]): ReadonlySet<string> {
-  const findings = verdicts
-    .filter(({ name }) => name !== "epochs")
-    .flatMap(({ evidence }) => (fieldsOf(evidence)["findings"] ?? []) as readonly Json[])
-    .map(fieldsOf);
-  return new Set(
-    findings.filter(({ severity }) => severity === "violation").map(({ server }) => String(server)),
-  );
+  const findings = verdicts.filter(({ name }) => name !== "epochs").flatMap(diskViolationsOf);
+  return new Set(findings.map(({ server }) => String(server)));
 }
 
 function overviewOf(server: ExaminedServer): ServerOverview {

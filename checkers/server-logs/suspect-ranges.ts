@@ -3,12 +3,11 @@ import {
   type SeenDefect,
   type Symptom,
   type Zxid,
-  fieldsOf,
   issuesWith,
   positionOf,
 } from "../../model/index.ts";
 import { isPossibleIn } from "../known-issues.ts";
-import type { Verdict } from "../verdict.ts";
+import { diskFindingsOf, type Verdict } from "../verdict.ts";
 
 /** Transactions for which a server's log shows the trigger of a known defect. Only the disks can tell whether it did harm. */
 export interface SuspectRange {
@@ -71,10 +70,7 @@ export function shownOnDisks(
   const violated = disks.filter(
     ({ name, verdict }) => verdict === "violated" && /^nothing-(missing|kept)$/.test(name),
   );
-  const shown = violated.flatMap(({ evidence }) => {
-    const { findings } = fieldsOf(evidence);
-    return Array.isArray(findings) ? findings.map(fieldsOf).flatMap(explain) : [];
-  });
+  const shown = violated.flatMap(diskFindingsOf).flatMap(explain);
   if (shown.length < violated.reduce((sum, { counts = {} }) => sum + (counts["violations"] ?? 1), 0))
     return [];
   return [

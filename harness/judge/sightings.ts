@@ -1,8 +1,7 @@
-import type { Verdict } from "../../checkers/index.ts";
+import { diskFindingsOf, type Verdict } from "../../checkers/index.ts";
 import {
   type Event,
   type Json,
-  type JsonObject,
   type ServerName,
   fieldsOf,
   positionOf,
@@ -47,7 +46,7 @@ export function serversIn(text: string): readonly ServerName[] {
 }
 
 function lostWrites(evidence: Json | undefined, history: readonly Event[]): readonly Sighting[] {
-  return objectsIn(evidence).map(({ missingOn, events }) => {
+  return (Array.isArray(evidence) ? evidence : []).map(fieldsOf).map(({ missingOn, events }) => {
     const [sent, known] = (Array.isArray(events) ? events : []).map((index) => history[Number(index)]);
     const isRead = known?.process !== sent?.process || known?.f !== sent?.f;
     return {
@@ -59,15 +58,11 @@ function lostWrites(evidence: Json | undefined, history: readonly Event[]): read
   });
 }
 
-function onDisks({ name, evidence }: Verdict): readonly Sighting[] {
-  return objectsIn(fieldsOf(evidence)["findings"])
+function onDisks(verdict: Verdict): readonly Sighting[] {
+  return diskFindingsOf(verdict)
     .filter(({ severity }) => severity === "violation" || severity === "defect")
     .map(({ server, text }) => ({
-      servers: serversIn(String(ofPairs.has(name) ? [server, text] : server)),
+      servers: serversIn(String(ofPairs.has(verdict.name) ? [server, text] : server)),
       time: Infinity,
     }));
-}
-
-function objectsIn(list: Json | undefined): readonly JsonObject[] {
-  return Array.isArray(list) ? list.map(fieldsOf) : [];
 }

@@ -1,5 +1,6 @@
 import type { ComponentChild } from "preact";
 import { useMemo } from "preact/hooks";
+import { diskViolationsOf } from "../../../checkers/verdict.ts";
 import type { Json } from "../../../model/json.ts";
 import type { LogPictures } from "../../store/log-pictures.ts";
 import type { Manifest } from "../../store/manifest.ts";
@@ -13,7 +14,7 @@ import { VerdictSection } from "../common/verdicts.tsx";
 import type { ViewProps } from "../common/view.ts";
 import { LiveRun } from "../live/run.tsx";
 import { LatencyTable } from "./charts/latency-table.tsx";
-import { diskFindingsOf, violationInFocus } from "./evidence/evidence-of.ts";
+import { violationInFocus } from "./evidence/evidence-of.ts";
 import { Again } from "./facts/again.tsx";
 import { Defect } from "./facts/defect.tsx";
 import { Diagnosis } from "./facts/diagnosis.tsx";
@@ -74,7 +75,7 @@ function WithOperations({ listing, parameters, facts }: Props & { readonly facts
     [id, hasLogs],
   );
   const logs = loaded.state === "loaded" ? loaded.value : undefined;
-  const isOnDisks = diskFindingsOf(violationInFocus(verdicts, parameters.get("verdict"))).length > 0;
+  const isOnDisks = diskViolationsOf(violationInFocus(verdicts, parameters.get("verdict"))).length > 0;
   const observations = "observations" in facts ? facts.observations : undefined;
   const timeline = (): ComponentChild => (
     <>

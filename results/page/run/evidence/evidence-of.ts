@@ -1,5 +1,4 @@
-import type { Verdict } from "../../../../checkers/verdict.ts";
-import { fieldsOf, type JsonObject } from "../../../../model/json.ts";
+import { diskViolationsOf, type Verdict } from "../../../../checkers/verdict.ts";
 import { fromTheWorst } from "../../../text/headline.ts";
 import type { History } from "../history/history.ts";
 import type { Focus, Period } from "../timeline/time-window.ts";
@@ -36,20 +35,12 @@ export function focusOf(verdict: Verdict | undefined, history: History): Focus |
   const sent = messages.map(({ time }) => time * 1e9 - read.originNs);
   const wrong = sent[messages.findIndex(({ isUnexplained }) => isUnexplained === true)];
   if (wrong !== undefined) return { ...periodAround(sent), at: wrong };
-  const at = firstAnswerFrom(Number(diskFindingsOf(verdict)[0]?.["zxid"]), history);
+  const at = firstAnswerFrom(Number(diskViolationsOf(verdict)[0]?.["zxid"]), history);
   return at === Infinity ? undefined : { from: at - recoveryNs, to: at + recoveryNs, at };
 }
 
 /** A disk goes wrong in a fault or in the recovery after it, which take seconds. */
 const recoveryNs = 5e9;
-
-/** What a verdict has found wrong on the servers' disks; empty if it is about something else. */
-export function diskFindingsOf(verdict: Verdict | undefined): readonly JsonObject[] {
-  const { findings } = fieldsOf(verdict?.evidence);
-  return Array.isArray(findings)
-    ? findings.map(fieldsOf).filter(({ severity }) => severity === "violation")
-    : [];
-}
 
 /** When a client first saw this zxid or a later one; infinite if none did. */
 function firstAnswerFrom(zxid: number, { operations }: History): number {

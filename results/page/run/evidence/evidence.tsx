@@ -1,6 +1,6 @@
 import type { ComponentChild } from "preact";
 import { describeIssue } from "../../../../checkers/known-issues.ts";
-import type { Verdict } from "../../../../checkers/verdict.ts";
+import { diskViolationsOf, type Verdict } from "../../../../checkers/verdict.ts";
 import type { Event } from "../../../../model/history/index.ts";
 import { formatZxid } from "../../../../model/zxid.ts";
 import { brief, result } from "../../../text/event-text.ts";
@@ -9,7 +9,6 @@ import { Data } from "../../common/text.tsx";
 import type { History } from "../history/history.ts";
 import type { Span } from "../timeline/bands.ts";
 import { clientName } from "../timeline/lanes.ts";
-import { diskFindingsOf } from "./evidence-of.ts";
 import "./evidence.css";
 
 /** Why something is a violation: what was promised, the smallest evidence, and the last fault before it. */
@@ -80,7 +79,7 @@ export function Evidence({
             <Data text={text} />
           </li>
         ))}
-        {diskFindingsOf(verdict)
+        {diskViolationsOf(verdict)
           .slice(0, findingsMax)
           .map(({ text }, index) => (
             <li key={`finding ${index}`} class="message">
