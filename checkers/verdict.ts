@@ -41,6 +41,8 @@ export interface Violation {
   readonly events: readonly Event[];
   /** The earliest event that cannot be explained. */
   readonly earliest?: Event;
+  /** For a violation without events: when it showed, in ns of the history's time. */
+  readonly time?: number;
 }
 
 export interface ServerMessage {

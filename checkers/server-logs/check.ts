@@ -9,7 +9,7 @@ import {
 } from "../../model/index.ts";
 import { isPossibleIn } from "../known-issues.ts";
 import { likelyIssues, type Findings } from "../likely-issues.ts";
-import { worst, type Verdict } from "../verdict.ts";
+import { byWeight, type Verdict } from "../verdict.ts";
 import type { Complaint } from "./complaints.ts";
 import { type Cause, everyday } from "./ordinary.ts";
 import type { ReadServerLog } from "./read-server-log.ts";
@@ -26,6 +26,8 @@ export interface ServerLogContext {
   readonly mayHaveLostFiles?: (server: string) => boolean;
   /** Formats a time for people: "at 12.3 s". By default date and time. */
   readonly when?: (timeMs: number) => string;
+  /** Converts a time in a server's log to ns of the history's time; undefined if that is not possible. */
+  readonly historyTime?: (server: string, timeMs: number) => number | undefined;
 }
 
 /** The results of checking the servers' logs. */
@@ -53,6 +55,7 @@ export function judgeServerLogs(
     diskWasHarmed,
     mayHaveLostFiles,
     when = dateAndTime,
+    historyTime,
   }: ServerLogContext = {},
 ): JudgedServerLogs {
   // A finding from elsewhere says more than the log line about the same defect.
@@ -109,6 +112,7 @@ export function judgeServerLogs(
         logs,
         named.filter(({ issue }) => issue === undefined),
         when,
+        historyTime,
       ),
     ],
     seen,
@@ -204,6 +208,7 @@ function otherErrors(
   logs: readonly ReadServerLog[],
   errors: readonly Found[],
   when: (timeMs: number) => string,
+  historyTime: ServerLogContext["historyTime"],
 ): Verdict {
   const named = {
     name: "server-logs",
@@ -228,16 +233,23 @@ function otherErrors(
     };
   }
   const more = errors.length - quotedMax;
+  // A violation must not hide behind three errors that are only unknown.
+  const rank = ({ verdict }: Found): number => byWeight.indexOf(verdict ?? "unknown");
+  const sorted = errors.toSorted(
+    (a, b) => rank(a) - rank(b) || (a.timeMs ?? Infinity) - (b.timeMs ?? Infinity),
+  );
   const detail = [
-    ...errors.slice(0, quotedMax).map((each) => `${placeOf(each, when)}: ${each.summary}`),
+    ...sorted.slice(0, quotedMax).map((each) => `${placeOf(each, when)}: ${each.summary.replace(/\.$/, "")}`),
     ...(more > 0 ? [`and ${more} more`] : []),
   ].join("; ");
-  const verdict = worst(errors.map((each) => each.verdict ?? "unknown"));
+  const { verdict = "unknown", server, timeMs } = sorted[0]!;
+  const time = timeMs === undefined ? undefined : historyTime?.(server, timeMs);
+  const violation = { summary: detail, events: [], ...(time === undefined ? {} : { time }) };
   return {
     ...named,
     verdict,
     detail,
-    ...(verdict === "violated" ? { violation: { summary: detail, events: [] } } : {}),
+    ...(verdict === "violated" ? { violation } : {}),
     counts: { ...counts, unexplained: errors.reduce((sum, { count }) => sum + count, 0) },
     evidence: errors.map(({ server, line, text, count }) => ({ server, line, text, count })),
   };

@@ -82,10 +82,19 @@ export async function judgeServers(input: ServerLogInput): Promise<JudgedServers
     seen: [...seen, ...shownOnDisks(logs, disks, firstId)],
     disksFailed,
     when,
+    historyTime: (server, timeMs) =>
+      withClockFault(events).has(server) ? undefined : (timeMs - zeroMs) * 1e6,
     ...(cluster === "docker" ? { diskWasHarmed, mayHaveLostFiles } : {}),
   });
   const verdicts = judged.verdicts.filter(({ name }) => cluster === "docker" || name !== "server-logs");
   return { ...judged, verdicts, logs };
+}
+
+/** The servers whose clock a fault has changed. The times in their logs are useless. */
+export function withClockFault(events: readonly Event[]): ReadonlySet<ServerName> {
+  return new Set(
+    faultEvents(events).flatMap(({ fault }) => (fault?.kind === "clock" ? serversOf(fault) : [])),
+  );
 }
 
 /** Reads the log of each server. Leaves out logs that cannot be read. */
@@ -112,8 +121,7 @@ function faultsOf({ events, zeroMs }: ServerLogInput): readonly AppliedFault[] {
   const applied = faultEvents(events).flatMap(({ fault, time }) =>
     fault === undefined ? [] : [{ fault, sinceMs: zeroMs + time / 1e6 - toleranceMs }],
   );
-  // The times in a log are useless after a fault changed its server's clock.
-  const turned = new Set(applied.flatMap(({ fault }) => (fault.kind === "clock" ? serversOf(fault) : [])));
+  const turned = withClockFault(events);
   return applied.map(({ fault, sinceMs }) => ({
     explains(server, cause, timeMs) {
       // A reconfiguration affects every server.

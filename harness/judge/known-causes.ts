@@ -12,6 +12,7 @@ import {
   serverDefects,
   serversOf,
 } from "../../model/index.ts";
+import { withClockFault } from "./judge-servers.ts";
 import { type Sighting, serversIn, sightingsOf } from "./sightings.ts";
 
 /** A moment at which a server met the trigger of a defect. */
@@ -152,10 +153,7 @@ function firstLeads({ server, time }: Trigger, { events, servers, zeroMs }: Caus
   const roles = (servers?.get(server) ?? [])
     .filter(({ kind }) => kind === "leads" || kind === "looks for a leader" || kind === "starts")
     .map(({ kind, timeMs = 0 }) => ({ leads: kind === "leads", time: (timeMs - zeroMs) * 1e6 }));
-  // The times in a log are useless after a fault changed its server's clock.
-  const isTurned = faultEvents(events).some(
-    ({ fault }) => fault?.kind === "clock" && serversOf(fault).includes(server),
-  );
+  const isTurned = withClockFault(events).has(server);
   const term = roles.find(({ leads }, at) => leads && (isTurned || (roles[at + 1]?.time ?? Infinity) > time));
   return term === undefined ? Infinity : isTurned ? time : Math.max(time, term.time);
 }

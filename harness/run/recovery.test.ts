@@ -53,7 +53,11 @@ test("blames an ensemble that does not recover, unless something else hinders it
     verdict: "unknown",
     detail: expect.stringContaining("s1 is still frozen"),
   });
-  expect(await recoveryWith({ awaitQuorum: failing("no-quorum") })).toMatchObject({ verdict: "violated" });
+  expect(await recoveryWith({ awaitQuorum: failing("no-quorum") })).toMatchObject({
+    verdict: "violated",
+    // The run's 20 s, within half a second.
+    violation: { time: expect.closeTo(20e9, -9) },
+  });
 });
 
 test("does not blame hindered servers for clients that do not finish in time", async () => {

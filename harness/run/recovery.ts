@@ -47,7 +47,7 @@ export async function recover(
     const detail = `A fault could not be undone, so it is unknown whether the servers recover: ${left}`;
     return { ...named, verdict: "unknown", detail, counts };
   }
-  const healedNs = cluster.clock.now();
+  const healedNs = context.now();
   try {
     await cluster.awaitQuorum(recoveryMs);
   } catch (error) {
@@ -57,9 +57,15 @@ export async function recover(
       return { ...named, verdict: "unknown", detail, counts };
     }
     const summary = `No quorum within ${duration(recoveryMs)} after every fault was undone: ${error.message} (${error.hint})`;
-    return { ...named, verdict: "violated", detail: summary, violation: { summary, events: [] }, counts };
+    return {
+      ...named,
+      verdict: "violated",
+      detail: summary,
+      violation: { summary, events: [], time: healedNs },
+      counts,
+    };
   }
-  const tookMs = (cluster.clock.now() - healedNs) / 1e6;
+  const tookMs = (context.now() - healedNs) / 1e6;
   await settle(context, settles);
   const silent: string[] = [];
   const readable = cluster.kind === "system" ? [] : cluster.servers;

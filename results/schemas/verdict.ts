@@ -24,7 +24,15 @@ export const verdictSchema: z.ZodType<Verdict> = z.object({
   detail: z.string(),
   vacuous: z.boolean().exactOptional().describe("true if nothing in the input tested the property"),
   violation: z
-    .object({ summary: z.string(), events: z.array(eventSchema), earliest: eventSchema.exactOptional() })
+    .object({
+      summary: z.string(),
+      events: z.array(eventSchema),
+      earliest: eventSchema.exactOptional(),
+      time: z
+        .number()
+        .exactOptional()
+        .describe("for a violation without events: when it showed, in ns of the history's time"),
+    })
     .exactOptional()
     .describe("present when and only when the verdict is violated"),
   causedBy: z.string().exactOptional().describe("the known defect that evidence shows to be its cause"),

@@ -233,6 +233,7 @@ const withoutOperations: { readonly [what: string]: Partial<Verdict> } = {
     ],
   },
   "an event of a session": { violation: { summary: "It is wrong.", events: [expiry], earliest: expiry } },
+  "a line in a server's log": { violation: { summary: "It is wrong.", events: [], time: 2.5e9 } },
   "a disk": {
     evidence: { findings: [{ severity: "violation", text: "s2 lacks 1:250", zxid: "0x1000000fa" }] },
   },

@@ -19,7 +19,7 @@ export function numbersOf(verdict: Verdict | undefined, history: History): Reado
   return numbers;
 }
 
-/** Finds a violation in time by its events, or else its messages, or else its transaction. Undefined if it has none of them. */
+/** Finds a violation in time by its events, its messages, its time or its transaction. Undefined if it has none of them. */
 export function focusOf(verdict: Verdict | undefined, history: History): Focus | undefined {
   if (verdict?.violation === undefined) return undefined;
   const { violation, messages = [] } = verdict;
@@ -35,11 +35,14 @@ export function focusOf(verdict: Verdict | undefined, history: History): Focus |
   const sent = messages.map(({ time }) => time * 1e9 - read.originNs);
   const wrong = sent[messages.findIndex(({ isUnexplained }) => isUnexplained === true)];
   if (wrong !== undefined) return { ...periodAround(sent), at: wrong };
-  const at = firstAnswerFrom(Number(diskViolationsOf(verdict)[0]?.["zxid"]), history);
+  const at =
+    violation.time === undefined
+      ? firstAnswerFrom(Number(diskViolationsOf(verdict)[0]?.["zxid"]), history)
+      : violation.time - read.originNs;
   return at === Infinity ? undefined : { from: at - recoveryNs, to: at + recoveryNs, at };
 }
 
-/** A disk goes wrong in a fault or in the recovery after it, which take seconds. */
+/** A server goes wrong in a fault or in the recovery after it, which take seconds. */
 const recoveryNs = 5e9;
 
 /** When a client first saw this zxid or a later one; infinite if none did. */
