@@ -539,6 +539,9 @@ it("wants a follower to sync a transaction before it acknowledges it", () => {
   expect(verdictAfter("logged log.1 100000003", 110)).toBe("violated");
   expect(verdictAfter("logged log.1 100000003", 95)).toBe("vacuous");
   expect(verdictAfter("unwatched", 95)).toBe("vacuous");
+  expect(checkSyncedAcks([ack, { ...ack, zxid: "100000000" }], [], 0).counts).toMatchObject({
+    "not judged": 1,
+  });
 });
 
 /** From servers of 3.5.3. */

@@ -28,25 +28,27 @@ export function checkSyncedAcks(
   const records = syncsIn(disks);
   const sorted = messages.toSorted((one, other) => one.timeMs - other.timeMs);
   const acks = sorted.flatMap((event, at) => {
-    const { type, action, from, zxid, timeMs } = event;
-    const record = type === "ACK" && action === "pass" ? records.get(`${from} ${zxid}`) : undefined;
+    const { from, zxid, timeMs } = event;
+    const record = acknowledgesProposal(event) ? records.get(`${from} ${zxid}`) : undefined;
     if (record === undefined) return [];
     const isEarly = timeMs + toleranceMs < record.timeMs;
     // Nothing is known about the time after a record has ended.
     return isEarly || record.isSynced ? [{ at, event, server: from, isEarly }] : [];
   });
   const early = acks.filter(({ isEarly }) => isEarly);
+  const skipped = sorted.filter(acknowledgesProposal).length - acks.length;
+  const rest = skipped === 0 ? "" : ` Not judged: ${skipped} more, whose write or sync was not recorded.`;
   const named = {
     name: "synced-acks",
     meaning: "A follower acknowledges only what it has synced to its disk.",
-    counts: { checked: acks.length, violations: early.length },
+    counts: { checked: acks.length, violations: early.length, "not judged": skipped },
   };
   const [first] = early;
   if (first === undefined)
     return {
       ...named,
       verdict: "holds",
-      detail: `Each of ${acks.length} acknowledgements came after the sync of its transaction.`,
+      detail: `Each of ${acks.length} acknowledgements came after the sync of its transaction.${rest}`,
       ...(acks.length === 0 ? { vacuous: true } : {}),
     };
   const summary = `At ${((first.event.timeMs - zeroMs) / 1000).toFixed(1)} s, ${serverName(first.server)} acknowledges ${showZxid(zxidOf(first.event.zxid ?? "0"))}, which it has not synced (${early.length} of ${acks.length} acknowledgements)`;
@@ -57,6 +59,11 @@ export function checkSyncedAcks(
     violation: { summary, events: [] },
     messages: messagesAround(sorted, first, zeroMs),
   };
+}
+
+/** The answers to NEWLEADER and UPTODATE have the counter 0. */
+function acknowledgesProposal({ type, action, zxid }: MessageEvent): boolean {
+  return type === "ACK" && action === "pass" && zxidOf(zxid ?? "0")[1] > 0;
 }
 
 /** When a transaction was first synced, or when the record of its server ended without a sync. */

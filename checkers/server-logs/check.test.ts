@@ -199,7 +199,8 @@ describe("defects that a server's log shows", () => {
       "INFO DataTree - The digest in the snapshot has digest version of 2, with zxid as 0x1000001ea, and digest value as 2278600429527",
       `WARN DataTree - Message:Digests are not matching. Value is Zxid. Value:${zxid}`,
     ].map((line) => `2026-12-27 21:01:38,937 [main] ${line}\n`);
-    expect(await outcomesOn(log.join(""))).toEqual([`server-logs ${verdict}`]);
+    const counts = verdict === "holds" ? { "fuzzy snapshots": 1 } : { unexplained: 1 };
+    expect(await verdictsOn(log.join(""))).toMatchObject([{ name: "server-logs", verdict, counts }]);
   });
 
   // From an observer of 3.8.7 that had received a wrong DIFF.

@@ -96,7 +96,7 @@ export class Complaints {
     if (end !== undefined) [this.#snapshotEnd, this.#snapshotMs] = [Number.parseInt(end, 16), entry.timeMs];
     const [, digested] = /^The digest in the snapshot .* with zxid as (0x[0-9a-f]+)/.exec(message) ?? [];
     if (digested !== undefined) this.#digestInSnapshot = Number(digested);
-    if (this.#isFromFuzzySnapshot(entry)) return;
+    if (this.#isFromFuzzySnapshot(entry)) return this.#count("fuzzy snapshots");
     this.#hasOtherTree = end === undefined && (this.#hasOtherTree || otherDigest.test(message));
     if (!this.#byPattern(text, entry)) this.#message(message, level === "ERROR" || level === "FATAL", entry);
     for (const exception of exceptions) {
@@ -151,12 +151,14 @@ export class Complaints {
   #error(text: string, entry: LogEntry): void {
     const cause = ordinaryCause(text);
     if (cause === undefined || !everyday.has(cause)) this.#reasonLine = entry.line;
-    if (cause !== undefined && (everyday.has(cause) || this.#explains(cause, entry.timeMs))) {
-      this.#ordinary.set(cause, (this.#ordinary.get(cause) ?? 0) + 1);
-      return;
-    }
+    if (cause !== undefined && (everyday.has(cause) || this.#explains(cause, entry.timeMs)))
+      return this.#count(cause);
     if (this.#hasOtherTree && answerWithoutStat.test(text)) return this.#add(unapplied, text, entry);
     this.#add({ verdict: "unknown", issue: undefined, summary: shortened(text) }, text, entry);
+  }
+
+  #count(cause: Cause): void {
+    this.#ordinary.set(cause, (this.#ordinary.get(cause) ?? 0) + 1);
   }
 
   #add(what: Kind, text: string, { line, timeMs }: LogEntry): void {

@@ -7,6 +7,7 @@ export const causes = [
   "elections",
   "shutdown",
   "purges",
+  "fuzzy snapshots",
   "disk",
   "damaged files",
   "reconfiguration",
@@ -14,7 +15,13 @@ export const causes = [
 export type Cause = (typeof causes)[number];
 
 /** These need no fault to explain them. */
-export const everyday: ReadonlySet<Cause> = new Set(["connections", "elections", "shutdown", "purges"]);
+export const everyday: ReadonlySet<Cause> = new Set([
+  "connections",
+  "elections",
+  "shutdown",
+  "purges",
+  "fuzzy snapshots",
+]);
 
 interface Ordinary {
   readonly cause: Cause;
