@@ -30,9 +30,14 @@ export function headlineSoFar(total: number, { results, underWay }: NightState, 
   return `The night was killed: ${counts}. Run the same command again to resume it.`;
 }
 
+/** False for an outcome that leaves the exit code at 0. */
+export function failsNight(outcome: Outcome, { knownDefects }: Pick<NightSummary, "knownDefects">): boolean {
+  return outcome === "known-defect" ? knownDefects !== "report" : outcome !== "holds";
+}
+
 export function headline(summary: NightSummary): string {
   const { failures, comparedWith, gone } = summary;
-  const fresh = failures.filter(({ isNew }) => isNew).length;
+  const fresh = failures.filter(({ isNew, verdict }) => isNew && failsNight(verdict, summary)).length;
   const news =
     comparedWith === null || fresh + gone.length === 0
       ? ""

@@ -1,6 +1,11 @@
 import { expect, test } from "vitest";
 import { type FaultEvidence, type RunEvidence } from "../../../results/index.ts";
-import { nightSummarySchema, type NightSummary, type JobResult } from "../../../results/nights/index.ts";
+import {
+  headline,
+  nightSummarySchema,
+  type NightSummary,
+  type JobResult,
+} from "../../../results/nights/index.ts";
 import { job as jobNamed } from "../testing/jobs.ts";
 import type { Job } from "../plan/job.ts";
 import { notRun } from "../scheduler/job-result.ts";
@@ -95,6 +100,14 @@ test("a failure is new in its first night, then known since that night, and gone
   expect(third.gone.map(({ property, since }) => [property, since])).toEqual([["watches", second.startedAt]]);
   const fourth = night([[job("a"), done()]], [first, second, third]);
   expect([fourth.failures, fourth.gone.length, fourth.verdict]).toEqual([[], 1, "holds"]);
+});
+
+test("the headline calls a known defect a new failure only if it fails the night", () => {
+  const failed = [{ name: "ZOOKEEPER-4882", verdict: "known-defect", summary: "a hole" }] as const;
+  const met = [[job("a"), done({ verdict: "known-defect", failed })]] as const;
+  const before = [night([[job("a"), done()]])];
+  expect(headline(night(met, before, "finished", "fail"))).toContain("1 failure is new");
+  expect(headline(night(met, before, "finished", "report"))).toBe("0 of 1 job holds, 1 met a known defect.");
 });
 
 test("a failure is not gone if the night did not look for it", () => {

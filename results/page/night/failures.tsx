@@ -1,6 +1,7 @@
 import type { ComponentChild } from "preact";
 import { plural } from "../../../model/plural.ts";
 import { causesOf, type FailureCause } from "../../nights/failures.ts";
+import { failsNight } from "../../nights/summary-words.ts";
 import type { FailureGroup } from "../../nights/summary.ts";
 import { CommandLine } from "../common/command.tsx";
 import type { Listing } from "../common/data.ts";
@@ -12,17 +13,21 @@ import type { ShownNight } from "./night.ts";
 
 /** One entry for each cause, the worst first; and what is gone since the night before. */
 export function Causes({
-  night: { failures, gone, comparedWith },
+  night: { failures, gone, comparedWith, summary },
   listing,
 }: {
   readonly night: ShownNight;
   readonly listing: Listing;
 }): ComponentChild {
   const causes = causesOf(failures);
+  const failing = causes.filter(({ groups }) => failsNight(groups[0]!.verdict, summary ?? {})).length;
   return (
     <section id="causes">
       <h2>
-        {causes.length === 0 ? "Nothing has failed" : `What failed: ${plural(causes.length, "cause")}`}{" "}
+        {failing === 0 ? "Nothing has failed" : `What failed: ${plural(failing, "cause")}`}
+        {failing === causes.length
+          ? ""
+          : `. The night met ${plural(causes.length - failing, "known defect")}.`}{" "}
         <span class="note">
           {comparedWith === null
             ? "no earlier night to compare with"

@@ -32,6 +32,7 @@ export function Matrices({
       <section key={matrix.kind} id={`matrix-${matrix.kind}`}>
         <h2>{titles[matrix.kind]}</h2>
         <Table matrix={matrix} chosen={chosen} />
+        <Legend matrix={matrix} />
         {earlier.length === 0 ? null : (
           <p class="note">
             The bars are the {earlier.length} {earlier.length === 1 ? "night" : "nights"} before, the newest
@@ -42,6 +43,27 @@ export function Matrices({
       </section>
     );
   });
+}
+
+const faultGroups = {
+  aimed: "faults that hit a chosen moment of the protocol",
+  disks: "full disks, disk errors and damaged files",
+  "no-disks": "random faults that break no disk",
+};
+
+function Legend({ matrix: { rows } }: { readonly matrix: Matrix }): ComponentChild {
+  const used = Object.entries(faultGroups).filter(([name]) => rows.some(({ faults }) => faults === name));
+  return (
+    <p class="note">
+      A cell shows the worst outcome of its jobs.
+      {used.map(([name, meaning]) => (
+        <span key={name}>
+          {" "}
+          <b>{name}:</b> {meaning}.
+        </span>
+      ))}
+    </p>
+  );
 }
 
 function Table({
@@ -87,7 +109,7 @@ function Table({
 const cellWords: { readonly [outcome in Outcome]: string } = {
   holds: "holds",
   violated: "violated",
-  "known-defect": "defect",
+  "known-defect": "known defect",
   unknown: "unknown",
 };
 
@@ -108,7 +130,7 @@ function CellButton({ cell, isChosen }: { readonly cell: Cell; readonly isChosen
         {outcome === null ? null : (
           <>
             <span aria-hidden="true">{outcomeMarks[outcome]}</span> {cellWords[outcome]}
-            {ran.length === 1 ? "" : ` ${same}/${ran.length}`}
+            {ran.length === 1 ? "" : ` in ${same} of ${ran.length}`}
             {isComplete ? "" : " …"}
           </>
         )}

@@ -38,6 +38,7 @@ test("a night shows its matrix, what broke, what is new, and each cell's history
       "failures are new",
       `a session saw older data than before ${hostile.replace("\u202E", "<U+202E>")}`.trim(),
       "Not covered yet",
+      "aimed: faults that hit",
     ]) {
       expect(all).toContain(words);
     }
@@ -54,7 +55,7 @@ test("a night shows its matrix, what broke, what is new, and each cell's history
     const cells = page.locator("#matrix-run button.cell");
     expect(await cells.count()).toBe(topics.length - 1);
     await page
-      .getByRole("button", { name: /^defect/ })
+      .getByRole("button", { name: /^known defect/ })
       .first()
       .focus();
     await page.keyboard.press("Enter");
