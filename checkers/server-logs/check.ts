@@ -239,9 +239,11 @@ function otherErrors(
     (a, b) => rank(a) - rank(b) || (a.timeMs ?? Infinity) - (b.timeMs ?? Infinity),
   );
   const detail = [
-    ...sorted.slice(0, quotedMax).map((each) => `${placeOf(each, when)}: ${each.summary.replace(/\.$/, "")}`),
+    ...sorted.slice(0, quotedMax).map((each) => `${placeOf(each, when)}: ${each.summary}`),
     ...(more > 0 ? [`and ${more} more`] : []),
-  ].join("; ");
+  ]
+    .join("; ")
+    .replaceAll(".; ", "; ");
   const { verdict = "unknown", server, timeMs } = sorted[0]!;
   const time = timeMs === undefined ? undefined : historyTime?.(server, timeMs);
   const violation = { summary: detail, events: [], ...(time === undefined ? {} : { time }) };
