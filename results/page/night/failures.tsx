@@ -24,10 +24,7 @@ export function Causes({
   return (
     <section id="causes">
       <h2>
-        {failing === 0 ? "Nothing has failed" : `What failed: ${plural(failing, "cause")}`}
-        {failing === causes.length
-          ? ""
-          : `. The night met ${plural(causes.length - failing, "known defect")}.`}{" "}
+        {titleOf(failing, causes.length - failing)}{" "}
         <span class="note">
           {comparedWith === null
             ? "no earlier night to compare with"
@@ -50,6 +47,12 @@ export function Causes({
       ))}
     </section>
   );
+}
+
+function titleOf(failing: number, known: number): string {
+  const defects = plural(known, "known defect");
+  if (failing === 0) return known === 0 ? "Nothing has failed" : `${defects}, and nothing else`;
+  return `What failed: ${plural(failing, "cause")}${known === 0 ? "" : `, besides ${defects}`}`;
 }
 
 function Entry({
