@@ -1,6 +1,7 @@
 import { formatLoggedZxid } from "../../model/index.ts";
+import { namesOf } from "../names-of.ts";
 import { refusalKinds } from "./refusals.ts";
-import { type ExaminedServer, namesOf } from "./server.ts";
+import type { ExaminedServer } from "./server.ts";
 
 /** What an operator may do without losing a committed write that some disk still has. */
 export interface Advice {

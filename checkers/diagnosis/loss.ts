@@ -1,8 +1,9 @@
 import { type ServerDisk, ZnodeTree, type Zxid, formatLoggedZxid } from "../../model/index.ts";
 import { treeDifferences } from "../transaction-logs/index.ts";
 import type { Verdict } from "../verdict.ts";
+import { namesOf } from "../names-of.ts";
 import { verdictOnProblems } from "./members.ts";
-import { type ExaminedServer, namesOf } from "./server.ts";
+import type { ExaminedServer } from "./server.ts";
 
 /** A client or a server that had a later zxid than any server has now proves a loss. `voters` is their number, if it is known. */
 export function checkNothingForgotten(

@@ -1,8 +1,9 @@
 import { groupBy } from "../group-by.ts";
 import { parseConfiguration } from "../transaction-logs/index.ts";
 import type { Verdict } from "../verdict.ts";
+import { namesOf } from "../names-of.ts";
 import { refusalKinds } from "./refusals.ts";
-import { type ExaminedServer, namesOf } from "./server.ts";
+import type { ExaminedServer } from "./server.ts";
 import { reasonOf } from "./start.ts";
 
 /** A verdict that is violated if there are any problems, and vacuous if nothing could be examined. */

@@ -44,11 +44,6 @@ export function newestOnDisk(disk: ServerDisk): Zxid {
   ].reduce((most, zxid) => Math.max(most, zxid), 0);
 }
 
-/** "a", "a and b", "a, b and c". */
-export function namesOf(servers: readonly GivenServer[]): string {
-  return new Intl.ListFormat("en-GB").format(servers.map(({ name }) => name));
-}
-
 /** Undefined if the text is none of these answers. */
 export function parseSavedStatus(text: string): SavedStatus | undefined {
   const field = (names: string): string | undefined =>

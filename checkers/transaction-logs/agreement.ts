@@ -1,5 +1,6 @@
 import { type Zxid, epochOf, formatZxid } from "../../model/index.ts";
 import { firstAtLeast } from "../ascending.ts";
+import { namesOf } from "../names-of.ts";
 import { type LoggedEnsemble, type ZxidHolders, loggedAnywhere } from "./ensemble.ts";
 import { at, describeTransaction, type DiskFinding, zxidRange, placeOf } from "./findings.ts";
 import { TransactionRanges } from "./ranges.ts";
@@ -140,10 +141,6 @@ function fateOf(server: ServerLog, zxid: Zxid): string {
     if (behind !== undefined) return `; it is behind the end of ${file.path}, at byte ${behind.offset}`;
   }
   return "";
-}
-
-function namesOf(servers: readonly ServerLog[]): string {
-  return servers.map((server) => server.name).join(" and ");
 }
 
 /** Transactions of a leader that nobody logged, though a server logged later ones of the same leader. */

@@ -13,6 +13,7 @@ import {
   refusalIn,
 } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
+import { namesOf } from "../names-of.ts";
 import type { LoggedEnsemble } from "./ensemble.ts";
 import { describeTransaction, type LogCheck, logChecks, type LoggedRecord } from "./findings.ts";
 import { absence, reached, type ServerLog } from "./server-log.ts";
@@ -200,10 +201,6 @@ function acknowledged(
     return { name: "acknowledged-on-disk", verdict: "unknown", detail, counts };
   }
   return verdict("acknowledged-on-disk", broken, held, counts, total === 0);
-}
-
-function namesOf(servers: readonly ServerLog[]): string {
-  return servers.map(({ name }) => name).join(" and ");
 }
 
 /** True if the logged transaction matches the acknowledged operation in kind, path and (if known) request. */

@@ -129,7 +129,7 @@ describe("an acknowledged write", () => {
     const disks = [1, 2, 3].map((server) => disk(`s${server}`, log, { snapshots }));
     expect(worst(checkTransactionLogs(disks).map(({ verdict }) => verdict))).toBe("holds");
     expect(verdictOf("acknowledged-on-disk", disks, events)?.detail).toMatch(
-      /is gone from the znodes of s1 and s2 and s3: \/a was last written by 1:2/,
+      /is gone from the znodes of s1, s2 and s3: \/a was last written by 1:2/,
     );
     expect(verdictOf("acknowledged-on-disk", beside(disk("s3", history)), events)?.verdict).toBe("holds");
   });

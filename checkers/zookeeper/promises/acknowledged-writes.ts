@@ -1,6 +1,7 @@
 import type { Event } from "../../../model/index.ts";
 import { plural } from "../../../model/plural.ts";
 import type { Json } from "../../../model/json.ts";
+import { inWords } from "../../../model/specification/picture.ts";
 import { hexZxid } from "../../../model/zxid.ts";
 import { EventReference, type RecordedEvents } from "../../recorded-events.ts";
 import type { Verdict } from "../../verdict.ts";
@@ -101,7 +102,7 @@ function isEverywhere({ missing, showing, isReplaced }: LostWrite, history: Zook
 function placeOf({ first, missing }: LostWrite): string {
   const servers = missing.size === 0 ? [first.server] : [...missing.keys()];
   const known = servers.filter((server) => server !== "");
-  return known.length === 0 ? "on a server" : `on ${known.join(" and ")}`;
+  return known.length === 0 ? "on a server" : `on ${inWords(known)}`;
 }
 
 /** The first answer from which the write is missing everywhere. */

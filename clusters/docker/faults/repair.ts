@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Fault, serversOf } from "../../../model/fault.ts";
 import type { ServerName } from "../../../model/server-names.ts";
-import { OperationError, type Zxid, startupDefect, issuesWith } from "../../../model/index.ts";
+import { OperationError, type Zxid, inWords, startupDefect, issuesWith } from "../../../model/index.ts";
 import type { DockerServer } from "../docker-server.ts";
 import { type DockerEnsemble, heldDead, isRemoved } from "./effect.ts";
 import { hasForgottenItself, start } from "./lifecycle.ts";
@@ -106,7 +106,7 @@ export async function rollingRestarts(
     for (let isDone = false; !isDone && isWanted();) {
       const silent = await silentServers(ensemble, wholeMsMax);
       if (silent.length > 0 && isWanted()) {
-        const problem = `${server} was not restarted, because ${silent.join(" and ")} did not serve for ${wholeMsMax / 1000} s`;
+        const problem = `${server} was not restarted, because ${inWords(silent)} did not serve for ${wholeMsMax / 1000} s`;
         throw new OperationError("restart", problem, "the log of each server is in the run's folder");
       }
       isDone = await alone(ensemble, async () => {
