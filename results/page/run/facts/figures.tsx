@@ -49,7 +49,9 @@ export function Figures({
           ? "not known"
           : idle > 0
             ? `without a visible effect: ${idle}`
-            : families.join(", ") || "none was applied"}
+            : families.length > 4
+              ? `of ${families.length} kinds`
+              : families.join(", ") || "none was applied"}
       </Figure>
       <Figure name="Latency, p99" value={hasLatencies ? quantile(0.99) : undefined}>
         {hasLatencies ? `median ${quantile(0.5)}` : "no answers"}
