@@ -13,8 +13,8 @@ export interface DiskInput {
   /** If given, the znode model also judges the clients' answers by the logs. */
   readonly traits?: AnswersInput["traits"] | undefined;
   readonly foreign?: AnswersInput["foreign"];
-  /** Receives the decoded disks, so that they need not be read again. */
-  readonly onRead?: ((disks: readonly ServerDisk[]) => void) | undefined;
+  /** Receives the decoded disks with their verdicts, so that they need not be read again. */
+  readonly onRead?: ((disks: readonly ServerDisk[], verdicts: readonly Verdict[]) => void) | undefined;
 }
 
 const named = {
@@ -49,8 +49,8 @@ export function judgeDisks({
   try {
     const damaged = damagedOnPurpose(events);
     const disks = readServerDisks(directories);
-    onRead?.(disks);
     const verdicts = checkTransactionLogs(disks, { history: events, voters, damaged });
+    onRead?.(disks, verdicts);
     const wrong = verdicts.filter(({ verdict }) => verdict !== "holds");
     const hasLog = wrong.every(({ verdict }) => verdict !== "violated");
     const answers =

@@ -69,8 +69,8 @@ export interface JudgingOptions {
   /** Its workload. A program may pass one that no file exports. */
   readonly workload?: Workload;
   readonly progress?: Progress;
-  /** Receives the decoded disks. */
-  readonly onDisks?: (disks: readonly ServerDisk[]) => void;
+  /** Receives the decoded disks with their verdicts. */
+  readonly onDisks?: (disks: readonly ServerDisk[], verdicts: readonly Verdict[]) => void;
 }
 
 /**

@@ -1,4 +1,4 @@
-import { runsOf } from "../../checkers/index.ts";
+import { diskViolationsOf, runsOf, type Verdict } from "../../checkers/index.ts";
 import {
   type Event,
   type PictureItem,
@@ -8,7 +8,7 @@ import {
   fieldsOf,
   formatZxid,
 } from "../../model/index.ts";
-import { lettersIn, type MarkedPicture, type ModelPicture } from "../../results/index.ts";
+import { gravest, lettersIn, type MarkedPicture, type ModelPicture } from "../../results/index.ts";
 
 /** More columns would not fit into one line. */
 const columnsMax = 6;
@@ -24,12 +24,22 @@ interface Column {
 
 /**
  * The transaction logs of real servers in the form of a model's picture. A write that was acknowledged or read is lost on a
- * server that has logged later ones without it, unless a snapshot stands in for it.
+ * server that has logged later ones without it, unless a snapshot stands in for it. If none is lost, the picture shows and
+ * marks the transaction of the worst violation in `verdicts`.
  */
-export function pictureOfLogs(disks: readonly ServerDisk[], events: readonly Event[]): MarkedPicture {
+export function pictureOfLogs(
+  disks: readonly ServerDisk[],
+  events: readonly Event[],
+  verdicts: readonly Verdict[] = [],
+): MarkedPicture {
   const all = columnsOf(disks, events);
   const firstLost = all.findIndex(({ states }) => states.includes("lost"));
-  const start = Math.max(0, Math.min(all.length - columnsMax, firstLost === -1 ? Infinity : firstLost - 1));
+  const { zxid: wrong, server: blamed } = diskViolationsOf(gravest(verdicts))[0] ?? {};
+  const focus =
+    firstLost === -1
+      ? all.findIndex(({ from, to }) => from <= Number(wrong) && Number(wrong) <= to)
+      : firstLost;
+  const start = Math.max(0, Math.min(all.length - columnsMax, focus === -1 ? Infinity : focus - 1));
   const columns = all.slice(start, start + columnsMax);
   const isCut = columns.length < all.length;
   const label = isCut ? "part of log" : "log";
@@ -52,6 +62,7 @@ export function pictureOfLogs(disks: readonly ServerDisk[], events: readonly Eve
       ],
     };
   });
+  if (focus !== firstLost) return { picture, marked: [textOf(all[focus]!), String(blamed)] };
   const lost = columns.filter(({ states }) => states.includes("lost"));
   const losers = disks.filter((_, server) => lost.some(({ states }) => states[server] === "lost"));
   return { picture, marked: [...lost.map(textOf), ...losers.map(({ name }) => name)] };

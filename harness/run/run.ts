@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { thisOwner, type Cluster } from "../../clusters/index.ts";
-import { plural, messageOf, type ServerDisk } from "../../model/index.ts";
+import { plural, messageOf } from "../../model/index.ts";
 import {
   HistoryRecorder,
   RunDirectory,
@@ -21,7 +21,7 @@ import { FaultRunner } from "../faults/fault-runner.ts";
 import { needsMessages, formatSchedule, scriptedClientsIn } from "../faults/schedule.ts";
 import { SeenMessages } from "../faults/seen-messages.ts";
 import { formatStep } from "../faults/step-text.ts";
-import { judgeRun, saveJudgement } from "../judge/judge-run.ts";
+import { type JudgingOptions, judgeRun, saveJudgement } from "../judge/judge-run.ts";
 import { pictureOfLogs, withRealNames } from "../judge/log-picture.ts";
 import { writeReadableLogs } from "../judge/readable-log.ts";
 import { lacksAnswers, outage } from "../judge/tested.ts";
@@ -78,9 +78,9 @@ export async function performRun(
     await record(request, directory, progress, signal, context, seen);
     const { events } = context.recorder;
     // Embedded servers write a readable log themselves.
-    const onDisks = (disks: readonly ServerDisk[]): void => {
+    const onDisks: JudgingOptions["onDisks"] = (disks, verdicts) => {
       if (cluster.kind === "docker") writeReadableLogs(directory.file("servers"), disks);
-      const servers = pictureOfLogs(disks, events);
+      const servers = pictureOfLogs(disks, events, verdicts);
       const logs: LogPictures =
         model === undefined ? { servers } : { servers, model: withRealNames(model, cluster.servers, events) };
       writeAtomically(directory.file("logs"), JSON.stringify(logs));
