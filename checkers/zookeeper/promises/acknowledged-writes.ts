@@ -1,7 +1,6 @@
 import type { Event } from "../../../model/index.ts";
-import { plural } from "../../../model/plural.ts";
+import { inWords, plural } from "../../../model/plural.ts";
 import type { Json } from "../../../model/json.ts";
-import { inWords } from "../../../model/specification/picture.ts";
 import { hexZxid } from "../../../model/zxid.ts";
 import { EventReference, type RecordedEvents } from "../../recorded-events.ts";
 import type { Verdict } from "../../verdict.ts";
