@@ -60,6 +60,12 @@ test("blames an ensemble that does not recover, unless something else hinders it
   });
 });
 
+test("does not call one dead server a lost quorum", async () => {
+  expect((await recoveryWith({ awaitQuorum: failing("server-died") }))?.detail).toMatch(
+    /^A server is down after/,
+  );
+});
+
 test("does not blame hindered servers for clients that do not finish in time", async () => {
   const progressWith = (broken: Partial<Cluster>): Promise<Verdict | undefined> =>
     verdictWith("progress", broken, "double-barrier", "watches-nothing");

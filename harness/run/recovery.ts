@@ -56,7 +56,9 @@ export async function recover(
       const detail = `The ensemble did not recover, and the servers cannot be blamed: ${error.message}`;
       return { ...named, verdict: "unknown", detail, counts };
     }
-    const summary = `No quorum within ${duration(recoveryMs)} after every fault was undone: ${error.message} (${error.hint})`;
+    const what =
+      error.code === "server-died" ? "A server is down" : `Not every server serves ${duration(recoveryMs)}`;
+    const summary = `${what} after every fault was undone: ${error.message} (${error.hint})`;
     return {
       ...named,
       verdict: "violated",
