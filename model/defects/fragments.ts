@@ -53,7 +53,7 @@ export const commitAfterTruncation: readonly string[] = [
 /** A quorum lacks an acknowledged write. */
 export const lostByQuorum: Sign = {
   violates: "acknowledged-writes",
-  saying: /^1 acknowledged write (was lost|is missing on \S+(, \S+)* and)/,
+  saying: /^1 acknowledged write (was lost|is missing on \S+ and)/,
 };
 
 /** The others continue without the former leader, which comes back when the workload has ended. */

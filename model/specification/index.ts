@@ -13,4 +13,3 @@ export * from "./returned.ts";
 export * from "./sequence.ts";
 export * from "./value.ts";
 export * from "./vocabulary.ts";
-export { inWords } from "../plural.ts";

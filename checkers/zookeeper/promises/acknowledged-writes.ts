@@ -1,5 +1,5 @@
 import type { Event } from "../../../model/index.ts";
-import { inWords, plural } from "../../../model/plural.ts";
+import { plural } from "../../../model/plural.ts";
 import type { Json } from "../../../model/json.ts";
 import { hexZxid } from "../../../model/zxid.ts";
 import { EventReference, type RecordedEvents } from "../../recorded-events.ts";
@@ -101,7 +101,7 @@ function isEverywhere({ missing, showing, isReplaced }: LostWrite, history: Zook
 function placeOf({ first, missing }: LostWrite): string {
   const servers = missing.size === 0 ? [first.server] : [...missing.keys()];
   const known = servers.filter((server) => server !== "");
-  return known.length === 0 ? "on a server" : `on ${inWords(known)}`;
+  return known.length === 0 ? "on a server" : `on ${known.join(" and ")}`;
 }
 
 /** The first answer from which the write is missing everywhere. */
