@@ -299,6 +299,12 @@ test("the embedded plan is twenty runs that use every workload, and every fault 
   );
 });
 
+test("a night of 15 minutes has an observer, even if its seed draws none", async () => {
+  const plan = await parsePlan(await shippedPlans["docker"]!(900_000, 1, ["3.9.6"]), "shipped");
+  const early = jobsOf(plan, 46).slice(0, 5);
+  expect(early.map(commandOfJob).join("\n")).toContain("--observers 1");
+});
+
 test("the docker plan is three releases with every workload and every fault, as many rounds as its time has room for", async () => {
   const of = async (hours: number, parallel = 1): Promise<NightlyPlan> =>
     parsePlan(await shippedPlans["docker"]!(hours * 3_600_000, parallel), "shipped");

@@ -72,7 +72,8 @@ const specialRuns = [
   // A standalone server has code of its own.
   { servers: 1 },
   // A session's id begins with that of its server, so it is negative from 128 on.
-  { firstId: 201 },
+  // This run also has an observer, because the seeds of a short night may draw none.
+  { firstId: 201, observers: 1 },
   // A check outside a multi corrupts the logs of older releases.
   { options: { loneCheck: 1 } },
 ];
