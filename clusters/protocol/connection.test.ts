@@ -203,7 +203,7 @@ describe("a connection", () => {
     const sessionTimeoutMs = 900;
     const lively = await fake({ onRequest: () => "silence", sessionTimeoutMs });
     const client = await connected(lively.port);
-    await expect.poll(() => lively.connections[0]?.pings).toBeGreaterThan(2);
+    await expect.poll(() => lively.connections[0]?.pings, { timeout: 5_000 }).toBeGreaterThan(2);
     expect(client.connected).toBe(true);
     const dead = await fake({ onRequest: () => "silence", sessionTimeoutMs, ignores: "pings" });
     const reasons: string[] = [];

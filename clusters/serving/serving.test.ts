@@ -107,7 +107,7 @@ test("notifies watchers on other servers, and hangs up on the clients of a kille
   await ask(writer, { op: "create", path: "/watched", data: "", mode: "ephemeral" });
   await expect.poll(() => events).toMatchObject([{ type: "NodeCreated", path: "/watched" }]);
   const fault = await ensemble.apply({ kind: "kill", servers: ["s2"] });
-  await expect.poll(() => reason).not.toBe("");
+  await expect.poll(() => reason, { timeout: 1000 }).not.toBe("");
   expect(await tryConnect(2)).toMatchObject({ connected: false });
   await fault.undo();
   await ensemble.awaitQuorum(10_000);

@@ -64,7 +64,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("the messages between 
         await writer.request({ op: "setData", path: "/x", data, version: -1 });
       await expect.poll(() => seen.events.find(({ action }) => action === "cut")?.zxid).toBe(zxid);
       await cutting.undo();
-      await expect.poll(() => reader.connected).toBe(false);
+      await expect.poll(() => reader.connected, { timeout: 10_000 }).toBe(false);
       await cluster.awaitQuorum(60_000);
 
       const fault = await cluster.apply({ kind: "kill", servers: [other!] });

@@ -97,13 +97,13 @@ test("disconnects and expires clients on request", async () => {
   const { credentials } = first.client;
   expect(await ask("GET")).toEqual([200, expect.stringContaining(`"session":"${credentials.session}"`)]);
   expect((await ask("POST", `disconnect ${credentials.session}`))[0]).toBe(200);
-  await expect.poll(() => reason).not.toBe("");
+  await expect.poll(() => reason, { timeout: 1000 }).not.toBe("");
 
   const second = await connect(credentials);
   expect(second.connected).toBe(true);
   reason = "";
   expect((await ask("POST", "expire all"))[0]).toBe(200);
-  await expect.poll(() => reason).not.toBe("");
+  await expect.poll(() => reason, { timeout: 1000 }).not.toBe("");
   expect(await connect(credentials)).toMatchObject({ connected: false, failure: "expired" });
   expect(await ask("POST", `expire ${credentials.session}`)).toEqual([
     409,
