@@ -15,6 +15,7 @@ import { print, printJson } from "../../terminal/command-line.ts";
 import { exitCodeOf, exitCodes } from "../../terminal/exit-codes.ts";
 import { withInterruption } from "../../terminal/interruption.ts";
 import type { KnownDefects } from "../../terminal/known-defects.ts";
+import { hintOfNames } from "../../terminal/names.ts";
 import { ownCommand } from "../../terminal/own-command.ts";
 import { tell, type Verbosity } from "../../terminal/story.ts";
 import { Hunt } from "../hunt/hunt.ts";
@@ -144,6 +145,10 @@ async function planOf(
   if (word === "museum" && !existsSync(word))
     throw new InputError("the plan 'museum' was replaced", "use: zabcheck nightly defects");
   const make = existsSync(word) ? undefined : shippedPlans[word];
+  if (make === undefined && /^[\w-]+$/.test(word) && !existsSync(word)) {
+    const names = [...Object.keys(shippedPlans), "mutants"];
+    throw new InputError(`unknown plan '${word}'`, `${hintOfNames(word, names)}; or a file: ./my-plan.json`);
+  }
   const releases = flags.release?.split(",").map((each) => each.trim());
   if (releases !== undefined && (make === undefined || !["docker", "hunt"].includes(word)))
     throw new InputError(
