@@ -1,4 +1,4 @@
-import type { Event, Json, KnownIssue } from "../model/index.ts";
+import type { Event, Finding, Json, KnownIssue } from "../model/index.ts";
 import { fieldsOf, type JsonObject } from "../model/json.ts";
 
 /**
@@ -18,6 +18,10 @@ export interface Verdict {
   readonly detail: string;
   /** True when nothing in the input exercised the property: it holds vacuously. */
   readonly vacuous?: boolean;
+  /** Everything that the check has found. */
+  readonly findings?: readonly Finding[];
+  /** How many cases the check has examined, and how many it had to skip. */
+  readonly coverage?: { readonly examined: number; readonly skipped: number };
   /** The smallest convincing evidence. Present if and only if `verdict` is "violated". */
   readonly violation?: Violation;
   /** The name of another violated property, if that violation is the cause of everything that broke this one. */
@@ -83,6 +87,8 @@ export function plainVerdict(verdict: Verdict): Verdict {
     meaning,
     detail,
     vacuous,
+    findings,
+    coverage,
     violation,
     sameCauseAs,
     causedBy,
@@ -97,6 +103,8 @@ export function plainVerdict(verdict: Verdict): Verdict {
     ...(meaning === undefined ? {} : { meaning }),
     detail,
     ...(vacuous === undefined ? {} : { vacuous }),
+    ...(findings === undefined ? {} : { findings }),
+    ...(coverage === undefined ? {} : { coverage }),
     ...(violation === undefined ? {} : { violation: bounded(violation) }),
     ...(sameCauseAs === undefined ? {} : { sameCauseAs }),
     ...(causedBy === undefined ? {} : { causedBy }),

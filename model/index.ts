@@ -15,3 +15,4 @@ export * from "./zxid.ts";
 export * from "./breakpoint.ts";
 export * from "./fault.ts";
 export * from "./server-names.ts";
+export * from "./findings/index.ts";

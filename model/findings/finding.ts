@@ -1,0 +1,48 @@
+import type { ServerName } from "../fault.ts";
+import type { Zxid } from "../zxid.ts";
+import type { HistoryFindingKind } from "./history-kinds.ts";
+import type { ServerFindingKind } from "./server-kinds.ts";
+
+/** The rule that a finding breaks. A check that names no rules, such as a user's own, reports "other". */
+export type FindingKind = HistoryFindingKind | ServerFindingKind | "other";
+
+/** From the worst to the mildest. */
+export const severities = [
+  /** A guarantee is broken. */
+  "violation",
+  /** No guarantee is broken, but a correct server does not do this. */
+  "anomaly",
+  /** The evidence does not show whether a guarantee is broken. */
+  "undecided",
+  /** Legal, and worth knowing. */
+  "warning",
+] as const;
+
+export type Severity = (typeof severities)[number];
+
+/** The servers at fault: each of `all`, or at least one of `oneOf`. An empty `oneOf` means that the check cannot tell. */
+export type Blame = { readonly all: readonly ServerName[] } | { readonly oneOf: readonly ServerName[] };
+
+/** One thing that a check has found. Code decides by its fields, and never reads `summary`. */
+export interface Finding {
+  readonly kind: FindingKind;
+  readonly severity: Severity;
+  readonly blame: Blame;
+  /** When it showed, in the history's time. Absent for what the disks show at the end. */
+  readonly timeNs?: number;
+  /** The transaction that it is about, or the zxid of the wrong response. */
+  readonly zxid?: Zxid;
+  /** The znode that it is about. */
+  readonly path?: string;
+  /** The session that saw it. */
+  readonly session?: string;
+  /** The events that prove it, by their index in the history, in order. */
+  readonly events: readonly number[];
+  /** One sentence for people. */
+  readonly summary: string;
+}
+
+/** The servers that are, or may be, at fault. */
+export function blamedServers(blame: Blame): readonly ServerName[] {
+  return "all" in blame ? blame.all : blame.oneOf;
+}

@@ -1,0 +1,3 @@
+export * from "./finding.ts";
+export * from "./history-kinds.ts";
+export * from "./server-kinds.ts";
