@@ -16,7 +16,7 @@ import {
   type ModelDefinition,
   type PerServer,
   type Server,
-  type Finding,
+  type BreachDescription,
 } from "../specification/index.ts";
 
 /**
@@ -144,7 +144,7 @@ export function consistent(all: readonly Server[]): Invariant<{ rmState: PerServ
 }
 
 /** The resource managers that disagree; or, if none do, those that are blocked. */
-export function commitFinding(states: { readonly [rm in Server]: string }): Finding {
+export function commitFinding(states: { readonly [rm in Server]: string }): BreachDescription {
   const those = (isMeant: (state: string) => boolean): readonly string[] =>
     Object.entries<string>(states).flatMap(([rm, state]) =>
       isMeant(state) ? [nameOf(rm as unknown as Server)] : [],

@@ -1,4 +1,4 @@
-import type { ServerName } from "../fault.ts";
+import type { ServerName } from "../server-names.ts";
 import type { Zxid } from "../zxid.ts";
 import type { HistoryFindingKind } from "./history-kinds.ts";
 import type { ServerFindingKind } from "./server-kinds.ts";

@@ -1,6 +1,6 @@
 import type { KnownIssue } from "../defects/index.ts";
 import type { Identity, IdentitySet } from "./identity.ts";
-import type { Breach, Finding, Picture } from "./picture.ts";
+import type { Breach, BreachDescription, Picture } from "./picture.ts";
 import type { HistoryDeclaration } from "./recorded-history.ts";
 import { judgementOf, listsOf, vacuous, type disabled, type Judgement } from "./returned.ts";
 import type { FiniteSet, Value } from "./value.ts";
@@ -158,7 +158,7 @@ export interface Presentation<State> {
   /** A state as a picture. `earlier` has the states before it on the path. By default, the variables are drawn. */
   readonly picture?: (now: Now<State>, earlier: readonly Now<State>[]) => Picture;
   /** What happened, in one sentence. Undefined if the property's name must do. */
-  readonly finding?: (breach: Breach<Now<State>>) => Finding | undefined;
+  readonly finding?: (breach: Breach<Now<State>>) => BreachDescription | undefined;
   /** By the action's name: where it is described or implemented. */
   readonly sources?: { readonly [action: string]: readonly Source[] };
 }

@@ -42,7 +42,7 @@ export interface Breach<State> {
 }
 
 /** What happened in a counterexample. */
-export interface Finding {
+export interface BreachDescription {
   /** One sentence without a full stop: "s1 and s4 both lead epoch 1". */
   readonly sentence: string;
   /** The parts and items of the picture that it is about, by their names and texts. */

@@ -2,7 +2,7 @@ import {
   inWords,
   nameOf,
   type Breach,
-  type Finding,
+  type BreachDescription,
   type Picture,
   type PictureItem,
   type PicturePart,
@@ -48,10 +48,10 @@ function roleOf(now: Read, i: Server): Pick<PicturePart, "role" | "tone"> {
 }
 
 /** What is wrong at the end of a counterexample. */
-export function finding({ property, parameters, before, now }: Breach<Read>): Finding | undefined {
+export function finding({ property, parameters, before, now }: Breach<Read>): BreachDescription | undefined {
   const [i, j] = parameters as readonly [Server, Server];
   const [one = "", other = ""] = (parameters as readonly Server[]).map(nameOf);
-  const about = (sentence: string, ...txns: readonly (ZabTransaction | undefined)[]): Finding => ({
+  const about = (sentence: string, ...txns: readonly (ZabTransaction | undefined)[]): BreachDescription => ({
     sentence,
     marked: [one, other, ...txns.flatMap((txn) => (txn === undefined ? [] : [textOf(txn)]))].filter(Boolean),
   });

@@ -2,7 +2,7 @@ import {
   inWords,
   nameOf,
   type Breach,
-  type Finding,
+  type BreachDescription,
   type Picture,
   type PictureItem,
   type PicturePart,
@@ -109,7 +109,7 @@ export function explanation(before: Read, after: Read, taken: Taken): string | u
 }
 
 /** What is wrong at the end of a counterexample. */
-export function finding({ property, parameters, now }: Breach<Read>): Finding | undefined {
+export function finding({ property, parameters, now }: Breach<Read>): BreachDescription | undefined {
   if (property === "QuorumServesAgain") return { sentence: "No leader and follower can ever serve again" };
   const [i, j] = parameters as readonly [Server, Server];
   if (i === undefined) return undefined;
@@ -119,7 +119,10 @@ export function finding({ property, parameters, now }: Breach<Read>): Finding | 
   const dataOf = (server: Server): Transactions => now.database[server].dataTree;
   const absent = (expected: Transactions): number | undefined =>
     expected.find((zxid) => !dataOf(i).includes(zxid));
-  const about = (zxid: number | undefined, sentence: (zxid: string) => string): Finding | undefined =>
+  const about = (
+    zxid: number | undefined,
+    sentence: (zxid: string) => string,
+  ): BreachDescription | undefined =>
     zxid === undefined
       ? undefined
       : { sentence: sentence(describeZxid(zxid)), marked: [...names, describeZxid(zxid)] };

@@ -1,7 +1,7 @@
 import {
   inWords,
   judgementOf,
-  type Finding,
+  type BreachDescription,
   type Model,
   type Now,
   type Value,
@@ -15,7 +15,7 @@ import type { Counterexample } from "./counterexample.ts";
  * sentence, it names the property. For a walk, it is about the first property that the last step breaks; undefined if
  * there is none.
  */
-export function findingOf(model: Model<unknown>, path: Counterexample): Finding | undefined {
+export function findingOf(model: Model<unknown>, path: Counterexample): BreachDescription | undefined {
   const { kind, initial, steps, loop } = path;
   if (kind === "deadlock") return { sentence: "Nothing can happen any more" };
   if (kind === "witness") {

@@ -1,7 +1,7 @@
 import {
   judgementOf,
   vacuous,
-  type Finding,
+  type BreachDescription,
   type Judgement,
   type Model,
   type Now,
@@ -50,7 +50,7 @@ export interface PathDetails {
   /** The model's own picture of the initial state and of the state after each step. */
   readonly pictures?: readonly Picture[];
   /** What happened; absent for a walk that breaks nothing. */
-  readonly finding?: Finding;
+  readonly finding?: BreachDescription;
 }
 
 type Condition = (...given: readonly unknown[]) => unknown;

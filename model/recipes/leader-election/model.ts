@@ -16,7 +16,7 @@ import {
   type PerClient,
   type Taken,
   type Breach,
-  type Finding,
+  type BreachDescription,
 } from "../../specification/index.ts";
 import { childPath } from "../../sequential/index.ts";
 import {
@@ -239,7 +239,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
   return opaque(judged(model, elections, parameters));
 }
 
-function finding(breach: Breach<Now<Election>>): Finding | undefined {
+function finding(breach: Breach<Now<Election>>): BreachDescription | undefined {
   if (breach.property !== "ZombieWritesRefused") return serviceFinding(breach);
   const { before, now } = breach;
   return {

@@ -13,7 +13,7 @@ import {
   type Parameters,
   type PerClient,
   type Breach,
-  type Finding,
+  type BreachDescription,
 } from "../../specification/index.ts";
 import { nodeName, sequenceNumber } from "../../sequential/index.ts";
 import {
@@ -66,9 +66,9 @@ function finding(
   { property, before, now }: Breach<Now<Queue>>,
   all: IdentitySet<Client>,
   change: QueueChange,
-): Finding | undefined {
+): BreachDescription | undefined {
   const elements = processed(now, all, change);
-  const about = (element: string | undefined, what: string): Finding | undefined =>
+  const about = (element: string | undefined, what: string): BreachDescription | undefined =>
     element === undefined
       ? undefined
       : { sentence: `Element ${shortName(element)} ${what}`, marked: [shortName(element)] };

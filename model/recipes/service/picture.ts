@@ -4,7 +4,7 @@ import {
   nameOf,
   type Breach,
   type Client,
-  type Finding,
+  type BreachDescription,
   type Now,
   type Picture,
   type PictureItem,
@@ -89,7 +89,12 @@ function partOf(now: State, client: Client): PicturePart {
 }
 
 /** What is wrong at the end of a counterexample, for the properties that several recipes share. */
-export function serviceFinding({ property, parameters, before, now }: Breach<State>): Finding | undefined {
+export function serviceFinding({
+  property,
+  parameters,
+  before,
+  now,
+}: Breach<State>): BreachDescription | undefined {
   const marked = (parameters as readonly Client[]).map(nameOf);
   const both = inWords(marked);
   switch (property) {
@@ -124,7 +129,7 @@ export function serviceFinding({ property, parameters, before, now }: Breach<Sta
 }
 
 /** Names the znode that blocks a queue, if its owner does not know of it; or else the clients that wait. */
-function blocked(now: State, what: string): Finding {
+function blocked(now: State, what: string): BreachDescription {
   for (const node of now.tree.nodes) {
     const owner = ownerOf(now, node);
     const own = owner === undefined ? undefined : nodeOf(now, owner);
