@@ -90,7 +90,7 @@ export async function judgeRun(directory: string, options: JudgingOptions = {}):
   const isSteady = cluster.kind === "docker" && scriptedClientsIn(schedule) === 0;
 
   progress.stage(`checking ${operations} operations`);
-  const history = await judgeHistory(manifest, events, file("history"), options);
+  const history = await judgeHistory(manifest, events, options);
   const hasDisks = cluster.kind === "embedded" || cluster.kind === "docker";
   if (hasDisks) progress.stage("comparing the servers' disks");
   // Embedded servers are made of the znode model, so a comparison with it tells little.
@@ -222,7 +222,6 @@ interface JudgedHistory {
 async function judgeHistory(
   { spec }: RunManifest,
   events: readonly Event[],
-  file: string,
   { workload: given, progress }: JudgingOptions,
 ): Promise<JudgedHistory> {
   let workload: Workload;
@@ -231,7 +230,7 @@ async function judgeHistory(
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
     return {
-      verdicts: await attempt(zookeeperPromises, events, file),
+      verdicts: await attempt(zookeeperPromises, events),
       own: [],
       needsLogs: false,
       problem: error.message,
@@ -241,7 +240,7 @@ async function judgeHistory(
   const found: (readonly Verdict[])[] = [];
   for (const [i, check] of checks.entries()) {
     progress?.update(i / checks.length, check.name);
-    found.push(await attempt(check, events, file));
+    found.push(await attempt(check, events));
   }
   return {
     verdicts: found.flat(),
@@ -251,9 +250,9 @@ async function judgeHistory(
 }
 
 /** A check that fails with an error gives `unknown`, with the reason. */
-async function attempt(check: Check, events: readonly Event[], file: string): Promise<readonly Verdict[]> {
+async function attempt(check: Check, events: readonly Event[]): Promise<readonly Verdict[]> {
   try {
-    return await runCheck(check, events, file);
+    return await runCheck(check, events);
   } catch (error) {
     return [{ name: check.name, verdict: "unknown", detail: `The checker failed: ${messageOf(error)}` }];
   }

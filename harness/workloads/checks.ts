@@ -4,9 +4,7 @@ import {
   checkProgress,
   checkWritesBySearch,
   checkZookeeper,
-  judgeZookeeper,
   plainVerdict,
-  readZookeeperFile,
   checkOrderOfReplies,
 } from "../../checkers/index.ts";
 import { InputError, isRecord, type Event } from "../../model/index.ts";
@@ -18,8 +16,7 @@ import type { Check, Workload } from "./workload.ts";
 /** ZooKeeper's promises, judged by the zxids of its replies. Every run with our own clients gets this check. */
 export const zookeeperPromises: Check = {
   name: "zookeeper",
-  run: (history, file) =>
-    file === undefined ? checkZookeeper(history) : judgeZookeeper(readZookeeperFile(file).history),
+  run: (history) => checkZookeeper(history),
 };
 
 /** Those of ZooKeeper's promises that the zxids of the replies decide alone. */
@@ -52,12 +49,8 @@ export function judgesOf(
 }
 
 /** The verdicts of one check. Throws whatever the check throws, and InputError if it gives no valid verdict. */
-export async function runCheck(
-  check: Check,
-  history: readonly Event[],
-  file?: string,
-): Promise<readonly Verdict[]> {
-  const verdicts = [await check.run(history, file)].flat();
+export async function runCheck(check: Check, history: readonly Event[]): Promise<readonly Verdict[]> {
+  const verdicts = [await check.run(history)].flat();
   const isVerdict = (value: unknown): boolean =>
     isRecord(value) &&
     typeof value["name"] === "string" &&

@@ -15,8 +15,8 @@ export const initialValue = "initial";
 export interface Check {
   /** The verdict's name if the check fails with an error. */
   readonly name: string;
-  /** Returns one verdict for each property. `file` is a file with exactly these events, if there is one. */
-  run(history: readonly Event[], file?: string): Verdicts | Promise<Verdicts>;
+  /** Returns one verdict for each property. */
+  run(history: readonly Event[]): Verdicts | Promise<Verdicts>;
 }
 
 type Verdicts = Verdict | readonly Verdict[];

@@ -29,6 +29,8 @@ export interface DecoderOptions {
 /** Receives the lines of a history, in order. Both functions throw InputError for an event that breaks a rule. */
 export interface LineSink {
   take(event: Event): void;
+  /** True if the sink reads `HistoryLines.lineAt`. Lines are then decoded one by one, which is slower. */
+  readonly needsOffsets?: boolean;
   /** Reads the event whose line begins at `from` from its bytes. Returns the end of the line, or -1 to have it decoded. */
   recognise?(bytes: Uint8Array, from: number): number;
 }
@@ -71,7 +73,7 @@ export class HistoryLines {
     return this.#line;
   }
 
-  /** The file offset of that line; known only with a sink that recognises lines. */
+  /** The file offset of that line; known only with a sink that needs offsets. */
   get lineAt(): number {
     return this.#lineAt;
   }
@@ -137,7 +139,8 @@ export class HistoryLines {
 
   /** Reads bytes that hold whole lines only, without the last line feed. */
   #cut(bytes: Uint8Array): void {
-    const text = this.#sink.recognise === undefined ? this.#textOf(bytes) : undefined;
+    const isByLine = this.#sink.recognise !== undefined || this.#sink.needsOffsets === true;
+    const text = isByLine ? undefined : this.#textOf(bytes);
     if (text === undefined) this.#cutBytes(bytes);
     else for (const line of text.split("\n")) this.#readLine(line);
     this.#cutAt += bytes.length + 1;

@@ -84,16 +84,6 @@ export class EventRecord implements EventHead {
     return outcome === "ok" || outcome === "rejected";
   }
 
-  /** Resets all fields. */
-  clear(): void {
-    this.zxid = -1;
-    this.session = this.server = this.error = this.path = "";
-    this.data = this.mode = this.request = undefined;
-    this.version = -1;
-    this.watch = this.isFinal = false;
-    this.stat = this.children = this.results = this.life = undefined;
-  }
-
   /** Copies the fields that all events have. */
   takeHead(event: Event): void {
     this.index = event.index;

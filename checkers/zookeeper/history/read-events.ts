@@ -31,10 +31,9 @@ export function readEvents(events: readonly Event[]): ZookeeperHistory {
 
 /** Turns a history's events into steps, one event after the other. */
 export class StepReader {
-  /** To be filled with the next event by readers that do not create Event objects. */
-  readonly record: EventRecord = new EventRecord();
+  readonly #record = new EventRecord();
   readonly #events: RecordedEvents;
-  readonly #rules: HistoryRules<Step | undefined, EventHead>;
+  readonly #rules: HistoryRules<Step | undefined>;
   readonly #paths = new SeenPaths();
   readonly #lists = new Lists();
   readonly #steps: Step[] = [];
@@ -45,7 +44,6 @@ export class StepReader {
   #unknown: ZookeeperHistory["unknown"];
   readonly #locate: (event: EventHead) => string;
   readonly #ops = new Set<ZnodeRequest["op"]>();
-  #event: Event | undefined;
   /** The number of invocations, including operations that are not ZooKeeper's. */
   operations = 0;
 
@@ -53,14 +51,13 @@ export class StepReader {
   constructor(events: RecordedEvents, locate: (event: EventHead) => string = byIndex) {
     this.#events = events;
     this.#locate = locate;
-    this.#rules = new HistoryRules(locate, () => this.#invoked());
+    this.#rules = new HistoryRules(locate, (event: Event) => this.#invoked(event));
   }
 
   take(event: Event): void {
-    const { record } = this;
+    const record = this.#record;
     record.takeHead(event);
-    this.#event = event;
-    const step = this.#rules.check(record);
+    const step = this.#rules.check(event);
     if (step !== undefined) {
       if (record.isAnswer) {
         checkAnswer(event, step.op);
@@ -79,16 +76,6 @@ export class StepReader {
     }
   }
 
-  /** Adds the event in `record`. */
-  takeRecord(): void {
-    this.#event = undefined;
-    const { process } = this.record;
-    const step = this.#rules.check(this.record);
-    if (step !== undefined) this.#completed(step);
-    else if (process === watchesProcess) this.#watched();
-    else if (process === sessionsProcess) this.#lived();
-  }
-
   end(): ZookeeperHistory {
     const steps = this.#steps;
     const [lists, watches, sessions, others] = [this.#lists, this.#watches, this.#sessions, this.#others];
@@ -99,16 +86,14 @@ export class StepReader {
     return Object.assign(lists, { events, steps, watches, sessions, others, otherAnswers, unknown });
   }
 
-  #invoked(): Step | undefined {
-    const { record } = this;
+  #invoked(event: Event): Step | undefined {
+    const record = this.#record;
     this.operations++;
-    if (this.#event !== undefined) {
-      if (checkedOperation(this.#event) === undefined) {
-        this.#noteOther(this.#event);
-        return undefined;
-      }
-      record.takeRequest(this.#event, kindNamed(this.#event.f) as OperationKind);
+    if (checkedOperation(event) === undefined) {
+      this.#noteOther(event);
+      return undefined;
     }
+    record.takeRequest(event, kindNamed(event.f) as OperationKind);
     this.#ops.add(record.kind.op);
     const step = new Step(record, this.#paths, this.#events);
     this.#steps.push(step);
@@ -119,11 +104,11 @@ export class StepReader {
     if (f !== "ping") this.#others.set(f, (this.#others.get(f) ?? 0) + 1);
     // Requests belong to numbered processes; what clients do above znodes belongs to named ones.
     if (typeof process !== "number" || isUnjudgedRead(f)) return;
-    this.#unknown ??= { f, place: this.#locate(this.record) };
+    this.#unknown ??= { f, place: this.#locate(this.#record) };
   }
 
   #watched(): void {
-    const { index, f, path, ofSession, server, watchZxid } = this.record;
+    const { index, f, path, ofSession, server, watchZxid } = this.#record;
     this.#watches.push({
       index,
       type: f as WatchEventType,
@@ -135,12 +120,12 @@ export class StepReader {
   }
 
   #lived(): void {
-    const { index, life } = this.record;
+    const { index, life } = this.#record;
     if (life !== undefined && life.f !== "connect-failed") this.#sessions.push({ index, what: life });
   }
 
   #completed(step: Step): void {
-    step.complete(this.record, this.#paths);
+    step.complete(this.#record, this.#paths);
     this.#lists.completes(step);
   }
 }

@@ -3,15 +3,12 @@ import { HistoryLines, type TornLine, type Partiality } from "../../../model/his
 import { tornWarnings } from "../../readers/history-reader.ts";
 import { chunksOf } from "../../readers/read-file.ts";
 import { FiledEvents } from "./filed-events.ts";
-import { EventLines } from "./frequent-lines/event-lines.ts";
 import { StepReader } from "./read-events.ts";
 import type { ZookeeperHistory } from "./zookeeper-history.ts";
 
 /*
  * HOW A MILLION OPERATIONS ARE JUDGED. A step holds only what checks use. Its events stay in the file, and only the
- * few that a verdict shows are read again (`filed-events.ts`). JSON.parse would take most of the time and create
- * objects from which a step keeps a few numbers. So the lines of frequent operations are recognised by their bytes
- * (`frequent-lines/`). JSON.parse reads all other lines. It is also the slow twin that the tests compare with.
+ * few that a verdict shows are read again (`filed-events.ts`).
  */
 
 /** A history whose events stay in the file. */
@@ -26,24 +23,15 @@ export interface FiledHistory {
 
 /**
  * Reads a history in this project's own format from a regular file, for `judgeZookeeper`. It does not keep the
- * events, and does not parse the lines of the most frequent operations. Throws InputError if the file cannot be read
- * or is not such a history.
+ * events. Throws InputError if the file cannot be read or is not such a history.
  */
 export function readZookeeperFile(file: string): FiledHistory {
   const events = new FiledEvents(file);
   const intake = new StepReader(events, () => lines.location);
-  const { record } = intake;
-  const recognised = new EventLines(record);
   const lines = new HistoryLines(
     { file },
     {
-      recognise: (bytes, from) => {
-        const end = recognised.read(bytes, from);
-        if (end === -1) return end;
-        intake.takeRecord();
-        events.note(record.index, record.time, lines.lineAt);
-        return end;
-      },
+      needsOffsets: true,
       take: (event) => {
         intake.take(event);
         events.note(event.index, event.time, lines.lineAt);
