@@ -108,7 +108,6 @@ describe.concurrent("the installed command", () => {
     ["check-logs a", /use: zabcheck diagnose/],
     ["run register --defect reused-epoch", /use --variant/],
     ["run lock -o mistake=watch-all", /--variant/],
-    ["nightly hunt --release tomorrow", /unknown release 'tomorrow'/],
     ["explore zap", /unknown model 'zap' \(did you mean 'zab'\?/],
     ["explore zab --serverz 3", /unknown option '--serverz' \(did you mean --servers\?/],
     ["explore --servers 3", /expected a model before '--servers'/],

@@ -103,7 +103,6 @@ const replacements: ReadonlyMap<string, string> = new Map([
   ["models", "explore"],
   ["museum", "reproduce"],
   ["confirm", "reproduce"],
-  ["hunt", "nightly hunt"],
   ["report", "serve --report RUN"],
   ["faults", "docker faults"],
   ["image", "docker image"],

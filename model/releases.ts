@@ -13,7 +13,7 @@ export const newestOfEachLine: readonly string[] = [
   ...new Map(releases.map((release) => [releaseLine(release), release])).values(),
 ].toReversed();
 
-/** The release that runs, models and hunts use by default: the newest one. */
+/** The release that runs and models use by default: the newest one. */
 export const defaultRelease: string = newestOfEachLine[0]!;
 
 /** The release from which an upgrade begins by default: the newest one of the previous line. */

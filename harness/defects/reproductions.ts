@@ -13,12 +13,11 @@ import {
   isServerDefect,
   serverDefects,
   shortId,
-  type Parameters,
 } from "../../model/index.ts";
 import { parametersOfExploration, zookeeperModel } from "../../model/zookeeper/index.ts";
 import type { ModelPicture } from "../../results/index.ts";
 import { formatStep } from "../faults/step-text.ts";
-import { flagOf, quoted } from "../terminal/command-line.ts";
+import { quoted } from "../terminal/command-line.ts";
 import { hintOfNames } from "../terminal/names.ts";
 import type { Progress } from "../terminal/progress.ts";
 import { libraryPrograms } from "./libraries.ts";
@@ -63,7 +62,7 @@ export function findReproduction(name: string): NamedReproduction {
 }
 
 /** The options of a run in which three stock servers take steps while clients write. The steps end it before its time. */
-export const runWithSteps = { cluster: "docker", time: "3m", sessionTimeout: "10s" } as const;
+const runWithSteps = { cluster: "docker", time: "3m", sessionTimeout: "10s" } as const;
 
 /** A reproduction's steps and options, with or without those that are decisive. */
 export interface Variant extends Pick<Reproduction, "compares" | "run"> {
@@ -169,15 +168,4 @@ export async function stepsOf(
     `the model does not lead stock servers to ${defect.id}: ${translation.obstacle}`,
     "",
   );
-}
-
-/** The command that explores the model with these parameters. */
-export function exploringCommand(parameters: Parameters, property: string): string {
-  const words = Object.entries(parameters).flatMap(([name, value]) => {
-    const flag = flagOf(name);
-    if (value === true) return [flag];
-    if (value === false) return name === "crashesBetweenWrites" ? [flag.replace("--", "--no-")] : [];
-    return value === "" || value === "none" ? [] : [`${flag} ${String(value)}`];
-  });
-  return ["zabcheck explore zookeeper", ...words, `--property ${property}`].join(" ");
 }

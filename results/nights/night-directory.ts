@@ -8,7 +8,7 @@ import { nightSummarySchema, topicSchema, type NightSummary } from "./summary.ts
 
 /** The files and folders in a night's directory. */
 export const nightFiles = {
-  /** The plan, its jobs and the night's seed. Written before anything else. Only a hunt adds jobs later. */
+  /** The plan, its jobs and the night's seed. Written before anything else. */
   night: "night.json",
   /** The journal: JSON lines. */
   journal: "journal.jsonl",
@@ -16,8 +16,6 @@ export const nightFiles = {
   runs: "runs",
   /** The output of each job. */
   logs: "logs",
-  /** What a hunt has found: a folder with a report for each release and defect. */
-  finds: "finds",
   summary: "summary.json",
   page: "summary.html",
   markdown: "summary.md",

@@ -11,26 +11,22 @@ export interface Display extends JobListener {
 }
 
 /**
- * Bars on a terminal, plain lines elsewhere. `total` gives the number of jobs, `already` how many an earlier session
+ * Bars on a terminal, plain lines elsewhere. `total` is the number of jobs, `already` how many an earlier session
  * did.
  */
-export async function makeDisplay(
-  total: () => number,
-  already: number,
-  { quiet }: Verbosity,
-): Promise<Display> {
+export async function makeDisplay(total: number, already: number, { quiet }: Verbosity): Promise<Display> {
   const stream = process.stderr;
   if (quiet === true) return plainDisplay(total, already, () => {});
   if (stream.isTTY && process.env["TERM"] !== "dumb") return barDisplay(total, already, stream);
   return plainDisplay(total, already, (line) => stream.write(`${line}\n`));
 }
 
-function plainDisplay(total: () => number, already: number, write: (line: string) => void): Display {
+function plainDisplay(total: number, already: number, write: (line: string) => void): Display {
   let ended = already;
   return {
     started: () => {},
     postponed: (job, reason) => write(`${job.id} could not start and will be tried again: ${reason}`),
-    ended: (job, result) => write(`[${++ended}/${total()}] ${lineOf(job, result)}`),
+    ended: (job, result) => write(`[${++ended}/${total}] ${lineOf(job, result)}`),
     note: write,
     done: () => {},
   };
@@ -48,11 +44,7 @@ const frameMs = 500;
 /** The largest share of a job's expected time that the bar shows, because the job may take longer. */
 const almost = 0.99;
 
-async function barDisplay(
-  total: () => number,
-  already: number,
-  stream: NodeJS.WriteStream,
-): Promise<Display> {
+async function barDisplay(total: number, already: number, stream: NodeJS.WriteStream): Promise<Display> {
   const { MultiBar } = (await import("cli-progress")).default;
   const bars = new MultiBar({
     stream,
@@ -68,11 +60,10 @@ async function barDisplay(
   const startMs = Date.now();
   const counts = { holds: 0, violated: 0, "known-defect": 0, unknown: 0 };
   let ended = already;
-  const whole = bars.create(total(), already, { text: "" });
+  const whole = bars.create(total, already, { text: "" });
   const running = new Map<string, { bar: typeof whole; job: Job; startMs: number }>();
   const draw = (): void => {
     const now = Date.now();
-    whole.setTotal(total());
     for (const { bar, job, startMs: since } of running.values()) {
       const share = Math.min(almost, (now - since) / job.expectedMs);
       bar.update(Math.round(1000 * share), { text: `${job.id}  ${duration(now - since)}` });
@@ -80,8 +71,8 @@ async function barDisplay(
     const told = Object.entries(counts).filter(([, count]) => count > 0);
     const doneNow = ended - already;
     const left =
-      doneNow === 0 ? "" : `, about ${duration(((now - startMs) / doneNow) * (total() - ended))} left`;
-    const text = [`${ended} of ${total()}`, ...told.map(([verdict, count]) => `${count} ${verdict}`)].join(
+      doneNow === 0 ? "" : `, about ${duration(((now - startMs) / doneNow) * (total - ended))} left`;
+    const text = [`${ended} of ${total}`, ...told.map(([verdict, count]) => `${count} ${verdict}`)].join(
       ", ",
     );
     whole.update(ended, { text: `${text}${left}` });

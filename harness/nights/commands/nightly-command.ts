@@ -18,7 +18,6 @@ import type { KnownDefects } from "../../terminal/known-defects.ts";
 import { hintOfNames } from "../../terminal/names.ts";
 import { ownCommand } from "../../terminal/own-command.ts";
 import { tell, type Verbosity } from "../../terminal/story.ts";
-import { Hunt } from "../hunt/hunt.ts";
 import { parsePlan, formatPlan, readPlan, type NightlyPlan, type WrittenPlan } from "../plan/plan.ts";
 import { shippedPlans } from "../plan/shipped.ts";
 import type { QueueAddress } from "../queue/address.ts";
@@ -38,7 +37,7 @@ import { decidingOutcome, summarize } from "./summarize.ts";
 export interface NightlyFlags extends Verbosity {
   readonly print?: boolean;
   readonly time?: number;
-  /** The releases for the plans `docker` and `hunt`, separated by commas. */
+  /** The releases for the plan `docker`, separated by commas. */
   readonly release?: string;
   readonly memory?: number;
   readonly processors?: number;
@@ -83,7 +82,7 @@ export async function nightlyCommand(word: string, flags: NightlyFlags, build: R
   if (flags.queue !== undefined) await (await import("../queue/address.ts")).tryRedis(flags.queue);
   const { results, seed, fresh } = flags;
   const { night, state } = await openNight({ results, name, written, seed, fresh: fresh === true });
-  const display = await makeDisplay(() => night.jobs.length, state?.results.size ?? 0, flags);
+  const display = await makeDisplay(night.jobs.length, state?.results.size ?? 0, flags);
   display.note(
     state === undefined
       ? `night ${night.directory}, seed ${night.seed}, ${plural(night.jobs.length, "job")}`
@@ -150,10 +149,10 @@ async function planOf(
     throw new InputError(`unknown plan '${word}'`, `${hintOfNames(word, names)}; or a file: ./my-plan.json`);
   }
   const releases = flags.release?.split(",").map((each) => each.trim());
-  if (releases !== undefined && (make === undefined || !["docker", "hunt"].includes(word)))
+  if (releases !== undefined && (make === undefined || word !== "docker"))
     throw new InputError(
       `--release: the plan '${word}' has releases of its own`,
-      "use it with the plans docker and hunt",
+      "use it with the plan docker",
     );
   const isOwnBuild = (image ?? distribution) !== undefined;
   if (isOwnBuild && releases !== undefined)
@@ -186,7 +185,6 @@ async function carryOut(
   const { executor, capacity, close } = await chooseExecutor(night, flags, display);
   try {
     const earlier = earlierSummaries(results, night, display.note);
-    const hunts = plan.hunts.map((planned) => new Hunt(planned, night, { results, note: display.note }));
     const budgetMs = flags.time ?? plan.time;
     const deadlineMs = performance.now() + (budgetMs ?? 0);
     const outcome = await withInterruption(
@@ -195,7 +193,6 @@ async function carryOut(
           ...{ night, state, interruption, makeRoom, executor, capacity },
           budgetMs,
           observer: display,
-          followUp: (done, leftMs) => hunts.flatMap((hunt) => hunt.nextJobs(done, leftMs)),
         }),
       display.note,
     );

@@ -168,3 +168,17 @@ test("gives the user's build and settings to every run of the plan docker", asyn
     expect.objectContaining({ jvm: ["-Dzookeeper.snapCount=200", expect.any(String), "-Xmx1g"] }),
   );
 });
+
+test("random walks of a model fail a night if they find a counterexample, and prove nothing otherwise", async () => {
+  const options = { simulate: true, walks: 200 };
+  const plan = planFile({
+    explorations: ["die-hard", "two-phase-commit"].map((model) => ({ model, options })),
+  });
+  const { code, stdout } = await zabcheck(["nightly", plan, "--seed", "1", "--results", results, "--json"]);
+  const { summary } = JSON.parse(stdout) as { summary: NightSummary };
+  expect(code).toBe(1);
+  expect(summary.jobs).toMatchObject([
+    { status: "done", verdict: "violated" },
+    { status: "done", verdict: "unknown" },
+  ]);
+});

@@ -20,7 +20,7 @@ export function defineNightly(command: Command): void {
   command
     .argument(
       "<plan>",
-      "a file, or a built-in plan: embedded (no Docker, a minute), docker, defects (known ones), hunt (new ones), mutants (seeded ones)",
+      "a file, or a built-in plan: embedded (no Docker, a minute), docker, defects (known ones), mutants (seeded ones)",
     )
     .option("--print", "print the plan without running it")
     .option(
@@ -30,7 +30,7 @@ export function defineNightly(command: Command): void {
     )
     .option(
       "--release <list>",
-      `releases for the plans docker (default: ${defaultRelease},${previousRelease},3.6.4) and hunt (default: ${defaultRelease})`,
+      `releases for the plan docker (default: ${defaultRelease},${previousRelease},3.6.4)`,
     )
     .option(
       "--memory <size>",
@@ -84,7 +84,6 @@ Examples:
   zabcheck nightly docker --time 8h
   zabcheck nightly docker --time 30m --release 3.9.3
   zabcheck nightly docker --time 8h --distribution apache-zookeeper-3.10.0-SNAPSHOT-bin.tar.gz --config zoo.cfg
-  zabcheck nightly hunt --time 8h
   zabcheck nightly mutants --mutants m04,m14
   zabcheck nightly docker --print > plan.json      # a starting point
   zabcheck nightly plan.json

@@ -51,7 +51,7 @@ function night(
   const startedAt = new Date(Date.UTC(2026, 0, 1 + nights++)).toISOString();
   const of: Night = {
     ...{ directory: "/night", name: "test", written: {}, seed: 1, startedAt, zabcheck: "0" },
-    plan: { attempts: 3, keep: {}, runs: [], explorations: [], reproductions: [], hunts: [] },
+    plan: { attempts: 3, keep: {}, runs: [], explorations: [], reproductions: [] },
     jobs: results.map(([each]) => each),
   };
   const outcome = {

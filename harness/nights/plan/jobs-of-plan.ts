@@ -55,7 +55,7 @@ export function jobsOf(
     .toSorted((a, b) => a.turn - b.turn)
     .map(({ job }) => job);
   return withUniqueIds([
-    ...plan.explorations.map(explorationJob),
+    ...plan.explorations.map((planned) => explorationJob(planned, nightSeed)),
     ...plan.reproductions.map((name) => reproductionJob(name, plan.record === true)),
     ...runs,
   ]);
@@ -131,10 +131,11 @@ export function jobId(...words: readonly string[]): string {
   return words.join("-").replaceAll(/[^\w.+-]+/g, "-");
 }
 
-/** The job for an exploration. */
-export function explorationJob({ model, options, time, memory, limit }: PlannedExploration): Job {
+/** The job for an exploration. Random walks without a seed of their own take that of the night. */
+function explorationJob({ model, options, time, memory, limit }: PlannedExploration, nightSeed: number): Job {
   const words = wordsOfOptions(options);
-  const { variant, processors } = options;
+  const { variant, processors, simulate, seed } = options;
+  const seeding = simulate === true && seed === undefined ? ["--seed", String(nightSeed)] : [];
   return {
     id: jobId("explore", basename(model), ...words.map((word) => word.replace(/^--/, ""))),
     topic: {
@@ -144,7 +145,16 @@ export function explorationJob({ model, options, time, memory, limit }: PlannedE
       faults: "",
       seed: null,
     },
-    words: ["explore", model, ...words, "--time", formatDuration(time), "--memory", sizeWord(memory)],
+    words: [
+      "explore",
+      model,
+      ...words,
+      ...seeding,
+      "--time",
+      formatDuration(time),
+      "--memory",
+      sizeWord(memory),
+    ],
     expectedMs: time,
     limitMs: limit ?? 2 * time + 120_000,
     graceMs: 30_000,

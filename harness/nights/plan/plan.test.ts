@@ -131,7 +131,6 @@ const wrong: readonly (readonly [name: string, plan: unknown, message: RegExp])[
     { name: "../x", runs: [run] },
     /name: expected letters, digits, dots and hyphens/,
   ],
-  ["a hunt without a time", { hunts: [{}] }, /a hunt never ends/],
   ["no attempts", { attempts: 0, runs: [run] }, /attempts: Too small/],
 ];
 
@@ -362,4 +361,14 @@ test("the JSON Schema of plans is up to date", async () => {
     `${JSON.stringify(planJsonSchema(), null, 2)}\n`,
     "run: npx vitest run plan -u",
   ).toMatchFileSnapshot("../../../results/schemas/plan.schema.json");
+});
+
+test("random walks take the night's seed, unless the plan gives one", async () => {
+  const explorations = [{ simulate: true }, { simulate: true, seed: 5 }, {}].map((options) => ({
+    model: "zookeeper",
+    options,
+  }));
+  const jobs = jobsOf(await parsePlan({ explorations }, "plan.json"), 77);
+  const seeds = jobs.map(({ words }) => words.filter((_, at) => words[at - 1] === "--seed"));
+  expect(seeds).toEqual([["77"], ["5"], []]);
 });

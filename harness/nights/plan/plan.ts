@@ -1,15 +1,7 @@
 import { existsSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import { z } from "zod";
-import {
-  InputError,
-  type Json,
-  defaultRelease,
-  isRecord,
-  newestOfEachLine,
-  releases,
-  knownRelease,
-} from "../../../model/index.ts";
+import { InputError, type Json, isRecord, newestOfEachLine } from "../../../model/index.ts";
 import { commandFor, loadModel } from "../../commands/explore/index.ts";
 import { findReproduction } from "../../defects/reproductions.ts";
 import { fields, firstIssue, readJsonFile, parsedText } from "../../input/json-file.ts";
@@ -17,7 +9,7 @@ import { logPatternsSchema, type WrittenLogPattern } from "../../judge/log-patte
 import { parseRunSpec, runOptions } from "../../run/parse-spec.ts";
 import { prepareClients } from "../../run/prepare.ts";
 import { type RunOptions, clusterKindOf } from "../../run/spec.ts";
-import { flagOf, oneOf, parseDurationMs, parseSizeBytes } from "../../terminal/command-line.ts";
+import { flagOf, parseDurationMs, parseSizeBytes } from "../../terminal/command-line.ts";
 import { isModule } from "../../terminal/names.ts";
 import { loadWorkload, workloadNames } from "../../workloads/index.ts";
 
@@ -44,7 +36,6 @@ export interface NightlyPlan {
   readonly reproductions: readonly string[];
   /** Whether they add their results to the track record in zabcheck's Git checkout. */
   readonly record?: boolean | undefined;
-  readonly hunts: readonly PlannedHunt[];
 }
 
 type OptionValues = Readonly<Record<string, string | number | boolean>>;
@@ -68,15 +59,6 @@ export interface Combination {
   readonly name: string;
   /** Valid, and without a seed. */
   readonly options: RunOptions;
-}
-
-/** A search for defects of a release. It adds jobs to the night for as long as there is time. */
-export interface PlannedHunt {
-  readonly release: string;
-  /** False to explore the model only. */
-  readonly onServers: boolean;
-  /** For each exploration. */
-  readonly memory: number;
 }
 
 export interface PlannedExploration {
@@ -141,22 +123,12 @@ const runMatrix = fields({
   runsMax: z.int().min(1).optional(),
 });
 
-const explorationMemory = size.default(2 * 2 ** 30);
-
 const exploration = fields({
   model: z.string().min(1),
   options: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])).default({}),
   time: time.default(600_000),
-  memory: explorationMemory,
+  memory: size.default(2 * 2 ** 30),
   limit: time.exactOptional(),
-});
-
-const hunt = fields({
-  release: parsedText((given) =>
-    knownRelease(given) === undefined ? oneOf("release", releases)(given) : given,
-  ).default(defaultRelease),
-  onServers: z.boolean().default(true),
-  memory: explorationMemory,
 });
 
 const planSchema = fields({
@@ -177,12 +149,9 @@ const planSchema = fields({
   explorations: z.array(exploration).default([]),
   reproductions: z.array(z.string()).default([]),
   record: z.boolean().optional(),
-  hunts: z.array(hunt).default([]),
-}).superRefine(({ runs, explorations, reproductions, hunts, time: timeMs }, context) => {
-  if ([runs, explorations, reproductions, hunts].flat().length === 0)
-    context.addIssue("the plan has no runs, explorations, reproductions or hunts");
-  if (hunts.length > 0 && timeMs === undefined)
-    context.addIssue('a hunt never ends, so the plan needs a "time"');
+}).superRefine(({ runs, explorations, reproductions }, context) => {
+  if ([runs, explorations, reproductions].flat().length === 0)
+    context.addIssue("the plan has no runs, explorations or reproductions");
 });
 
 /** The JSON Schema of a plan, for editors. */

@@ -7,7 +7,7 @@ import { workloadNames } from "../../workloads/index.ts";
 import { dockerOverheadMs } from "./jobs-of-plan.ts";
 import type { WrittenPlan } from "./plan.ts";
 
-/** Makes a built-in plan. `parallel` is the number of Docker runs at a time; `docker` and `hunt` take releases. */
+/** Makes a built-in plan. `parallel` is the number of Docker runs at a time; `docker` takes releases. */
 type PlanMaker = (
   timeMs: number | undefined,
   parallel: number,
@@ -19,7 +19,6 @@ export const shippedPlans: { readonly [name: string]: PlanMaker } = {
   embedded: embeddedPlan,
   docker: dockerPlan,
   defects: defectsPlan,
-  hunt: huntPlan,
 };
 
 const embeddedRuns = 20;
@@ -169,20 +168,6 @@ async function defectsPlan(timeMs: number | undefined): Promise<WrittenPlan> {
     ...budget(timeMs),
     keep: { days: 30, size: "10g" },
     reproductions: reproductions.map(({ name }) => name),
-  };
-}
-
-/** Looks for defects that nobody knows, for an hour by default. */
-async function huntPlan(
-  timeMs: number = dockerTimeMs,
-  _: number,
-  releases: readonly string[] = [defaultRelease],
-): Promise<WrittenPlan> {
-  return {
-    name: "hunt",
-    ...budget(timeMs),
-    keep: { days: 30, size: "10g" },
-    hunts: releases.map((release) => ({ release })),
   };
 }
 

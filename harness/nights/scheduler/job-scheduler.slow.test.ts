@@ -36,7 +36,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-const plan: NightlyPlan = { attempts: 3, keep: {}, runs: [], explorations: [], reproductions: [], hunts: [] };
+const plan: NightlyPlan = { attempts: 3, keep: {}, runs: [], explorations: [], reproductions: [] };
 
 function nightOf(jobs: readonly Job[]): Night {
   const startedAt = "2026-01-01T00:00:00.000Z";
@@ -286,17 +286,15 @@ test("ends a process that has outlived its supervisor before its job runs again"
   expect([told(outcome, "lost").status, outcome.starts.get("lost")]).toEqual(["done", 2]);
 });
 
-test("in whichever order jobs end, each runs once, also one that follows from another, and they fit the machine", async () => {
+test("in whichever order jobs end, each runs once, and they fit the machine", async () => {
   const needs = fc.array(fc.integer({ min: 1, max: 4 }), { minLength: 1, maxLength: 6 });
   await fc.assert(
     fc.asyncProperty(fc.scheduler(), needs, async (order, processors) => {
       rmSync(join(folder, nightFiles.journal), { force: true });
       const jobs = processors.map((count, i) => job(`job-${i}`, [], { processors: count }));
-      const later = [job("later", [])];
       const performed: string[] = [];
       let busy = 0;
       const outcome = night(jobs, {
-        followUp: (results) => (results.has("job-0") ? later.splice(0) : []),
         executor: {
           async perform(each) {
             performed.push(each.id);
@@ -309,7 +307,7 @@ test("in whichever order jobs end, each runs once, also one that follows from an
         },
       });
       const { results } = await order.waitFor(outcome);
-      expect(performed.toSorted()).toEqual([...jobs.map(({ id }) => id), "later"]);
+      expect(performed.toSorted()).toEqual(jobs.map(({ id }) => id));
       expect([...results.values()].filter(({ status }) => status !== "done")).toEqual([]);
     }),
     { numRuns: 30 },

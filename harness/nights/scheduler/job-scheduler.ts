@@ -10,7 +10,7 @@ import type { JobExecutor } from "./job-executor.ts";
 import { notRun, resultLeft, type JobOutcome } from "./job-result.ts";
 import { Journal, type OwnedJournalLine, type OwnedNightState } from "./journal.ts";
 import { nextJob, type Capacity } from "./next-job.ts";
-import { type Night, addJobs } from "./night.ts";
+import type { Night } from "./night.ts";
 
 /** Receives notifications about jobs, for the display. */
 export interface JobListener {
@@ -30,8 +30,6 @@ export interface JobSchedulerOptions {
   readonly budgetMs: number | undefined;
   readonly interruption: AbortSignal;
   readonly observer: JobListener;
-  /** The jobs that follow from the results so far. Called at the start, and after each result. */
-  readonly followUp?: (results: ReadonlyMap<string, JobResult>, leftMs: number) => readonly Job[];
   /** Deletes runs. Called when disk space runs out. */
   readonly makeRoom: () => void;
   /** For tests: returns the free space. */
@@ -106,7 +104,6 @@ class JobScheduler {
       this.#waiting = night.jobs
         .filter(({ id }) => !this.#results.has(id))
         .map((job) => ({ job, notBeforeMs: 0 }));
-      this.#addFollowUps();
       await this.#work();
       return this.#close();
     } finally {
@@ -184,21 +181,10 @@ class JobScheduler {
       const done = executor.perform(job, this.#stop.signal, { started, running });
       const outcome = await done.catch((error: unknown) => failed(job, error));
       if (outcome !== undefined) this.#settle(job, outcome);
-      this.#addFollowUps();
       await executor.settled(job);
     } finally {
       this.#running.delete(job);
     }
-  }
-
-  #addFollowUps(): void {
-    const { night, followUp } = this.#options;
-    // Called even at the end, when there is no time left, so that it sees every result.
-    const more =
-      followUp?.(this.#results, this.#ending === undefined ? this.#deadlineMs - performance.now() : 0) ?? [];
-    if (more.length === 0) return;
-    addJobs(night, more);
-    this.#waiting.push(...more.map((job) => ({ job, notBeforeMs: 0 })));
   }
 
   /** If the disk is full, this uses the reserved space. */

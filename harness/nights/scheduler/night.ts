@@ -23,8 +23,7 @@ export interface Night {
   readonly plan: NightlyPlan;
   readonly seed: number;
   readonly startedAt: string;
-  /** Only `addJobs` changes them. */
-  jobs: readonly Job[];
+  readonly jobs: readonly Job[];
   readonly zabcheck: string;
 }
 
@@ -93,15 +92,13 @@ function makeNight({ results, name, written, seed: given }: NightRequest, plan: 
   // A summary that cannot be read is mentioned when the nights are compared.
   const earlier = earlierSummaries(results, { name, directory, startedAt }, () => undefined);
   const jobs = jobsOf(plan, seed, exercisedIn(earlier));
-  const night = { directory, name, written, plan, seed, startedAt, jobs: [], zabcheck: version() };
-  addJobs(night, jobs);
+  const night = { directory, name, written, plan, seed, startedAt, jobs, zabcheck: version() };
+  writeNight(night);
   return night;
 }
 
-/** Adds jobs to a night, first on disk. Throws OperationError. */
-export function addJobs(night: Night, more: readonly Job[]): void {
-  const { directory, zabcheck, name, seed, startedAt, written } = night;
-  const jobs = [...night.jobs, ...more];
+/** Throws OperationError. */
+function writeNight({ directory, zabcheck, name, seed, startedAt, written, jobs }: Night): void {
   const content = {
     format: "zabcheck-night",
     formatVersion: 2,
@@ -113,7 +110,6 @@ export function addJobs(night: Night, more: readonly Job[]): void {
     jobs,
   };
   writeAtomically(join(directory, nightFiles.night), `${JSON.stringify(content, null, 1)}\n`);
-  night.jobs = jobs;
 }
 
 /** Reads a night; undefined if it was killed before it was stored. */
