@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { paxosCommit, raft, twoPhaseCommit } from "./index.ts";
+import { raft, twoPhaseCommit } from "./index.ts";
 import { explore } from "../../checkers/exploration/explore.ts";
 
 const rows = [
@@ -10,13 +10,6 @@ const rows = [
     counts: [2_744_706, 296_448, 23],
   },
   { definition: twoPhaseCommit, parameters: { managers: 7 }, symmetry: true, counts: [8_410, 920, 23] },
-  {
-    definition: paxosCommit,
-    parameters: { ballots: 2 },
-    symmetry: false,
-    counts: [16_959_159, 1_321_761, 28],
-  },
-  { definition: paxosCommit, parameters: { ballots: 2 }, symmetry: true, counts: [1_545_109, 119_992, 28] },
   { definition: raft, parameters: { elections: 1 }, symmetry: false, counts: [93_145, 37_345, 35] },
 ] as const;
 
@@ -28,7 +21,6 @@ it.each(rows)("counts $definition.name as TLC does: $parameters, symmetry $symme
 });
 
 const defects = [
-  { definition: paxosCommit, variant: "ignored-votes", states: 17 },
   { definition: raft, variant: "ignores-logs", states: 17 },
   { definition: raft, variant: "commits-alone", states: 15 },
 ] as const;

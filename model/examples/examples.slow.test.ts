@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { fastLeaderElection } from "../fast-leader-election/index.ts";
-import { fencingLock, paxos, paxosCommit, raft, redlock, threePhaseCommit, twoPhaseCommit } from "./index.ts";
+import { fencingLock, paxos, raft, redlock, threePhaseCommit, twoPhaseCommit } from "./index.ts";
 import type { ModelDefinition, Parameters } from "../index.ts";
 import { completeParameters } from "../../checkers/exploration/input/parameters.ts";
 import { explore } from "../../checkers/exploration/explore.ts";
@@ -22,8 +22,6 @@ const rows: readonly Row[] = [
   [paxos, { acceptors: 2 }, "symmetry", [239, 56, 13]],
   [paxos, { acceptors: 3 }, "no symmetry", [23_563, 3_921, 17]],
   [paxos, { acceptors: 3 }, "symmetry", [2_697, 443, 17]],
-  [paxosCommit, { ballots: 1 }, "no symmetry", [4_413, 545, 12]],
-  [paxosCommit, { ballots: 1 }, "symmetry", [852, 101, 12]],
   [threePhaseCommit, {}, "no symmetry", [408, 185, 23]],
   [raft, { servers: 2, elections: 2 }, "no symmetry", [3_277, 2_224, 28]],
   [fencingLock, {}, "no symmetry", [4_648, 1_867, 16]],
@@ -91,7 +89,7 @@ it("shows that two-phase commit blocks when its manager crashes", async () => {
 });
 
 it("has for each property of each example a seeded defect that breaks it", () => {
-  const examples = [twoPhaseCommit, threePhaseCommit, paxosCommit, paxos, raft, fencingLock];
+  const examples = [twoPhaseCommit, threePhaseCommit, paxos, raft, fencingLock];
   for (const definition of examples) {
     const model = definition.build(completeParameters(definition, {}));
     const safety = [...(model.invariants ?? []), ...(model.stepProperties ?? [])].map(({ name }) => name);

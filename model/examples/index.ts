@@ -1,7 +1,6 @@
 export * from "./die-hard.ts";
 export * from "./fencing-lock.ts";
 export * from "./paxos.ts";
-export * from "./paxos-commit.ts";
 export * from "./raft.ts";
 export * from "./redlock.ts";
 export * from "./replicated-service.ts";

@@ -50,7 +50,7 @@ interface Paxos {
 const { action, invariant, witness } = vocabulary<Paxos>();
 
 /** Every smallest majority of a set. */
-export function minimalMajorities(members: readonly Server[]): readonly FiniteSet<Server>[] {
+function minimalMajorities(members: readonly Server[]): readonly FiniteSet<Server>[] {
   const size = Math.floor(members.length / 2) + 1;
   const choose = (from: readonly Server[], count: number): Server[][] =>
     count === 0

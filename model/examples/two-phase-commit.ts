@@ -132,7 +132,7 @@ function build(managers: number, variant: string | undefined): Model<TwoPhase> {
 }
 
 /** `TCConsistent`: no resource manager aborts while another commits. */
-export function consistent(all: readonly Server[]): Invariant<{ rmState: PerServer<string> }> {
+function consistent(all: readonly Server[]): Invariant<{ rmState: PerServer<string> }> {
   return vocabulary<{ rmState: PerServer<string> }>().invariant(
     { name: "TCConsistent", meaning: "No resource manager aborts while another one commits." },
     (now) =>
@@ -160,7 +160,7 @@ export function commitFinding(states: { readonly [rm in Server]: string }): Brea
 }
 
 /** Whether a resource manager has committed or aborted. */
-export function decided(state: string): boolean {
+function decided(state: string): boolean {
   return state === "committed" || state === "aborted";
 }
 
