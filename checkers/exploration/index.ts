@@ -26,3 +26,4 @@ export * from "./findings/space-time.ts";
 export * from "./findings/trace.ts";
 export { enter, leave } from "../running-calls.ts";
 export { placeOfError, placeOfFunction, shownPath } from "./steps/source-place.ts";
+export { whyFalse } from "./conditions/why-false.ts";

@@ -25,7 +25,7 @@ import { exploreSelected } from "./selection.ts";
 import { explorationStory } from "./story.ts";
 import { tellingOf } from "./telling.ts";
 import { watchOf } from "./watched.ts";
-import type { Why } from "./why-broken.ts";
+import { type Why, whyBroken } from "./why-broken.ts";
 import { writeFiles, writeTests } from "./written-files.ts";
 
 /** Runs `zabcheck explore` with its own arguments. Throws InputError. */
@@ -62,7 +62,7 @@ export async function exploreCommand(words: readonly string[]): Promise<void> {
   );
   const { result } = explored;
   const telling = tellingOf(model, result);
-  const whyOf = result.counterexample === null ? () => undefined : await explanationsOf(model);
+  const whyOf = (counterexample: Counterexample): Why | undefined => explain(model, counterexample);
   const written = await writeFiles(found, model, explored, flags);
   const directory = (await keeping?.finish(explored)) ?? null;
   if (flags.json === true) printJson(outputOf(explored, telling, whyOf, directory));
@@ -151,19 +151,13 @@ async function exploreWithProgress(
   }
 }
 
-/** The parser is loaded only if there is something to explain. */
-async function explanationsOf(
-  model: Model<unknown>,
-): Promise<(counterexample: Counterexample) => Why | undefined> {
-  const { whyBroken } = await import("./why-broken.ts");
-  return (counterexample) => {
-    try {
-      return whyBroken(model, counterexample);
-    } catch {
-      // The counterexample says enough, and must not be lost.
-      return undefined;
-    }
-  };
+function explain(model: Model<unknown>, counterexample: Counterexample): Why | undefined {
+  try {
+    return whyBroken(model, counterexample);
+  } catch {
+    // The counterexample says enough, and must not be lost.
+    return undefined;
+  }
 }
 
 /** Throws InputError for a variable that the model does not have. */
