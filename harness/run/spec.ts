@@ -4,16 +4,8 @@ import { join } from "node:path";
 import { z } from "zod";
 import type { Cluster } from "../../clusters/cluster.ts";
 import { parseSettings } from "../../clusters/index.ts";
-import {
-  type Json,
-  compareReleases,
-  defaultRelease,
-  fieldsOf,
-  isRecord,
-  previousRelease,
-  InputError,
-} from "../../model/index.ts";
-import { runFiles, upgradeManifest } from "../../results/index.ts";
+import { compareReleases, defaultRelease, isRecord, previousRelease, InputError } from "../../model/index.ts";
+import { runFiles } from "../../results/index.ts";
 import { drawAimedPace } from "../faults/aimed-schedule.ts";
 import { chooseFaults } from "../faults/choose-faults.ts";
 import {
@@ -360,10 +352,7 @@ function readSchedule(given: unknown): Schedule {
       ? join(given, runFiles.manifest)
       : given;
   const { value, where } = readList(path, "--schedule", scheduleForm);
-  return parseSchedule(
-    isRecord(value) ? (fieldsOf(upgradeManifest(value as Json))["schedule"] ?? value) : value,
-    where,
-  );
+  return parseSchedule(isRecord(value) ? (value["schedule"] ?? value) : value, where);
 }
 
 /** The settings of a zoo.cfg, one `name=value` in each line. */

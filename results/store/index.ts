@@ -4,5 +4,4 @@ export * from "./manifest-schema.ts";
 export * from "./recorder.ts";
 export * from "./run-directory.ts";
 export * from "../schemas/run-evidence.ts";
-export * from "./version-1.ts";
 export type * from "./log-pictures.ts";

@@ -14,7 +14,6 @@ import { InputError, type Json } from "../../model/index.ts";
 import { makeNew, pointTo, stampOf, unwritable } from "./folders.ts";
 import { manifestSchema } from "./manifest-schema.ts";
 import type { Manifest, RunManifest } from "./manifest.ts";
-import { upgradeManifest } from "./version-1.ts";
 
 /** The files and folders in a run's directory. */
 export const runFiles = {
@@ -141,7 +140,7 @@ export function readManifest(directory: string): Manifest {
   }
   let parsed: Json;
   try {
-    parsed = upgradeManifest(JSON.parse(text) as Json);
+    parsed = JSON.parse(text) as Json;
   } catch (error) {
     throw new InputError(`${path}: expected JSON`, hint, error);
   }

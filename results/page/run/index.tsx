@@ -1,10 +1,8 @@
 import type { ComponentChild } from "preact";
 import { useMemo } from "preact/hooks";
 import { diskViolationsOf } from "../../../checkers/verdict.ts";
-import type { Json } from "../../../model/json.ts";
 import type { LogPictures } from "../../store/log-pictures.ts";
 import type { Manifest } from "../../store/manifest.ts";
-import { upgradeManifest } from "../../store/version-1.ts";
 import type { CheckedFile, Listing } from "../common/data.ts";
 import { EntryHead, EntryPage, Files } from "../common/entry.tsx";
 import { Show, useLoaded } from "../common/loading.tsx";
@@ -182,6 +180,6 @@ function has({ files }: Listing, file: string): boolean {
   return files.some(({ path }) => path === file);
 }
 
-async function readFacts(id: string): Promise<Facts> {
-  return upgradeManifest(await store.json<Json>(id, "manifest.json")) as unknown as Facts;
+function readFacts(id: string): Promise<Facts> {
+  return store.json<Facts>(id, "manifest.json");
 }
