@@ -104,8 +104,6 @@ describe.concurrent("the installed command", () => {
     ["run registr", /unknown workload 'registr' \(did you mean 'register'\?/],
     ["run register --faults partitoin", /unknown fault 'partitoin' \(did you mean 'partition'\?/],
     ["nightly dokcer", /unknown plan 'dokcer' \(did you mean 'docker'/],
-    ["museum 4925", /the command 'museum' was replaced \(use: zabcheck reproduce\)/],
-    ["check-logs a", /use: zabcheck diagnose/],
     ["run register --defect reused-epoch", /use --variant/],
     ["run lock -o mistake=watch-all", /--variant/],
     ["explore zap", /unknown model 'zap' \(did you mean 'zab'\?/],

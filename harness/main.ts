@@ -96,19 +96,6 @@ const commands: { readonly [heading: string]: readonly Row[] } = {
   ],
 };
 
-/** Former commands, and what has replaced them. */
-const replacements: ReadonlyMap<string, string> = new Map([
-  ["check-logs", "diagnose"],
-  ["validate", "check RUN"],
-  ["models", "explore"],
-  ["museum", "reproduce"],
-  ["confirm", "reproduce"],
-  ["report", "serve --report RUN"],
-  ["faults", "docker faults"],
-  ["image", "docker image"],
-  ["clean", "docker clean"],
-]);
-
 const names = Object.values(commands).flatMap((rows) => rows.map(([name]) => name));
 
 /** Runs the command line and resolves to the exit code. */
@@ -120,8 +107,6 @@ async function run(argv: readonly string[]): Promise<void> {
   const [first, ...rest] = argv;
   if (first === "help") return run([...rest, "--help"]);
   if (first === undefined) return (await makeProgram([])).outputHelp();
-  if (replacements.has(first))
-    throw new InputError(`the command '${first}' was replaced`, `use: zabcheck ${replacements.get(first)}`);
   if (!first.startsWith("-") && !names.includes(first))
     throw new InputError(`unknown command '${first}'`, hintOfNames(first, names));
   const isHelp = rest.includes("--help") || rest.includes("-h");

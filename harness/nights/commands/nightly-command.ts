@@ -141,8 +141,6 @@ async function planOf(
   flags: NightlyFlags,
   { image, distribution }: RunOptions,
 ): Promise<NamedPlan> {
-  if (word === "museum" && !existsSync(word))
-    throw new InputError("the plan 'museum' was replaced", "use: zabcheck nightly defects");
   const make = existsSync(word) ? undefined : shippedPlans[word];
   if (make === undefined && /^[\w-]+$/.test(word) && !existsSync(word)) {
     const names = [...Object.keys(shippedPlans), "mutants"];
