@@ -265,15 +265,12 @@ it("reports unknown when memory runs out, and what was explored", async () => {
   expect(new Set(result.verdicts.map(({ verdict }) => verdict))).toEqual(new Set(["unknown"]));
 });
 
-it.each(["depth-first", "simulation"] as const)(
-  "counts the heap against the memory limit: %s",
-  async (mode) => {
-    // Node's heap alone is larger than this, but the engine's first tables are not.
-    const { ending, distinct } = await explore(zabModel, { mode, memoryBytesMax: 3 * 2 ** 20 });
-    expect(ending).toBe("memory");
-    expect(distinct).toBeLessThan(20);
-  },
-);
+it("counts the heap against the memory limit of random walks", async () => {
+  // Node's heap alone is larger than this, but the engine's first tables are not.
+  const { ending, distinct } = await explore(zabModel, { mode: "simulation", memoryBytesMax: 3 * 2 ** 20 });
+  expect(ending).toBe("memory");
+  expect(distinct).toBeLessThan(20);
+});
 
 it("reports unknown when time runs out", async () => {
   const result = await explore(zabModel, { timeMs: 200 });

@@ -14,7 +14,6 @@ import { BreadthFirst, frontierShare, type SearchOptions } from "./search/breadt
 import { runCrew, type ModelReference } from "./search/crew.ts";
 import type { ViolatingStep } from "./search/expansion.ts";
 import { Program } from "./search/program.ts";
-import { DepthFirst } from "./search/sequential.ts";
 import { Simulation } from "./search/simulation.ts";
 import { symmetriesOf } from "./states/symmetry.ts";
 import { makeValueLog } from "./states/value-log.ts";
@@ -98,7 +97,7 @@ async function exploreWith(
     observe: options.observe,
     permutations: symmetry ? symmetriesOf(model) : [],
     isShared: workers > 1 || options.checkpoint !== undefined,
-    unpacked: options.mode === "depth-first" || options.mode === "simulation",
+    unpacked: options.mode === "simulation",
   });
   const memory = makeSharedMemory(values, program.knowledge.buffer);
   const memoryBytesMax = memoryMax(options);
@@ -124,7 +123,6 @@ async function exploreWith(
     betweenLevels: (frontier) => checkpoints?.consider(frontier, (performance.now() - started) / 1000),
   };
   if (options.mode === "simulation") return simulate(program, memory, options);
-  if (options.mode === "depth-first") return depthFirst(program, memory, options);
   // This thread adds the initial states. With several workers it does nothing else.
   const first = new BreadthFirst(program, memory, { ...searchOptions, workers: 1 });
   if (options.resume === undefined) first.begin();
@@ -204,24 +202,6 @@ async function simulate(
     visitedBytes: visited.bytes,
     frontierBytes: 0,
     walks: { count: search.walks, depthMax, seed },
-  });
-}
-
-async function depthFirst(
-  program: Program,
-  memory: SharedMemory,
-  options: ExplorationOptions,
-): Promise<ExplorationResult> {
-  const { depthMax = Number.POSITIVE_INFINITY, deadlock = false } = options;
-  const search = new DepthFirst(program, memory, { deadlock, depthMax, memoryBytesMax: memoryMax(options) });
-  const elapsedMs = await timed(() => search.run(), watch(search, memory, options));
-  const { visited, finding, unexpanded, stackBytes } = search;
-  return conclude({ program, memory, visited, elapsedMs }, options, {
-    violation: finding,
-    seconds: elapsedMs / 1000,
-    unexpanded,
-    visitedBytes: visited.bytes,
-    frontierBytes: stackBytes,
   });
 }
 

@@ -146,7 +146,6 @@ describe("a temporal property is judged soundly", () => {
     ["with symmetry", { symmetry: true }],
     ["with a view", { view: true }],
     ["with symmetry and a view", { symmetry: true, view: true }],
-    ["depth-first", { mode: "depth-first" }],
   ] as const)("%s", async (_, options: ExplorationOptions) => {
     const weak = await explore(room("weak"), options);
     expect(weak.verdicts).toMatchObject([{ name: "WhoWaitsEnters", verdict: "violated" }]);

@@ -19,7 +19,7 @@ export interface ExplorationOptions {
   /** Report a state without successors as a violation. */
   readonly deadlock?: boolean;
   /** Breadth-first by default. Only breadth-first search finds shortest counterexamples. */
-  readonly mode?: "breadth-first" | "depth-first" | "simulation";
+  readonly mode?: "breadth-first" | "simulation";
   /** For random walks: their seed (0 by default) and their number (1,000 by default). */
   readonly seed?: number;
   readonly walksMax?: number;

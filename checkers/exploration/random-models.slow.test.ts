@@ -124,18 +124,6 @@ it("agrees with the slow twin whichever conditions are direct, also if that chan
   );
 });
 
-it("finds the same states depth-first", async () => {
-  await fc.assert(
-    fc.asyncProperty(modelPlan, async (plan) => {
-      const model = { ...modelOf(plan), invariants: [], stepProperties: [] };
-      smallEnough(model);
-      const [deep, broad] = [await explore(model, { mode: "depth-first" }), await explore(model)];
-      expect([deep.generated, deep.distinct]).toEqual([broad.generated, broad.distinct]);
-    }),
-    runs,
-  );
-});
-
 it("resumes from a checkpoint to the same counts", async () => {
   const folder = mkdtempSync(join(tmpdir(), "zabcheck-checkpoint-"));
   try {

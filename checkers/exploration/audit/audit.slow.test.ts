@@ -210,19 +210,14 @@ const oddities: readonly (readonly [string, (now: Now<State>, next: State) => un
   ["draws lots", () => Math.random(), /Odd: depends on something besides the state/],
 ];
 
-describe.each(["breadth-first", "depth-first"] as const)(
-  "%s, without whole states, the audit refuses late code that",
-  (mode) => {
-    it.each(oddities)("%s", async (_, odd, message) => {
-      using _time = withoutWholeStates();
-      const error: unknown = await explore(late(odd), { symmetry: true, mode }).catch(
-        (thrown: unknown) => thrown,
-      );
-      expect(error).toBeInstanceOf(InputError);
-      expect((error as Error).message).toMatch(message);
-    });
-  },
-);
+describe("without whole states, the audit refuses late code that", () => {
+  it.each(oddities)("%s", async (_, odd, message) => {
+    using _time = withoutWholeStates();
+    const error: unknown = await explore(late(odd), { symmetry: true }).catch((thrown: unknown) => thrown);
+    expect(error).toBeInstanceOf(InputError);
+    expect((error as Error).message).toMatch(message);
+  });
+});
 
 it("audits a property when it first reads something new", async () => {
   using _ = withoutWholeStates();

@@ -27,7 +27,7 @@ export interface ExplorationResult {
   readonly model: string;
   readonly parameters: Parameters;
   readonly variant: string | null;
-  readonly mode: "breadth-first" | "depth-first" | "simulation";
+  readonly mode: "breadth-first" | "simulation";
   readonly symmetry: boolean;
   /** The variables that were ignored when states were compared. */
   readonly view: readonly string[];

@@ -73,7 +73,6 @@ describe("every property gets exactly one verdict", () => {
 
   it.each<[ExplorationOptions, string]>([
     [{ depthMax: 5 }, "--depth"],
-    [{ depthMax: 5, mode: "depth-first" }, "--depth"],
     [{ depthMax: 5, mode: "simulation", walksMax: 3 }, "--simulate"],
     [{ memoryBytesMax: 1 }, "--memory"],
   ])("with %j it is unknown, and names %s", async (options, option) => {

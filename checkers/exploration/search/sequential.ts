@@ -12,9 +12,6 @@ import { Visited } from "../storage/visited.ts";
 import { oneRow, StepFinder, type Steps } from "../steps/step-finder.ts";
 import type { Row } from "../states/packing.ts";
 
-/** The memory that a row on the stack takes beside its ids, in bytes. */
-const rowOverheadBytes = 120;
-
 export interface SequentialOptions {
   readonly deadlock: boolean;
   readonly memoryBytesMax: number;
@@ -37,7 +34,7 @@ export interface PathNode {
   readonly instance: number;
 }
 
-/** The common part of searches that follow one path at a time. */
+/** Takes and judges the steps of one path at a time. `Simulation` chooses them. */
 export abstract class Sequential {
   readonly control: Int32Array;
   readonly visited: Visited;
@@ -61,10 +58,10 @@ export abstract class Sequential {
     this.#finder = new StepFinder(program.transitions);
   }
 
-  /** The number of states that were found but not explored yet. */
-  waiting = 0;
+  /** A walk leaves no states to be explored later. */
+  readonly waiting = 0;
 
-  /** The memory that the search takes, in bytes. The stack is part of the heap. */
+  /** The memory that the search takes, in bytes. */
   get bytes(): number {
     return this.visited.bytes + this.heaps.bytes + this.program.bytes;
   }
@@ -94,10 +91,10 @@ export abstract class Sequential {
     return effects.subarray(0, count);
   }
 
-  /** Audits a node after its steps were taken. `areFound` is true if `enabled` was last called for this node. */
-  protected audit(node: PathNode, isNew: boolean, areFound: boolean): void {
+  /** Audits a node after its steps were taken. */
+  protected audit(node: PathNode, isNew: boolean): void {
     const rows = oneRow(node.row);
-    let steps: Steps | undefined = areFound ? this.#finder : undefined;
+    let steps: Steps | undefined;
     const find = (): Steps => (steps ??= this.#finder.find(rows));
     this.control[word.audited]! += this.located(node, () => this.program.auditor.expanded(rows, find, isNew));
   }
@@ -167,46 +164,5 @@ export abstract class Sequential {
     } catch (error) {
       throw located(error, this.program, () => this.#pathTo(node));
     }
-  }
-}
-
-/**
- * Depth-first search. It visits the same states as breadth-first search on other paths. It finds deep violations
- * earlier and needs the least memory for states that are not expanded yet.
- */
-export class DepthFirst extends Sequential {
-  /** The largest size of the stack's rows in bytes. */
-  stackBytes = 0;
-  /** The number of states that were found but not expanded. */
-  unexpanded = 0;
-
-  async run(): Promise<void> {
-    const stack: PathNode[] = [];
-    for (const index of this.program.model.initial.keys()) {
-      const node = this.initial(index);
-      if (node !== undefined && this.add(node)) stack.push(node);
-    }
-    const rowBytes = 4 * this.program.stride + rowOverheadBytes;
-    const { transitions } = this.program;
-    for (let expanded = 0; stack.length > 0 && !this.stopped; expanded++) {
-      if (expanded >= transitions.nextChoice) transitions.reconsider(expanded);
-      const node = stack.pop() as PathNode;
-      if (node.depth > this.options.depthMax) {
-        this.unexpanded++;
-        continue;
-      }
-      for (const effectAt of this.enabled(node)) {
-        const next = this.step(node, effectAt);
-        const isNew = next !== undefined && this.add(next);
-        this.count(this.instanceOf(effectAt), isNew);
-        if (isNew) stack.push(next);
-      }
-      this.audit(node, true, true);
-      this.waiting = stack.length;
-      this.stackBytes = Math.max(this.stackBytes, stack.length * rowBytes);
-      await this.breathe();
-    }
-    this.unexpanded += stack.length;
-    if (this.unexpanded > 0) this.stop(stopReason.depth);
   }
 }

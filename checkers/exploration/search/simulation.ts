@@ -28,7 +28,7 @@ export class Simulation extends Sequential {
       // This reports a deadlock, unless a fault that the walk leaves out is enabled.
       if (effect === undefined && this.options.deadlock) this.enabled(node);
       const next = effect === undefined ? undefined : this.step(node, effect);
-      this.audit(node, isNew, false);
+      this.audit(node, isNew);
       if (effect === undefined) return;
       node = next;
       isNew = node !== undefined && this.add(node);

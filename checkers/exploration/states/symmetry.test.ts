@@ -55,7 +55,7 @@ it("refuses too many permutations", () => {
   expect(() => symmetriesOf(modelWith([[8, true]]))).toThrow(/40,320 permutations/);
 });
 
-it.each(["breadth-first", "depth-first"] as const)("refuses asymmetric conditions, %s", async (mode) => {
+it("refuses asymmetric conditions", async () => {
   type State = { count: PerServer<number> };
   const { action, stepProperty } = vocabulary<State>();
   const both = servers(2, { symmetric: true });
@@ -66,7 +66,7 @@ it.each(["breadth-first", "depth-first"] as const)("refuses asymmetric condition
   const initial = [{ count: table(both, () => 0) }];
   const model = { name: "counters", parameters: {}, identities: [both], initial, actions: [Count] };
   const exploreWith = (more: Partial<Model<State>>) =>
-    explore(opaque<State>({ ...model, ...more }), { symmetry: true, mode });
+    explore(opaque<State>({ ...model, ...more }), { symmetry: true });
   const Small = stepProperty("Small", (_, after) => after.count[second] < 2);
   await expect(exploreWith({ stepProperties: [Small] })).rejects.toThrow("Small: distinguishes");
   await expect(exploreWith({ constraint: (now) => now.count[second] < 2 })).rejects.toThrow(

@@ -38,28 +38,24 @@ it("runs an action directly while it reads new values, and remembers it again wh
 });
 
 it.each([
-  { mode: "breadth-first", instances: 5, chosen: [true, true, false, false] },
-  { mode: "depth-first", instances: 5, chosen: [true, true, false, false] },
-  { mode: "breadth-first", instances: 50, chosen: [false, false, false, false] },
-] as const)(
-  "weighs new steps against $instances guards that repeat, $mode",
-  async ({ mode, instances, chosen }) => {
-    const Run = action(
-      "Run",
-      Array.from({ length: instances }, (_, lane) => [lane]),
-      (now, next, lane) => {
-        if (lane !== 0) return disabled;
-        const endsLap = now.place === places - 1;
-        if (endsLap) next.lap = (now.lap + 1) % 4;
-        next.place = endsLap ? 0 : now.place + 1;
-      },
-    );
-    using choices = vi.spyOn(Transitions.prototype, "setDirect");
-    const model = { ...race(1), actions: [Run as never], fairness: [], temporalProperties: [] };
-    expect((await explore(model, { mode })).distinct).toBe(4 * places);
-    expect(choices.mock.calls.flat(2)).toEqual(chosen);
-  },
-);
+  { instances: 5, chosen: [true, true, false, false] },
+  { instances: 50, chosen: [false, false, false, false] },
+] as const)("weighs new steps against $instances guards that repeat", async ({ instances, chosen }) => {
+  const Run = action(
+    "Run",
+    Array.from({ length: instances }, (_, lane) => [lane]),
+    (now, next, lane) => {
+      if (lane !== 0) return disabled;
+      const endsLap = now.place === places - 1;
+      if (endsLap) next.lap = (now.lap + 1) % 4;
+      next.place = endsLap ? 0 : now.place + 1;
+    },
+  );
+  using choices = vi.spyOn(Transitions.prototype, "setDirect");
+  const model = { ...race(1), actions: [Run as never], fairness: [], temporalProperties: [] };
+  expect((await explore(model)).distinct).toBe(4 * places);
+  expect(choices.mock.calls.flat(2)).toEqual(chosen);
+});
 
 it("makes an action direct that is never enabled but always reads new values", () => {
   const novelty = new ActionNovelty(1, 0);

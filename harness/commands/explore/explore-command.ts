@@ -116,7 +116,7 @@ async function exploreWithProgress(
     ...(flags.variant === undefined ? {} : { variant: flags.variant }),
     ...(code === null ? {} : { module: code }),
     sourceText,
-    mode: modeOf(flags),
+    mode: flags.simulate === true ? "simulation" : "breadth-first",
     symmetry: flags.symmetry ?? definition.exploration?.symmetry ?? false,
     view: flags.view === true,
     deadlock: flags.deadlock === true,
@@ -166,12 +166,6 @@ function hiddenVariables(model: Model<unknown>, names: readonly string[]): reado
   const unknown = names.find((name) => !variables.includes(name));
   if (unknown === undefined) return names;
   throw new InputError(`the model has no variable '${unknown}'`, hintOfNames(unknown, variables));
-}
-
-function modeOf({ simulate, depthFirst }: Flags): NonNullable<ExplorationOptions["mode"]> {
-  if (simulate === true && depthFirst === true)
-    throw new InputError("--simulate and --depth-first cannot be combined", "choose one of them");
-  return simulate === true ? "simulation" : depthFirst === true ? "depth-first" : "breadth-first";
 }
 
 function generalCommand(): Command {

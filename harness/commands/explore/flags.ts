@@ -27,7 +27,6 @@ export interface Flags extends Verbosity {
   readonly resume?: string;
   readonly spill?: string;
   readonly simulate?: boolean;
-  readonly depthFirst?: boolean;
   readonly depth?: number;
   readonly seed: number;
   readonly walks?: number;
@@ -133,7 +132,6 @@ function addOptions(command: Command, definition: ModelDefinition): Command {
     .option("--time <duration>", "time limit: 1h", parseDurationMs)
     .option("--checkpoint <folder>", "write checkpoints to this folder, between levels")
     .option("--resume <folder>", "continue from the checkpoint in this folder")
-    .option("--depth-first", "depth-first: counterexamples are not the shortest")
     .option(
       "--simulate",
       "weighted random walks, for defects that lie too deep for a search; see --time, --walks, --depth and --seed",

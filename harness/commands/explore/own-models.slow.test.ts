@@ -154,7 +154,7 @@ test("a model that compares lists with === is refused, in every kind of search",
     .replace("{ n: 0 }", "{ n: 0, a: [1], b: [1] }")
     .replace("now.n === 3", "now.n === 3 || now.a === now.b");
   expect(await refusal(text)).toMatch(/^zabcheck: model\.js:3: Count: compares lists.*equal\(a, b\)/);
-  expect(await explore("./model.js", "--depth-first")).toMatchObject({ code: 64 });
+  expect(await explore("./model.js", "--simulate")).toMatchObject({ code: 64 });
 });
 
 test("--watch explains a missing prefix, and works if a variable is called now", async () => {
