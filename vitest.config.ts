@@ -45,7 +45,7 @@ const config: ViteUserConfigFnObject = defineConfig(({ mode }) => ({
         test: { name: "slow", include: [`${rooms}/${slow}`], testTimeout: 400_000, hookTimeout: 400_000 },
       },
     ],
-    exclude: ["**/node_modules/**", "dist/**", "results/runs/**", "**/*.large.test.ts"],
+    exclude: ["**/node_modules/**", "dist/**", "**/*.large.test.ts"],
     server: { deps: { external: [/\/dist\//] } },
     setupFiles: ["harness/testing/property-seed.ts"],
     testTimeout: 120_000,

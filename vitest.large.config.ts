@@ -4,7 +4,7 @@ import { defineConfig, type ViteUserConfig } from "vitest/config";
 const config: ViteUserConfig = defineConfig({
   test: {
     include: ["{model,checkers,clusters,results,harness}/**/*.large.test.ts"],
-    exclude: ["**/node_modules/**", "dist/**", "results/runs/**"],
+    exclude: ["**/node_modules/**", "dist/**"],
     testTimeout: 3_600_000,
     hookTimeout: 600_000,
     // See results/page/testing/index.ts. No other failure is repeated.

@@ -73,7 +73,7 @@ test.skipIf(docker.reason !== undefined)(docker.title("a user's workload runs on
 test("a plan runs a user's workload", async () => {
   const { code, stdout } = await zabcheck("nightly plan.json --seed 1");
   expect(code, stdout).toBe(0);
-  expect(readdirSync(join(project, "results/runs/nightly-example/latest/runs")).join()).toMatch(
+  expect(readdirSync(join(project, "zabcheck-results/nightly-example/latest/runs")).join()).toMatch(
     /counter-embedded-kill/,
   );
 });

@@ -117,7 +117,7 @@ test("the installed command runs an ensemble and stores the run in the current f
   );
   const { verdict, directory } = JSON.parse(stdout) as { verdict: string; directory: string };
   expect(verdict).toBe("holds");
-  expect(directory.startsWith(join(folder, "results", "runs", "register"))).toBe(true);
+  expect(directory.startsWith(join(folder, "zabcheck-results", "register"))).toBe(true);
 });
 
 test("a user's own specification judges a history in 20 lines", async () => {

@@ -15,4 +15,4 @@ jobs:
       - run: docker run --rm --privileged -v /var/lib/docker -v "$PWD:/zabcheck" node:20-bookworm /zabcheck/.ci/run ${{ matrix.series }}
       - if: failure() && matrix.series == 'defects'
         uses: actions/upload-artifact@v4
-        with: { name: defects, path: results/runs/nightly-defects/latest/ }
+        with: { name: defects, path: zabcheck-results/nightly-defects/latest/ }

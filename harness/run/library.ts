@@ -14,7 +14,7 @@ import type { RunOptions } from "./spec.ts";
 /** A run as a program asks for it: the options of `zabcheck run`, with a workload or its name. */
 export interface RunRequest extends RunOptions {
   readonly workload: string | Workload;
-  /** The parent folder of all runs; "results/runs" by default. */
+  /** The parent folder of all runs; "zabcheck-results" by default. */
   readonly results?: string;
   /** Ends the run early. It is still judged. */
   readonly signal?: AbortSignal;

@@ -44,7 +44,7 @@ export function optionWithDefault<T>(
   return new Option(flags, description).argParser(parse).default(parse(defaultText), defaultText);
 }
 
-export const defaultResults = "results/runs";
+export const defaultResults = "zabcheck-results";
 
 /** `--results`, for every command that reads or writes results. */
 export function resultsOption(description = "folder with the results"): Option {

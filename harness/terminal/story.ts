@@ -78,7 +78,7 @@ export function shortPath(path: string): string {
   return inside === "" ? "." : inside.startsWith("..") ? resolve(path) : inside;
 }
 
-/** "report: results/runs/…/report.html" */
+/** "report: zabcheck-results/…/report.html" */
 export function fileLine(label: string, path: string): string {
   return `${`${label}:`.padEnd(7)} ${shortPath(path)}`;
 }

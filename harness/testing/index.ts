@@ -138,7 +138,7 @@ function newestMs(path: string): number {
   const stat = statSync(path);
   if (!stat.isDirectory()) return stat.mtimeMs;
   return readdirSync(path)
-    .filter((name) => !/^(runs|cache|testing)$|\.test\.ts$|\.schema\.json$/.test(name))
+    .filter((name) => !/^testing$|\.test\.ts$|\.schema\.json$/.test(name))
     .reduce((newest, name) => Math.max(newest, newestMs(join(path, name))), 0);
 }
 

@@ -131,7 +131,7 @@ export function writeAtomically(path: string, content: string | Uint8Array): voi
 /** Reads a run's manifest. Throws InputError if the directory has none or if it is not valid. */
 export function readManifest(directory: string): Manifest {
   const path = join(directory, runFiles.manifest);
-  const hint = "give the directory of a run, such as results/runs/register/latest, or 'latest'";
+  const hint = "give the directory of a run, such as zabcheck-results/register/latest, or 'latest'";
   let text: string;
   try {
     text = readFileSync(path, "utf8");
