@@ -1,5 +1,6 @@
-import type { Event, Json } from "../model/index.ts";
-import type { Verdict } from "./verdict.ts";
+import type { Event, Json, Blame, Finding, FindingKind, Zxid } from "../model/index.ts";
+import { blameAll } from "./blame.ts";
+import type { Verdict, Violation } from "./verdict.ts";
 import { EventReference } from "./recorded-events.ts";
 
 /** An event, or a reference to it. */
@@ -7,15 +8,23 @@ export type EventOrReference = Event | EventReference;
 
 /** An observation that breaks a promise. */
 export interface BrokenPromise {
+  readonly kind: FindingKind;
   readonly summary: string;
-  /** The events involved. `earliest` is the last event that still had to be explained. */
-  readonly events: readonly EventOrReference[];
-  readonly earliest: EventOrReference;
-  /** The reason why there may be an explanation after all. */
-  readonly doubt: string | undefined;
+  /** The event that cannot be explained. Absent if no event of the history shows the violation. */
+  readonly at?: EventOrReference | undefined;
+  /** The other events that prove it. */
+  readonly with?: readonly (EventOrReference | undefined)[];
+  /** By default, the server of `at`. */
+  readonly blame?: Blame | undefined;
+  /** The znode that it is about. */
+  readonly path?: string | undefined;
+  /** By default, the zxid of `at`. */
+  readonly zxid?: Zxid | undefined;
+  /** By default, the session of `at`. */
+  readonly session?: string;
+  /** The reason why there may be an explanation after all. With it, the finding is undecided. */
+  readonly doubt?: string | undefined;
 }
-
-const findingsMax = 1000;
 
 /** Collects the observations that break one promise, and makes the verdict. */
 export class PromiseCheck {
@@ -23,9 +32,7 @@ export class PromiseCheck {
   /** What the promise says, in one sentence. */
   readonly meaning: string;
   #checked = 0;
-  #broken = 0;
-  #doubtful = 0;
-  readonly #findings: BrokenPromise[] = [];
+  readonly #found: BrokenPromise[] = [];
   readonly #counts: { [name: string]: number } = {};
   /** By reason. */
   readonly #notJudged = new Map<string, number>();
@@ -49,99 +56,95 @@ export class PromiseCheck {
     this.#counts[name] = (this.#counts[name] ?? 0) + by;
   }
 
-  /**
-   * Adds an observation that breaks the promise. With a `doubt` it is not certain, because not every possible
-   * explanation was tried.
-   */
-  broken(
-    summary: string,
-    earliest: EventOrReference,
-    others: readonly (EventOrReference | undefined)[] = [],
-    doubt?: string,
-  ): void {
-    if (doubt === undefined) this.#broken++;
-    else this.#doubtful++;
-    if (this.#findings.length >= findingsMax) return;
-    this.#findings.push({ summary, earliest, events: involved(earliest, others), doubt });
+  /** Adds an observation that breaks the promise. */
+  broken(observation: BrokenPromise): void {
+    this.#found.push(observation);
   }
 
   /** True if every observation involves one of these events. */
   isAbout(events: ReadonlySet<number>): boolean {
-    const found = this.#findings.filter(({ doubt }) => doubt === undefined);
-    if (this.#broken === 0 || found.length < this.#broken) return false;
-    return found.every((finding) => finding.events.some(({ index }) => events.has(index)));
+    const found = this.#found.filter(({ doubt }) => doubt === undefined);
+    return found.length > 0 && found.every((each) => involved(each).some(({ index }) => events.has(index)));
   }
 
   /** The verdict. `what` names what was checked, for example "reads show the tree at their zxid". */
   verdict(what: string, unit: string, evidence?: Json): Verdict {
+    const position = ({ at }: BrokenPromise): number => at?.index ?? Number.MAX_SAFE_INTEGER;
+    const found = this.#found.toSorted((a, b) => position(a) - position(b));
+    const certain = found.filter(({ doubt }) => doubt === undefined);
+    const skipped = [...this.#notJudged.values()].reduce((sum, count) => sum + count, 0);
     const counts: { [name: string]: number } = {
       checked: this.#checked,
-      violations: this.#broken,
-      ...(this.#doubtful === 0 ? {} : { undecided: this.#doubtful }),
+      violations: certain.length,
       ...this.#counts,
     };
-    const { name, meaning } = this;
-    const more = evidence === undefined ? {} : { evidence };
-    const first = this.#first();
-    if (first !== undefined) {
-      const { summary, events, earliest, doubt } = first;
-      const found = doubt === undefined ? this.#broken : this.#doubtful;
-      const rest = found > 1 ? ` (and ${found - 1} more)` : "";
-      if (doubt !== undefined) {
-        const detail = `${summary}${rest}; ${doubt}`;
-        return { name, meaning, verdict: "unknown", detail, counts, ...more };
-      }
-      const violation = { summary, events: events.map(eventOf), earliest: eventOf(earliest) };
-      return {
-        name,
-        meaning,
-        verdict: "violated",
-        detail: `${summary}${rest}`,
-        counts,
-        violation,
-        ...more,
-      };
-    }
-    const left = [...this.#notJudged.values()].reduce((sum, count) => sum + count, 0);
-    const why = [...this.#notJudged.keys()].join("; or ");
-    const leftOut = `${left} ${unit} could not be judged: ${why}`;
-    if (left > 0) counts["not judged"] = left;
-    if (this.#checked === 0 && left > 0)
-      return { name, meaning, verdict: "unknown", detail: leftOut, counts, ...more };
-    if (this.#checked === 0) {
-      const detail = `no case: the history holds nothing to which "${what}" applies`;
-      return { name, meaning, verdict: "holds", vacuous: true, detail, counts, ...more };
-    }
+    if (found.length > certain.length) counts["undecided"] = found.length - certain.length;
+    if (skipped > 0) counts["not judged"] = skipped;
     return {
-      name,
-      meaning,
-      verdict: "holds",
-      detail: `${what}: ${this.#checked} ${unit}${left > 0 ? `; ${leftOut}` : ""}`,
+      name: this.name,
+      meaning: this.meaning,
+      ...(conclusionFrom(certain) ?? conclusionFrom(found) ?? this.#withoutFindings(what, unit, skipped)),
+      findings: found.map(toFinding),
+      coverage: { examined: this.#checked, skipped },
       counts,
-      ...more,
+      ...(evidence === undefined ? {} : { evidence }),
     };
   }
 
-  /** The earliest observation without a doubt; if all have one, the earliest of them. */
-  #first(): BrokenPromise | undefined {
-    let first: BrokenPromise | undefined;
-    for (const finding of this.#findings) {
-      if (finding.doubt !== undefined && this.#broken > 0) continue;
-      if (first === undefined || finding.earliest.index < first.earliest.index) first = finding;
-    }
-    return first;
+  #withoutFindings(what: string, unit: string, skipped: number): Conclusion {
+    const leftOut = `${skipped} ${unit} could not be judged: ${[...this.#notJudged.keys()].join("; or ")}`;
+    if (this.#checked > 0)
+      return {
+        verdict: "holds",
+        detail: `${what}: ${this.#checked} ${unit}${skipped > 0 ? `; ${leftOut}` : ""}`,
+      };
+    if (skipped > 0) return { verdict: "unknown", detail: leftOut };
+    const detail = `no case: the history holds nothing to which "${what}" applies`;
+    return { verdict: "holds", vacuous: true, detail };
   }
+}
+
+type Conclusion = Pick<Verdict, "verdict" | "detail" | "vacuous" | "violation">;
+
+/** What the first of some observations means for the promise; undefined if there are none. */
+function conclusionFrom([first, ...others]: readonly BrokenPromise[]): Conclusion | undefined {
+  if (first === undefined) return undefined;
+  const detail = others.length === 0 ? first.summary : `${first.summary} (and ${others.length} more)`;
+  return first.doubt === undefined
+    ? { verdict: "violated", detail, violation: toViolation(first) }
+    : { verdict: "unknown", detail: `${detail}; ${first.doubt}` };
+}
+
+/** An observation as a finding. The unexplained event supplies the fields that the observation leaves out. */
+export function toFinding(observation: BrokenPromise): Finding {
+  const at = observation.at && eventOf(observation.at);
+  const { kind, summary, doubt, path = "", zxid = at?.zxid ?? 0, session = at?.session } = observation;
+  return {
+    kind,
+    severity: doubt === undefined ? "violation" : "undecided",
+    blame: observation.blame ?? blameAll([at?.server]),
+    ...(at === undefined ? {} : { timeNs: at.time }),
+    ...(zxid > 0 ? { zxid } : {}),
+    ...(path === "" ? {} : { path }),
+    ...(session === undefined ? {} : { session }),
+    events: involved(observation).map(({ index }) => index),
+    summary: doubt === undefined ? summary : `${summary}; ${doubt}`,
+  };
+}
+
+/** An observation with its events, as reports show it. */
+export function toViolation(observation: BrokenPromise): Violation {
+  const { summary, at } = observation;
+  const events = involved(observation).map(eventOf);
+  return at === undefined ? { summary, events } : { summary, events, earliest: eventOf(at) };
 }
 
 function eventOf(witness: EventOrReference): Event {
   return witness instanceof EventReference ? witness.read() : witness;
 }
 
-function involved(
-  earliest: EventOrReference,
-  others: readonly (EventOrReference | undefined)[],
-): EventOrReference[] {
+function involved({ at, with: others = [] }: BrokenPromise): EventOrReference[] {
   const all = new Map<number, EventOrReference>();
-  for (const event of [earliest, ...others]) if (event !== undefined) all.set(event.index, event);
+  for (const event of [at, ...others]) if (event !== undefined) all.set(event.index, event);
   return [...all.values()].sort((a, b) => a.index - b.index);
 }

@@ -6,6 +6,7 @@ import type {
   ZnodeAnswer,
   ClientRequest,
   Zxid,
+  ProtocolBreach,
 } from "../model/index.ts";
 import type { Fault, FaultKind, Link } from "../model/fault.ts";
 import type { ServerName } from "../model/server-names.ts";
@@ -61,8 +62,8 @@ export interface ConnectOptions {
   readonly resume?: SessionCredentials;
   readonly readOnly?: boolean;
   readonly onEvent?: (event: WatchEvent) => void;
-  /** Called once when the connection has ended, with the reason. */
-  readonly onClose?: (reason: string) => void;
+  /** Called once when the connection has ended, with the reason. `breach` is set if the server broke the protocol. */
+  readonly onClose?: (reason: string, breach?: ProtocolBreach) => void;
 }
 
 /** One connection to one server. It never reconnects by itself. */

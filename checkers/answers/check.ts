@@ -1,10 +1,10 @@
-import type { Event } from "../../model/history/index.ts";
+import { type Event, isAnswer } from "../../model/history/index.ts";
 import type { ServerTraits } from "../../model/sequential/znodes/index.ts";
 import type { ServerDisk } from "../../model/server-disk.ts";
-import { withShownDefect } from "../known-issues.ts";
 import { PromiseCheck } from "../promise-check.ts";
 import { committedLog } from "../transaction-logs/index.ts";
 import type { Verdict } from "../verdict.ts";
+import { findUnwrittenData, readEvents } from "../zookeeper/index.ts";
 import { exchangesOf } from "./exchanges.ts";
 import type { ForeignClients } from "./foreign-clients.ts";
 import { type Mismatch, type Subject, replay } from "./replay.ts";
@@ -44,10 +44,20 @@ const meanings: { readonly [subject in Subject]: readonly [meaning: string, held
  */
 export function checkAnswers({ events, disks, traits, foreign }: AnswersInput): readonly Verdict[] {
   const log = committedLog(disks);
-  const last = events.at(-1);
-  if (log === undefined || last === undefined) {
+  if (log === undefined || events.length === 0) {
     const detail = "The disks do not have an unbroken log that begins at a snapshot.";
-    return [{ name: "answers", meaning: meanings.answers[0], verdict: "holds", vacuous: true, detail }];
+    const coverage = { examined: 0, skipped: events.filter(isAnswer).length };
+    return [
+      {
+        name: "answers",
+        meaning: meanings.answers[0],
+        verdict: "holds",
+        vacuous: true,
+        detail,
+        findings: [],
+        coverage,
+      },
+    ];
   }
   const exchanges = exchangesOf(events, foreign !== undefined);
   const [oldest, ...others] = traits;
@@ -65,20 +75,19 @@ export function checkAnswers({ events, disks, traits, foreign }: AnswersInput): 
       ),
   );
   const certain = mismatches.filter((each) => elsewhere.every((keys) => keys.has(keyOf(each))));
+  // Only the history of our own clients has every request.
+  const reads = certain.length > 0 && foreign === undefined ? findUnwrittenData(readEvents(events)) : [];
+  const unwritten = new Map(reads.map(({ step, path }) => [step.completedAt, path]));
   const verdicts = (Object.keys(meanings) as Subject[]).map((subject) => {
     const [meaning, held, unit] = meanings[subject];
     const promise = new PromiseCheck(subject, meaning);
     promise.checked(judged[subject]);
     for (const [reason, count] of skipped[subject]) promise.notJudged(reason, count);
-    const found = certain.filter((each) => each.subject === subject);
-    // A known defect must not hide another finding.
-    const unexplained = found.filter(({ symptom }) => symptom === undefined);
-    for (const { summary, events: shown } of unexplained.length > 0 ? unexplained : found)
-      promise.broken(summary, shown.at(-1) ?? last, shown);
-    const verdict = promise.verdict(held, unit);
-    return unexplained.length > 0
-      ? verdict
-      : withShownDefect(verdict, ...new Set(found.flatMap(({ symptom }) => symptom ?? [])));
+    for (const mismatch of certain.filter((each) => each.subject === subject)) {
+      const path = subject === "answers" ? unwritten.get(mismatch.key) : undefined;
+      promise.broken(path === undefined ? mismatch : { ...mismatch, kind: "unwritten-data", path });
+    }
+    return promise.verdict(held, unit);
   });
   if (foreign !== undefined && foreign.isRelayed !== true) return verdicts;
   // The exchanges of foreign clients lack the unanswered writes, and those are the ones that can be late.

@@ -10,6 +10,7 @@ import {
   isWrite,
   sessionsProcess,
   watchesProcess,
+  type TransactionBody,
 } from "../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../model/zxid.ts";
 import { groupBy } from "../group-by.ts";
@@ -101,6 +102,11 @@ function requestOf({ f, value }: Event): ClientRequest {
 /** "setData /a (event 17)". */
 export function nameOf({ request, invocation }: Exchange): string {
   return `${request.op}${"path" in request ? ` ${request.path}` : ""} (event ${invocation.index})`;
+}
+
+/** The znode of a request or a transaction, if it has exactly one. */
+export function pathOf(subject: ClientRequest | TransactionBody): string | undefined {
+  return "path" in subject ? subject.path : undefined;
 }
 
 /** The writes of a history by the header of their transactions. */

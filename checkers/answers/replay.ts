@@ -1,5 +1,5 @@
-import type { Symptom } from "../../model/defects/index.ts";
 import { type Event, isAnswer } from "../../model/history/index.ts";
+import type { GuaranteeKind } from "../../model/index.ts";
 import { fieldsOf } from "../../model/json.ts";
 import {
   type ClientRequest,
@@ -14,7 +14,9 @@ import {
 } from "../../model/sequential/znodes/index.ts";
 import type { LoggedTransaction } from "../../model/server-disk.ts";
 import { type Zxid, counterOf, formatZxid } from "../../model/zxid.ts";
+import { unknownBlame } from "../blame.ts";
 import { groupBy } from "../group-by.ts";
+import type { BrokenPromise } from "../promise-check.ts";
 import type { CommittedLog } from "../transaction-logs/index.ts";
 import { differenceOf } from "./difference.ts";
 import {
@@ -25,22 +27,19 @@ import {
   writesByHeader,
   isNamed,
   writesByZxid,
+  pathOf,
 } from "./exchanges.ts";
 import { type ForeignClients, RestrictedPaths, circumstantialErrors, comparable } from "./foreign-clients.ts";
 import { Quotas } from "./quotas.ts";
-import { TransactionJudge, sessionErrors } from "./transactions.ts";
+import { TransactionJudge, sessionErrors, type Deviation } from "./transactions.ts";
 
 export type Subject = "transactions" | "answers" | "watch-events";
 
 /** Something that the model does differently. */
-export interface Mismatch {
+export interface Mismatch extends BrokenPromise {
   readonly subject: Subject;
   /** Equal for the same transaction or answer in every replay. */
   readonly key: number;
-  readonly summary: string;
-  /** The last one shows the mismatch. Empty for a transaction without a request. */
-  readonly events: readonly Event[];
-  readonly symptom?: Symptom | undefined;
 }
 
 export interface Replayed {
@@ -133,8 +132,12 @@ class LogReplay implements Replayed {
         subject: "transactions",
         key: header.zxid,
         summary: `For ${cause}, the leader logged ${formatZxid(header.zxid)} with ${judgement.wrong}`,
-        events: exchange === undefined ? [] : [exchange.invocation, exchange.completion],
-        symptom: judgement.symptom,
+        kind: judgement.kind,
+        at: exchange?.completion,
+        with: [exchange?.invocation],
+        blame: unknownBlame,
+        path: pathOf(exchange?.request ?? body),
+        zxid: header.zxid,
       });
     }
     this.#restricted?.note(body);
@@ -151,15 +154,16 @@ class LogReplay implements Replayed {
     const [written, applied] = this.#applied ?? [];
     if (this.#isExact && (written !== exchange || applied !== undefined)) {
       const quirk = this.#quirkOf(exchange);
-      const unexpected = this.#differenceOf(exchange);
-      const difference = unexpected ?? quirk?.difference;
-      if (difference !== undefined)
+      const deviation = this.#deviationOf(exchange) ?? quirk;
+      if (deviation !== undefined)
         this.mismatches.push({
           subject: "answers",
           key: completion.index,
-          summary: `${completion.server} answered ${nameOf(exchange)} at ${formatZxid(completion.zxid ?? 0)} with ${difference}`,
-          events: [invocation, completion],
-          symptom: unexpected === undefined ? quirk?.symptom : this.#symptomOf(exchange, unexpected),
+          summary: `${completion.server} answered ${nameOf(exchange)} at ${formatZxid(completion.zxid ?? 0)} with ${deviation.wrong}`,
+          kind: deviation.kind,
+          at: completion,
+          with: [invocation],
+          path: pathOf(exchange.request),
         });
     } else {
       conversation.isWhole = false;
@@ -173,11 +177,7 @@ class LogReplay implements Replayed {
   }
 
   /** The model imitates some defects of old releases, so that it can judge what follows. They are findings all the same. */
-  #quirkOf({
-    request,
-    completion,
-    conversation,
-  }: Exchange): { readonly difference: string; readonly symptom: Symptom } | undefined {
+  #quirkOf({ request, completion, conversation }: Exchange): Deviation | undefined {
     const { eventsNeedRead, watchModesCoexist } = this.#traits.features;
     if (completion.type !== "ok") return undefined;
     if (
@@ -186,8 +186,8 @@ class LogReplay implements Replayed {
       this.#server.answer({ op: "getData", path: request.path }, conversation).error === "NoAuth"
     )
       return {
-        difference: "a Stat, although the client may not read the znode",
-        symptom: "answers exists without the permission to read",
+        wrong: "a Stat, although the client may not read the znode",
+        kind: "exists-without-permission",
       };
     if (
       request.op === "removeWatches" &&
@@ -196,23 +196,23 @@ class LogReplay implements Replayed {
       this.#server.hasPersistentWatch(request.path, conversation)
     )
       return {
-        difference: `"ok" for the kind "${request.kind}", although its watch was persistent`,
-        symptom: "removes half of a persistent watch",
+        wrong: `"ok" for the kind "${request.kind}", although its watch was persistent`,
+        kind: "half-removed-watch",
       };
     return undefined;
   }
 
-  #symptomOf({ request, completion }: Exchange, difference: string): Symptom | undefined {
+  /** The rule that a wrong result breaks. */
+  #kindOf({ request, completion }: Exchange): GuaranteeKind {
     const { persistentWatches, watchModesCoexist } = this.#traits.features;
     if (request.op === "checkWatches" && completion.type === "ok" && persistentWatches && !watchModesCoexist)
-      return "confirms the watch of another client";
-    return /^no results\.\d+\.stat$/.test(difference) ? "leaves the Stat out of a multi" : undefined;
+      return "foreign-watch";
+    return isWrite(request) ? "wrong-write-result" : "wrong-read";
   }
 
-  #differenceOf(exchange: Exchange): string | undefined {
+  #deviationOf(exchange: Exchange): Deviation | undefined {
     const { request, completion, conversation } = exchange;
-    const { zxid = 0, error = "ok", value } = completion;
-    const found = { ...fieldsOf(value), outcome: error };
+    const { zxid = 0, error = "ok" } = completion;
     if (sessionErrors.has(error)) return undefined;
     if (
       this.#foreign !== undefined &&
@@ -224,7 +224,7 @@ class LogReplay implements Replayed {
       return undefined;
     }
     if (counterOf(zxid) > 0 && zxid !== this.#server.tree.lastProcessedZxid)
-      return "a zxid that the ensemble has not committed";
+      return { kind: "uncommitted-zxid", wrong: "a zxid that the ensemble has not committed" };
     if (completion.f === "ping") return undefined;
     if (/^(check|remove)Watches$/.test(request.op) && !conversation.isWhole) return undefined;
     const [written, applied] = this.#applied ?? [];
@@ -234,27 +234,35 @@ class LogReplay implements Replayed {
         ? applied
         : undefined;
     // `acknowledged-on-disk` finds a successful write that the log lacks.
-    if (expected === undefined) return error === "ok" ? undefined : `${error}, which is not in the log`;
+    if (expected === undefined)
+      return error === "ok"
+        ? undefined
+        : { kind: "unlogged-refusal", wrong: `${error}, which is not in the log` };
+    return this.#compareResult(exchange, expected);
+  }
+
+  #compareResult(exchange: Exchange, expected: ZnodeAnswer): Deviation | undefined {
+    const { request, completion } = exchange;
+    const found = { ...fieldsOf(completion.value), outcome: completion.error ?? "ok" };
+    const deviation = (wrong: string | undefined): Deviation | undefined =>
+      wrong === undefined ? undefined : { kind: this.#kindOf(exchange), wrong };
     // Servers write below /zookeeper without a transaction.
     if ("path" in request && request.path.startsWith("/zookeeper"))
-      return this.#differenceOfCounters(exchange);
+      return deviation(this.#differenceOfCounters(exchange));
     this.judged.answers++;
-    if (expected.error !== null)
-      return differenceOf(
-        { outcome: expected.error, results: request.op === "multi" ? expected.results : undefined },
-        found,
-      );
-    if (this.#foreign !== undefined)
-      return differenceOf(
-        withStatsOf(
-          comparable({ outcome: "ok", ...this.#promised(request, expected.result) }, this.#foreign, true),
-          found,
-        ),
-        comparable(found, this.#foreign, false),
-      );
-    return differenceOf(
-      { outcome: "ok", ...this.#promised(request, expected.result) },
-      withoutAddresses(found),
+    if (expected.error !== null) {
+      const results = request.op === "multi" ? expected.results : undefined;
+      return deviation(differenceOf({ outcome: expected.error, results }, found));
+    }
+    const promised = { outcome: "ok", ...this.#promised(request, expected.result) };
+    if (this.#foreign !== undefined) {
+      const visible = withStatsOf(comparable(promised, this.#foreign, true), found);
+      return deviation(differenceOf(visible, comparable(found, this.#foreign, false)));
+    }
+    const wrong = differenceOf(promised, withoutAddresses(found));
+    if (wrong === undefined || request.op !== "multi") return deviation(wrong);
+    return (
+      deviation(differenceOf(withStatsOf(promised, found), found)) ?? { kind: "multi-without-stat", wrong }
     );
   }
 
@@ -290,7 +298,7 @@ class LogReplay implements Replayed {
     this.judged["watch-events"] += Math.max(due.length, events.length);
     const difference = differenceOfEvents(due, events);
     if (difference === undefined) return;
-    const isKnown =
+    const isAboutDeletions =
       this.#traits.optimizedWatches &&
       differenceOfEvents(
         due.filter(({ event }) => event.type !== "NodeDeleted"),
@@ -299,9 +307,11 @@ class LogReplay implements Replayed {
     this.mismatches.push({
       subject: "watch-events",
       key: completion.index,
-      summary: `Before it answered ${nameOf(exchange)}, ${completion.server} ${difference.text}`,
-      events: [...(difference.event === undefined ? [] : [difference.event]), completion],
-      symptom: isKnown ? "sends NodeDeleted to the wrong child watches" : undefined,
+      summary: `Before it answered ${nameOf(exchange)}, ${completion.server} ${difference.wrong}`,
+      kind: isAboutDeletions ? "wrong-child-watch" : difference.kind,
+      at: completion,
+      with: [difference.event],
+      path: difference.path,
     });
   }
 
@@ -315,21 +325,28 @@ class LogReplay implements Replayed {
 function differenceOfEvents(
   due: Conversation["due"],
   events: readonly Event[],
-): { readonly text: string; readonly event: Event | undefined } | undefined {
-  const left = events.map((event) => ({ event, text: describeEvent(parseWatchEvent(event)!) }));
+): (Deviation & { readonly path: string; readonly event: Event | undefined }) | undefined {
+  const left = events.map((event) => ({ ...parseWatchEvent(event)!, event }));
   for (const group of groupBy(due, ({ cause }) => String(cause)).values()) {
     const sent = left.splice(0, group.length);
-    for (const text of group.map(({ event }) => describeEvent(event))) {
-      const at = sent.findIndex((each) => each.text === text);
+    for (const { event } of group) {
+      const at = sent.findIndex(
+        ({ type, path, zxid }) => type === event.type && path === event.path && zxid === event.zxid,
+      );
       if (at === -1)
         return {
-          text: `did not send ${text}${sent[0] === undefined ? "" : `; it sent ${sent[0].text} in its place`}`,
+          kind: "missed-watch-event",
+          wrong: `did not send ${describeEvent(event)}${sent[0] === undefined ? "" : `; it sent ${describeEvent(sent[0])} in its place`}`,
+          path: event.path,
           event: sent[0]?.event,
         };
       sent.splice(at, 1);
     }
   }
-  return left[0] && { text: `sent ${left[0].text}, which no watch explains`, event: left[0].event };
+  const [surplus] = left;
+  if (surplus === undefined) return undefined;
+  const wrong = `sent ${describeEvent(surplus)}, which no watch explains`;
+  return { kind: "unexpected-watch-event", wrong, path: surplus.path, event: surplus.event };
 }
 
 function describeEvent({ type, path, zxid }: WatchEvent): string {

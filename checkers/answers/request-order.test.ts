@@ -84,10 +84,14 @@ test("a session that counts its xids again is left out, because the log cannot t
   expect([kept(1, 2, 5), kept(1, 2, 1), kept(3, 3)]).toEqual([3, 0, 0]);
 });
 
-test("a late write is the known defect only if its session has returned to that server", () => {
-  expect(verdictOn([2, 1], "s1")).toMatchObject({ verdict: "violated", causedBy: "session-returns" });
-  for (const verdict of [verdictOn([2, 1]), verdictOn([2, 1], "s3"), verdictOn([1, 1, 2], "s1")]) {
-    expect(verdict.verdict).toBe("violated");
-    expect(verdict.causedBy).toBeUndefined();
-  }
+test.each([
+  ["late-write-after-return", [2, 1], "s1"],
+  ["late-write", [2, 1], undefined],
+  ["late-write", [2, 1], "s3"],
+  ["repeated-write", [1, 1, 2], "s1"],
+])("%s: the log has the writes %j, and the session went on to %s", (kind, order, server) => {
+  expect(verdictOn(order, server)).toMatchObject({
+    verdict: "violated",
+    findings: [{ kind, blame: { all: ["s1"] } }],
+  });
 });

@@ -1,12 +1,12 @@
 import { type Event, isAnswer } from "../../model/history/index.ts";
 import { isWrite, sessionsProcess, refusalIn } from "../../model/sequential/znodes/index.ts";
 import { type Zxid, formatZxid } from "../../model/zxid.ts";
+import { blameAll } from "../blame.ts";
 import { groupBy } from "../group-by.ts";
-import { withShownDefect } from "../known-issues.ts";
 import { PromiseCheck } from "../promise-check.ts";
 import type { CommittedLog } from "../transaction-logs/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { type Exchange, nameOf, writesByHeader } from "./exchanges.ts";
+import { type Exchange, nameOf, writesByHeader, pathOf } from "./exchanges.ts";
 
 /**
  * Checks that the writes of each session take effect in the order in which it sent them, and at most once. That includes
@@ -33,22 +33,22 @@ export function checkRequestOrder(
       late.push({ exchange, zxid: header.zxid, after: before.exchange });
     else newest.set(header.session, { exchange, zxid: header.zxid });
   }
-  const unexplained = late.filter(
-    ({ exchange, zxid, after }) => exchange === after || !hasReturned(exchange, zxid, events),
-  );
-  for (const { exchange, zxid, after } of unexplained.length > 0 ? unexplained : late)
-    promise.broken(
-      `${nameOf(exchange)} took effect at ${formatZxid(zxid)}, ${exchange === after ? "for the second time" : `after ${nameOf(after)}, which its session sent later`}`,
-      after.completion,
-      [exchange.invocation, exchange.completion, after.invocation],
-    );
-  const verdict = promise.verdict(
+  for (const { exchange, zxid, after } of late) {
+    const lateKind = hasReturned(exchange, zxid, events) ? "late-write-after-return" : "late-write";
+    promise.broken({
+      kind: exchange === after ? "repeated-write" : lateKind,
+      summary: `${nameOf(exchange)} took effect at ${formatZxid(zxid)}, ${exchange === after ? "for the second time" : `after ${nameOf(after)}, which its session sent later`}`,
+      at: after.completion,
+      with: [exchange.invocation, exchange.completion, after.invocation],
+      blame: blameAll([exchange.completion.server]),
+      path: pathOf(exchange.request),
+      zxid,
+    });
+  }
+  return promise.verdict(
     "the log has each session's writes in the order in which it sent them",
     "pairs of writes",
   );
-  return late.length > 0 && unexplained.length === 0
-    ? withShownDefect(verdict, "applies a write of a session that has returned")
-    : verdict;
 }
 
 /**

@@ -1,5 +1,5 @@
-import type { Symptom } from "../../model/defects/index.ts";
 import { isAnswer } from "../../model/history/index.ts";
+import type { GuaranteeKind } from "../../model/index.ts";
 import {
   type AuthId,
   RequestPreparation,
@@ -21,8 +21,14 @@ import { type Exchange, superuser } from "./exchanges.ts";
 import { type ForeignClients, circumstantialErrors, comparable } from "./foreign-clients.ts";
 import { Quotas } from "./quotas.ts";
 
+/** A broken rule, and a phrase that says what the server did. */
+export interface Deviation {
+  readonly kind: GuaranteeKind;
+  readonly wrong: string;
+}
+
 /** What is wrong with a logged transaction; "undecided" if the leader may have seen an older state. */
-export type TransactionFit = { readonly wrong: string; readonly symptom?: Symptom } | "right" | "undecided";
+export type TransactionFit = Deviation | "right" | "undecided";
 
 /** They depend on who owns the session, which the log does not say. */
 export const sessionErrors: ReadonlySet<string | undefined> = new Set([
@@ -87,13 +93,13 @@ export class TransactionJudge {
     )
       return {
         wrong: `${refusal.error}, because its server had not made the local session global`,
-        symptom: "does not upgrade a local session",
+        kind: "session-not-upgraded",
       };
     if (request.op === "reconfig" || request.op === "closeSession" || sessionErrors.has(refusal?.error))
       return undefined;
     // With local sessions, a leader cannot tell a closed session of a follower from a local one.
     if (refusal === undefined && this.#closed.has(header.session) && !this.#traits.localSessions)
-      return { wrong: "a change, although its session had ended" };
+      return { kind: "success-after-session-end", wrong: "a change, although its session had ended" };
     const parts = request.op === "multi" ? request.operations : [request];
     const quota = this.#quota(parts, refusal);
     if (quota !== undefined) return quota;
@@ -118,7 +124,7 @@ export class TransactionJudge {
       (refusal?.error === "NoAuth" || differenceFor([...exchange.identities, ...superuser]) === undefined)
     )
       return "undecided";
-    return { wrong: difference };
+    return { kind: "wrong-transaction", wrong: difference };
   }
 
   #quota(
@@ -129,7 +135,9 @@ export class TransactionJudge {
       this.#traits.quotas === "enforced" && part.op !== "setACL" ? this.#quotas.refuses(part) : "never",
     );
     if (refusal === undefined)
-      return refusals.includes("always") ? { wrong: "a change; expected QuotaExceeded" } : undefined;
+      return refusals.includes("always")
+        ? { kind: "ignored-quota", wrong: "a change; expected QuotaExceeded" }
+        : undefined;
     if (refusal.error !== "QuotaExceeded" || refusals[refusal.at] === "never") return undefined;
     return refusals[refusal.at] === "always" ? "right" : "undecided";
   }
@@ -137,7 +145,10 @@ export class TransactionJudge {
   /** `ContainerManager` chooses its candidates earlier, so a TTL is counted from the znode's creation. */
   #collection({ timeMs }: TransactionHeader, path: string): TransactionFit {
     const node = this.#tree.node(path);
-    const wrong = (why: string): TransactionFit => ({ wrong: `the deletion of ${path}, which ${why}` });
+    const wrong = (why: string): TransactionFit => ({
+      kind: "wrong-collection",
+      wrong: `the deletion of ${path}, which ${why}`,
+    });
     if (node === undefined) return wrong("does not exist");
     if ((node.children?.size ?? 0) > 0) return wrong("has children");
     if (this.#tree.containers.has(path))
@@ -149,7 +160,7 @@ export class TransactionJudge {
 }
 
 function judged(difference: string | undefined): TransactionFit {
-  return difference === undefined ? "right" : { wrong: difference };
+  return difference === undefined ? "right" : { kind: "wrong-transaction", wrong: difference };
 }
 
 /** A transaction with its outcome first, so that a difference in it is reported before those that follow from it. */

@@ -1,5 +1,7 @@
 import { InputError } from "../../model/errors.ts";
-import type { Event, Json, SequentialSpecification } from "../../model/index.ts";
+import type { Event, Json, SequentialSpecification, Finding } from "../../model/index.ts";
+import { blameOneOf } from "../blame.ts";
+import { toFinding } from "../promise-check.ts";
 import { worst, type Outcome, type Verdict, type Violation } from "../verdict.ts";
 import { explain, type Explanation } from "./explanation.ts";
 import { splitByIndependentKey } from "./independent.ts";
@@ -40,6 +42,8 @@ export interface ObjectVerdict {
 }
 
 export interface LinearizabilityVerdict extends Verdict {
+  /** One for each violated object, in the order of `objects`; computed on first access. */
+  readonly findings: readonly Finding[];
   readonly objects: readonly ObjectVerdict[];
 }
 
@@ -288,10 +292,9 @@ function verdictOf<State>(
   untested: ReturnType<typeof untestedBy>,
 ): LinearizabilityVerdict {
   const outcome = worst(objects.map((object) => object.verdict));
-  const broken = objects.find((object) => object.verdict === "violated");
-  const others = objects
-    .filter((object) => object.verdict === "violated" && object !== broken)
-    .map(({ key }) => key);
+  const violated = objects.filter((object) => object.verdict === "violated");
+  const [broken] = violated;
+  const others = violated.slice(1).map(({ key }) => key);
   const undecided = objects.filter((object) => object.verdict === "unknown");
   const algorithms = [...new Set(objects.map((object) => object.algorithm))].join(", ");
   const independent = objects.some(({ isIndependent }) => isIndependent) ? "independent " : "";
@@ -309,11 +312,13 @@ function verdictOf<State>(
           ? `${specification.name}: ${String(undecided.length)} of ${independent === "" ? String(objects.length) : keys} undecided; ${named(undecided[0] as ObjectVerdict)}${undecided[0]?.detail ?? ""}`
           : `${specification.name}: ${operationsText(operations)}${over} in one order each, found (${algorithms || "nothing to do"}) and verified`,
     ...(outcome === "holds" ? untested : {}),
+    findings: [],
+    coverage: { examined: operationsIn(objects) - operationsIn(undecided), skipped: operationsIn(undecided) },
     counts: {
       operations,
       objects: objects.length,
       undecided: undecided.length,
-      violated: objects.filter((o) => o.verdict === "violated").length,
+      violated: violated.length,
     },
     objects,
   };
@@ -321,6 +326,7 @@ function verdictOf<State>(
     objects: objects.map(evidenceOf),
   }));
   if (broken === undefined) return withEvidence;
+  withLazy(withEvidence, "findings", () => violated.map(findingOf));
   return withLazy<LinearizabilityVerdict, "violation">(withEvidence, "violation", () => violationOf(broken));
 }
 
@@ -354,6 +360,22 @@ function evidenceOf(object: ObjectVerdict): Json {
           },
         }),
   };
+}
+
+function operationsIn(objects: readonly ObjectVerdict[]): number {
+  return objects.reduce((sum, { operations }) => sum + operations, 0);
+}
+
+function findingOf(broken: ObjectVerdict): Finding {
+  const { summary, events, earliest } = violationOf(broken);
+  const servers = events.filter(({ type }) => type !== "invoke").map(({ server }) => server);
+  return toFinding({
+    kind: "not-linearizable",
+    summary,
+    at: earliest,
+    with: events,
+    blame: blameOneOf(servers),
+  });
 }
 
 function violationOf(broken: ObjectVerdict): Violation {

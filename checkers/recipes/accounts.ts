@@ -1,4 +1,5 @@
 import { type Event, isFinalRead, type Json, type Operation, pairOperations } from "../../model/index.ts";
+import { unknownBlame } from "../blame.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../promise-check.ts";
 
@@ -37,7 +38,13 @@ export function checkAccounts(events: readonly Event[], { prefix, initial }: Acc
     if (f === "forge" && completion !== undefined && completion.type !== "info") {
       refused.checked();
       if (completion.type === "ok")
-        refused.broken("a multi with a check that fails was answered with ok", completion, [invocation]);
+        refused.broken({
+          kind: "accepted-forgery",
+          summary: "a multi with a check that fails was answered with ok",
+          at: completion,
+          with: [invocation],
+          blame: unknownBlame,
+        });
     }
     if (f === "transfer" && completion?.type !== "fail") transfer(operation, begin);
   }
@@ -50,7 +57,14 @@ export function checkAccounts(events: readonly Event[], { prefix, initial }: Acc
     const balance = Number(field(completion, "data"));
     if (balance >= least && balance <= most) continue;
     const due = least === most ? `${least}` : `${least} to ${most}`;
-    final.broken(`${path} holds ${balance} in the end, and ${due} is due`, completion, [invocation]);
+    final.broken({
+      kind: "wrong-final-balance",
+      summary: `${path} holds ${balance} in the end, and ${due} is due`,
+      at: completion,
+      with: [invocation],
+      blame: unknownBlame,
+      path,
+    });
   }
   return [
     audits.verdict("balances that are read at one time have the correct sum", "audits"),
@@ -70,9 +84,21 @@ function checkAudit(completion: Event, invocation: Event, initial: number, audit
   const sum = balances.reduce((all, balance) => all + balance, 0);
   const due = balances.length * initial;
   if (sum !== due)
-    audits.broken(`the balances ${balances.join(", ")} are ${sum}, not ${due}`, completion, [invocation]);
+    audits.broken({
+      kind: "wrong-sum",
+      summary: `the balances ${balances.join(", ")} are ${sum}, not ${due}`,
+      at: completion,
+      with: [invocation],
+      blame: unknownBlame,
+    });
   if (balances.some((balance) => balance < 0))
-    audits.broken(`a balance of ${balances.join(", ")} is negative`, completion, [invocation]);
+    audits.broken({
+      kind: "negative-balance",
+      summary: `a balance of ${balances.join(", ")} is negative`,
+      at: completion,
+      with: [invocation],
+      blame: unknownBlame,
+    });
 }
 
 /** An unanswered transfer may have happened. */

@@ -1,4 +1,5 @@
 import { type Event, isFinalRead, type Json, type Operation, pairOperations } from "../../model/index.ts";
+import { blameOneOf, unknownBlame } from "../blame.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../promise-check.ts";
 import { groupBy } from "../group-by.ts";
@@ -62,14 +63,34 @@ function checkElements(
   order.checked();
   const seen = new Set<string>();
   for (const element of elements) {
-    if (seen.has(element)) order.broken(`${element} is in ${list} twice`, completion, [invocation]);
+    if (seen.has(element))
+      order.broken({
+        kind: "repeated-list-element",
+        summary: `${element} is in ${list} twice`,
+        at: completion,
+        with: [invocation],
+        blame: unknownBlame,
+        path: list,
+      });
     seen.add(element);
     const append = appends.get(keyOf(list, element));
     if (append === undefined || append.invocation.index > completion.index)
-      order.broken(`${element} is in ${list}, and nobody had appended it`, completion, [invocation]);
+      order.broken({
+        kind: "unwritten-data",
+        summary: `${element} is in ${list}, and nobody had appended it`,
+        at: completion,
+        with: [invocation],
+        path: list,
+      });
     else if (append.completion?.type === "fail") {
       const others = [append.invocation, append.completion, invocation];
-      order.broken(`${element} is in ${list}, and was refused`, completion, others);
+      order.broken({
+        kind: "refused-list-element",
+        summary: `${element} is in ${list}, and was refused`,
+        at: completion,
+        with: others,
+        path: list,
+      });
     }
   }
 }
@@ -85,7 +106,14 @@ function checkKept(
     const element = field(append, "element");
     if (there.has(element) || (append.completion?.index ?? 0) > invocation.index) continue;
     const others = [append.invocation, append.completion, invocation];
-    kept.broken(`${element} was appended to ${list}, and is not there in the end`, completion, others);
+    kept.broken({
+      kind: "lost-list-element",
+      summary: `${element} was appended to ${list}, and is not there in the end`,
+      at: completion,
+      with: others,
+      blame: unknownBlame,
+      path: list,
+    });
   }
 }
 
@@ -97,7 +125,14 @@ function checkPrefixes(byLength: readonly Sight[], order: PromiseCheck): void {
     if (at === -1) continue;
     const [one, other] = sight.completion.index < longer.completion.index ? [sight, longer] : [longer, sight];
     const what = `of ${sight.list}, element ${at} is seen as ${one.elements[at]} and as ${other.elements[at]}`;
-    order.broken(what, other.completion, [one.invocation, one.completion, other.invocation]);
+    order.broken({
+      kind: "lists-diverge",
+      summary: what,
+      at: other.completion,
+      with: [one.invocation, one.completion, other.invocation],
+      blame: blameOneOf([one.completion.server, other.completion.server]),
+      path: sight.list,
+    });
   }
 }
 
@@ -116,11 +151,14 @@ function checkRealTime(
     if (latest !== undefined && completion !== undefined && isAnswered(completion)) {
       if (completion.index < latest.invocation.index) {
         const what = `${element} stands in ${list} behind ${field(latest, "element")}, which was begun later`;
-        order.broken(what, latest.completion ?? latest.invocation, [
-          invocation,
-          completion,
-          latest.invocation,
-        ]);
+        order.broken({
+          kind: "list-against-real-time",
+          summary: what,
+          at: latest.completion ?? latest.invocation,
+          with: [invocation, completion, latest.invocation],
+          blame: unknownBlame,
+          path: list,
+        });
       }
     }
     if (latest === undefined || invocation.index > latest.invocation.index) latest = append;

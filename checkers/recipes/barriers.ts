@@ -1,5 +1,6 @@
 import { type Event, isRefusal, type Json, type Operation, pairOperations } from "../../model/index.ts";
 import { nameOfProcess } from "../../model/history/index.ts";
+import { unknownBlame } from "../blame.ts";
 import { MinHeap } from "../min-heap.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../promise-check.ts";
@@ -99,7 +100,14 @@ function deal(
     const late = operations.slice(begun, begun + lateShown).map(({ invocation }) => invocation);
     const text = `${what}, when ${there} of ${size} had begun`;
     const mayBeBack = operations.some((other) => isFollowedBy(other, operation)) ? comesBack : undefined;
-    promise.broken(text, operation.completion as Event, [operation.invocation, ...late], doubt ?? mayBeBack);
+    promise.broken({
+      kind: "barrier-passed-early",
+      summary: text,
+      at: operation.completion as Event,
+      with: [operation.invocation, ...late],
+      blame: unknownBlame,
+      doubt: doubt ?? mayBeBack,
+    });
     return;
   }
 }

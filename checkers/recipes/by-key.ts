@@ -1,4 +1,6 @@
 import type { Event } from "../../model/index.ts";
+import { combinedFindings } from "../combined-findings.ts";
+import { groupBy } from "../group-by.ts";
 import { operationsOf, splitByIndependentKey } from "../linearizability/index.ts";
 import { byWeight, type Verdict } from "../verdict.ts";
 
@@ -12,15 +14,16 @@ export function judgeByKey(
 ): readonly Verdict[] {
   const histories = historiesByKey(events);
   if (histories === undefined) return check(events);
-  const worst = new Map<string, Verdict>();
-  for (const [key, history] of histories) {
-    for (const verdict of check(history)) {
-      const other = worst.get(verdict.name);
-      if (other !== undefined && weightOf(other) <= weightOf(verdict)) continue;
-      worst.set(verdict.name, { ...verdict, detail: `key ${key} of ${histories.size}: ${verdict.detail}` });
-    }
-  }
-  return [...worst.values()];
+  const verdicts = [...histories].flatMap(([key, history]) =>
+    check(history).map((verdict) => ({
+      ...verdict,
+      detail: `key ${key} of ${histories.size}: ${verdict.detail}`,
+    })),
+  );
+  return [...groupBy(verdicts, ({ name }) => name).values()].map((parts) => {
+    const worst = parts.reduce((one, other) => (weightOf(one) <= weightOf(other) ? one : other));
+    return { ...worst, ...combinedFindings(parts) };
+  });
 }
 
 /** A vacuous verdict says the least. */

@@ -9,8 +9,10 @@ import {
   type Json,
   type SequentialSpecification,
   fieldsOf,
+  childPath,
 } from "../../model/index.ts";
-import { linearizable } from "../linearizability/index.ts";
+import { unknownBlame } from "../blame.ts";
+import { linearizable, type LinearizabilityVerdict } from "../linearizability/index.ts";
 import type { Verdict } from "../verdict.ts";
 
 /*
@@ -20,6 +22,7 @@ import type { Verdict } from "../verdict.ts";
 
 /** The time limit of a search. Beyond it the verdict is `unknown`. */
 const searchMs = 60_000;
+const searchOptions = { timeMs: searchMs, allKeys: true };
 
 const registerFunctions: ReadonlySet<string> = new Set(["setData", "create", "delete"]);
 
@@ -32,9 +35,9 @@ export function checkWritesBySearch(
   isRegister: (path: string) => boolean,
 ): Verdict {
   const own = asVersionedRegisters(history, isRegister);
-  const found = linearizable(own, versionedRegister("absent"), { timeMs: searchMs });
+  const found = linearizable(own, versionedRegister("absent"), searchOptions);
   return {
-    ...withOriginals(found, byIndex(history)),
+    ...withOriginals(aboutZnodes(found, pathIn), byIndex(history)),
     name: "writes-by-search",
     meaning: "Some order of the writes to each znode explains all their answers and the final reads.",
   };
@@ -67,6 +70,22 @@ function asVersionedRegisters(
   });
 }
 
+function pathIn(argument: Json): string {
+  return String(fieldsOf(argument)["path"]);
+}
+
+const readFunctions: ReadonlySet<string> = new Set(["getData", "read", "contains"]);
+
+/** Adds the znode to each finding. The leader decides the result of a write, whichever server has sent it. */
+function aboutZnodes(verdict: LinearizabilityVerdict, pathOf: (argument: Json) => string): Verdict {
+  const unexplained = verdict.objects.flatMap(({ explanation }) => explanation?.earliest ?? []);
+  const findings = verdict.findings.map((finding, at) => {
+    const { f, argument } = unexplained[at]!;
+    return { ...finding, path: pathOf(argument), blame: readFunctions.has(f) ? finding.blame : unknownBlame };
+  });
+  return { ...verdict, findings };
+}
+
 /** The events at the positions of their indexes. The indexes of an excerpt do not begin at 0. */
 function byIndex(history: readonly Event[]): readonly Event[] {
   const placed: Event[] = [];
@@ -81,6 +100,10 @@ export function withOriginals(verdict: Verdict, history: readonly Event[]): Verd
   const original = (event: Event): Event => history[event.index] ?? event;
   return {
     ...verdict,
+    findings: (verdict.findings ?? []).map((finding) => {
+      const indexes = new Set(finding.events.map((index) => history[index]?.index ?? index));
+      return { ...finding, events: [...indexes].sort((a, b) => a - b) };
+    }),
     violation: {
       summary,
       events: events.map(original),
@@ -91,9 +114,9 @@ export function withOriginals(verdict: Verdict, history: readonly Event[]): Verd
 
 /** Judges compare-and-set operations, `cas {path, old, new}`, together with the final reads. */
 export function checkExchangesBySearch(history: readonly Event[], initial: string): Verdict {
-  const found = linearizable(asCasRegisters(history), eachPath(casRegister(initial)), { timeMs: searchMs });
+  const found = linearizable(asCasRegisters(history), eachPath(casRegister(initial)), searchOptions);
   return {
-    ...withOriginals(found, byIndex(history)),
+    ...withOriginals(aboutZnodes(found, pathIn), byIndex(history)),
     name: "cas-by-search",
     meaning: "Some order of the compare-and-sets explains all their answers and the final reads.",
   };
@@ -124,7 +147,7 @@ function eachPath(register: SequentialSpecification<Json>): SequentialSpecificat
     initial: register.initial,
     key: register.key,
     step: (state, call) => register.step(state, bare(call)),
-    partition: ({ argument }) => String(fieldsOf(argument)["path"]),
+    partition: ({ argument }) => pathIn(argument),
     readOnly: (call) => register.readOnly?.(bare(call)) ?? false,
     describeState: (state) => register.describeState?.(state) ?? "",
     describeCall: (call) => register.describeCall?.(bare(call)) ?? call.f,
@@ -136,10 +159,13 @@ export function checkSetBySearch(history: readonly Event[], parent: string): Ver
   const origins = asSet(history, parent);
   // A final list becomes many calls, so the events need new numbers.
   const events = origins.map(({ call }, index) => ({ ...call, index }));
-  const found = linearizable(events, setOfValues(), { timeMs: searchMs });
+  const found = linearizable(events, setOfValues(), searchOptions);
   const originals = origins.map(({ origin }) => origin);
   return {
-    ...withOriginals(found, originals),
+    ...withOriginals(
+      aboutZnodes(found, (name) => childPath(parent, String(name))),
+      originals,
+    ),
     name: "set-by-search",
     meaning: "Some order of the additions and removals explains all their answers and the final reads.",
   };

@@ -7,6 +7,7 @@ import {
   pairOperations,
 } from "../../model/index.ts";
 import { fifoQueue } from "../../model/sequential/index.ts";
+import { unknownBlame } from "../blame.ts";
 import { linearizableOperations, operationsOf, type TimedOperation } from "../linearizability/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../promise-check.ts";
@@ -75,11 +76,13 @@ function checkElement({ name, put, taken }: Element, promise: PromiseCheck): voi
     if (source !== undefined && source.call < operation.return) continue;
     const before = taken[at - 1];
     const what = before === undefined ? "and had not been put in" : "more often than it had been put in";
-    promise.broken(`${name} came out of the queue ${what}`, operation.completion as Event, [
-      operation.invocation,
-      before?.invocation,
-      before?.completion,
-    ]);
+    promise.broken({
+      kind: before === undefined ? "dequeued-before-enqueue" : "repeated-dequeue",
+      summary: `${name} came out of the queue ${what}`,
+      at: operation.completion as Event,
+      with: [operation.invocation, before?.invocation, before?.completion],
+      blame: unknownBlame,
+    });
   }
 }
 
@@ -97,10 +100,13 @@ function checkLost(
     const lost = put.filter((operation) => operation.return < empty.call)[taken.length];
     if (lost === undefined) continue;
     const what = `${name} was put in (event ${lost.completion?.index}) and never came out`;
-    promise.broken(`${what}, and the queue was found empty`, empty.completion as Event, [
-      lost.completion,
-      empty.invocation,
-    ]);
+    promise.broken({
+      kind: "lost-queue-element",
+      summary: `${what}, and the queue was found empty`,
+      at: empty.completion as Event,
+      with: [lost.completion, empty.invocation],
+      blame: unknownBlame,
+    });
   }
 }
 
@@ -129,11 +135,13 @@ export function checkUniqueIds(events: readonly Event[], options: UniqueIdsOptio
     unique.checked();
     const other = given.get(id);
     if (other !== undefined) {
-      unique.broken(`${id} was given twice`, completion, [
-        operation.invocation,
-        other.invocation,
-        other.completion,
-      ]);
+      unique.broken({
+        kind: "repeated-id",
+        summary: `${id} was given twice`,
+        at: completion,
+        with: [operation.invocation, other.invocation, other.completion],
+        blame: unknownBlame,
+      });
     }
     given.set(id, operation);
   }
@@ -160,10 +168,13 @@ function checkIncreasing(operations: readonly Operation[], promise: PromiseCheck
     const number = numberOf(operation);
     if (greatest === undefined || isGreater(number, greatest.number)) continue;
     const other = greatest.operation.completion;
-    promise.broken(`${number} was given after ${greatest.number}`, operation.completion as Event, [
-      operation.invocation,
-      other,
-    ]);
+    promise.broken({
+      kind: "falling-id",
+      summary: `${number} was given after ${greatest.number}`,
+      at: operation.completion as Event,
+      with: [operation.invocation, other],
+      blame: unknownBlame,
+    });
   }
 }
 

@@ -1,4 +1,5 @@
 import { type Event, type Json, pairOperations } from "../../model/index.ts";
+import { blameOneOf } from "../blame.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../promise-check.ts";
 
@@ -42,7 +43,12 @@ export function checkConfiguration(events: readonly Event[]): Verdict[] {
     order.checked();
     const source = written.get(number);
     if (version >= 0 && (source === undefined || source.index > event.index))
-      order.broken(`${number} was read, and had not been written`, event, [source]);
+      order.broken({
+        kind: "unwritten-data",
+        summary: `${number} was read, and had not been written`,
+        at: event,
+        with: [source],
+      });
   }
   const byVersion = seen.toSorted((a, b) => a.version - b.version || a.number - b.number);
   for (const [i, one] of byVersion.entries()) {
@@ -53,15 +59,24 @@ export function checkConfiguration(events: readonly Event[]): Verdict[] {
     )
       continue;
     const what = `version ${one.version} is ${one.number}, and version ${next.version} is ${next.number}`;
-    order.broken(what, next.event, [one.event]);
+    order.broken({
+      kind: "configuration-out-of-order",
+      summary: what,
+      at: next.event,
+      with: [one.event],
+      blame: blameOneOf([one.event.server, next.event.server]),
+    });
   }
   for (const { number, event } of caughtUp) {
     last.checked();
     const missed = acknowledged.find(({ value, index }) => index < event.index && Number(value) > number);
     if (missed !== undefined)
-      last.broken(`${number} is the last that was read, after ${String(missed.value)} was written`, event, [
-        missed,
-      ]);
+      last.broken({
+        kind: "stale-configuration",
+        summary: `${number} is the last that was read, after ${String(missed.value)} was written`,
+        at: event,
+        with: [missed],
+      });
   }
   return [
     order.verdict("every value was written, and later versions are later writes", "reads"),

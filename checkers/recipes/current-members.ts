@@ -30,7 +30,12 @@ export function checkCurrentMembers(events: readonly Event[], leaseMs: number): 
       if ((event.value as readonly Json[]).includes(member)) continue;
       oldestNs = Math.max(oldestNs, operation.invocation.time - joined.time);
       const what = `${JSON.stringify(member)} had joined, and is missing from the list that ${nameOfProcess(event.process)} got`;
-      promise.broken(what, event, [join.invocation, joined, operation.invocation]);
+      promise.broken({
+        kind: "stale-members",
+        summary: what,
+        at: event,
+        with: [join.invocation, joined, operation.invocation],
+      });
     }
   }
   return withOldestAnswer(promise.verdict("lists show the members that joined before", "entries"), oldestNs);

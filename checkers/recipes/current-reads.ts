@@ -24,7 +24,12 @@ export function checkCurrentReads(events: readonly Event[]): Verdict {
     if (completionOf(by).index > read.invocation.index) continue;
     longestNs = Math.max(longestNs, staleNs);
     const what = `${valueOf(read)} was read ${seconds(staleNs)} after ${valueOf(by)} had replaced it`;
-    promise.broken(what, completionOf(read), [by.invocation, by.completion, read.invocation]);
+    promise.broken({
+      kind: "replaced-value",
+      summary: what,
+      at: completionOf(read),
+      with: [by.invocation, by.completion, read.invocation],
+    });
   }
   const verdict = promise.verdict("no read returns a value that was replaced before", "reads");
   return withOldestAnswer(verdict, longestNs);

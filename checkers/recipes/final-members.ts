@@ -51,7 +51,13 @@ export function checkFinalMembers(events: readonly Event[]): Verdict {
     for (const [member, { belongs, event: since }] of before) {
       if (moved.has(member) || belongs === listed.has(member)) continue;
       const what = belongs ? "belongs to the group, and is not listed" : "is gone for good, and is listed";
-      promise.broken(`${member} ${what} in the end`, event, [since, invocation], hindrance);
+      promise.broken({
+        kind: belongs ? "missing-final-member" : "surviving-member",
+        summary: `${member} ${what} in the end`,
+        at: event,
+        with: [since, invocation],
+        doubt: hindrance,
+      });
     }
   }
   return promise.verdict("the final lists contain exactly the members", "lists");

@@ -1,4 +1,5 @@
 import type { Event } from "../../model/index.ts";
+import { unknownBlame } from "../blame.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../promise-check.ts";
 import { nameOf } from "../zookeeper/promises/describe.ts";
@@ -34,11 +35,14 @@ export function checkGuardWriters(events: readonly Event[], isGuard: (path: stri
       last.set(step.path, { token, step });
       continue;
     }
-    promise.broken(
-      `${nameOf(step)} is by token ${token}, after a write by token ${before.token}: both had the lock`,
-      step.completion ?? step.invocation,
-      [step.invocation, before.step.invocation, before.step.completion],
-    );
+    promise.broken({
+      kind: "overlapping-writers",
+      summary: `${nameOf(step)} is by token ${token}, after a write by token ${before.token}: both had the lock`,
+      at: step.completion ?? step.invocation,
+      with: [step.invocation, before.step.invocation, before.step.completion],
+      blame: unknownBlame,
+      path: step.path,
+    });
   }
   return promise.verdict("those who have a lock write in turn", "guarded writes");
 }
@@ -74,7 +78,14 @@ export function checkGuardReaders(
     const other = within.find(({ stat }) => stat?.version !== version);
     if (other?.completion === undefined) continue;
     const what = `${nameOf(other)} shows version ${other.stat?.version}, and before, under the same lock, ${version}`;
-    promise.broken(what, other.completion, [from, first.completion]);
+    promise.broken({
+      kind: "write-under-read-lock",
+      summary: what,
+      at: other.completion,
+      with: [from, first.completion],
+      blame: unknownBlame,
+      path: other.path,
+    });
   }
   return promise.verdict("nobody writes while others read", "holds for reading");
 }

@@ -1,4 +1,5 @@
 import { type Event, nodeName, parseWatchEvent, sequenceNumber } from "../../model/index.ts";
+import { blameOneOf } from "../blame.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../promise-check.ts";
 
@@ -19,9 +20,14 @@ export function checkHerd(events: readonly Event[], counts: (path: string) => bo
       promise.checked();
       woken.set(path, { first: event, session });
     } else if (before.session !== session) {
-      promise.broken(`the departure of ${path} woke two sessions, ${before.session} and ${session}`, event, [
-        before.first,
-      ]);
+      promise.broken({
+        kind: "herd",
+        summary: `the departure of ${path} woke two sessions, ${before.session} and ${session}`,
+        at: event,
+        with: [before.first],
+        blame: blameOneOf([before.first.server, event.server]),
+        path,
+      });
     }
   }
   return promise.verdict("a departure wakes at most one client", "departures");

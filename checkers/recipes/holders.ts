@@ -1,5 +1,6 @@
 import { clientOfProgram, programOf, type ProgramEvent } from "../../model/recipes/index.ts";
 import { type Event, type Json, nameOfProcess } from "../../model/index.ts";
+import { unknownBlame } from "../blame.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../promise-check.ts";
 
@@ -56,7 +57,13 @@ export function checkHolders(events: readonly Event[]): Verdict[] {
       if (isTooSoon(begin.time, by.begin.time, sessionMs * 1e6, hindered)) {
         const afterMs = Math.round((by.begin.time - begin.time) / 1e6);
         const why = `it had got the role ${afterMs} ms before, so its session of ${seconds(sessionMs)} cannot have expired`;
-        promise.broken(`${had}; ${why}. ${who} lets in two at a time`, by.begin, [begin, end]);
+        promise.broken({
+          kind: "two-holders",
+          summary: `${had}; ${why}. ${who} lets in two at a time`,
+          at: by.begin,
+          with: [begin, end],
+          blame: unknownBlame,
+        });
       } else if (awakeMs > graceTimeouts * sessionMs) {
         const until = end === undefined && by.end === undefined ? " and to the end" : "";
         const how = `both believed it for ${seconds(awakeMs)}${until}, with ${nameOfProcess(program)} awake; its session timeout is ${seconds(sessionMs)}`;
@@ -64,7 +71,13 @@ export function checkHolders(events: readonly Event[]): Verdict[] {
           system === undefined
             ? `${who} does not notice that it has lost its session, or ignores it`
             : `${who} has confirmed both, again and again`;
-        promise.broken(`${had}: ${how}. ${hint}`, by.begin, [begin, end]);
+        promise.broken({
+          kind: "unaware-holder",
+          summary: `${had}: ${how}. ${hint}`,
+          at: by.begin,
+          with: [begin, end],
+          blame: unknownBlame,
+        });
       } else if (awakeMs > 0) {
         brief++;
         longestMs = Math.max(longestMs, awakeMs);
@@ -120,17 +133,21 @@ function checkTokens(events: readonly Event[]): Verdict {
     const floor = known.get(clientOfProgram(process)) ?? -Infinity;
     const same = seen.get(token);
     if (same !== undefined)
-      promise.broken(
-        `${nameOfProcess(process)} and ${nameOfProcess(same.process)} have the token ${token}`,
-        event,
-        [same],
-      );
+      promise.broken({
+        kind: "repeated-token",
+        summary: `${nameOfProcess(process)} and ${nameOfProcess(same.process)} have the token ${token}`,
+        at: event,
+        with: [same],
+        blame: unknownBlame,
+      });
     else if (token < floor)
-      promise.broken(
-        `${nameOfProcess(process)} has the token ${token}, and asked after ${floor} was given`,
-        event,
-        [seen.get(floor)],
-      );
+      promise.broken({
+        kind: "falling-token",
+        summary: `${nameOfProcess(process)} has the token ${token}, and asked after ${floor} was given`,
+        at: event,
+        with: [seen.get(floor)],
+        blame: unknownBlame,
+      });
     seen.set(token, event);
     greatest = Math.max(greatest, token);
   }

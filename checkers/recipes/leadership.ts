@@ -8,6 +8,7 @@ import {
   parseTokens,
 } from "../../model/recipes/index.ts";
 import { firstAtLeast } from "../ascending.ts";
+import { blameFor, unknownBlame } from "../blame.ts";
 import { PromiseCheck } from "../promise-check.ts";
 import type { Verdict } from "../verdict.ts";
 import { readEvents } from "../zookeeper/history/read-events.ts";
@@ -66,7 +67,14 @@ export function checkLeadership(events: readonly Event[], options: LeadershipOpt
     const what = same
       ? `${path} and ${earlier.path} have the same number: both can be the lowest`
       : `${path} was created after ${earlier.path}, and its number is not greater`;
-    lowest.broken(what, seen as Event);
+    lowest.broken({
+      kind: same ? "repeated-sequence-number" : "falling-sequence-number",
+      summary: what,
+      at: seen as Event,
+      blame: unknownBlame,
+      path,
+      zxid: candidate.createdAt,
+    });
   }
   return [
     lowest.verdict("at each zxid one candidate is the lowest", "candidates"),
@@ -144,10 +152,24 @@ function checkBeliefs(
     const reign = byPath.get(`${candidate} ${token}`);
     const newest = seen.before(session, begin.index);
     const who = `session ${session} believes that it leads with ${candidate} (token ${formatZxid(token)})`;
-    if (reign === undefined) promise.broken(`${who}, which never was the lowest candidate`, begin);
+    if (reign === undefined)
+      promise.broken({
+        kind: "leader-never-lowest",
+        summary: `${who}, which never was the lowest candidate`,
+        at: begin,
+        blame: unknownBlame,
+        path: candidate,
+      });
     else if (newest !== undefined && newest.zxid < reign.from) {
       const why = `it has seen zxid ${formatZxid(newest.zxid)}, and is the lowest from ${formatZxid(reign.from)} on`;
-      promise.broken(`${who}; ${why}`, begin, [newest.invocation, newest.completion]);
+      promise.broken({
+        kind: "leader-too-early",
+        summary: `${who}; ${why}`,
+        at: begin,
+        with: [newest.invocation, newest.completion],
+        blame: unknownBlame,
+        path: candidate,
+      });
     }
   }
   return promise;
@@ -192,34 +214,47 @@ function checkTokens(history: ZookeeperHistory, guard: string, reigns: readonly 
     promise.checked();
     const completion = step.reply;
     if (tokens === undefined) {
-      promise.broken(
-        `${nameOf(step)} holds ${JSON.stringify(data)}, which is not a list of tokens`,
-        completion,
-      );
+      promise.broken({
+        kind: "malformed-tokens",
+        summary: `${nameOf(step)} holds ${JSON.stringify(data)}, which is not a list of tokens`,
+        at: completion,
+        blame: blameFor(step),
+        path: guard,
+      });
       continue;
     }
     const falls = tokens.find((token, i) => i > 0 && token <= (tokens[i - 1] ?? 0));
     if (falls !== undefined) {
-      promise.broken(
-        `${nameOf(step)}: token ${formatZxid(falls)} was accepted after a later one`,
-        completion,
-        [step.invocation],
-      );
+      promise.broken({
+        kind: "tokens-out-of-order",
+        summary: `${nameOf(step)}: token ${formatZxid(falls)} was accepted after a later one`,
+        at: completion,
+        with: [step.invocation],
+        blame: unknownBlame,
+        path: guard,
+      });
     }
     const last = tokens.at(-1);
     if (last === undefined) continue;
     if (step.op === "setData" && !reignByToken.has(last)) {
-      promise.broken(
-        `${nameOf(step)}: token ${formatZxid(last)} is of no candidate that was the lowest`,
-        completion,
-      );
+      promise.broken({
+        kind: "token-without-leader",
+        summary: `${nameOf(step)}: token ${formatZxid(last)} is of no candidate that was the lowest`,
+        at: completion,
+        blame: unknownBlame,
+        path: guard,
+      });
     }
     if (newest !== undefined && last < newest.token) {
       const what = `${nameOf(step)} at ${formatZxid(step.zxid)} ends in token ${formatZxid(last)}`;
-      promise.broken(`${what}, after ${formatZxid(newest.token)} had been accepted`, completion, [
-        newest.step.invocation,
-        newest.step.completion,
-      ]);
+      promise.broken({
+        kind: "guard-goes-back",
+        summary: `${what}, after ${formatZxid(newest.token)} had been accepted`,
+        at: completion,
+        with: [newest.step.invocation, newest.step.completion],
+        blame: unknownBlame,
+        path: guard,
+      });
     }
     newest = { token: last, step };
   }
@@ -240,6 +275,8 @@ function zombies(beliefs: readonly Belief[]): Verdict {
   const named = {
     name: "zombie-leaders",
     meaning: "An older leader may not know yet that it was replaced. This is counted and breaks no promise.",
+    findings: [],
+    coverage: { examined: beliefs.length, skipped: 0 },
   };
   if (beliefs.length === 0)
     return { ...named, verdict: "holds", vacuous: true, detail: "nobody believed that it led" };

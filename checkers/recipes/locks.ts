@@ -12,6 +12,7 @@ import {
   withPlainRefusals,
 } from "../../model/index.ts";
 import { nameOfProcess } from "../../model/history/index.ts";
+import { unknownBlame } from "../blame.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../promise-check.ts";
 import { groupBy } from "../group-by.ts";
@@ -177,10 +178,13 @@ function checkFences(operations: readonly LockOperation[]): readonly Verdict[] {
         continue;
       const what = `${nameOfProcess(operation.process)} was given the token ${operation.fence}`;
       const before = `after ${nameOfProcess(greatest.process)} was given ${greatest.fence}`;
-      promise.broken(`${what} ${before}`, operation.completion as Event, [
-        operation.invocation,
-        greatest.completion,
-      ]);
+      promise.broken({
+        kind: "falling-token",
+        summary: `${what} ${before}`,
+        at: operation.completion as Event,
+        with: [operation.invocation, greatest.completion],
+        blame: unknownBlame,
+      });
     }
   }
   return [promise.verdict("a client that gets a lock later gets a greater token", "tokens")];
@@ -268,7 +272,14 @@ function sweep(
       const since = `while ${nameOfProcess(other.process)} held it since event ${other.from.index}`;
       const unsure = "it had released it before, though not as often as acquired";
       const evidence = [other.from, other.released, other.end];
-      promise.broken(`${what} ${since}${note}`, hold.from, evidence, holder === undefined ? unsure : doubt);
+      promise.broken({
+        kind: "two-holders",
+        summary: `${what} ${since}${note}`,
+        at: hold.from,
+        with: evidence,
+        blame: unknownBlame,
+        doubt: holder === undefined ? unsure : doubt,
+      });
     }
     certain.add(hold);
   }

@@ -1,4 +1,11 @@
-import { type Event, InputError, type Json, type Operation, pairOperations } from "../../model/index.ts";
+import {
+  type Event,
+  InputError,
+  type Json,
+  type Operation,
+  pairOperations,
+  type RecipeKind,
+} from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../promise-check.ts";
 import { completionOf, Member, MissingMembers } from "./member.ts";
@@ -98,7 +105,11 @@ class MembershipCheck {
     for (const name of listed) {
       const member = this.#members.get(name);
       if (member === undefined || member.begun(until) === 0)
-        this.#broken(`${name} is listed as a member and had not begun to join`, operation);
+        this.#broken(
+          "member-never-joined",
+          `${name} is listed as a member and had not begun to join`,
+          operation,
+        );
       else since = Math.max(since, member.firstBegun);
     }
     const shown = { since, until, zxid: operation.completion?.zxid ?? 0 };
@@ -110,9 +121,13 @@ class MembershipCheck {
       if (absence !== undefined) {
         const { invocation, completion } = absence.operation;
         const what = `${name} is listed as a member and ${absence.why} (event ${completion?.index ?? invocation.index})`;
-        this.#broken(what, operation, [invocation, completion]);
+        this.#broken("absent-member-listed", what, operation, [invocation, completion]);
       } else if (isInTurn && isBack(session, name, member, until))
-        this.#broken(`${name} is listed as a member again, and had not begun to join again`, operation);
+        this.#broken(
+          "member-returns",
+          `${name} is listed as a member again, and had not begun to join again`,
+          operation,
+        );
     }
     session.since = Math.max(session.since, since);
     if (!isInTurn) return;
@@ -121,11 +136,12 @@ class MembershipCheck {
   }
 
   #broken(
+    kind: RecipeKind,
     what: string,
     { invocation, completion }: Operation,
     others: readonly (Event | undefined)[] = [],
   ): void {
-    this.#promise.broken(what, completion as Event, [invocation, ...others]);
+    this.#promise.broken({ kind, summary: what, at: completion as Event, with: [invocation, ...others] });
   }
 
   #sessionOf({ process, completion }: Operation): Session {

@@ -1,4 +1,5 @@
 import { bystanders, type Event, InputError, lockFunction, lockFunctions } from "../../model/index.ts";
+import { combinedFindings } from "../combined-findings.ts";
 import type { Verdict } from "../verdict.ts";
 import { checkZookeeper, judgesRequest } from "../zookeeper/index.ts";
 import { judgeByKey } from "./by-key.ts";
@@ -64,7 +65,7 @@ function recipe(
         const counted = counts === undefined ? verdict : { ...verdict, counts };
         if (isAnswered || !isAsked || verdict.verdict !== "holds") return counted;
         const detail = "no operation was answered, so nothing was tested";
-        return { name: verdict.name, verdict: "unknown", detail };
+        return { name: verdict.name, verdict: "unknown", detail, ...combinedFindings([verdict]) };
       });
     },
   };

@@ -31,7 +31,13 @@ export function checkOwnEphemerals(events: readonly Event[], parent: string): Ve
       if (completion.type === "ok") stay.checked();
       else if (completion.error === "NoNode") {
         const what = `session ${String(own.session)} made ${path}, and does not find it at ${completion.server ?? "a server"}`;
-        stay.broken(what, completion, [own, invocation]);
+        stay.broken({
+          kind: "missing-ephemeral",
+          summary: what,
+          at: completion,
+          with: [own, invocation],
+          path,
+        });
       }
     }
     if (f !== "sync+getChildren" || path !== parent || completion.type !== "ok") continue;
@@ -40,7 +46,14 @@ export function checkOwnEphemerals(events: readonly Event[], parent: string): Ve
     for (const child of (fields(completion)["children"] ?? []) as readonly string[]) {
       const own = made.get(`${parent}/${child}`);
       const what = `${child} is there in the end, and its session is over`;
-      go.broken(what, completion, [own, invocation], hindrance);
+      go.broken({
+        kind: "surviving-ephemeral",
+        summary: what,
+        at: completion,
+        with: [own, invocation],
+        path: `${parent}/${child}`,
+        doubt: hindrance,
+      });
     }
   }
   return [

@@ -1,5 +1,6 @@
 import { type Event, pairOperations, fieldsOf, noOwner, nodeName, nameOfProcess } from "../../model/index.ts";
 import { clientOfProgram, programOf, hindranceOf, isSettling } from "../../model/recipes/index.ts";
+import { unknownBlame } from "../blame.ts";
 import { PromiseCheck } from "../promise-check.ts";
 import type { Verdict } from "../verdict.ts";
 
@@ -29,7 +30,14 @@ export function checkProgress(events: readonly Event[]): Verdict {
     const { waitsFor } = fieldsOf(invocation.value);
     const why =
       typeof waitsFor === "string" ? `: it waits for ${waitsFor}` : whatProgramOwes(events, process, f);
-    promise.broken(what + why + znodes, end, [invocation], hindrance ?? late);
+    promise.broken({
+      kind: "no-progress",
+      summary: what + why + znodes,
+      at: end,
+      with: [invocation],
+      blame: unknownBlame,
+      doubt: hindrance ?? late,
+    });
   }
   return promise.verdict(what, "operations");
 }

@@ -31,14 +31,32 @@ export function checkQueueRemains(events: readonly Event[], path: string): Verdi
     const left = new Set(childrenIn(completion).map(elementOf));
     for (const [element, event] of acknowledged) {
       if (left.has(element) || out.has(element) || doubtful.has(element)) continue;
-      promise.broken(`${element} was put in, and is neither out nor left`, completion, [event, invocation]);
+      promise.broken({
+        kind: "lost-queue-element",
+        summary: `${element} was put in, and is neither out nor left`,
+        at: completion,
+        with: [event, invocation],
+        path,
+      });
     }
     for (const element of left) {
       const event = out.get(element);
       if (event !== undefined)
-        promise.broken(`${element} came out, and is still there`, completion, [event, invocation]);
+        promise.broken({
+          kind: "surviving-queue-element",
+          summary: `${element} came out, and is still there`,
+          at: completion,
+          with: [event, invocation],
+          path,
+        });
       if (!put.has(element))
-        promise.broken(`${element} is left, and nobody put it in`, completion, [invocation]);
+        promise.broken({
+          kind: "unexpected-queue-element",
+          summary: `${element} is left, and nobody put it in`,
+          at: completion,
+          with: [invocation],
+          path,
+        });
     }
   }
   return promise.verdict("the remaining elements were put in and did not come out", "final lists");

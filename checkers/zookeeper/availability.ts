@@ -1,6 +1,7 @@
 import { serversOf } from "../../model/fault.ts";
 import type { ServerName } from "../../model/server-names.ts";
 import { type Event, parseFaultEvent } from "../../model/history/index.ts";
+import { unknownBlame } from "../blame.ts";
 import { PromiseCheck } from "../promise-check.ts";
 import type { Verdict } from "../verdict.ts";
 
@@ -39,11 +40,13 @@ export function checkAvailability(
     promise.checked();
     const waitedMs = Math.round((Math.min(now.time, untilNs) - last.time) / 1e6);
     if (waitedMs > boundMs)
-      promise.broken(
-        `${server} answered no write for ${waitedMs} ms, although it and a majority had no fault; elections take at most ${boundMs} ms`,
-        now,
-        [last],
-      );
+      promise.broken({
+        kind: "unavailable",
+        summary: `${server} answered no write for ${waitedMs} ms, although it and a majority had no fault; elections take at most ${boundMs} ms`,
+        at: now,
+        with: [last],
+        blame: unknownBlame,
+      });
   };
   for (const event of events) {
     const { type, f, server, time } = event;

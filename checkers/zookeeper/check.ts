@@ -1,7 +1,5 @@
 import type { Event } from "../../model/index.ts";
-import { type Zxid, formatZxid } from "../../model/zxid.ts";
 import { PromiseCheck } from "../promise-check.ts";
-import { EventReference } from "../recorded-events.ts";
 import type { Verdict } from "../verdict.ts";
 import { unknownOperation } from "./history/operation-kinds.ts";
 import { readEvents } from "./history/read-events.ts";
@@ -10,10 +8,10 @@ import type { Step } from "./history/steps.ts";
 import type { ZookeeperHistory } from "./history/zookeeper-history.ts";
 import { acknowledgedWrites } from "./promises/acknowledged-writes.ts";
 import { ClientOrderCheck, type Happened } from "./promises/client-order.ts";
-import { nameOf } from "./promises/describe.ts";
 import { checkFinalReads } from "./promises/final-agreement.ts";
 import { findLostWrites, type LostWrites } from "./promises/lost-writes.ts";
 import { FutureCheck } from "./promises/never-from-the-future.ts";
+import { countCases, reportReplay } from "./promises/replayed-tree.ts";
 import { checkSequentialNodes } from "./promises/sequential-nodes.ts";
 import { SessionEndCheck } from "./promises/session-end.ts";
 import { SessionOrderCheck, VersionOrderCheck } from "./promises/session-order.ts";
@@ -21,8 +19,6 @@ import { StalenessCheck } from "./promises/staleness.ts";
 import { StatFieldsCheck } from "./promises/stat-fields.ts";
 import { checkSyncedReads } from "./promises/synced-reads.ts";
 import { writeOrder } from "./promises/write-order.ts";
-import { type Contradiction, isPredictable, isServersOwn } from "./replay/attempt.ts";
-import { eachSighting } from "./replay/implied-transactions.ts";
 import { KnownWrites } from "./replay/known-writes.ts";
 import { replayHistory } from "./replay/replay.ts";
 import { WritesByZxid } from "./replay/writes-by-zxid.ts";
@@ -66,26 +62,9 @@ export function judgeZookeeper(history: ZookeeperHistory, options: ZookeeperOpti
     wants: watchedChanges(history),
   });
   const isExplained = replay.contradictions.length === 0;
-  const aboutMulti = replay.contradictions.some(({ because }) => because?.op === "multi");
-  const shown = partsShown(aboutMulti ? history.steps : [], replay.acknowledged);
   const known = new KnownWrites(isExplained ? [] : history.positioned, isExplained ? [] : replay.happened);
-  for (const found of replay.contradictions) {
-    const contradiction = { ...found, because: found.because ?? lastWriteOf(found, known, history) };
-    for (const promise of promisesOf(contradiction, { writes, reads, multi, ephemerals }, shown)) {
-      report(promise, contradiction, replay.attempts);
-    }
-  }
-  for (const { mention, isDoubtful } of replay.fromNowhere) {
-    const { path, zxid, type, seenAt } = mention;
-    const what = `event ${seenAt} shows that at zxid ${formatZxid(zxid)}`;
-    const doubt = isDoubtful ? doubtAfter(replay.attempts) : undefined;
-    reads.broken(
-      `${what} ${path} was ${changeNames[type]}, which nobody asked for`,
-      new EventReference(history.events, seenAt),
-      [],
-      doubt,
-    );
-  }
+  const ofTree = { writes, reads, multi, ephemerals };
+  reportReplay(history, replay, known, ofTree);
   const happened: Happened[] = [];
   for (const { candidate, place } of replay.happened) {
     writes.count("unanswered writes found to have happened");
@@ -100,26 +79,10 @@ export function judgeZookeeper(history: ZookeeperHistory, options: ZookeeperOpti
   const sessionOrder = new SessionOrderCheck();
   const versionOrder = new VersionOrderCheck(history);
   const future = new FutureCheck(history);
-  const staleness = new StalenessCheck(history);
+  const staleness = new StalenessCheck(history, options);
   const sessionEnds = new SessionEndCheck(history);
   showSteps(history.steps, [
-    (step) => {
-      if (step.readsTree && step.isAnswered) {
-        if (isServersOwn(step.path))
-          reads.count("compared with their own Stat only, as servers write them without a transaction");
-        if (step.zxid >= history.floor) reads.checked();
-        else if (step.zxid > 0) reads.count("older than the first write");
-        else reads.notJudged("their replies have no zxid");
-      }
-      if (step.op === "multi" && step.hasPosition) multi.checked();
-      if (step.hasPosition && !isPredictable(step)) writes.notJudged("a quota or a setting has refused them");
-      if (step.outcome !== "ok") return;
-      if (step.createsEphemeral) ephemerals.checked();
-      else if (step.op === "multi")
-        ephemerals.checked(
-          step.operations.filter((part) => part.op === "create" && part.mode.startsWith("ephemeral")).length,
-        );
-    },
+    (step) => countCases(step, history.floor, ofTree),
     sessionOrder.see,
     versionOrder.see,
     future.see,
@@ -151,7 +114,7 @@ export function judgeZookeeper(history: ZookeeperHistory, options: ZookeeperOpti
     versionOrder.promise.verdict("the versions that a session sees never decrease", "pairs of answers"),
     future.promise.verdict("nothing is read before it is written", "answers"),
     checkSyncedReads(history),
-    staleness.verdict(options),
+    staleness.verdict(),
     caused(multi, multi.verdict("a multi takes effect as a whole", "multis")),
     caused(
       ephemerals,
@@ -195,7 +158,7 @@ export function judgeOrderOfReplies(history: ZookeeperHistory): Verdict[] {
     ...verdictsOfOrder(sessionOrder),
     future.promise.verdict("nothing is read before it is written", "answers"),
     checkSyncedReads(history),
-    staleness.verdict({}),
+    staleness.verdict(),
     sessionEnds.promise.verdict("no operation succeeds after the end of its session", "ended sessions"),
   ];
 }
@@ -208,78 +171,6 @@ function verdictsOfOrder({ sameServer, acrossServers }: SessionOrderCheck): Verd
 }
 
 const noneLost: LostWrites = { lost: [], replies: new Set() };
-
-/** The write that an answer contradicts if its node is gone: the deletion, or the end of the session. */
-function lastWriteOf(
-  { step, path, ephemeralOwner }: Contradiction,
-  known: KnownWrites,
-  { closings }: ZookeeperHistory,
-): Step | undefined {
-  const last = known.lastOf(path, step.zxid)?.step;
-  const closing = closings.find(({ session, outcome }) => session === ephemeralOwner && outcome === "ok");
-  return closing !== undefined && closing.zxid > (last?.zxid ?? 0) ? closing : last;
-}
-
-const changeNames = {
-  created: "created",
-  deleted: "deleted",
-  data: "given other data",
-  children: "given other children",
-} as const;
-
-interface Promises {
-  readonly writes: PromiseCheck;
-  readonly reads: PromiseCheck;
-  readonly multi: PromiseCheck;
-  readonly ephemerals: PromiseCheck;
-}
-
-/** For each multi, by its zxid: the paths that reads have shown as the multi left them. */
-function partsShown(
-  steps: readonly Step[],
-  acknowledged: WritesByZxid,
-): ReadonlyMap<Zxid, ReadonlySet<string>> {
-  const shown = new Map<Zxid, Set<string>>();
-  for (const step of steps) {
-    if (step.isWrite || step.outcome !== "ok") continue;
-    eachSighting(step, (path, stat) => {
-      if (acknowledged.at(stat.mzxid)?.op !== "multi") return;
-      const paths = shown.get(stat.mzxid);
-      if (paths === undefined) shown.set(stat.mzxid, new Set([path]));
-      else paths.add(path);
-    });
-  }
-  return shown;
-}
-
-/** The promises that an unexplained answer breaks: that of its operation, and that of its subject. */
-function promisesOf(
-  { step, path, because, ephemeralOwner }: Contradiction,
-  all: Promises,
-  shown: ReadonlyMap<Zxid, ReadonlySet<string>>,
-): PromiseCheck[] {
-  const broken = [step.isWrite ? all.writes : all.reads];
-  const others = because?.op === "multi" ? [...(shown.get(because.zxid) ?? [])] : [];
-  if (step.op === "multi" || others.some((other) => other !== path)) broken.push(all.multi);
-  if (ephemeralOwner !== undefined) broken.push(all.ephemerals);
-  return broken;
-}
-
-function doubtAfter(attempts: number): string {
-  return `none of ${attempts} ways of working in unanswered writes explains it, others were left untried`;
-}
-
-function report(promise: PromiseCheck, contradiction: Contradiction, attempts: number): void {
-  const { step, path, expected, found, because } = contradiction;
-  const at = path === step.path ? "" : ` on ${path}`;
-  const why = because === undefined || because === step ? "" : `, given ${nameOf(because)}`;
-  promise.broken(
-    `${nameOf(step)} at zxid ${formatZxid(step.zxid)} answered ${found}${at}; expected ${expected}${why}`,
-    step.reply,
-    [step.invocation, because?.invocation, because?.completion],
-    contradiction.isDoubtful ? doubtAfter(attempts) : undefined,
-  );
-}
 
 /** The verdicts on a history whose replies have no zxids. */
 function withoutZxids(history: ZookeeperHistory): Verdict[] {
@@ -294,6 +185,8 @@ function withoutZxids(history: ZookeeperHistory): Verdict[] {
     meaning,
     verdict: "unknown",
     detail: "no reply carries a zxid; the search without zxids can judge it",
+    findings: [],
+    coverage: { examined: 0, skipped: history.answered.length },
   });
   return [
     ...[writes, reads, sameServer, acrossServers].map(unknown),

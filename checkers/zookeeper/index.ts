@@ -15,5 +15,6 @@ export { readZookeeperFile } from "./history/read-file.ts";
 export { judgesRequest } from "./history/operation-kinds.ts";
 
 export { checkPartial, judgePartial } from "./partial/check.ts";
+export { findUnwrittenData } from "./promises/unwritten-data.ts";
 export { readEvents } from "./history/read-events.ts";
 export type { ZookeeperHistory } from "./history/zookeeper-history.ts";

@@ -7,6 +7,7 @@ import {
   type Event,
   type Operation,
 } from "../../model/index.ts";
+import { unknownBlame } from "../blame.ts";
 import { PromiseCheck } from "../promise-check.ts";
 import type { Verdict } from "../verdict.ts";
 
@@ -60,11 +61,13 @@ export function checkLiveSessions(events: readonly Event[]): Verdict {
     if (heard === undefined) continue;
     const ms = (ns: number): string => `${Math.round(ns / nsPerMs)} ms`;
     const { invocation, completion } = heard[0];
-    promise.broken(
-      `session ${said.session} with a timeout of ${ms(timeoutNs)} was expired ${ms(event.time - invocation.time)} after a request that ${completion.server} answered, although that server reached its leader and no fault was in force`,
-      event,
-      heard.map((each) => each.completion),
-    );
+    promise.broken({
+      kind: "live-session-expired",
+      summary: `session ${said.session} with a timeout of ${ms(timeoutNs)} was expired ${ms(event.time - invocation.time)} after a request that ${completion.server} answered, although that server reached its leader and no fault was in force`,
+      at: event,
+      with: heard.map((each) => each.completion),
+      blame: unknownBlame,
+    });
   }
   return promise.verdict("sessions that expire without a fault were silent", "expired sessions");
 }

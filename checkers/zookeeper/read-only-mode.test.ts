@@ -17,14 +17,14 @@ test("only a server without a leader must refuse a global session", () => {
   history.add(sessionEventDraft({ ...connect, server: "s2", withoutLeader: true }));
   // Seen on 3.9.6: the session had expired, so the server did not know it.
   expect(checkReadOnlyMode(history.events)).toMatchObject([
-    { verdict: "holds", vacuous: true, detail: expect.stringMatching(/^Not judged: 1 connection to/) },
+    { verdict: "holds", vacuous: true, coverage: { examined: 0, skipped: 1 } },
   ]);
   history.add(sessionEventDraft({ ...connect, server: "s1" }));
   expect(checkReadOnlyMode(history.events)).toMatchObject([
     {
       verdict: "violated",
-      causedBy: "ZOOKEEPER-3863",
-      detail: expect.stringMatching(/^s2 had no leader/),
+      findings: [{ kind: "leaderless-session", blame: { all: ["s2"] }, session: "0x1", events: [1] }],
+      coverage: { examined: 1, skipped: 0 },
     },
   ]);
 });

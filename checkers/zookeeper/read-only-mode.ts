@@ -1,5 +1,4 @@
 import { type Event, parseSessionEvent, plural } from "../../model/index.ts";
-import { withShownDefect } from "../known-issues.ts";
 import { PromiseCheck } from "../promise-check.ts";
 import type { Verdict } from "../verdict.ts";
 
@@ -22,18 +21,20 @@ export function checkReadOnlyMode(events: readonly Event[]): readonly Verdict[] 
     if (withoutLeader === true) accepted++;
     if (withoutLeader !== true) {
       for (const each of earlier)
-        promise.broken(
-          `${each.server} had no leader, and accepted the global session ${session}`,
-          each.event,
-        );
+        promise.broken({
+          kind: "leaderless-session",
+          summary: `${each.server} had no leader, and accepted the global session ${session}`,
+          at: each.event,
+        });
       suspects.delete(session);
     } else if (lastZxidSeen > 0) suspects.set(session, [...earlier, { server, event }]);
   }
   if (accepted === 0) return [];
   promise.count("accepted without a leader", accepted);
-  const verdict = promise.verdict("", "sessions");
-  if (verdict.verdict === "violated")
-    return [withShownDefect(verdict, "accepts a global session without a leader")];
+  const found = promise.verdict("", "sessions");
+  const examined = found.findings!.length;
+  const verdict = { ...found, coverage: { examined, skipped: accepted - examined } };
+  if (verdict.verdict === "violated") return [verdict];
   const detail = `Not judged: ${plural(accepted, "connection")} to a server without a leader. Such a server accepts a session that has expired.`;
   return [{ ...verdict, detail }];
 }

@@ -1,4 +1,5 @@
 import type { ServerName } from "../../model/index.ts";
+import { toFinding } from "../promise-check.ts";
 import type { Verdict } from "../verdict.ts";
 
 /** What a server answers to two four-letter words when no client is connecting. */
@@ -23,18 +24,20 @@ export function leakedSessions({ cons, wchc }: WatchLists): readonly string[] {
  * servers that gave no lists. The verdict is vacuous if none did.
  */
 export function checkWatchLeaks(lists: readonly WatchLists[], skipped: readonly ServerName[] = []): Verdict {
+  const leaks = lists.flatMap((each) => {
+    const [first, ...others] = leakedSessions(each);
+    if (first === undefined) return [];
+    const more = others.length === 0 ? "" : ` and ${others.length} more`;
+    const summary = `${each.server} keeps the watches of ended connections: session ${first}${more}`;
+    return [toFinding({ kind: "leaked-watches", summary, blame: { all: [each.server] } })];
+  });
   const named = {
     name: "watch-leaks",
     meaning: "A server drops the watches of a connection that has ended.",
+    findings: leaks,
+    coverage: { examined: lists.length, skipped: skipped.length },
   };
-  const leaks = lists.flatMap((each) => {
-    const [first, ...others] = leakedSessions(each);
-    const more = others.length === 0 ? "" : ` and ${others.length} more`;
-    return first === undefined
-      ? []
-      : [`${each.server} keeps the watches of ended connections: session ${first}${more}`];
-  });
-  const summary = leaks.join("; ");
+  const summary = leaks.map((each) => each.summary).join("; ");
   if (leaks.length > 0)
     return { ...named, verdict: "violated", detail: summary, violation: { summary, events: [] } };
   const reason = "A server is skipped if it does not answer, or has TLS or the optimized watch manager.";

@@ -7,10 +7,11 @@ import {
   type ClientRequest,
   type ServerName,
   brokeProtocol,
+  type ProtocolBreach,
 } from "../../model/index.ts";
 import type { ClusterClient, ConnectOptions, RequestOutcome, SessionCredentials } from "../cluster.ts";
 import { type Dialect, opCode, specialXid } from "./codes.ts";
-import { ProtocolError } from "./errors.ts";
+import { ProtocolError, UnexpectedXid } from "./errors.ts";
 import type { FrameReader } from "./frames.ts";
 import { JuteReader } from "./jute-reader.ts";
 import { JuteWriter } from "./jute-writer.ts";
@@ -217,7 +218,7 @@ export class ServerConnection implements ClusterClient {
       step();
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
-      this.#end(`${this.server} ${brokeProtocol}: ${error.message}`);
+      this.#end(`${this.server} ${brokeProtocol}: ${error.message}`, error);
     }
   }
 
@@ -320,20 +321,21 @@ export class ServerConnection implements ClusterClient {
     else this.#closeAfterFrames ??= reason;
   }
 
-  #end(reason: string): void {
+  #end(reason: string, error?: ProtocolError): void {
     if (this.#closed !== undefined) return;
     this.#closed = reason;
     clearTimeout(this.#timer);
     this.#socket.removeAllListeners();
     this.#socket.on("error", () => {});
     this.#socket.destroy();
-    for (const open of [...this.#open.drain(), ...this.#openAuth.drain()]) {
+    const unanswered = [...this.#open.drain()];
+    for (const open of [...unanswered, ...this.#openAuth.drain()]) {
       open.resolve(
         open.written ? { outcome: "unknown", reason, xid: open.xid } : { outcome: "unsent", reason },
       );
     }
     this.#unwritten = [];
-    this.#options.onClose?.(reason);
+    this.#options.onClose?.(reason, error && breachOf(error, unanswered));
   }
 }
 
@@ -343,8 +345,12 @@ function matching(queue: RequestQueue<OpenRequest>, xid: number): OpenRequest {
   if (first === undefined) {
     throw new ProtocolError(`xid: expected an event or a ping, as no request is open, found ${xid}`);
   }
-  if (first.xid !== xid) {
-    throw new ProtocolError(`xid: expected ${first.xid}, the oldest open request's, found ${xid}`);
-  }
+  if (first.xid !== xid) throw new UnexpectedXid(first.xid, xid);
   return first;
+}
+
+function breachOf(error: ProtocolError, unanswered: readonly OpenRequest[]): ProtocolBreach {
+  return error instanceof UnexpectedXid && unanswered.some(({ xid }) => xid === error.found)
+    ? { kind: "skipped", skippedXid: error.expected, answeredXid: error.found }
+    : { kind: "malformed" };
 }

@@ -10,3 +10,15 @@ export class ProtocolError extends Error {
     this.name = "ProtocolError";
   }
 }
+
+/** A reply to another request than the oldest open one. */
+export class UnexpectedXid extends ProtocolError {
+  readonly expected: number;
+  readonly found: number;
+
+  constructor(expected: number, found: number) {
+    super(`xid: expected ${expected}, the oldest open request's, found ${found}`);
+    this.expected = expected;
+    this.found = found;
+  }
+}

@@ -11,6 +11,7 @@ import {
   type ServerName,
   OperationError,
   createsEphemeral,
+  type ProtocolBreach,
 } from "../../model/index.ts";
 import type { Random } from "../../model/random.ts";
 import { ClientWatches } from "./client-watches.ts";
@@ -283,8 +284,8 @@ export class Session {
         if (connection === undefined) early.push(event);
         else this.#watchFired(connection, event);
       },
-      onClose: (reason) => {
-        if (connection !== undefined) this.#ended(connection, reason);
+      onClose: (reason, breach) => {
+        if (connection !== undefined) this.#ended(connection, reason, breach);
       },
     });
     if (!result.connected) {
@@ -376,7 +377,7 @@ export class Session {
   }
 
   /** Records the end of a connection once, and closes it. */
-  #ended(connection: Connection, reason: string): void {
+  #ended(connection: Connection, reason: string, breach?: ProtocolBreach): void {
     if (!connection.live) return;
     connection.live = false;
     const { client } = connection;
@@ -386,7 +387,14 @@ export class Session {
       this.#credentials = client.credentials;
     }
     this.#context.record(
-      sessionEventDraft({ f: "disconnect", session, process: this.process, server: client.server, reason }),
+      sessionEventDraft({
+        f: "disconnect",
+        session,
+        process: this.process,
+        server: client.server,
+        reason,
+        ...(breach === undefined ? {} : { breach }),
+      }),
     );
     client.disconnect();
     this.#options.onDisconnected?.();

@@ -1,5 +1,7 @@
 import { InputError } from "../../../model/errors.ts";
+import type { Event } from "../../../model/history/index.ts";
 import type { ZnodeRequest } from "../../../model/sequential/znodes/index.ts";
+import type { ServerResponse } from "../../blame.ts";
 
 type Op = ZnodeRequest["op"];
 
@@ -83,4 +85,9 @@ export function judgesRequest(f: string): boolean {
 /** Undefined for names that are not operations of ZooKeeper. */
 export function kindNamed(f: string): OperationKind | undefined {
   return byName.get(f);
+}
+
+/** Who sent a response or a watch event, and whether it is the result of a write. */
+export function responseIn({ f, server }: Event): ServerResponse {
+  return { server, isWrite: kindNamed(f)?.isWrite === true };
 }

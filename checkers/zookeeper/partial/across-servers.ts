@@ -1,4 +1,5 @@
 import { type Zxid, formatZxid } from "../../../model/zxid.ts";
+import { unknownBlame } from "../../blame.ts";
 import { PromiseCheck } from "../../promise-check.ts";
 import { EventReference } from "../../recorded-events.ts";
 import type { Verdict } from "../../verdict.ts";
@@ -29,11 +30,12 @@ export function checkResumedSessions({ steps, sessions, events }: ZookeeperHisto
     seen.delete(`${step.session} ${step.server}`);
     promise.checked();
     if (step.zxid < before.zxid)
-      promise.broken(
-        `${step.server} answered ${nameOf(step)} at ${formatZxid(step.zxid)}, although the client had seen ${formatZxid(before.zxid)}`,
-        step.reply,
-        [new EventReference(events, before.index)],
-      );
+      promise.broken({
+        kind: "stale-after-move",
+        summary: `${step.server} answered ${nameOf(step)} at ${formatZxid(step.zxid)}, although the client had seen ${formatZxid(before.zxid)}`,
+        at: step.reply,
+        with: [new EventReference(events, before.index)],
+      });
   }
   return promise;
 }
@@ -60,11 +62,13 @@ export function checkWritesAcrossClocks(
     if (newest === undefined) continue;
     promise.checked();
     if (step.zxid <= newest.zxid)
-      promise.broken(
-        `${nameOf(step)} got zxid ${formatZxid(step.zxid)}, not above ${formatZxid(newest.zxid)} of ${nameOf(newest)}, which was answered before it began`,
-        step.reply,
-        [newest.reply, step.invocation],
-      );
+      promise.broken({
+        kind: newest.isWrite ? "write-against-real-time" : "write-behind-read",
+        summary: `${nameOf(step)} got zxid ${formatZxid(step.zxid)}, not above ${formatZxid(newest.zxid)} of ${nameOf(newest)}, which was answered before it began`,
+        at: step.reply,
+        with: [newest.reply, step.invocation],
+        blame: unknownBlame,
+      });
   }
   return promise.verdict(`writes fit real time, if the clocks differ by ${errorMs} ms at most`, "writes");
 }

@@ -1,6 +1,7 @@
 import type { Event, Partiality } from "../../../model/history/index.ts";
 import { type Transaction, missingPackets } from "../../../model/sequential/znodes/index.ts";
 import { type Zxid, counterOf, epochOf } from "../../../model/zxid.ts";
+import { combinedFindings } from "../../combined-findings.ts";
 import { groupBy } from "../../group-by.ts";
 import { type Verdict, worst } from "../../verdict.ts";
 import { judgeOrderOfReplies } from "../check.ts";
@@ -41,7 +42,7 @@ export function judgePartial(history: ZookeeperHistory, options: PartialOptions)
     coverageOf(history, facts, options),
     checkFacts(facts).verdict("no fact about a znode contradicts another", "facts"),
     checkKnownWatches(history, facts).verdict("watches report known changes, once and in time", "events"),
-    ...[...ofOrder.values()].map(together),
+    ...[...ofOrder.values()].map((parts) => ({ ...together(parts), ...combinedFindings(parts) })),
     checkResumedSessions(history).verdict(
       "a server has all that a client saw before it came",
       "resumed sessions",
@@ -109,6 +110,8 @@ function coverageOf(
     meaning: "The history shows enough to judge something.",
     verdict: answered.length === 0 ? "unknown" : "holds",
     detail,
+    findings: [],
+    coverage: { examined: answered.length, skipped: counts["not judged"] },
     counts,
   };
 }

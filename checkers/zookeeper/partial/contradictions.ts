@@ -1,8 +1,11 @@
+import type { Blame, GuaranteeKind } from "../../../model/index.ts";
 import { countFrom, nodeName, parentPath } from "../../../model/sequential/znodes/index.ts";
 import { type Zxid, formatZxid } from "../../../model/zxid.ts";
 import { firstThat } from "../../ascending.ts";
+import { blameFor } from "../../blame.ts";
 import { PromiseCheck } from "../../promise-check.ts";
 import { EventReference } from "../../recorded-events.ts";
+import { responseIn } from "../history/operation-kinds.ts";
 import { Step } from "../history/steps.ts";
 import { nameOf } from "../promises/describe.ts";
 import {
@@ -41,6 +44,14 @@ export function checkFacts(facts: HistoryFacts): PromiseCheck {
   return promise;
 }
 
+/** The blame for events that contradict each other. A fact from the log has no event, and is trusted. */
+function blameShown(...shownBy: readonly (EventReference | undefined)[]): Blame {
+  const [wrong, ...others] = shownBy
+    .filter((each) => each !== undefined)
+    .map((each) => responseIn(each.read()));
+  return blameFor(wrong!, ...others);
+}
+
 function checkChanges(
   path: string,
   { changes, childChanges }: PathFacts,
@@ -49,10 +60,14 @@ function checkChanges(
 ): void {
   for (const change of [...changes, ...childChanges]) {
     if (change.shownBy !== undefined && facts.rulesOut(change))
-      promise.broken(
-        `${path} shows ${describeChange(change)}, but that transaction did something else`,
-        change.shownBy,
-      );
+      promise.broken({
+        kind: "change-not-made",
+        summary: `${path} shows ${describeChange(change)}, but that transaction did something else`,
+        at: change.shownBy,
+        blame: blameShown(change.shownBy),
+        path,
+        zxid: change.zxid,
+      });
   }
 }
 
@@ -66,11 +81,15 @@ function checkSightings(
   let before: SeenStat | undefined;
   for (const sighting of sightings) {
     const { stat, step } = sighting;
-    const report = (what: string, other: EventReference | undefined): void =>
-      promise.broken(`${nameOf(step)} at zxid ${formatZxid(step.zxid)} shows ${path} ${what}`, step.reply, [
-        step.invocation,
-        other,
-      ]);
+    const report = (kind: GuaranteeKind, what: string, other: EventReference | undefined): void =>
+      promise.broken({
+        kind,
+        summary: `${nameOf(step)} at zxid ${formatZxid(step.zxid)} shows ${path} ${what}`,
+        at: step.reply,
+        with: [step.invocation, other],
+        blame: blameShown(step.reply, other),
+        path,
+      });
     // The parts of a multi show states in the middle of their transaction.
     const upTo = step.op === "multi" ? step.zxid - 1 : step.zxid;
     const missed = [
@@ -79,7 +98,8 @@ function checkSightings(
       facts.endOfOwner(stat),
     ].find((change) => change !== undefined && change.zxid <= upTo);
     if (missed !== undefined) {
-      report(`without ${describeChange(missed)}`, missed.shownBy);
+      const kind = missed === facts.endOfOwner(stat) ? "surviving-ephemeral" : "stat-lacks-change";
+      report(kind, `without ${describeChange(missed)}`, missed.shownBy);
       continue;
     }
     if (step.op === "multi") continue;
@@ -89,17 +109,26 @@ function checkSightings(
       countFrom(step.version, stat.version) !== 1 &&
       step.version !== -2
     )
-      report(`in version ${stat.version}, although it replaced version ${step.version}`, undefined);
+      report(
+        "wrong-write-result",
+        `in version ${stat.version}, although it replaced version ${step.version}`,
+        undefined,
+      );
     if (before?.stat.czxid === stat.czxid) {
       const [gap, isSame] = [countFrom(before.stat.version, stat.version), before.stat.mzxid === stat.mzxid];
       const [old, data] = [dataOf(before.step), dataOf(step)];
       if (isSame ? gap !== 0 : gap <= 0)
         report(
+          "wrong-version",
           `in version ${stat.version}, after ${nameOf(before.step)} showed version ${before.stat.version}`,
           before.step.reply,
         );
       else if (isSame && old !== undefined && data !== undefined && old !== data)
-        report(`with other data than ${nameOf(before.step)}, in the same version`, before.step.reply);
+        report(
+          "data-differ",
+          `with other data than ${nameOf(before.step)}, in the same version`,
+          before.step.reply,
+        );
     }
     if (before?.stat.mzxid !== stat.mzxid || dataOf(step) !== undefined) before = sighting;
   }
@@ -126,19 +155,25 @@ function checkPresences(
     const next = firstFrom(sightings, now.zxid + 1);
     const isAlive = next !== undefined && next.stat.czxid <= now.zxid;
     if (!now.exists && isAlive)
-      promise.broken(
-        `${path} ${word(now)}, although ${nameOf(next.step)} shows that it has existed since ${formatZxid(next.stat.czxid)}`,
-        now.shownBy ?? next.step.reply,
-        [next.step.reply],
-      );
+      promise.broken({
+        kind: "missing-znode",
+        summary: `${path} ${word(now)}, although ${nameOf(next.step)} shows that it has existed since ${formatZxid(next.stat.czxid)}`,
+        at: now.shownBy ?? next.step.reply,
+        with: [next.step.reply],
+        blame: blameShown(now.shownBy, next.step.reply),
+        path,
+      });
     else if (before !== undefined && before.exists !== now.exists && !mayChange(before.zxid, now.zxid)) {
       const event = now.shownBy ?? before.shownBy;
       if (event !== undefined)
-        promise.broken(
-          `${path} ${word(before)} and ${word(now)}, although nothing created or deleted it in between`,
-          event,
-          [before.shownBy],
-        );
+        promise.broken({
+          kind: "unexplained-presence",
+          summary: `${path} ${word(before)} and ${word(now)}, although nothing created or deleted it in between`,
+          at: event,
+          with: [before.shownBy],
+          blame: blameShown(event, before.shownBy),
+          path,
+        });
     }
     before = now;
   }
@@ -187,10 +222,13 @@ function checkLists(path: string, { lists }: PathFacts, promise: PromiseCheck): 
       continue;
     const names = new Set(before.children);
     if (names.size !== step.children?.length || step.children.some((name) => !names.has(name)))
-      promise.broken(
-        `${nameOf(step)} and ${nameOf(before)} list different children of ${path}, although none was created or deleted in between`,
-        step.reply,
-        [before.reply],
-      );
+      promise.broken({
+        kind: "children-differ",
+        summary: `${nameOf(step)} and ${nameOf(before)} list different children of ${path}, although none was created or deleted in between`,
+        at: step.reply,
+        with: [before.reply],
+        blame: blameFor(step, before),
+        path,
+      });
   }
 }

@@ -125,10 +125,12 @@ class KnownWatches {
       keys.some((key) => own.armed.has(key) || own.asked.has(key)) ||
       pathsUpwards(path).some((above) => own.persistent.has(above));
     if (own.isWhole && keys.length > 0 && !isExplained)
-      this.#promise.broken(
-        `event ${index} reports ${type} ${path} to a connection without such a watch`,
-        new EventReference(this.#history.events, index),
-      );
+      this.#promise.broken({
+        kind: "unexpected-watch-event",
+        summary: `event ${index} reports ${type} ${path} to a connection without such a watch`,
+        at: new EventReference(this.#history.events, index),
+        path,
+      });
     if (own.isWhole || keys.some((key) => own.owed.has(key))) this.#promise.checked();
     for (const key of keys) own.owed.delete(key);
     for (const key of keys) own.armed.delete(key);
@@ -167,11 +169,14 @@ class KnownWatches {
   #findSilent(own: ConnectionWatches, answer: Pick<OtherAnswer, "index" | "f" | "zxid">): void {
     const { index, f, zxid } = answer;
     const report = ({ step: setting, path, change }: Owed): void =>
-      this.#promise.broken(
-        `the watch that ${nameOf(setting)} set did not report for ${path} ${describeChange(change)} before ${f} was answered at ${formatZxid(zxid)} (event ${index})`,
-        new EventReference(this.#history.events, index),
-        [setting.reply, change.shownBy],
-      );
+      this.#promise.broken({
+        kind: "missed-watch-event",
+        summary: `the watch that ${nameOf(setting)} set did not report for ${path} ${describeChange(change)} before ${f} was answered at ${formatZxid(zxid)} (event ${index})`,
+        at: new EventReference(this.#history.events, index),
+        with: [setting.reply, change.shownBy],
+        path,
+        zxid: change.zxid,
+      });
     if (own.firstOwed <= zxid) {
       own.firstOwed = Infinity;
       for (const [key, owed] of own.owed) {

@@ -1,8 +1,9 @@
-import type { Event } from "../../../model/index.ts";
 import { plural } from "../../../model/plural.ts";
 import type { Json } from "../../../model/json.ts";
 import { hexZxid } from "../../../model/zxid.ts";
-import { EventReference, type RecordedEvents } from "../../recorded-events.ts";
+import { blameAll, blameOneOf, unknownBlame } from "../../blame.ts";
+import { type BrokenPromise, toFinding, toViolation } from "../../promise-check.ts";
+import { EventReference } from "../../recorded-events.ts";
 import type { Verdict } from "../../verdict.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
@@ -15,14 +16,17 @@ const evidenceMax = 1000;
 
 /** Every acknowledged write is visible in all later answers. */
 export function acknowledgedWrites(history: ZookeeperHistory, { lost }: LostWrites): Verdict {
+  const writes = history.positioned.filter(({ outcome }) => outcome === "ok").length;
   const named = {
     name: "acknowledged-writes",
     meaning: "A write that was acknowledged, or that somebody has read, is never lost.",
+    findings: lost.map((each) => toFinding(observationOf(each, history))),
+    coverage: { examined: writes, skipped: 0 },
   };
-  const writes = history.positioned.filter(({ outcome }) => outcome === "ok").length;
+
   const everywhere = lost.filter((each) => isEverywhere(each, history));
   const counts = { checked: writes, violations: lost.length, "lost everywhere": everywhere.length };
-  if (writes === 0)
+  if (writes === 0 && lost.length === 0)
     return { ...named, verdict: "holds", vacuous: true, detail: "no write was acknowledged", counts };
   const [first] = everywhere.length > 0 ? everywhere : lost;
   if (first === undefined) {
@@ -30,8 +34,6 @@ export function acknowledgedWrites(history: ZookeeperHistory, { lost }: LostWrit
     return { ...named, verdict: "holds", detail, counts };
   }
   const detail = sentence(first, lost, everywhere, history);
-  const events = eventsOf(first, history.events);
-  const earliest = first.first.reply.read();
   const evidence: Json = lost.slice(0, evidenceMax).map((each) => ({
     write: whatOf(each.write),
     zxid: each.write.exact ? hexZxid(each.write.zxid) : null,
@@ -45,7 +47,7 @@ export function acknowledgedWrites(history: ZookeeperHistory, { lost }: LostWrit
     verdict: "violated",
     detail,
     counts,
-    violation: { summary: detail, events, earliest },
+    violation: { ...toViolation(observationOf(first, history)), summary: detail },
     evidence,
   };
 }
@@ -117,12 +119,25 @@ function whatOf({ kind, path, data }: KnownWrite): string {
   return written === "data" ? `the creation of \`${path}\`` : `the creation of \`${path}\` with ${written}`;
 }
 
-/** The write, the answer that acknowledges it, and the first answer of each server that lacks it. */
-function eventsOf({ write, first, missing }: LostWrite, events: RecordedEvents): readonly Event[] {
+/** Its events are the write, the answer that acknowledges it, and the first answer of each server that lacks it. */
+function observationOf(lost: LostWrite, history: ZookeeperHistory): BrokenPromise {
+  const { write, first, missing, lacking } = lost;
+  const isGone = isEverywhere(lost, history);
+  const known = new EventReference(history.events, write.knownAt);
   const answers = [first, ...missing.values()].flatMap((step) => [step.invocation, step.reply]);
-  const references = new Map<number, EventReference>();
-  const known = new EventReference(events, write.knownAt);
-  for (const reference of [write.step.invocation, write.step.completion, known, ...answers])
-    if (reference !== undefined) references.set(reference.index, reference);
-  return [...references.values()].toSorted((a, b) => a.index - b.index).map((reference) => reference.read());
+  const common = {
+    summary: sentence(lost, [lost], isGone ? [lost] : [], history),
+    at: first.reply,
+    with: [write.step.invocation, write.step.completion, known, ...answers],
+    path: write.path,
+    zxid: write.exact ? write.zxid : undefined,
+  };
+  if (!write.step.isAnswered) {
+    const blame = blameOneOf([first.server, ...lacking, known.read().server]);
+    return { ...common, kind: "lost-observed-write", blame };
+  }
+  // If all servers lack it, they have followed a leader that lacked it.
+  return isGone
+    ? { ...common, kind: "lost-write", blame: unknownBlame }
+    : { ...common, kind: "missing-write", blame: blameAll([...lacking]) };
 }

@@ -1,5 +1,6 @@
 import { type Zxid, formatZxid } from "../../../model/zxid.ts";
 import { firstAtLeast } from "../../ascending.ts";
+import { blameAll, unknownBlame } from "../../blame.ts";
 import { PromiseCheck } from "../../promise-check.ts";
 import type { See } from "../history/show-steps.ts";
 import { isUnknownSession, type Step } from "../history/steps.ts";
@@ -39,11 +40,13 @@ export class ClientOrderCheck {
     if (before !== undefined) this.promise.checked();
     if (before !== undefined && before.zxid >= step.zxid) {
       const what = `session ${step.session} sent ${nameOf(before)} before ${nameOf(step)}`;
-      this.promise.broken(
-        `${what}, and got zxid ${formatZxid(before.zxid)} before ${formatZxid(step.zxid)}`,
-        step.reply,
-        [before.invocation, before.completion, step.invocation],
-      );
+      this.promise.broken({
+        kind: "reordered-writes",
+        summary: `${what}, and got zxid ${formatZxid(before.zxid)} before ${formatZxid(step.zxid)}`,
+        at: step.reply,
+        with: [before.invocation, before.completion, step.invocation],
+        blame: unknownBlame,
+      });
     }
     this.#last.set(step.session, step);
   };
@@ -59,11 +62,14 @@ export class ClientOrderCheck {
       const early = own.overtaken(invokedAt, zxid);
       if (early === undefined) continue;
       const what = `${nameOf(candidate.step)} was sent before ${nameOf(early)} by session ${session}`;
-      this.promise.broken(
-        `${what} and took effect at ${formatZxid(zxid)}, after it (${formatZxid(early.zxid)})`,
-        early.reply,
-        [candidate.step.invocation, early.invocation],
-      );
+      this.promise.broken({
+        kind: "late-write",
+        summary: `${what} and took effect at ${formatZxid(zxid)}, after it (${formatZxid(early.zxid)})`,
+        at: early.reply,
+        with: [candidate.step.invocation, early.invocation],
+        blame: blameAll([candidate.step.server]),
+        zxid,
+      });
     }
   }
 }

@@ -1,4 +1,5 @@
 import type { Stat } from "../../../model/index.ts";
+import { blameFor } from "../../blame.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { showField } from "../replay/differences.ts";
@@ -30,11 +31,14 @@ export function checkFinalReads(history: ZookeeperHistory): PromiseCheck {
       promise.checked();
       const difference = differenceOf(first, other);
       if (difference === undefined) continue;
-      promise.broken(
-        `in the end ${first.server} answers ${nameOf(first)} and ${other.server} answers ${nameOf(other)}: ${difference}`,
-        other.reply,
-        [first.invocation, first.completion, other.invocation],
-      );
+      promise.broken({
+        kind: "replicas-diverge",
+        summary: `in the end ${first.server} answers ${nameOf(first)} and ${other.server} answers ${nameOf(other)}: ${difference}`,
+        at: other.reply,
+        with: [first.invocation, first.completion, other.invocation],
+        blame: blameFor(other, first),
+        path: other.path,
+      });
     }
   }
   return promise;

@@ -15,6 +15,8 @@ export interface LostWrite {
   readonly first: Step;
   /** For each server: its first answer without the write after the last one that shows it. */
   readonly missing: ReadonlyMap<string, Step>;
+  /** The servers that have answered a read without the write, at any time. */
+  readonly lacking: ReadonlySet<string>;
   /** Servers whose last answer shows the write. */
   readonly showing: readonly string[];
   /** True if a later write made the same version. Then the leader itself had lost this one. */
@@ -49,6 +51,7 @@ export function findLostWrites(
 interface Found {
   readonly first: Step;
   readonly missing: Map<string, Step>;
+  readonly lacking: Set<string>;
   readonly showing: Set<string>;
   isReplaced: boolean;
 }
@@ -170,9 +173,13 @@ class LostWritesSearch {
   #misses(write: KnownWrite, step: Step, isReplaced = false): void {
     let found = this.#found.get(write);
     if (found === undefined)
-      this.#found.set(write, (found = { first: step, missing: new Map(), showing: new Set(), isReplaced }));
+      this.#found.set(
+        write,
+        (found = { first: step, missing: new Map(), lacking: new Set(), showing: new Set(), isReplaced }),
+      );
     found.isReplaced ||= isReplaced;
     if (!found.missing.has(step.server)) found.missing.set(step.server, step);
+    if (!step.isWrite) found.lacking.add(step.server);
     found.showing.delete(step.server);
     this.#replies.add(step.completedAt);
   }

@@ -1,4 +1,5 @@
 import { formatZxid } from "../../../model/zxid.ts";
+import { unknownBlame } from "../../blame.ts";
 import { PromiseCheck } from "../../promise-check.ts";
 import type { See } from "../history/show-steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
@@ -24,7 +25,13 @@ export class FutureCheck {
       if (mzxid <= step.zxid && pzxid <= step.zxid && czxid <= step.zxid) return;
       const what = `${nameOf(step)} was answered at zxid ${formatZxid(step.zxid)}`;
       const shown = `${what} and shows zxid ${formatZxid(Math.max(czxid, mzxid, pzxid))} on ${path}`;
-      promise.broken(shown, step.reply, [step.invocation]);
+      promise.broken({
+        kind: "stat-from-the-future",
+        summary: shown,
+        at: step.reply,
+        with: [step.invocation],
+        path,
+      });
     };
     const newestBefore = knowledge.reads.along();
     this.see = (step) => {
@@ -34,11 +41,13 @@ export class FutureCheck {
         promise.checked();
         if (reader !== undefined && reader.zxid >= step.zxid) {
           const what = `${nameOf(reader)} was answered at zxid ${formatZxid(reader.zxid)} before ${nameOf(step)} began`;
-          promise.broken(`${what}, which got zxid ${formatZxid(step.zxid)}`, step.reply, [
-            reader.invocation,
-            reader.completion,
-            step.invocation,
-          ]);
+          promise.broken({
+            kind: "write-behind-read",
+            summary: `${what}, which got zxid ${formatZxid(step.zxid)}`,
+            at: step.reply,
+            with: [reader.invocation, reader.completion, step.invocation],
+            blame: unknownBlame,
+          });
         }
       }
       eachSighting(step, see);

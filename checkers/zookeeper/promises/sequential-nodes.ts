@@ -6,6 +6,7 @@ import {
   sequenceNumber,
 } from "../../../model/sequential/znodes/index.ts";
 import { formatZxid } from "../../../model/zxid.ts";
+import { unknownBlame } from "../../blame.ts";
 import { PromiseCheck } from "../../promise-check.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
@@ -14,6 +15,7 @@ import { nameOf } from "./describe.ts";
 /** A sequential node with its number. */
 interface Numbered {
   readonly step: Step;
+  readonly path: string;
   readonly number: number;
 }
 
@@ -34,14 +36,19 @@ export function checkSequentialNodes(history: ZookeeperHistory): PromiseCheck {
     promise.checked();
     const number = sequenceNumber(path, requested);
     if (number === undefined) {
-      promise.broken(`${nameOf(step)} was answered ${path}, not its path with a number`, step.reply, [
-        step.invocation,
-      ]);
+      promise.broken({
+        kind: "missing-sequence-number",
+        summary: `${nameOf(step)} was answered ${path}, not its path with a number`,
+        at: step.reply,
+        with: [step.invocation],
+        blame: unknownBlame,
+        path,
+      });
       return;
     }
     const siblings = byParent.get(parent);
-    if (siblings === undefined) byParent.set(parent, [{ step, number }]);
-    else siblings.push({ step, number });
+    if (siblings === undefined) byParent.set(parent, [{ step, path, number }]);
+    else siblings.push({ step, path, number });
   };
   history.steps.forEach((step) => {
     if (step.outcome !== "ok") return;
@@ -63,7 +70,7 @@ export function checkSequentialNodes(history: ZookeeperHistory): PromiseCheck {
 
 function checkUnique(siblings: readonly Numbered[], promise: PromiseCheck): void {
   const first = new Map<number, Step>();
-  for (const { step, number } of siblings) {
+  for (const { step, path, number } of siblings) {
     const other = first.get(number);
     if (other === undefined) {
       first.set(number, step);
@@ -71,22 +78,32 @@ function checkUnique(siblings: readonly Numbered[], promise: PromiseCheck): void
     }
     const why = number === countMax ? ", at which releases from 3.6.0 on stop counting" : "";
     const what = `${nameOf(other)} and ${nameOf(step)} were both given the number ${number}${why}`;
-    promise.broken(what, step.reply, [other.invocation, other.completion, step.invocation]);
+    promise.broken({
+      kind: "repeated-sequence-number",
+      summary: what,
+      at: step.reply,
+      with: [other.invocation, other.completion, step.invocation],
+      blame: unknownBlame,
+      path,
+    });
   }
 }
 
 function checkGrowing(siblings: readonly Numbered[], promise: PromiseCheck): void {
   const known = siblings.filter(({ step }) => step.zxid > 0).sort((a, b) => a.step.zxid - b.step.zxid);
-  known.forEach(({ step, number }, i) => {
+  known.forEach(({ step, path, number }, i) => {
     const before = known[i - 1];
     if (before === undefined || countFrom(before.number, number) >= 0 || before.step.zxid === step.zxid)
       return;
     const what = `${nameOf(before.step)} was given ${before.number} at zxid ${formatZxid(before.step.zxid)}`;
-    promise.broken(`${what}, ${nameOf(step)} ${number} at the later ${formatZxid(step.zxid)}`, step.reply, [
-      before.step.invocation,
-      before.step.completion,
-      step.invocation,
-    ]);
+    promise.broken({
+      kind: "falling-sequence-number",
+      summary: `${what}, ${nameOf(step)} ${number} at the later ${formatZxid(step.zxid)}`,
+      at: step.reply,
+      with: [before.step.invocation, before.step.completion, step.invocation],
+      blame: unknownBlame,
+      path,
+    });
   });
 }
 
@@ -94,18 +111,23 @@ function checkGrowingInTime(siblings: readonly Numbered[], promise: PromiseCheck
   const byCompletion = [...siblings].sort((a, b) => a.step.completedAt - b.step.completedAt);
   let greatest: Numbered | undefined;
   let next = 0;
-  for (const { step, number } of siblings) {
+  for (const { step, path, number } of siblings) {
     for (; next < byCompletion.length; next++) {
       const other = byCompletion[next] as Numbered;
       if (other.step.completedAt > step.invokedAt) break;
       if (greatest === undefined || countFrom(greatest.number, other.number) > 0) greatest = other;
     }
     if (greatest === undefined || countFrom(greatest.number, number) >= 0) continue;
+    // `checkGrowing` reports the pairs whose zxids show the same order.
+    if (greatest.step.zxid > 0 && greatest.step.zxid < step.zxid) continue;
     const what = `${nameOf(greatest.step)} had been given ${greatest.number} before ${nameOf(step)} began`;
-    promise.broken(`${what}, which was given ${number}`, step.reply, [
-      greatest.step.invocation,
-      greatest.step.completion,
-      step.invocation,
-    ]);
+    promise.broken({
+      kind: "falling-sequence-number",
+      summary: `${what}, which was given ${number}`,
+      at: step.reply,
+      with: [greatest.step.invocation, greatest.step.completion, step.invocation],
+      blame: unknownBlame,
+      path,
+    });
   }
 }

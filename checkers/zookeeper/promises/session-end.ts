@@ -1,4 +1,5 @@
 import type { Zxid } from "../../../model/index.ts";
+import { blameFor, unknownBlame } from "../../blame.ts";
 import { PromiseCheck } from "../../promise-check.ts";
 import type { See } from "../history/show-steps.ts";
 import { isUnknownSession } from "../history/steps.ts";
@@ -76,10 +77,13 @@ export class SessionEndCheck {
     const end = this.#ended.get(step.session);
     if (end === undefined || step.invokedAt < end) return;
     const what = `session ${step.session} was over at event ${end}`;
-    this.promise.broken(`${what}, and ${nameOf(step)} succeeded`, step.reply, [
-      new EventReference(this.#events, end),
-      step.invocation,
-    ]);
+    this.promise.broken({
+      kind: "success-after-session-end",
+      summary: `${what}, and ${nameOf(step)} succeeded`,
+      at: step.reply,
+      with: [new EventReference(this.#events, end), step.invocation],
+      blame: blameFor(step),
+    });
   };
 
   /** Checks that no session expired too early: those reported as expired, and the `expiries` that the replay found. */
@@ -99,11 +103,14 @@ export class SessionEndCheck {
     if (ns + slackNs >= last.timeoutMs * 1e6) return;
     const ms = (ns / 1e6).toFixed(0);
     const what = `session ${session} with a timeout of ${last.timeoutMs} ms`;
-    this.promise.broken(
-      `${what} was expired ${ms} ms after it was opened`,
-      new EventReference(this.#events, seenAt),
-      [new EventReference(this.#events, last.index)],
-    );
+    this.promise.broken({
+      kind: "early-expiry",
+      summary: `${what} was expired ${ms} ms after it was opened`,
+      at: new EventReference(this.#events, seenAt),
+      with: [new EventReference(this.#events, last.index)],
+      blame: unknownBlame,
+      session,
+    });
   }
 }
 

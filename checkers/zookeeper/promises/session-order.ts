@@ -1,5 +1,6 @@
 import { countFrom } from "../../../model/sequential/znodes/index.ts";
 import { formatZxid } from "../../../model/zxid.ts";
+import { blameFor } from "../../blame.ts";
 import { PromiseCheck } from "../../promise-check.ts";
 import type { See } from "../history/show-steps.ts";
 import { isUnknownSession, type Step } from "../history/steps.ts";
@@ -37,11 +38,13 @@ export class SessionOrderCheck {
       if (back) {
         const where = moved ? `, having moved from ${last.server} to ${step.server}` : "";
         const what = `session ${step.session} was at zxid ${formatZxid(last.zxid)} with ${nameOf(last)}`;
-        promise.broken(
-          `${what}; ${nameOf(step)} was answered at ${formatZxid(step.zxid)}${where}`,
-          step.reply,
-          [last.invocation, last.completion, step.invocation],
-        );
+        promise.broken({
+          kind: moved ? "stale-after-move" : "session-goes-back",
+          summary: `${what}; ${nameOf(step)} was answered at ${formatZxid(step.zxid)}${where}`,
+          at: step.reply,
+          with: [last.invocation, last.completion, step.invocation],
+          blame: blameFor(step),
+        });
         // The older state is the session's current one. The next reply is still compared with the newest.
         return;
       }
@@ -84,11 +87,14 @@ export class VersionOrderCheck {
       this.promise.checked();
       const version = last.stat?.version ?? 0;
       if (countFrom(version, stat.version) < 0) {
-        this.promise.broken(
-          `session ${session} saw version ${version} of ${path} with ${nameOf(last)}, then version ${stat.version} with ${nameOf(step)}`,
-          step.reply,
-          [last.invocation, last.completion, step.invocation],
-        );
+        this.promise.broken({
+          kind: "version-goes-back",
+          summary: `session ${session} saw version ${version} of ${path} with ${nameOf(last)}, then version ${stat.version} with ${nameOf(step)}`,
+          at: step.reply,
+          with: [last.invocation, last.completion, step.invocation],
+          blame: blameFor(step, last),
+          path,
+        });
         return;
       }
     }

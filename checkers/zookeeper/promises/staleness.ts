@@ -1,10 +1,10 @@
 import { plural } from "../../../model/plural.ts";
 import { firstAtLeast } from "../../ascending.ts";
+import { PromiseCheck } from "../../promise-check.ts";
 import type { RecordedEvents } from "../../recorded-events.ts";
 import type { Verdict } from "../../verdict.ts";
 import type { NewestReplies } from "../history/newest-replies.ts";
 import type { See } from "../history/show-steps.ts";
-import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { nameOf } from "./describe.ts";
 
@@ -23,9 +23,17 @@ export class StalenessCheck {
   readonly #knowledge: NewestReplies;
   readonly #events: RecordedEvents;
   readonly #ages: number[] = [];
-  #oldest: { readonly step: Step; readonly missed: Step; readonly ms: number } | undefined;
+  readonly #boundMs: number;
+  readonly #promise = new PromiseCheck(
+    "staleness",
+    "A plain read may be stale, but not by more than the given bound.",
+  );
 
-  constructor({ knowledge, events }: Pick<ZookeeperHistory, "knowledge" | "events">) {
+  constructor(
+    { knowledge, events }: Pick<ZookeeperHistory, "knowledge" | "events">,
+    { staleMsMax = Infinity }: StalenessOptions = {},
+  ) {
+    this.#boundMs = staleMsMax;
     this.#knowledge = knowledge;
     this.#events = events;
   }
@@ -37,21 +45,24 @@ export class StalenessCheck {
     const isStale = missed !== undefined && missed.completedAt < step.invokedAt;
     const ms = isStale ? this.#nsBetween(missed.completedAt, step.invokedAt) / 1e6 : 0;
     this.#ages.push(ms);
-    if (isStale && (this.#oldest === undefined || ms > this.#oldest.ms)) this.#oldest = { step, missed, ms };
+    this.#promise.checked();
+    if (isStale && ms > this.#boundMs)
+      this.#promise.broken({
+        kind: "stale-read",
+        summary: `${nameOf(step)} misses ${nameOf(missed)}, acknowledged ${ms.toFixed(1)} ms before it began; the bound is ${this.#boundMs} ms`,
+        at: step.reply,
+        with: [missed.reply, step.invocation],
+      });
   };
 
   #nsBetween(from: number, to: number): number {
     return this.#events.timeAt(to) - this.#events.timeAt(from);
   }
 
-  verdict(options: StalenessOptions): Verdict {
-    const named = {
-      name: "staleness",
-      meaning: "A plain read may be stale, but not by more than the given bound.",
-    };
-    const [ages, oldest] = [this.#ages, this.#oldest];
-    if (ages.length === 0)
-      return { ...named, verdict: "holds", vacuous: true, detail: "no plain read was answered" };
+  verdict(): Verdict {
+    const verdict = this.#promise.verdict("plain reads are recent", "reads");
+    const ages = this.#ages;
+    if (ages.length === 0) return { ...verdict, detail: "no plain read was answered" };
     const sorted = Float64Array.from(ages).sort();
     const at = (percent: number): number =>
       sorted[Math.min(sorted.length - 1, Math.floor((sorted.length * percent) / 100))] ?? 0;
@@ -60,16 +71,6 @@ export class StalenessCheck {
     for (const percent of percentiles) counts[`p${percent} ms`] = at(percent);
     const share = ((100 * stale) / ages.length).toFixed(1);
     const told = `${share} % of ${plural(ages.length, "plain read")} are stale, at most by ${at(100).toFixed(1)} ms`;
-    if (oldest === undefined || options.staleMsMax === undefined || oldest.ms <= options.staleMsMax) {
-      return { ...named, verdict: "holds", detail: told, counts };
-    }
-    const { step, missed } = oldest;
-    const summary =
-      `${nameOf(step)} misses ${nameOf(missed)}, acknowledged ${oldest.ms.toFixed(1)} ms before it began; ` +
-      `the bound is ${options.staleMsMax} ms`;
-    const earliest = step.reply.read();
-    const events = [missed.reply.read(), step.invocation.read(), earliest];
-    const violation = { summary, events, earliest };
-    return { ...named, verdict: "violated", detail: `${told}: above the bound`, counts, violation };
+    return { ...verdict, detail: verdict.verdict === "holds" ? told : `${told}: above the bound`, counts };
   }
 }

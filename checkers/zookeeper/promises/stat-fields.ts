@@ -1,5 +1,6 @@
 import { byteLength, noOwner } from "../../../model/sequential/znodes/index.ts";
 import type { Stat } from "../../../model/history/index.ts";
+import { blameOneOf } from "../../blame.ts";
 import type { See } from "../history/show-steps.ts";
 import type { Step } from "../history/steps.ts";
 import { eachSighting } from "../replay/implied-transactions.ts";
@@ -28,14 +29,28 @@ export class StatFieldsCheck {
     // Servers write below /zookeeper without a transaction.
     const last = path.startsWith("/zookeeper") ? undefined : this.#last.get(path);
     // Equal consecutive Stats are one object.
-    const isNew = last?.stat !== stat;
-    const wrong =
-      (isNew ? (inItself(stat) ?? timesDiffer(stat, last?.stat)) : undefined) ?? inAnswer(stat, step);
-    if (isNew) this.#last.set(path, { stat, step });
-    if (wrong === undefined) return;
+    if (last?.stat !== stat) this.#last.set(path, { stat, step });
     const promise = step.isWrite ? this.#writes : this.#reads;
-    const others = [step.invocation, last?.step.invocation, last?.step.completion];
-    promise.broken(`${nameOf(step)} shows ${wrong} of ${path}`, step.reply, others);
+    const wrong = inItself(stat) ?? inAnswer(stat, step);
+    if (wrong !== undefined)
+      promise.broken({
+        kind: "inconsistent-stat",
+        summary: `${nameOf(step)} shows ${wrong} of ${path}`,
+        at: step.reply,
+        with: [step.invocation],
+        path,
+      });
+    if (last === undefined) return;
+    const times = timesDiffer(stat, last.stat);
+    if (times !== undefined)
+      promise.broken({
+        kind: "times-differ",
+        summary: `${nameOf(step)} shows ${times} of ${path}`,
+        at: step.reply,
+        with: [step.invocation, last.step.invocation, last.step.completion],
+        blame: blameOneOf([step.server, last.step.server]),
+        path,
+      });
   };
 }
 
@@ -60,8 +75,7 @@ function inAnswer({ dataLength, numChildren }: Stat, { dataRead, children }: Ste
 }
 
 /** The leader's clock determines the time of a transaction, which is part of it. */
-function timesDiffer(stat: Stat, last: Stat | undefined): string | undefined {
-  if (last === undefined) return undefined;
+function timesDiffer(stat: Stat, last: Stat): string | undefined {
   if (stat.czxid === last.czxid && stat.ctime !== last.ctime)
     return `ctime ${stat.ctime} after ctime ${last.ctime} of the same transaction`;
   if (stat.mzxid === last.mzxid && stat.mtime !== last.mtime)

@@ -31,16 +31,20 @@ function staleOn(servers: readonly string[], zxid: number): Verdict | undefined 
 test("servers of a deposed leader may answer a sync with old data", () => {
   expect(staleOn(["s2", "s3"], nextEpoch)).toMatchObject({
     verdict: "holds",
-    issues: [{ issue: "ZOOKEEPER-1675" }],
+    findings: ["s2", "s3"].map((server) => ({
+      kind: "stale-sync",
+      severity: "warning",
+      blame: { all: [server] },
+    })),
   });
 });
 
-test("without a deposed leader, no issue is named, and only the leader itself is excused", () => {
+test("without a deposed leader,  only the leader itself is excused", () => {
   expect(staleOn([], 2)).toMatchObject({ verdict: "holds", counts: { synced: 1, "stale-sync": 0 } });
   expect(staleOn(["s2", "s2"], 2)).toMatchObject({
     verdict: "holds",
     counts: { "stale-sync": 2 },
   });
-  expect(staleOn(["s2"], 2)).not.toHaveProperty("issues");
+  expect(staleOn(["s2"], 2)).toMatchObject({ findings: [] });
   expect(staleOn(["s2", "s3"], 2)).toMatchObject({ verdict: "violated" });
 });

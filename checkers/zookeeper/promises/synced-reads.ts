@@ -1,7 +1,8 @@
-import type { Json } from "../../../model/json.ts";
-import { issuesWith } from "../../../model/defects/index.ts";
+import type { Finding } from "../../../model/index.ts";
 import { epochOf } from "../../../model/zxid.ts";
-import { PromiseCheck } from "../../promise-check.ts";
+import { blameFor } from "../../blame.ts";
+import { groupBy } from "../../group-by.ts";
+import { PromiseCheck, toFinding } from "../../promise-check.ts";
 import type { Verdict } from "../../verdict.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
@@ -17,60 +18,74 @@ export function checkSyncedReads({
   synced: reads,
   knowledge,
 }: Pick<ZookeeperHistory, "synced" | "knowledge">): Verdict {
-  let [synced, stale] = [0, 0];
-  let first: { step: Step; missed: Step } | undefined;
-  /** The first read of each server in each epoch that misses a write of that epoch. */
-  const inEpoch = new Map<string, { step: Step; missed: Step }>();
-  for (const step of reads) {
-    const since = step.syncedSince;
-    if (since === undefined || !step.isAnswered || step.isWrite || step.zxid <= 0 || step.op === "sync")
-      continue;
-    synced++;
-    const missed = knowledge.writes.before(since);
-    if (missed === undefined || missed.zxid <= step.zxid) continue;
-    stale++;
-    first ??= { step, missed };
-    const place = `${epochOf(step.zxid)} ${step.server}`;
-    if (epochOf(missed.zxid) === epochOf(step.zxid) && step.server !== "" && !inEpoch.has(place))
-      inEpoch.set(place, { step, missed });
-  }
-  const counts = { synced, "stale-sync": stale };
-  const named = {
-    name: "synced-reads",
-    meaning: "A read after a sync shows all that was written before, unless its leader was deposed.",
-  };
-  if (synced === 0) {
-    return { ...named, verdict: "holds", vacuous: true, detail: "no read followed a sync", counts };
-  }
-  if (first === undefined) {
-    const detail = `each of ${synced} reads after a sync shows every write acknowledged before the sync began`;
-    return { ...named, verdict: "holds", detail, counts };
-  }
-  for (const { step, missed } of inEpoch.values()) {
-    const epoch = epochOf(step.zxid);
-    const other = [...inEpoch.values()].find(
-      (each) => each.step !== step && epochOf(each.step.zxid) === epoch,
-    );
-    if (other === undefined) continue;
-    const summary = `${nameOf(step)} on ${step.server} misses ${nameOf(missed)}, although both are of epoch ${epoch}; so does a read on ${other.step.server}, and only one of them can lead`;
-    const promise = new PromiseCheck(named.name, named.meaning);
-    promise.broken(summary, step.reply, [missed.completion, step.invocation, other.step.reply]);
-    return { ...promise.verdict("", ""), counts };
-  }
-  const { step, missed } = first;
-  const detail =
-    `${stale} of ${synced} reads after a sync are stale (class stale-sync, which ZooKeeper does not rule out); ` +
-    `the first is event ${step.invokedAt}, which misses the write of event ${missed.invokedAt}`;
-  const evidence: Json = { read: step.invokedAt, missed: missed.invokedAt };
+  const promise = new PromiseCheck(
+    "synced-reads",
+    "A read after a sync shows all that was written before, unless its leader was deposed.",
+  );
+  const judged = reads.filter(
+    (step) => step.isAnswered && !step.isWrite && step.zxid > 0 && step.op !== "sync",
+  );
+  promise.checked(judged.length);
+  const stale = judged.flatMap((step): StaleRead[] => {
+    const missed = knowledge.writes.before(step.syncedSince!);
+    return missed !== undefined && missed.zxid > step.zxid ? [{ step, missed }] : [];
+  });
+  const inEpoch = stale.filter((read) => !isDeposed(read) && read.step.server !== "");
+  for (const own of groupBy(inEpoch, ({ step }) => String(epochOf(step.zxid))).values())
+    checkEpoch(own, promise);
+  const verdict = promise.verdict("reads after a sync are current", "reads");
   return {
-    ...named,
-    verdict: "holds",
-    detail,
-    counts,
-    evidence,
-    // Only a deposed leader is evidence of that defect.
-    ...(epochOf(missed.zxid) > epochOf(step.zxid)
-      ? { issues: issuesWith("answers sync with old data") }
-      : {}),
+    ...verdict,
+    detail: verdict.verdict === "holds" ? describeLegal(judged.length, stale) : verdict.detail,
+    findings: [...verdict.findings!, ...stale.filter(isDeposed).map(warningAbout)],
+    counts: { synced: judged.length, "stale-sync": stale.length },
   };
+}
+
+/** A read, and the newest write that was acknowledged before its sync began. */
+interface StaleRead {
+  readonly step: Step;
+  readonly missed: Step;
+}
+
+function isDeposed({ step, missed }: StaleRead): boolean {
+  return epochOf(missed.zxid) > epochOf(step.zxid);
+}
+
+/** Reports the stale reads of one epoch, unless one server has answered all of them. */
+function checkEpoch(stale: readonly StaleRead[], promise: PromiseCheck): void {
+  const oneOfEach = [...new Map(stale.map(({ step }) => [step.server, step])).values()];
+  for (const { step, missed } of stale) {
+    const other = oneOfEach.find(({ server }) => server !== step.server);
+    if (other === undefined) return;
+    promise.broken({
+      kind: "stale-sync-in-epoch",
+      summary: `${nameOf(step)} on ${step.server} misses ${nameOf(missed)}, although both are of epoch ${epochOf(step.zxid)}; so does a read on ${other.server}, and only one of them can lead`,
+      at: step.reply,
+      with: [missed.reply, step.invocation, other.reply],
+      blame: blameFor(step, other),
+    });
+  }
+}
+
+function warningAbout({ step, missed }: StaleRead): Finding {
+  const summary = `${nameOf(step)} misses ${nameOf(missed)}, which a later leader had acknowledged`;
+  const finding = toFinding({
+    kind: "stale-sync",
+    summary,
+    at: step.reply,
+    with: [missed.reply, step.invocation],
+  });
+  return { ...finding, severity: "warning" };
+}
+
+function describeLegal(synced: number, stale: readonly StaleRead[]): string {
+  if (synced === 0) return "no read followed a sync";
+  const [first] = stale;
+  if (first === undefined)
+    return `each of ${synced} reads after a sync shows every write acknowledged before the sync began`;
+  return (
+    `${stale.length} of ${synced} reads after a sync are stale (class stale-sync, which ZooKeeper does not rule out); ` +
+    `the first is event ${first.step.invokedAt}, which misses the write of event ${first.missed.invokedAt}`
+  );
 }

@@ -1,4 +1,5 @@
 import { formatZxid } from "../../../model/zxid.ts";
+import { unknownBlame } from "../../blame.ts";
 import type { PromiseCheck } from "../../promise-check.ts";
 import type { EventReference } from "../../recorded-events.ts";
 import type { See } from "../history/show-steps.ts";
@@ -20,21 +21,26 @@ export function writeOrder(
     promise.checked();
     const before = newestBefore(step.invokedAt);
     if (before !== undefined && before.zxid >= step.zxid) {
-      promise.broken(
-        `${nameOf(step)} got zxid ${formatZxid(step.zxid)}, not above ${formatZxid(before.zxid)} of ${nameOf(before)}, ` +
+      promise.broken({
+        kind: "write-against-real-time",
+        summary:
+          `${nameOf(step)} got zxid ${formatZxid(step.zxid)}, not above ${formatZxid(before.zxid)} of ${nameOf(before)}, ` +
           "which was acknowledged before it began",
-        step.reply,
-        [before.invocation, before.completion, step.invocation],
-      );
+        at: step.reply,
+        with: [before.invocation, before.completion, step.invocation],
+        blame: unknownBlame,
+      });
     }
     const other = acknowledged.at(step.zxid);
     if (other !== undefined && other !== step) {
       const completion = step.reply;
-      promise.broken(
-        `${nameOf(step)} and ${nameOf(other)} were both acknowledged at zxid ${formatZxid(step.zxid)}`,
-        later(completion, other.reply),
-        [step.invocation, other.invocation, completion, other.completion],
-      );
+      promise.broken({
+        kind: "repeated-zxid",
+        summary: `${nameOf(step)} and ${nameOf(other)} were both acknowledged at zxid ${formatZxid(step.zxid)}`,
+        at: later(completion, other.reply),
+        with: [step.invocation, other.invocation, completion, other.completion],
+        blame: unknownBlame,
+      });
     }
   };
 }

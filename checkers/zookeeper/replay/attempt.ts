@@ -1,4 +1,5 @@
 import type { Stat } from "../../../model/history/index.ts";
+import type { GuaranteeKind } from "../../../model/index.ts";
 import {
   countFrom,
   isPermitted,
@@ -43,12 +44,17 @@ import type { WritesByZxid } from "./writes-by-zxid.ts";
 
 /** An answer that does not agree with the replayed tree. */
 export interface Contradiction {
+  readonly kind: GuaranteeKind;
   readonly step: Step;
   readonly path: string;
   readonly expected: string;
   readonly found: string;
   /** The write whose effect is missing or should not be visible, if known. */
   readonly because: Step | undefined;
+  /** True if the answer and the tree may disagree on whether the node exists. */
+  readonly isAboutExistence: boolean;
+  /** The index of the event from which the node's state was inferred; -1 if an acknowledged write has made it. */
+  readonly witness: number;
   /** The owner of the ephemeral node in question; undefined for other nodes. */
   readonly ephemeralOwner: string | undefined;
   /** True if other ways to insert unanswered writes were not tried. They may explain the answer. */
@@ -479,15 +485,30 @@ export class Replay {
     this.#state.unseen.owe(path, countFrom(creates, tree.node(path)?.creates ?? creates));
   }
 
-  #contradict(step: Step, path: string, expected: string, found: string, owner?: string): void {
+  /** `ended` is the step's own session, if that is over. */
+  #contradict(step: Step, path: string, expected: string, found: string, ended?: string): void {
     const node = this.#state.tree.node(path);
-    const because = node === undefined ? undefined : this.#input.acknowledged.at(node.mzxid);
-    const kind = node === undefined ? "none" : ownerKind(node.ephemeralOwner);
     const gone = node === undefined ? this.#state.goneWith(path) : undefined;
-    const ephemeralOwner = owner ?? gone ?? (kind === "session" ? node?.ephemeralOwner : undefined);
+    const owner =
+      node !== undefined && ownerKind(node.ephemeralOwner) === "session" ? node.ephemeralOwner : undefined;
+    const isMissing = step.error === "NoNode" || (step.op === "getChildren" && path !== step.path);
+    let kind: GuaranteeKind = step.isWrite ? "wrong-write-result" : "wrong-read";
+    if (ended !== undefined) kind = "success-after-session-end";
+    else if (gone !== undefined) kind = "surviving-ephemeral";
+    else if (owner !== undefined && isMissing) kind = "missing-ephemeral";
     this.#stuckAt ??= path;
-    const { isDoubtful } = this.#attempt;
-    this.#contradictions.push({ step, path, expected, found, because, ephemeralOwner, isDoubtful });
+    this.#contradictions.push({
+      kind,
+      step,
+      path,
+      expected,
+      found,
+      because: node && this.#input.acknowledged.at(node.mzxid),
+      isAboutExistence: node === undefined || isMissing || (step.isWrite && step.op !== "setData"),
+      witness: this.#state.witnessOf(path),
+      ephemeralOwner: ended ?? gone ?? owner,
+      isDoubtful: this.#attempt.isDoubtful,
+    });
   }
 }
 

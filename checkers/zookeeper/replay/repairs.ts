@@ -75,6 +75,7 @@ export function repairRead(
   if (kind === "extra") {
     if (own !== undefined && own.czxid < floor) {
       state.observe(path, own, data);
+      state.noteWitness(path, step.completedAt);
       return true;
     }
     return unseen.create(path, place) || (own === undefined && assumeChild(state, path));
@@ -83,6 +84,7 @@ export function repairRead(
   if (kind !== "node" || own === undefined || node === undefined) return false;
   if (node.czxid === unknownStat.czxid) {
     tree.observe(path, own, data);
+    state.noteWitness(path, step.completedAt);
     return true;
   }
   if (own.czxid > node.czxid) return unseen.delete(path, place);

@@ -90,6 +90,10 @@ export class ReplayState implements TreeListener {
   readonly #mortalParents = new Set<string>();
   /** Nodes that disappeared with their session, and that session. */
   readonly #goneWith = new Map<string, string>();
+  /** For nodes whose last change was not acknowledged: the index of the event that revealed it. Otherwise -1 or nothing. */
+  readonly #witnesses = new Map<string, number>();
+  /** The same for the transaction that is being applied. */
+  #witness = -1;
   #exact = true;
   #features = latestFeatures;
 
@@ -101,6 +105,7 @@ export class ReplayState implements TreeListener {
     this.preparation = preparationOf(this.tree, this.#features);
     this.unseen = new InferredWrites(this, sources, choices, {
       placing: (place) => {
+        this.#witness = place.seenAt;
         this.#exact = place.exact && place.guessed !== true;
       },
       happened: (candidate, place) => this.#noteHappening(candidate, place),
@@ -142,6 +147,7 @@ export class ReplayState implements TreeListener {
   /** Applies an acknowledged write. */
   apply(step: Step, header: TransactionHeader, body: TransactionBody): void {
     this.#exact = true;
+    this.#witness = -1;
     if (body.type === "closeSession") this.#noteEphemerals(step.session);
     if (body.type === "multi") for (const part of body.transactions) this.#noteParent(part);
     else this.#noteParent(body);
@@ -238,7 +244,17 @@ export class ReplayState implements TreeListener {
     return this.#goneWith.get(path);
   }
 
+  /** The index of the event from which the node's state is known; -1 if an acknowledged write has made it. */
+  witnessOf(path: string): number {
+    return this.#witnesses.get(path) ?? -1;
+  }
+
+  noteWitness(path: string, index: number): void {
+    if (this.witnessOf(path) !== index) this.trail.set(this.#witnesses, path, index);
+  }
+
   #change(path: string, zxid: Zxid, type: ChangeType, created?: string): void {
+    if (type !== "children") this.noteWitness(path, this.#witness);
     if (!this.#touched.has(path)) this.trail.add(this.#touched, path);
     if (!this.#wants(path, type)) return;
     const owner = created === undefined ? undefined : this.tree.node(created)?.ephemeralOwner;

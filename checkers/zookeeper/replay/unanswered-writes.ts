@@ -126,7 +126,8 @@ function fits(candidate: UnansweredWrite, zxid: Zxid, seenAt: number): boolean {
   return candidate.above < zxid && candidate.step.invokedAt < seenAt;
 }
 
-function requestsOf(step: Step): readonly SubRequest[] {
+/** The creates, deletes and setDatas of a step, or the parts of its multi. */
+export function requestsOf(step: Step): readonly SubRequest[] {
   if (step.op === "multi") return step.operations;
   const isOne = step.op === "create" || step.op === "delete" || step.op === "setData";
   return isOne ? [step.writeRequest as SubRequest] : [];

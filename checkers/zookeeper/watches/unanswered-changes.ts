@@ -1,5 +1,6 @@
-import { parentPath, type SubRequest } from "../../../model/sequential/znodes/index.ts";
+import { parentPath } from "../../../model/sequential/znodes/index.ts";
 import type { Step } from "../history/steps.ts";
+import { requestsOf } from "../replay/unanswered-writes.ts";
 
 /** The paths that unanswered writes may have changed. */
 export class UnansweredChanges {
@@ -11,7 +12,7 @@ export class UnansweredChanges {
   constructor(open: readonly Step[]) {
     for (const step of open) {
       this.#mayRepeat ||= step.op === "multi";
-      for (const part of partsOf(step)) {
+      for (const part of requestsOf(step)) {
         this.#paths.add(part.path).add(parentPath(part.path));
         if (part.op === "create" && part.mode.includes("sequential")) this.#prefixes.add(part.path);
       }
@@ -28,11 +29,4 @@ export class UnansweredChanges {
   get mayRepeat(): boolean {
     return this.#mayRepeat;
   }
-}
-
-/** The writes in a request. */
-function partsOf(step: Step): readonly SubRequest[] {
-  if (step.op === "multi") return step.operations;
-  const isOne = step.op === "create" || step.op === "delete" || step.op === "setData";
-  return isOne ? [step.writeRequest as SubRequest] : [];
 }

@@ -1,10 +1,13 @@
+import type { Blame, GuaranteeKind } from "../../../model/index.ts";
 import { type Zxid, formatZxid } from "../../../model/zxid.ts";
+import { blameOneOf } from "../../blame.ts";
 import type { PromiseCheck } from "../../promise-check.ts";
 import { EventReference, type RecordedEvents } from "../../recorded-events.ts";
 import type { Step } from "../history/steps.ts";
 import type { WatchStep } from "../history/zookeeper-history.ts";
 import { nameOf } from "../promises/describe.ts";
 import type { ZnodeChange } from "../replay/state.ts";
+import type { Suspects } from "../replay/suspects.ts";
 import { eventOf, type WatchList } from "./watch-kinds.ts";
 import type { Registration } from "./watch-table.ts";
 
@@ -19,6 +22,7 @@ export interface DeliveredEvent {
 export class WatchViolations {
   readonly #promise: PromiseCheck;
   readonly #events: RecordedEvents;
+  readonly #suspects: Suspects;
 
   readonly #doubt: string | undefined;
   /** True if a session may have watches from before the history. */
@@ -28,11 +32,13 @@ export class WatchViolations {
   constructor(
     promise: PromiseCheck,
     events: RecordedEvents,
+    suspects: Suspects,
     mayHaveOlder: (session: string) => boolean,
     doubt?: string,
   ) {
     this.#promise = promise;
     this.#events = events;
+    this.#suspects = suspects;
     this.#doubt = doubt;
     this.#mayHaveOlder = mayHaveOlder;
   }
@@ -44,61 +50,107 @@ export class WatchViolations {
     const missing = `did not tell the change at zxid ${formatZxid(change.zxid)}${of} before event ${seenAt} showed it`;
     const which = `${eventOf[change.type]} is missing`;
     const others = [step.invocation, step.completion];
-    this.#promise.broken(`${what}, ${missing}: ${which}`, this.#event(seenAt), others, this.#doubt);
+    this.#promise.broken({
+      kind: "missed-watch-event",
+      summary: `${what}, ${missing}: ${which}`,
+      at: this.#event(seenAt),
+      with: others,
+      blame: this.#blame(seenAt, change.path),
+      path: change.path,
+      zxid: change.zxid,
+      doubt: this.#doubt,
+    });
   }
 
   afterReply(watch: WatchStep, reply: Step): void {
     const what = `the event ${nameOfEvent(watch)} came after the reply to ${nameOf(reply)}`;
     const shown = `${what}, which shows zxid ${formatZxid(reply.zxid)}`;
-    this.#promise.broken(shown, this.#event(watch.index), [reply.completion], this.#doubt);
+    this.#promise.broken({
+      kind: "late-watch-event",
+      summary: shown,
+      at: this.#event(watch.index),
+      with: [reply.completion],
+      path: watch.path,
+      doubt: this.#doubt,
+    });
   }
 
   outOfOrder(watch: WatchStep, before: DeliveredEvent): void {
     const { session, index } = watch;
     const what = `session ${session} was told of zxid ${formatZxid(before.zxid)} at event ${before.index}`;
-    this.#promise.broken(`${what}, then of ${nameOfEvent(watch)}`, this.#event(index), [], this.#doubt);
+    this.#promise.broken({
+      kind: "reordered-watch-events",
+      summary: `${what}, then of ${nameOfEvent(watch)}`,
+      at: this.#event(index),
+      path: watch.path,
+      doubt: this.#doubt,
+    });
   }
 
   answerAfterEvent(step: Step, told: DeliveredEvent): void {
     const what = `${nameOf(step)} was answered at zxid ${formatZxid(step.zxid)}`;
     const after = `after an event of zxid ${formatZxid(told.zxid)} (event ${told.index})`;
-    this.#promise.broken(`${what}, ${after}`, step.reply, [], this.#doubt);
+    this.#promise.broken({
+      kind: "response-behind-watch-event",
+      summary: `${what}, ${after}`,
+      at: step.reply,
+      doubt: this.#doubt,
+    });
   }
 
   noWatch(watch: WatchStep): void {
     if (this.#mayHaveOlder(watch.session)) return;
     const why =
       "for which it had no watch: it was never set, or has fired before, or had something else to tell first";
-    this.#broken(watch, why);
+    this.#broken("unexpected-watch-event", watch, why);
   }
 
   notMade(watch: WatchStep): void {
-    this.#broken(watch, "which is no change that this transaction made");
+    this.#broken("watch-event-without-change", watch, "which is no change that this transaction made");
   }
 
   tooOften(watch: WatchStep): void {
-    this.#broken(watch, "once more than the change was made");
+    this.#broken("repeated-watch-event", watch, "once more than the change was made");
   }
 
   withoutZxid(watch: WatchStep): void {
     const why = "although its server tells zxids, and it was not setting watches again that had missed this";
-    this.#broken(watch, why);
+    this.#broken("watch-event-without-zxid", watch, why);
   }
 
   missedUntold(step: Step, list: WatchList, path: string, seenAt: number): void {
     const what = `${nameOf(step)} set the ${list === "children" ? "children" : "data"} watch on ${path} again`;
     const since = `what had changed since zxid ${formatZxid(step.request["relativeZxid"] as number)} was not told`;
     const others = [step.invocation, step.completion];
-    this.#promise.broken(`${what}, and ${since}`, this.#event(seenAt), others, this.#doubt);
+    this.#promise.broken({
+      kind: "missed-change-on-reconnect",
+      summary: `${what}, and ${since}`,
+      at: this.#event(seenAt),
+      with: others,
+      blame: this.#blame(seenAt, path),
+      path,
+      doubt: this.#doubt,
+    });
   }
 
   #event(index: number): EventReference {
     return new EventReference(this.#events, index);
   }
 
-  #broken(watch: WatchStep, why: string): void {
+  #blame(index: number, path: string): Blame {
+    return blameOneOf([this.#events.at(index).server, ...this.#suspects.of(path)]);
+  }
+
+  #broken(kind: GuaranteeKind, watch: WatchStep, why: string): void {
     const what = `session ${watch.session} was told ${nameOfEvent(watch)}, ${why}`;
-    this.#promise.broken(what, this.#event(watch.index), [], this.#doubt);
+    this.#promise.broken({
+      kind,
+      summary: what,
+      at: this.#event(watch.index),
+      blame: this.#blame(watch.index, watch.path),
+      path: watch.path,
+      doubt: this.#doubt,
+    });
   }
 }
 

@@ -4,6 +4,7 @@ import { firstThat } from "../../ascending.ts";
 import type { Step } from "../history/steps.ts";
 import { UnreadablePaths } from "../history/unreadable-paths.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
+import type { Contradiction } from "../replay/attempt.ts";
 import type { ChangeType } from "../replay/implied-transactions.ts";
 import type { ZnodeChange, SessionEnding, WantsChange } from "../replay/state.ts";
 import type { WritesByZxid } from "../replay/writes-by-zxid.ts";
@@ -16,6 +17,7 @@ export interface WatchedReplay {
   /** The changes of each watched path (`watchedChanges`), in order. */
   readonly changes: ReadonlyMap<string, readonly ZnodeChange[]>;
   readonly acknowledged: WritesByZxid;
+  readonly contradictions: readonly Contradiction[];
   /** True if the ensemble existed before the history began. */
   readonly isExcerpt: boolean;
   /** Sessions that ended by themselves, according to the replay. */

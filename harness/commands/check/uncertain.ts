@@ -23,5 +23,8 @@ export function unsure(verdict: Verdict, why: string): Verdict {
   const { violation, ...rest } = verdict;
   const summary = violation?.summary ?? "";
   const found = verdict.detail.startsWith(summary) ? verdict.detail : `${verdict.detail}: ${summary}`;
-  return { ...rest, verdict: "unknown", detail: `${found}; ${why}` };
+  const findings = (verdict.findings ?? []).map((each) =>
+    each.severity === "violation" ? { ...each, severity: "undecided" as const } : each,
+  );
+  return { ...rest, findings, verdict: "unknown", detail: `${found}; ${why}` };
 }

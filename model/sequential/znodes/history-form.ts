@@ -1,5 +1,5 @@
 import type { Event, Evidence } from "../../history/events.ts";
-import type { Json, JsonObject } from "../../json.ts";
+import { type Json, type JsonObject, fieldsOf } from "../../json.ts";
 import type { Zxid } from "../../zxid.ts";
 import { integer, objectOf, synced, text } from "./history-fields.ts";
 import type { WatchEvent, WatchEventType, ZnodeAnswer, ClientRequest } from "./operations.ts";
@@ -28,7 +28,7 @@ import type { WatchEvent, WatchEventType, ZnodeAnswer, ClientRequest } from "./o
  *
  * THE LIFE OF SESSIONS is recorded as events of the process "sessions", type info, evidence session (and server):
  *   connect          {session, process, server, resumed, timeoutMs, lastZxidSeen}
- *   disconnect       {session, process, server, reason}: the connection is gone, and its watches with it
+ *   disconnect       {session, process, server, reason, breach?}: the connection is gone, and its watches with it
  *   session-expired  {session, process}: a server said so
  *   connect-failed   {session, process, server}: a handshake that resumes the session got no answer. That server may still
  *                    tell the leader that it has the session.
@@ -110,6 +110,11 @@ export function watchEventDraft(
   };
 }
 
+/** How a server broke the protocol: it answered an open request before an earlier one, or sent anything else that is wrong. */
+export type ProtocolBreach =
+  | { readonly kind: "skipped"; readonly skippedXid: number; readonly answeredXid: number }
+  | { readonly kind: "malformed" };
+
 export type SessionEvent =
   | {
       readonly f: "connect";
@@ -128,6 +133,8 @@ export type SessionEvent =
       readonly process: number;
       readonly server: string;
       readonly reason: string;
+      /** Present if the client ended the connection because of what the server sent. */
+      readonly breach?: ProtocolBreach;
     }
   | {
       readonly f: "connect-failed";
@@ -184,6 +191,7 @@ export function parseSessionEvent(event: Event): SessionEvent | undefined {
         process,
         server: text(event, fields, "server"),
         reason: typeof fields["reason"] === "string" ? fields["reason"] : "",
+        ...breachIn(event, fields),
       };
     case "connect-failed":
       return { f: "connect-failed", session, process, server: text(event, fields, "server") };
@@ -192,6 +200,16 @@ export function parseSessionEvent(event: Event): SessionEvent | undefined {
     default:
       return undefined;
   }
+}
+
+function breachIn(event: Event, { breach, reason }: JsonObject): { readonly breach?: ProtocolBreach } {
+  // Histories from before the field `breach` have only the reason.
+  if (breach === undefined && !String(reason).includes(brokeProtocol)) return {};
+  const fields = fieldsOf(breach);
+  if (fields["kind"] !== "skipped") return { breach: { kind: "malformed" } };
+  const skippedXid = integer(event, fields, "skippedXid");
+  const answeredXid = integer(event, fields, "answeredXid");
+  return { breach: { kind: "skipped", skippedXid, answeredXid } };
 }
 
 export function isFinalRead(invocation: Event): boolean {

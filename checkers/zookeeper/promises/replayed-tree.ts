@@ -1,0 +1,157 @@
+import { type Zxid, formatZxid } from "../../../model/zxid.ts";
+import { blameOneOf, unknownBlame } from "../../blame.ts";
+import type { BrokenPromise, PromiseCheck } from "../../promise-check.ts";
+import { EventReference } from "../../recorded-events.ts";
+import type { Step } from "../history/steps.ts";
+import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
+import { type Contradiction, isPredictable, isServersOwn } from "../replay/attempt.ts";
+import { eachSighting } from "../replay/implied-transactions.ts";
+import type { KnownWrites } from "../replay/known-writes.ts";
+import type { ReplayResult } from "../replay/replay.ts";
+import { Suspects } from "../replay/suspects.ts";
+import type { WritesByZxid } from "../replay/writes-by-zxid.ts";
+import { nameOf } from "./describe.ts";
+import { findUnwrittenData, type UnwrittenData } from "./unwritten-data.ts";
+
+/** Reports everything that the replay could not explain. */
+export function reportReplay(
+  history: ZookeeperHistory,
+  replay: ReplayResult,
+  known: KnownWrites,
+  promises: TreePromises,
+): void {
+  const { contradictions, fromNowhere, attempts } = replay;
+  if (contradictions.length === 0 && fromNowhere.length === 0) return;
+  const shown = partsShown(history.steps, replay.acknowledged);
+  const keyOf = ({ step, path }: UnwrittenData): string => `${step.invokedAt} ${path}`;
+  const unwritten = new Map(findUnwrittenData(history).map((each) => [keyOf(each), each]));
+  const suspects = new Suspects();
+  for (const found of contradictions) {
+    const { kind, step, path, witness, isDoubtful } = found;
+    const contradiction = { ...found, because: found.because ?? lastWriteOf(found, known, history) };
+    const witnesses = witness === -1 ? [] : [history.events.at(witness).server];
+    const observation: BrokenPromise = unwritten.delete(keyOf(found))
+      ? { ...evidenceOf(contradiction), kind: "unwritten-data" }
+      : {
+          ...evidenceOf(contradiction),
+          kind,
+          blame: step.isWrite ? unknownBlame : blameOneOf([step.server, ...witnesses, ...suspects.of(path)]),
+          doubt: isDoubtful ? doubtAfter(attempts) : undefined,
+        };
+    for (const promise of promisesOf(contradiction, promises, shown)) promise.broken(observation);
+    suspects.add(found);
+  }
+  // The tree has adopted the first of several equal wrong responses, so the others do not contradict it.
+  for (const { step, path } of unwritten.values()) {
+    const what = path === step.path ? JSON.stringify(step.dataRead) : path;
+    const summary = `${nameOf(step)} shows ${what}, which no client tried to write`;
+    promises.reads.broken({ kind: "unwritten-data", summary, at: step.reply, with: [step.invocation], path });
+  }
+  for (const { mention, isDoubtful } of fromNowhere) {
+    const { path, zxid, type, seenAt } = mention;
+    promises.reads.broken({
+      kind: "unrequested-change",
+      summary: `event ${seenAt} shows that at zxid ${formatZxid(zxid)} ${path} was ${changeNames[type]}, which nobody asked for`,
+      at: new EventReference(history.events, seenAt),
+      blame: blameOneOf([history.events.at(seenAt).server, ...suspects.of(path)]),
+      path,
+      zxid,
+      doubt: isDoubtful ? doubtAfter(attempts) : undefined,
+    });
+  }
+}
+
+/** Counts a step for the promises that it exercises. Transactions below `floor` may be older than the history. */
+export function countCases(
+  step: Step,
+  floor: Zxid,
+  { reads, writes, multi, ephemerals }: TreePromises,
+): void {
+  if (step.readsTree && step.isAnswered) {
+    if (isServersOwn(step.path))
+      reads.count("compared with their own Stat only, as servers write them without a transaction");
+    if (step.zxid >= floor) reads.checked();
+    else if (step.zxid > 0) reads.count("older than the first write");
+    else reads.notJudged("their replies have no zxid");
+  }
+  if (step.op === "multi" && step.hasPosition) multi.checked();
+  if (step.hasPosition && !isPredictable(step)) writes.notJudged("a quota or a setting has refused them");
+  if (step.outcome !== "ok") return;
+  if (step.createsEphemeral) ephemerals.checked();
+  else if (step.op === "multi")
+    ephemerals.checked(
+      step.operations.filter((part) => part.op === "create" && part.mode.startsWith("ephemeral")).length,
+    );
+}
+
+/** The write that an answer contradicts if its node is gone: the deletion, or the end of the session. */
+function lastWriteOf(
+  { step, path, ephemeralOwner }: Contradiction,
+  known: KnownWrites,
+  { closings }: ZookeeperHistory,
+): Step | undefined {
+  const last = known.lastOf(path, step.zxid)?.step;
+  const closing = closings.find(({ session, outcome }) => session === ephemeralOwner && outcome === "ok");
+  return closing !== undefined && closing.zxid > (last?.zxid ?? 0) ? closing : last;
+}
+
+const changeNames = {
+  created: "created",
+  deleted: "deleted",
+  data: "given other data",
+  children: "given other children",
+} as const;
+
+/** The promises that the replay judges. */
+export interface TreePromises {
+  readonly writes: PromiseCheck;
+  readonly reads: PromiseCheck;
+  readonly multi: PromiseCheck;
+  readonly ephemerals: PromiseCheck;
+}
+
+/** For each multi, by its zxid: the paths that reads have shown as the multi left them. */
+function partsShown(
+  steps: readonly Step[],
+  acknowledged: WritesByZxid,
+): ReadonlyMap<Zxid, ReadonlySet<string>> {
+  const shown = new Map<Zxid, Set<string>>();
+  for (const step of steps) {
+    if (step.isWrite || step.outcome !== "ok") continue;
+    eachSighting(step, (path, stat) => {
+      if (acknowledged.at(stat.mzxid)?.op !== "multi") return;
+      const paths = shown.get(stat.mzxid);
+      if (paths === undefined) shown.set(stat.mzxid, new Set([path]));
+      else paths.add(path);
+    });
+  }
+  return shown;
+}
+
+/** The promises that an unexplained answer breaks: that of its operation, and that of its subject. */
+function promisesOf(
+  { step, path, because, ephemeralOwner }: Contradiction,
+  all: TreePromises,
+  shown: ReadonlyMap<Zxid, ReadonlySet<string>>,
+): PromiseCheck[] {
+  const broken = [step.isWrite ? all.writes : all.reads];
+  const others = because?.op === "multi" ? [...(shown.get(because.zxid) ?? [])] : [];
+  if (step.op === "multi" || others.some((other) => other !== path)) broken.push(all.multi);
+  if (ephemeralOwner !== undefined) broken.push(all.ephemerals);
+  return broken;
+}
+
+function doubtAfter(attempts: number): string {
+  return `none of ${attempts} ways of working in unanswered writes explains it, others were left untried`;
+}
+
+function evidenceOf({ step, path, expected, found, because }: Contradiction): Omit<BrokenPromise, "kind"> {
+  const at = path === step.path ? "" : ` on ${path}`;
+  const why = because === undefined || because === step ? "" : `, given ${nameOf(because)}`;
+  return {
+    summary: `${nameOf(step)} at zxid ${formatZxid(step.zxid)} answered ${found}${at}; expected ${expected}${why}`,
+    at: step.reply,
+    with: [step.invocation, because?.invocation, because?.completion],
+    path,
+  };
+}

@@ -1,0 +1,57 @@
+import {
+  childPath,
+  isSequential,
+  requestedNames,
+  type SubRequest,
+} from "../../../model/sequential/znodes/index.ts";
+import type { Step } from "../history/steps.ts";
+import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
+import { requestsOf } from "../replay/unanswered-writes.ts";
+
+/** A read that shows what no client tried to write. */
+export interface UnwrittenData {
+  readonly step: Step;
+  /** The znode with the wrong data, or the child that nobody tried to create. */
+  readonly path: string;
+}
+
+/**
+ * Finds reads of data, or of names of children, that no request has for that znode, whatever its outcome. No lost or
+ * uncommitted transaction explains them. The history must have all writes since its first one. O(n).
+ */
+export function findUnwrittenData({ steps, creates, floor }: ZookeeperHistory): readonly UnwrittenData[] {
+  const written = new WrittenData(steps.flatMap(requestsOf));
+  const createdAt = new Map(creates.map(({ created, zxid }) => [created, zxid]));
+  return steps.flatMap((step) => {
+    const { path, stat, dataRead, children = [] } = step;
+    // Servers write below /zookeeper themselves, and older znodes have writes from before the history.
+    const since = dataRead === undefined ? stat?.czxid : stat?.mzxid;
+    const isCovered = since === undefined ? (createdAt.get(path) ?? Infinity) <= step.zxid : since >= floor;
+    if (!isCovered || path.startsWith("/zookeeper/")) return [];
+    if (dataRead !== undefined)
+      return written.at(path).some((data) => data.has(dataRead ?? "")) ? [] : [{ step, path }];
+    return children
+      .map((name) => ({ step, path: childPath(path, name) }))
+      .filter((child) => written.at(child.path).length === 0);
+  });
+}
+
+class WrittenData {
+  readonly #byPath = new Map<string, Set<string>>();
+  /** For sequential creates: by the path without its number. */
+  readonly #byPrefix = new Map<string, Set<string>>();
+
+  constructor(requests: readonly SubRequest[]) {
+    for (const request of requests) {
+      if (request.op !== "create" && request.op !== "setData") continue;
+      const index = request.op === "create" && isSequential(request.mode) ? this.#byPrefix : this.#byPath;
+      index.set(request.path, (index.get(request.path) ?? new Set<string>()).add(request.data ?? ""));
+    }
+  }
+
+  /** The data of the requests that can have written this znode. */
+  at(path: string): readonly ReadonlySet<string>[] {
+    const numbered = requestedNames(path).map((prefix) => this.#byPrefix.get(prefix));
+    return [this.#byPath.get(path), ...numbered].filter((data) => data !== undefined);
+  }
+}

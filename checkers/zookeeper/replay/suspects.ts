@@ -1,0 +1,41 @@
+import { parentPath } from "../../../model/sequential/znodes/index.ts";
+import type { Contradiction } from "./attempt.ts";
+
+/**
+ * The servers whose wrong responses the replayed tree has adopted, by path. After that, a correct response of another server
+ * contradicts the tree too, so it must not get the blame alone. "" stands for an unknown server.
+ */
+export class Suspects {
+  readonly #ofZnode = new Map<string, Set<string>>();
+  /** For znodes whose existence is disputed. That affects all znodes below them. */
+  readonly #ofSubtree = new Map<string, Set<string>>();
+
+  constructor(contradictions: readonly Contradiction[] = []) {
+    for (const each of contradictions) this.add(each);
+  }
+
+  /** Call it in the order of the replay. */
+  add({ step, path, isAboutExistence }: Contradiction): void {
+    // The result of a write comes from an unknown leader. If the tree is already suspect, that explains the contradiction.
+    const earlier = this.of(path);
+    const servers = step.isWrite ? (earlier.length > 0 ? earlier : [""]) : [step.server];
+    note(this.#ofZnode, path, servers);
+    if (isAboutExistence) {
+      note(this.#ofZnode, parentPath(path), servers);
+      note(this.#ofSubtree, path, servers);
+    }
+    // The replay has not applied a contradicted multi, so its other znodes are wrong too.
+    if (step.op === "multi") for (const part of step.operations) note(this.#ofZnode, part.path, servers);
+  }
+
+  of(path: string): readonly string[] {
+    const servers = [...(this.#ofZnode.get(path) ?? [])];
+    for (let end = path.lastIndexOf("/"); end > 0; end = path.lastIndexOf("/", end - 1))
+      servers.push(...(this.#ofSubtree.get(path.slice(0, end)) ?? []));
+    return servers;
+  }
+}
+
+function note(byPath: Map<string, Set<string>>, path: string, servers: readonly string[]): void {
+  byPath.set(path, new Set([...(byPath.get(path) ?? []), ...servers]));
+}
