@@ -6,8 +6,7 @@ import {
   configuredVoters,
   type TransactionLogOptions,
 } from "../transaction-logs/index.ts";
-import { type Verdict, diskViolationsOf, worst } from "../verdict.ts";
-import { type Advice, adviceOn } from "./advice.ts";
+import { type Verdict, worst } from "../verdict.ts";
 import { checkNothingForgotten, differingZnodes, treeAtStart } from "./loss.ts";
 import { checkOneEnsemble, checkServes, checkStarts, remediesFor, roleOf } from "./members.ts";
 import { type ExaminedServer, type GivenServer, newestOnDisk } from "./server.ts";
@@ -54,13 +53,12 @@ export interface Diagnosis {
   readonly overview: readonly ServerOverview[];
   readonly remedies: readonly string[];
   readonly checks: readonly Verdict[];
-  readonly advice: Advice;
   /** The znodes that differ, if something is wrong. */
   readonly differences: readonly string[];
   readonly timeline: readonly TimelineEntry[];
 }
 
-/** Says what is wrong with an ensemble, and what may safely be done (README.md). */
+/** Says what is wrong with an ensemble (README.md). */
 export function diagnose(given: readonly GivenServer[], options: DiagnosisOptions = {}): Diagnosis {
   const servers = given.map((server) => examined(server, given, options.release));
   const disks = servers.flatMap(({ disk }) => disk ?? []);
@@ -97,19 +95,16 @@ export function diagnose(given: readonly GivenServer[], options: DiagnosisOption
           } as const,
         ]),
   ];
-  const advice = adviceOn(servers, suspectsIn(ofDisks), voters, {
-    isOneEnsemble: ensemble.verdict === "holds",
-    hasLoss: forgotten.verdict === "violated",
-  });
-  const source = servers.find(({ name }) => name === (advice.source ?? advice.newest[0]));
+  const [reference] = servers
+    .filter(({ start }) => start?.starts === "yes")
+    .toSorted((a, b) => (b.newest ?? 0) - (a.newest ?? 0));
   const isWrong = checks.some(({ verdict }) => verdict === "violated");
   return {
     summary: summaryOf(checks, disks.length),
     overview: servers.map(overviewOf),
     remedies: remediesFor(servers),
     checks,
-    advice,
-    differences: isWrong && source !== undefined ? differingZnodes(servers, source) : [],
+    differences: isWrong && reference !== undefined ? differingZnodes(servers, reference) : [],
     timeline: timelineOf(servers),
   };
 }
@@ -153,12 +148,6 @@ function likelyRelease(all: readonly GivenServer[]): string {
     ) &&
     disks.every(({ logs }) => logs.every(({ records }) => records[0]?.digest === undefined));
   return isOld ? "3.4.14" : defaultRelease;
-}
-
-/** The servers whose data are wrong. Their epochs and unreadable files show in whether they start. */
-function suspectsIn(verdicts: readonly Verdict[]): ReadonlySet<string> {
-  const findings = verdicts.filter(({ name }) => name !== "epochs").flatMap(diskViolationsOf);
-  return new Set(findings.map(({ server }) => String(server)));
 }
 
 function overviewOf(server: ExaminedServer): ServerOverview {

@@ -148,14 +148,26 @@ describe("diagnose", () => {
     );
   });
 
-  test("finds equal ids, and then advises against wiping", async () => {
+  test("finds equal ids", async () => {
     for (const [at, id] of [1, 2, 2].entries()) {
       putServer(`s${at + 1}`, logFile(whole));
       writeFileSync(join(root, `s${at + 1}`, "myid"), `${id}\n`);
     }
     const judged = await checkLogs(root, "--release", "3.4.14");
     expect(judged.output.summary).toBe("s2 and s3 have the same id, 2.");
-    expect(judged.output).toMatchObject({ advice: { replaceable: [] } });
+  });
+
+  test.each([
+    ["differs in one transaction", logFile([...without(4), setData(4, "other")])],
+    ["has a hole", logFile(without(3))],
+    ["has a wrong checksum", logFile(whole).fill(1, 16, 24)],
+  ])("never offers to replace a disk that %s", async (_, log) => {
+    putServer("s1", log);
+    putServer("s2", logFile(whole));
+    const { code, output } = await checkLogs(root, "--release", "3.4.14");
+    expect(code).toBe(1);
+    expect(output).not.toHaveProperty("advice");
+    expect(JSON.stringify(output)).not.toMatch(/\b(wipe|replace|copy of)\b/i);
   });
 
   const srvr = (mode: string): string =>

@@ -1,14 +1,14 @@
 import type { Diagnosis, GivenServer } from "../../../checkers/index.ts";
 import { renderHistory } from "../../../results/index.ts";
 import { readableLogs } from "../../judge/readable-log.ts";
-import { serverTable, timelineRows } from "./text.ts";
+import { cautions, serverTable, timelineRows } from "./text.ts";
 
 /** A browser is slow with longer tables. */
 const eventsMax = 5000;
 
 /** A diagnosis as one self-contained HTML file. It shows the tree of each server whose log begins with the first transaction. */
 export function diagnosisPage(diagnosis: Diagnosis, servers: readonly GivenServer[], title: string): string {
-  const { summary, checks, remedies, advice, differences, timeline } = diagnosis;
+  const { summary, checks, remedies, differences, timeline } = diagnosis;
   const [columns = [], ...rows] = serverTable(diagnosis);
   const list = (name: string, column: string, lines: readonly string[]) => ({
     ...{ name, summary: "", columns: [column] },
@@ -17,7 +17,6 @@ export function diagnosisPage(diagnosis: Diagnosis, servers: readonly GivenServe
   const tables = [
     { name: "Servers", summary: "", columns, rows },
     list("Remedies", "for each server", remedies),
-    list("Steps", "in this order", advice.steps),
     list("Znodes that differ", "znode", differences),
     {
       name: "Timeline",
@@ -29,7 +28,7 @@ export function diagnosisPage(diagnosis: Diagnosis, servers: readonly GivenServe
   return renderHistory({
     title,
     headline: summary,
-    notes: advice.sentences,
+    notes: cautions(diagnosis),
     verdicts: checks,
     events: [],
     tables: tables.filter((table) => table.rows.length > 0),

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -69,71 +69,6 @@ test.each([older, newer])(
   },
   600_000,
 );
-
-/** Does what the steps say. Of the remedies, a source can need only these two, and that for myid. */
-function follow({ advice, overview, remedies }: Diagnosis, ensemble: string): void {
-  const data = (name: string): string => join(ensemble, name, "version-2");
-  const source = advice.source!;
-  const remedy = remedies.find((each) => each.startsWith(source)) ?? "";
-  const { lastZxid, reason = "" } = overview.find(({ name }) => name === source)!;
-  if (remedy.includes("Delete that log file")) {
-    const empty = join(data(source), /log\.\w+/.exec(reason)![0]);
-    expect(statSync(empty).size).toBeLessThan(16);
-    rmSync(empty);
-  } else if (remedy.includes("Write the epoch")) {
-    const epoch = Number(BigInt(lastZxid!) >> 32n);
-    writeFileSync(join(data(source), "currentEpoch"), String(epoch));
-    const accepted = Math.max(epoch, ...overview.map(({ acceptedEpoch = 0 }) => acceptedEpoch));
-    writeFileSync(join(data(source), "acceptedEpoch"), String(accepted));
-  }
-  // "Keep each server's own myid, and correct it if it is wrong."
-  for (const name of [source, ...advice.broken]) writeFileSync(join(ensemble, name, "myid"), name.slice(2));
-  for (const name of advice.broken) {
-    rmSync(data(name), { recursive: true });
-    cpSync(data(source), data(name), { recursive: true });
-  }
-}
-
-test("a damaged ensemble that follows the advice comes back, with every znode that some disk had", async () => {
-  const numRuns = Number(process.env["ZABCHECK_ENSEMBLES"] ?? 5);
-  // Many ensembles are beyond advice. Which ones depends on what the stock servers wrote, not on the seed alone.
-  const cases = fc
-    .sample(fc.tuple(damages, damages, damages), { numRuns: 8 * numRuns, seed, unbiased: true })
-    .flatMap((lists) => {
-      const ensemble = copyOf(soundOf(newer));
-      const how = disksOf(ensemble).map((disk, at) =>
-        lists[at]!.map((each) => damage(disk, each)).join(", "),
-      );
-      const before = copyOf(ensemble);
-      const diagnosis = diagnosisOf(disksOf(ensemble), newer);
-      if (diagnosis.advice.source === undefined) return [];
-      follow(diagnosis, ensemble);
-      return [{ ensemble, before, how, advice: diagnosis.advice.steps }];
-    })
-    .slice(0, numRuns);
-  const had = await stock[newer]!(
-    "load",
-    cases.flatMap(({ before }) => disksOf(before)),
-  );
-  const served = await stock[newer]!(
-    "serve",
-    cases.map(({ ensemble }) => ensemble),
-  );
-  const outcomes = cases.map(({ how, advice }, at) => {
-    const znodes = had
-      .slice(3 * at, 3 * at + 3)
-      .flatMap((each) => (each.startsWith("0x") ? each.split(" ").slice(1) : []));
-    const [outcome, ...kept] = served[at]!.split(" ");
-    return {
-      how,
-      advice,
-      outcome,
-      lost: znodes.filter((name) => name !== "" && !kept.includes(name)).join(),
-    };
-  });
-  expect(outcomes.filter(({ outcome, lost }) => outcome !== "serves" || lost !== "")).toEqual([]);
-  expect(cases).toHaveLength(numRuns);
-}, 1_800_000);
 
 test("no alarm for copies under load, compressed snapshots, a purge, or an upgrade", async () => {
   const alarms = (disks: readonly string[]): readonly string[] =>

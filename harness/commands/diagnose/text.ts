@@ -11,7 +11,7 @@ const timelineMax = 20;
 
 /** What is wrong and what to do about it, within the width of the screen. */
 export function briefDiagnosisLines(diagnosis: Diagnosis, { unread }: GivenFiles): readonly string[] {
-  const { summary, remedies, checks, advice } = diagnosis;
+  const { summary, remedies, checks } = diagnosis;
   return [
     ...wrap("", summary),
     "",
@@ -27,11 +27,17 @@ export function briefDiagnosisLines(diagnosis: Diagnosis, { unread }: GivenFiles
       "Remedies",
       remedies.flatMap((remedy) => wrap("  ", remedy)),
     ),
-    ...section("What is safe", [
-      ...advice.sentences.flatMap((sentence) => wrap("  ", sentence)),
-      ...advice.steps.flatMap((step, at) => wrap(`  ${at + 1}. `, step)),
-    ]),
+    ...section(
+      "Before you repair",
+      cautions(diagnosis).flatMap((caution) => wrap("  ", caution)),
+    ),
   ];
+}
+
+/** What an operator must know before a repair; empty if nothing was found wrong. */
+export function cautions({ checks }: Diagnosis): readonly string[] {
+  if (checks.every(({ verdict }) => verdict === "holds")) return [];
+  return ["Keep a backup of every disk. Any of them may have writes that the others lack."];
 }
 
 function section(title: string, lines: readonly string[]): readonly string[] {
@@ -44,7 +50,7 @@ export function diagnosisLines(
   { files, unread }: GivenFiles,
   isWhole: boolean,
 ): readonly string[] {
-  const { summary, remedies, checks, advice, differences, timeline } = diagnosis;
+  const { summary, remedies, checks, differences, timeline } = diagnosis;
   const indented = (title: string, lines: readonly string[]): readonly string[] =>
     section(
       title,
@@ -68,10 +74,7 @@ export function diagnosisLines(
     ...indented("Remedies", remedies),
     "",
     ...allVerdictLines(checks),
-    ...indented("What is safe", [
-      ...advice.sentences,
-      ...advice.steps.map((step, at) => `${at + 1}. ${step}`),
-    ]),
+    ...indented("Before you repair", cautions(diagnosis)),
     ...indented("Znodes that differ", differences),
     ...indented(
       recent.length < timeline.length

@@ -17,7 +17,7 @@ import org.apache.zookeeper.util.ServiceUtils;
 
 /** Runs stock servers in one JVM, as ZooKeeper's own tests do. An ensemble is a folder with zk1, zk2 and zk3. */
 public class StockServers {
-  /** `write|serve ENSEMBLE...` or `start|load|purge DISK...`. Prints one line for each folder. */
+  /** `write ENSEMBLE...` or `start|load|purge DISK...`. Prints one line for each folder. */
   public static void main(String[] args) {
     ServiceUtils.setSystemExitProcedure(code -> {
       throw new IllegalStateException("exit " + code);
@@ -28,7 +28,6 @@ public class StockServers {
       try {
         answer = switch (args[0]) {
           case "write" -> write(folder);
-          case "serve" -> serve(folder);
           case "start" -> startAlone(folder);
           case "purge" -> purge(folder);
           default -> load(folder);
@@ -59,15 +58,6 @@ public class StockServers {
     }
     for (Member member : members) member.peer().shutdown();
     return "written";
-  }
-
-  /** Waits until all three serve. Returns the znodes that all of them have. */
-  static String serve(File ensemble) throws Exception {
-    List<Member> members = start(ensemble);
-    List<String> common = children(members.get(0).peer().getActiveServer().getZKDatabase());
-    for (Member member : members) common.retainAll(children(member.peer().getActiveServer().getZKDatabase()));
-    for (Member member : members) member.peer().shutdown();
-    return "serves " + String.join(" ", common);
   }
 
   /** Starts one server, whose peers are down. Returns its last zxid once it looks for a leader. */

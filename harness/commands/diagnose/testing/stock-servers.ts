@@ -10,7 +10,7 @@ const program = "harness/commands/diagnose/testing/StockServers.java";
 
 /** Runs a command of StockServers.java on each folder, and returns the answers. */
 export type StockServers = (
-  command: "write" | "serve" | "start" | "load" | "purge",
+  command: "write" | "start" | "load" | "purge",
   folders: readonly string[],
   jvmOptions?: readonly string[],
 ) => Promise<readonly string[]>;
