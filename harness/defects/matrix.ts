@@ -93,7 +93,7 @@ function sectionOf(row: DefectRow): readonly string[] {
     `- It needs ${needs}.`,
     `- It is in \`${method}\`, and is ${describeFix(asIssue(defect))}${tracked}.`,
     ...(isFinding(row)
-      ? [`- No issue found. [Our report](findings/${issue}.md) has the messages and the lines of Java.`]
+      ? [`- No issue found. [Our report](findings/${issue}.md) has the messages, and links to the code.`]
       : []),
     ...commands,
     ...(explorations === undefined

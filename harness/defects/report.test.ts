@@ -23,12 +23,12 @@ test("docs/findings has no file about a suspicion", () => {
 });
 
 test.each(findings)(
-  "the finding $id is short, and points at a line that it quotes",
-  ({ id, story, code }) => {
+  "the finding $id is short, and explains its places without quoting Java",
+  ({ id, story, places }) => {
     expect(serverDefect(id)?.id).toBe(id);
     expect(story.length).toBeLessThanOrEqual(10);
-    expect(code.length).toBeGreaterThan(0);
-    for (const { lines, line, firstLine } of code) expect(lines[line - firstLine]).toMatch(/\w/);
+    expect(places.length).toBeGreaterThan(0);
+    for (const { says } of places) expect(says).toMatch(/^[^\n;{}]+\.$/);
   },
 );
 

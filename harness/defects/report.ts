@@ -133,7 +133,7 @@ export function findingPage(name: string): string {
       command: `zabcheck reproduce ${name}`,
       measured: [
         "The command needs Docker and Maven. It runs unmodified servers from the jars of Maven Central.",
-        "The quoted lines are from the newest tag that we had. The jar of 3.9.6 has these methods at the same lines.",
+        "The links lead to the newest tag that we had. The jar of 3.9.6 has these methods at the same lines.",
         ...measured,
       ],
       excerpt: readTrackRecord(name).excerpt,

@@ -1,6 +1,6 @@
 import type { RunExcerpt } from "./excerpt.ts";
 import { markdownTable } from "./markdown-table.ts";
-import { diskRows, legendOf, numberedLines, placeOf, timelineLines } from "./parts.ts";
+import { diskRows, legendOf, placeOf, timelineLines } from "./parts.ts";
 import type { DefectReport, DefectFinding } from "./report.ts";
 
 /** The name of that report in the directory of a reproduction. */
@@ -25,14 +25,14 @@ export function defectMarkdown(report: DefectReport): string {
     .concat("\n");
 }
 
-function explanation({ story, code, fix, likelihood }: DefectFinding): readonly string[] {
+function explanation({ story, places, fix, likelihood }: DefectFinding): readonly string[] {
   return [
     "## What happens",
     story.map((line, i) => `${i + 1}. ${line}`).join("\n"),
     "## The code",
-    ...code.flatMap((quoted) => {
-      const { title, url } = placeOf(quoted);
-      return [`[${title}](${url}): ${quoted.says}`, fenced("text", numberedLines(quoted))];
+    ...places.map((place) => {
+      const { title, url } = placeOf(place);
+      return `[${title}](${url}): ${place.says}`;
     }),
     ...["## What a fix must do", fix, "## How likely it is in production", likelihood],
   ];

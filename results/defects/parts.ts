@@ -1,5 +1,5 @@
 import type { RunExcerpt } from "./excerpt.ts";
-import type { QuotedCode } from "./report.ts";
+import type { SourcePlace } from "./report.ts";
 
 /* The parts of a defect's report that its page and its Markdown file share. */
 
@@ -23,23 +23,16 @@ export function legendOf(excerpt: RunExcerpt): string {
   return `A schedule calls its first leader L, and the others A, B, ...${here} The zxid 2:1 is 0x200000001: the first transaction of epoch 2.`;
 }
 
-/** "Leader.java, line 1382, at release-3.9.5", and its address. */
-export function placeOf({ file, release, line }: QuotedCode): {
+/** "Leader.java, line 1382, in startForwarding, at release-3.9.5", and its address. */
+export function placeOf({ file, method, release, line }: SourcePlace): {
   readonly title: string;
   readonly url: string;
 } {
   const sources = "zookeeper-server/src/main/java/org/apache/zookeeper";
   return {
-    title: `${file.slice(file.lastIndexOf("/") + 1)}.java, line ${line}, at release-${release}`,
+    title: `${file.slice(file.lastIndexOf("/") + 1)}.java, line ${line}, in ${method}, at release-${release}`,
     url: `https://github.com/apache/zookeeper/blob/release-${release}/${sources}/${file}.java#L${line}`,
   };
-}
-
-/** The lines with their numbers. An arrow points at the one that matters. */
-export function numberedLines({ firstLine, line, lines }: QuotedCode): readonly string[] {
-  return lines.map((text, i) =>
-    `${firstLine + i === line ? ">" : " "} ${String(firstLine + i).padStart(4)}  ${text}`.trimEnd(),
-  );
 }
 
 /** Steps stand at the left, and messages are indented. */

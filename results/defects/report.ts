@@ -9,7 +9,7 @@ export interface DefectFinding {
   readonly title: string;
   /** At most ten lines. */
   readonly story: readonly string[];
-  readonly code: readonly QuotedCode[];
+  readonly places: readonly SourcePlace[];
   /** What a fix must do. */
   readonly fix: string;
   /** How likely the trigger is in production. This is a judgement. */
@@ -18,17 +18,16 @@ export interface DefectFinding {
   readonly related?: string;
 }
 
-/** Lines of ZooKeeper's sources (Apache License 2.0). */
-export interface QuotedCode {
+/** A line of ZooKeeper's sources. Reports link to it and never quote it: this project contains only what we wrote. */
+export interface SourcePlace {
   /** Below `org/apache/zookeeper`, without ".java". */
   readonly file: string;
-  /** The release at whose tag they were read. */
+  readonly method: string;
+  /** The release at whose tag it was read. */
   readonly release: string;
-  readonly firstLine: number;
-  /** The line that `says` is about. */
   readonly line: number;
+  /** What goes wrong there, in our own words. */
   readonly says: string;
-  readonly lines: readonly string[];
 }
 
 /** All that the page and the Markdown file of a defect show. */
@@ -56,14 +55,13 @@ export const defectReportSchema: z.ZodType<DefectReport> = z.object({
   finding: z
     .object({
       ...{ id: z.string(), title: z.string(), story: texts, fix: z.string(), likelihood: z.string() },
-      code: z.array(
+      places: z.array(
         z.object({
           file: z.string(),
+          method: z.string(),
           release: z.string(),
-          firstLine: z.int(),
           line: z.int(),
           says: z.string(),
-          lines: texts,
         }),
       ),
       related: z.string().exactOptional(),

@@ -11,34 +11,20 @@ export const acceptedEpoch: DefectFinding = {
     "L refuses, because it has accepted epoch 3. It looks for a leader, finds B, and refuses again.",
     "The ensemble runs with one server less until there is another election.",
   ],
-  code: [
+  places: [
     {
       file: "server/quorum/Leader",
+      method: "getEpochToPropose",
       release: "3.9.5",
-      firstLine: 1463,
       line: 1465,
       says: "An established leader ignores the epoch that a follower has accepted.",
-      lines: [
-        "synchronized (connectingFollowers) {",
-        "    if (!waitingForNewEpoch) {",
-        "        return epoch;",
-        "    }",
-      ],
     },
     {
       file: "server/quorum/Learner",
+      method: "registerWithLeader",
       release: "3.9.5",
-      firstLine: 521,
       line: 522,
       says: "The follower can only give up.",
-      lines: [
-        "} else {",
-        '    throw new IOException("Leaders epoch, "',
-        "                          + newEpoch",
-        '                          + " is less than accepted epoch, "',
-        "                          + self.getAcceptedEpoch());",
-        "}",
-      ],
     },
   ],
   fix: "A leader that hears of a newer accepted epoch must end its term, so that the next epoch is newer than all.",

@@ -11,25 +11,20 @@ export const expiredSession: DefectFinding = {
     "A refuses only the global sessions that it knows. It no longer knows this one, so it accepts it.",
     "The client is connected, and does not learn that its session and its ephemeral znodes are gone.",
   ],
-  code: [
+  places: [
     {
       file: "server/quorum/ReadOnlyZooKeeperServer",
+      method: "validateSession",
       release: "3.9.5",
-      firstLine: 122,
       line: 123,
       says: "The read-only server refuses a session only if it is still in its table.",
-      lines: [
-        "protected void validateSession(ServerCnxn cnxn, long sessionId) throws IOException {",
-        "    if (((LearnerSessionTracker) sessionTracker).isGlobalSession(sessionId)) {",
-      ],
     },
     {
       file: "server/quorum/LearnerSessionTracker",
+      method: "touchSession",
       release: "3.9.5",
-      firstLine: 148,
       line: 149,
       says: "Without local sessions, `touchSession` calls every session valid. It leaves the decision to a leader.",
-      lines: ["touchTable.get().put(sessionId, sessionTimeout);", "return true;"],
     },
   ],
   fix: "A read-only server must refuse every session that is not one of its local sessions.",

@@ -11,30 +11,20 @@ export const leaderZxid: DefectFinding = {
     "The follower refuses it, because the client seems to be ahead.",
     "That lasts until the next write.",
   ],
-  code: [
+  places: [
     {
       file: "server/quorum/Leader",
+      method: "startZkServer",
       release: "3.9.5",
-      firstLine: 1600,
       line: 1602,
       says: "`startZkServer` gives the leader's tree a zxid that no transaction has.",
-      lines: [
-        "    self.updateElectionVote(getEpoch());",
-        "",
-        "    zk.getZKDatabase().setlastProcessedZxid(zk.getZxid());",
-        "}",
-      ],
     },
     {
       file: "server/ZooKeeperServer",
+      method: "processConnectRequest",
       release: "3.9.5",
-      firstLine: 1504,
       line: 1504,
       says: "A follower compares that zxid with its own.",
-      lines: [
-        "if (request.getLastZxidSeen() > zkDb.dataTree.lastProcessedZxid) {",
-        '    String msg = "Refusing session(0x"',
-      ],
     },
   ],
   fix: "A follower must take over the start of the epoch when it gets UPTODATE. Or the leader must answer with the zxid of its last transaction.",

@@ -11,32 +11,20 @@ export const optimizedWatches: DefectFinding = {
     "The second manager skips number 0, which is Y. Y never hears of the deletion.",
     "A client with both watches and two different numbers hears of it twice.",
   ],
-  code: [
+  places: [
     {
       file: "server/DataTree",
+      method: "deleteNode",
       release: "3.9.5",
-      firstLine: 621,
       line: 622,
       says: "`deleteNode` passes the result of one manager to the other.",
-      lines: [
-        "WatcherOrBitSet processed = dataWatches.triggerWatch(path, EventType.NodeDeleted, zxid, acl);",
-        "childWatches.triggerWatch(path, EventType.NodeDeleted, zxid, acl, processed);",
-      ],
     },
     {
       file: "server/watch/WatchManagerOptimized",
+      method: "triggerWatch",
       release: "3.9.5",
-      firstLine: 226,
       line: 227,
       says: "`triggerWatch` compares its own numbers with those of the other manager.",
-      lines: [
-        "for (Integer wBit : watchers) {",
-        "    if (suppress != null && suppress.contains(wBit)) {",
-        "        continue;",
-        "    }",
-        "",
-        "    Watcher w = watcherBitIdMap.get(wBit);",
-      ],
     },
   ],
   fix: "The managers must share one `watcherBitIdMap`, or `suppress` must hold watchers instead of numbers.",

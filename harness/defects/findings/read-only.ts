@@ -12,29 +12,20 @@ export const readOnly: DefectFinding = {
     "A and B elect a leader without the write. When L returns, it drops the write.",
     "The client has read a value that the ensemble never had.",
   ],
-  code: [
+  places: [
     {
       file: "server/ZooKeeperServer",
+      method: "shutdown",
       release: "3.9.5",
-      firstLine: 934,
       line: 936,
       says: "`shutdown` applies transactions that were logged and never committed.",
-      lines: [
-        "try {",
-        "    // This will fast-forward the database to the last recorded transaction",
-        "    zkDb.fastForwardDataBase();",
-        "} catch (IOException e) {",
-      ],
     },
     {
       file: "server/quorum/QuorumPeer",
+      method: "run",
       release: "3.9.5",
-      firstLine: 1477,
       line: 1477,
       says: "The read-only server answers from the same database.",
-      lines: [
-        "final ReadOnlyZooKeeperServer roZk = new ReadOnlyZooKeeperServer(logFactory, this, this.zkDb);",
-      ],
     },
   ],
   fix: "A read-only server must show only what was committed when it lost its leader. Or the documentation must say that its reads can be undone, and not only be stale.",

@@ -11,25 +11,20 @@ export const snapshotInPlace: DefectFinding = {
     "L starts from an older snapshot and its log, without the write. Its `currentEpoch` is still newer than that of A.",
     "L wins the election with A. The acknowledged write is lost.",
   ],
-  code: [
+  places: [
     {
       file: "server/ZooKeeperServer",
+      method: "loadData",
       release: "3.9.5",
-      firstLine: 550,
       line: 551,
       says: "`loadData` takes a snapshot without `syncSnap`.",
-      lines: ["// Make a clean snapshot", "takeSnapshot();"],
     },
     {
       file: "server/persistence/SnapStream",
+      method: "getOutputStream",
       release: "3.9.5",
-      firstLine: 132,
       line: 133,
       says: "Without `fsync`, the existing file is truncated and written in place.",
-      lines: [
-        "public static CheckedOutputStream getOutputStream(File file, boolean fsync) throws IOException {",
-        "    OutputStream fos = fsync ? new AtomicFileOutputStream(file) : new FileOutputStream(file);",
-      ],
     },
   ],
   fix: "Every snapshot must be written to another file, synced, and renamed. Or `loadData` must skip a snapshot that exists already.",

@@ -10,35 +10,20 @@ export const tornRecord: DefectFinding = {
     "A crashes. When it starts, it reads its log only up to the torn record.",
     "L is cut off. A and B elect a leader, and neither has the acknowledged write.",
   ],
-  code: [
+  places: [
     {
       file: "server/persistence/FileTxnLog",
+      method: "append",
       release: "3.9.5",
-      firstLine: 290,
       line: 290,
       says: "`append` keeps its stream after an error, so it continues in the damaged file.",
-      lines: [
-        "if (logStream == null) {",
-        '    LOG.info("Creating new log file: {}", Util.makeLogName(hdr.getZxid()));',
-        "",
-        "    logFileWrite = new File(logDir, Util.makeLogName(hdr.getZxid()));",
-        "    fos = new FileOutputStream(logFileWrite);",
-      ],
     },
     {
       file: "server/persistence/FileTxnLog",
+      method: "next",
       release: "3.9.5",
-      firstLine: 789,
       line: 793,
       says: "The reader takes the damage for the end of the file.",
-      lines: [
-        'long crcValue = ia.readLong("crcvalue");',
-        "byte[] bytes = Util.readTxnBytes(ia);",
-        "// Since we preallocate, we define EOF to be an",
-        "if (bytes == null || bytes.length == 0) {",
-        '    throw new EOFException("Failed to read " + logFile);',
-        "}",
-      ],
     },
   ],
   fix: "After an error of a write, the server must begin a new log file, or cut the old one behind its last whole record.",

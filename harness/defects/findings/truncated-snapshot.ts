@@ -12,35 +12,20 @@ export const truncatedSnapshot: DefectFinding = {
     "A's log ends before that write, which only its snapshot has. So the truncation fails, and A exits.",
     "B has no quorum until L returns.",
   ],
-  code: [
+  places: [
     {
       file: "server/persistence/FileTxnLog",
+      method: "truncate",
       release: "3.9.5",
-      firstLine: 481,
       line: 484,
       says: "The iterator has no stream if the log ends before the zxid.",
-      lines: [
-        "public boolean truncate(long zxid) throws IOException {",
-        "    try (FileTxnIterator itr = new FileTxnIterator(this.logDir, zxid)) {",
-        "        PositionInputStream input = itr.inputStream;",
-        "        if (input == null) {",
-        '            throw new IOException("No log files found to truncate! This could "',
-      ],
     },
     {
       file: "server/quorum/Learner",
+      method: "syncWithLeader",
       release: "3.9.5",
-      firstLine: 622,
       line: 626,
       says: "The follower exits, and keeps the snapshot that leads to the same TRUNC.",
-      lines: [
-        "boolean truncated = zk.getZKDatabase().truncateLog(qp.getZxid());",
-        "if (!truncated) {",
-        "    // not able to truncate the log",
-        '    LOG.error("Not able to truncate the log 0x{}", Long.toHexString(qp.getZxid()));',
-        "    ServiceUtils.requestSystemExit(ExitCode.QUORUM_PACKET_ERROR.getValue());",
-        "}",
-      ],
     },
   ],
   fix: "A follower whose log ends before the zxid of a TRUNC must delete the snapshot that holds more, and join again.",

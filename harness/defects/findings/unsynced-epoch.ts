@@ -12,26 +12,13 @@ export const unsyncedEpoch: DefectFinding = {
     "L is cut off, and B returns. B wins the election, because epoch 2 is newer than epoch 1.",
     "A and L drop the write that the client has read.",
   ],
-  code: [
+  places: [
     {
       file: "common/AtomicFileOutputStream",
+      method: "close",
       release: "3.9.5",
-      firstLine: 78,
       line: 87,
       says: "`close` syncs the file and renames it. Nothing syncs the directory.",
-      lines: [
-        "try {",
-        "    flush();",
-        "    ((FileOutputStream) out).getFD().sync();",
-        "",
-        "    triedToClose = true;",
-        "    super.close();",
-        "    success = true;",
-        "} finally {",
-        "    if (success) {",
-        "        boolean renamed = tmpFile.renameTo(origFile);",
-        "        if (!renamed) {",
-      ],
     },
   ],
   fix: "`close` must sync the parent directory after the rename. That also covers `acceptedEpoch`, and snapshots from a leader.",

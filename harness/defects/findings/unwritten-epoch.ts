@@ -11,19 +11,13 @@ export const unwrittenEpoch: DefectFinding = {
     "Another write gets the zxid of the first.",
     "B returns with that zxid, and seems to be up to date. It never gets the second write.",
   ],
-  code: [
+  places: [
     {
       file: "server/quorum/Leader",
+      method: "getEpochToPropose",
       release: "3.9.5",
-      firstLine: 1474,
       line: 1475,
       says: "`getEpochToPropose` clears the flag before the write that can fail.",
-      lines: [
-        "if (connectingFollowers.contains(self.getMyId()) && verifier.containsQuorum(connectingFollowers)) {",
-        "    waitingForNewEpoch = false;",
-        "    self.setAcceptedEpoch(epoch);",
-        "    connectingFollowers.notifyAll();",
-      ],
     },
   ],
   fix: "The leader must write the epoch before it clears `waitingForNewEpoch`, and end its term if that fails.",

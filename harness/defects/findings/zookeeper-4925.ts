@@ -10,31 +10,20 @@ export const zookeeper4925: DefectFinding = {
     "L dies. A starts, and B leads.",
     "B sends A a DIFF from its `committedLog`, with the hole. A never gets these acknowledged writes.",
   ],
-  code: [
+  places: [
     {
       file: "server/quorum/Learner",
+      method: "syncWithLeader",
       release: "3.9.3",
-      firstLine: 782,
       line: 784,
       says: "`syncWithLeader` calls the wrong one of two methods.",
-      lines: [
-        "packetsNotLogged.removeFirst();",
-        "fzk.appendRequest(pif.hdr, pif.rec, pif.digest);",
-        "fzk.processTxn(pif.hdr, pif.rec);",
-      ],
     },
     {
       file: "server/ZooKeeperServer",
+      method: "processTxn",
       release: "3.9.3",
-      firstLine: 1850,
       line: 1852,
       says: "Only the other one, which takes a `Request`, adds to `committedLog`.",
-      lines: [
-        "public ProcessTxnResult processTxn(TxnHeader hdr, Record txn) {",
-        "    processTxnForSessionEvents(null, hdr, txn);",
-        "    return processTxnInDB(hdr, txn, null);",
-        "}",
-      ],
     },
   ],
   fix: "Every applied transaction must enter `committedLog`. 3.9.4 does that, and refuses a `committedLog` with a hole.",

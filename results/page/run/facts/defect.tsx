@@ -1,6 +1,6 @@
 import type { ComponentChild } from "preact";
 import type { RunExcerpt } from "../../../defects/excerpt.ts";
-import { diskRows, legendOf, numberedLines, placeOf, timelineLines } from "../../../defects/parts.ts";
+import { diskRows, legendOf, placeOf, timelineLines } from "../../../defects/parts.ts";
 import type { DefectReport, DefectFinding } from "../../../defects/report.ts";
 import { CommandLine } from "../../common/command.tsx";
 import { Data } from "../../common/text.tsx";
@@ -72,19 +72,20 @@ function Fact({ value }: { readonly value: string }): ComponentChild {
   return url === undefined ? <Sentence text={value} /> : <a href={url}>{issue}</a>;
 }
 
-function Cause({ finding: { code, fix, likelihood } }: { readonly finding: DefectFinding }): ComponentChild {
+function Cause({
+  finding: { places, fix, likelihood },
+}: {
+  readonly finding: DefectFinding;
+}): ComponentChild {
   return (
     <section id="code">
       <h2>The code</h2>
-      {code.map((quoted) => {
-        const { title, url } = placeOf(quoted);
+      {places.map((place) => {
+        const { title, url } = placeOf(place);
         return (
-          <div key={url}>
-            <p>
-              <a href={url}>{title}</a>: <Sentence text={quoted.says} />
-            </p>
-            <Lines lines={numberedLines(quoted)} />
-          </div>
+          <p key={url}>
+            <a href={url}>{title}</a>: <Sentence text={place.says} />
+          </p>
         );
       })}
       <h3>What a fix must do</h3>
