@@ -1,11 +1,11 @@
-<!-- 3.8 and later: all to standard output, which Docker keeps. -->
+<!-- For 3.8 and later. Docker keeps the standard output, and checkers/server-logs reads these fields from each line. -->
 <configuration>
-  <appender name="CONSOLE" class="ch.qos.logback.core.ConsoleAppender">
-    <encoder>
-      <pattern>%d{ISO8601} [myid:%X{myid}] - %-5p [%t:%C{1}@%L] - %m%n</pattern>
-    </encoder>
+  <variable name="when" value="%date{ISO8601}" />
+  <variable name="server" value="[myid:%mdc{myid}]" />
+  <variable name="origin" value="[%thread:%class{1}@%line]" />
+
+  <appender class="ch.qos.logback.core.ConsoleAppender" name="docker">
+    <encoder><pattern>${when} ${server} - %-5level ${origin} - %message%n</pattern></encoder>
   </appender>
-  <root level="INFO">
-    <appender-ref ref="CONSOLE" />
-  </root>
+  <root level="info"><appender-ref ref="docker" /></root>
 </configuration>

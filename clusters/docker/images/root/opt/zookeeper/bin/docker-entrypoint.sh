@@ -24,18 +24,28 @@ is34() {
   ls /opt/zookeeper/lib/zookeeper-3.4.*.jar >/dev/null 2>&1
 }
 
+# Prints one setting for each row: its default, unless the row's variable has a value.
+settings() {
+  while read -r key default variable; do
+    given=$(printenv "$variable" || true)
+    echo "$key=${given:-$default}"
+  done <<ROWS
+admin.enableServer         true  ZOO_ADMINSERVER_ENABLED
+autopurge.purgeInterval    0     ZOO_AUTOPURGE_PURGEINTERVAL
+autopurge.snapRetainCount  3     ZOO_AUTOPURGE_SNAPRETAINCOUNT
+initLimit                  5     ZOO_INIT_LIMIT
+maxClientCnxns             60    ZOO_MAX_CLIENT_CNXNS
+standaloneEnabled          true  ZOO_STANDALONE_ENABLED
+syncLimit                  2     ZOO_SYNC_LIMIT
+tickTime                   2000  ZOO_TICK_TIME
+ROWS
+}
+
 if [ ! -f "$conf/zoo.cfg" ]; then
   {
     echo "dataDir=$data"
     echo "dataLogDir=$datalog"
-    echo "tickTime=${ZOO_TICK_TIME:-2000}"
-    echo "initLimit=${ZOO_INIT_LIMIT:-5}"
-    echo "syncLimit=${ZOO_SYNC_LIMIT:-2}"
-    echo "autopurge.snapRetainCount=${ZOO_AUTOPURGE_SNAPRETAINCOUNT:-3}"
-    echo "autopurge.purgeInterval=${ZOO_AUTOPURGE_PURGEINTERVAL:-0}"
-    echo "maxClientCnxns=${ZOO_MAX_CLIENT_CNXNS:-60}"
-    echo "standaloneEnabled=${ZOO_STANDALONE_ENABLED:-true}"
-    echo "admin.enableServer=${ZOO_ADMINSERVER_ENABLED:-true}"
+    settings
     if is34; then echo "clientPort=2181"; fi
     for server in ${ZOO_SERVERS:-server.1=localhost:2888:3888;2181}; do
       if is34; then
