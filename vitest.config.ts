@@ -9,15 +9,15 @@ const root = import.meta.dirname;
  * `npm test` has just built the package, so its tests import the files that ship. Node also runs these much faster than
  * sources that vitest has rewritten.
  */
-const builtFiles: Plugin = {
+export const builtFiles = (folder: string): Plugin => ({
   name: "built-files",
   enforce: "pre",
   resolveId(source, importer) {
     if (importer === undefined || !/^\..*\.ts$/.test(source)) return undefined;
-    const built = join(root, "dist", relative(root, resolve(dirname(importer), source))).replace(/ts$/, "js");
+    const built = join(root, folder, relative(root, resolve(dirname(importer), source))).replace(/ts$/, "js");
     return existsSync(built) ? built : undefined;
   },
-};
+});
 
 /** Vitest starts large files first. These are small but take long, so they would run alone at the end. */
 const slowFiles = /\/(?:zookeeper\.slow|docker\/docker\.docker)\.test\.ts$/;
@@ -33,7 +33,7 @@ const rooms = "{model,checkers,clusters,results,harness}";
 const slow = "**/*.{slow,docker}.test.ts";
 
 const config: ViteUserConfigFnObject = defineConfig(({ mode }) => ({
-  plugins: mode === "built" ? [builtFiles] : [],
+  plugins: mode === "built" ? [builtFiles("dist")] : [],
   test: {
     projects: [
       // `npm test`: they need nothing but Node.
