@@ -37,10 +37,13 @@ export class RunContext {
   /** The same moment on the host's monotonic clock, which the record of messages between servers uses. */
   readonly startedMonotonicMs: number = Number(process.hrtime.bigint()) / 1e6;
   #stopping = false;
+  #isClosed = false;
   #stoppedNs = Infinity;
   /** In the final phase, clients may begin operations until this time. */
   #settlingUntilNs = -Infinity;
   #operations = 0;
+  /** For each open connection of our clients: the function that ends it. */
+  readonly connections: Set<() => void> = new Set();
   readonly #shared = new Map<string, unknown>();
 
   constructor(options: RunContextOptions) {
@@ -78,6 +81,16 @@ export class RunContext {
     this.record(settlingDraft("settled", hindrance));
   }
 
+  /** Ends the connections that are still open, so that no event arrives later, and closes the history. */
+  close(): void {
+    try {
+      for (const end of this.connections) end();
+    } finally {
+      this.#isClosed = true;
+      this.recorder.close();
+    }
+  }
+
   /** The number of operations so far. */
   get operations(): number {
     return this.#operations;
@@ -99,8 +112,9 @@ export class RunContext {
     return this.cluster.clock.now() - this.startNs;
   }
 
-  /** Appends an event with the current time. */
+  /** Appends an event with the current time. After `close` it does nothing, so an operation in flight stays open. */
   record(event: Omit<Recorded, "time">): void {
+    if (this.#isClosed) return;
     this.recorder.append({ time: this.now(), ...event });
     if (typeof event.process !== "number" && this.options.hasPrograms !== true) return;
     if (event.type === "invoke") this.#operations++;

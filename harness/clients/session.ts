@@ -105,6 +105,7 @@ export class Session {
   readonly #watches = new ClientWatches();
   /** True while only the server that opened the session knows it. */
   #isLocal = false;
+  readonly #hangUp = (): void => this.#disconnect(departures.close);
 
   constructor(context: RunContext, options: SessionOptions) {
     this.#context = context;
@@ -302,6 +303,7 @@ export class Session {
     this.move();
     connection = { client, live: true };
     this.#connection = connection;
+    this.#context.connections.add(this.#hangUp);
     this.#credentials = client.credentials;
     const { session, timeoutMs } = client.credentials;
     const withoutLeader = isGlobal && client.isReadOnly === true;
@@ -384,6 +386,7 @@ export class Session {
     const { session } = client.credentials;
     if (this.#connection === connection) {
       this.#connection = undefined;
+      this.#context.connections.delete(this.#hangUp);
       this.#credentials = client.credentials;
     }
     this.#context.record(

@@ -75,3 +75,29 @@ test("does not blame hindered servers for clients that do not finish in time", a
     detail: expect.stringContaining("the host is too busy"),
   });
 });
+
+test("a run that ends with a dead server gets its verdict, although watch events still arrive", async () => {
+  const connections: Parameters<Cluster["connect"]>[0][] = [];
+  const options = { time: "1s", clients: 3, rate: 50 };
+  const { manifest } = await performIn(results, "lock", options, ({ cluster, clients }) => {
+    const [connect, collect] = [cluster.connect.bind(cluster), cluster.collect.bind(cluster)];
+    cluster.connect = (wanted) => {
+      connections.push(wanted);
+      return connect(wanted);
+    };
+    // The history is closed by now. The embedded ensemble's recorder only writes after a batch of events.
+    cluster.collect = (folder) => {
+      for (let count = 0; count < 300; count++)
+        for (const { onEvent } of connections) onEvent?.({ type: "NodeDeleted", path: "/late", zxid: 1 });
+      return collect(folder);
+    };
+    const work: typeof clients.work = (worker) => {
+      cluster.awaitQuorum = failing("server-died");
+      return clients.work(worker);
+    };
+    return { clients: { ...clients, work } };
+  });
+  expect(manifest.verdicts.filter(({ verdict }) => verdict === "violated")).toMatchObject([
+    { name: "recovery" },
+  ]);
+});

@@ -228,7 +228,7 @@ async function record(
   } finally {
     interruption.removeEventListener("abort", interrupted);
     await workload.end?.();
-    context.recorder.close();
+    context.close();
     // A fault may have changed the servers' release.
     const ran = { ...directory.manifest.cluster, version: cluster.version };
     directory.update({ operations: context.operations, cluster: ran });
