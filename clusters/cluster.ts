@@ -139,6 +139,8 @@ export interface Cluster {
   letPass?(link: Link): void;
   /** Whether a thread of the server has got to a breakpoint since a fault set it. Absent if the servers are not Java processes. */
   hasReached?(server: ServerName, breakpoint: Breakpoint): Promise<boolean>;
+  /** Whether the fault that holds this thread has found it. Absent if the servers have no threads. */
+  hasHeld?(server: ServerName, thread: string): Promise<boolean>;
   /** Starts every server and waits until a quorum serves. */
   start(): Promise<void>;
   connect(options: ConnectOptions): Promise<ConnectResult>;

@@ -43,6 +43,7 @@ import { FaultControl } from "./fault-control.ts";
 import { hindranceIn } from "./faults/hindrance.ts";
 import {
   entries,
+  hasHeld,
   hasReached,
   type DockerEnsemble,
   type FaultEntry,
@@ -218,6 +219,10 @@ export class DockerCluster implements Cluster {
 
   letPass([from, to]: Link): void {
     this.#interposer?.step(this.#member(from).plan.number, this.#member(to).plan.number);
+  }
+
+  hasHeld(server: ServerName, thread: string): Promise<boolean> {
+    return hasHeld(this.#member(server), thread);
   }
 
   hasReached(server: ServerName, breakpoint: Breakpoint): Promise<boolean> {

@@ -290,6 +290,15 @@ export class DockerServer {
     }
   }
 
+  /** Whether the trace with this name has found its thread. Ask before `endTrace`. */
+  async hasTraced(name: string): Promise<boolean> {
+    try {
+      return /^traced$/m.test(await logOf(this.#engine.getContainer(name)));
+    } catch (error) {
+      throw engineFailure(`look at what traces ${this.name}`, error);
+    }
+  }
+
   async isTraced(): Promise<boolean> {
     try {
       const states = [...this.#tracers].map((name) => this.#engine.getContainer(name).inspect());

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import type { AppliedFault } from "../../clusters/index.ts";
 import {
   OperationError,
@@ -17,6 +18,7 @@ import { Script } from "./script.ts";
 import type { SeenMessages } from "./seen-messages.ts";
 import { formatStep } from "./step-text.ts";
 import type { ScheduleStep } from "./step.ts";
+import { type Trigger, watchTrigger } from "./triggers.ts";
 
 /** The longest sleep without a check whether the run has ended. */
 const sliceMs = 200;
@@ -78,6 +80,8 @@ export class FaultRunner {
   #nextPart = faultsMax;
   /** The position of the first step that was not taken. */
   #missed = Infinity;
+  /** The triggers of the steps that are in force, by id. */
+  readonly #triggers = new Map<number, Trigger>();
 
   /** `seen` is needed for schedules with steps, or with aimed faults. */
   constructor(context: FaultContext, schedule: Schedule, seen?: SeenMessages, clients: FaultClients = {}) {
@@ -111,10 +115,24 @@ export class FaultRunner {
     return this.#schedule.steps[this.#missed];
   }
 
+  /** Records which of the steps that are still in force have never fired. Call it before the cluster is healed. */
+  async concludeSteps(): Promise<void> {
+    for (const id of this.#triggers.keys()) await this.#conclude(id);
+  }
+
+  async #conclude(id: number): Promise<void> {
+    const error = await this.#triggers.get(id)?.conclude();
+    this.#triggers.delete(id);
+    if (error === undefined) return;
+    this.#applied--;
+    this.#record({ family: stepFamily, id, action: "unfired", error });
+  }
+
   /** Takes the steps of the schedule one after the other. Steps after a failed one are not reached. */
   async #steps(): Promise<void> {
     const { faults, steps } = this.#schedule;
-    if (steps.length === 0 || this.#seen === undefined) return;
+    const seen = this.#seen;
+    if (steps.length === 0 || seen === undefined) return;
     const entryOf = (id: number): Entry => ({
       family: stepFamily,
       plan: { step: formatStep(steps[id - faults.length]!) },
@@ -123,18 +141,27 @@ export class FaultRunner {
     const handles = new Map<number, AppliedFault>();
     const script = new Script({
       run: this.#context,
-      seen: this.#seen,
+      seen,
       scripted: this.#clients.scripted,
       apply: async (id, fault, leader) => {
+        // A breakpoint that is set again forgets that it was reached.
+        for (const [earlier, trigger] of this.#triggers)
+          if (fault.kind === "breakpoint" && isDeepStrictEqual(trigger.fault, fault))
+            await this.#conclude(earlier);
+        const trigger = watchTrigger(fault, this.#context.cluster, seen);
         const handle = await this.#begin(entryOf(id), id, { fault, leader });
         if (handle === undefined) miss(id);
         else {
+          if (trigger !== undefined) this.#triggers.set(id, trigger);
           this.#applied++;
           handles.set(id, handle);
         }
         return handle !== undefined;
       },
-      undo: (id) => this.#undo(entryOf(id), id, handles.get(id)!),
+      undo: async (id) => {
+        await this.#conclude(id);
+        await this.#undo(entryOf(id), id, handles.get(id)!);
+      },
       taken: (id) => this.#record({ id, action: "applied", ...entryOf(id) }),
     });
     const stop = await script.run(steps, faults.length);

@@ -25,6 +25,7 @@ export class SeenMessages {
   /** The message that is held, by connection and direction. */
   readonly #held = new Map<string, MessageEvent>();
   readonly #progress = new Map<string, Progress>();
+  readonly #listeners = new Set<(event: MessageEvent) => void>();
   #writes = 0;
 
   /** Call it before the cluster starts. */
@@ -40,6 +41,12 @@ export class SeenMessages {
 
   end(log: MessageLog): void {
     this.#logs.delete(log);
+  }
+
+  /** Shows every message to the listener, until the returned function is called. */
+  listen(listener: (event: MessageEvent) => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
   }
 
   /** The message that is held on its way from one server to another. */
@@ -70,6 +77,7 @@ export class SeenMessages {
       return;
     }
     for (const { events } of this.#logs) events.push(event);
+    for (const listener of this.#listeners) listener(event);
     const way = `${link} ${from}>${to}`;
     if (action === "hold") this.#held.set(way, event);
     else this.#held.delete(way);

@@ -172,7 +172,7 @@ export function outcomesOf(events: readonly Event[]): ReadonlyMap<number, FaultR
   for (const { id, action, error } of faultEvents(events)) {
     const why = error === undefined ? {} : { reason: error };
     if (action === "applied") outcomes.set(id, { outcome: "applied" });
-    else if (action === "skipped") outcomes.set(id, { outcome: "skipped", ...why });
+    else if (action === "skipped" || action === "unfired") outcomes.set(id, { outcome: action, ...why });
     // A fault that could not be undone must have been applied.
     else if (action === "failed" && !outcomes.has(id)) outcomes.set(id, { outcome: "failed", ...why });
   }

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { firstFinalProcess } from "../../model/history/index.ts";
 import { HistoryBuilder, type Event } from "../../model/index.ts";
-import type { Schedule, TimedFault } from "../faults/schedule.ts";
+import { type Schedule, type TimedFault, parseSchedule } from "../faults/schedule.ts";
 import { lacksAnswers, testedVerdict, type RunToTest } from "./tested.ts";
 
 const clients = 2;
@@ -109,4 +109,18 @@ test("is unknown if the workload's own check had nothing to judge", () => {
 test("a run lacks answers until its workers have got some", () => {
   expect(lacksAnswers(run(20, "info").events, clients)).toBe(true);
   expect(lacksAnswers(run(1, "ok").events, clients)).toBe(false);
+});
+
+test.each([
+  ["break at Learner.syncWithLeader on A", "unknown"],
+  ["fail FileTxnLog.commit on A with IOException", "unknown"],
+  ["hold thread SyncThread of A", "unknown"],
+  ["drop COMMIT from L to A", "unknown"],
+  ["cut at ACK from A to L", "unknown"],
+  ["hold ACK from A to L", "holds"],
+])("if '%s' never fires after a kill, the verdict is %s", (step, verdict) => {
+  const schedule = parseSchedule(["kill B", step], "test");
+  const after = (action: string) => testedVerdict({ ...run(3, "ok", [["applied"], [action]]), schedule });
+  expect(after("unfired")).toMatchObject({ verdict, counts: { applied: 1 } });
+  expect(after("applied")).toMatchObject({ verdict: "holds", counts: { applied: 2 } });
 });

@@ -5,6 +5,7 @@ import { clientProcess, programOf } from "../../model/recipes/index.ts";
 import type { RunManifest, WriteGap } from "../../results/index.ts";
 import { type Schedule, faultsIn, stepFamily } from "../faults/schedule.ts";
 import { formatStep } from "../faults/step-text.ts";
+import { type ScheduleStep, kindOfStep } from "../faults/step.ts";
 import { duration } from "../terminal/progress.ts";
 import { outcomesOf, type FaultResult } from "./fault-effects.ts";
 
@@ -117,11 +118,8 @@ function missingWork({ writeGap, durationMs, workedMs = 0 }: RunToTest): readonl
 function missingFaults(run: RunToTest, faults: ReadonlyMap<number, FaultResult>): readonly string[] {
   const { requestedFaults, interrupted, durationMs } = run;
   const { faults: timed, steps } = run.schedule;
-  const missed = steps.findIndex((_, i) => faults.get(timed.length + i)?.outcome !== "applied");
-  if (missed !== -1) {
-    const reason = reasonOf([timed.length + missed], faults);
-    return [`Step ${missed + 1} of the schedule, '${formatStep(steps[missed]!)}', was not taken: ${reason}`];
-  }
+  const ofSteps = missingSteps(run.schedule, faults);
+  if (ofSteps.length > 0) return ofSteps;
   const wanted = requestedFaults === "any" ? [] : requestedFaults;
   const wantsFaults = requestedFaults === "any" || wanted.length > 0;
   const struck = new Set([
@@ -145,6 +143,32 @@ function missingFaults(run: RunToTest, faults: ReadonlyMap<number, FaultResult>)
         ? `${family} was requested but had no turn: increase --time.`
         : `${family} was requested but never took effect: ${reasonOf(ids, faults)}`;
     });
+}
+
+/** The steps that never fired, and the first one that was not taken. */
+function missingSteps(
+  { faults: timed, steps }: Schedule,
+  faults: ReadonlyMap<number, FaultResult>,
+): readonly string[] {
+  const isApplied = (id: number): boolean => faults.get(id)?.outcome === "applied";
+  const hasStruck =
+    timed.some((_, id) => isApplied(id)) ||
+    steps.some((step, i) => kindOfStep(step) !== undefined && isApplied(timed.length + i));
+  const reasons: string[] = [];
+  for (const [i, step] of steps.entries()) {
+    const id = timed.length + i;
+    if (isApplied(id)) continue;
+    const named = `Step ${i + 1} of the schedule, '${formatStep(step)}',`;
+    if (faults.get(id)?.outcome !== "unfired")
+      return [...reasons, `${named} was not taken: ${reasonOf([id], faults)}`];
+    if (!hasStruck || !isBarrier(step)) reasons.push(`${named} never took effect: ${reasonOf([id], faults)}`);
+  }
+  return reasons;
+}
+
+/** Beside other faults, a plain `hold` only asks that no such message passes. That is also true if none is sent. */
+function isBarrier(step: ScheduleStep): boolean {
+  return step.do === "hold" && step.instead === undefined;
 }
 
 /** The reason why the first of these faults had no effect. */

@@ -36,6 +36,7 @@ export async function recover(
 ): Promise<Verdict> {
   const { cluster, clients: workload, spec } = request;
   const named = { name: "recovery", meaning: "Every server serves again once all faults are undone." };
+  await faults.concludeSteps();
   const vacuous = faults.applied === 0 ? { vacuous: true } : {};
   const left = await undoAll(cluster);
   const counts = {

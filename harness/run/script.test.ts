@@ -103,3 +103,13 @@ test("clients write and read only where steps ask for it", async () => {
     "getData written by 2",
   ]);
 });
+
+test.each([
+  [["hold PROPOSAL from L to A", "wait 500ms"], "applied", "holds"],
+  [["hold PROPOSAL from A to L", "wait 500ms"], "unfired", "unknown"],
+  [["hold PROPOSAL from A to L", "wait 500ms", "release all"], "unfired", "unknown"],
+  [["hold PROPOSAL from A to L", "kill B", "wait 500ms"], "unfired", "holds"],
+])("in %j the hold is %s, and the run's verdict is %s", async (steps, outcome, verdict) => {
+  const { manifest } = await runSteps([...steps, "end"]);
+  expect([manifest.evidence?.faults[0]?.outcome, manifest.outcome]).toEqual([outcome, verdict]);
+});

@@ -6,12 +6,12 @@ import type { Event } from "./events.ts";
 /** The process whose events are the faults of a run. */
 export const faultsProcess = "faults";
 
-const actions = ["apply", "applied", "undo", "undone", "skipped", "failed", "finding"] as const;
+const actions = ["apply", "applied", "undo", "undone", "skipped", "failed", "unfired", "finding"] as const;
 
 /**
  * What a history says about a fault: "apply", then "applied"; later "undo", then "undone". Instead of being applied, a fault
  * may be "skipped", which means that nothing was done, or have "failed". A "finding" is a known defect that a server showed
- * when the fault was undone.
+ * when the fault was undone. "unfired" says that an applied step, such as a breakpoint, has waited in vain for its trigger.
  */
 export interface FaultEvent {
   /** The family of the fault, or "step". It is the event's `f`. */
@@ -26,7 +26,7 @@ export interface FaultEvent {
   readonly leader?: ServerName | null;
   /** With "finding". */
   readonly finding?: { readonly server: ServerName; readonly issue: string; readonly summary: string };
-  /** Why it was skipped, or failed. */
+  /** Why it was skipped, failed, or did not fire. */
   readonly error?: string;
 }
 

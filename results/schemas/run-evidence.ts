@@ -45,8 +45,8 @@ export interface RunEvidence {
   readonly faults: readonly FaultEvidence[];
 }
 
-/** `skipped`: the fault had no target. `not reached`: the run had ended. */
-export type FaultOutcome = "applied" | "failed" | "skipped" | "not reached";
+/** `skipped`: the fault had no target. `unfired`: its trigger never came. `not reached`: the run had ended. */
+export type FaultOutcome = "applied" | "failed" | "skipped" | "unfired" | "not reached";
 
 /** What happened while a fault was in force, and shortly after it. The fault need not be the cause. */
 export interface FaultEvidence {
@@ -102,7 +102,7 @@ export const runEvidenceSchema: z.ZodType<RunEvidence> = z.object({
       id: count.describe("position in the schedule"),
       family: z.string(),
       label: z.string(),
-      outcome: z.enum(["applied", "failed", "skipped", "not reached"]),
+      outcome: z.enum(["applied", "failed", "skipped", "unfired", "not reached"]),
       reason: z.string().exactOptional().describe("the reason why it was skipped or failed"),
       fromMs: count.exactOptional().describe("when it was applied"),
       operationsInFlight: count,

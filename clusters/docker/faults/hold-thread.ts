@@ -41,6 +41,11 @@ export const holdThread: FaultEntry = {
   },
 };
 
+/** Whether the active fault that holds this thread has found it. */
+export function hasHeld(member: DockerServer, thread: string): Promise<boolean> {
+  return member.hasTraced(containerOf(member, thread));
+}
+
 function isOfThread(fault: Fault): fault is FaultOf<"hold-thread"> {
   return fault.kind === "hold-thread";
 }

@@ -1,0 +1,67 @@
+import type { Cluster } from "../../clusters/index.ts";
+import type { FaultOf } from "../../model/fault.ts";
+import { type Fault, OperationError, type ServerName, placeOf, serverName } from "../../model/index.ts";
+import type { SeenMessages } from "./seen-messages.ts";
+import { isSelected } from "./step.ts";
+
+/** What a fault waits for before it does anything: a thread, or a message. */
+export interface Trigger {
+  readonly fault: Fault;
+  /** Stops watching. Resolves to the reason why the fault has not fired; undefined if it has. Call it before the undo. */
+  conclude(): Promise<string | undefined>;
+}
+
+/** Begins to watch a fault that is about to be applied; undefined for one that acts at once. */
+export function watchTrigger(fault: Fault, cluster: Cluster, seen: SeenMessages): Trigger | undefined {
+  if (fault.kind === "hold") return watchMessages(fault, cluster, seen);
+  if (fault.kind === "breakpoint")
+    return askServers(
+      fault,
+      (server) => cluster.hasReached?.(server, fault),
+      `no thread reached ${placeOf(fault)}`,
+    );
+  if (fault.kind === "hold-thread")
+    return askServers(
+      fault,
+      (server) => cluster.hasHeld?.(server, fault.thread),
+      `there was no thread ${fault.thread}`,
+    );
+  return undefined;
+}
+
+function askServers(
+  fault: FaultOf<"breakpoint"> | FaultOf<"hold-thread">,
+  hasFired: (server: ServerName) => Promise<boolean> | undefined,
+  otherwise: string,
+): Trigger {
+  return {
+    fault,
+    async conclude() {
+      try {
+        for (const server of fault.servers) if (await hasFired(server)) return undefined;
+        return `${otherwise} on ${fault.servers.join(", ")}`;
+      } catch (error) {
+        if (!(error instanceof OperationError)) throw error;
+        return `nothing shows that it fired: ${error.message}`;
+      }
+    },
+  };
+}
+
+function watchMessages(fault: FaultOf<"hold">, cluster: Cluster, seen: SeenMessages): Trigger {
+  let hasFired = false;
+  const stop = seen.listen((event) => {
+    hasFired ||=
+      event.action === (fault.instead ?? "hold") &&
+      fault.links.some(([from, to]) => from === serverName(event.from) && to === serverName(event.to)) &&
+      // One embedded message can stand for several real ones, and its event names only the last.
+      (cluster.kind === "embedded" || isSelected(fault, event));
+  });
+  return {
+    fault,
+    conclude() {
+      stop();
+      return Promise.resolve(hasFired ? undefined : "no such message came");
+    },
+  };
+}
