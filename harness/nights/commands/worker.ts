@@ -33,7 +33,7 @@ export function defineWorker(command: Command): void {
     .option(
       "--results <folder>",
       "folder in which jobs run; their results are sent to the plan",
-      "results/worker",
+      "zabcheck-results/worker",
     )
     .addHelpText(
       "after",
