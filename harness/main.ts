@@ -109,6 +109,8 @@ async function run(argv: readonly string[]): Promise<void> {
   if (first === undefined) return (await makeProgram([])).outputHelp();
   if (!first.startsWith("-") && !names.includes(first))
     throw new InputError(`unknown command '${first}'`, hintOfNames(first, names));
+  if (["--version", "-V"].includes(first) && rest.length > 0)
+    throw new InputError(`${first} takes no arguments`, "a release of ZooKeeper is chosen with --release");
   const isHelp = rest.includes("--help") || rest.includes("-h");
   await (await makeProgram([first], isHelp)).parseAsync(argv, { from: "user" });
 }
@@ -121,6 +123,8 @@ export async function makeProgram(
   const program = new Command("zabcheck")
     .description("Checks that ZooKeeper and its protocol ZAB keep their promises.")
     .version(version(), "-V, --version")
+    // Otherwise `run --version 3.8.4` would print our own version, and exit with 0.
+    .enablePositionalOptions()
     .helpCommand(false)
     .addHelpText(
       "after",

@@ -11,6 +11,7 @@ import {
 } from "../defects/reproductions.ts";
 import { describeTally, openTrackRecord, talliesOf } from "../defects/track-record.ts";
 import { exitWith, integerBetween, printJson, resultsOption, print } from "../terminal/command-line.ts";
+import { GivenOptions } from "../terminal/given-options.ts";
 import { withInterruption } from "../terminal/interruption.ts";
 import { makeProgress } from "../terminal/progress.ts";
 import { fileLine, wrap } from "../terminal/story.ts";
@@ -50,9 +51,14 @@ and no other run shows anything. Otherwise it is 1.`,
     .action(reproduceCommand);
 }
 
-async function reproduceCommand(name: string | undefined, flags: ReproduceFlags): Promise<void> {
+async function reproduceCommand(
+  name: string | undefined,
+  flags: ReproduceFlags,
+  command: Command,
+): Promise<void> {
   const isJson = flags.json === true;
   if (name === undefined) {
+    new GivenOptions(command).allowOnly(["--json", "--results"], "the list of defects", "name a defect");
     if (isJson) printJson({ reproductions: reproductions.map(described) });
     else for (const line of defects.flatMap(linesOf)) print(line);
     return;

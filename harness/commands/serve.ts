@@ -1,6 +1,7 @@
 import { spawn } from "node:child_process";
 import { dirname, relative } from "node:path";
 import type { Command } from "commander";
+import { InputError } from "../../model/errors.ts";
 import { livenessOf, ownerSchema } from "../../clusters/index.ts";
 import type { Json } from "../../model/index.ts";
 import { findRun, renderRun } from "../../results/index.ts";
@@ -13,6 +14,7 @@ import {
   writeSite,
 } from "../../results/site/index.ts";
 import { integerBetween, resultsOption, print } from "../terminal/command-line.ts";
+import { GivenOptions } from "../terminal/given-options.ts";
 import { withInterruption } from "../terminal/interruption.ts";
 import { unusablePort } from "../terminal/ports.ts";
 import { version } from "../terminal/version.ts";
@@ -47,7 +49,15 @@ export function defineServe(command: Command): void {
 }
 
 /** Serves the results until the user stops it, or writes them as files. */
-async function serveCommand(run: string | undefined, flags: ServeFlags): Promise<void> {
+async function serveCommand(run: string | undefined, flags: ServeFlags, command: Command): Promise<void> {
+  const given = new GivenOptions(command);
+  if (flags.report === true) given.refuse(["--port", "--static"], "--report");
+  if (flags.static !== undefined) given.refuse(["--port"], "--static");
+  if (flags.static !== undefined && run !== undefined)
+    throw new InputError(
+      `--static does not apply to one run, such as ${run}`,
+      "use --report, or leave the run out",
+    );
   const show = (place: string): void => {
     print(place);
     if (flags.open === true) openInBrowser(place);

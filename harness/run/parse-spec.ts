@@ -98,6 +98,11 @@ function withoutConflicts(spec: RunSpec, spell: (name: string) => string): RunSp
     );
   if (!isOpen && clientFaults.includes("lose-reply") && spec.system !== undefined)
     throw new InputError(`${spell("faults")}: lose-reply needs ZooKeeper's protocol`, "leave it out");
+  if (spec.system !== undefined && spec.cluster === "embedded")
+    throw new InputError(
+      `${spell("system")} does not apply to the embedded ensemble`,
+      `leave ${spell("cluster")} out`,
+    );
   if (spec.subjectImage !== undefined && spec.subject === undefined)
     throw new InputError(
       `${spell("subjectImage")} is for programs`,

@@ -5,10 +5,11 @@ import { coloured } from "./colour.ts";
 import { exitCodeOf } from "./exit-codes.ts";
 import { hintOfNames } from "./names.ts";
 
-/** Options that had another name, or that people look for under one. */
+/** Options that people look for under another name. */
 const renamedOptions: ReadonlyMap<string, string> = new Map([
   ["--defect", "--variant"],
   ["--mistake", "--variant"],
+  ["--version", "--release"],
   ["--workers", "--processors"],
   ["--schedule", "--write-schedule"],
 ]);

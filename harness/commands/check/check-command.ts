@@ -9,7 +9,7 @@ import { counted } from "../../terminal/known-defects.ts";
 import { withLargerHeap } from "../../terminal/larger-heap.ts";
 import { tell } from "../../terminal/story.ts";
 import { outcomeOf, type FileOutcome } from "./file-outcome.ts";
-import type { CheckFlags } from "./flags.ts";
+import { type CheckFlags, searchOptions } from "./flags.ts";
 import { notJudged } from "./not-judged.ts";
 import { workloadOfRun } from "./run-beside.ts";
 import { checkStory } from "./story.ts";
@@ -106,13 +106,15 @@ async function checkFile(file: string, flags: CheckFlags): Promise<FileOutcome> 
       "give the directory of a run, without --as",
     );
   const isInPlace =
-    zookeeperNames.has(flags.as) && (flags.report ?? flags.initial ?? flags.logs) === undefined;
+    zookeeperNames.has(flags.as) &&
+    (flags.report ?? flags.initial ?? flags.logs ?? flags.clockError) === undefined;
   return isInPlace && isWholeHistory(file, flags.format as Format | "auto")
     ? checkInPlace(file, flags)
     : (await import("./check-in-memory.ts")).checkInMemory(file, flags);
 }
 
 async function checkInPlace(file: string, flags: CheckFlags): Promise<FileOutcome> {
+  flags.given.refuse(searchOptions, "a history of the type zookeeper");
   const { judgeZookeeper, readZookeeperFile } = await import("../../../checkers/zookeeper/index.ts");
   const began = performance.now();
   const { history, operations, warnings: found, partial } = readZookeeperFile(file);

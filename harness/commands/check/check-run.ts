@@ -4,11 +4,12 @@ import { InputError } from "../../../model/index.ts";
 import { RunDirectory, renderRun } from "../../../results/index.ts";
 import { judgeRun, saveJudgement } from "../../judge/judge-run.ts";
 import type { FileOutcome } from "./file-outcome.ts";
-import type { CheckFlags } from "./flags.ts";
+import { type CheckFlags, searchOptions } from "./flags.ts";
 import { writeHistoryPage } from "./history-page.ts";
 
 /** Judges a stored run as the run itself did. Throws InputError if the directory does not hold one. */
 export async function checkRun(directory: string, flags: CheckFlags): Promise<FileOutcome> {
+  flags.given.refuse([...searchOptions, "--format", "--logs", "--clock-error"], "a stored run");
   const run = RunDirectory.open(directory);
   const writer = ownerSchema.safeParse(run.manifest.writer).data;
   if (

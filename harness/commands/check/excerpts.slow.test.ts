@@ -1,11 +1,13 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Command } from "commander";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { Verdict } from "../../../checkers/index.ts";
 import { readHistory } from "../../../checkers/readers/index.ts";
 import type { Event } from "../../../model/index.ts";
 import { Random } from "../../../model/random.ts";
+import { GivenOptions } from "../../terminal/given-options.ts";
 import { judge } from "./judges.ts";
 import { soundHistory } from "./testing/sound-histories.ts";
 import { soundTypes } from "./testing/sound-objects.ts";
@@ -21,7 +23,14 @@ const pickedMax = 5;
 async function judged(events: readonly Event[], as: string, initial?: string): Promise<readonly Verdict[]> {
   const file = join(folder, "history.jsonl");
   writeFileSync(file, events.map((event) => `${JSON.stringify(event)}\n`).join(""));
-  const flags = { as, format: "auto", time: 10_000, memory: 2 ** 28, results: folder };
+  const flags = {
+    as,
+    given: new GivenOptions(new Command()),
+    format: "auto",
+    time: 10_000,
+    memory: 2 ** 28,
+    results: folder,
+  };
   const history = await readHistory(file);
   return (await judge(history, initial === undefined ? flags : { ...flags, initial })).verdicts;
 }

@@ -1,8 +1,10 @@
+import type { GivenOptions } from "../../terminal/given-options.ts";
 import type { KnownDefects } from "../../terminal/known-defects.ts";
 import type { Verbosity } from "../../terminal/story.ts";
 
 /** The options of `zabcheck check`. */
 export interface CheckFlags extends Verbosity {
+  readonly given: GivenOptions;
   readonly as?: string;
   readonly format: string;
   readonly initial?: string;
@@ -24,3 +26,6 @@ export interface CheckFlags extends Verbosity {
   readonly disguise?: ((data: string) => string) | undefined;
   readonly title?: string;
 }
+
+/** The options that only the search for a linearization of an object uses. */
+export const searchOptions: readonly string[] = ["--time", "--memory", "--independent-keys", "--all-keys"];

@@ -4,7 +4,7 @@ import { InputError } from "../../../model/errors.ts";
 import type { Event, Partiality } from "../../../model/index.ts";
 import { hintOfNames, isModule } from "../../terminal/names.ts";
 import { loadWorkload, workloadNames } from "../../workloads/index.ts";
-import type { CheckFlags } from "./flags.ts";
+import { type CheckFlags, searchOptions } from "./flags.ts";
 import { historyTypes } from "./history-types.ts";
 import type { HistoryJudgement } from "./judge-object.ts";
 import { leftOut, notJudged } from "./not-judged.ts";
@@ -20,7 +20,12 @@ export async function judge(history: FileHistory, flags: CheckFlags): Promise<Hi
     const { initial: _, ...others } = flags;
     return judge({ ...history, isExcerpt: true }, others);
   }
-  if (history.partial !== undefined) return judgePartial(history, history.partial, flags);
+  if (history.partial?.hasOneClock !== false)
+    flags.given.refuse(["--clock-error"], "a history with one clock");
+  if (history.partial !== undefined) {
+    flags.given.refuse([...searchOptions, "--initial"], "a capture or a partial history");
+    return judgePartial(history, history.partial, flags);
+  }
   if (flags.logs !== undefined)
     throw new InputError(
       `--logs: ${history.file} has all writes`,
@@ -40,6 +45,7 @@ export async function judge(history: FileHistory, flags: CheckFlags): Promise<Hi
   }
   if (flags.initial !== undefined)
     throw new InputError(`--initial: ${name} has no initial value`, "leave --initial out");
+  flags.given.refuse(searchOptions, `a history of the type ${name}`);
   const verdicts = await inFile(history, () => check.check(history.events, history));
   return {
     verdicts: history.isExcerpt ? verdicts.map(doubted) : verdicts,

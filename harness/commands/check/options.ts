@@ -7,6 +7,7 @@ import {
   parseDurationMs,
   parseSizeBytes,
 } from "../../terminal/command-line.ts";
+import { GivenOptions } from "../../terminal/given-options.ts";
 import { knownDefectsOption } from "../../terminal/known-defects.ts";
 import { addVerbosity } from "../../terminal/story.ts";
 import { workloadNames } from "../../workloads/index.ts";
@@ -41,7 +42,7 @@ export function defineCheck(command: Command): void {
     .addOption(
       optionWithDefault(
         "--time <duration>",
-        "time limit for each file; beyond it the verdict is unknown",
+        "time limit of the search in each file; beyond it the verdict is unknown",
         parseDurationMs,
         "5m",
       ),
@@ -71,11 +72,11 @@ export function defineCheck(command: Command): void {
     .option("--report <file>", "write an HTML report about the (last) history");
   addVerbosity(command)
     .addHelpText("after", () => `\n${help()}`)
-    .action(async (files: readonly string[], flags: CheckFlags) => {
+    .action(async (files: readonly string[], flags: Omit<CheckFlags, "given">) => {
       const { checkFiles } = await import("./check-command.ts");
       await checkFiles(
         files.map((file) => (file === "-" ? "/dev/stdin" : file)),
-        flags,
+        { ...flags, given: new GivenOptions(command) },
         command.parent?.args ?? [],
       );
     });

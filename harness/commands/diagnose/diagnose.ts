@@ -9,6 +9,7 @@ import { findRun, isRun, runFiles, readRunManifest } from "../../../results/inde
 import { damagedOnPurpose } from "../../judge/judge-disks.ts";
 import { compilePatterns, readLogPatterns } from "../../judge/log-patterns.ts";
 import { exitWith, printJson, resultsOption, oneOf } from "../../terminal/command-line.ts";
+import { GivenOptions } from "../../terminal/given-options.ts";
 import { counted, knownDefectsOption, type KnownDefects } from "../../terminal/known-defects.ts";
 import { makeProgress } from "../../terminal/progress.ts";
 import { addVerbosity, tell, type Verbosity } from "../../terminal/story.ts";
@@ -79,7 +80,13 @@ Examples:
     .action(diagnoseCommand);
 }
 
-async function diagnoseCommand(paths: readonly string[], asked: DiagnoseFlags): Promise<void> {
+async function diagnoseCommand(
+  paths: readonly string[],
+  asked: DiagnoseFlags,
+  command: Command,
+): Promise<void> {
+  const typed = new GivenOptions(command);
+  if (asked.quiet === true) typed.refuse(["--timeline"], "--quiet");
   const [only = ""] = paths;
   // The directory of a run has the disks of all its servers, and its history.
   const run = paths.length === 1 && isRun(only, asked.results) ? findRun(only, asked.results) : undefined;
@@ -99,6 +106,10 @@ async function diagnoseCommand(paths: readonly string[], asked: DiagnoseFlags): 
       patterns,
       explains: () => hasFaults,
     });
+    if (files.servers.every(({ disk }) => disk === undefined))
+      typed.refuse(["--history"], "servers without disks", "add their data directories");
+    if (files.servers.every(({ log }) => log === undefined))
+      typed.refuse(["--log-patterns"], "servers without logs", "add them with --server-log");
     const servers = files.servers.map(({ name }) => name);
     const unknown = flags.voters?.find((name) => !servers.includes(name));
     if (unknown !== undefined)

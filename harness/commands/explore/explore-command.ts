@@ -12,7 +12,7 @@ import { withInterruption } from "../../terminal/interruption.ts";
 import { hintOfNames } from "../../terminal/names.ts";
 import { makeProgress } from "../../terminal/progress.ts";
 import { tell } from "../../terminal/story.ts";
-import { commandFor, type Flags } from "./flags.ts";
+import { commandFor, type Flags, refuseIgnored } from "./flags.ts";
 import type { ShownExploration } from "./histories.ts";
 import { chooseDefect, withKnownDefects } from "./known-defects.ts";
 import { listModels } from "./list-models.ts";
@@ -39,6 +39,7 @@ export async function exploreCommand(words: readonly string[]): Promise<void> {
   const found = await loadModel(name);
   const command = commandFor(name, found.definition);
   command.parse(rest, { from: "user" });
+  refuseIgnored(command, found.definition);
   const flags = command.opts<Flags>();
   const given = parametersFrom(found.definition, flags);
   const choice = chooseDefect(found.definition, given, flags);

@@ -8,6 +8,7 @@ import {
   resultsOption,
   throwsWrongUsage,
 } from "../../terminal/command-line.ts";
+import { GivenOptions } from "../../terminal/given-options.ts";
 import { hintOfNames } from "../../terminal/names.ts";
 import { addVerbosity, type Verbosity } from "../../terminal/story.ts";
 import { addParameters } from "./parameter-options.ts";
@@ -66,6 +67,32 @@ export function commandFor(name: string, definition: ModelDefinition): Command {
     );
   }
 }
+
+/** Throws InputError for an option that this kind of exploration would ignore. The command must have parsed its arguments. */
+export function refuseIgnored(command: Command, definition: ModelDefinition): void {
+  const given = new GivenOptions(command);
+  const { simulate, tests, show } = command.opts<Flags>();
+  if (tests !== undefined) {
+    const ofModel = new Command();
+    addParameters(ofModel, definition);
+    const parameters = ofModel.options.flatMap(({ long }) => long ?? []);
+    given.allowOnly([...parameters, ...optionsOfTests], "--tests, which does not explore");
+  } else if (simulate === true) given.refuse(["--spill", "--liveness", "--recoverability"], "random walks");
+  else given.refuse(["--walks", "--seed"], "a search of all states", "add --simulate");
+  if (show !== undefined) given.refuse(["--continue"], "--show");
+}
+
+const optionsOfTests = [
+  "--tests",
+  "--variant",
+  "--defect",
+  "--trace",
+  "--depth",
+  "--seed",
+  "--no-keep",
+  "--results",
+  "--verbose",
+];
 
 /** True for the built-in model `zookeeper`. */
 export function hasKnownDefects({ name, defects }: ModelDefinition): boolean {

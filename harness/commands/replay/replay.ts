@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 import { explorationTrace, findRun, isRun } from "../../../results/index.ts";
 import { resultsOption } from "../../terminal/command-line.ts";
+import { GivenOptions } from "../../terminal/given-options.ts";
 import { knownDefectsOption } from "../../terminal/known-defects.ts";
 import { addVerbosity } from "../../terminal/story.ts";
 import type { ReplayFlags } from "./replay-run.ts";
@@ -24,17 +25,16 @@ A run on the embedded ensemble must give the same history again, byte for byte; 
 Real servers never have the same timing. For them, the schedule is repeated and the verdicts are compared.`,
     )
     .action(async (what: string, flags: ReplayFlags) => {
-      if (!isRun(what, flags.results)) {
-        const { replayCommand } = await import("./replay-trace.ts");
-        return replayCommand(what, flags);
+      const given = new GivenOptions(command);
+      const directory = isRun(what, flags.results) ? findRun(what, flags.results) : undefined;
+      const trace = directory === undefined ? undefined : explorationTrace(directory);
+      if (directory !== undefined && trace === undefined) {
+        given.refuse(["--changes"], "a run");
+        const { replayRun } = await import("./replay-run.ts");
+        return replayRun(directory, flags);
       }
-      const directory = findRun(what, flags.results);
-      const trace = explorationTrace(directory);
-      if (trace !== undefined) {
-        const { replayCommand } = await import("./replay-trace.ts");
-        return replayCommand(trace, flags);
-      }
-      const { replayRun } = await import("./replay-run.ts");
-      return replayRun(directory, flags);
+      given.refuse(["--known-defects", "--quiet"], "a counterexample");
+      const { replayCommand } = await import("./replay-trace.ts");
+      return replayCommand(trace ?? what, flags);
     });
 }

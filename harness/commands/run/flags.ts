@@ -1,4 +1,5 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
+import { InputError } from "../../../model/errors.ts";
 import { type AnyRunOption, flagOfOption, isDerived, runOptions } from "../../run/parse-spec.ts";
 import type { RunOptionName, RunOptions } from "../../run/spec.ts";
 
@@ -30,6 +31,9 @@ function flagFor(name: RunOptionName, option: AnyRunOption): Option {
   return new Option(`${name === "options" ? "-o, " : ""}${flag} <${placeholder}>`, description).argParser(
     (given, before) => {
       const written = option.fromText?.(given, before) ?? given;
+      // Only lists and assignments add up. Any other value would replace the first one.
+      if (before !== undefined && typeof written !== "object")
+        throw new InputError(`${flag} is given twice`, "give it once");
       // Files are read later, and their errors name the place in the file.
       const [issue] = placeholder === "file" ? [] : (schema.safeParse(written).error?.issues ?? []);
       if (issue !== undefined) throw new InvalidArgumentError(issue.message);

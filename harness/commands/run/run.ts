@@ -1,13 +1,16 @@
 import type { Command } from "commander";
 import { defaultRelease, previousRelease, InputError } from "../../../model/index.ts";
 import { findRun } from "../../../results/index.ts";
-import { formatSchedule } from "../../faults/schedule.ts";
+import { chooseFaults } from "../../faults/choose-faults.ts";
+import { kindsOf } from "../../faults/families/fault-family.ts";
+import { formatSchedule, kindsOfFaults } from "../../faults/schedule.ts";
 import { runOutputOf } from "../../run/library.ts";
 import { parseRunSpec } from "../../run/parse-spec.ts";
 import { prepareRun } from "../../run/prepare.ts";
 import { performRun } from "../../run/run.ts";
-import type { RunOptions } from "../../run/spec.ts";
+import type { RunOptions, RunSpec } from "../../run/spec.ts";
 import { exitWith, printJson, resultsOption, print } from "../../terminal/command-line.ts";
+import { GivenOptions } from "../../terminal/given-options.ts";
 import { withInterruption } from "../../terminal/interruption.ts";
 import { type KnownDefects, knownDefectsOption } from "../../terminal/known-defects.ts";
 import { makeProgress } from "../../terminal/progress.ts";
@@ -45,7 +48,11 @@ export async function defineRun(command: Command, isHelp: boolean): Promise<void
           "missing required argument 'workload'",
           "name one, such as register, or give --app; see zabcheck run --help",
         );
-      return workload?.endsWith(".json") === true
+      const typed = new GivenOptions(command);
+      if (flags.printSchedule === true) typed.refuse(["--known-defects"], "--print-schedule");
+      const isSchedule = workload?.endsWith(".json") === true;
+      if (isSchedule) typed.refuse(["--schedule"], `${workload}, which is a schedule itself`);
+      return isSchedule
         ? runCommand("register", { ...given(), schedule: workload }, flags)
         : runCommand(workload ?? "app", given(), flags);
     });
@@ -72,7 +79,9 @@ async function runCommand(workload: string, options: RunOptions, flags: RunFlags
   const { results } = flags;
   const schedule = options.schedule === "latest" ? findRun("latest", results) : options.schedule;
   const progress = await makeProgress(flags);
-  const prepared = await prepareRun(parseRunSpec(workload, { ...options, schedule }), progress);
+  const spec = parseRunSpec(workload, { ...options, schedule });
+  refuseIgnored(spec, options);
+  const prepared = await prepareRun(spec, progress);
   if (flags.printSchedule === true) {
     await prepared.cluster.stop();
     print(JSON.stringify(formatSchedule(prepared.schedule), null, 2));
@@ -85,4 +94,20 @@ async function runCommand(workload: string, options: RunOptions, flags: RunFlags
   if (flags.json === true) printJson(runOutputOf(result));
   else tell(runStory(result), flags);
   exitWith(exitOutcome(result.manifest, flags.knownDefects));
+}
+
+/** Throws InputError for an option that the faults leave unused. A stored run may have it, so `parseRunSpec` accepts it. */
+function refuseIgnored({ faults, schedule }: RunSpec, { upgradeTo, faultCommand }: RunOptions): void {
+  const kinds =
+    schedule === undefined ? chooseFaults(faults).families.flatMap(kindsOf) : kindsOfFaults(schedule);
+  if (upgradeTo !== undefined && !kinds.includes("upgrade"))
+    throw new InputError(
+      "--upgrade-to does not apply to a run without the fault upgrade",
+      "add it to --faults",
+    );
+  if (faultCommand !== undefined && !kinds.includes("command"))
+    throw new InputError(
+      "--fault-command does not apply to a run without the fault command",
+      "add it to --faults",
+    );
 }

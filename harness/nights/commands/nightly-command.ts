@@ -12,6 +12,7 @@ import { verdictsOf, type NightSummary } from "../../../results/nights/index.ts"
 import { readLogPatterns } from "../../judge/log-patterns.ts";
 import { type RunOptions, clusterKindOf } from "../../run/spec.ts";
 import { print, printJson } from "../../terminal/command-line.ts";
+import type { GivenOptions } from "../../terminal/given-options.ts";
 import { exitCodeOf, exitCodes } from "../../terminal/exit-codes.ts";
 import { withInterruption } from "../../terminal/interruption.ts";
 import type { KnownDefects } from "../../terminal/known-defects.ts";
@@ -58,23 +59,28 @@ export interface NightlyFlags extends Verbosity {
  * with `--known-defects fail`, 2
  * if something is unknown or did not run, 64 for an invalid plan, and 70 if nothing could start or the disk is full.
  */
-export async function nightlyCommand(word: string, flags: NightlyFlags, build: RunOptions): Promise<void> {
+export async function nightlyCommand(
+  word: string,
+  flags: NightlyFlags,
+  build: RunOptions,
+  given: GivenOptions,
+): Promise<void> {
+  if (flags.print === true)
+    given.refuse(
+      ["--seed", "--fresh", "--queue", "--baseline", "--known-defects", "--memory", "--mutants"],
+      "--print",
+    );
   refuseBoth(flags);
   if (word === "mutants" && !existsSync(word)) {
-    const [flag] = [
-      ...Object.keys(build),
-      ...(["release", "queue", "baseline"] as const).filter((name) => name in flags),
-    ];
-    if (flag !== undefined)
-      throw new InputError(`--${flag} does not apply to the plan 'mutants'`, "leave it out");
+    given.allowOnly(optionsOfMutants, "the plan 'mutants'");
     return (await import("./mutants-command.ts")).mutantsCommand(flags);
   }
   if (flags.mutants !== undefined)
     throw new InputError("--mutants needs the plan 'mutants'", "use: zabcheck nightly mutants");
   const { name, written: plan } = withBuild(withPatterns(await planOf(word, flags, build), flags), build);
   const written = flags.record === true ? { ...plan, record: true } : plan;
+  refuseIgnored(given, await parsePlan(written, name), name);
   if (flags.print === true) {
-    await parsePlan(written, name);
     print(formatPlan(written));
     return;
   }
@@ -100,22 +106,50 @@ export async function nightlyCommand(word: string, flags: NightlyFlags, build: R
   process.exitCode = exitCodeOfNight(summary);
 }
 
+const optionsOfMutants = [
+  "--mutants",
+  "--time",
+  "--seed",
+  "--processors",
+  "--fresh",
+  "--print",
+  "--results",
+  "--json",
+  "--verbose",
+  "--quiet",
+];
+
+/** Throws InputError for an option that no job of the plan would use, and for a build that some real servers would not run. */
+function refuseIgnored(given: GivenOptions, { runs, reproductions }: NightlyPlan, name: string): void {
+  const ofBuild = ["--distribution", "--image", "--config", "--set", "--jvm"];
+  if (reproductions.length === 0)
+    given.refuse(["--record"], `the plan '${name}', which has no reproductions`);
+  else
+    given.refuse(
+      ofBuild,
+      `the reproductions of the plan '${name}', which use stock servers`,
+      "use a plan without them",
+    );
+  if (
+    !runs.some(({ combinations }) => combinations.some(({ options }) => clusterKindOf(options) === "docker"))
+  )
+    given.refuse(
+      [...ofBuild, "--baseline", "--log-patterns"],
+      `the plan '${name}', which has no runs on ZooKeeper in Docker`,
+      "use the plan docker",
+    );
+}
+
 interface NamedPlan {
   readonly name: string;
   readonly written: WrittenPlan;
 }
 
-/** Gives the user's build and settings to all runs on ZooKeeper in Docker. Throws InputError if the plan has none. */
+/** Gives the user's build and settings to all runs on ZooKeeper in Docker. */
 function withBuild({ name, written }: NamedPlan, build: RunOptions): NamedPlan {
-  const [flag] = Object.keys(build);
-  if (flag === undefined) return { name, written };
+  if (Object.keys(build).length === 0) return { name, written };
   const runs = Array.isArray(written["runs"]) ? written["runs"].map(fieldsOf) : [];
   const isInDocker = (run: RunOptions): boolean => clusterKindOf(run) === "docker";
-  if (!runs.some(isInDocker))
-    throw new InputError(
-      `--${flag}: the plan '${name}' has no runs on ZooKeeper in Docker`,
-      "use the plan docker",
-    );
   const replaced =
     (build.image ?? build.distribution) === undefined ? [] : ["release", "releases", "image", "distribution"];
   const changed = (run: JsonObject): JsonObject => ({

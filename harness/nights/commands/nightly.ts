@@ -9,6 +9,7 @@ import {
   resultsOption,
   oneOf,
 } from "../../terminal/command-line.ts";
+import { GivenOptions } from "../../terminal/given-options.ts";
 import { knownDefectsOption } from "../../terminal/known-defects.ts";
 import { addVerbosity } from "../../terminal/story.ts";
 import { parseQueueAddress } from "../queue/address.ts";
@@ -91,6 +92,6 @@ Examples:
     )
     .action(async (plan: string, flags: NightlyFlags) => {
       const { nightlyCommand } = await import("./nightly-command.ts");
-      await nightlyCommand(plan, flags, given());
+      await nightlyCommand(plan, flags, given(), new GivenOptions(command));
     });
 }

@@ -4,6 +4,7 @@ import { z } from "zod";
 import { InputError, type Json, isRecord, newestOfEachLine } from "../../../model/index.ts";
 import { commandFor, loadModel } from "../../commands/explore/index.ts";
 import { findReproduction } from "../../defects/reproductions.ts";
+import { chooseFaults } from "../../faults/choose-faults.ts";
 import { fields, firstIssue, readJsonFile, parsedText } from "../../input/json-file.ts";
 import { logPatternsSchema, type WrittenLogPattern } from "../../judge/log-patterns.ts";
 import { parseRunSpec, runOptions } from "../../run/parse-spec.ts";
@@ -125,7 +126,13 @@ const runMatrix = fields({
 
 const exploration = fields({
   model: z.string().min(1),
-  options: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])).default({}),
+  options: z
+    .record(z.string(), z.union([z.string(), z.number(), z.boolean()]))
+    .refine(
+      (options) => !("time" in options || "memory" in options),
+      "time and memory stand beside the options",
+    )
+    .default({}),
   time: time.default(600_000),
   memory: size.default(2 * 2 ** 30),
   limit: time.exactOptional(),
@@ -249,12 +256,24 @@ async function parseMatrix(
   )
     throw new InputError('upgradeTo: needs the fault "upgrade"', "add it to faults");
   const patterns = clusterKindOf(shared) === "docker" ? { logPatterns } : {};
+  const mayHave = (family: string, list: string | undefined): boolean =>
+    list === undefined ||
+    shared.schedule !== undefined ||
+    chooseFaults(list).families.some(({ name }) => name === family);
   const combinations: Combination[] = [];
   for (const each of releaseList) {
     for (const given of workloads.flatMap((name) => (name === "all" ? workloadNames : [name]))) {
       const loaded = await loadWorkload(given);
       for (const list of faults) {
-        const options = { ...patterns, ...shared, release: each, faults: list };
+        const options = {
+          ...patterns,
+          ...shared,
+          release: each,
+          faults: list,
+          // In a matrix, these are meant for the runs that have their fault.
+          upgradeTo: mayHave("upgrade", list) ? shared.upgradeTo : undefined,
+          faultCommand: mayHave("command", list) ? shared.faultCommand : undefined,
+        };
         prepareClients(parseRunSpec(given, { ...options, seed: seed ?? 0 }, String), loaded);
         combinations.push({ workload: given, name: loaded.name, options });
       }
