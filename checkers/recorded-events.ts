@@ -1,5 +1,6 @@
 import type { Event } from "../model/index.ts";
 import { firstThat } from "./ascending.ts";
+import { eventName } from "./event-names.ts";
 
 /** A history's events by index. They may be in memory or in a file. */
 export interface RecordedEvents {
@@ -17,6 +18,11 @@ export class EventReference {
   constructor(events: RecordedEvents, index: number) {
     this.#events = events;
     this.index = index;
+  }
+
+  /** "event 3" or "line 4". */
+  get name(): string {
+    return eventName(this.read());
   }
 
   read(): Event {

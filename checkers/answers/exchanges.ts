@@ -13,6 +13,7 @@ import {
   type TransactionBody,
 } from "../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../model/zxid.ts";
+import { eventName } from "../event-names.ts";
 import { groupBy } from "../group-by.ts";
 
 /** One session's connection to one server. */
@@ -101,7 +102,7 @@ function requestOf({ f, value }: Event): ClientRequest {
 
 /** "setData /a (event 17)". */
 export function nameOf({ request, invocation }: Exchange): string {
-  return `${request.op}${"path" in request ? ` ${request.path}` : ""} (event ${invocation.index})`;
+  return `${request.op}${"path" in request ? ` ${request.path}` : ""} (${eventName(invocation)})`;
 }
 
 /** The znode of a request or a transaction, if it has exactly one. */

@@ -1,4 +1,5 @@
 import type { SequentialSpecification } from "../../model/index.ts";
+import { eventNames } from "../event-names.ts";
 import { minimise } from "./minimise.ts";
 import type { ObjectCheck, ObjectFinding } from "./object-check.ts";
 import type { TimedOperation } from "./operations.ts";
@@ -183,6 +184,5 @@ function nameOf<State>(operation: TimedOperation, specification: SequentialSpeci
   const words =
     specification.describeCall?.(operation) ??
     `${operation.f} ${JSON.stringify(operation.argument)} -> ${operation.result === undefined ? "?" : JSON.stringify(operation.result)}`;
-  const end = operation.completion === undefined ? "" : `-${String(operation.completion.index)}`;
-  return `${words} (process ${String(operation.process)}, events ${String(operation.invocation.index)}${end})`;
+  return `${words} (process ${String(operation.process)}, ${eventNames(operation.invocation, operation.completion)})`;
 }

@@ -1,6 +1,7 @@
 import { type Event, isRefusal, type Json, type Operation, pairOperations } from "../../model/index.ts";
 import { nameOfProcess } from "../../model/history/index.ts";
 import { unknownBlame } from "../blame.ts";
+import { eventName } from "../event-names.ts";
 import { MinHeap } from "../min-heap.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../promise-check.ts";
@@ -96,7 +97,7 @@ function deal(
       for (const other of absent) excused.add(other);
       continue;
     }
-    const what = `${nameOfProcess(operation.process)} is through ${key} at event ${through}`;
+    const what = `${nameOfProcess(operation.process)} is through ${key} at ${eventName(operation.completion!)}`;
     const late = operations.slice(begun, begun + lateShown).map(({ invocation }) => invocation);
     const text = `${what}, when ${there} of ${size} had begun`;
     const mayBeBack = operations.some((other) => isFollowedBy(other, operation)) ? comesBack : undefined;

@@ -8,6 +8,7 @@ import {
 } from "../../model/index.ts";
 import { fifoQueue } from "../../model/sequential/index.ts";
 import { unknownBlame } from "../blame.ts";
+import { eventName } from "../event-names.ts";
 import { linearizableOperations, operationsOf, type TimedOperation } from "../linearizability/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../promise-check.ts";
@@ -99,7 +100,7 @@ function checkLost(
   for (const { name, put, taken } of elements.values()) {
     const lost = put.filter((operation) => operation.return < empty.call)[taken.length];
     if (lost === undefined) continue;
-    const what = `${name} was put in (event ${lost.completion?.index}) and never came out`;
+    const what = `${name} was put in (${eventName(lost.completion!)}) and never came out`;
     promise.broken({
       kind: "lost-queue-element",
       summary: `${what}, and the queue was found empty`,

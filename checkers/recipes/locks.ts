@@ -13,6 +13,7 @@ import {
 } from "../../model/index.ts";
 import { nameOfProcess } from "../../model/history/index.ts";
 import { unknownBlame } from "../blame.ts";
+import { eventName } from "../event-names.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../promise-check.ts";
 import { groupBy } from "../group-by.ts";
@@ -268,8 +269,8 @@ function sweep(
     const other = holder ?? possible.excluding(hold);
     if (other !== undefined) {
       const name = hold.lock === "null" ? "the lock" : `the lock ${hold.lock}`;
-      const what = `${nameOfProcess(hold.process)} was given ${name} (event ${hold.from.index})`;
-      const since = `while ${nameOfProcess(other.process)} held it since event ${other.from.index}`;
+      const what = `${nameOfProcess(hold.process)} was given ${name} (${eventName(hold.from)})`;
+      const since = `while ${nameOfProcess(other.process)} held it since ${eventName(other.from)}`;
       const unsure = "it had released it before, though not as often as acquired";
       const evidence = [other.from, other.released, other.end];
       promise.broken({

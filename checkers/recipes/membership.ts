@@ -6,6 +6,7 @@ import {
   pairOperations,
   type RecipeKind,
 } from "../../model/index.ts";
+import { eventName } from "../event-names.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../promise-check.ts";
 import { completionOf, Member, MissingMembers } from "./member.ts";
@@ -120,7 +121,7 @@ class MembershipCheck {
       const absence = member.absentFrom(shown, isInTurn ? session.leaves.get(name) : undefined);
       if (absence !== undefined) {
         const { invocation, completion } = absence.operation;
-        const what = `${name} is listed as a member and ${absence.why} (event ${completion?.index ?? invocation.index})`;
+        const what = `${name} is listed as a member and ${absence.why} (${eventName(completion ?? invocation)})`;
         this.#broken("absent-member-listed", what, operation, [invocation, completion]);
       } else if (isInTurn && isBack(session, name, member, until))
         this.#broken(

@@ -25,7 +25,7 @@ export function describeChange({ type, after, zxid, shownBy }: KnownChange): str
     data: "a write",
     children: "a change of its children",
   };
-  return `${what[type]} ${after === undefined ? "at" : `between ${formatZxid(after)} and`} ${formatZxid(zxid)} (${shownBy === undefined ? "in the log" : `event ${shownBy.index}`})`;
+  return `${what[type]} ${after === undefined ? "at" : `between ${formatZxid(after)} and`} ${formatZxid(zxid)} (${shownBy?.name ?? "in the log"})`;
 }
 
 /** Finds facts about znodes that cannot all be true, whatever the transactions outside the history did. O(n log n). */
@@ -149,7 +149,7 @@ function checkPresences(
   const inLists = listedAfterChanges(nodeName(path), changes, parent?.lists ?? []);
   const all = [...presences, ...inLists].sort((a, b) => a.zxid - b.zxid);
   const word = ({ exists, zxid, shownBy }: Presence): string =>
-    `${exists ? "exists" : "is missing"} at ${formatZxid(zxid)} (${shownBy === undefined ? "in the log" : `event ${shownBy.index}`})`;
+    `${exists ? "exists" : "is missing"} at ${formatZxid(zxid)} (${shownBy?.name ?? "in the log"})`;
   let before: Presence | undefined;
   for (const now of all) {
     const next = firstFrom(sightings, now.zxid + 1);

@@ -1,5 +1,6 @@
 import { type Zxid, formatZxid } from "../../../model/zxid.ts";
 import { firstThat } from "../../ascending.ts";
+import { eventName } from "../../event-names.ts";
 import { PromiseCheck } from "../../promise-check.ts";
 import { EventReference } from "../../recorded-events.ts";
 import { inOrderOfEvents } from "../history/moments.ts";
@@ -127,7 +128,7 @@ class KnownWatches {
     if (own.isWhole && keys.length > 0 && !isExplained)
       this.#promise.broken({
         kind: "unexpected-watch-event",
-        summary: `event ${index} reports ${type} ${path} to a connection without such a watch`,
+        summary: `${eventName(this.#history.events.at(index))} reports ${type} ${path} to a connection without such a watch`,
         at: new EventReference(this.#history.events, index),
         path,
       });
@@ -171,7 +172,7 @@ class KnownWatches {
     const report = ({ step: setting, path, change }: Owed): void =>
       this.#promise.broken({
         kind: "missed-watch-event",
-        summary: `the watch that ${nameOf(setting)} set did not report for ${path} ${describeChange(change)} before ${f} was answered at ${formatZxid(zxid)} (event ${index})`,
+        summary: `the watch that ${nameOf(setting)} set did not report for ${path} ${describeChange(change)} before ${f} was answered at ${formatZxid(zxid)} (${eventName(this.#history.events.at(index))})`,
         at: new EventReference(this.#history.events, index),
         with: [setting.reply, change.shownBy],
         path,

@@ -2,7 +2,7 @@ import type { Step } from "../history/steps.ts";
 
 /** An operation in a few words: "setData /a (event 12)". */
 export function nameOf(step: Step): string {
-  return `${step.kind.f}${step.path === "" ? "" : ` ${step.path}`} (event ${step.invokedAt})`;
+  return `${step.kind.f}${step.path === "" ? "" : ` ${step.path}`} (${step.invocation.name})`;
 }
 
 const listedMax = 20;

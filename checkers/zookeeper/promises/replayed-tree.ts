@@ -49,11 +49,12 @@ export function reportReplay(
   }
   for (const { mention, isDoubtful } of fromNowhere) {
     const { path, zxid, type, seenAt } = mention;
+    const at = new EventReference(history.events, seenAt);
     promises.reads.broken({
       kind: "unrequested-change",
-      summary: `event ${seenAt} shows that at zxid ${formatZxid(zxid)} ${path} was ${changeNames[type]}, which nobody asked for`,
-      at: new EventReference(history.events, seenAt),
-      blame: blameOneOf([history.events.at(seenAt).server, ...suspects.of(path)]),
+      summary: `${at.name} shows that at zxid ${formatZxid(zxid)} ${path} was ${changeNames[type]}, which nobody asked for`,
+      at,
+      blame: blameOneOf([at.read().server, ...suspects.of(path)]),
       path,
       zxid,
       doubt: isDoubtful ? doubtAfter(attempts) : undefined,

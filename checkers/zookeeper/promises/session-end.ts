@@ -1,5 +1,6 @@
 import type { Zxid } from "../../../model/index.ts";
 import { blameFor, unknownBlame } from "../../blame.ts";
+import { eventName } from "../../event-names.ts";
 import { PromiseCheck } from "../../promise-check.ts";
 import type { See } from "../history/show-steps.ts";
 import { isUnknownSession } from "../history/steps.ts";
@@ -76,7 +77,7 @@ export class SessionEndCheck {
     if (step.outcome !== "ok") return;
     const end = this.#ended.get(step.session);
     if (end === undefined || step.invokedAt < end) return;
-    const what = `session ${step.session} was over at event ${end}`;
+    const what = `session ${step.session} was over at ${eventName(this.#events.at(end))}`;
     this.promise.broken({
       kind: "success-after-session-end",
       summary: `${what}, and ${nameOf(step)} succeeded`,

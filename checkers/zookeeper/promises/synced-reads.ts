@@ -86,6 +86,6 @@ function describeLegal(synced: number, stale: readonly StaleRead[]): string {
     return `each of ${synced} reads after a sync shows every write acknowledged before the sync began`;
   return (
     `${stale.length} of ${synced} reads after a sync are stale (class stale-sync, which ZooKeeper does not rule out); ` +
-    `the first is event ${first.step.invokedAt}, which misses the write of event ${first.missed.invokedAt}`
+    `the first is ${first.step.invocation.name}, which misses the write of ${first.missed.invocation.name}`
   );
 }

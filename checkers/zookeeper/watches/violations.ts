@@ -47,7 +47,7 @@ export class WatchViolations {
   left(change: ZnodeChange, { kind, path, step, zxid }: Registration, seenAt: number): void {
     const what = `the ${kind} watch on ${path}, set by ${nameOf(step)} at zxid ${formatZxid(zxid)}`;
     const of = change.path === path ? "" : ` of ${change.path}`;
-    const missing = `did not tell the change at zxid ${formatZxid(change.zxid)}${of} before event ${seenAt} showed it`;
+    const missing = `did not tell the change at zxid ${formatZxid(change.zxid)}${of} before ${this.#event(seenAt).name} showed it`;
     const which = `${eventOf[change.type]} is missing`;
     const others = [step.invocation, step.completion];
     this.#promise.broken({
@@ -77,7 +77,7 @@ export class WatchViolations {
 
   outOfOrder(watch: WatchStep, before: DeliveredEvent): void {
     const { session, index } = watch;
-    const what = `session ${session} was told of zxid ${formatZxid(before.zxid)} at event ${before.index}`;
+    const what = `session ${session} was told of zxid ${formatZxid(before.zxid)} at ${this.#event(before.index).name}`;
     this.#promise.broken({
       kind: "reordered-watch-events",
       summary: `${what}, then of ${nameOfEvent(watch)}`,
@@ -89,7 +89,7 @@ export class WatchViolations {
 
   answerAfterEvent(step: Step, told: DeliveredEvent): void {
     const what = `${nameOf(step)} was answered at zxid ${formatZxid(step.zxid)}`;
-    const after = `after an event of zxid ${formatZxid(told.zxid)} (event ${told.index})`;
+    const after = `after an event of zxid ${formatZxid(told.zxid)} (${this.#event(told.index).name})`;
     this.#promise.broken({
       kind: "response-behind-watch-event",
       summary: `${what}, ${after}`,

@@ -1,9 +1,9 @@
+import type { LinedEvent } from "../../../checkers/event-names.ts";
 import { type Verdict, plainVerdict } from "../../../checkers/verdict.ts";
 import { type FileHistory, type Format, readHistory } from "../../../checkers/readers/index.ts";
 import { withSameCauses } from "../../../checkers/same-cause.ts";
 import { isAnswer } from "../../../model/history/index.ts";
 import { withDeepValue } from "./deep-values.ts";
-import { namedByLine } from "./event-lines.ts";
 import { outcomeOf, type FileOutcome } from "./file-outcome.ts";
 import type { CheckFlags } from "./flags.ts";
 import { initialLine } from "./initial-value.ts";
@@ -33,12 +33,12 @@ async function checkHistory(
   flags: CheckFlags,
 ): Promise<Pick<FileOutcome, "verdict" | "seconds" | "initial" | "warnings" | "checks" | "observations">> {
   const start = performance.now();
-  const { verdicts, initial, warnings: noted = [], observations } = await judge(history, flags);
+  const { verdicts, initial, warnings: noted = [], observations } = await judge(withLines(history), flags);
   const seconds = (performance.now() - start) / 1000;
   const tested = history.events.some(isAnswer) ? verdicts : verdicts.map(untested);
   const { verdict, warnings } = outcomeOf(history.file, tested, [...history.warnings, ...noted]);
   // A violation is explained when its verdict is first read, which happens here.
-  const checks = withSameCauses(tested).map((each) => namedByLine(plainVerdict(each), history));
+  const checks = withSameCauses(tested).map(plainVerdict);
   if (flags.report !== undefined) {
     const { writeHistoryPage } = await import("./history-page.ts");
     const notes = initial === undefined ? warnings : [...warnings, initialLine(initial, history.format)];
@@ -51,6 +51,13 @@ async function checkHistory(
     );
   }
   return { verdict, seconds, ...(initial === undefined ? {} : { initial }), warnings, checks, observations };
+}
+
+/** Gives the events their lines, by which verdicts then name them. */
+function withLines(history: FileHistory): FileHistory {
+  const { events, lineOf } = history;
+  if (lineOf === undefined) return history;
+  return { ...history, events: events.map((event): LinedEvent => ({ ...event, line: lineOf(event.index) })) };
 }
 
 function untested(verdict: Verdict): Verdict {

@@ -39,6 +39,11 @@ test("exits 0 for a history that holds, and 1 with the operations for one that d
   expect(stdout).toContain("read -> null (process 1, lines 3-4) can't be explained together with write 1");
 });
 
+test("quotes a value that looks like the name of an event unchanged", async () => {
+  expect(await main(["check", file("named.log", log('"event 2"')), "--as", "register"])).toBe(1);
+  expect(stdout).toContain('read -> "event 2" (process 1, lines 3-4)');
+});
+
 test("--json has a verdict for each file, and the worst one decides the exit code", async () => {
   const files = [file("good.log", log("1")), file("bad.log", log("2"))];
   expect(await main(["check", ...files, "--as", "register", "--json"])).toBe(1);

@@ -1,3 +1,4 @@
+import { eventNames } from "../../../checkers/event-names.ts";
 import type { FileHistory, Verdict, Observation, LinearizabilityVerdict } from "../../../checkers/index.ts";
 import { linearizable, linearizableInParallel } from "../../../checkers/linearizability/index.ts";
 import type { Event, Json, RecordedCall, SequentialSpecification } from "../../../model/index.ts";
@@ -131,7 +132,7 @@ function withFailedWrite(verdict: Verdict, events: readonly Event[]): Verdict {
   const invocation =
     failure && events.findLast(({ index, process }) => index < failure.index && process === failure.process);
   if (failure === undefined || invocation === undefined) return verdict;
-  const summary = `${violation.summary}; the ${failure.f} of that value (process ${failure.process}, events ${invocation.index}-${failure.index}) has failed, so it must not take effect`;
+  const summary = `${violation.summary}; the ${failure.f} of that value (process ${failure.process}, ${eventNames(invocation, failure)}) has failed, so it must not take effect`;
   return {
     ...verdict,
     violation: {

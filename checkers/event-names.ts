@@ -1,0 +1,17 @@
+import type { Event } from "../model/index.ts";
+
+/** An event with its line in a file. Files that do not show indexes have it, because an index is hard to find there. */
+export interface LinedEvent extends Event {
+  readonly line?: number;
+}
+
+/** How a sentence names an event: "event 3", or "line 4" if it has a line. */
+export function eventName({ index, line }: LinedEvent): string {
+  return line === undefined ? `event ${index}` : `line ${line}`;
+}
+
+/** The same for the events of an operation: "events 3-5", or "lines 4-6". */
+export function eventNames(invocation: LinedEvent, completion: LinedEvent | undefined): string {
+  const numbers = [invocation, completion].flatMap((event) => event?.line ?? event?.index ?? []);
+  return `${invocation.line === undefined ? "events" : "lines"} ${numbers.join("-")}`;
+}
