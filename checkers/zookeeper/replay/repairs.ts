@@ -29,6 +29,7 @@ export function repairWrite(state: ReplayState, step: Step, difference: Differen
   const current = tree.node(path)?.version ?? 0;
   if (learn(state, difference) || learnSequence(state, difference)) return true;
   if (predicted === "NoNode") return unseen.create(target, place) || state.assumeThere(target);
+  if (actual === "NoNode" && unseen.delete(target, place)) return true;
   if (predicted === "NodeExists") return unseen.delete(createdPath(state, difference), place);
   if (predicted === "NoChildrenForEphemerals") return learnOwner(state, target);
   if (predicted === "NotEmpty") {
@@ -44,7 +45,7 @@ export function repairWrite(state: ReplayState, step: Step, difference: Differen
   }
   if (predicted !== undefined) return false;
   if (actual === "BadVersion") return unseen.setData(path, place);
-  if (actual === "NoNode") return unseen.delete(target, place);
+
   if (actual === "NodeExists") {
     const there = createdPath(state, difference);
     return unseen.create(there, place) || assumeChild(state, there);
