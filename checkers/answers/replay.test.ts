@@ -56,5 +56,5 @@ test("a write whose effect a fuzzy snapshot already has is not judged, and the n
   const start = tree.copy();
   const log = { start, records: [second, create(3)] };
   const { mismatches } = replay(log, exchangesOf(history.events), serverTraits("3.9.6"));
-  expect(mismatches.map(({ summary }) => summary)).toEqual([expect.stringMatching(/create \/3 .* no stat/)]);
+  expect(mismatches).toMatchObject([{ kind: "wrong-write-result", path: "/3" }]);
 });

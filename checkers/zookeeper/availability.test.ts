@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
-import { faultEventDraft, HistoryBuilder, sessionEventDraft } from "../../model/index.ts";
+import { faultEventDraft, HistoryBuilder } from "../../model/index.ts";
 import { checkAvailability } from "./availability.ts";
-import { checkWireProtocol } from "./wire-protocol.ts";
 
 const voters = ["s1", "s2", "s3"];
 
@@ -29,17 +28,4 @@ test("a healthy server of a healthy majority must not fall silent, also at the e
 test("a fault of the server or of a majority is an excuse", () => {
   expect(verdictOn(["s1"], [1, 20])).toBe("vacuous");
   expect(verdictOn(["s2", "s3"], [1, 20])).toBe("vacuous");
-});
-
-test("a reply out of order is a violation, and a lost connection is not", () => {
-  const verdictFor = (reason: string): string =>
-    checkWireProtocol(
-      new HistoryBuilder().add(
-        sessionEventDraft({ f: "disconnect", session: "0x1", process: 0, server: "s1", reason }),
-      ).events,
-    ).verdict;
-  expect(verdictFor("s1 broke the protocol: xid: expected 4, the oldest open request's, found 5")).toBe(
-    "violated",
-  );
-  expect(verdictFor("the server closed the connection")).toBe("holds");
 });

@@ -29,17 +29,18 @@ function written(...answers: readonly ("x" | "y")[]): SmallHistory {
 describe("acknowledged-writes", () => {
   test("names a write that no server has any more, who acknowledged it, and since when it is missing", () => {
     const verdict = verdictOf(written("x", "x", "x"));
-    expect(verdict?.detail).toBe(
-      "1 acknowledged write was lost: `y` to `/a`, acknowledged by s1 at 0.004 s, missing everywhere from 0.006 s on",
-    );
+    expect(verdict).toMatchObject({
+      findings: [{ kind: "lost-write", path: "/a", zxid: epoch + 2, timeNs: 6e6 }],
+      evidence: [{ zxid: "0x100000002", events: [2, 3], missingFrom: 5, missingOn: servers, shownBy: [] }],
+    });
     // The write, its acknowledgement, and one answer of each server.
     expect(verdict?.violation?.events.map(({ index }) => index)).toEqual([2, 3, 4, 5, 6, 7, 8, 9]);
   });
 
   test("distinguishes a write that some servers lack from one that all have lost", () => {
-    expect(verdictOf(written("y", "x", "y"))?.detail).toContain(
-      "1 acknowledged write is missing on s2: `y` to `/a`",
-    );
+    expect(verdictOf(written("y", "x", "y"))?.findings).toMatchObject([
+      { kind: "missing-write", blame: { all: ["s2"] }, zxid: epoch + 2 },
+    ]);
     expect(verdictOf(written("y", "y", "y"))?.verdict).toBe("holds");
   });
 
@@ -50,9 +51,9 @@ describe("acknowledged-writes", () => {
     ["/s", "/s/1", "/s/2", "/s/3"].forEach((path, i) => create(path, epoch + 1 + i));
     history.ok(client(0), "delete", { path: "/s/3", version: -1 }, epoch + 5);
     history.ok(client(1), "getChildren", { path: "/s" }, epoch + 6, { children: ["3"] });
-    const detail = verdictOf(history)?.detail;
-    expect(detail).toContain("3 acknowledged writes were lost: the creation of `/s/1`");
-    expect(detail).toContain("also the creation of `/s/2`, the deletion of `/s/3`");
+    expect(verdictOf(history)?.findings).toMatchObject(
+      ["/s/1", "/s/2", "/s/3"].map((path) => ({ kind: "lost-write", path })),
+    );
   });
 
   test("does not count writes that an unanswered one may have undone", () => {
@@ -68,7 +69,7 @@ describe("acknowledged-writes", () => {
     const history = written();
     const again = statAt(epoch + 1, { mzxid: epoch + 9, version: 1, dataLength: 1 });
     history.ok(client(4), "setData", { path: "/a", data: "z", version: 0 }, epoch + 9, again);
-    expect(verdictOf(history)?.detail).toContain("1 acknowledged write was lost: `y` to `/a`");
+    expect(verdictOf(history)?.findings).toMatchObject([{ kind: "lost-write", zxid: epoch + 2 }]);
   });
 
   test("notices that a replaced write is still missing several writes later", () => {
@@ -85,7 +86,7 @@ describe("acknowledged-writes", () => {
       );
     }
     expect(verdictOf(history)?.evidence).toContainEqual(
-      expect.objectContaining({ write: "`0` to `/a`", missingOn: ["s2", "s3"] }),
+      expect.objectContaining({ zxid: "0x100000003", missingOn: ["s2", "s3"] }),
     );
   });
 

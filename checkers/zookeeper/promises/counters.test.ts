@@ -54,9 +54,9 @@ describe("the numbers of sequential nodes", () => {
     const zxid = epoch + 9;
     const results = [{ op: "create", path: "/el/c-0000000008", ...statAt(zxid) }];
     history.ok(one, "multi", { operations }, zxid, { results });
-    expect(brokenIn(checkZookeeper(history.events))["sequential-nodes"]).toContain(
-      "were both given the number 8",
-    );
+    expect(brokenIn(checkZookeeper(history.events))["sequential-nodes"]).toMatchObject([
+      { kind: "repeated-sequence-number", path: "/el/c-0000000008" },
+    ]);
   });
 
   test("stay at 2147483647 from release 3.6.0 on, so that an existing name is refused and a repeated number is reported", () => {
@@ -66,7 +66,9 @@ describe("the numbers of sequential nodes", () => {
     expect(brokenIn(checkZookeeper(history.events))).toEqual({});
     history.ok(one, "create", { ...request, path: "/el/d-" }, epoch + 8, { path: "/el/d-2147483647" });
     expect(brokenIn(checkZookeeper(history.events))).toEqual({
-      "sequential-nodes": expect.stringContaining("at which releases from 3.6.0 on stop counting") as string,
+      "sequential-nodes": [
+        expect.objectContaining({ kind: "repeated-sequence-number", path: "/el/d-2147483647" }),
+      ],
     });
   });
 });

@@ -85,7 +85,7 @@ test("finds a missing child of a node that is older than the history", () => {
   const create = { path: "/old/a", data: "", mode: "persistent" };
   history.ok(client(0), "create", create, epoch + 1, { path: "/old/a" });
   history.ok(client(1), "getChildren", { path: "/old" }, epoch + 2, { children: ["b"] });
-  expect(brokenIn(checkZookeeper(history.events))["acknowledged-writes"]).toContain(
-    "the creation of `/old/a`",
-  );
+  expect(brokenIn(checkZookeeper(history.events))["acknowledged-writes"]).toMatchObject([
+    { kind: "lost-write", path: "/old/a", zxid: epoch + 1 },
+  ]);
 });

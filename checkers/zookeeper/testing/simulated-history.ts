@@ -51,6 +51,8 @@ export interface SimulationOptions extends RequestOptions {
   readonly losses?: number;
   readonly expiries?: number;
   readonly defect?: SimulatedDefect;
+  /** A response is recorded before any later event, as `checkAnswers` demands. */
+  readonly answersAtOnce?: boolean;
   /** The servers' releases in order, for example "3.8.6". By default, all run the latest one. */
   readonly releases?: readonly string[];
 }
@@ -64,6 +66,15 @@ export function simulatedHistory(options: SimulationOptions): readonly Event[] {
   return new Simulation(options).run();
 }
 
+/** The same history, and the transactions that the ensemble has committed. */
+export function simulatedRun(options: SimulationOptions): {
+  readonly events: readonly Event[];
+  readonly log: readonly Transaction[];
+} {
+  const simulation = new Simulation(options);
+  return { events: simulation.run(), log: simulation.log };
+}
+
 /** The choices for up to this many steps. Each decides its own step, so fast-check shrinks a history by leaving steps out. */
 export function stepChoices(stepsMax: number): fc.Arbitrary<readonly number[]> {
   return fc.noBias(fc.array(fc.nat(), { maxLength: stepsMax, size: "max" }));
@@ -72,7 +83,7 @@ export function stepChoices(stepsMax: number): fc.Arbitrary<readonly number[]> {
 class Simulation {
   readonly #options: SimulationOptions;
   readonly #events: Event[] = [];
-  readonly #log: Transaction[] = [];
+  readonly log: Transaction[] = [];
   readonly #servers: { readonly state: ZnodeServer<string>; applied: number }[] = [];
   readonly #leader: ZnodeServer<string>;
   readonly #random: RandomRequests;
@@ -114,7 +125,7 @@ class Simulation {
       this.#step();
     }
     for (const client of this.#clients) if (client.open !== undefined) this.#answer(client);
-    for (const server of this.#servers) this.#apply(server, this.#log.length);
+    for (const server of this.#servers) this.#apply(server, this.log.length);
     this.#finalReads();
     return this.#events;
   }
@@ -122,7 +133,7 @@ class Simulation {
   #finalReads(): void {
     this.#servers.forEach((_, server) => {
       const client = this.#newClient(100 + server, server);
-      this.#servers.forEach((each) => this.#apply(each, this.#log.length));
+      this.#servers.forEach((each) => this.#apply(each, this.log.length));
       for (const path of [...registers, ...parents]) {
         const request: ZnodeRequest = { op: parents.includes(path) ? "getChildren" : "getData", path };
         const marks = { final: true };
@@ -149,7 +160,7 @@ class Simulation {
     const client = this.#random.pick(this.#clients);
     if (this.#random.below(3) === 0) {
       const server = this.#random.pick(this.#servers);
-      this.#apply(server, Math.min(this.#log.length, server.applied + 1 + this.#random.below(3)));
+      this.#apply(server, Math.min(this.log.length, server.applied + 1 + this.#random.below(3)));
     }
     if (client.open === undefined) {
       if (this.#random.below(1000) < (this.#options.expiries ?? 5)) this.#expire(client);
@@ -157,6 +168,7 @@ class Simulation {
       return;
     }
     if (this.#random.below(1000) < (this.#options.losses ?? 20)) this.#lose(client);
+    else if (this.#options.answersAtOnce === true) this.#answer(client);
     else if (client.open.executed === undefined && this.#random.below(2) === 0) this.#execute(client);
     else this.#answer(client);
   }
@@ -236,8 +248,8 @@ class Simulation {
     client.server = (client.server + 1 + this.#random.below(this.#servers.length - 1)) % this.#servers.length;
     const server = this.#servers[client.server];
     if (server === undefined) return;
-    const seen = this.#log.findIndex(({ header }) => header.zxid > client.lastZxid);
-    const needed = seen === -1 ? this.#log.length : seen;
+    const seen = this.log.findIndex(({ header }) => header.zxid > client.lastZxid);
+    const needed = seen === -1 ? this.log.length : seen;
     if (!this.#is("session-from-the-future") && server.applied < needed) this.#apply(server, needed);
     this.#connect(client, true);
     const { data, exists, children, persistent, persistentRecursive } = client.watches;
@@ -343,9 +355,9 @@ class Simulation {
     if (isWrite(open.request) && open.executed === undefined) this.#execute(client);
     let answer = open.executed;
     if (answer !== undefined) {
-      this.#apply(server, this.#log.length);
+      this.#apply(server, this.log.length);
     } else {
-      if (open.options.synced === true) this.#apply(server, this.#log.length);
+      if (open.options.synced === true) this.#apply(server, this.log.length);
       answer = server.state.answer(open.request as LocalRequest, client.connection);
       if (this.#is("stale-server-jumps-back") && this.#random.below(30) === 0)
         answer = this.#older(open.request, answer);
@@ -368,10 +380,10 @@ class Simulation {
 
   /** The answer that the tree would have given some transactions ago. */
   #older(request: ZnodeRequest, answer: ZnodeAnswer): ZnodeAnswer {
-    if (isWrite(request) || this.#log.length < 12) return answer;
+    if (isWrite(request) || this.log.length < 12) return answer;
     const past = new ZnodeServer<string>({ deliver: () => {} });
-    const until = this.#log.findIndex(({ header }) => header.zxid >= answer.zxid) - 4;
-    for (const { header, body } of this.#log.slice(0, Math.max(8, until))) past.apply(header, body);
+    const until = this.log.findIndex(({ header }) => header.zxid >= answer.zxid) - 4;
+    for (const { header, body } of this.log.slice(0, Math.max(8, until))) past.apply(header, body);
     return past.answer(request as LocalRequest, "");
   }
 
@@ -383,7 +395,7 @@ class Simulation {
   // ---- servers
 
   #append(transaction: Transaction): ZnodeAnswer {
-    this.#log.push(transaction);
+    this.log.push(transaction);
     const answer = this.#leader.apply(transaction.header, transaction.body);
     this.#preparation.applied(transaction.header.zxid);
     return answer;
@@ -391,7 +403,7 @@ class Simulation {
 
   #apply(server: { readonly state: ZnodeServer<string>; applied: number }, until: number): void {
     for (; server.applied < until; server.applied++) {
-      const transaction = this.#log[server.applied];
+      const transaction = this.log[server.applied];
       if (transaction !== undefined) server.state.apply(transaction.header, transaction.body);
     }
   }

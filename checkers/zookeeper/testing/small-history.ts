@@ -68,8 +68,8 @@ export function statAt(czxid: number, others: Partial<Stat> = {}): { readonly st
   return { stat: stat as unknown as Json };
 }
 
-/** The verdicts that are not "holds", as "name: outcome", and their texts. */
-export function brokenIn(verdicts: readonly Verdict[]): { readonly [name: string]: string } {
+/** The findings of the verdicts that are not "holds", by name. */
+export function brokenIn(verdicts: readonly Verdict[]): { readonly [name: string]: Verdict["findings"] } {
   const broken = verdicts.filter(({ verdict }) => verdict !== "holds");
-  return Object.fromEntries(broken.map(({ name, verdict, detail }) => [name, `${verdict}: ${detail}`]));
+  return Object.fromEntries(broken.map(({ name, findings }) => [name, findings]));
 }

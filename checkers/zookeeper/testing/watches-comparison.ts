@@ -17,6 +17,8 @@ export interface WatchesComparison {
   readonly isLoose: boolean;
   readonly fast: string;
   readonly detail: string;
+  /** The kind of the first finding. */
+  readonly kind: string | undefined;
 }
 
 /**
@@ -37,13 +39,14 @@ export function compare(plan: Plan, alter: (event: Event) => Event = (event) => 
   const history = readEvents(told);
   const asked = whole.steps.filter(isSettingAgain).map(({ invokedAt }) => byStep[invokedAt] ?? []);
   const missed = new Map(history.steps.filter(isSettingAgain).map((step, i) => [step, asked[i] ?? []]));
-  const { verdict, detail } = checkWatches(history, { ...replay, missed }).verdict("", "");
+  const { verdict, detail, findings } = checkWatches(history, { ...replay, missed }).verdict("", "");
   return {
     events: told,
     legal: isLegal(told),
     isLoose: losesWithoutZxid(told),
     fast: verdict,
-    detail: detail ?? "",
+    detail,
+    kind: findings?.[0]?.kind,
   };
 }
 

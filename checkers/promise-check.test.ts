@@ -1,0 +1,102 @@
+import { expect, test } from "vitest";
+import type { Event } from "../model/index.ts";
+import { PromiseCheck } from "./promise-check.ts";
+import { EventReference, ListedEvents } from "./recorded-events.ts";
+
+function response(index: number): Event {
+  return {
+    index,
+    time: 10 * index,
+    process: 0,
+    type: "ok",
+    f: "getData",
+    value: null,
+    server: `s${index}`,
+    session: "0x1",
+    zxid: 7,
+  };
+}
+
+function verdictAfter(act: (promise: PromiseCheck) => void) {
+  const promise = new PromiseCheck("name", "meaning");
+  act(promise);
+  return promise.verdict("what", "unit");
+}
+
+const wrong = { kind: "wrong-read", summary: "x" } as const;
+
+test.each([
+  [0, 0, { verdict: "holds", vacuous: true, counts: { checked: 0, violations: 0 } }],
+  [0, 2, { verdict: "unknown", counts: { checked: 0, violations: 0, "not judged": 2 } }],
+  [1, 2, { verdict: "holds", counts: { checked: 1, violations: 0, "not judged": 2 } }],
+])("with %i cases examined and %i skipped", (examined, skipped, expected) => {
+  const verdict = verdictAfter((promise) => {
+    promise.checked(examined);
+    for (let times = 0; times < skipped; times++) promise.notJudged("why");
+  });
+  expect(verdict).toStrictEqual({
+    name: "name",
+    meaning: "meaning",
+    detail: expect.any(String),
+    findings: [],
+    coverage: { examined, skipped },
+    ...expected,
+  });
+});
+
+test("the unexplained event gives a finding its server, time, zxid and session", () => {
+  const at = new EventReference(new ListedEvents([response(2)]), 2);
+  const { findings, violation } = verdictAfter((promise) =>
+    promise.broken({ ...wrong, at, with: [response(3), undefined, response(1), at] }),
+  );
+  expect(findings).toStrictEqual([
+    {
+      ...wrong,
+      severity: "violation",
+      blame: { all: ["s2"] },
+      timeNs: 20,
+      zxid: 7,
+      session: "0x1",
+      events: [1, 2, 3],
+    },
+  ]);
+  expect(violation).toEqual({ summary: "x", earliest: response(2), events: [1, 2, 3].map(response) });
+});
+
+test("without an event, it has none of them", () => {
+  const { findings, violation } = verdictAfter((promise) => promise.broken(wrong));
+  expect(findings).toStrictEqual([{ ...wrong, severity: "violation", blame: { oneOf: [] }, events: [] }]);
+  expect(violation).toStrictEqual({ summary: "x", events: [] });
+});
+
+test("a check can give these fields itself", () => {
+  const own = { blame: { oneOf: ["s1", "s3"] }, zxid: 3, path: "/a", session: "0x2" };
+  expect(
+    verdictAfter((promise) => promise.broken({ ...wrong, at: response(2), ...own })).findings,
+  ).toMatchObject([own]);
+});
+
+test("a doubt leaves a finding undecided, and hides no later violation", () => {
+  const doubtful = { ...wrong, at: response(1), doubt: "why" };
+  expect(verdictAfter((promise) => promise.broken(doubtful)).verdict).toBe("unknown");
+  const verdict = verdictAfter((promise) => {
+    for (const each of [wrong, { ...wrong, at: response(2) }, doubtful]) promise.broken(each);
+  });
+  expect(verdict).toMatchObject({
+    verdict: "violated",
+    violation: { earliest: { index: 2 } },
+    findings: [{ severity: "undecided" }, { severity: "violation", events: [2] }, { events: [] }],
+    counts: { violations: 2, undecided: 1 },
+  });
+});
+
+test("a violated verdict has all findings, its coverage, counts and evidence", () => {
+  const promise = new PromiseCheck("name", "meaning");
+  for (let index = 0; index < 1001; index++) promise.broken({ ...wrong, at: response(index) });
+  promise.notJudged("why", 3);
+  promise.count("others");
+  promise.count("others", 2);
+  const verdict = promise.verdict("what", "unit", [5]);
+  expect(verdict.findings).toHaveLength(1001);
+  expect(verdict).toMatchObject({ coverage: { skipped: 3 }, counts: { others: 3 }, evidence: [5] });
+});

@@ -1,0 +1,30 @@
+import { checkAvailability } from "../../availability.ts";
+import { checkOrderOfReplies, checkZookeeper } from "../../check.ts";
+import { checkLiveSessions } from "../../live-sessions.ts";
+import { checkPartial } from "../../partial/check.ts";
+import { checkReadOnlyMode } from "../../read-only-mode.ts";
+import { checkWireProtocol } from "../../wire-protocol.ts";
+import type { RuleJudge } from "./rule-tables.ts";
+
+const judges: Readonly<Record<string, RuleJudge>> = {
+  replay: ({ events }, { fields }) => checkZookeeper(events, fields),
+  order: ({ events }) => checkOrderOfReplies(events),
+  partial: ({ events, ensemble }, { plain, fields }) =>
+    checkPartial(events, {
+      hasOneClock: !plain.includes("clocks"),
+      logged: plain.includes("log") ? ensemble.log : undefined,
+      ...fields,
+    }),
+  connections: ({ events }) => [
+    checkWireProtocol(events),
+    checkLiveSessions(events),
+    ...checkReadOnlyMode(events),
+  ],
+  availability: ({ events }, { fields: { voters = "s1,s2,s3" } }) => [
+    checkAvailability(events, { voters: String(voters).split(","), boundMs: 100, untilNs: 1e9 }),
+  ],
+};
+
+/** Runs the checks that the option `judge` names; by default, the replay. */
+export const judgeByOption: RuleJudge = (history, options) =>
+  judges[String(options.fields["judge"] ?? "replay")]!(history, options);

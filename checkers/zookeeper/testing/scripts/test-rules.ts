@@ -1,0 +1,45 @@
+import assert from "node:assert/strict";
+import { test } from "vitest";
+import type { Verdict } from "../../../verdict.ts";
+import { type RuleJudge, findingLines, historyFrom, readRules, verdictLine } from "./rule-tables.ts";
+
+/** Makes a test of each row of the tables in a folder. */
+export function testRules(folder: string, judge: RuleJudge): void {
+  for (const { name, options, steps, neighbour, findings, verdicts: expected } of readRules(folder)) {
+    const history = historyFrom(steps, options);
+    const legal =
+      findings.length > 0 || neighbour.join() !== steps.join() ? historyFrom(neighbour, options) : undefined;
+    test(name, () => {
+      const verdicts = judge(history, options);
+      assert.deepEqual(findingLines(verdicts, history), findings);
+      const named = verdicts.filter((verdict) =>
+        expected.some((line) => line.startsWith(`${verdict.name}:`)),
+      );
+      assert.deepEqual(named.map(verdictLine), expected);
+      verdicts.forEach(assertWellFormed);
+      if (legal !== undefined) assert.deepEqual(findingLines(judge(legal, options), legal), []);
+    });
+  }
+}
+
+/** Asserts what holds for every verdict, whatever its wording. */
+export function assertWellFormed({
+  name,
+  meaning,
+  verdict,
+  detail,
+  violation,
+  findings,
+  coverage,
+}: Verdict): void {
+  const isViolated = findings!.some(({ severity }) => severity === "violation");
+  assert.match(verdict, isViolated ? /^violated$/ : /^(holds|unknown)$/);
+  assert.equal(violation !== undefined, isViolated);
+  assert.ok(coverage!.examined >= 0 && coverage!.skipped >= 0);
+  const summaries = [...findings!, ...(violation === undefined ? [] : [violation])].map(
+    ({ summary }) => summary,
+  );
+  // A value that is missing from a sentence leaves one of these traces.
+  for (const text of [name, meaning, detail, ...summaries])
+    assert.doesNotMatch(text!, /^$|undefined|NaN|\[object|^ | $| [ ,;]/);
+}
