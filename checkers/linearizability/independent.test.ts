@@ -69,10 +69,13 @@ describe("independent keys", () => {
 
   test("the verdict says so", () => {
     const good = events(["write", ["x", 1], ["x", 1]], ["read", ["y", null], ["y", null]]);
-    expect(linearizable(good, casRegister(), keyed).detail).toContain("on 2 independent keys");
+    expect(linearizable(good, casRegister(), keyed).objects).toMatchObject([
+      { isIndependent: true },
+      { isIndependent: true },
+    ]);
     const bad = events(["write", ["x", 1], ["x", 1]], ["read", ["x", null], ["x", null]]);
     const found = linearizable(bad, casRegister(), keyed);
-    expect(found.detail).toMatch(/1 independent key: key "x"/);
+    expect(found.objects).toMatchObject([{ key: '"x"', isIndependent: true, verdict: "violated" }]);
     expect(found.violation?.events.map(({ index }) => index)).toEqual([0, 1, 2, 3]);
   });
 

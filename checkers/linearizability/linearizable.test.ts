@@ -181,7 +181,7 @@ describe("bad input", () => {
   });
 });
 
-test("a timeout gives unknown, and says how far the check got", () => {
+test("a timeout gives unknown, and counts the operations as skipped", () => {
   const events: Event[] = Array.from({ length: 40 }, (_, i) => ({
     index: i,
     time: 0,
@@ -198,5 +198,5 @@ test("a timeout gives unknown, and says how far the check got", () => {
   ]);
   const verdict = linearizable([...events, ...dequeues], fifoQueue(), { timeMs: 50, algorithm: "search" });
   expect(verdict.verdict).toBe("unknown");
-  expect(verdict.detail).toContain("time ran out");
+  expect(verdict.coverage).toEqual({ examined: 0, skipped: 48 });
 });

@@ -17,8 +17,6 @@ export interface ObjectFinding {
   readonly order?: readonly number[];
   /** For `violated`: the operation whose completion can't be explained, if the algorithm knows it. */
   readonly unexplained?: number;
-  /** For `violated`: the longest linearizations up to there, as indexes of the object's operations. */
-  readonly longest?: readonly (readonly number[])[];
   /** For `violated`: operations that contain the contradiction, if the algorithm knows them. */
   readonly involved?: readonly number[];
   /** For `unknown`: what ran out, and how many of the answered operations were passed. */
@@ -103,10 +101,9 @@ export class ObjectCheck<State> {
 
   #findingOf(result: SearchResult): ObjectFinding {
     const { indexes, search } = this.#prepared as Prepared;
-    const toOriginal = (order: readonly number[]): number[] => order.map((at) => indexes[at] as number);
     const common = { algorithm: searchAlgorithm, configurations: result.configurations };
     if (result.outcome === "holds") {
-      const order = toOriginal(result.order);
+      const order = result.order.map((at) => indexes[at] as number);
       const refuted = refuteOrder(this.operations, order, this.specification);
       if (refuted !== undefined)
         throw new Error(`the search for ${this.specification.name} found no linearization: ${refuted}`);
@@ -115,6 +112,6 @@ export class ObjectCheck<State> {
     if (result.outcome === "unknown")
       return { verdict: "unknown", ranOut: result.reason, passed: result.level, ...common };
     const unexplained = indexes[search.returning(result.level)] as number;
-    return { verdict: "violated", unexplained, longest: result.longest.map(toOriginal), ...common };
+    return { verdict: "violated", unexplained, ...common };
   }
 }

@@ -60,7 +60,7 @@ test("a stale read holds, and one that goes back is explained, on each independe
   done(1, "read", 2);
   expect(judged().verdict).toBe("holds");
   done(1, "read", 1);
-  expect(judged().violation?.summary).toMatch(/^read -> 1 .* can't be explained/);
+  expect(judged().violation?.earliest).toMatchObject({ index: 9, f: "read" });
 });
 
 test("a cas shows independent keys, and they can be declared", () => {

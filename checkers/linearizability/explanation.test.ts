@@ -1,0 +1,69 @@
+import assert from "node:assert/strict";
+import { expect, test, vi } from "vitest";
+import { HistoryBuilder, casRegister } from "../../model/index.ts";
+import { linearizable } from "./linearizable.ts";
+import { operationsOf, type TimedOperation } from "./operations.ts";
+import { upTo } from "./oracle.ts";
+import { familyOf } from "./testing/families.ts";
+import { searchPlainly } from "./testing/plain-search.ts";
+
+/** The figures add up the sizes of all explanations. After a deliberate change, copy the new ones. */
+const table = [
+  ["any register", 6, "search", { minimal: 21, from: 22, concurrent: 29, longest: 15 }],
+  ["repeated exchanges", 16, "auto", { minimal: 5, from: 11, concurrent: 23, longest: 31 }],
+  ["distinct writes", 14, "auto", { minimal: 12, from: 10, concurrent: 21, longest: 36 }],
+  ["distinct queue", 6, "auto", { minimal: 10, from: 9, concurrent: 20, longest: 48 }],
+  ["list", 8, "auto", { minimal: 12, from: 9, concurrent: 16, longest: 79 }],
+  ["kv", 10, "search", { minimal: 5, from: 5, concurrent: 10, longest: 14 }],
+  ["counter", 12, "search", { minimal: 3, from: 3, concurrent: 4, longest: 3 }],
+  ["bag", 7, "search", { minimal: 26, from: 17, concurrent: 16, longest: 74 }],
+] as const;
+
+for (const [family, size, algorithm, expected] of table) {
+  const { specification, histories } = familyOf(family, 20, size);
+  const fails = (operations: readonly TimedOperation[]): boolean =>
+    searchPlainly(operations, specification, Infinity).outcome === "violated";
+  test(`an explanation has the first impossible completion, and operations that fail alone: ${family}`, () => {
+    const figures = { minimal: 0, from: 0, concurrent: 0, longest: 0 };
+    for (const events of histories) {
+      const { explanation } = linearizable(events, specification, { algorithm }).objects[0]!;
+      if (explanation === undefined) continue;
+      const { earliest, minimal, isEarliest, isMinimal, confirmed } = explanation;
+      const operations = operationsOf(events);
+      assert.deepEqual([isEarliest, isMinimal, confirmed], [true, true, "impossible"]);
+      assert.ok(fails(upTo(operations, earliest.return)) && !fails(upTo(operations, earliest.return - 0.5)));
+      assert.deepEqual(
+        minimal,
+        minimal.toSorted((a, b) => a.call - b.call),
+      );
+      assert.ok(minimal.includes(earliest) && fails(minimal));
+      for (const part of ["minimal", "from", "concurrent"] as const)
+        figures[part] += explanation[part].length;
+      for (const { order } of explanation.longest) figures.longest += order.length;
+    }
+    assert.deepEqual(figures, expected);
+  });
+}
+
+/** The last read misses the second write, 12 reads later. */
+function staleRead(): HistoryBuilder {
+  const history = new HistoryBuilder();
+  for (const value of [1, 2]) history.invoke(0, "write", value).ok(0);
+  for (let reads = 0; reads < 12; reads++) history.invoke(1, "read").ok(1, 2);
+  return history.invoke(2, "read").ok(2, 1);
+}
+
+test.each(["auto", "search"] as const)(
+  "without time, an explanation of %s claims no more than it knows",
+  (algorithm) => {
+    const [object] = linearizable(staleRead().events, casRegister(), { algorithm }).objects;
+    let nowMs = 0;
+    using _clock = vi.spyOn(performance, "now").mockImplementation(() => (nowMs += 10_000));
+    expect(object!.explanation).toMatchObject({
+      isEarliest: false,
+      isMinimal: false,
+      confirmed: "impossible",
+      earliest: { process: 2 },
+    });
+  },
+);

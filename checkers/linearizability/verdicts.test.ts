@@ -1,0 +1,224 @@
+import { describe, expect, test, vi } from "vitest";
+import { HistoryBuilder, InputError, type Json, casRegister, specificationNamed } from "../../model/index.ts";
+import { assertWellFormed } from "../zookeeper/testing/scripts/test-rules.ts";
+import { splitByIndependentKey } from "./independent.ts";
+import { type LinearizabilityOptions, linearizable } from "./linearizable.ts";
+import { operationsOf } from "./operations.ts";
+import { linearizableInParallel } from "./parallel.ts";
+
+type Row = readonly [f: string, argument: Json, result?: Json];
+
+/** Calls one after the other, the first through s1, and so on. One without a result is not answered. */
+function calls(...rows: readonly Row[]): HistoryBuilder {
+  const history = new HistoryBuilder();
+  for (const [at, [f, argument, result]] of rows.entries()) {
+    history.invoke(at, f, argument);
+    if (result !== undefined) history.ok(at, result, { server: `s${at + 1}` });
+  }
+  return history;
+}
+
+const write = (value: Json): Row => ["write", value, value];
+const read = (value: Json): Row => ["read", null, value];
+const readKey = (key: Json, value: Json): Row => ["read", [key, null], [key, value]];
+
+function judge(rows: readonly Row[], options?: LinearizabilityOptions) {
+  const verdict = linearizable(calls(...rows).events, casRegister(), options);
+  assertWellFormed(verdict);
+  return verdict;
+}
+
+test("not-linearizable: one of the servers in the smallest counterexample is to blame", () => {
+  expect(judge([read(null), write(1), read(1)]).findings).toEqual([]);
+  const { name, findings, coverage, evidence } = judge([read(null), write(1), read(null)]);
+  expect([name, coverage]).toEqual(["linearizable", { examined: 3, skipped: 0 }]);
+  expect(findings).toMatchObject([
+    {
+      kind: "not-linearizable",
+      severity: "violation",
+      blame: { oneOf: ["s2", "s3"] },
+      timeNs: 5,
+      events: [2, 3, 4, 5],
+    },
+  ]);
+  const explanation = {
+    earliest: 4,
+    minimal: [2, 4],
+    concurrent: [],
+    from: ["null"],
+    longest: [{ order: [0, 2], state: "1" }],
+  };
+  expect(evidence).toMatchObject({ objects: [{ verdict: "violated", operations: 3, explanation }] });
+});
+
+test("the evidence for a legal history is its order", () => {
+  expect(judge([["write", 1], read(null), read(1)], { algorithm: "search" }).evidence).toStrictEqual({
+    objects: [
+      {
+        verdict: "holds",
+        algorithm: "search",
+        operations: 3,
+        detail: expect.any(String),
+        linearization: [1, 0, 3],
+      },
+    ],
+  });
+});
+
+test.each<[string, readonly Row[], string, boolean?]>([
+  ["no operation", [], "holds", true],
+  [
+    "no answer",
+    [
+      ["write", 1],
+      ["read", null],
+    ],
+    "unknown",
+  ],
+  ["only answers that are always possible", [write(1), ["read", null]], "holds", true],
+  ["a read", [write(1), read(1)], "holds"],
+])("a history with %s", (...[, rows, outcome, vacuous]) => {
+  const verdict = judge(rows);
+  expect([verdict.verdict, verdict.vacuous]).toEqual([outcome, vacuous]);
+});
+
+describe("keys", () => {
+  const rows = [write(["a", 1]), readKey("b", 7), readKey("c", 7)];
+
+  test("each violated key has its finding", () => {
+    expect(judge(rows, { independentKeys: true, allKeys: true })).toMatchObject({
+      findings: [{ blame: { all: ["s2"] } }, { blame: { all: ["s3"] } }],
+      counts: { operations: 3, objects: 3, undecided: 0, violated: 2 },
+      evidence: { objects: [{ key: '"a"' }, { key: '"b"' }, { key: '"c"' }] },
+    });
+  });
+
+  test("by default, the keys after a violation are skipped", () => {
+    expect(judge(rows, { independentKeys: true })).toMatchObject({
+      coverage: { examined: 2, skipped: 1 },
+      objects: [
+        { verdict: "holds", isIndependent: true },
+        { verdict: "violated" },
+        { verdict: "unknown", algorithm: "none" },
+      ],
+    });
+  });
+
+  test("one read tests something, whichever key it has", () => {
+    expect(judge([write(["a", 1]), readKey("b", null)], { independentKeys: true }).vacuous).toBeUndefined();
+  });
+
+  test("pairs are keys only on request", () => {
+    const keys = (options: LinearizabilityOptions, ...more: Row[]) =>
+      judge([write(["a", 1]), ...more], options).objects.map(({ key }) => key);
+    expect(() => keys({}, readKey("a", 1))).toThrow(InputError);
+    expect(() => keys({ independentKeys: false }, readKey("a", 1))).toThrow(InputError);
+    expect(keys({ independentKeys: true })).toEqual([undefined]);
+    expect(keys({ independentKeys: "always" })).toEqual(['"a"']);
+  });
+
+  test.each<[Row, string?]>([
+    ...["read", "dequeue", "pop", "delete-min", "acquire", "release", "drain", "generate"].map(
+      (f): [Row, string] => [[f, [1, null]], "1"],
+    ),
+    [["read", [[1], null], [[1], 5]], "[1]"],
+    [["read", [1, null], [2, 5]]],
+    [["read", [1, null], 5]],
+    [["read", [1, 5]]],
+    [["read", [1, null, null]]],
+    [["write", [1, null]]],
+    [["write", [1, [2, 3]]]],
+    [["cas", [1, 2]]],
+    [
+      [
+        "cas",
+        [
+          [1, 2],
+          [3, 4],
+        ],
+      ],
+    ],
+  ])("%j shows the key %s", (...[row, key]) => {
+    expect(
+      splitByIndependentKey(operationsOf(calls(row).events))
+        ?.keys()
+        .next().value,
+    ).toBe(key);
+  });
+
+  test("a specification splits each independent key further", () => {
+    const { events } = calls(["add", ["k", 1], ["k", true]], ["add", ["k", 2], ["k", true]]);
+    const { objects } = linearizable(events, specificationNamed("set"), { independentKeys: "always" });
+    expect(objects.map(({ key }) => key)).toEqual(['"k" 1', '"k" 2']);
+  });
+});
+
+describe("limits", () => {
+  const counter = specificationNamed("counter");
+  const keyed = { independentKeys: true, allKeys: true };
+
+  /** For each key, a read that no subset of 10 concurrent additions explains. The search has to try them all. */
+  function hard(...keys: readonly string[]) {
+    const additions = (key: string) => Array.from({ length: 10 }, (_, bit): Row => ["add", [key, 2 ** bit]]);
+    return calls(readKey("easy", 0), ...keys.flatMap((key) => [...additions(key), readKey(key, -1)])).events;
+  }
+
+  /** A clock that advances whenever it is read. */
+  function hastyClock(stepMs: number) {
+    let nowMs = 0;
+    return vi.spyOn(performance, "now").mockImplementation(() => (nowMs += stepMs));
+  }
+
+  test.each([[["a"]], [["a", "b"]]])("the keys %j stay undecided without memory", (keys) => {
+    const verdict = linearizable(hard(...keys), counter, { ...keyed, memoryBytes: 1000 });
+    assertWellFormed(verdict);
+    expect(verdict).toMatchObject({
+      verdict: "unknown",
+      coverage: { examined: 1, skipped: 11 * keys.length },
+    });
+  });
+
+  test("keys take turns until they are decided, or the time is up", () => {
+    using _clock = hastyClock(150);
+    expect(linearizable(hard("a", "b"), counter, keyed).counts).toMatchObject({ violated: 2 });
+    expect(linearizable(hard("a", "b"), counter, { ...keyed, timeMs: 500 }).counts).toMatchObject({
+      undecided: 2,
+    });
+  });
+
+  test.each([[["a"]], [["a", "b", "c"]]])(
+    "the keys %j are decided after their first turn, in parallel",
+    async (keys) => {
+      using _clock = hastyClock(150);
+      const { counts } = await linearizableInParallel(
+        hard(...keys),
+        counter,
+        { name: "counter", initial: undefined },
+        keyed,
+      );
+      expect(counts).toMatchObject({ violated: keys.length, undecided: 0 });
+    },
+  );
+});
+
+describe("events", () => {
+  const event = { index: 0, time: 0, process: 0, type: "info", f: "read", value: null } as const;
+
+  test("those of bystanders, and reports of named processes, are not operations", () => {
+    expect(
+      operationsOf([
+        { ...event, process: "nemesis", type: "invoke" },
+        { ...event, process: "client-1" },
+      ]),
+    ).toEqual([]);
+  });
+
+  test.each([
+    ["a report of a numbered process", [event]],
+    ["an answer to a named process that has not asked", [{ ...event, process: "client-1", type: "ok" }]],
+    ["a second completion", [{ ...event, type: "invoke" }, event, event]],
+    ["a time that is not a number", [{ ...event, type: "invoke", time: Number.NaN }]],
+  ] as const)("%s is bad input", (_, events) => {
+    expect(() => operationsOf(events)).toThrow(InputError);
+  });
+});
