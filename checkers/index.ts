@@ -6,7 +6,7 @@ export * from "./same-cause.ts";
 export * from "./linearizability/index.ts";
 export * from "./readers/index.ts";
 export * from "./zookeeper/index.ts";
-export * from "./likely-issues.ts";
+export * from "./attribution/index.ts";
 export * from "./server-logs/index.ts";
 export * from "./transaction-logs/index.ts";
 export * from "./recipes/index.ts";

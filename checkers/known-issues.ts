@@ -1,16 +1,9 @@
-import {
-  hasDefect,
-  serverDefect,
-  type KnownIssue,
-  type Symptom,
-  issuesWith,
-} from "../model/defects/index.ts";
-import type { Verdict } from "./verdict.ts";
+import { hasDefect, serverDefect, type KnownIssue } from "../model/defects/index.ts";
 
-/** "ZOOKEEPER-4925 (fixed in 3.9.4): A server that ... 3.9.3 has it, and s2 led after ...". */
+/** "ZOOKEEPER-4925 (fixed in 3.9.4): A server that ... But nothing shows its trigger: crashes.". */
 export function describeIssue(known: KnownIssue): string {
   const { issue, summary, because } = known;
-  const reason = because === undefined ? "" : ` Likely, as ${because}.`;
+  const reason = because === undefined ? "" : ` But ${because}.`;
   return `${issue} (${describeFix(known)}): ${summary}${reason}`;
 }
 
@@ -35,7 +28,7 @@ export function describeEachOnce(): (issue: KnownIssue) => string {
     }
     const isNew = because !== undefined && !given.has(because);
     given.add(because);
-    return `${issue}, described above.${isNew ? ` Likely, as ${because}.` : ""}`;
+    return `${issue}, described above.${isNew ? ` But ${because}.` : ""}`;
   };
 }
 
@@ -45,10 +38,4 @@ export function isPossibleIn(releases: readonly string[], issue: string): boolea
   return (
     defect === undefined || releases.length === 0 || releases.some((release) => hasDefect(release, defect))
   );
-}
-
-/** Names the defects with these symptoms, and the first as the cause of a violation. Only one defect may have each symptom. */
-export function withShownDefect(verdict: Verdict, ...symptoms: readonly Symptom[]): Verdict {
-  const issues = symptoms.flatMap((symptom) => issuesWith(symptom));
-  return issues[0] === undefined ? verdict : { ...verdict, issues, causedBy: issues[0].issue };
 }

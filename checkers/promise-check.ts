@@ -61,12 +61,6 @@ export class PromiseCheck {
     this.#found.push(observation);
   }
 
-  /** True if every observation involves one of these events. */
-  isAbout(events: ReadonlySet<number>): boolean {
-    const found = this.#found.filter(({ doubt }) => doubt === undefined);
-    return found.length > 0 && found.every((each) => involved(each).some(({ index }) => events.has(index)));
-  }
-
   /** The verdict. `what` names what was checked, for example "reads show the tree at their zxid". */
   verdict(what: string, unit: string, evidence?: Json): Verdict {
     const position = ({ at }: BrokenPromise): number => at?.index ?? Number.MAX_SAFE_INTEGER;

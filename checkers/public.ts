@@ -3,6 +3,7 @@
  * `zabcheck/checkers`: explore models and judge histories, transaction logs and server logs. Only names that are listed here
  * are stable; rooms use `index.ts`.
  */
+export type { Finding } from "../model/index.ts";
 export type { Outcome, Verdict, Violation } from "./verdict.ts";
 
 // Models.
@@ -29,4 +30,7 @@ export {
   type ZookeeperOptions,
 } from "./zookeeper/index.ts";
 export { checkTransactionLogs, type TransactionLogOptions } from "./transaction-logs/index.ts";
-export { judgeServerLogs, readServerLog, type JudgedServerLogs } from "./server-logs/index.ts";
+export { judgeServerLogs, readServerLog } from "./server-logs/index.ts";
+
+// Known defects.
+export { attribute, type CauseEvidence } from "./attribution/index.ts";

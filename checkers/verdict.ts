@@ -1,5 +1,5 @@
+import { type Severity, diskKinds } from "../model/findings/index.ts";
 import type { Event, Finding, Json, KnownIssue } from "../model/index.ts";
-import { fieldsOf, type JsonObject } from "../model/json.ts";
 
 /**
  * Neither `unknown` nor `known-defect` is a pass. `unknown` says what was not tested or not decided. `known-defect` says
@@ -18,24 +18,31 @@ export interface Verdict {
   readonly detail: string;
   /** True when nothing in the input exercised the property: it holds vacuously. */
   readonly vacuous?: boolean;
-  /** Everything that the check has found. */
+  /** Everything that the check has found. A stored verdict keeps a few of each kind and cause (`storedVerdict`). */
   readonly findings?: readonly Finding[];
-  /** How many cases the check has examined, and how many it had to skip. */
-  readonly coverage?: { readonly examined: number; readonly skipped: number };
+  readonly coverage?: CheckCoverage;
   /** The smallest convincing evidence. Present if and only if `verdict` is "violated". */
   readonly violation?: Violation;
   /** The name of another violated property, if that violation is the cause of everything that broke this one. */
   readonly sameCauseAs?: string;
-  /** The id of a known defect, if evidence shows that it has caused everything that broke this property. */
+  /** The id of a known defect, if known defects explain every finding that broke this property. */
   readonly causedBy?: string;
-  /** Defects in ZooKeeper's issue tracker that explain what was found, the likeliest first. */
+  /** The known defects that explain at least one of its findings. */
   readonly issues?: readonly KnownIssue[];
+  /** Known defects with the symptom of an unexplained finding. They are hints for people, and decide nothing. */
+  readonly resembles?: readonly KnownIssue[];
   /** Figures: operations judged, keys, states, anomalies by class. */
   readonly counts?: { readonly [name: string]: number };
   /** What servers sent each other around the event that was found, in order of time. */
   readonly messages?: readonly ServerMessage[];
   /** Whatever else a report can show; JSON only. */
   readonly evidence?: Json;
+}
+
+/** How many cases a check has examined, and how many it had to skip. Its `detail` names the unit. */
+export interface CheckCoverage {
+  readonly examined: number;
+  readonly skipped: number;
 }
 
 export interface Violation {
@@ -69,18 +76,40 @@ export function worst(outcomes: Iterable<Outcome>): Outcome {
   return byWeight.find((outcome) => present.has(outcome)) ?? "holds";
 }
 
-/** The findings about servers' disks in a verdict's evidence; empty if the verdict is about something else. */
-export function diskFindingsOf(verdict: Verdict | undefined): readonly JsonObject[] {
-  const { findings } = fieldsOf(verdict?.evidence);
-  return Array.isArray(findings) ? findings.map(fieldsOf) : [];
+/** The outcome of a finding that no known defect explains. */
+export const outcomeOfSeverity: { readonly [severity in Severity]: Outcome } = {
+  violation: "violated",
+  anomaly: "violated",
+  undecided: "unknown",
+  warning: "holds",
+};
+
+/** The violations that the servers' disks show without a history; empty if the verdict is about something else. */
+export function diskViolationsOf(verdict: Verdict | undefined): readonly Finding[] {
+  return (verdict?.findings ?? []).filter(
+    ({ kind, severity, events }) =>
+      kind in diskKinds && outcomeOfSeverity[severity] === "violated" && events.length === 0,
+  );
 }
 
-/** Those of `diskFindingsOf` that break the property. */
-export function diskViolationsOf(verdict: Verdict | undefined): readonly JsonObject[] {
-  return diskFindingsOf(verdict).filter(({ severity }) => severity === "violation");
+/** How many findings with one kind, severity, blame and cause a stored verdict keeps. */
+const alikeMax = 20;
+
+/** A verdict for a manifest or for `--json`. Call it after attribution, which needs all findings. `counts` still covers all. */
+export function storedVerdict(verdict: Verdict): Verdict {
+  const plain = plainVerdict(verdict);
+  if (plain.findings === undefined) return plain;
+  const seen = new Map<string, number>();
+  const findings = plain.findings.filter(({ kind, severity, blame, causes }) => {
+    const key = JSON.stringify([kind, severity, blame, causes]);
+    const before = seen.get(key) ?? 0;
+    seen.set(key, before + 1);
+    return before < alikeMax;
+  });
+  return { ...plain, findings };
 }
 
-/** A verdict that can be stored and printed: without a checker's additional fields, and with few events. */
+/** A verdict without a checker's additional fields, and with few events. */
 export function plainVerdict(verdict: Verdict): Verdict {
   const {
     name,
@@ -93,6 +122,7 @@ export function plainVerdict(verdict: Verdict): Verdict {
     sameCauseAs,
     causedBy,
     issues,
+    resembles,
     counts,
     messages,
     evidence,
@@ -109,6 +139,7 @@ export function plainVerdict(verdict: Verdict): Verdict {
     ...(sameCauseAs === undefined ? {} : { sameCauseAs }),
     ...(causedBy === undefined ? {} : { causedBy }),
     ...(issues === undefined ? {} : { issues }),
+    ...(resembles === undefined ? {} : { resembles }),
     ...(counts === undefined ? {} : { counts }),
     ...(messages === undefined ? {} : { messages }),
     ...(evidence === undefined ? {} : { evidence }),

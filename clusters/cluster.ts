@@ -1,7 +1,7 @@
 import type {
   Breakpoint,
   MessageEvent,
-  SeenDefect,
+  Repair,
   WatchEvent,
   ZnodeAnswer,
   ClientRequest,
@@ -113,8 +113,8 @@ export interface Cluster {
   /** Servers that run only while a fault lets them join. They are not in `servers`. */
   readonly spares: readonly ServerName[];
   readonly clock: Clock;
-  /** Known defects seen so far, other than broken promises. */
-  readonly seenDefects: readonly SeenDefect[];
+  /** The servers that have needed a repair so far. */
+  readonly repairs: readonly Repair[];
   /** Tests whether a kind of fault works here. Can be called before and after the start. */
   supports(kind: FaultKind): Promise<Support>;
   /**

@@ -21,9 +21,9 @@ const publicNames: { readonly [entry: string]: { readonly values: string; readon
       PerPair PerServer RecordedHistory SequentialSpecification Server Value`,
   },
   checkers: {
-    values: `checkTransactionLogs checkZookeeper explore judgeServerLogs judgeZookeeper linearizable readHistory
+    values: `attribute checkTransactionLogs checkZookeeper explore judgeServerLogs judgeZookeeper linearizable readHistory
       readServerLog readZookeeperFile`,
-    types: `Counterexample ExplorationOptions ExplorationResult FileHistory JudgedServerLogs LinearizabilityOptions
+    types: `Counterexample ExplorationOptions ExplorationResult FileHistory CauseEvidence Finding LinearizabilityOptions
       LinearizabilityVerdict Outcome TransactionLogOptions Verdict Violation ZookeeperOptions`,
   },
   clusters: {

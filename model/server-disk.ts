@@ -101,6 +101,8 @@ export type LogEnd =
   /** In a record that was only partly written. */
   | {
       readonly kind: "torn";
+      /** True if the file has no byte at all. */
+      readonly isEmpty?: boolean;
       /** The length that the record claims, if that much of it is there. */
       readonly length?: number;
       readonly offset: number;

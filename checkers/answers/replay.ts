@@ -31,7 +31,7 @@ import {
 } from "./exchanges.ts";
 import { type ForeignClients, RestrictedPaths, circumstantialErrors, comparable } from "./foreign-clients.ts";
 import { Quotas } from "./quotas.ts";
-import { TransactionJudge, sessionErrors, type Deviation } from "./transactions.ts";
+import { TransactionJudge, sessionErrors, type WrongTransaction } from "./transactions.ts";
 
 export type Subject = "transactions" | "answers" | "watch-events";
 
@@ -177,7 +177,7 @@ class LogReplay implements Replayed {
   }
 
   /** The model imitates some defects of old releases, so that it can judge what follows. They are findings all the same. */
-  #quirkOf({ request, completion, conversation }: Exchange): Deviation | undefined {
+  #quirkOf({ request, completion, conversation }: Exchange): WrongTransaction | undefined {
     const { eventsNeedRead, watchModesCoexist } = this.#traits.features;
     if (completion.type !== "ok") return undefined;
     if (
@@ -210,7 +210,7 @@ class LogReplay implements Replayed {
     return isWrite(request) ? "wrong-write-result" : "wrong-read";
   }
 
-  #deviationOf(exchange: Exchange): Deviation | undefined {
+  #deviationOf(exchange: Exchange): WrongTransaction | undefined {
     const { request, completion, conversation } = exchange;
     const { zxid = 0, error = "ok" } = completion;
     if (sessionErrors.has(error)) return undefined;
@@ -241,10 +241,10 @@ class LogReplay implements Replayed {
     return this.#compareResult(exchange, expected);
   }
 
-  #compareResult(exchange: Exchange, expected: ZnodeAnswer): Deviation | undefined {
+  #compareResult(exchange: Exchange, expected: ZnodeAnswer): WrongTransaction | undefined {
     const { request, completion } = exchange;
     const found = { ...fieldsOf(completion.value), outcome: completion.error ?? "ok" };
-    const deviation = (wrong: string | undefined): Deviation | undefined =>
+    const deviation = (wrong: string | undefined): WrongTransaction | undefined =>
       wrong === undefined ? undefined : { kind: this.#kindOf(exchange), wrong };
     // Servers write below /zookeeper without a transaction.
     if ("path" in request && request.path.startsWith("/zookeeper"))
@@ -325,7 +325,7 @@ class LogReplay implements Replayed {
 function differenceOfEvents(
   due: Conversation["due"],
   events: readonly Event[],
-): (Deviation & { readonly path: string; readonly event: Event | undefined }) | undefined {
+): (WrongTransaction & { readonly path: string; readonly event: Event | undefined }) | undefined {
   const left = events.map((event) => ({ ...parseWatchEvent(event)!, event }));
   for (const group of groupBy(due, ({ cause }) => String(cause)).values()) {
     const sent = left.splice(0, group.length);

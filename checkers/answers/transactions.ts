@@ -22,13 +22,13 @@ import { type ForeignClients, circumstantialErrors, comparable } from "./foreign
 import { Quotas } from "./quotas.ts";
 
 /** A broken rule, and a phrase that says what the server did. */
-export interface Deviation {
+export interface WrongTransaction {
   readonly kind: GuaranteeKind;
   readonly wrong: string;
 }
 
 /** What is wrong with a logged transaction; "undecided" if the leader may have seen an older state. */
-export type TransactionFit = Deviation | "right" | "undecided";
+export type TransactionFit = WrongTransaction | "right" | "undecided";
 
 /** They depend on who owns the session, which the log does not say. */
 export const sessionErrors: ReadonlySet<string | undefined> = new Set([

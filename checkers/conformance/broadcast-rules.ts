@@ -13,7 +13,7 @@ export function checkBroadcast(
   events: readonly MessageEvent[],
   from: number,
   voters: number,
-): { readonly judged: number; readonly deviation: Deviation | undefined } {
+): { readonly judged: number; readonly deviations: readonly Deviation[] } {
   // The quorum without the leader, if one voter has left.
   const followersMin = Math.floor((voters - 1) / 2);
   const links = linksOf(events);
@@ -43,6 +43,7 @@ export function checkBroadcast(
     );
   };
   let judged = 0;
+  const deviations: Deviation[] = [];
   for (const [at, event] of events.entries()) {
     const link = links.get(event.link);
     if (link?.epoch === undefined || event.action !== "pass") continue;
@@ -52,7 +53,7 @@ export function checkBroadcast(
     if (at < from || !["PROPOSAL", "ACK", "COMMIT"].includes(event.type ?? "")) continue;
     judged++;
     if (text !== undefined)
-      return { judged, deviation: { at, event, server: event.from, text, symptom: undefined } };
+      deviations.push({ at, event, server: event.from, text, kind: "impossible-message" });
   }
-  return { judged, deviation: undefined };
+  return { judged, deviations };
 }

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { parseMessageLine, type MessageEvent, issuesWith, readMessages } from "../../model/index.ts";
+import { parseMessageLine, type MessageEvent, readMessages } from "../../model/index.ts";
 import { checkConformance } from "./check.ts";
 import { SaidHistories } from "./said-histories.ts";
 import { checkSyncedAcks } from "./synced-acks.ts";
@@ -444,15 +444,13 @@ it("recognises the defect of a server that forgets the epoch that it has accepte
     "3>2 2.2 FOLLOWERINFO 0 server=3",
     "2>3 2.2 LEADERINFO 100000000",
   ]);
-  const { server, symptom } = walk(record, 3).deviation!;
-  expect([server, issuesWith(symptom!)[0]?.issue]).toEqual([3, "ZOOKEEPER-2307"]);
+  expect(walk(record, 3).deviation).toMatchObject({ server: 3, kind: "accepted-epoch-forgotten" });
 });
 
 it("recognises the defect of a follower that acknowledges a proposal before its leader", () => {
   const joining = joinFive(1, 2, 3).slice(0, -1);
   const record = recordOf([...joining, "5>3 5.3 PROPOSAL 100000001", "3>5 5.3 ACK 100000001"]);
-  const { server, symptom } = walk(record, 5).deviation!;
-  expect([server, issuesWith(symptom!)[0]?.issue]).toEqual([3, "ZOOKEEPER-4685"]);
+  expect(walk(record, 5).deviation).toMatchObject({ server: 3, kind: "ack-before-newleader" });
 });
 
 it("rejects a leader that announces an epoch that it did not propose, or has not synchronized the learner", () => {
@@ -556,7 +554,7 @@ it("rejects a leader that chooses its epoch when only an observer has connected"
   expect(checkConformance(observerFirst, { voters: 3 })).toMatchObject({
     verdict: "violated",
     detail: expect.stringContaining("s3 proposes epoch 1 to the observer s4 before a quorum"),
-    issues: [{ issue: "ZOOKEEPER-2959" }],
+    findings: [{ kind: "observer-in-quorum" }],
   });
 });
 

@@ -1,7 +1,7 @@
-import { type MessageEvent, issuesWith, serverName } from "../../model/index.ts";
+import { type Finding, type MessageEvent, serverName } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { checkBroadcast } from "./broadcast-rules.ts";
-import { messagesAround } from "./deviation.ts";
+import { type Deviation, messagesAround } from "./deviation.ts";
 import { walk } from "./walk.ts";
 
 const name = "follows-zab";
@@ -15,8 +15,6 @@ export interface ConformanceOptions {
   readonly zeroMs?: number;
   /** The point after which the model no longer applies, such as a change of the ensemble's members. */
   readonly end?: RecordEnd;
-  /** When servers lost their power, on the messages' clock. */
-  readonly powerCuts?: readonly { readonly server: number; readonly timeMs: number }[];
 }
 
 export interface RecordEnd {
@@ -29,7 +27,8 @@ export interface RecordEnd {
 }
 
 /**
- * Judges whether the recorded messages of a run are a behaviour of the Zab model, and reports the first that is not.
+ * Judges whether the recorded messages of a run are a behaviour of the Zab model. The model cannot continue after a
+ * deviation, so later messages are judged by the rules of the broadcast alone.
  * `events` may be in any order. The model has no observers. For them, it only checks when a leader sends its new epoch.
  */
 export function checkConformance(events: readonly MessageEvent[], options: ConformanceOptions): Verdict {
@@ -43,15 +42,12 @@ export function checkConformance(events: readonly MessageEvent[], options: Confo
   const walked = walk(judged, options.voters);
   const { steps, tolerated } = walked;
   const readable = endOfSense(sorted)?.timeMs ?? Infinity;
-  const later =
-    walked.deviation === undefined && end === options.end && end !== undefined
-      ? checkBroadcast(
-          sorted.filter(({ timeMs }) => timeMs < readable),
-          judged.length,
-          options.voters,
-        )
-      : undefined;
-  const deviation = walked.deviation ?? later?.deviation;
+  const modelled = walked.deviation === undefined ? judged.length : walked.deviation.at + 1;
+  const legible = sorted.filter(({ timeMs }) => timeMs < readable);
+  const later = modelled < legible.length ? checkBroadcast(legible, modelled, options.voters) : undefined;
+  const deviations = [walked.deviation ?? [], later?.deviations ?? []].flat();
+  const examined = modelled + (later?.judged ?? 0);
+  const coverage = { examined, skipped: sorted.length - examined };
   const counts = {
     messages: judged.length,
     steps,
@@ -59,22 +55,18 @@ export function checkConformance(events: readonly MessageEvent[], options: Confo
     ...(end === undefined ? {} : { recorded: sorted.length }),
     ...Object.fromEntries(tolerated),
   };
+  const [deviation] = deviations;
   if (deviation !== undefined) {
-    const { server, text, event } = deviation;
-    const lostPower =
-      options.powerCuts?.some((cut) => cut.server === server && cut.timeMs < event.timeMs) === true;
-    const symptom =
-      deviation.symptom === "forgets its accepted epoch" && lostPower
-        ? "forgets its accepted epoch in a power cut"
-        : deviation.symptom;
-    const summary = `At ${when(event.timeMs)}, ${serverName(server)} ${text}`;
+    const findings = deviations.map((each) => asFinding(each, zeroMs));
+    const { summary } = findings[0]!;
     return {
       name,
       verdict: "violated",
       meaning,
       detail: summary,
       violation: { summary, events: [] },
-      issues: symptom === undefined ? [] : issuesWith(symptom),
+      findings,
+      coverage,
       counts,
       messages: messagesAround(sorted, deviation, zeroMs),
     };
@@ -87,8 +79,33 @@ export function checkConformance(events: readonly MessageEvent[], options: Confo
       ? ""
       : ` Another ${percent(later.judged)} keep the rules of the broadcast: order, and a quorum for each commit.`;
   const detail = `${steps} steps of the model explain ${judged.length} messages between the servers${until}.${share}${rest}`;
-  if (end?.isUnreadable === true) return { name, verdict: "unknown", meaning, detail, counts };
-  return { name, verdict: "holds", meaning, detail, counts, ...(steps === 0 ? { vacuous: true } : {}) };
+  if (end?.isUnreadable === true) return { name, verdict: "unknown", meaning, detail, coverage, counts };
+  return {
+    name,
+    verdict: "holds",
+    meaning,
+    detail,
+    coverage,
+    counts,
+    ...(steps === 0 ? { vacuous: true } : {}),
+  };
+}
+
+/** A server that deviates from the protocol has not broken a guarantee for its clients yet. */
+function asFinding({ kind, server, event, text }: Deviation, zeroMs: number): Finding {
+  // What a synchronization must contain follows from the histories of both servers, and either may have changed.
+  const isAboutBoth = kind === "sync-omits-transactions" || kind === "sync-keeps-transactions";
+  const timeMs = event.timeMs - zeroMs;
+  return {
+    kind,
+    severity: "anomaly",
+    blame: isAboutBoth
+      ? { oneOf: [serverName(event.from), serverName(event.to)] }
+      : { all: [serverName(server)] },
+    timeNs: timeMs * 1e6,
+    events: [],
+    summary: `At ${(timeMs / 1000).toFixed(1)} s, ${serverName(server)} ${text}`,
+  };
 }
 
 /** The first event after which the record no longer shows what the servers received. */

@@ -1,8 +1,8 @@
-import { type MessageEvent, type Symptom, serverName } from "../../model/index.ts";
+import { type MessageEvent, type MessageFindingKind, serverName } from "../../model/index.ts";
 import type { ServerMessage } from "../verdict.ts";
 import { showZxid, zxidOf } from "./zxids.ts";
 
-/** The first event that the Zab model does not explain. */
+/** An event that the Zab model does not explain. */
 export interface Deviation {
   /** Position among the events. */
   readonly at: number;
@@ -10,18 +10,17 @@ export interface Deviation {
   readonly server: number;
   /** What the server did, and what the protocol allows. */
   readonly text: string;
-  /** Undefined for a deviation that has never been seen. */
-  readonly symptom: Symptom | undefined;
+  readonly kind: MessageFindingKind;
 }
 
 /** A server did what the model does not allow. */
 export class Impossible extends Error {
   readonly server: number;
-  readonly symptom: Symptom | undefined;
-  constructor(server: number, text: string, symptom?: Symptom) {
+  readonly kind: MessageFindingKind;
+  constructor(server: number, text: string, kind: MessageFindingKind = "impossible-message") {
     super(text);
     this.server = server;
-    this.symptom = symptom;
+    this.kind = kind;
   }
 }
 

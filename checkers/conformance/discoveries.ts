@@ -33,7 +33,7 @@ export class Discoveries {
       throw new Impossible(
         leader,
         `proposes epoch ${epoch} to the observer ${serverName(to)} before a quorum of voters has connected`,
-        "counts an observer in its quorum",
+        "observer-in-quorum",
       );
   }
 }

@@ -1,3 +1,5 @@
+import type { Finding } from "../../model/findings/index.ts";
+import { makeZxid } from "../../model/zxid.ts";
 import { serverName } from "../../model/server-names.ts";
 import type { MessageEvent } from "../../model/quorum/index.ts";
 import type { Verdict } from "../verdict.ts";
@@ -41,6 +43,8 @@ export function checkSyncedAcks(
   const named = {
     name: "synced-acks",
     meaning: "A follower acknowledges only what it has synced to its disk.",
+    findings: early.map(({ event }) => asFinding(event, zeroMs)),
+    coverage: { examined: acks.length, skipped },
     counts: { checked: acks.length, violations: early.length, "not judged": skipped },
   };
   const [first] = early;
@@ -51,13 +55,25 @@ export function checkSyncedAcks(
       detail: `Each of ${acks.length} acknowledgements came after the sync of its transaction.${rest}`,
       ...(acks.length === 0 ? { vacuous: true } : {}),
     };
-  const summary = `At ${((first.event.timeMs - zeroMs) / 1000).toFixed(1)} s, ${serverName(first.server)} acknowledges ${showZxid(zxidOf(first.event.zxid ?? "0"))}, which it has not synced (${early.length} of ${acks.length} acknowledgements)`;
+  const summary = `${named.findings[0]!.summary} (${early.length} of ${acks.length} acknowledgements)`;
   return {
     ...named,
     verdict: "violated",
     detail: summary,
     violation: { summary, events: [] },
     messages: messagesAround(sorted, first, zeroMs),
+  };
+}
+
+function asFinding({ from, zxid = "0", timeMs }: MessageEvent, zeroMs: number): Finding {
+  return {
+    kind: "unsynced-ack",
+    severity: "violation",
+    blame: { all: [serverName(from)] },
+    timeNs: (timeMs - zeroMs) * 1e6,
+    zxid: makeZxid(...zxidOf(zxid)),
+    events: [],
+    summary: `At ${((timeMs - zeroMs) / 1000).toFixed(1)} s, ${serverName(from)} acknowledges ${showZxid(zxidOf(zxid))}, which it has not synced`,
   };
 }
 

@@ -16,7 +16,7 @@ export function refuseWrongSync(servers: ModelServers, link: LearnerConnection, 
     throw new Impossible(
       i,
       `leaves ${showZxid(kept)} in the history of ${serverName(j)} by ${mode}; its own history lacks it`,
-      "keeps transactions through a synchronization",
+      "sync-keeps-transactions",
     );
   }
   const given = proposals.filter((each) => later(each, kept));
@@ -25,14 +25,14 @@ export function refuseWrongSync(servers: ModelServers, link: LearnerConnection, 
     throw new Impossible(
       i,
       `synchronizes ${serverName(j)} by ${mode} without ${showZxid(lacking)}, which is in its own history`,
-      "leaves transactions out of a synchronization",
+      "sync-omits-transactions",
     );
   }
   if (given.length > wanted.length) {
     throw new Impossible(
       i,
       `gives ${showZxid(given[wanted.length]!)} to ${serverName(j)}; its own history lacks it`,
-      "keeps transactions through a synchronization",
+      "sync-keeps-transactions",
     );
   }
 }

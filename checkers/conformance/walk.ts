@@ -73,7 +73,7 @@ class Walker {
         this.#follow(event);
       } catch (error) {
         if (!(error instanceof Impossible)) throw error;
-        deviation = { at, event, server: error.server, text: error.message, symptom: error.symptom };
+        deviation = { at, event, server: error.server, text: error.message, kind: error.kind };
         break;
       }
     }
@@ -161,7 +161,7 @@ class Walker {
       throw new Impossible(
         j,
         `says that it has accepted epoch ${accepted}; by its own answers it has accepted ${known}`,
-        accepted < known ? "forgets its accepted epoch" : undefined,
+        accepted < known ? "accepted-epoch-forgotten" : undefined,
       );
     }
   }
@@ -193,7 +193,7 @@ class Walker {
       throw new Impossible(
         j,
         `says that its history ends with ${showZxid(zxid)}; by its own answers it ends with ${showZxid(known)}`,
-        "changes its history",
+        "history-changed",
       );
     }
   }
@@ -254,7 +254,7 @@ class Walker {
         throw new Impossible(
           i,
           `names ${showZxid(zxid)}; its own history ends with ${showZxid(this.#servers.last(i))}`,
-          "keeps transactions through a synchronization",
+          "sync-keeps-transactions",
         );
       }
       for (const link of this.#learnersOf(i)) {
@@ -282,7 +282,7 @@ class Walker {
   #acknowledge({ leader: i, learner: j, order, acknowledged }: LearnerConnection, zxid: ZabZxid): void {
     if (!acknowledged) {
       const text = `acknowledges ${showZxid(zxid)} before the new leader, which takes it for the acknowledgement of NEWLEADER`;
-      throw new Impossible(j, text, "acknowledges a proposal before NEWLEADER");
+      throw new Impossible(j, text, "ack-before-newleader");
     }
     this.#refuse(j, order.acknowledged(zxid));
     this.#servers.process(j, i, () => !later(zxid, this.#servers.last(j)));
@@ -426,7 +426,7 @@ class Walker {
       throw new Impossible(
         s,
         `has lost ${showZxid(committed.zxid)}, which was committed by its own acknowledgement`,
-        "changes its history",
+        "history-changed",
       );
     }
     this.#tolerate("a leader had not logged its last proposals when it ended");

@@ -1,12 +1,18 @@
-import { defaultRelease, hexZxid, serverDefect } from "../../model/index.ts";
-import { withLikelyIssues } from "../likely-issues.ts";
-import { judgeServerLogs } from "../server-logs/index.ts";
+import { defaultRelease, hexZxid } from "../../model/index.ts";
+import { type CauseEvidence, attribute } from "../attribution/index.ts";
+import {
+  type ReadServerLog,
+  type ServerEvent,
+  describeDetails,
+  judgeServerLogs,
+  preventsStart,
+} from "../server-logs/index.ts";
 import {
   checkTransactionLogs,
   configuredVoters,
   type TransactionLogOptions,
 } from "../transaction-logs/index.ts";
-import { type Verdict, worst } from "../verdict.ts";
+import { type Verdict, storedVerdict, worst } from "../verdict.ts";
 import { checkNothingForgotten, differingZnodes, treeAtStart } from "./loss.ts";
 import { checkOneEnsemble, checkServes, checkStarts, remediesFor, roleOf } from "./members.ts";
 import { type ExaminedServer, type GivenServer, newestOnDisk } from "./server.ts";
@@ -17,8 +23,8 @@ export { type GivenServer, type SavedStatus, parseSavedStatus } from "./server.t
 export interface DiagnosisOptions extends TransactionLogOptions {
   /** The release that the servers will run. By default each one's last, or else a guess from the disks. */
   readonly release?: string | undefined;
-  /** True for the servers of a run. Its faults explain errors, and may have left servers dead. */
-  readonly isRun?: boolean;
+  /** For the servers of a run: what relates their logs to its history. */
+  readonly run?: Pick<CauseEvidence, "events" | "zeroMs" | "relayed"> | undefined;
   /** The files that could matter and were not read, each with the reason. */
   readonly unread?: readonly string[];
 }
@@ -64,37 +70,19 @@ export function diagnose(given: readonly GivenServer[], options: DiagnosisOption
   const disks = servers.flatMap(({ disk }) => disk ?? []);
   const logs = servers.flatMap(({ log }) => log ?? []);
   const voters = options.voters?.length ?? configuredVoters(disks)?.size;
-  const judged = judgeServerLogs(logs);
-  // A refusal to start has several causes, of which a log shows none.
-  const isGuess = ({ name }: Verdict): boolean =>
-    options.isRun !== true &&
-    serverDefect(name)?.logPatterns?.every(({ preventsStart }) => preventsStart === true) === true;
-  const [ensemble, ofDisks] = [
-    checkOneEnsemble(servers),
-    disks.length === 0 ? [] : checkTransactionLogs(disks, options),
-  ];
-  const forgotten = checkNothingForgotten(servers, voters);
-  const { unread = [] } = options;
-  const checks = [
+  const { unread = [], run } = options;
+  const found = [
     checkStarts(servers),
     checkServes(servers),
-    ensemble,
-    forgotten,
-    ...withLikelyIssues(
-      [...ofDisks, ...(logs.length === 0 ? [] : judged.verdicts.filter((each) => !isGuess(each)))],
-      judged.findings,
-    ),
-    ...(unread.length === 0
+    checkOneEnsemble(servers),
+    checkNothingForgotten(servers, voters),
+    ...(disks.length === 0 ? [] : checkTransactionLogs(disks, options)),
+    ...(logs.length === 0
       ? []
-      : [
-          {
-            name: "files-read",
-            meaning: "Every file that could matter was read.",
-            verdict: "unknown",
-            detail: unread.join("; "),
-          } as const,
-        ]),
+      : [judgeServerLogs(run === undefined ? logs.map(withoutRefusals) : logs, run)]),
+    ...(unread.length === 0 ? [] : [unreadFiles(unread)]),
   ];
+  const checks = attribute(found, { ...run, logs, disks, release: options.release }).map(storedVerdict);
   const [reference] = servers
     .filter(({ start }) => start?.starts === "yes")
     .toSorted((a, b) => (b.newest ?? 0) - (a.newest ?? 0));
@@ -106,6 +94,21 @@ export function diagnose(given: readonly GivenServer[], options: DiagnosisOption
     checks,
     differences: isWrong && reference !== undefined ? differingZnodes(servers, reference) : [],
     timeline: timelineOf(servers),
+  };
+}
+
+/** An operator may have repaired the server since. If not, `starts` and `serves` report it. */
+function withoutRefusals(log: ReadServerLog): ReadServerLog {
+  return { ...log, complaints: log.complaints.filter(({ kind }) => !preventsStart(kind)) };
+}
+
+function unreadFiles(reasons: readonly string[]): Verdict {
+  return {
+    name: "files-read",
+    meaning: "Every file that could matter was read.",
+    verdict: "unknown",
+    detail: reasons.join("; "),
+    coverage: { examined: 0, skipped: reasons.length },
   };
 }
 
@@ -205,17 +208,14 @@ function summaryOf(checks: readonly Verdict[], disks: number): string {
     "known-defect": "A server showed a known defect: ",
     unknown: "It is unknown whether all is well: ",
   }[outcome];
-  return `${lead}${(first.violation?.summary ?? first.detail).replace(/^transactions/, "Transactions").replace(/\.$/, "")}.`;
+  return `${lead}${(first.violation?.summary ?? first.detail).replace(/\.$/, "")}.`;
 }
 
 function timelineOf(servers: readonly ExaminedServer[]): readonly TimelineEntry[] {
   const entries = servers.flatMap(({ name: server, log }) => {
     const { last } = log?.facts ?? {};
     return [
-      ...(log?.events ?? []).map(({ kind, timeMs, details }) => ({
-        timeMs,
-        text: `${/^[A-Z]/.test(kind) ? "is synchronized by " : ""}${kind}${details === undefined ? "" : ` (${details})`}`,
-      })),
+      ...(log?.events ?? []).map((event) => ({ timeMs: event.timeMs, text: describeEvent(event) })),
       ...(log?.complaints ?? []).map(({ timeMs, text, count }) => ({
         timeMs,
         text: `logs ${count === 1 ? "" : `${count} times: `}${text}`,
@@ -226,4 +226,11 @@ function timelineOf(servers: readonly ExaminedServer[]): readonly TimelineEntry[
     ].flatMap(({ timeMs, text }) => (timeMs === undefined ? [] : [{ timeMs, server, text }]));
   });
   return entries.toSorted((a, b) => a.timeMs - b.timeMs);
+}
+
+function describeEvent(event: ServerEvent): string {
+  const { kind } = event;
+  const what = kind === "DIFF" || kind === "TRUNC" || kind === "SNAP" ? `is synchronized by ${kind}` : kind;
+  const details = describeDetails(event);
+  return details === undefined ? what : `${what} (${details})`;
 }

@@ -2,7 +2,7 @@ import { type ServerDisk, ZnodeTree, type Zxid, formatLoggedZxid } from "../../m
 import { treeDifferences } from "../transaction-logs/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { namesOf } from "../names-of.ts";
-import { verdictOnProblems } from "./members.ts";
+import { problem, verdictOnProblems } from "./members.ts";
 import type { ExaminedServer } from "./server.ts";
 
 /** A client or a server that had a later zxid than any server has now proves a loss. `voters` is their number, if it is known. */
@@ -35,9 +35,16 @@ export function checkNothingForgotten(
     worst === undefined
       ? []
       : [
-          `transactions were lost: ${worst.text} ${formatLoggedZxid(worst.zxid)}, and no server has more than ${formatLoggedZxid(newest)}`,
+          {
+            ...problem(
+              "transactions-forgotten",
+              [],
+              `Transactions were lost: ${worst.text} ${formatLoggedZxid(worst.zxid)}, and no server has more than ${formatLoggedZxid(newest)}`,
+            ),
+            zxid: worst.zxid,
+          },
         ],
-    claims.length,
+    { examined: claims.length, skipped: 0 },
     `no log names a zxid after ${formatLoggedZxid(newest)}`,
   );
   // A committed transaction is on a majority, so a majority of the servers must show it.
@@ -46,9 +53,10 @@ export function checkNothingForgotten(
   const doAllRefuse =
     servers.length > 1 && servers.every(({ log }) => log?.facts?.refused?.seen === worst?.zxid);
   if (worst === undefined || isMajority || doAllRefuse) return verdict;
-  const { violation: _, ...rest } = verdict;
+  const { violation: _, findings = [], ...rest } = verdict;
   return {
     ...rest,
+    findings: findings.map((each) => ({ ...each, severity: "undecided" })),
     verdict: "unknown",
     detail: `${worst.text} ${formatLoggedZxid(worst.zxid)}, and what was given ends at ${formatLoggedZxid(newest)}; another server may have the rest`,
   };

@@ -1,37 +1,62 @@
+import type { Finding, FindingKind } from "../../model/index.ts";
 import { groupBy } from "../group-by.ts";
 import { parseConfiguration } from "../transaction-logs/index.ts";
-import type { Verdict } from "../verdict.ts";
+import type { CheckCoverage, Verdict } from "../verdict.ts";
 import { namesOf } from "../names-of.ts";
 import { refusalKinds } from "./refusals.ts";
 import type { ExaminedServer } from "./server.ts";
 import { reasonOf } from "./start.ts";
 
-/** A verdict that is violated if there are any problems, and vacuous if nothing could be examined. */
+/** A violation for which one of these servers is to blame. */
+export function problem(
+  kind: FindingKind,
+  servers: readonly { readonly name: string }[],
+  summary: string,
+): Finding {
+  const names = servers.map(({ name }) => name);
+  return {
+    kind,
+    severity: "violation",
+    blame: names.length === 1 ? { all: names } : { oneOf: names },
+    events: [],
+    summary,
+  };
+}
+
+/** A verdict that is violated if there are any findings, and vacuous if nothing could be examined. */
 export function verdictOnProblems(
   name: string,
   meaning: string,
-  problems: readonly string[],
-  examined: number,
+  findings: readonly Finding[],
+  coverage: CheckCoverage,
   held: string,
 ): Verdict {
-  const summary = problems.join("; ");
-  if (problems.length > 0)
-    return { name, meaning, verdict: "violated", detail: summary, violation: { summary, events: [] } };
-  return examined === 0
-    ? { name, meaning, verdict: "holds", vacuous: true, detail: "nothing that was given shows it" }
-    : { name, meaning, verdict: "holds", detail: held };
+  const common = { name, meaning, findings, coverage };
+  const summary = findings.map((each) => each.summary).join("; ");
+  if (findings.length > 0)
+    return { ...common, verdict: "violated", detail: summary, violation: { summary, events: [] } };
+  return coverage.examined === 0
+    ? { ...common, verdict: "holds", vacuous: true, detail: "nothing that was given shows it" }
+    : { ...common, verdict: "holds", detail: held };
+}
+
+/** This many of the servers were examined. */
+function share(examined: number, servers: readonly ExaminedServer[]): CheckCoverage {
+  return { examined, skipped: servers.length - examined };
 }
 
 export function checkStarts(servers: readonly ExaminedServer[]): Verdict {
   const problems = servers.flatMap(({ name, start, release }) => {
-    return start?.starts === "no" ? [`${name} will not start on ${release}: ${reasonOf(start)}`] : [];
+    return start?.starts === "no"
+      ? [problem("cannot-start", [{ name }], `${name} will not start on ${release}: ${reasonOf(start)}`)]
+      : [];
   });
   const starting = servers.filter(({ start }) => start?.starts === "yes");
   return verdictOnProblems(
     "starts",
     "Every server can start from its disk.",
     problems,
-    starting.length,
+    share(starting.length + problems.length, servers),
     `${namesOf(starting)} will start`,
   );
 }
@@ -41,7 +66,10 @@ const joining = { failuresMax: 3, msMax: 300_000 };
 
 export function checkServes(servers: readonly ExaminedServer[]): Verdict {
   const problems = servers.flatMap(({ name, log, status }) => {
-    if (status?.role === "none") return [`${name} says that it does not serve`];
+    const idle = (what: string): readonly Finding[] => [
+      problem("not-serving", [{ name }], `${name} ${what}`),
+    ];
+    if (status?.role === "none") return idle("says that it does not serve");
     if (log?.facts === undefined || status?.role !== undefined) return [];
     const {
       last: { state, reason, sinceMs },
@@ -50,26 +78,27 @@ export function checkServes(servers: readonly ExaminedServer[]): Verdict {
     } = log.facts;
     const why = reason === undefined ? "" : `: ${reason.replace(/ at \w+\.[\w$<>]+(, [\w$.<>]+)*/, "")}`;
     const forMs = lastTimeMs - (sinceMs ?? lastTimeMs);
-    if (state === "has failed") return [`${name} ended with an error${why}`];
+    if (state === "has failed")
+      return [problem("server-down", [{ name }], `${name} ended with an error${why}`)];
     if (state === "joins" && failedJoins > joining.failuresMax)
-      return [`${name} does not serve, and has failed ${failedJoins} times to join a leader${why}`];
+      return idle(`does not serve, and has failed ${failedJoins} times to join a leader${why}`);
     // Before 3.6, an idle follower logs nothing that shows that it serves.
     const isLooking =
       log.events.findLast(
         ({ kind }) => kind === "looks for a leader" || kind === "DIFF" || kind === "SNAP" || kind === "TRUNC",
       )?.kind === "looks for a leader";
     return state === "joins" && isLooking && forMs > joining.msMax
-      ? [`${name} has been without a leader for ${Math.round(forMs / 60_000)} minutes${why}`]
+      ? idle(`has been without a leader for ${Math.round(forMs / 60_000)} minutes${why}`)
       : [];
   });
-  const serving = servers.filter(
-    ({ log, status }) => status?.role !== undefined || log?.facts?.last.state === "serves",
+  const serving = servers.filter(({ log, status }) =>
+    status?.role === undefined ? log?.facts?.last.state === "serves" : status.role !== "none",
   );
   return verdictOnProblems(
     "serves",
     "Every server serves at the end of its log.",
     problems,
-    serving.length,
+    share(serving.length + problems.length, servers),
     `${namesOf(serving)} served when last seen`,
   );
 }
@@ -141,23 +170,32 @@ export function checkOneEnsemble(servers: readonly ExaminedServer[]): Verdict {
     ),
   ];
   const problems = [
-    ...equal.map(([id, own]) => `${namesOf(own)} have the same id, ${id}`),
-    ...(alone.length > 0 && servers.length > 1
-      ? [`${namesOf(alone)} ${alone.length === 1 ? "runs" : "run"} standalone, apart from the others`]
+    ...equal.map(([id, own]) => problem("duplicate-id", own, `${namesOf(own)} have the same id, ${id}`)),
+    ...(servers.length > 1
+      ? alone.map((each) =>
+          problem("standalone-server", [each], `${each.name} runs standalone, apart from the others`),
+        )
       : []),
-    ...(leaders.length > 1 && isTogether ? [`${namesOf(leaders)} each lead`] : []),
+    ...(leaders.length > 1 && isTogether
+      ? [problem("split-brain", leaders, `${namesOf(leaders)} each lead`)]
+      : []),
     ...(byVoters.length > 1
       ? [
-          `the configurations differ: ${byVoters.map(([key, own]) => `the voters of ${namesOf(own)} are ${key}`).join(", and ")}`,
+          problem(
+            "configurations-differ",
+            byVoters.flatMap(([, own]) => own),
+            `the configurations differ: ${byVoters.map(([key, own]) => `the voters of ${namesOf(own)} are ${key}`).join(", and ")}`,
+          ),
         ]
       : []),
   ];
-  const examined = servers.length > 1 ? numbered.length + leaders.length + configured.length : 0;
+  const examined =
+    servers.length > 1 ? new Set([...numbered, ...leaders, ...configured].map(({ name }) => name)).size : 0;
   return verdictOnProblems(
     "one-ensemble",
     "The servers have different ids, the same members, and one leader.",
     problems,
-    examined,
+    share(examined, servers),
     `nothing sets the ${servers.length} servers apart`,
   );
 }

@@ -180,8 +180,7 @@ function replayLogs(
     const { offset, reason } = end;
     if (end.kind === "unread") return { starts: "unknown", reason: `${fileName(file)}: ${reason}` };
     if (end.kind === "torn" && offset === 0) {
-      const isDeleted =
-        log === logs.at(-1) && reason.endsWith("is empty") && includesChange(release, ["3.9.3"]);
+      const isDeleted = log === logs.at(-1) && end.isEmpty === true && includesChange(release, ["3.9.3"]);
       if (!isDeleted)
         return {
           starts: "no",

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { attribute } from "../attribution/index.ts";
 import { judgeServerLogs } from "./check.ts";
 import { readServerLog, type ServerLogOptions } from "./read-server-log.ts";
 import type { Verdict } from "../verdict.ts";
@@ -14,11 +15,18 @@ async function verdictsOn(log: string, options: Partial<ServerLogOptions> = {}):
   const path = join(folder, "server.log");
   writeFileSync(path, log);
   const read = await readServerLog(path, { server: "s3", ...options });
-  return judgeServerLogs(read === undefined ? [] : [read]).verdicts;
+  const logs = read === undefined ? [] : [read];
+  return attribute([judgeServerLogs(logs)], { logs });
 }
 
+/** The outcome, and then the known defects. */
 async function outcomesOn(log: string, options: Partial<ServerLogOptions> = {}): Promise<readonly string[]> {
-  return (await verdictsOn(log, options)).map(({ name, verdict }) => `${name} ${verdict}`);
+  const { name, verdict, issues = [] } = (await verdictsOn(log, options))[0]!;
+  return [`${name} ${verdict}`, ...issues.map(({ issue }) => issue)];
+}
+
+async function kindsIn(log: string): Promise<readonly string[]> {
+  return (await verdictsOn(log))[0]!.findings!.map(({ kind }) => kind);
 }
 
 const started = (release: string): string =>
@@ -53,44 +61,34 @@ java.lang.NullPointerException: Cannot read field "jmxServerBean" because "this.
 `;
 
 describe("defects that a server's log shows", () => {
-  test("exceptions of ZOOKEEPER-4394 and 4712 have verdicts of their own, and their consequences do not", async () => {
+  test("exceptions of ZOOKEEPER-4394 and 4712 are known defects, with their consequences", async () => {
     expect(await outcomesOn(started("3.8.4") + nullPointers + consequences)).toEqual([
-      "ZOOKEEPER-4394 known-defect",
-      "ZOOKEEPER-4712 known-defect",
-      "server-logs holds",
+      "server-logs known-defect",
+      "ZOOKEEPER-4394",
+      "ZOOKEEPER-4712",
     ]);
     const [first] = await verdictsOn(nullPointers);
-    expect(first).toMatchObject({
-      detail: expect.stringContaining("s3 at 2026-12-18 03:51:29.023: "),
-      issues: [{ issue: "ZOOKEEPER-4394", fixedIn: ["3.9.3"] }],
+    expect(first?.findings?.[0]).toMatchObject({
+      kind: "commit-without-proposal",
+      blame: { all: ["s3"] },
+      timeNs: Date.UTC(2026, 11, 18, 3, 51, 29, 23) * 1e6,
     });
   });
 
   test("Java 8 does not say what was null", async () => {
     const log = nullPointers.replaceAll(/NullPointerException: .*/g, "NullPointerException");
-    expect(await outcomesOn(log)).toEqual([
-      "ZOOKEEPER-4394 known-defect",
-      "ZOOKEEPER-4712 known-defect",
-      "server-logs holds",
-    ]);
+    expect(await outcomesOn(log)).toEqual(["server-logs known-defect", "ZOOKEEPER-4394", "ZOOKEEPER-4712"]);
   });
 
   test("a release that has the fix has a regression", async () => {
     const [only, ...more] = await verdictsOn(started("3.9.5") + nullPointers);
     expect(more).toEqual([]);
     expect(only).toMatchObject({ name: "server-logs", verdict: "violated" });
-    expect(only?.detail).toContain("a regression: 3.9.5 has the fix of ZOOKEEPER-4394");
+    expect(only?.resembles).toMatchObject([{ issue: "ZOOKEEPER-4394" }, { issue: "ZOOKEEPER-4712" }]);
   });
 
-  test("consequences alone are a known defect if the release has one that fits, and unknown otherwise", async () => {
-    const synchronizedAndLeads = `2026-12-18 03:51:21,000 [x] INFO Learner - Getting a diff from the leader 0x5
-2026-12-18 03:51:22,000 [x] INFO Leader - Have quorum of supporters, sids: [[1, 3]]; starting up and setting last processed zxid: 0x200000000
-`;
-    const log = synchronizedAndLeads + consequences;
-    const [likely] = await verdictsOn(started("3.9.3") + log);
-    expect(likely).toMatchObject({ name: "ZOOKEEPER-4925", verdict: "known-defect" });
-    expect(likely?.issues?.[0]?.because).toMatch(/^3\.9\.3 has it, and s3 led after/);
-    expect(await outcomesOn(started("3.9.5") + log)).toEqual(["server-logs unknown"]);
+  test("consequences alone are undecided", async () => {
+    expect(await outcomesOn(started("3.8.4") + consequences)).toEqual(["server-logs unknown"]);
   });
 
   test("a follower of 3.8 that logs its synchronization twice, as it lost its leader in the middle, shows ZOOKEEPER-4394", async () => {
@@ -98,85 +96,37 @@ describe("defects that a server's log shows", () => {
 2026-12-18 08:22:47,369 [x] INFO QuorumPeer - LOOKING
 2026-12-18 08:22:48,940 [x] WARN FileTxnLog - Current zxid 4294967714 is <= 4294967719 for delete
 `;
-    expect(await outcomesOn(started("3.8.6") + log)).toEqual([
-      "ZOOKEEPER-4394 known-defect",
-      "server-logs holds",
-    ]);
+    expect(await outcomesOn(started("3.8.6") + log)).toEqual(["server-logs known-defect", "ZOOKEEPER-4394"]);
     expect(await outcomesOn(started("3.9.5") + log)).toEqual(["server-logs unknown"]);
   });
 
   test.each([
     [
-      "ZOOKEEPER-4882",
+      "refuses-hole",
       "Committed proposal cached out of order: 0x1000005c3 is not the next proposal of 0x1000005c1",
     ],
     [
-      "ZOOKEEPER-2310",
+      "refuses-without-snapshot",
       "java.io.IOException: No snapshot found, but there are log entries. Something is broken!",
     ],
-    ["ZOOKEEPER-1653", "java.io.IOException: The current epoch, 1, is older than the last zxid, 8589934807"],
-    ["ZOOKEEPER-2307", "java.io.IOException: The accepted epoch, 1 is less than the current epoch, 2"],
     [
-      "ZOOKEEPER-4685",
+      "refuses-current-epoch",
+      "java.io.IOException: The current epoch, 1, is older than the last zxid, 8589934807",
+    ],
+    [
+      "refuses-accepted-epoch",
+      "java.io.IOException: The accepted epoch, 1 is less than the current epoch, 2",
+    ],
+    [
+      "unexpected-ack",
       "NEWLEADER ACK from sid: 2 is from a different epoch - current 0x700000000 received 0x600000031",
     ],
-  ])("%s is recognised by: %s", async (issue, text) => {
+  ])("%s is recognised by: %s", async (kind, text) => {
     const isException = text.startsWith("java.");
     const line = `2026-12-18 03:51:29,023 [main] ERROR org.apache.zookeeper.server.X - ${isException ? `Unexpected exception, exiting abnormally\n${text}` : text}`;
     const exit =
       "2026-12-18 03:51:29,024 [main] ERROR org.apache.zookeeper.util.ServiceUtils - Exiting JVM with code 1";
-    expect(await outcomesOn(`${line}\n${exit}\n`)).toEqual([`${issue} known-defect`, "server-logs holds"]);
-  });
-
-  describe("a refusal to start is a known defect only after its trigger", () => {
-    const info = (text: string): string =>
-      `2026-12-27 09:53:58,727 [main] INFO org.apache.zookeeper.server.quorum.Learner - ${text}\n`;
-    const refusal = (text: string): string =>
-      `2026-12-27 09:54:12,000 [main] ERROR org.apache.zookeeper.server.quorum.QuorumPeer - Unable to load database on disk\njava.io.IOException: ${text}\n`;
-    const oldEpoch = refusal("The current epoch, 1, is older than the last zxid, 8589934618");
-    const noSnapshot = refusal("No snapshot found, but there are log entries. Something is broken!");
-    const diff = info("Getting a diff from the leader 0x20000001a");
-    const written = info("Set the current epoch to 2");
-    const serves = info("Peer state changed: following - broadcast");
-    const isNew = ["server-logs violated"];
-    const known = (issue: number): readonly string[] => [
-      `ZOOKEEPER-${issue} known-defect`,
-      "server-logs holds",
-    ];
-
-    test.each([
-      ["killed during a synchronization", serves + diff + oldEpoch, false, known(1653)],
-      ["killed after it wrote the epoch", diff + written + oldEpoch, false, isNew],
-      ["killed while it served", diff + serves + oldEpoch, false, isNew],
-      ["a power cut after it wrote the epoch", diff + written + oldEpoch, true, known(1653)],
-      ["no snapshot after a power cut", noSnapshot, true, known(2310)],
-      ["no snapshot after a kill", noSnapshot, false, isNew],
-    ])("%s", async (_, log, lostPower, outcomes) => {
-      const path = join(folder, "refusal.log");
-      writeFileSync(path, log);
-      const read = await readServerLog(path, { server: "s1" });
-      const { verdicts } = judgeServerLogs([read!], { mayHaveLostFiles: () => lostPower });
-      expect(verdicts.map(({ name, verdict }) => `${name} ${verdict}`)).toEqual(outcomes);
-    });
-  });
-
-  test("a hole in the log is a new finding on a server whose disk has not failed", async () => {
-    const path = join(folder, "hole.log");
-    writeFileSync(
-      path,
-      "2026-12-18 03:51:29,023 [main] ERROR ZKDatabase - Committed proposal cached out of order: 0x3\n",
-    );
-    const read = await readServerLog(path, { server: "s3" });
-    const seen = [{ server: "s3", issue: "ZOOKEEPER-4882", summary: "A hole." }];
-    const outcomes = (harmed: string): readonly string[] =>
-      judgeServerLogs([read!], { seen, diskWasHarmed: (server) => server === harmed }).verdicts.map(
-        ({ name, verdict }) => `${name} ${verdict}`,
-      );
-    expect(outcomes("s3")).toEqual(["ZOOKEEPER-4882 known-defect", "server-logs holds"]);
-    expect(outcomes("s1")).toEqual(["server-logs violated"]);
-    // The same if only the repair has seen it.
-    const alone = judgeServerLogs([{ ...read!, complaints: [] }], { seen, diskWasHarmed: () => false });
-    expect(alone.verdicts).toMatchObject([{ verdict: "violated" }]);
+    expect(await kindsIn(`${line}\n${exit}\n`)).toEqual([kind]);
   });
 
   test.each([
@@ -204,45 +154,25 @@ describe("defects that a server's log shows", () => {
   });
 
   // From an observer of 3.8.7 that had received a wrong DIFF.
-  test("an answer without a Stat belongs to a known defect only while that server's tree differs", async () => {
+  test("an answer without a Stat is a symptom of wrong data only while that server's tree differs", async () => {
     const differs = "WARN RateLogger - Message:Digests are not matching. Value is Zxid. Value:12884901889";
     const snapshot = "INFO Learner - Getting a snapshot from leader 0x300000020";
     const crash = `ERROR ZooKeeperCriticalThread - Severe unrecoverable error, from thread : CommitProcessor:4
 java.lang.NullPointerException: Cannot invoke "org.apache.jute.Record.serialize(org.apache.jute.OutputArchive, String)" because "r" is null
 \tat org.apache.jute.BinaryOutputArchive.writeRecord(BinaryOutputArchive.java:126)
 \tat org.apache.zookeeper.proto.Create2Response.serialize(Create2Response.java:52)`;
-    const verdictOn = async (entries: readonly string[], issues = ["ZOOKEEPER-2846"]) => {
-      const path = join(folder, "without-stat.log");
-      writeFileSync(path, entries.map((entry) => `2026-12-27 22:13:40,587 [x] ${entry}\n`).join(""));
-      const seen = issues.map((issue) => ({ server: "s4", issue, summary: "" }));
-      return judgeServerLogs([(await readServerLog(path, { server: "s4" }))!], { seen }).verdicts.at(-1)
-        ?.verdict;
-    };
-    expect(await verdictOn([differs, crash])).toBe("holds");
-    expect(await verdictOn([differs, crash], [])).toBe("unknown");
-    expect(await verdictOn([crash, differs])).toBe("unknown");
-    expect(await verdictOn([differs, snapshot, crash])).toBe("unknown");
-  });
-
-  test("a defect that was also seen elsewhere is reported once", async () => {
-    const path = join(folder, "repaired.log");
-    const line = "Committed proposal cached out of order: 0x3 is not the next proposal of 0x1";
-    writeFileSync(path, `2026-12-18 03:51:29,023 [main] ERROR ZKDatabase - ${line}\n`);
-    const read = await readServerLog(path, { server: "s3" });
-    const seen = [{ server: "s3", issue: "ZOOKEEPER-4882", summary: "A hole. Its data were emptied." }];
-    const [first] = judgeServerLogs([read!], { seen }).verdicts;
-    expect(first).toMatchObject({
-      name: "ZOOKEEPER-4882",
-      detail: "s3: A hole. Its data were emptied.",
-      counts: { times: 1 },
-    });
+    const kindsOf = (...entries: readonly string[]): Promise<readonly string[]> =>
+      kindsIn(entries.map((entry) => `2026-12-27 22:13:40,587 [x] ${entry}\n`).join(""));
+    expect(await kindsOf(differs, crash)).toEqual(["digest-mismatch", "commit-failed"]);
+    expect(await kindsOf(crash, differs)).toEqual(["unknown-error", "digest-mismatch"]);
+    expect(await kindsOf(differs, snapshot, crash)).toEqual(["digest-mismatch", "unknown-error"]);
   });
 
   test("a server that continues from a snapshot of what it had to truncate shows ZOOKEEPER-1549", async () => {
     const log = (snapshot: string, between = ""): string =>
       `2026-11-28 17:08:10,622 [x] INFO Learner - Truncating log to get in sync with the leader 0x1000018d0
 ${between}2026-11-28 17:08:10,700 [x] INFO FileSnap - Reading snapshot /data/version-2/snapshot.${snapshot}\n`;
-    expect(await outcomesOn(log("1000018d4"))).toEqual(["ZOOKEEPER-1549 known-defect", "server-logs holds"]);
+    expect(await outcomesOn(log("1000018d4"))).toEqual(["server-logs known-defect", "ZOOKEEPER-1549"]);
     expect(await outcomesOn(log("1000018d0"))).toEqual(["server-logs holds"]);
     // It had no snapshot when it truncated, and took one afterwards.
     const taken =
@@ -260,7 +190,7 @@ test("a follower that refuses a client for what its DIFF brought shows ZOOKEEPER
     ]
       .map((text) => `2026-11-28 17:08:10,622 [x] INFO X - ${text}\n`)
       .join("");
-  const shown = ["ZOOKEEPER-3023 known-defect", "server-logs holds"];
+  const shown = ["server-logs known-defect", "ZOOKEEPER-3023"];
   expect(await outcomesOn(log("3.8.6", "100000005"))).toEqual(shown);
   const with39 = log("3.9.2", "100000005").replace("session request", "session(0x1000031cd230000) request");
   expect(await outcomesOn(with39)).toEqual(shown);
@@ -276,7 +206,7 @@ describe("other errors", () => {
     const [only] = await verdictsOn(exception("java.lang.IllegalStateException: impossible"));
     expect(only).toMatchObject({ name: "server-logs", verdict: "unknown" });
     expect(only?.detail).toBe(
-      "s3 at 2026-12-18 03:51:29.023: java.lang.IllegalStateException: impossible at X.run",
+      "s3 at 2026-12-18 03:51:29.023: java.lang.IllegalStateException: impossible at X.run.",
     );
   });
 
@@ -365,10 +295,11 @@ java.lang.IllegalStateException: torn
     expect(only?.detail).toContain("java.lang.IllegalStateException: torn");
   });
 
-  test("without a log there is no verdict on errors", async () => {
-    expect(judgeServerLogs([]).verdicts).toEqual([
-      expect.objectContaining({ name: "server-logs", verdict: "holds", vacuous: true }),
-    ]);
+  test("without a log the verdict is unknown", () => {
+    expect(judgeServerLogs([], { unread: 3 })).toMatchObject({
+      verdict: "unknown",
+      coverage: { examined: 0, skipped: 3 },
+    });
   });
 
   test("distinct errors are bounded, and none is dropped silently", async () => {
@@ -399,13 +330,13 @@ describe("a user's patterns", () => {
   test("take precedence over the built-in ones", async () => {
     const patterns = [{ pattern: /SendAckRequestProcessor/, verdict: "holds" }] as const;
     expect(await outcomesOn(nullPointers, { patterns })).toEqual([
-      "ZOOKEEPER-4394 known-defect",
-      "server-logs holds",
+      "server-logs known-defect",
+      "ZOOKEEPER-4394",
     ]);
     const own = [
       { pattern: /fsync-ing/, verdict: "known-defect", issue: "OPS-7", summary: "Slow." },
     ] as const;
-    expect(await outcomesOn(log, { patterns: own })).toEqual(["OPS-7 known-defect", "server-logs holds"]);
+    expect(await outcomesOn(log, { patterns: own })).toEqual(["server-logs known-defect", "OPS-7"]);
   });
 });
 

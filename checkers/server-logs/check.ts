@@ -1,283 +1,145 @@
-import {
-  type SeenDefect,
-  type KnownIssue,
-  type Symptom,
-  asIssue,
-  issuesWith,
-  serverDefect,
-  isFixedIn,
-} from "../../model/index.ts";
-import { isPossibleIn } from "../known-issues.ts";
-import { likelyIssues, type Findings } from "../likely-issues.ts";
-import { byWeight, type Verdict } from "../verdict.ts";
+import { type Event, type Finding, plural, severities } from "../../model/index.ts";
+import { type Verdict, outcomeOfSeverity } from "../verdict.ts";
 import type { Complaint } from "./complaints.ts";
+import { logClock } from "./log-clock.ts";
 import { type Cause, everyday } from "./ordinary.ts";
 import type { ReadServerLog } from "./read-server-log.ts";
 import type { ServerEventKind } from "./server-events.ts";
 
+/** The run to which the logs belong, if there is one. */
 export interface ServerLogContext {
-  /** Defects that were seen elsewhere: on disks, or when a server was repaired. */
-  readonly seen?: readonly SeenDefect[];
-  /** True if it is known from elsewhere that a disk was full or failed. */
-  readonly disksFailed?: boolean;
-  /** Whether a fault had harmed this server's disk by that time. Absent if the faults are not known. */
-  readonly diskWasHarmed?: (server: string, timeMs: number | undefined) => boolean;
-  /** Whether any fault may have taken away what this server had written. Absent if the faults are not known. */
-  readonly mayHaveLostFiles?: (server: string) => boolean;
-  /** Formats a time for people: "at 12.3 s". By default date and time. */
-  readonly when?: (timeMs: number) => string;
-  /** Converts a time in a server's log to ns of the history's time; undefined if that is not possible. */
-  readonly historyTime?: (server: string, timeMs: number) => number | undefined;
+  readonly events?: readonly Event[] | undefined;
+  /** The history's time 0 on the clock of the logs, in ms. Without it, times count from 1970. */
+  readonly zeroMs?: number | undefined;
+  /** The number of servers whose logs could not be read. */
+  readonly unread?: number;
 }
 
-/** The results of checking the servers' logs. */
-export interface JudgedServerLogs {
-  /** One for each known defect that was seen, named by its issue, and one for all other errors. */
-  readonly verdicts: readonly Verdict[];
-  readonly seen: readonly SeenDefect[];
-  /** For `likelyIssues`: what may explain that another property is violated. */
-  readonly findings: Findings;
-}
+const named = {
+  name: "server-logs",
+  meaning: "Servers log no error that a fault does not explain.",
+};
 
-/** The number of errors that a sentence quotes. The evidence has all of them. */
+/** The number of errors that a sentence quotes. */
 const quotedMax = 3;
 
-interface Found extends Complaint {
-  readonly server: string;
-}
-
-/** Judges what servers have logged. `logs` has no entry for a server whose log could not be read. */
-export function judgeServerLogs(
-  logs: readonly ReadServerLog[],
-  {
-    seen: told = [],
-    disksFailed = false,
-    diskWasHarmed,
-    mayHaveLostFiles,
-    when = dateAndTime,
-    historyTime,
-  }: ServerLogContext = {},
-): JudgedServerLogs {
-  // A finding from elsewhere says more than the log line about the same defect.
-  const isTold = ({ server, issue }: Found): boolean =>
-    told.some((each) => each.server === server && each.issue === issue);
-  /** Why this server cannot have met the defect; undefined if it can. */
-  const objection = ({ server, issue = "", timeMs }: Found | SeenDefect): string | undefined => {
-    const log = logs.find((each) => each.server === server);
-    const { suspectIf = [], symptoms = [] } = serverDefect(issue) ?? {};
-    if (log?.ordinary.has("disk") === true) return undefined;
-    if (suspectIf.includes("a disk failed") && diskWasHarmed?.(server, timeMs) === false)
-      return "Its disk had not failed";
-    if (mayHaveLostFiles?.(server) !== false) return undefined;
-    if (symptoms.includes("has an epoch below its last zxid") && log?.hasLostEpoch === true)
-      return "Its log says that it had written the epoch";
-    return symptoms.includes("has a log and no snapshot") ? "It had not lost power" : undefined;
-  };
-  const asNew = (finding: Found | SeenDefect): readonly Found[] => {
-    const why = objection(finding);
-    return why === undefined ? [] : [asNewFinding(finding, why)];
-  };
-  const given = told.filter((each) => objection(each) === undefined);
-  const found = [
-    ...logs
-      .flatMap(foundIn)
-      .filter((each) => !isTold(each))
-      .map((each) => asNew(each)[0] ?? each),
-    ...told.flatMap(asNew),
-  ];
-  const before = [...given, ...logs.flatMap(shownByEvents)];
-  const seen = [...before, ...found.flatMap(seenDefect)];
-  const findings: Findings = {
-    releases: [...new Set(logs.flatMap(({ releases }) => releases))],
-    seen: [...new Set(seen.map(({ issue }) => issue))],
-    servers: new Map(logs.map(({ server, events }) => [server, events])),
-    disksFailed: disksFailed || logs.some(({ ordinary }) => ordinary.has("disk")),
-  };
-  // Several defects have the same consequences. Other evidence determines which one it was.
-  const [likely] = likelyIssues("data", findings);
-  const named = found.map((each) =>
-    each.verdict === undefined && likely !== undefined ? { ...each, issue: likely.issue } : each,
-  );
-  const all = [...before, ...named.flatMap(seenDefect)];
-  return {
-    verdicts: [
-      ...unique(all.map(({ issue }) => issue)).map((issue) =>
-        defectVerdict(
-          issue === likely?.issue && !findings.seen.includes(issue) ? likely : issueNamed(issue),
-          all.filter((each) => each.issue === issue),
-          when,
-        ),
-      ),
-      otherErrors(
-        logs,
-        named.filter(({ issue }) => issue === undefined),
-        when,
-        historyTime,
-      ),
-    ],
-    seen,
-    findings,
-  };
-}
-
-function asNewFinding(finding: Found | SeenDefect, objection: string): Found {
-  const { server, issue, summary, count = 1, timeMs } = finding;
-  const place = "line" in finding ? finding : { text: summary, line: 0 };
-  return {
-    ...place,
-    server,
-    count,
-    timeMs,
-    verdict: "violated",
-    issue: undefined,
-    summary: `${summary} ${objection}, so this is not ${issue}.`,
-  };
-}
-
-/** A defect that the server's release does not have is no excuse, even if the symptoms match. */
-function foundIn({ server, complaints, releases }: ReadServerLog): readonly Found[] {
-  return complaints.map((complaint) => {
-    const { issue } = complaint;
-    if (issue === undefined || isPossibleIn(releases, issue)) return { ...complaint, server };
-    const isRegression = releases.every((release) => isFixedIn(release, serverDefect(issue)!));
-    const why = isRegression
-      ? `a regression: ${releases.join(", ")} has the fix of ${issue}`
-      : `known from ${issue}, which ${releases.join(", ")} does not have`;
-    return {
-      ...complaint,
-      server,
-      verdict: isRegression ? "violated" : "unknown",
-      issue: undefined,
-      summary: `${complaint.text} (${why})`,
-    };
-  });
-}
+type Symptom = Pick<Complaint, "kind" | "severity" | "summary">;
 
 /** Symptoms that two entries show together, although neither is an error. */
-const symptomEvents: readonly (readonly [symptom: Symptom & ServerEventKind, summary: string])[] = [
+const symptomEvents: ReadonlyMap<ServerEventKind, Symptom> = new Map([
   [
     "keeps truncated transactions in its snapshot",
-    "Its leader had it truncate its log, and it continued with a snapshot that holds the truncated transactions.",
+    {
+      kind: "snapshot-survives-truncation",
+      severity: "anomaly",
+      summary:
+        "Its leader had it truncate its log, and it continued with a snapshot that holds the truncated transactions.",
+    },
   ],
   [
     "serves before it has caught up",
-    "It began to serve before it had applied all of its synchronization, and so refused a client that had seen more.",
+    {
+      kind: "serves-too-early",
+      severity: "warning",
+      summary:
+        "It began to serve before it had applied all of its synchronization, and so refused a client that had seen more.",
+    },
   ],
-];
+]);
 
-function shownByEvents({ server, events, releases }: ReadServerLog): readonly SeenDefect[] {
-  return symptomEvents.flatMap(([symptom, summary]) => {
-    const shown = events.filter(({ kind }) => kind === symptom);
-    const likeliest = issuesWith(symptom).find(({ issue }) => isPossibleIn(releases, issue));
-    if (shown.length === 0 || likeliest === undefined) return [];
-    return [{ server, issue: likeliest.issue, summary, count: shown.length, timeMs: shown[0]?.timeMs }];
-  });
-}
-
-function issueNamed(id: string): KnownIssue | undefined {
-  const defect = serverDefect(id);
-  return defect && asIssue(defect);
-}
-
-function seenDefect({ server, issue, summary, count, timeMs }: Found): readonly SeenDefect[] {
-  return issue === undefined ? [] : [{ server, issue, summary, count, timeMs }];
-}
-
-function defectVerdict(
-  known: KnownIssue | undefined,
-  seen: readonly SeenDefect[],
-  when: (timeMs: number) => string,
-): Verdict {
-  const { issue: name, summary } = seen[0]!;
-  const issue = known ?? { issue: name, summary, fixedIn: [] };
-  const servers = unique(seen.map(({ server }) => server));
-  return {
-    name,
-    verdict: "known-defect",
-    meaning: issue.summary,
-    detail: servers
-      .flatMap((server) => seen.filter((each) => each.server === server))
-      .map((each) => `${placeOf(each, when)}: ${each.summary}`)
-      .join(" "),
-    issues: [issue],
-    counts: { servers: servers.length, times: seen.reduce((sum, { count = 1 }) => sum + count, 0) },
-  };
-}
-
-function otherErrors(
-  logs: readonly ReadServerLog[],
-  errors: readonly Found[],
-  when: (timeMs: number) => string,
-  historyTime: ServerLogContext["historyTime"],
-): Verdict {
-  const named = {
-    name: "server-logs",
-    meaning: "Servers log no error that neither a fault nor a known defect explains.",
-  };
-  if (logs.length === 0 && errors.length === 0)
-    return { ...named, verdict: "holds", vacuous: true, detail: "No server's log could be read." };
-  const counts = countsOf(logs);
-  if (errors.length === 0) {
-    const listed = (title: string, isRoutine: boolean): string => {
-      const own = Object.entries(counts).filter(([cause]) => everyday.has(cause as Cause) === isRoutine);
-      return own.length === 0
-        ? ""
-        : `; ${title}: ${own.map(([cause, count]) => `${cause} ${count}`).join(", ")}`;
-    };
-    const explained = listed("routine", true) + listed("explained by faults", false);
-    return {
-      ...named,
-      verdict: "holds",
-      detail: `${logs.length} ${logs.length === 1 ? "server" : "servers"} logged no error without an explanation${explained}`,
-      counts,
-    };
+/** Judges what servers have logged. It reports symptoms; `attribute` says which known defects have caused them. */
+export function judgeServerLogs(logs: readonly ReadServerLog[], context: ServerLogContext = {}): Verdict {
+  const coverage = { examined: logs.length, skipped: context.unread ?? 0 };
+  if (logs.length === 0)
+    return { ...named, verdict: "unknown", detail: "No server's log could be read.", coverage };
+  // A violation must not hide behind three errors that are only undecided.
+  const findings = logs
+    .flatMap((log) => findingsIn(log, context))
+    .toSorted(
+      (a, b) =>
+        severities.indexOf(a.severity) - severities.indexOf(b.severity) ||
+        (a.timeNs ?? Infinity) - (b.timeNs ?? Infinity),
+    );
+  const counts = countOrdinary(logs);
+  const errors = findings.filter(({ severity }) => severity !== "warning");
+  const [first] = errors;
+  if (first === undefined) {
+    const unread = coverage.skipped === 0 ? "" : `; ${plural(coverage.skipped, "log")} could not be read`;
+    const detail = `${plural(logs.length, "server")} logged no error without an explanation${describeOrdinary(counts)}${unread}`;
+    return { ...named, verdict: "holds", detail, findings, coverage, counts };
   }
-  const more = errors.length - quotedMax;
-  // A violation must not hide behind three errors that are only unknown.
-  const rank = ({ verdict }: Found): number => byWeight.indexOf(verdict ?? "unknown");
-  const sorted = errors.toSorted(
-    (a, b) => rank(a) - rank(b) || (a.timeMs ?? Infinity) - (b.timeMs ?? Infinity),
+  const quoted = errors.slice(0, quotedMax).map(({ summary }) => summary);
+  const detail =
+    quoted.join(" ") + (errors.length > quotedMax ? ` (and ${errors.length - quotedMax} more)` : "");
+  const verdict = outcomeOfSeverity[first.severity];
+  const time = first.timeNs === undefined || context.zeroMs === undefined ? {} : { time: first.timeNs };
+  const evidence = logs.flatMap(({ server, complaints }) =>
+    complaints.map(({ line, text, count }) => ({ server, line, text, count })),
   );
-  const detail = [
-    ...sorted.slice(0, quotedMax).map((each) => `${placeOf(each, when)}: ${each.summary}`),
-    ...(more > 0 ? [`and ${more} more`] : []),
-  ]
-    .join("; ")
-    .replaceAll(".; ", "; ");
-  const { verdict = "unknown", server, timeMs } = sorted[0]!;
-  const time = timeMs === undefined ? undefined : historyTime?.(server, timeMs);
-  const violation = { summary: detail, events: [], ...(time === undefined ? {} : { time }) };
   return {
     ...named,
     verdict,
     detail,
-    ...(verdict === "violated" ? { violation } : {}),
-    counts: { ...counts, unexplained: errors.reduce((sum, { count }) => sum + count, 0) },
-    evidence: errors.map(({ server, line, text, count }) => ({ server, line, text, count })),
+    findings,
+    coverage,
+    ...(verdict === "violated" ? { violation: { summary: detail, events: [], ...time } } : {}),
+    counts: { ...counts, unexplained: evidence.reduce((sum, { count }) => sum + count, 0) },
+    evidence,
   };
 }
 
-/** "s2, 3 times, first at 12.3 s". */
-function placeOf(
-  { server, count = 1, timeMs }: Omit<SeenDefect, "issue">,
-  when: (timeMs: number) => string,
-): string {
-  const at = timeMs === undefined ? "" : ` ${when(timeMs)}`;
-  if (count === 1) return `${server}${at}`;
-  return `${server}, ${count} times${at === "" ? "" : `, first${at}`}`;
+function findingsIn(log: ReadServerLog, { events = [], zeroMs }: ServerLogContext): readonly Finding[] {
+  const { server } = log;
+  const clock = logClock(events, zeroMs ?? 0);
+  const ofEvents = [...symptomEvents].flatMap(([event, symptom]) => {
+    const shown = log.events.filter(({ kind }) => kind === event);
+    return shown
+      .slice(0, 1)
+      .map(({ timeMs }) => ({ ...symptom, timeMs, count: shown.length, issue: undefined }));
+  });
+  return [...log.complaints, ...ofEvents].map(({ kind, severity, summary, issue, count, timeMs }) => {
+    const timeNs = clock(server, timeMs);
+    return {
+      kind,
+      severity,
+      blame: { all: [server] },
+      ...(timeNs === undefined ? {} : { timeNs }),
+      events: [],
+      ...(issue === undefined ? {} : { causes: [issue] }),
+      summary: `${describePlace(server, count, timeMs, zeroMs)}: ${summary}`,
+    };
+  });
 }
 
-function countsOf(logs: readonly ReadServerLog[]): { readonly [cause: string]: number } {
+/** "s2, 3 times, first at 12.3 s". */
+function describePlace(
+  server: string,
+  count: number,
+  timeMs: number | undefined,
+  zeroMs: number | undefined,
+): string {
+  const often = count === 1 ? server : `${server}, ${count} times`;
+  if (timeMs === undefined) return often;
+  const time =
+    zeroMs === undefined
+      ? new Date(timeMs).toISOString().replace("T", " ").replace("Z", "")
+      : `${((timeMs - zeroMs) / 1000).toFixed(1)} s`;
+  return `${often}${count === 1 ? "" : ", first"} at ${time}`;
+}
+
+function countOrdinary(logs: readonly ReadServerLog[]): { readonly [cause: string]: number } {
   const counts: { [cause: string]: number } = {};
   for (const { ordinary } of logs)
     for (const [cause, count] of ordinary) counts[cause] = (counts[cause] ?? 0) + count;
   return counts;
 }
 
-function unique<T>(values: readonly T[]): readonly T[] {
-  return [...new Set(values)];
-}
-
-function dateAndTime(timeMs: number): string {
-  return `at ${new Date(timeMs).toISOString().replace("T", " ").replace("Z", "")}`;
+function describeOrdinary(counts: { readonly [cause: string]: number }): string {
+  const listed = (title: string, isRoutine: boolean): string => {
+    const own = Object.entries(counts).filter(([cause]) => everyday.has(cause as Cause) === isRoutine);
+    return own.length === 0
+      ? ""
+      : `; ${title}: ${own.map(([cause, count]) => `${cause} ${count}`).join(", ")}`;
+  };
+  return listed("routine", true) + listed("explained by faults", false);
 }

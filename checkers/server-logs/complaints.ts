@@ -1,15 +1,15 @@
-import type { Outcome } from "../verdict.ts";
+import type { LogFindingKind, Severity } from "../../model/index.ts";
 import { textOfException, type LogEntry } from "./log-entries.ts";
 import { everyday, ordinaryCause, type Cause } from "./ordinary.ts";
 import type { LogPattern } from "./patterns.ts";
-import { signatures } from "./signatures.ts";
+import { preventsStart, signatures } from "./signatures.ts";
 
 /** Something in a server's log that is not an ordinary error. Equal ones are counted together. */
 export interface Complaint {
-  /** `undefined` for a consequence that several known defects have: the verdict depends on the release and on what else is known. */
-  readonly verdict: Exclude<Outcome, "holds"> | undefined;
-  /** A defect's id; undefined if the complaint alone does not identify a defect. */
-  readonly issue: string | undefined;
+  readonly kind: LogFindingKind;
+  readonly severity: Severity;
+  /** The defect that a user's pattern names. */
+  readonly issue?: string | undefined;
   /** What the server did, in one sentence. For an error without a description, the error's text. */
   readonly summary: string;
   /** The first of them as the server wrote it, on one line. */
@@ -28,12 +28,14 @@ const textCharactersMax = 300;
 /** A process logs why it exits just before it logs that it exits. An exception may come in between. */
 const reasonLinesMax = 60;
 
-type Kind = Pick<Complaint, "verdict" | "issue" | "summary">;
+type Kind = Pick<Complaint, "kind" | "severity" | "issue" | "summary">;
 const unlisted: Kind = {
-  verdict: "unknown",
-  issue: undefined,
+  kind: "unknown-error",
+  severity: "undecided",
   summary: `It logged more than ${complaintsMax} kinds of errors.`,
 };
+
+const severityOfVerdict = { violated: "violation", "known-defect": "anomaly", unknown: "undecided" } as const;
 
 /** Messages that announce an exception. The exception is judged, wherever the logger has put it. */
 const announcement =
@@ -51,8 +53,8 @@ const otherDigest =
 const answerWithoutStat =
   /^java\.lang\.NullPointerException\b.* at (Create2|SetData|SetACL)Response\.serialize\b/;
 const unapplied: Kind = {
-  verdict: undefined,
-  issue: undefined,
+  kind: "commit-failed",
+  severity: "undecided",
   summary: "Its data differ from the leader's, so a committed write failed with a NullPointerException.",
 };
 
@@ -75,6 +77,8 @@ export class Complaints {
   #digestInSnapshot: number | undefined;
   /** True if it has reported a tree that differs from the leader's, and has received no snapshot since. */
   #hasOtherTree = false;
+  /** How often it has looked for a leader. A refusal to start after that is another incident. */
+  #elections = 0;
 
   constructor(explains: Explains, patterns: readonly LogPattern[]) {
     this.#explains = explains;
@@ -92,6 +96,7 @@ export class Complaints {
 
   take(entry: LogEntry): void {
     const { level, message, text, exceptions } = entry;
+    if (message === "LOOKING") this.#elections++;
     const [, end] = /^Getting a snapshot from leader 0x([0-9a-f]+)/.exec(message) ?? [];
     if (end !== undefined) [this.#snapshotEnd, this.#snapshotMs] = [Number.parseInt(end, 16), entry.timeMs];
     const [, digested] = /^The digest in the snapshot .* with zxid as (0x[0-9a-f]+)/.exec(message) ?? [];
@@ -134,7 +139,14 @@ export class Complaints {
     if (found === undefined) return false;
     this.#reasonLine = entry.line;
     const { verdict, issue, summary = text } = found;
-    if (verdict !== "holds") this.#add({ verdict, issue, summary }, text, entry);
+    if (verdict === "holds") return true;
+    const key = `${found.pattern.source} ${found.summary === undefined ? withoutNumbers(text) : ""}`;
+    this.#add(
+      key,
+      { kind: "user-pattern", severity: severityOfVerdict[verdict], issue, summary },
+      text,
+      entry,
+    );
     return true;
   }
 
@@ -142,9 +154,14 @@ export class Complaints {
     const found = signatures.find(({ pattern }) => pattern.test(text));
     if (found === undefined) return false;
     this.#reasonLine = entry.line;
-    const { issue, summary, followsDiskErrors = false } = found;
+    const { kind, severity, summary, followsDiskErrors = false } = found;
     if (followsDiskErrors && this.#ordinary.has("disk")) return true;
-    this.#add({ verdict: issue === undefined ? undefined : "known-defect", issue, summary }, text, entry);
+    this.#add(
+      preventsStart(kind) ? `${kind} ${this.#elections}` : kind,
+      { kind, severity, summary },
+      text,
+      entry,
+    );
     return true;
   }
 
@@ -153,18 +170,21 @@ export class Complaints {
     if (cause === undefined || !everyday.has(cause)) this.#reasonLine = entry.line;
     if (cause !== undefined && (everyday.has(cause) || this.#explains(cause, entry.timeMs)))
       return this.#count(cause);
-    if (this.#hasOtherTree && answerWithoutStat.test(text)) return this.#add(unapplied, text, entry);
-    this.#add({ verdict: "unknown", issue: undefined, summary: shortened(text) }, text, entry);
+    if (this.#hasOtherTree && answerWithoutStat.test(text))
+      return this.#add(unapplied.kind, unapplied, text, entry);
+    const summary = `${shortened(text)}.`;
+    this.#add(withoutNumbers(text), { kind: "unknown-error", severity: "undecided", summary }, text, entry);
   }
 
   #count(cause: Cause): void {
     this.#ordinary.set(cause, (this.#ordinary.get(cause) ?? 0) + 1);
   }
 
-  #add(what: Kind, text: string, { line, timeMs }: LogEntry): void {
-    // The same error names different zxids, addresses and threads each time.
-    const own = `${what.issue ?? ""} ${what.summary.replaceAll(/(0x)?[0-9a-f]*\d[0-9a-f]*/g, "N")}`;
-    const isListed = this.#found.has(own) || this.#found.size < complaintsMax;
+  /** Complaints with the same key are counted together. */
+  #add(own: string, what: Kind, text: string, { line, timeMs }: LogEntry): void {
+    // A flood of unknown errors must not push out a symptom.
+    const isListed =
+      this.#found.has(own) || this.#found.size < complaintsMax * (what.kind === "unknown-error" ? 1 : 2);
     const [key, kind] = isListed ? [own, what] : ["", unlisted];
     const before = this.#found.get(key);
     this.#found.set(
@@ -174,6 +194,11 @@ export class Complaints {
         : { ...before, count: before.count + 1 },
     );
   }
+}
+
+/** The same error names different zxids, addresses and threads each time. */
+function withoutNumbers(text: string): string {
+  return shortened(text).replaceAll(/(0x)?[0-9a-f]*\d[0-9a-f]*/g, "N");
 }
 
 function shortened(text: string): string {

@@ -1,13 +1,13 @@
-import { type Zxid, formatZxid } from "../../model/index.ts";
+import type { Zxid } from "../../model/index.ts";
 import type { LogEntry } from "./log-entries.ts";
-import type { SuspectRange } from "./suspect-ranges.ts";
+import type { LoggedTrigger } from "./triggers.ts";
 
 /**
  * Finds the synchronizations from log files that span a snapshot which the sender had received. Its files are wrong in that range.
  * The sender is a leader or an observer master.
  */
 export class DiffsFromFiles {
-  readonly all: SuspectRange[] = [];
+  readonly all: LoggedTrigger[] = [];
   #snapshot: Zxid = 0;
   #snapshotMs: number | undefined;
   /** True if the last synchronization from log files is the last one in `all`. */
@@ -31,12 +31,10 @@ export class DiffsFromFiles {
     const after = this.#lastZxids.get(learner) ?? Infinity;
     if (after >= this.#snapshot) return;
     this.all.push({
-      symptom: "is synchronized from logs across a snapshot",
-      what: `synchronized it from log files, although it had everything up to ${formatZxid(this.#snapshot)} only by a snapshot.`,
-      after,
-      to: this.#snapshot,
+      kind: "diff-across-snapshot",
+      zxids: { after, to: this.#snapshot },
       timeMs: this.#snapshotMs,
-      learner: { id: Number(learner), timeMs },
+      learner: Number(learner),
     });
     this.#isNewest = true;
   }

@@ -1,4 +1,4 @@
-export { judgeServerLogs, type JudgedServerLogs } from "./check.ts";
+export { judgeServerLogs } from "./check.ts";
 export { type Cause } from "./ordinary.ts";
 export type { LogPattern } from "./patterns.ts";
 export {
@@ -7,7 +7,10 @@ export {
   type ReadServerLog,
   type ServerLogOptions,
 } from "./read-server-log.ts";
-export { shownOnDisks } from "./suspect-ranges.ts";
-export type { ServerEvent, ServerEventKind } from "./server-events.ts";
+export { logClock } from "./log-clock.ts";
+export { preventsStart } from "./signatures.ts";
+export type { ServerEvent, ServerEventKind, ZxidRange } from "./server-events.ts";
 
 export { headOf, unwrap } from "./layouts.ts";
+
+export { describeDetails } from "./server-events.ts";

@@ -7,7 +7,7 @@ import type { Cause } from "./ordinary.ts";
 import type { LogPattern } from "./patterns.ts";
 import { DiffsFromFiles } from "./diffs-from-files.ts";
 import { EmbeddedEvents, ZookeeperEvents, type ServerEvent } from "./server-events.ts";
-import type { SuspectRange } from "./suspect-ranges.ts";
+import { type LoggedTrigger, TermTriggers } from "./triggers.ts";
 import { UnfinishedSyncs } from "./unfinished-syncs.ts";
 
 /** What the log of one server shows. */
@@ -18,10 +18,8 @@ export interface ReadServerLog {
   readonly events: readonly ServerEvent[];
   /** Signs of defects, and errors that nothing explains. Empty for embedded servers, which log no errors. */
   readonly complaints: readonly Complaint[];
-  /** True if it refused to start because of an old epoch, although it had finished writing the new one. */
-  readonly hasLostEpoch?: boolean;
-  /** The transactions for which it met the trigger of a known defect. */
-  readonly ranges?: readonly SuspectRange[];
+  /** The moments at which it met the trigger of a known defect. */
+  readonly triggers?: readonly LoggedTrigger[];
   /** Absent for embedded servers. */
   readonly facts?: Readonly<LogFacts>;
   /** How many errors had an ordinary cause. */
@@ -65,9 +63,10 @@ export async function readServerLines(
   const facts = new LogFacts();
   const diffs = new DiffsFromFiles();
   const syncs = new UnfinishedSyncs();
+  const terms = new TermTriggers();
   const complaints = new Complaints(explains, patterns);
   const entries = new LogEntries((entry) => {
-    events.take(entry);
+    terms.take(entry, events.take(entry));
     facts.take(entry);
     diffs.take(entry);
     syncs.take(entry);
@@ -79,9 +78,8 @@ export async function readServerLines(
   return {
     server,
     releases: [...events.releases],
-    hasLostEpoch: events.hasLostEpoch,
     events: events.events,
-    ranges: [...diffs.all, ...syncs.all],
+    triggers: [...terms.all, ...diffs.all, ...syncs.all],
     facts,
     complaints: complaints.all,
     ordinary: complaints.ordinary,

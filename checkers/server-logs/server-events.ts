@@ -1,4 +1,4 @@
-import { formatZxid } from "../../model/zxid.ts";
+import { type Zxid, formatZxid } from "../../model/zxid.ts";
 import type { LogEntry } from "./log-entries.ts";
 
 /** What a server's log says happened to it. */
@@ -17,12 +17,28 @@ export type ServerEventKind =
   /** It refused a client because of a transaction that it had received during synchronization. */
   | "serves before it has caught up";
 
+/** It excludes `after` and includes `to`. */
+export interface ZxidRange {
+  readonly after: Zxid;
+  readonly to: Zxid;
+}
+
 export interface ServerEvent {
   readonly kind: ServerEventKind;
   /** In ms: since 1970 for ZooKeeper, virtual time for the embedded ensemble. Undefined before the log's first timestamp. */
   readonly timeMs: number | undefined;
-  /** For a term: its epoch. For a synchronization: where the two histories ended, as far as the log shows. */
-  readonly details?: string;
+  /** For a term, if the log shows it. */
+  readonly epoch?: number;
+  /** For a synchronization: where its own history ended (0 if the log does not say), and where that of its leader did. */
+  readonly zxids?: ZxidRange;
+}
+
+type Details = Pick<ServerEvent, "epoch" | "zxids">;
+
+/** "epoch 2", or "from 1:7 to 1:9"; undefined if the log shows neither. */
+export function describeDetails({ epoch, zxids }: Details): string | undefined {
+  if (epoch !== undefined) return `epoch ${epoch}`;
+  return zxids && `${zxids.after === 0 ? "" : `from ${formatZxid(zxids.after)} `}to ${formatZxid(zxids.to)}`;
 }
 
 /** Recognises an entry by its message, because layouts differ between releases and between images. */
@@ -74,14 +90,14 @@ class ServerEvents {
   /** True during a term: only a server that leads can be deposed. */
   leads = false;
 
-  add(kind: ServerEventKind, timeMs: number | undefined, details?: string): void {
+  add(kind: ServerEventKind, timeMs: number | undefined, details: Details = {}): void {
     if (kind === "is deposed") {
       if (!this.leads) return;
       this.leads = false;
     }
     if (kind === "leads") this.leads = true;
     if (kind === "starts") this.leads = false;
-    this.events.push({ kind, timeMs, ...(details === undefined ? {} : { details }) });
+    this.events.push({ kind, timeMs, ...details });
   }
 }
 
@@ -94,14 +110,8 @@ export class ZookeeperEvents {
   /** Where its leader's history ended, according to the server's last DIFF. */
   #synchronizedTo: number | undefined;
 
-  /** Where its history ended when it last began an election, in hex. */
-  #ownZxid: string | undefined;
-
-  /** False from the start of a synchronization until the server has written the new epoch. */
-  #hasWrittenEpoch = false;
-
-  /** True if the server refused to start because of an old epoch, although it had finished writing the new one. */
-  hasLostEpoch = false;
+  /** Where its history ended when it last began an election. */
+  #ownZxid: Zxid = 0;
 
   /** Releases that the server ran: more than one after an upgrade. */
   readonly releases: Set<string> = new Set();
@@ -110,36 +120,29 @@ export class ZookeeperEvents {
     return this.#events.events;
   }
 
-  take({ message, exceptions, timeMs }: LogEntry): void {
+  /** Returns the events that this entry reports. */
+  take({ message, exceptions, timeMs }: LogEntry): readonly ServerEvent[] {
+    const before = this.events.length;
     const [, release] = /^Server environment:zookeeper\.version=(\d+\.\d+\.\d+)/.exec(message) ?? [];
     // The last one is the one that it runs now.
     if (release !== undefined) this.releases.delete(release);
     if (release !== undefined) this.releases.add(release);
     const [, zxid] = /^New election\. My id =\s*\d+, proposed zxid=0x([0-9a-f]+)/.exec(message) ?? [];
-    if (zxid !== undefined) this.#ownZxid = zxid;
+    if (zxid !== undefined) this.#ownZxid = Number.parseInt(zxid, 16);
     for (const text of [message, ...exceptions.map(({ what }) => what)]) {
       const sign = zookeeperSigns.find(({ pattern }) => pattern.test(text));
       if (sign !== undefined) this.#events.add(sign.kind, timeMs, this.#detailsOf(sign, text));
-      this.#followEpoch(text, sign?.kind);
     }
     this.#compareSnapshot(message, timeMs);
     this.#compareRefusal(message, timeMs);
+    return this.events.slice(before);
   }
 
-  #followEpoch(text: string, kind: ServerEventKind | undefined): void {
-    if (kind === "DIFF" || kind === "TRUNC" || kind === "SNAP") this.#hasWrittenEpoch = false;
-    if (/^Set the current epoch to |^Peer state changed: \w+ - broadcast/.test(text))
-      this.#hasWrittenEpoch = true;
-    if (this.#hasWrittenEpoch && /The current epoch, \S+, is older than the last zxid/.test(text))
-      this.hasLostEpoch = true;
-  }
-
-  #detailsOf({ kind, pattern }: Sign, text: string): string | undefined {
-    const [, found] = pattern.exec(text) ?? [];
-    if (found === undefined) return undefined;
-    if (kind === "leads") return `epoch ${Number.parseInt(found, 16)}`;
-    const shown = (hex: string): string => formatZxid(Number.parseInt(hex, 16));
-    return `${this.#ownZxid === undefined ? "" : `from ${shown(this.#ownZxid)} `}to ${shown(found)}`;
+  #detailsOf({ kind, pattern }: Sign, text: string): Details {
+    const [, hex] = pattern.exec(text) ?? [];
+    if (hex === undefined) return {};
+    const found = Number.parseInt(hex, 16);
+    return kind === "leads" ? { epoch: found } : { zxids: { after: this.#ownZxid, to: found } };
   }
 
   /**
@@ -192,7 +195,7 @@ export class EmbeddedEvents {
       if (found === null) continue;
       // It looks for a leader again only if its term has ended for a reason other than a kill.
       if (kind === "looks for a leader" && this.#events.leads) this.#events.add("is deposed", timeMs);
-      this.#events.add(kind, timeMs, found[1] === undefined ? undefined : `epoch ${found[1]}`);
+      this.#events.add(kind, timeMs, found[1] === undefined ? {} : { epoch: Number(found[1]) });
     }
   }
 }

@@ -1,22 +1,33 @@
 import { type LogSignature, serverDefects } from "../../model/defects/index.ts";
 
-/** What a server logs when it hits a known defect. */
+/** A line that shows a symptom. */
 export interface Signature extends LogSignature {
-  /** The defect's id. Absent if several defects have this consequence: `likelyIssues` tells them apart. */
-  readonly issue?: string;
+  /** "undecided" if only the disks can confirm what the server suspects. */
+  readonly severity: "anomaly" | "undecided";
   /** True if it is also an ordinary consequence of a disk that was full or failed. */
   readonly followsDiskErrors?: boolean;
 }
 
 export const signatures: readonly Signature[] = [
-  ...serverDefects.flatMap(({ id, logPatterns = [] }) => logPatterns.map((each) => ({ ...each, issue: id }))),
+  ...serverDefects
+    .flatMap(({ logPatterns = [] }) => logPatterns)
+    .map((each): Signature => ({ ...each, severity: "anomaly" })),
   {
+    kind: "digest-mismatch",
+    severity: "undecided",
     pattern: /\bDigests are not matching\b|^First digest mismatch on txn/,
     summary: "Its data differ from what the leader had when it logged the same transaction.",
   },
   {
+    kind: "zxid-order-warning",
+    severity: "undecided",
     pattern: /^\d+\(high?estZxid\) > \d+\(next log\)|^Current zxid \d+ is <= \d+ for\b/,
     summary: "It logged transactions twice or out of order.",
     followsDiskErrors: true,
   },
 ];
+
+/** True if findings of this kind say why a server refuses to start. */
+export function preventsStart(kind: string): boolean {
+  return signatures.some((each) => each.kind === kind && each.preventsStart === true);
+}

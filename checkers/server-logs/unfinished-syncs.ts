@@ -1,6 +1,6 @@
-import { type Zxid, counterOf, epochOf, formatZxid, makeZxid } from "../../model/index.ts";
+import { type Zxid, counterOf, epochOf, makeZxid } from "../../model/index.ts";
 import type { LogEntry } from "./log-entries.ts";
-import type { SuspectRange } from "./suspect-ranges.ts";
+import type { LoggedTrigger } from "./triggers.ts";
 
 /** After these, a server's memory has all that its log has. */
 const caughtUp = /^(Learner received UPTODATE|Reading configuration from)/;
@@ -10,9 +10,11 @@ const caughtUp = /^(Learner received UPTODATE|Reading configuration from)/;
  * applied. They come after the zxid of its vote, and are not newer than its epoch. The patterns come from logs of 3.8.7.
  */
 export class UnfinishedSyncs {
-  readonly all: SuspectRange[] = [];
+  readonly all: LoggedTrigger[] = [];
   /** The number of logged transactions that it has not applied; infinite if the release does not say. */
   #unapplied = 0;
+  /** True while the election of the last one in `all` lasts. */
+  #isElecting = false;
   #vote:
     | {
         readonly id: string;
@@ -23,6 +25,9 @@ export class UnfinishedSyncs {
     | undefined;
 
   take({ message, timeMs }: LogEntry): void {
+    // A server that dies in that election reads its disk again, and votes with all of it.
+    if (this.#isElecting && message.startsWith("Reading configuration from")) this.all.pop();
+    if (/^(FOLLOWING|LEADING)$|^Reading configuration from/.test(message)) this.#isElecting = false;
     const [, persisted] = /^(\d+) txns have been persisted/.exec(message) ?? [];
     if (message.startsWith("Learner received NEWLEADER")) this.#unapplied = Infinity;
     else if (persisted !== undefined) this.#unapplied = Number(persisted);
@@ -41,11 +46,10 @@ export class UnfinishedSyncs {
     if (sender !== vote.id) return;
     this.#vote = undefined;
     const applied = epochOf(vote.zxid) === Number(epoch) ? counterOf(vote.zxid) : 0;
+    this.#isElecting = true;
     this.all.push({
-      symptom: "votes without what it logged in a synchronization",
-      what: `lost its leader between NEWLEADER and UPTODATE, and voted without what it had logged after ${formatZxid(vote.zxid)}.`,
-      after: vote.zxid,
-      to: makeZxid(Number(epoch), Math.min(applied + vote.count, 0xffff_ffff)),
+      kind: "vote-without-logged",
+      zxids: { after: vote.zxid, to: makeZxid(Number(epoch), Math.min(applied + vote.count, 0xffff_ffff)) },
       timeMs: vote.timeMs,
     });
   }

@@ -50,7 +50,14 @@ function sameTransaction({ zxid, holders, entries }: ZxidHolders, ensemble: Logg
     `${formatZxid(zxid)} is ${oneText} on ${one.server.name} (${placeOf(one.entry)}), and ` +
     `${oneText === otherText ? "with other content " : ""}${otherText} on ${other.server.name} (${placeOf(other.entry)})` +
     (legal ? "; a snapshot took its place" : "");
-  return [at("same-transaction", legal ? "warning" : "violation", other.server.name, other.entry, text)];
+  const found = at(
+    "conflicting-transactions",
+    legal ? "warning" : "violation",
+    other.server.name,
+    other.entry,
+    text,
+  );
+  return [{ ...found, or: one.server.name }];
 }
 
 /**
@@ -77,14 +84,14 @@ function missingOrKept(
   if (example === undefined) return;
   const missing = (server: ServerLog, why: string, severity: DiskFinding["severity"] = "violation"): void =>
     ranges.add({
-      check: "nothing-missing",
+      kind: hasLater(server) ? "hole-in-log" : "epoch-end-missing",
       severity,
       server: server.name,
+      witnesses: holders.map(({ name }) => name),
       zxid,
       example,
       text: (range) => `${server.name} lacks ${range}, ${why}`,
       fate: fateOf(server, zxid),
-      symptom: hasLater(server) ? "has a hole in its log" : "lacks the end of an epoch",
     });
   for (const server of undecided) {
     if (!byQuorum && !hasLater(server)) continue;
@@ -122,14 +129,14 @@ function missingOrKept(
   for (const server of keepers) {
     const others = namesOf(lost);
     ranges.add({
-      check: "nothing-kept",
+      kind: "uncommitted-kept",
       severity: "violation",
       server: server.name,
       zxid,
       example: server.byZxid.get(zxid) ?? example,
       text: (range) =>
         `${server.name} keeps ${range}, which no quorum logged and ${others} went past in a later epoch`,
-      symptom: "keeps an uncommitted transaction",
+      witnesses: lost.map(({ name }) => name),
     });
   }
 }
@@ -154,8 +161,8 @@ function skippedByAll({ servers, logged }: LoggedEnsemble): DiskFinding[] {
         if (nextLogged === zxid || absence(server, zxid) !== "lost") continue;
         const to = Math.min(next, nextLogged) - 1;
         const text = `${server.name} lacks ${zxidRange(zxid, to)}, which nobody logged, though it has ${formatZxid(next)} of the same epoch`;
-        const found = { check: "nothing-missing", severity: "violation", server: server.name } as const;
-        findings.push({ ...found, zxid, to, count: to - zxid + 1, text, symptom: "has a hole in its log" });
+        const found = { kind: "hole-in-log", severity: "violation", server: server.name } as const;
+        findings.push({ ...found, zxid, to, count: to - zxid + 1, text });
         zxid = to;
       }
     }
@@ -186,9 +193,10 @@ function prefixesAgree(
       const last = shared.get(having)?.get(without) ?? 0;
       if (zxid <= from || zxid > last || !isFirm(having, zxid, ensemble)) continue;
       ranges.add({
-        check: "prefixes-agree",
+        kind: "prefixes-differ",
         severity: "violation",
         server: without.name,
+        or: having.name,
         zxid,
         text: (range) =>
           `${having.name} and ${without.name} both have ${formatZxid(last)}, but only ${having.name} has ${range} before it`,

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { Json } from "../../model/index.ts";
+import { blamedServers } from "../../model/index.ts";
 import { worst } from "../verdict.ts";
 import { checkTransactionLogs } from "./check.ts";
 import { disk, zxidOf } from "./testing/server-disks.ts";
@@ -42,12 +42,16 @@ describe("checkTransactionLogs", () => {
           logs.flatMap(({ records }) => records.map(({ transaction }) => transaction.header.zxid)),
         );
         const found = checkTransactionLogs(disks, { voters: disks.map(({ name }) => name) }).flatMap(
-          ({ name, evidence }) =>
+          ({ name, findings = [] }) =>
             name === "digests"
               ? []
-              : violationsIn(evidence).flatMap(({ server: on, zxid, to = zxid }) =>
-                  zxidsBetween(Number(zxid), Number(to), logged).map((each) => `${name} ${on} ${each}`),
-                ),
+              : findings
+                  .filter(({ severity }) => severity === "violation")
+                  .flatMap(({ blame, zxid, lastZxid = zxid }) =>
+                    zxidsBetween(zxid!, lastZxid!, logged).map(
+                      (each) => `${name} ${blamedServers(blame).join()} ${each}`,
+                    ),
+                  ),
         );
         expect([...new Set(found)].sort()).toEqual(slowTwin(disks));
       }),
@@ -83,18 +87,6 @@ describe("checkTransactionLogs", () => {
     );
   });
 });
-
-interface ShownFinding {
-  readonly severity: string;
-  readonly server: string;
-  readonly zxid: string;
-  readonly to?: string;
-}
-
-function violationsIn(evidence: Json | undefined): ShownFinding[] {
-  const findings = (evidence as { findings?: ShownFinding[] } | undefined)?.findings;
-  return (findings ?? []).filter(({ severity }) => severity === "violation");
-}
 
 /** The transactions that a finding is about: those that somebody logged, or a part of an epoch that nobody did. */
 function zxidsBetween(from: number, to: number, logged: readonly number[]): number[] {

@@ -2,7 +2,7 @@ import type { Event, ServerDisk } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { agreement } from "./agreement.ts";
 import { type LoggedEnsemble, ensembleOf } from "./ensemble.ts";
-import { type DiskFinding, type LogCheck, verdictOf } from "./findings.ts";
+import { type DiskFinding, type LogCheck, checkOfKind, verdictOf } from "./findings.ts";
 import { judgeHistory } from "./joined.ts";
 import { serverLog } from "./server-log.ts";
 import { epochs, order, readability } from "./single-server.ts";
@@ -39,7 +39,7 @@ export function checkTransactionLogs(
   const all: DiskFinding[] = [
     ...ensemble.servers.flatMap((server) => [
       ...readability(server).map((finding) => excused(finding, options.damaged ?? [])),
-      ...epochs(server, history),
+      ...epochs(server),
       ...order(server, ensemble.replaced.get(server) ?? 0),
     ]),
     ...agreement(ensemble),
@@ -47,28 +47,13 @@ export function checkTransactionLogs(
     ...findings,
   ];
   const ofHistory = history === undefined ? [] : judgeHistory(history, ensemble, trees);
-  return withCauses([...diskVerdicts(ensemble, all, trees, options), ...ofHistory]);
-}
-
-/** If one of the causes is violated, so are the consequences. */
-const causes: readonly LogCheck[] = ["nothing-missing", "nothing-kept", "zxid-order"];
-const consequences: readonly string[] = ["prefixes-agree", "digests", "acknowledged-on-disk"];
-
-function withCauses(verdicts: readonly Verdict[]): Verdict[] {
-  const isViolated = (check: LogCheck): boolean =>
-    verdicts.some(({ name, verdict }) => name === check && verdict === "violated");
-  const cause = causes.find(isViolated);
-  return verdicts.map((verdict) =>
-    cause !== undefined && verdict.verdict === "violated" && consequences.includes(verdict.name)
-      ? { ...verdict, sameCauseAs: cause }
-      : verdict,
-  );
+  return [...diskVerdicts(ensemble, all, trees, options), ...ofHistory];
 }
 
 /** The number of transactions that violate a property, counted once for each server. */
 function countOf(findings: readonly DiskFinding[], check: LogCheck): number {
   return findings
-    .filter((finding) => finding.check === check && finding.severity === "violation")
+    .filter((finding) => checkOfKind[finding.kind] === check && finding.severity === "violation")
     .reduce((sum, { count = 1 }) => sum + count, 0);
 }
 
@@ -93,18 +78,19 @@ function diskVerdicts(
   const alone = withLogs.length < 2;
   const replayed = trees.reduce((sum, { compared }) => sum + compared, 0);
   const rebuilt = trees.filter(({ tree }) => tree !== undefined).length;
-  const readable = verdictOf(
-    "logs-readable",
-    findings,
-    `${records} records of ${many} were read to the ends of their logs`,
-    { records, files },
-  );
-  const missing = verdictOf(
-    "nothing-missing",
-    findings,
-    `no server lacks one of ${transactions} transactions that a quorum (${quorum} of ${voters.size}) logged`,
-    { transactions, missing: countOf(findings, "nothing-missing") },
-  );
+  const unread = findings.filter(({ kind }) => kind === "unread-log").length;
+  const ofPairs = { examined: shared, skipped: transactions - shared };
+  const ofAll = alone ? { examined: 0, skipped: transactions } : { examined: transactions, skipped: 0 };
+  const readable = verdictOf("logs-readable", findings, {
+    held: `${records} records of ${many} were read to the ends of their logs`,
+    coverage: { examined: files - unread, skipped: unread },
+    counts: { records, files },
+  });
+  const missing = verdictOf("nothing-missing", findings, {
+    held: `no server lacks one of ${transactions} transactions that a quorum (${quorum} of ${voters.size}) logged`,
+    coverage: { examined: transactions, skipped: 0 },
+    counts: { transactions, missing: countOf(findings, "nothing-missing") },
+  });
   // A standalone server (epoch 0) has no peers to agree with, but it has answered clients.
   const isStandalone =
     servers.length === 1 && (options.voters?.length === 1 || (logged.at(-1) ?? Infinity) < 2 ** 32);
@@ -113,43 +99,43 @@ function diskVerdicts(
   const detail = `no transaction was found in the logs of ${many}: are they elsewhere (dataLogDir)?`;
   return [
     empty ? { ...readable, verdict: "unknown", detail } : readable,
-    verdictOf(
-      "epochs",
-      findings,
-      `no epoch file of ${withEpochs.length} servers contradicts the logs`,
-      { servers: withEpochs.length },
-      withEpochs.length === 0,
-    ),
-    verdictOf("zxid-order", findings, `zxids rise within every log of ${many}`, { records }, records < 2),
-    verdictOf(
-      "same-transaction",
-      findings,
-      `${shared} zxids that several servers logged name equal transactions${servers.some(({ disk }) => disk.skimmed !== undefined) ? "; of the older logs, only the headers of the transactions were compared" : ""}`,
-      { transactions, shared },
-      alone,
-    ),
-    verdictOf(
-      "prefixes-agree",
-      findings,
-      `the logs of ${many} agree up to what they share`,
-      { transactions, shared },
-      alone,
-    ),
+    verdictOf("epochs", findings, {
+      held: `no epoch file of ${withEpochs.length} servers contradicts the logs`,
+      coverage: { examined: withEpochs.length, skipped: servers.length - withEpochs.length },
+      counts: { servers: withEpochs.length },
+      isVacuous: withEpochs.length === 0,
+    }),
+    verdictOf("zxid-order", findings, {
+      held: `zxids rise within every log of ${many}`,
+      coverage: { examined: records, skipped: 0 },
+      counts: { records },
+      isVacuous: records < 2,
+    }),
+    verdictOf("same-transaction", findings, {
+      held: `${shared} zxids that several servers logged name equal transactions${servers.some(({ disk }) => disk.skimmed !== undefined) ? "; of the older logs, only the headers of the transactions were compared" : ""}`,
+      coverage: ofPairs,
+      counts: { transactions, shared },
+      isVacuous: alone,
+    }),
+    verdictOf("prefixes-agree", findings, {
+      held: `the logs of ${many} agree up to what they share`,
+      coverage: ofPairs,
+      counts: { transactions, shared },
+      isVacuous: alone,
+    }),
     untested ? { ...missing, verdict: "unknown", detail: whyUntested(servers.length, withLogs) } : missing,
-    verdictOf(
-      "nothing-kept",
-      findings,
-      `no server keeps one of ${transactions} transactions that a later epoch went past`,
-      { transactions },
-      alone,
-    ),
-    verdictOf(
-      "digests",
-      findings,
-      `the logs and snapshots of ${rebuilt} servers build the same znodes, as do ${replayed} digests that leaders logged`,
-      { trees: rebuilt, replayed },
-      rebuilt < 2 && replayed === 0,
-    ),
+    verdictOf("nothing-kept", findings, {
+      held: `no server keeps one of ${transactions} transactions that a later epoch went past`,
+      coverage: ofAll,
+      counts: { transactions },
+      isVacuous: alone,
+    }),
+    verdictOf("digests", findings, {
+      held: `the logs and snapshots of ${rebuilt} servers build the same znodes, as do ${replayed} digests that leaders logged`,
+      coverage: { examined: rebuilt, skipped: servers.length - rebuilt },
+      counts: { trees: rebuilt, replayed },
+      isVacuous: rebuilt < 2 && replayed === 0,
+    }),
   ];
 }
 

@@ -1,15 +1,15 @@
 import {
-  type Json,
+  type DiskFindingKind,
+  type Finding,
   type LogFile,
   type LoggedTransaction,
   type TransactionBody,
   type Zxid,
   formatZxid,
-  hexZxid,
-  type Symptom,
-  issuesWith,
+  type Severity,
+  severities,
 } from "../../model/index.ts";
-import type { Outcome, Verdict } from "../verdict.ts";
+import { type CheckCoverage, type Verdict, outcomeOfSeverity } from "../verdict.ts";
 
 /** The properties in the order in which they are reported, each with its promise. */
 export const logChecks = {
@@ -28,28 +28,43 @@ export const logChecks = {
 
 export type LogCheck = keyof typeof logChecks;
 
-export type Severity =
-  | "violation"
-  /** Nothing was lost, but the server did what only a known defect makes it do. */
-  | "defect"
-  /** It cannot be decided from what was given. */
-  | "undecided"
-  /** Legal, and worth knowing. */
-  | "warning";
-
-/** From the worst to the best. */
-const outcomes: { readonly [severity in Severity]: Outcome } = {
-  violation: "violated",
-  defect: "known-defect",
-  undecided: "unknown",
-  warning: "holds",
+/** The property that each kind of finding breaks. */
+export const checkOfKind: { readonly [kind in DiskFindingKind]: LogCheck } = {
+  "unread-log": "logs-readable",
+  "ignored-file": "logs-readable",
+  "torn-log": "logs-readable",
+  "damaged-log": "logs-readable",
+  "records-behind-end": "logs-readable",
+  "accepted-epoch-behind": "epochs",
+  "current-epoch-behind": "epochs",
+  "logged-out-of-order": "zxid-order",
+  "logged-twice": "zxid-order",
+  "zxid-logged-differently": "same-transaction",
+  "conflicting-transactions": "same-transaction",
+  "prefixes-differ": "prefixes-agree",
+  "hole-in-log": "nothing-missing",
+  "epoch-end-missing": "nothing-missing",
+  "uncommitted-kept": "nothing-kept",
+  "digest-unexplained": "digests",
+  "snapshot-differs-from-log": "digests",
+  "trees-differ": "digests",
+  "digests-differ": "digests",
+  "snapshots-differ": "digests",
+  "write-not-on-quorum": "acknowledged-on-disk",
+  "write-skipped": "acknowledged-on-disk",
+  "write-without-effect": "acknowledged-on-disk",
+  "write-replaced": "acknowledged-on-disk",
+  "failed-write-logged": "failed-writes",
 };
 
 /** Something on a disk that is wrong, or worth knowing. */
 export interface DiskFinding {
-  readonly check: LogCheck;
+  readonly kind: DiskFindingKind;
   readonly severity: Severity;
   readonly server: string;
+  /** If two disks differ, and either may be the wrong one: the other server. */
+  readonly or?: string | undefined;
+  readonly witnesses?: readonly string[] | undefined;
   readonly text: string;
   /** One of the transactions that it is about, as a clause. */
   readonly example?: string;
@@ -60,8 +75,6 @@ export interface DiskFinding {
   readonly count?: number;
   readonly file?: string;
   readonly offset?: number;
-  /** Known defects with this symptom may explain it. */
-  readonly symptom?: Symptom;
 }
 
 /** A record with the file that contains it. */
@@ -99,14 +112,14 @@ function describeBody(body: TransactionBody): string {
 
 /** A finding at a record. */
 export function at(
-  check: LogCheck,
+  kind: DiskFindingKind,
   severity: DiskFinding["severity"],
   server: string,
   entry: LoggedRecord,
   text: string,
 ): DiskFinding {
   return {
-    check,
+    kind,
     severity,
     server,
     text,
@@ -116,40 +129,41 @@ export function at(
   };
 }
 
-/** How many findings a verdict's evidence lists, and how many its text. */
-const listedMax = 100;
+/** How many findings a verdict's sentence lists. */
 const shownMax = 4;
 
-/** Builds one check's verdict from its findings. `held` describes what was compared, for use if nothing is wrong. */
-export function verdictOf(
-  name: LogCheck,
-  findings: readonly DiskFinding[],
-  held: string,
-  counts: { readonly [name: string]: number },
-  vacuous = false,
-): Verdict {
-  const own = findings.filter((finding) => finding.check === name);
+/** What one check has compared. */
+export interface Compared {
+  /** The sentence for the case that nothing is wrong. */
+  readonly held: string;
+  readonly coverage: CheckCoverage;
+  readonly counts: { readonly [name: string]: number };
+  readonly isVacuous?: boolean;
+}
+
+/** Builds one check's verdict from the findings of all checks. */
+export function verdictOf(name: LogCheck, all: readonly DiskFinding[], compared: Compared): Verdict {
+  const { held, coverage, counts, isVacuous = false } = compared;
+  const own = all.filter(({ kind }) => checkOfKind[kind] === name);
   const of = (severity: Severity): readonly DiskFinding[] =>
     own.filter((finding) => finding.severity === severity);
-  const worst = (["violation", "defect", "undecided"] as const).find((severity) => of(severity).length > 0);
+  const worst = severities.find((severity) => of(severity).length > 0) ?? "warning";
+  const outcome = outcomeOfSeverity[worst];
   const warnings = of("warning");
-  const found = worst === undefined ? [] : of(worst);
-  const summary = worst === undefined ? held : listed(found, shownMax);
+  const found = outcome === "holds" ? [] : of(worst);
+  const summary = outcome === "holds" ? held : listed(found, shownMax);
   const example = found[0]?.example === undefined ? "" : `; ${found[0].example}`;
   const warned = warnings.length === 0 ? "" : `; warning: ${listed(warnings, 1)}`;
-  const outcome = worst === undefined ? "holds" : outcomes[worst];
-  const issues = issuesWith(...new Set(found.flatMap(({ symptom }) => symptom ?? [])));
-  const sorted = (Object.keys(outcomes) as Severity[]).flatMap(of);
   return {
     name,
     verdict: outcome,
     meaning: logChecks[name],
     detail: `${summary}${example}${warned}`,
-    ...(vacuous && worst === undefined ? { vacuous } : {}),
+    ...(isVacuous && outcome === "holds" ? { vacuous: true } : {}),
+    findings: severities.flatMap(of).map(asFinding),
+    coverage,
     ...(outcome === "violated" ? { violation: { summary, events: [] } } : {}),
-    ...(issues.length === 0 ? {} : { issues }),
     counts: { ...counts, violations: of("violation").length, warnings: warnings.length },
-    ...(own.length === 0 ? {} : { evidence: { findings: sorted.slice(0, listedMax).map(jsonOf) } }),
   };
 }
 
@@ -161,15 +175,18 @@ function listed(findings: readonly DiskFinding[], max: number): string {
     .join("; ")}${more}`;
 }
 
-function jsonOf(finding: DiskFinding): Json {
-  const { severity, server, text, example, zxid, to, file, offset } = finding;
+function asFinding(finding: DiskFinding): Finding {
+  const { kind, severity, server, or = server, witnesses, text, example, zxid, to, file, offset } = finding;
   return {
+    kind,
     severity,
-    server,
-    text: example === undefined ? text : `${text}; ${example}`,
-    ...(zxid === undefined ? {} : { zxid: hexZxid(zxid) }),
-    ...(to === undefined || to === zxid ? {} : { to: hexZxid(to) }),
+    blame: or === server ? { all: [server] } : { oneOf: [server, or].toSorted() },
+    ...(witnesses === undefined ? {} : { witnesses }),
+    ...(zxid === undefined ? {} : { zxid }),
+    ...(to === undefined || to === zxid ? {} : { lastZxid: to }),
     ...(file === undefined ? {} : { file }),
     ...(offset === undefined ? {} : { offset }),
+    events: [],
+    summary: example === undefined ? text : `${text}; ${example}`,
   };
 }

@@ -6,3 +6,4 @@ export { configuredVoters, parseConfiguration } from "./ensemble.ts";
 export { fileName } from "./findings.ts";
 export { runsOf, type LogRuns } from "./skimmed.ts";
 export { treeDifferences } from "./tree-difference.ts";
+export { checkRepairs } from "./repairs.ts";

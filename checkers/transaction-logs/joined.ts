@@ -1,5 +1,8 @@
 import {
+  type DiskFindingKind,
   type Event,
+  type Finding,
+  fieldsOf,
   isSynced,
   type Json,
   type JsonObject,
@@ -15,7 +18,13 @@ import {
 import type { Verdict } from "../verdict.ts";
 import { namesOf } from "../names-of.ts";
 import type { LoggedEnsemble } from "./ensemble.ts";
-import { describeTransaction, type LogCheck, logChecks, type LoggedRecord } from "./findings.ts";
+import {
+  type Compared,
+  describeTransaction,
+  type LogCheck,
+  logChecks,
+  type LoggedRecord,
+} from "./findings.ts";
 import { absence, reached, type ServerLog } from "./server-log.ts";
 import type { RebuiltTree } from "./trees.ts";
 import { whereGone } from "./written-effects.ts";
@@ -40,6 +49,8 @@ interface JoinedWrite {
 }
 
 interface Broken {
+  readonly kind: DiskFindingKind;
+  readonly zxid: Zxid;
   readonly summary: string;
   readonly operation: Operation;
   /** For a lost write: the servers that lack it. */
@@ -176,16 +187,30 @@ function acknowledged(
     if (having.filter((server) => voters.has(server)).length < quorum) {
       const where = having.length === 0 ? "no server" : namesOf(having);
       const missingOn = [...voters].filter((server) => !having.includes(server));
-      broken.push({ operation, missingOn, summary: `${what} is on ${where}; ${of}` });
+      broken.push({
+        kind: "write-not-on-quorum",
+        zxid,
+        operation,
+        missingOn,
+        summary: `${what} is on ${where}; ${of}`,
+      });
     } else if (skipping.length > 0) {
-      broken.push({ operation, missingOn: skipping, summary: `${what} was skipped by ${namesOf(skipping)}` });
+      broken.push({
+        kind: "write-skipped",
+        zxid,
+        operation,
+        missingOn: skipping,
+        summary: `${what} was skipped by ${namesOf(skipping)}`,
+      });
     } else if (gone[0] !== undefined) {
       const missingOn = gone.map(({ server }) => server);
       const summary = `${what} is gone from the znodes of ${namesOf(missingOn)}: ${gone[0].where}`;
-      broken.push({ operation, missingOn, summary });
+      broken.push({ kind: "write-without-effect", zxid, operation, missingOn, summary });
     } else if (entry !== undefined && !isAnswerOf(operation, entry)) {
       const found = describeTransaction(entry.record);
       broken.push({
+        kind: "write-replaced",
+        zxid,
         operation,
         missingOn: having,
         summary: `${what} is ${found} in the log ${entry.file.path} at byte ${entry.record.offset}`,
@@ -196,11 +221,12 @@ function acknowledged(
   const held =
     `${total - counts.withoutZxid} of ${total} acknowledged writes are on a quorum (${quorum} of ${voters.size})` +
     (counts.inSnapshotsOnly > 0 ? `, ${counts.inSnapshotsOnly} of them in snapshots only` : "");
+  const coverage = { examined: total - counts.withoutZxid, skipped: counts.withoutZxid };
   if (broken.length === 0 && counts.withoutZxid > 0) {
     const detail = `${counts.withoutZxid} of ${total} acknowledged writes have neither a zxid nor a session and xid to find them by`;
-    return { name: "acknowledged-on-disk", verdict: "unknown", detail, counts };
+    return { name: "acknowledged-on-disk", verdict: "unknown", detail, coverage, counts };
   }
-  return verdict("acknowledged-on-disk", broken, held, counts, total === 0);
+  return verdict("acknowledged-on-disk", broken, { held, coverage, counts });
 }
 
 /** True if the logged transaction matches the acknowledged operation in kind, path and (if known) request. */
@@ -227,10 +253,14 @@ function failed(joined: readonly JoinedWrite[]): Verdict {
     const summary =
       `${operation.f} of event ${completion.index} was answered ${completion.error ?? "with an error"}, yet logged as ` +
       `${formatZxid(entry.zxid)} (${describeTransaction(entry.record)}; ${entry.file.path} at byte ${entry.record.offset})`;
-    broken.push({ operation, summary });
+    broken.push({ kind: "failed-write-logged", zxid: entry.zxid, operation, summary });
   }
   const held = `none of ${counts.failed} writes that a server refused has an effect in a log`;
-  return verdict("failed-writes", broken, held, counts, counts.failed === 0);
+  return verdict("failed-writes", broken, {
+    held,
+    coverage: { examined: counts.failed, skipped: 0 },
+    counts,
+  });
 }
 
 /** How many resolutions the verdict lists. */
@@ -272,6 +302,7 @@ function unanswered(joined: readonly JoinedWrite[], servers: readonly ServerLog[
     verdict: "holds",
     detail,
     ...(open.length === 0 ? { vacuous: true } : {}),
+    coverage: { examined: open.length - counts.unresolved, skipped: counts.unresolved },
     counts,
     ...(resolutions.length === 0 ? {} : { evidence: { resolutions } }),
   };
@@ -283,15 +314,10 @@ function startsLate(server: ServerLog): boolean {
   return first === undefined || counterOf(first) !== 1;
 }
 
-function verdict(
-  name: LogCheck,
-  broken: readonly Broken[],
-  held: string,
-  counts: { readonly [name: string]: number },
-  vacuous: boolean,
-): Verdict {
+function verdict(name: LogCheck, broken: readonly Broken[], { held, coverage, counts }: Compared): Verdict {
   const [first] = broken;
-  const common = { name, meaning: logChecks[name] };
+  const common = { name, meaning: logChecks[name], findings: broken.map(asFinding), coverage };
+  const vacuous = coverage.examined === 0;
   if (first === undefined)
     return { ...common, verdict: "holds", detail: held, ...(vacuous ? { vacuous } : {}), counts };
   const more = broken.length > 1 ? ` (and ${broken.length - 1} more)` : "";
@@ -307,14 +333,19 @@ function verdict(
       earliest,
     },
     counts: { ...counts, violations: broken.length },
-    evidence: broken.slice(0, 100).map(evidenceOf),
   };
 }
 
-function evidenceOf({ summary, operation: { invocation, completion }, missingOn }: Broken): Json {
+function asFinding({ kind, zxid, summary, operation, missingOn }: Broken): Finding {
+  const { invocation, completion = invocation } = operation;
+  const { path } = fieldsOf(completion.value);
   return {
+    kind,
+    severity: "violation",
+    blame: missingOn === undefined ? { oneOf: [] } : { all: missingOn.map(({ name }) => name) },
+    zxid,
+    ...(typeof path === "string" ? { path } : {}),
+    events: [invocation.index, completion.index],
     summary,
-    events: [invocation.index, (completion ?? invocation).index],
-    ...(missingOn === undefined ? {} : { missingOn: missingOn.map(({ name }) => name) }),
   };
 }

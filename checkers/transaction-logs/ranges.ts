@@ -1,26 +1,15 @@
-import type { Zxid, Symptom } from "../../model/index.ts";
-import {
-  describeTransaction,
-  type DiskFinding,
-  zxidRange,
-  type LogCheck,
-  type LoggedRecord,
-  placeOf,
-} from "./findings.ts";
+import type { Zxid } from "../../model/index.ts";
+import { describeTransaction, type DiskFinding, zxidRange, type LoggedRecord, placeOf } from "./findings.ts";
 
 /** Something that is wrong with one transaction on one server. */
-export interface Lapse {
-  readonly check: LogCheck;
-  readonly severity: DiskFinding["severity"];
-  readonly server: string;
+export interface Lapse extends Pick<DiskFinding, "kind" | "severity" | "server" | "or" | "witnesses"> {
   readonly zxid: Zxid;
   /** A record of the transaction, from any server. */
   readonly example?: LoggedRecord;
-  /** Describes the problem for a range of zxids in hex. Lapses with equal texts are merged. */
+  /** Describes the problem for a range of zxids. */
   readonly text: (range: string) => string;
   /** Further facts about this transaction; begins with a semicolon. */
   readonly fate?: string;
-  readonly symptom?: Symptom;
 }
 
 interface Range {
@@ -43,7 +32,7 @@ export class TransactionRanges {
   }
 
   add(lapse: Lapse): void {
-    const key = `${lapse.check} ${lapse.text("")}`;
+    const key = [lapse.kind, lapse.severity, lapse.server, lapse.or, lapse.witnesses].join(" ");
     const open = this.#newest.get(key);
     if (open !== undefined && open.at === this.#at - 1) {
       open.to = lapse.zxid;
@@ -58,17 +47,8 @@ export class TransactionRanges {
 
   findings(): DiskFinding[] {
     return this.#ranges.map(({ first, to, count }) => {
-      const { check, severity, server, zxid, example, fate = "", symptom } = first;
-      const found = {
-        check,
-        severity,
-        server,
-        text: first.text(zxidRange(zxid, to)),
-        zxid,
-        to,
-        count,
-        ...(symptom === undefined ? {} : { symptom }),
-      };
+      const { text, example, fate = "", ...fields } = first;
+      const found = { ...fields, text: text(zxidRange(first.zxid, to)), to, count };
       if (example === undefined) return found;
       const which = count === 1 ? "it is" : `the first of these ${count} is`;
       return {

@@ -1,12 +1,4 @@
-import {
-  type LogFile,
-  type Zxid,
-  counterOf,
-  epochOf,
-  formatZxid,
-  type Event,
-  plural,
-} from "../../model/index.ts";
+import { type LogFile, type Zxid, counterOf, epochOf, formatZxid, plural } from "../../model/index.ts";
 import {
   at,
   describeTransaction,
@@ -23,7 +15,7 @@ import { absence, reached, type ServerLog } from "./server-log.ts";
 /** Torn tails are legal. Damage, and records past the end of a log, are lost to the server that wrote them. */
 export function readability(server: ServerLog): DiskFinding[] {
   const { name, disk } = server;
-  const check = "logs-readable";
+  const kind = "ignored-file";
   const findings: DiskFinding[] = disk.logs.flatMap((file, index) => [
     ...endOf(server, file, disk.logs[index + 1]),
     ...behindTheEnd(server, file),
@@ -33,11 +25,11 @@ export function readability(server: ServerLog): DiskFinding[] {
     if (reason === undefined) continue;
     const what = invalid === undefined ? "could not be read" : "is not valid, and left out";
     const text = `${name}: ${fileName(path)} ${what}: ${reason}`;
-    findings.push({ check, severity: "warning", server: name, file: path, zxid, text });
+    findings.push({ kind, severity: "warning", server: name, file: path, zxid, text });
   }
   for (const { path, reason } of disk.strange ?? []) {
     const text = `${name}: ${fileName(path)} is left out: ${reason}`;
-    findings.push({ check, severity: "warning", server: name, file: path, text });
+    findings.push({ kind, severity: "warning", server: name, file: path, text });
   }
   return findings;
 }
@@ -45,7 +37,12 @@ export function readability(server: ServerLog): DiskFinding[] {
 function endOf(server: ServerLog, file: LogFile, next: LogFile | undefined): DiskFinding[] {
   const { end } = file;
   if (end.kind === "clean") return [];
-  const found = { check: "logs-readable", server: server.name, file: file.path, offset: end.offset } as const;
+  const found = {
+    kind: `${end.kind}-log`,
+    server: server.name,
+    file: file.path,
+    offset: end.offset,
+  } as const;
   const place = `${server.name}: ${fileName(file.path)}`;
   if (end.kind === "unread") {
     const text = `${place} could not be read: ${end.reason}`;
@@ -74,45 +71,34 @@ function behindTheEnd(server: ServerLog, file: LogFile): DiskFinding[] {
     !server.byZxid.has(zxid) && (zxid > reached(server) || absence(server, zxid) === "lost");
   const first = records.find(({ transaction }) => isLost(transaction.header.zxid));
   const count = `${more ? "at least " : ""}${records.length} whole record${records.length === 1 ? "" : "s"}`;
-  const found = { check: "logs-readable", server: server.name, file: file.path } as const;
+  const found = { kind: "records-behind-end", server: server.name, file: file.path } as const;
   const place = `${server.name}: ${fileName(file.path)} has ${count} behind its end at byte ${offset}`;
   if (first === undefined) {
     const text = `${place}, none of which is lost: it logged them again, or a snapshot has them`;
     return [{ ...found, severity: "warning", offset, text }];
   }
   const { zxid } = first.transaction.header;
+  const to = Math.max(...records.map(({ transaction }) => transaction.header.zxid));
   const text =
     `${place}, which the server will never read again: ` +
     `the first lost is ${formatZxid(zxid)} at byte ${first.offset} (${describeTransaction(first)})`;
-  return [
-    { ...found, severity: "violation", zxid, offset: first.offset, text, symptom: "has a hole in its log" },
-  ];
+  return [{ ...found, severity: "violation", zxid, to, offset: first.offset, text }];
 }
 
 /** acceptedEpoch >= currentEpoch >= the epoch of everything logged (Zab: FollowerInfo, NEWLEADER; QuorumPeer.loadDataBase). */
-export function epochs(server: ServerLog, history: readonly Event[] = []): DiskFinding[] {
+export function epochs(server: ServerLog): DiskFinding[] {
   const findings: DiskFinding[] = [];
   const { name, disk } = server;
   const { currentEpoch: current, acceptedEpoch: accepted } = disk;
-  const found = { check: "epochs", severity: "violation", server: name } as const;
+  const found = { severity: "violation", server: name } as const;
   if (current !== undefined && accepted !== undefined && accepted.epoch < current.epoch) {
     const text = `${name}: acceptedEpoch is ${accepted.epoch}, below currentEpoch, which is ${current.epoch}; the server refuses to start`;
-    findings.push({ ...found, file: accepted.path, text });
+    findings.push({ ...found, kind: "accepted-epoch-behind", file: accepted.path, text });
   }
   const zxid = reached(server);
   if (current !== undefined && epochOf(zxid) > (disk.unfinishedEpoch ?? current).epoch) {
     const text = `${name}: currentEpoch is ${current.epoch}, below that of its newest transaction, ${formatZxid(zxid)}; the server refuses to start`;
-    // The known defect needs a death before the server serves in that epoch.
-    const hasServed = history.some(
-      (event) => event.server === name && epochOf(event.zxid ?? 0) > current.epoch,
-    );
-    findings.push({
-      ...found,
-      file: current.path,
-      zxid,
-      text,
-      ...(hasServed ? {} : { symptom: "has an epoch below its last zxid" }),
-    });
+    findings.push({ ...found, kind: "current-epoch-behind", file: current.path, zxid, text });
   }
   return findings;
 }
@@ -144,13 +130,13 @@ export function order(server: ServerLog, replaced: Zxid): DiskFinding[] {
       const text =
         `${label} (${describeTransaction(entry.record)}; ${placeOf(entry)}) behind ${formatZxid(highest.zxid)} ` +
         `(${placeOf(highest)})${epochOf(entry.zxid) < epochOf(highest.zxid) ? ", of a later epoch" : ""}`;
-      findings.push({ ...at("zxid-order", "violation", name, entry, text), symptom: "logs out of order" });
+      findings.push(at("logged-out-of-order", "violation", name, entry, text));
     } else {
       const legal = entry.zxid <= replaced;
       const text =
         `${label} twice with different content: ${describeTransaction(first.record)} (${placeOf(first)}) and ` +
         `${describeTransaction(entry.record)} (${placeOf(entry)})${legal ? "; a snapshot took their place" : ""}`;
-      findings.push(at("same-transaction", legal ? "warning" : "violation", name, entry, text));
+      findings.push(at("zxid-logged-differently", legal ? "warning" : "violation", name, entry, text));
     }
   }
   return [...findings, ...loggedAgain(server, again)];
@@ -167,18 +153,12 @@ function loggedAgain(server: ServerLog, again: readonly LoggedRecord[]): DiskFin
   const before = server.entries[server.entries.indexOf(first) - 1];
   if (before === undefined || before.zxid <= first.zxid) {
     const text = `${server.name} logged ${range} twice, with the same content ${places}`;
-    return [{ ...at("zxid-order", "warning", server.name, first, text), to: last.zxid }];
+    return [{ ...at("logged-twice", "warning", server.name, first, text), to: last.zxid }];
   }
   const text =
     `${server.name} went back in its log, and logged ${plural(again.length, "transaction")} a second time, ${range} ` +
     `${places}: had it stopped in the middle it would have gone back to older data`;
-  return [
-    {
-      ...at("zxid-order", "defect", server.name, first, text),
-      to: last.zxid,
-      symptom: "logs transactions twice",
-    },
-  ];
+  return [{ ...at("logged-twice", "anomaly", server.name, first, text), to: last.zxid }];
 }
 
 /**

@@ -51,7 +51,7 @@ function damageIn({ name, skimmed = [] }: ServerDisk): readonly DiskFinding[] {
     const text = `${name}: ${fileName(path)} ${end.kind === "unread" ? "could not be read" : `is ${end.kind} at byte ${end.offset}`}: ${end.reason}`;
     return [
       {
-        check: "logs-readable",
+        kind: `${end.kind}-log` as const,
         severity: end.kind === "unread" ? "undecided" : "warning",
         server: name,
         file: path,
@@ -77,7 +77,7 @@ function holesIn(disk: ServerDisk): readonly DiskFinding[] {
     if (from > expected && !isCovered) {
       const text = `${name} lacks ${zxidRange(expected, from - 1)}, though it has ${formatZxid(from)} of the same epoch`;
       findings.push({
-        check: "nothing-missing",
+        kind: "hole-in-log",
         severity: "violation",
         server: name,
         zxid: expected,
@@ -113,7 +113,16 @@ function differingBlocks(disks: readonly ServerDisk[]): readonly DiskFinding[] {
       const text = `${name} and ${other.name} logged different transactions among ${zxidRange(start, start + runLengthMax - 1)}`;
       return other.sum === sum
         ? []
-        : [{ check: "same-transaction", severity: "violation", server: name, zxid: start, text }];
+        : [
+            {
+              kind: "conflicting-transactions",
+              severity: "violation",
+              server: name,
+              or: other.name,
+              zxid: start,
+              text,
+            },
+          ];
     });
   });
 }

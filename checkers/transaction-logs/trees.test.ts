@@ -50,7 +50,7 @@ describe("a server's trees", () => {
     expect(verdict?.detail).toMatch(
       /s3: snapshot.100000003 does not hold the znodes that the log builds: \/kept .* is on the tree of snapshot/,
     );
-    expect(verdict?.issues?.map(({ issue }) => issue)).toEqual(["ZOOKEEPER-1549"]);
+    expect(verdict?.findings?.map(({ kind }) => kind)).toContain("snapshot-differs-from-log");
   });
 
   test("differ between servers where a snapshot that covers a gap lacks what was in it", () => {
@@ -93,7 +93,7 @@ describe("a log that goes back", () => {
 
   test("is a known defect if it reaches its end again", () => {
     const verdict = verdictOf("zxid-order", beside(again(3)));
-    expect(verdict).toMatchObject({ verdict: "known-defect" });
+    expect(verdict).toMatchObject({ findings: [{ kind: "logged-twice", severity: "anomaly" }] });
     expect(verdict?.detail).toMatch(/^s3 went back in its log, and logged 3 transactions a second time/);
     expect(verdictOf("digests", beside(again(3)))?.verdict).toBe("holds");
   });

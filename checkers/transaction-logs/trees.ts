@@ -185,10 +185,18 @@ function unexplainedDigest({ server, mismatch }: RebuiltTree, trees: readonly Re
     `${server.name}: the digest that the leader logged with ${formatZxid(zxid)} (${describeTransaction(record)}; ` +
     `${placeOf(mismatch)}) is not that of the znodes that this server's log builds`;
   return witness === undefined
-    ? [at("digests", "warning", server.name, mismatch, `${text}; no other server's log explains it either`)]
+    ? [
+        at(
+          "digest-unexplained",
+          "warning",
+          server.name,
+          mismatch,
+          `${text}; no other server's log explains it either`,
+        ),
+      ]
     : [
         at(
-          "digests",
+          "digest-unexplained",
           "violation",
           server.name,
           mismatch,
@@ -210,13 +218,12 @@ function differingSnapshot({ server, tree, differing }: RebuiltTree): DiskFindin
   const text = `${server.name}: ${file} does not hold the znodes that the log builds: ${difference.text}`;
   return [
     {
-      check: "digests",
+      kind: "snapshot-differs-from-log",
       severity: "violation",
       server: server.name,
       file: path,
       zxid,
       text,
-      symptom: "has a snapshot that differs from its log",
     },
   ];
 }
@@ -234,7 +241,16 @@ function differingTrees(trees: readonly RebuiltTree[], zxid: Zxid): DiskFinding[
       ? plainestDifference(namedTree(most), namedTree(other))
       : undefined;
     const text = `${other.server.name} and ${most.server.name} have different znodes behind ${formatZxid(zxid)}${difference === undefined ? "" : `: ${difference.text}`}`;
-    return [{ check: "digests", severity: "violation", server: other.server.name, zxid, text }];
+    return [
+      {
+        kind: "trees-differ",
+        severity: "violation",
+        server: other.server.name,
+        or: most.server.name,
+        zxid,
+        text,
+      },
+    ];
   });
 }
 
@@ -263,7 +279,15 @@ function differingNotes(servers: readonly ServerLog[]): DiskFinding[] {
     const text =
       `${formatZxid(zxid)} leaves the tree with digest ${expected.value} on ${otherName} (${placeOf(other)}), ` +
       `and ${digest.value} on ${server.name} (${fileName(path)})`;
-    findings.push({ check: "digests", severity: "violation", server: server.name, zxid, file: path, text });
+    findings.push({
+      kind: "digests-differ",
+      severity: "violation",
+      server: server.name,
+      or: otherName,
+      zxid,
+      file: path,
+      text,
+    });
   };
   for (const [index, server] of servers.entries()) {
     const others = servers.slice(0, index);
@@ -302,7 +326,15 @@ function differingSnapshots(servers: readonly ServerLog[]): DiskFinding[] {
       );
       if (difference === undefined) continue;
       const text = `${fileName(path)} of ${server.name} and of ${other.server.name} differ: ${difference.text}`;
-      findings.push({ check: "digests", severity: "violation", server: server.name, file: path, zxid, text });
+      findings.push({
+        kind: "snapshots-differ",
+        severity: "violation",
+        server: server.name,
+        or: other.server.name,
+        file: path,
+        zxid,
+        text,
+      });
     }
   }
   return findings;

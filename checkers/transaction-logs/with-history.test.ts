@@ -86,11 +86,11 @@ describe("joined with a history", () => {
     expect(verdict?.violation?.events.length).toBe(2);
   });
 
-  test("the evidence names the servers that lack a write", () => {
+  test("the finding names the servers that lack a write", () => {
     const disks = three([at(11), at(12)], [at(11)], [at(11)]);
     const verdicts = checkTransactionLogs(disks, { history: ok(0, 12) });
-    expect(verdicts.find(({ name }) => name === "acknowledged-on-disk")?.evidence).toMatchObject([
-      { events: [0, 1], missingOn: ["s2", "s3"] },
+    expect(verdicts.find(({ name }) => name === "acknowledged-on-disk")?.findings).toMatchObject([
+      { events: [0, 1], blame: { all: ["s2", "s3"] } },
     ]);
   });
 

@@ -93,19 +93,13 @@ export function judgeZookeeper(history: ZookeeperHistory, options: ZookeeperOpti
   sessionEnds.checkExpiries(expiries, options);
   const lost = isExplained ? noneLost : findLostWrites(history, replay, known);
   const final = checkFinalReads(history);
-  /** A promise that only lost writes have broken is reported as their consequence. */
-  const caused = (promise: PromiseCheck, verdict: Verdict): Verdict =>
-    promise.isAbout(lost.replies) ? { ...verdict, sameCauseAs: "acknowledged-writes" } : verdict;
   return [
     acknowledgedWrites(history, lost),
-    caused(
-      writes,
-      writes.verdict(
-        "acknowledged writes have one order that fits real time and explains every answer",
-        "writes",
-      ),
+    writes.verdict(
+      "acknowledged writes have one order that fits real time and explains every answer",
+      "writes",
     ),
-    caused(reads, reads.verdict("reads show the tree at their zxid", "reads")),
+    reads.verdict("reads show the tree at their zxid", "reads"),
     ...verdictsOfOrder(sessionOrder),
     clientOrder.promise.verdict(
       "a client's writes apply in the order in which it sent them",
@@ -115,13 +109,10 @@ export function judgeZookeeper(history: ZookeeperHistory, options: ZookeeperOpti
     future.promise.verdict("nothing is read before it is written", "answers"),
     checkSyncedReads(history),
     staleness.verdict(),
-    caused(multi, multi.verdict("a multi takes effect as a whole", "multis")),
-    caused(
-      ephemerals,
-      ephemerals.verdict(
-        "ephemeral nodes live as long as their session, and disappear in one step",
-        "ephemeral nodes",
-      ),
+    multi.verdict("a multi takes effect as a whole", "multis"),
+    ephemerals.verdict(
+      "ephemeral nodes live as long as their session, and disappear in one step",
+      "ephemeral nodes",
     ),
     sessionEnds.promise.verdict("no operation succeeds after the end of its session", "ended sessions"),
     checkSequentialNodes(history).verdict(
@@ -132,7 +123,7 @@ export function judgeZookeeper(history: ZookeeperHistory, options: ZookeeperOpti
       "watches report each change once and in order",
       "events",
     ),
-    caused(final, final.verdict("all servers show the same at the end", "pairs of final reads")),
+    final.verdict("all servers show the same at the end", "pairs of final reads"),
   ];
 }
 
@@ -170,7 +161,7 @@ function verdictsOfOrder({ sameServer, acrossServers }: SessionOrderCheck): Verd
   ];
 }
 
-const noneLost: LostWrites = { lost: [], replies: new Set() };
+const noneLost: LostWrites = { lost: [] };
 
 /** The verdicts on a history whose replies have no zxids. */
 function withoutZxids(history: ZookeeperHistory): Verdict[] {

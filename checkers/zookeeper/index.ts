@@ -18,3 +18,5 @@ export { checkPartial, judgePartial } from "./partial/check.ts";
 export { findUnwrittenData } from "./promises/unwritten-data.ts";
 export { readEvents } from "./history/read-events.ts";
 export type { ZookeeperHistory } from "./history/zookeeper-history.ts";
+
+export { checkWrittenData } from "./promises/unwritten-data.ts";

@@ -62,7 +62,7 @@ export class ConnectedCluster implements Cluster {
   readonly servers: readonly ServerName[];
   readonly voters: readonly ServerName[];
   readonly spares: readonly ServerName[] = [];
-  readonly seenDefects: readonly never[] = [];
+  readonly repairs: readonly never[] = [];
   readonly clock: Clock = realClock();
   /** The znode below which everything is written. */
   readonly folder: string = `${home}/${randomBytes(6).toString("hex")}`;

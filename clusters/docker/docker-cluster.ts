@@ -7,7 +7,7 @@ import {
   InputError,
   type MessageEvent,
   OperationError,
-  type SeenDefect,
+  type Repair,
   describeSubstitution,
   serverName,
 } from "../../model/index.ts";
@@ -95,7 +95,7 @@ export class DockerCluster implements Cluster {
   readonly #faults: FaultControl;
   readonly #watched: Watched;
   readonly #clients = new Set<ClusterClient>();
-  readonly #findings: SeenDefect[] = [];
+  readonly #repairs: Repair[] = [];
   readonly #prepared = new Set<Preparation>();
   /** The results of probes. Some kinds of faults share one. */
   readonly #probes = new Map<FaultEntry["probe"], Promise<string | undefined>>();
@@ -170,8 +170,8 @@ export class DockerCluster implements Cluster {
     return this.#prepared.has("spare") ? [serverName(this.servers.length + 1)] : [];
   }
 
-  get seenDefects(): readonly SeenDefect[] {
-    return this.#findings;
+  get repairs(): readonly Repair[] {
+    return this.#repairs;
   }
 
   async supports(kind: FaultKind): Promise<Support> {
@@ -505,7 +505,7 @@ export class DockerCluster implements Cluster {
       roles: () => this.roles(),
       awaitServing: (server, timeoutMs) => this.#awaitServing(this.#member(server), timeoutMs),
       ask: (request, except, timeoutMs) => askAnother(this, request, except, timeoutMs),
-      found: (finding) => this.#findings.push(finding),
+      repaired: (repair) => this.#repairs.push(repair),
     };
   }
 

@@ -106,7 +106,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
   });
 
   test("disk error, writes: finds the hole that 3.9.5 leaves in its log, and repairs the server", async () => {
-    for (let attempt = 0; attempt < 5 && cluster.seenDefects.length === 0; attempt++) {
+    for (let attempt = 0; attempt < 5 && cluster.repairs.length === 0; attempt++) {
       const follower = await followerOf(cluster);
       const fault = await cluster.apply({ kind: "disk-error", servers: [follower], operation: "write" });
       const until = performance.now() + 2_000;
@@ -114,7 +114,9 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
       await fault.undo();
       await cluster.awaitQuorum(30_000);
     }
-    expect(cluster.seenDefects[0]).toMatchObject({ issue: expect.stringContaining("ZOOKEEPER-4882") });
+    expect(cluster.repairs[0]).toMatchObject({
+      kind: expect.stringMatching(/^(hole-in-log|records-behind-end|refusal)$/),
+    });
   });
 
   test("a fault that cannot be applied completely is not applied at all", async () => {

@@ -5,7 +5,7 @@ import {
   InputError,
   type MessageEvent,
   OperationError,
-  type SeenDefect,
+  type Repair,
   type Fault,
   type FaultKind,
   type ServerName,
@@ -42,7 +42,7 @@ export class EmbeddedCluster implements Cluster {
   readonly servers: readonly ServerName[];
   readonly voters: readonly ServerName[];
   readonly spares: readonly ServerName[] = [];
-  readonly seenDefects: readonly SeenDefect[] = [];
+  readonly repairs: readonly Repair[] = [];
   readonly ensemble: EmbeddedEnsemble;
   readonly #faults: EmbeddedFaults;
   #started = false;

@@ -22,3 +22,6 @@ export class UnexpectedXid extends ProtocolError {
     this.found = found;
   }
 }
+
+/** A zxid that does not fit into a safe integer. That is our limit, and not one of ZooKeeper. */
+export class EpochTooLarge extends ProtocolError {}

@@ -1,7 +1,7 @@
 import { isUtf8 } from "node:buffer";
 
 import { dataText, type Zxid } from "../../model/index.ts";
-import { ProtocolError } from "./errors.ts";
+import { EpochTooLarge, ProtocolError } from "./errors.ts";
 
 /** Zxids must be safe integers, so epochs are below 2^21. */
 const zxidHighMax = 0x1fffff;
@@ -55,7 +55,9 @@ export class JuteReader {
     const low = this.bytes.readUInt32BE(at + 4);
     if (high >= 0 && high <= zxidHighMax) return high * 0x1_0000_0000 + low;
     if (high === -1 && low === 0xffff_ffff) return -1;
-    throw this.#error(field, "a zxid with an epoch below 2^21", `0x${this.#hex(at, 8)}`, at);
+    throw new EpochTooLarge(
+      this.#error(field, "a zxid with an epoch below 2^21", `0x${this.#hex(at, 8)}`, at).message,
+    );
   }
 
   /** A 64-bit identity, such as a session or an owner, as ZooKeeper prints it: "0x1000012ab340000". */

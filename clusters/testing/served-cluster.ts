@@ -4,9 +4,9 @@ import type { ServedCluster } from "../serving/index.ts";
 
 /** A served ensemble as a cluster whose clients use the wire protocol, like the clients of real servers. */
 export function overTheWire(cluster: ServedCluster): Cluster {
-  const { kind, version, servers, voters, spares, clock, seenDefects } = cluster;
+  const { kind, version, servers, voters, spares, clock, repairs } = cluster;
   return {
-    ...{ kind, version, servers, voters, spares, clock, seenDefects },
+    ...{ kind, version, servers, voters, spares, clock, repairs },
     supports: (fault) => cluster.supports(fault),
     prepare: (kinds) => cluster.prepare(kinds),
     watchMessages: (see) => cluster.watchMessages(see),

@@ -1,7 +1,7 @@
 import { availableParallelism, loadavg } from "node:os";
 import { join, relative } from "node:path";
 import { type Verdict, worst } from "../../checkers/index.ts";
-import { InputError, hasDefect, isServerDefect, parseRelease } from "../../model/index.ts";
+import { InputError, hasDefect, inWords, isServerDefect, parseRelease } from "../../model/index.ts";
 import {
   type ReproductionManifest,
   RunDirectory,
@@ -46,6 +46,8 @@ export interface ReproductionResult extends Side {
   readonly shown: number;
   /** Why steps were not taken, for each run in which that happened. Such a run proves nothing. */
   readonly unfinished: readonly string[];
+  /** The checks that were violated in runs without the symptom. */
+  readonly otherViolations?: readonly string[];
   readonly directories: readonly string[];
   /** From the last run that showed the defect. */
   readonly excerpt?: RunExcerpt;
@@ -128,10 +130,12 @@ export async function reproduce(
   return { directory: directory.path, manifest: directory.manifest, results };
 }
 
-/** Where the defect should be absent, `shown` also counts other broken promises. Those are no reproduction of it. */
+/** A run that broke a guarantee in another way shows neither the defect nor its absence. */
 function headlineOfResults(chosen: NamedReproduction, results: readonly ReproductionResult[]): string {
   const sides = results.map((result) => {
-    const isSpoilt = !result.isAffected && result.shown > 0;
+    const isSpoilt = result.isAffected
+      ? result.shown === 0 && (result.otherViolations ?? []).length > 0
+      : result.shown > 0;
     return {
       ...result,
       ...(isSpoilt ? { shown: 0, unfinished: result.runs } : { unfinished: result.unfinished.length }),
@@ -181,6 +185,7 @@ async function tryOn(
   const [directories, unfinished]: [string[], string[]] = [[], []];
   /** For each run that counts as shown: the checks that it violated. */
   const shown: (readonly string[])[] = [];
+  const others = new Set<string>();
   let excerpt: RunExcerpt | undefined;
   let longestMs = 0;
   const saysEnough = (): boolean =>
@@ -192,12 +197,13 @@ async function tryOn(
     if (signal.aborted) break;
     longestMs = Math.max(longestMs, performance.now() - beginMs);
     const { verdicts, stoppedAt } = run.manifest;
-    const symptom = symptomIn({ directory: run.directory, verdicts }, defect.id, reproduction.shows);
+    const symptom = symptomIn({ directory: run.directory, verdicts }, defect.id, reproduction);
     const broken = verdicts.filter(({ verdict }) => verdict === "violated").map((each) => each.name);
     const untested = verdicts.find((each) => each.name === "tested" && each.verdict === "unknown");
     if (symptom !== undefined || (!isAffected && broken.length > 0)) shown.push(broken);
     else if (untested !== undefined && (expectedStop === undefined || stoppedAt !== expectedStop))
       unfinished.push(untested.detail);
+    if (symptom === undefined) for (const check of broken) others.add(check);
     if (symptom !== undefined && isAffected && isServerDefect(defect))
       excerpt = await excerptOf(run, on, symptom);
     directories.push(run.directory);
@@ -211,7 +217,14 @@ async function tryOn(
     load: Math.round((10 * loadavg()[0]!) / availableParallelism()) / 10,
   };
   if (counts.runs > 0) trackRecord?.add(name, series, excerpt);
-  return { ...side, ...counts, unfinished, directories, ...(excerpt === undefined ? {} : { excerpt }) };
+  return {
+    ...side,
+    ...counts,
+    unfinished,
+    otherViolations: [...others],
+    directories,
+    ...(excerpt === undefined ? {} : { excerpt }),
+  };
 }
 
 /** Whether zabcheck can still tell a release with the defect from one without it. Exported for tests. */
@@ -244,7 +257,7 @@ export function judgeResult(
 
 function describeResult(
   { defect, reproduction }: NamedReproduction,
-  { on, isAffected, isControl, runs, shown, unfinished }: ReproductionResult,
+  { on, isAffected, isControl, runs, shown, unfinished, otherViolations = [] }: ReproductionResult,
 ): string {
   const expected = isControl
     ? `without ${decisiveOf(reproduction)}`
@@ -253,5 +266,7 @@ function describeResult(
       : "which does not have it";
   const missed =
     unfinished.length === 0 ? "." : `; ${unfinished.length} did not get to the end: ${unfinished[0]}`;
-  return `${on}, ${expected}: ${shown} of ${runs} runs showed ${isAffected ? defect.id : "a defect"}${missed}`;
+  const others =
+    otherViolations.length === 0 ? "" : ` Runs without its symptom violated ${inWords(otherViolations)}.`;
+  return `${on}, ${expected}: ${shown} of ${runs} runs showed ${isAffected ? defect.id : "a defect"}${missed}${others}`;
 }

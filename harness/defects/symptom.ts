@@ -1,7 +1,14 @@
 import { existsSync, readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Verdict } from "../../checkers/index.ts";
-import type { Reproduction, Sign } from "../../model/index.ts";
+import {
+  type Finding,
+  type FindingSign,
+  type Reproduction,
+  type Sign,
+  counterOf,
+  severities,
+} from "../../model/index.ts";
 import { runFiles } from "../../results/index.ts";
 
 /** What a run offers as evidence. */
@@ -14,21 +21,39 @@ export interface JudgedRun {
 export function symptomIn(
   run: JudgedRun,
   id: string,
-  shows: Reproduction["shows"],
+  { shows, quotes }: Pick<Reproduction, "shows" | "quotes">,
 ): readonly string[] | undefined {
   const found = [shows].flat().map((sign) => signIn(run, id, sign));
-  return found.every((each) => each !== undefined) ? [...new Set(found)] : undefined;
+  if (!found.every((each) => each !== undefined)) return undefined;
+  const quoted = quotes && signIn(run, id, { logs: quotes });
+  return [...new Set(quoted === undefined ? found : [...found, quoted])];
 }
 
 function signIn({ directory, verdicts }: JudgedRun, id: string, sign: Sign): string | undefined {
   if ("logs" in sign) return lineIn(join(directory, runFiles.servers), sign.logs);
-  return verdicts.find(({ name, verdict, detail, issues = [], counts = {} }) => {
-    if ("violates" in sign)
-      return verdict === "violated" && name === sign.violates && (sign.saying?.test(detail) ?? true);
-    if ("counts" in sign)
-      return sign.counts.reduce((sum, each) => sum + (counts[each] ?? 0), 0) >= sign.atLeast;
-    return (verdict === sign.namedBy || verdict === "violated") && issues.some(({ issue }) => issue === id);
-  })?.detail;
+  if ("violates" in sign)
+    return verdicts.find(({ name, verdict }) => verdict === "violated" && name === sign.violates)?.detail;
+  if ("counts" in sign)
+    return verdicts.find(
+      ({ counts = {} }) => sign.counts.reduce((sum, each) => sum + (counts[each] ?? 0), 0) >= sign.atLeast,
+    )?.detail;
+  const findings = verdicts.flatMap((verdict) => verdict.findings ?? []);
+  if ("finds" in sign) return findings.find((finding) => fits(finding, sign))?.summary;
+  const mildest = severities.indexOf(sign.causes);
+  return findings.find(
+    ({ severity, causes = [] }) => causes.includes(id) && severities.indexOf(severity) <= mildest,
+  )?.summary;
+}
+
+function fits({ kind, severity, blame, path, zxid = 0 }: Finding, sign: FindingSign): boolean {
+  const { finds, serversMin = 0 } = sign;
+  return (
+    severity === "violation" &&
+    finds.includes(kind) &&
+    (sign.path === undefined || sign.path === path) &&
+    (sign.counter === undefined || sign.counter === counterOf(zxid)) &&
+    ("oneOf" in blame || blame.all.length >= serversMin)
+  );
 }
 
 const quotedCharactersMax = 240;

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import type { Verdict } from "../../checkers/index.ts";
+import type { Finding, Reproduction, Sign } from "../../model/index.ts";
 import { findReproduction } from "./reproductions.ts";
 import { symptomIn } from "./symptom.ts";
 import { openTrackRecord, readTrackRecord, recipeOf, talliesOf } from "./track-record.ts";
@@ -53,18 +54,34 @@ test("a change of a step, an option or the symptom is another recipe", () => {
 test("a run counts only if it has every sign of the defect", () => {
   mkdirSync(join(scratch, "servers/s2"), { recursive: true });
   writeFileSync(join(scratch, "servers/s2/server.log"), "12:00 INFO started\n12:01 WARN Truncating to 0x5\n");
+  const finding: Finding = {
+    kind: "missing-write",
+    severity: "violation",
+    blame: { all: ["s1"] },
+    zxid: 5,
+    path: "/a",
+    events: [],
+    summary: "A",
+  };
+  const mild: Finding = { ...finding, kind: "logged-twice", severity: "anomaly", causes: ["kept-ack"] };
   const verdicts: readonly Verdict[] = [
-    { name: "acknowledged-writes", verdict: "violated", detail: "1 write is missing" },
-    { name: "recovery", verdict: "holds", detail: "Every server served." },
+    { name: "acknowledged-writes", verdict: "violated", detail: "A", findings: [finding, mild] },
+    { name: "recovery", verdict: "holds", detail: "" },
   ];
-  const symptom = (...signs: Parameters<typeof symptomIn>[2][]): unknown =>
-    symptomIn({ directory: scratch, verdicts }, "kept-ack", signs.flat());
-  expect(symptom({ violates: "acknowledged-writes" }, { logs: /Truncating/ })).toEqual([
-    "1 write is missing",
-    "s2 logged: Truncating to 0x5",
-  ]);
-  expect(symptom({ violates: "acknowledged-writes" }, { logs: /Refusing/ })).toBeUndefined();
-  expect(symptom({ violates: "acknowledged-writes", saying: /was lost/ })).toBeUndefined();
-  expect(symptom({ violates: "recovery" })).toBeUndefined();
-  expect(symptom({ namedBy: "violated" })).toBeUndefined();
+  const symptom = (shows: Reproduction["shows"], quotes = /Refusing/): unknown =>
+    symptomIn({ directory: scratch, verdicts }, "kept-ack", { shows, quotes });
+  const fitting = { finds: ["missing-write"], path: "/a", counter: 5, serversMin: 1 } as const;
+  expect(symptom(fitting, /Truncating/)).toEqual(["A", "s2 logged: Truncating to 0x5"]);
+  // A build may word its log differently.
+  expect(symptom([fitting, { violates: "acknowledged-writes" }, { causes: "anomaly" }])).toEqual(["A"]);
+  const lacking: readonly Sign[] = [
+    { logs: /Refusing/ },
+    { violates: "recovery" },
+    { causes: "violation" },
+    { finds: ["lost-write", "logged-twice"] },
+    { ...fitting, path: "/b" },
+    { ...fitting, counter: 4 },
+    { ...fitting, serversMin: 2 },
+  ];
+  for (const sign of lacking) expect(symptom([fitting, sign])).toBeUndefined();
 });

@@ -26,6 +26,8 @@ export interface Series {
   readonly isControl?: true;
   /** Identifies the steps, the options and the symptom. A change of any of them makes earlier series history. */
   readonly recipe: string;
+  /** The recipe at the time of the measurement, if its symptom was still described by our sentences. */
+  readonly formerRecipe?: string;
   readonly runs: number;
   /** Runs with the defect's own symptom. Where the defect should be absent, also those that broke any promise. */
   readonly shown: number;
@@ -55,6 +57,7 @@ const trackRecordSchema: z.ZodType<TrackRecord> = z.strictObject({
         ...{ isControl: z.literal(true).exactOptional(), recipe: z.string(), runs: count, shown: count },
         ...{ unfinished: count.exactOptional(), broke: z.array(z.string()).exactOptional() },
         ...{ seconds: count.exactOptional(), load: z.number().exactOptional() },
+        formerRecipe: z.string().exactOptional(),
         isCopied: z.literal(true).exactOptional(),
       })
       .refine(({ runs, shown, unfinished = 0 }) => shown + unfinished <= runs, "has more results than runs"),

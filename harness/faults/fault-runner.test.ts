@@ -54,7 +54,7 @@ test("in whichever order the cluster answers, a fault is recorded before it is a
         if (fails) throw new OperationError("docker", "it failed", "");
       };
       const cluster = {
-        ...{ servers, voters: servers, spares: [], seenDefects: [], clock: { now: () => turns * 1e9 } },
+        ...{ servers, voters: servers, spares: [], repairs: [], clock: { now: () => turns * 1e9 } },
         roles: () => turn().then(() => new Map()),
         async apply(fault: Fault) {
           const id = servers.indexOf(serversOf(fault)[0]!);

@@ -297,9 +297,9 @@ export class FaultRunner {
       await handle.undo();
       return true;
     });
-    for (const { server, issue, summary } of this.#context.cluster.seenDefects.slice(this.#recorded)) {
+    for (const repair of this.#context.cluster.repairs.slice(this.#recorded)) {
       this.#recorded++;
-      this.#record({ family: entry.family, id, action: "finding", finding: { server, issue, summary } });
+      this.#record({ family: entry.family, id, action: "finding", repair });
     }
     if (undone === undefined) return;
     this.#record({ family: entry.family, id, action: "undone" });

@@ -2,11 +2,13 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { type Verdict, attribute } from "../../checkers/index.ts";
 import { logRecord } from "../../clusters/index.ts";
 import { logFile } from "../../clusters/protocol/disk/testing/index.ts";
 import { faultsProcess } from "../../model/history/index.ts";
 import { type Event, type Transaction, ensembleTraits } from "../../model/index.ts";
-import { judgeDisks } from "./judge-disks.ts";
+import { type DiskInput, compareDisks, summarizeDisks, withCommonLog } from "./judge-disks.ts";
+import { Missing, present } from "./missing.ts";
 import { writeReadableLogs } from "./readable-log.ts";
 
 let folder = "";
@@ -54,6 +56,10 @@ function put(server: string, log: Buffer): void {
   writeFileSync(join(data, "log.100000001"), log);
 }
 
+function judgeDisks(input: DiskInput): readonly Verdict[] {
+  return attribute(summarizeDisks(present(compareDisks(input))!));
+}
+
 test("gives one verdict for disks that agree, with the amount of compared data", () => {
   for (const server of voters) put(server, logFile(transactions));
   expect(judgeDisks({ folder, events, voters })).toMatchObject([
@@ -70,12 +76,11 @@ test("reports missing transactions with their consequences", () => {
     ["nothing-missing", undefined],
     ["acknowledged-on-disk", "nothing-missing"],
   ]);
-  expect(verdicts[1]?.detail).toMatch(/^s1 lacks 1:2 to 1:3, which s2 and s3/);
+  expect(verdicts[1]?.findings).toMatchObject([
+    { blame: { all: ["s1"] }, zxid: 0x1_0000_0002, lastZxid: 0x1_0000_0003 },
+  ]);
   const traits = ensembleTraits("zookeeper 3.9.6");
-  expect(judgeDisks({ folder, events, voters, traits }).at(-1)).toMatchObject({
-    name: "answers",
-    vacuous: true,
-  });
+  expect(withCommonLog(compareDisks({ folder, events, voters }), { traits })).toBeInstanceOf(Missing);
 });
 
 test("does not blame a server for a log that a fault has damaged", () => {
@@ -98,12 +103,12 @@ test("does not blame a server for a log that a fault has damaged", () => {
   expect(judgeDisks({ folder, events: [...events, damage], voters })).toMatchObject([{ verdict: "holds" }]);
 });
 
-test("is unknown if the disks were not collected or are empty", () => {
-  expect(judgeDisks({ folder, events, voters })).toMatchObject([{ name: "disks", verdict: "unknown" }]);
+test("the evidence is missing if the disks were not collected or are empty", () => {
+  expect(compareDisks({ folder, events, voters })).toBeInstanceOf(Missing);
   mkdirSync(join(folder, "s1"));
-  expect(judgeDisks({ folder, events, voters })).toMatchObject([
-    { verdict: "unknown", detail: expect.stringMatching(/found no version-2 folder/) },
-  ]);
+  expect(compareDisks({ folder, events, voters })).toMatchObject({
+    reason: expect.stringMatching(/found no version-2 folder/),
+  });
 });
 
 test("judges a single server by its answers", () => {
@@ -114,7 +119,7 @@ test("judges a single server by its answers", () => {
 test("the page gets each server's log up to its first gap", () => {
   put("s1", logFile(transactions.toSpliced(1, 1)));
   put("s2", logFile(transactions.toSpliced(2, 1)));
-  judgeDisks({ folder, events, voters, onRead: (disks) => writeReadableLogs(folder, disks) });
+  writeReadableLogs(folder, present(compareDisks({ folder, events, voters }))!.disks);
   const texts = ["s1", "s2"].map((name) => readFileSync(join(folder, name, "log.jsonl"), "utf8"));
   expect(texts.map((text) => text.match(/0x1\d{8}\b/g))).toEqual([
     ["0x100000001"],

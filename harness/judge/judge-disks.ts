@@ -1,8 +1,9 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { checkTransactionLogs, type Verdict, type AnswersInput, checkAnswers } from "../../checkers/index.ts";
+import { checkTransactionLogs, type Verdict, type AnswersInput, committedLog } from "../../checkers/index.ts";
 import { readServerDisks } from "../../clusters/protocol/index.ts";
 import { type Event, type ServerDisk, messageOf, type ServerName, faultEvents } from "../../model/index.ts";
+import { Missing } from "./missing.ts";
 
 /** The disks of a run's servers, and the clients' history. */
 export interface DiskInput {
@@ -10,11 +11,12 @@ export interface DiskInput {
   readonly folder: string;
   readonly events: readonly Event[];
   readonly voters: readonly ServerName[];
-  /** If given, the znode model also judges the clients' answers by the logs. */
-  readonly traits?: AnswersInput["traits"] | undefined;
-  readonly foreign?: AnswersInput["foreign"];
-  /** Receives the decoded disks with their verdicts, so that they need not be read again. */
-  readonly onRead?: ((disks: readonly ServerDisk[], verdicts: readonly Verdict[]) => void) | undefined;
+}
+
+/** Decoded disks, and a verdict for each of their properties. */
+export interface ComparedDisks {
+  readonly disks: readonly ServerDisk[];
+  readonly verdicts: readonly Verdict[];
 }
 
 const named = {
@@ -22,49 +24,38 @@ const named = {
   meaning: "The servers' transaction logs and snapshots agree, and hold every acknowledged write.",
 };
 
-/** Stands for the checks that need one log for all servers. */
-export const withoutCommonLog: Verdict = {
-  name: "answers",
-  verdict: "holds",
-  vacuous: true,
-  detail: "The disks disagree, so no transaction, answer or watch event was compared with the znode model.",
-};
-
-/**
- * Judges the transaction logs and snapshots of a run's servers together with its history, like `diagnose`. Returns
- * a verdict for each property that does not hold. If all hold, it returns one verdict named `disks`.
- */
-export function judgeDisks({
-  folder,
-  events,
-  voters,
-  traits,
-  foreign,
-  onRead,
-}: DiskInput): readonly Verdict[] {
+/** Compares the transaction logs and snapshots of a run's servers with each other and with its history, like `diagnose`. */
+export function compareDisks({ folder, events, voters }: DiskInput): ComparedDisks | Missing {
   const directories = existsSync(folder) ? readdirSync(folder).map((name) => join(folder, name)) : [];
-  if (directories.length === 0) {
-    return [{ ...named, verdict: "unknown", detail: "The servers' disks could not be collected." }];
-  }
+  if (directories.length === 0) return new Missing("The servers' disks could not be collected.");
   try {
-    const damaged = damagedOnPurpose(events);
     const disks = readServerDisks(directories);
-    const verdicts = checkTransactionLogs(disks, { history: events, voters, damaged });
-    onRead?.(disks, verdicts);
-    const wrong = verdicts.filter(({ verdict }) => verdict !== "holds");
-    const hasLog = wrong.every(({ verdict }) => verdict !== "violated");
-    const answers =
-      traits === undefined
-        ? []
-        : hasLog
-          ? checkAnswers({ events, disks, traits, foreign })
-          : [withoutCommonLog];
-    return [...(wrong.length === 0 ? [agreement(verdicts, directories.length)] : wrong), ...answers];
+    const damaged = damagedOnPurpose(events);
+    return { disks, verdicts: checkTransactionLogs(disks, { history: events, voters, damaged }) };
   } catch (error) {
     // An error here must not hide the other verdicts.
-    const reason = messageOf(error);
-    return [{ ...named, verdict: "unknown", detail: `The disks could not be compared: ${reason}` }];
+    return new Missing(`The disks could not be compared: ${messageOf(error)}.`);
   }
+}
+
+/** The verdicts that do not hold. If all hold, one verdict named `disks` stands for them. */
+export function summarizeDisks({ disks, verdicts }: ComparedDisks): readonly Verdict[] {
+  const wrong = verdicts.filter(({ verdict }) => verdict !== "holds");
+  return wrong.length === 0 ? [agreement(verdicts, disks.length)] : wrong;
+}
+
+/** What `checkAnswers` needs, if the disks agree on one log. */
+export function withCommonLog(
+  compared: ComparedDisks | Missing,
+  rest: Pick<AnswersInput, "traits" | "foreign">,
+): Omit<AnswersInput, "events"> | Missing {
+  if (compared instanceof Missing) return compared;
+  const { disks, verdicts } = compared;
+  if (verdicts.some(({ findings = [] }) => findings.some(({ severity }) => severity === "violation")))
+    return new Missing("The disks disagree.");
+  if (committedLog(disks) === undefined)
+    return new Missing("The disks do not have an unbroken log that begins at a snapshot.");
+  return { disks, ...rest };
 }
 
 /** Servers whose logs a fault has damaged. They cannot read what they wrote, which is not their fault. */
@@ -82,6 +73,7 @@ function agreement(verdicts: readonly Verdict[], servers: number): Verdict {
     verdict: "holds",
     detail: `The disks of ${servers} servers agree on ${transactions} transactions, and ${acknowledged} acknowledged writes are on a quorum.`,
     ...(transactions === 0 ? { vacuous: true } : {}),
+    coverage: { examined: transactions, skipped: 0 },
     counts: { servers, transactions, acknowledged },
   };
 }

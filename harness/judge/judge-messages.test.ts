@@ -19,8 +19,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 const input = { voters: 3, zeroMs: 0, events: [] };
 
-test("a run without a record has no verdict, and one with a record that was edited is unknown", () => {
-  expect(judgeMessages({ ...input, path: join(folder, "none") })).toEqual([]);
+test("a record that was edited is unknown", () => {
   const edited = join(folder, "edited.log");
   writeFileSync(edited, "what is this?\n");
   expect(judgeMessages({ ...input, path: edited })).toMatchObject([{ verdict: "unknown" }]);
@@ -68,7 +67,7 @@ test("a repair began when the disk fault ended, even if its finding is recorded 
         family: "pause",
         id: 1,
         action: "finding",
-        finding: { server: "s1", issue: "ZOOKEEPER-4882", summary: "" },
+        repair: { server: "s1", kind: "hole-in-log", isEmptied: true, summary: "" },
       },
     ],
   ] as const;

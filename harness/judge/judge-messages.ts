@@ -31,20 +31,14 @@ export interface MessageInput {
   readonly zeroMs: number;
 }
 
-/** Judges whether the servers followed Zab. Returns nothing for a run whose messages were not recorded. */
+/** Judges whether the servers followed Zab. */
 export function judgeMessages(input: MessageInput): readonly Verdict[] {
   const { path, disks, events, voters, firstId = 1, zeroMs } = input;
-  if (!existsSync(path)) return [];
   const end = endOfModel(events, zeroMs);
-  const powerCuts = faultEvents(events).flatMap(({ fault, time }) =>
-    fault?.kind === "power-cut"
-      ? fault.servers.map((name) => ({ server: positionOf(name), timeMs: zeroMs + time / 1e6 }))
-      : [],
-  );
   try {
     const messages = readMessageRecord(path).map((message) => byPosition(message, firstId));
     return [
-      checkConformance(messages, { voters, zeroMs, powerCuts, ...(end === undefined ? {} : { end }) }),
+      checkConformance(messages, { voters, zeroMs, ...(end === undefined ? {} : { end }) }),
       ...(disks !== undefined && existsSync(disks)
         ? [checkSyncedAcks(messages, readDiskRecord(disks), zeroMs)]
         : []),
@@ -87,7 +81,7 @@ function endOfModel(events: readonly Event[], zeroMs: number): RecordEnd | undef
   /** By server: the last fault that could harm its disk. */
   const harmed = new Map<string, number>();
   const ends: RecordEnd[] = [];
-  for (const { id, action, fault, finding, time } of faultEvents(events)) {
+  for (const { id, action, fault, repair, time } of faultEvents(events)) {
     const timeMs = zeroMs + time / 1e6;
     // These restart their servers while they are applied.
     const restarts = fault?.kind === "rolling-restart" || fault?.kind === "upgrade";
@@ -98,7 +92,7 @@ function endOfModel(events: readonly Event[], zeroMs: number): RecordEnd | undef
       for (const server of serversOf(fault)) harmed.set(server, id);
     if (action !== "finding") continue;
     // A finding is recorded with whichever fault ends next. The repair began when the fault that caused it ended.
-    const begins = [id, harmed.get(finding?.server ?? "") ?? id].map((each) => undone.get(each) ?? timeMs);
+    const begins = [id, harmed.get(repair?.server ?? "") ?? id].map((each) => undone.get(each) ?? timeMs);
     ends.push({ timeMs: Math.min(...begins), reason: repaired });
   }
   return ends.toSorted((one, other) => one.timeMs - other.timeMs)[0];

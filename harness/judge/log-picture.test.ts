@@ -41,10 +41,17 @@ it("marks an acknowledged write that no server has", () => {
 it("shows and marks a violation that no client saw, even long before the end", () => {
   const long = [11, 12, 13, 21, 31, 41, 51, 61, 71];
   const disks = three(long, [11, 12, 13, 31, 51, 71], long.toSpliced(1, 1));
-  const findings = [{ severity: "violation", server: "s3", zxid: "0x100000002" }];
-  const verdicts = [
-    { name: "nothing-missing", verdict: "violated", detail: "", evidence: { findings } },
+  const findings = [
+    {
+      kind: "hole-in-log",
+      severity: "violation",
+      blame: { all: ["s3"] },
+      zxid: 0x1_0000_0002,
+      events: [],
+      summary: "",
+    },
   ] as const;
+  const verdicts = [{ name: "nothing-missing", verdict: "violated", detail: "", findings }] as const;
   const { picture, marked } = pictureOfLogs(disks, [], verdicts);
   expect(marked).toEqual(["1:2", "s3"]);
   expect(picture[0]?.rows?.[0]?.items[1]?.text).toBe("1:2");

@@ -5,10 +5,11 @@ import {
   type PicturePart,
   type ServerDisk,
   type Zxid,
+  blamedServers,
   fieldsOf,
   formatZxid,
 } from "../../model/index.ts";
-import { gravest, lettersIn, type MarkedPicture, type ModelPicture } from "../../results/index.ts";
+import { fromTheWorst, lettersIn, type MarkedPicture, type ModelPicture } from "../../results/index.ts";
 
 /** More columns would not fit into one line. */
 const columnsMax = 6;
@@ -34,7 +35,9 @@ export function pictureOfLogs(
 ): MarkedPicture {
   const all = columnsOf(disks, events);
   const firstLost = all.findIndex(({ states }) => states.includes("lost"));
-  const { zxid: wrong, server: blamed } = diskViolationsOf(gravest(verdicts))[0] ?? {};
+  const [found] = fromTheWorst(verdicts).flatMap(diskViolationsOf);
+  const wrong = found?.zxid;
+  const blamed = found === undefined ? [] : blamedServers(found.blame);
   const focus =
     firstLost === -1
       ? all.findIndex(({ from, to }) => from <= Number(wrong) && Number(wrong) <= to)
@@ -62,7 +65,7 @@ export function pictureOfLogs(
       ],
     };
   });
-  if (focus !== firstLost) return { picture, marked: [textOf(all[focus]!), String(blamed)] };
+  if (focus !== firstLost) return { picture, marked: [textOf(all[focus]!), ...blamed] };
   const lost = columns.filter(({ states }) => states.includes("lost"));
   const losers = disks.filter((_, server) => lost.some(({ states }) => states[server] === "lost"));
   return { picture, marked: [...lost.map(textOf), ...losers.map(({ name }) => name)] };

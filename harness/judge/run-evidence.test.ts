@@ -6,7 +6,7 @@ import { HistoryBuilder, type Event, type EventDraft, sessionEventDraft } from "
 import { notApplied, withoutEffect, type RunEvidence } from "../../results/index.ts";
 import { evidenceLines } from "../commands/run/text.ts";
 import type { TimedFault } from "../faults/schedule.ts";
-import { judgeServers } from "./judge-servers.ts";
+import { readServerLogs } from "./server-logs.ts";
 import { runEvidence } from "./run-evidence.ts";
 
 let logs = "";
@@ -68,12 +68,11 @@ async function evidenceOf(
   zeroMs = 0,
 ): Promise<RunEvidence> {
   const { events } = story;
-  const servers = await judgeServers({ events, cluster: "embedded", logs, zeroMs, seen: [] });
   return runEvidence({
     events,
     schedule: { faults, steps: [] },
     verdicts: [{ name: "staleness", verdict: "holds", detail: "", counts: { reads: 9, stale: 4 } }],
-    logs: servers.logs,
+    logs: await readServerLogs({ events, kind: "embedded", folder: logs, zeroMs }),
     zeroMs,
     stoppedNs: events.at(-1)?.time ?? 0,
   });

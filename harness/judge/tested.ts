@@ -44,7 +44,11 @@ export function testedVerdict(run: RunToTest): Verdict {
     ...missingOwnProperties(run),
   ];
   const [invoked, answered] = [total(operations, "invoked"), total(operations, "answered")];
-  const named = { name: "tested", meaning: "The run tried what it was asked to try." };
+  const named = {
+    name: "tested",
+    meaning: "The run tried what it was asked to try.",
+    coverage: { examined: invoked, skipped: 0 },
+  };
   const counts = { operations: invoked, answered, faults: planned.length, applied };
   if (reasons.length > 0) return { ...named, verdict: "unknown", detail: reasons.join(" "), counts };
   const struck =

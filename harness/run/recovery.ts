@@ -1,7 +1,7 @@
 import type { Verdict } from "../../checkers/index.ts";
 import type { Cluster } from "../../clusters/index.ts";
 import { firstFinalProcess } from "../../model/history/index.ts";
-import { plural, OperationError, isAnswer } from "../../model/index.ts";
+import { type Finding, plural, OperationError, isAnswer } from "../../model/index.ts";
 import type { RunContext } from "../clients/run-context.ts";
 import { Session } from "../clients/session.ts";
 import type { FaultRunner } from "../faults/fault-runner.ts";
@@ -35,7 +35,11 @@ export async function recover(
   settles: readonly (Settle | void)[],
 ): Promise<Verdict> {
   const { cluster, clients: workload, spec } = request;
-  const named = { name: "recovery", meaning: "Every server serves again once all faults are undone." };
+  const named = {
+    name: "recovery",
+    meaning: "Every server serves again once all faults are undone.",
+    coverage: { examined: cluster.servers.length, skipped: 0 },
+  };
   await faults.concludeSteps();
   const vacuous = faults.applied === 0 ? { vacuous: true } : {};
   const left = await undoAll(cluster);
@@ -64,6 +68,12 @@ export async function recover(
       ...named,
       verdict: "violated",
       detail: summary,
+      findings: await notServing(
+        cluster,
+        error.code === "server-died" ? "server-down" : "not-serving",
+        summary,
+        healedNs,
+      ),
       violation: { summary, events: [], time: healedNs },
       counts,
     };
@@ -97,6 +107,19 @@ export async function recover(
   const done = `${faults.applied} of ${plural(counts.planned, "fault")} took effect`;
   const detail = `Every server served ${duration(tookMs)} after the last fault was undone; ${done}.`;
   return { ...named, verdict: "holds", detail, ...vacuous, counts };
+}
+
+/** One finding for each server that does not serve. If all claim to serve, they do not agree on one leader. */
+async function notServing(
+  cluster: Cluster,
+  kind: Finding["kind"],
+  summary: string,
+  timeNs: number,
+): Promise<readonly Finding[]> {
+  const roles = await cluster.roles();
+  const silent = cluster.servers.filter((server) => roles.get(server) === "none");
+  const blames = silent.length === 0 ? [{ oneOf: [] }] : silent.map((server) => ({ all: [server] }));
+  return blames.map((blame) => ({ kind, severity: "violation", blame, timeNs, events: [], summary }));
 }
 
 /** Undoes the remaining faults. Returns the reason if that fails. */

@@ -217,7 +217,7 @@ async function record(
       await saveWatchLists(context, directory.file("servers"));
     const { stoppedAt } = faults;
     directory.update({
-      ...{ recovery, stoppedNs: context.stoppedNs, seenDefects: cluster.seenDefects },
+      ...{ recovery, stoppedNs: context.stoppedNs, repairs: cluster.repairs },
       ...(stoppedAt === undefined ? {} : { stoppedAt: formatStep(stoppedAt) }),
     });
   } catch (error) {

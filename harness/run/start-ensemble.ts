@@ -1,10 +1,10 @@
-import { worst } from "../../checkers/index.ts";
+import { attribute, checkZookeeper, worst } from "../../checkers/index.ts";
 import { ServedCluster, serverVariants } from "../../clusters/index.ts";
 import { InputError, isAnswer, type Event } from "../../model/index.ts";
 import { RequestedFaults, type ServedState } from "../faults/requested-faults.ts";
 import { SeenMessages } from "../faults/seen-messages.ts";
 import { hintOfNames } from "../terminal/names.ts";
-import { runCheck, zookeeperPromises } from "../workloads/checks.ts";
+import { runCheck } from "../workloads/checks.ts";
 import type { Check } from "../workloads/workload.ts";
 import { isServerVariant } from "./clusters.ts";
 import type { RunReport } from "./library.ts";
@@ -71,9 +71,8 @@ export async function startEnsemble(options: EnsembleOptions = {}): Promise<Test
     state: () => faults.state(),
     async check(...own) {
       const events = [...history];
-      const checks = (
-        await Promise.all([zookeeperPromises, ...own].map((check) => runCheck(check, events)))
-      ).flat();
+      const ofOwn = await Promise.all(own.map((check) => runCheck(check, events)));
+      const checks = [...attribute([...checkZookeeper(events), ...ofOwn.flat()], { events })];
       if (!events.some(isAnswer))
         checks.push({ name: "tested", verdict: "unknown", detail: "No operation was answered." });
       return { verdict: worst(checks.map(({ verdict }) => verdict)), checks };

@@ -22,6 +22,8 @@ export function briefVerdictLines(
   const [violated, defects] = [having("violated"), having("known-defect")];
   const isFailure = violated.length + defects.length > 0;
   const worst = gravest(violated);
+  const failed = [worst ?? [], violated, defects, having("unknown")].flat();
+  const resembled = failed.flatMap(({ resembles = [] }) => resembles.map(({ issue }) => issue));
   return [
     ...byReason(
       having("holds").toSorted((one, other) => Number(isPartial(other)) - Number(isPartial(one))),
@@ -36,7 +38,12 @@ export function briefVerdictLines(
       "also: ",
       violated.filter((each) => each !== worst),
     ),
-    ...issueLines([...(worst === undefined ? [] : [worst]), ...violated, ...defects]),
+    ...issueLines(failed),
+    ...namesLine(
+      "",
+      "resembles, without proof: ",
+      [...new Set(resembled)].map((name) => ({ name })),
+    ),
   ];
 }
 
@@ -101,7 +108,7 @@ function violationLines({ name, detail, meaning, violation }: Verdict): readonly
   ];
 }
 
-/** The likeliest known issue, and the names of the others. */
+/** The first known issue, and the names of the others. */
 function issueLines(failed: readonly Verdict[]): readonly string[] {
   const [first, ...others] = failed.flatMap(({ issues = [] }) => issues);
   if (first === undefined) return [];

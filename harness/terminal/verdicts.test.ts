@@ -12,8 +12,8 @@ test("a known issue is described once, with each new reason", () => {
     })),
   );
   expect(lines.filter((line) => line.includes("ZOOKEEPER-4925"))).toEqual([
-    expect.stringContaining(`${issue.summary} Likely, as s1 led.`),
+    expect.stringContaining(`${issue.summary} But s1 led.`),
     "          ZOOKEEPER-4925, described above.",
-    "          ZOOKEEPER-4925, described above. Likely, as s2 led.",
+    "          ZOOKEEPER-4925, described above. But s2 led.",
   ]);
 });

@@ -41,6 +41,7 @@ function verdictLines(
   const notes = [
     ...(meaning === undefined ? [] : [`          expected: ${meaning}`]),
     ...(verdict.issues ?? []).map((issue) => `          ${describe(issue)}`),
+    ...(verdict.resembles ?? []).map((issue) => `          resembles ${describe(issue)}`),
   ];
   const messages = messageLines(verdict.messages ?? []);
   if (verdict.violation === undefined) return [first, ...notes, ...messages];

@@ -43,7 +43,8 @@ function planted(
 ): Partial<AnswersInput> {
   const at = events.findIndex(matches);
   expect(at).not.toBe(-1);
-  return { events: events.toSpliced(at, 1, ...change(events[at]!, fieldsOf(events[at]!.value))) };
+  const changed = events.toSpliced(at, 1, ...change(events[at]!, fieldsOf(events[at]!.value)));
+  return { events: changed.map((event, index) => ({ ...event, index })) };
 }
 
 const answer =
@@ -164,21 +165,25 @@ describe("the log shows", () => {
   });
 });
 
-describe("a known defect", () => {
+describe("the symptom of a known defect", () => {
   const isDeletion = ({ f }: Event): boolean => f === "NodeDeleted";
   const optimized = [{ ...traits, optimizedWatches: true }] as const;
 
   test("is named only with its setting", () => {
     const change = planted(isDeletion, (event) => [event, event]);
-    expect(violations({ ...change, traits: optimized })[0]?.causedBy).toBe("optimized-watches");
-    expect(violations(change)[0]?.causedBy).toBeUndefined();
+    expect(violations({ ...change, traits: optimized })[0]?.findings).toMatchObject([
+      { kind: "wrong-child-watch" },
+    ]);
+    expect(violations(change)[0]?.findings).toMatchObject([
+      { kind: expect.stringMatching(/^(missed|unexpected)-watch-event$/) },
+    ]);
   });
 
   test("does not hide another finding", () => {
     const twice = planted(isDeletion, (event) => [event, event]).events!;
     const [verdict] = violations({ events: twice.filter(({ f }) => f !== "NodeCreated"), traits: optimized });
     expect(verdict?.verdict).toBe("violated");
-    expect(verdict?.causedBy).toBeUndefined();
+    expect(verdict?.findings?.map(({ kind }) => kind)).toContain("missed-watch-event");
   });
 });
 

@@ -3,7 +3,7 @@ import { ClientOperations } from "../clients/client-operations.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
 import type { Session } from "../clients/session.ts";
 import type { Worker } from "../clients/worker.ts";
-import { writesLinearizable, zookeeperPromises } from "./checks.ts";
+import { writesLinearizable } from "./checks.ts";
 import { count, weight } from "./options.ts";
 import { type Workload, root, type Check } from "./workload.ts";
 
@@ -64,7 +64,7 @@ export const appendList: Workload<AppendListOptions> = {
   },
 
   functions: ["append", "read"],
-  checks: [appendedLists, zookeeperPromises, writesLinearizable((path) => path.startsWith(listPrefix))],
+  checks: [appendedLists, writesLinearizable((path) => path.startsWith(listPrefix))],
   hasManyKeys: true,
 };
 

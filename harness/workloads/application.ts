@@ -1,4 +1,3 @@
-import { checkPartial } from "../../checkers/index.ts";
 import { InputError } from "../../model/index.ts";
 import type { Workload } from "./workload.ts";
 
@@ -8,8 +7,6 @@ export const application: Workload = {
   work() {
     throw new InputError("the workload app needs a command", "give it with --app");
   },
-  // A client that learns the servers' own addresses can bypass the recording.
-  checks: [{ name: "zookeeper", run: (history) => checkPartial(history, { hasOneClock: true }) }],
   needsLogs: true,
   isForeign: true,
 };

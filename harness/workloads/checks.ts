@@ -3,31 +3,25 @@ import {
   byWeight,
   checkProgress,
   checkWritesBySearch,
-  checkZookeeper,
   plainVerdict,
-  checkOrderOfReplies,
 } from "../../checkers/index.ts";
-import { InputError, isRecord, type Event } from "../../model/index.ts";
+import { InputError, isRecord, type Event, type Finding } from "../../model/index.ts";
 import { programOf } from "../../model/recipes/index.ts";
+import { findingSchema } from "../../results/index.ts";
 import type { Check, Workload } from "./workload.ts";
 
 /* The checks that several workloads share. */
-
-/** ZooKeeper's promises, judged by the zxids of its replies. Every run with our own clients gets this check. */
-export const zookeeperPromises: Check = {
-  name: "zookeeper",
-  run: (history) => checkZookeeper(history),
-};
-
-/** Those of ZooKeeper's promises that the zxids of the replies decide alone. */
-const promisesOfOrder: Check = { name: "zookeeper", run: (history) => checkOrderOfReplies(history) };
 
 /** Nobody waits forever once all faults are undone. */
 export const progress: Check = { name: "progress", run: (history) => checkProgress(history) };
 
 /** Some order of the writes explains their answers, for each znode that `isRegister` accepts. It needs no zxids. */
 export function writesLinearizable(isRegister: (path: string) => boolean): Check {
-  return { name: "writes-by-search", run: (history) => checkWritesBySearch(history, isRegister) };
+  return {
+    name: "writes-by-search",
+    isCrossCheck: true,
+    run: (history) => checkWritesBySearch(history, isRegister),
+  };
 }
 
 /** The checks of a workload, and the operations above znodes that they judge. */
@@ -36,16 +30,19 @@ export interface Judges {
   readonly checks: readonly Check[];
 }
 
-/** How a history of this workload is judged. That depends on its clients: ours, or copies of a program. */
+/** The own checks of a workload. They depend on its clients: ours, or copies of a program. */
 export function judgesOf(
-  { functions = [], checks = [], programs, needsLogs, isForeign }: Workload,
+  { functions = [], checks = [], programs }: Workload,
   history: readonly Event[],
 ): Judges {
   if (programs !== undefined && programOf(history) !== undefined)
-    return { functions: ["start", ...programs.functions], checks: [programs.check, progress] };
-  if (isForeign === true) return { functions, checks };
-  if (needsLogs === true) return { functions, checks: [...checks, promisesOfOrder] };
-  return { functions, checks: checks.includes(zookeeperPromises) ? checks : [...checks, zookeeperPromises] };
+    return { functions: ["start", ...programs.functions], checks: [programs.check, progress].map(validated) };
+  return { functions, checks: checks.map(validated) };
+}
+
+/** A workload may be a user's module, so its verdicts cross the border. */
+function validated(check: Check): Check {
+  return { ...check, name: check.name, run: (history) => runCheck(check, history) };
 }
 
 /** The verdicts of one check. Throws whatever the check throws, and InputError if it gives no valid verdict. */
@@ -55,6 +52,7 @@ export async function runCheck(check: Check, history: readonly Event[]): Promise
     isRecord(value) &&
     typeof value["name"] === "string" &&
     typeof value["detail"] === "string" &&
+    findingSchema.array().optional().safeParse(value["findings"]).success &&
     byWeight.some((outcome) => outcome === value["verdict"]);
   if (verdicts.length === 0 || !verdicts.every(isVerdict))
     throw new InputError(
@@ -62,11 +60,18 @@ export async function runCheck(check: Check, history: readonly Event[]): Promise
       "see docs/library.md",
     );
   // The simplest check says only in its `detail` what was violated.
-  return verdicts
-    .map(plainVerdict)
-    .map((verdict) =>
-      verdict.verdict === "violated"
-        ? { violation: { summary: verdict.detail, events: [] }, ...verdict }
-        : verdict,
-    );
+  return verdicts.map(plainVerdict).map((verdict) =>
+    verdict.verdict === "violated"
+      ? {
+          violation: { summary: verdict.detail, events: [] },
+          findings: [otherFinding(verdict)],
+          ...verdict,
+        }
+      : verdict,
+  );
+}
+
+function otherFinding({ detail, violation }: Verdict): Finding {
+  const events = violation?.events.map(({ index }) => index) ?? [];
+  return { kind: "other", severity: "violation", blame: { oneOf: [] }, events, summary: detail };
 }

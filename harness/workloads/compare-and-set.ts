@@ -4,7 +4,7 @@ import { createIfAbsent } from "../clients/create-if-absent.ts";
 import type { Session } from "../clients/session.ts";
 import type { AnswerShape } from "../subjects/lines.ts";
 import type { SubjectTask } from "../subjects/task.ts";
-import { writesLinearizable, zookeeperPromises } from "./checks.ts";
+import { writesLinearizable } from "./checks.ts";
 import { count, dataBytes, weight } from "./options.ts";
 import { checkRegister, registerTask, writtenValue } from "./register.ts";
 import { type Workload, filled, initialValue, root, type Check } from "./workload.ts";
@@ -106,9 +106,8 @@ export const compareAndSet: Workload<CompareAndSetOptions> = {
 
   functions: ["cas"],
   checks: [
-    zookeeperPromises,
     writesLinearizable((path) => path.startsWith(casPrefix)),
-    exchangesLinearizable,
+    { ...exchangesLinearizable, isCrossCheck: true },
   ],
   programs: { task: task, functions: ["read", "cas"], check: { name: "linearizable", run: checkRegister } },
   hasManyKeys: true,

@@ -13,7 +13,7 @@ import { RecipeClient } from "../clients/recipe-client.ts";
 import type { Worker } from "../clients/worker.ts";
 import type { AnswerShape } from "../subjects/lines.ts";
 import { type SubjectTask, turnRestMs } from "../subjects/task.ts";
-import { progress, zookeeperPromises } from "./checks.ts";
+import { progress } from "./checks.ts";
 import { dataBytes, milliseconds } from "./options.ts";
 import { type Settle, type Workload, filled, root, type Check } from "./workload.ts";
 
@@ -91,7 +91,7 @@ export const configuration: Workload<ConfigurationOptions> = {
   },
 
   functions: ["write", "read", "catch-up"],
-  checks: [configurationSeen, progress, zookeeperPromises],
+  checks: [configurationSeen, progress],
   programs: {
     task: task,
     functions: ["write", "read", "catch-up"],

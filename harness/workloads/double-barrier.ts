@@ -15,7 +15,7 @@ import { RunContext } from "../clients/run-context.ts";
 import type { Worker } from "../clients/worker.ts";
 import { SubjectClient } from "../subjects/client.ts";
 import { type SubjectTask, turnRestMs } from "../subjects/task.ts";
-import { progress, zookeeperPromises } from "./checks.ts";
+import { progress } from "./checks.ts";
 import { count, milliseconds, probability } from "./options.ts";
 import { type Workload, root, type Check } from "./workload.ts";
 
@@ -143,7 +143,7 @@ export const doubleBarrier: Workload<DoubleBarrierOptions> = {
   },
 
   functions: ["enter", "leave"],
-  checks: [barriers, progress, zookeeperPromises],
+  checks: [barriers, progress],
   programs: {
     task: task,
     functions: ["enter", "leave"],

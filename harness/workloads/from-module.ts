@@ -4,7 +4,6 @@ import { placeOfError, shownPath } from "../../checkers/exploration/index.ts";
 import { InputError, OperationError, isRecord, messageOf } from "../../model/index.ts";
 import { importModule } from "../input/import-module.ts";
 import { fields, firstIssue } from "../input/json-file.ts";
-import { zookeeperPromises } from "./checks.ts";
 import type { Workload } from "./workload.ts";
 
 const method = z.custom((value) => typeof value === "function", "expected a function");
@@ -87,8 +86,6 @@ function withLocatedErrors(workload: Workload, path: string): Workload {
       const settle = await located(work)(worker, options);
       return typeof settle === "function" ? located(settle) : undefined;
     },
-    checks: checks.map((check) =>
-      check === zookeeperPromises ? check : { name: check.name, run: located(check.run.bind(check)) },
-    ),
+    checks: checks.map((check) => ({ ...check, name: check.name, run: located(check.run.bind(check)) })),
   };
 }

@@ -18,7 +18,7 @@ import { createIfAbsent } from "../clients/create-if-absent.ts";
 import { RecipeClient } from "../clients/recipe-client.ts";
 import type { Worker } from "../clients/worker.ts";
 import { oneAtATime } from "../subjects/one-at-a-time.ts";
-import { writesLinearizable, zookeeperPromises } from "./checks.ts";
+import { writesLinearizable } from "./checks.ts";
 import { count, milliseconds, probability } from "./options.ts";
 import { type Workload, type Check, root } from "./workload.ts";
 
@@ -70,7 +70,7 @@ export const leaderElection: Workload<LeaderElectionOptions> = {
     await session.perform({ op: "getChildren", path: candidatesPath }, { synced: true });
   },
 
-  checks: [leadership, zookeeperPromises, writesLinearizable((path) => path === guardPath)],
+  checks: [leadership, writesLinearizable((path) => path === guardPath)],
   programs: {
     task: oneAtATime("lead", "leave"),
     functions: ["lead", "leave"],

@@ -20,7 +20,7 @@ import { createIfAbsent } from "../clients/create-if-absent.ts";
 import { RecipeClient } from "../clients/recipe-client.ts";
 import type { Worker } from "../clients/worker.ts";
 import { oneAtATime } from "../subjects/one-at-a-time.ts";
-import { progress, zookeeperPromises } from "./checks.ts";
+import { progress } from "./checks.ts";
 import { count, milliseconds, probability } from "./options.ts";
 import { type Workload, root, type Check } from "./workload.ts";
 
@@ -100,7 +100,7 @@ export const lock: Workload<LockOptions> = {
   options: common,
   ...workOf("lock", lockVariants),
   functions: ["acquire-write", "release-write"],
-  checks: [exclusion, guardWriters, noHerd, progress, zookeeperPromises],
+  checks: [exclusion, guardWriters, noHerd, progress],
   programs: {
     task: oneAtATime("acquire", "release"),
     functions: ["acquire", "release"],
@@ -115,7 +115,7 @@ export const readWriteLock: Workload<LockOptions> = {
   options: { ...common, reads: probability(0.7) },
   ...workOf("read-write-lock", readWriteLockVariants),
   functions: ["acquire-read", "acquire-write", "release-read", "release-write"],
-  checks: [exclusion, guardWriters, guardReaders, noHerd, progress, zookeeperPromises],
+  checks: [exclusion, guardWriters, guardReaders, noHerd, progress],
 };
 
 function workOf(

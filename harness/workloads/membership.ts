@@ -24,7 +24,7 @@ import type { Worker } from "../clients/worker.ts";
 import { SubjectClient } from "../subjects/client.ts";
 import type { AnswerShape } from "../subjects/lines.ts";
 import { type SubjectTask, turnRestMs } from "../subjects/task.ts";
-import { progress, zookeeperPromises } from "./checks.ts";
+import { progress } from "./checks.ts";
 import { count, milliseconds, probability } from "./options.ts";
 import { type Settle, type Workload, root, type Check } from "./workload.ts";
 
@@ -161,7 +161,7 @@ export const membership: Workload<MembershipOptions> = {
   },
 
   functions: ["join", "leave", "members", "catch-up"],
-  checks: [members, progress, zookeeperPromises],
+  checks: [members, progress],
   programs: {
     task: task,
     functions: ["join", "leave", "members", "catch-up"],

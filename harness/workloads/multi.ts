@@ -4,7 +4,6 @@ import { ClientOperations } from "../clients/client-operations.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
 import type { Performed, Session } from "../clients/session.ts";
 import type { Worker } from "../clients/worker.ts";
-import { zookeeperPromises } from "./checks.ts";
 import { count, weight } from "./options.ts";
 import { type Workload, root, type Check } from "./workload.ts";
 
@@ -86,7 +85,7 @@ export const multi: Workload<MultiOptions> = {
   },
 
   functions: ["transfer", "audit", "forge"],
-  checks: [accounts, zookeeperPromises],
+  checks: [accounts],
 };
 
 /** One client that transfers, audits and forges. */

@@ -20,7 +20,7 @@ import { RecipeClient } from "../clients/recipe-client.ts";
 import type { Worker } from "../clients/worker.ts";
 import type { AnswerShape } from "../subjects/lines.ts";
 import { type SubjectTask, turnRestMs } from "../subjects/task.ts";
-import { progress, zookeeperPromises } from "./checks.ts";
+import { progress } from "./checks.ts";
 import { count, weight, choice } from "./options.ts";
 import { type Workload, root, type Check } from "./workload.ts";
 
@@ -110,7 +110,7 @@ export const queue: Workload<QueueOptions> = {
   },
 
   functions: ["enqueue", "dequeue"],
-  checks: [queueElements, queueRemains, progress, zookeeperPromises],
+  checks: [queueElements, queueRemains, progress],
   programs: { task: task, functions: ["enqueue", "dequeue"], check: { name: "queue", run: checkQueue } },
 };
 

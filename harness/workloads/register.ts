@@ -5,7 +5,7 @@ import { performScripted } from "../clients/scripted-client.ts";
 import type { Session } from "../clients/session.ts";
 import type { AnswerShape } from "../subjects/lines.ts";
 import type { SubjectTask } from "../subjects/task.ts";
-import { writesLinearizable, zookeeperPromises } from "./checks.ts";
+import { writesLinearizable } from "./checks.ts";
 import { count, dataBytes, weight } from "./options.ts";
 import { type Workload, filled, initialValue, root } from "./workload.ts";
 
@@ -130,7 +130,7 @@ export const register: Workload<RegisterOptions> = {
     }
   },
 
-  checks: [zookeeperPromises, writesLinearizable((path) => path.startsWith(registerPrefix))],
+  checks: [writesLinearizable((path) => path.startsWith(registerPrefix))],
   programs: {
     task: registerTask,
     functions: ["read", "write"],

@@ -12,7 +12,7 @@ import { ClientOperations } from "../clients/client-operations.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
 import { RecipeClient } from "../clients/recipe-client.ts";
 import type { Worker } from "../clients/worker.ts";
-import { progress, zookeeperPromises } from "./checks.ts";
+import { progress } from "./checks.ts";
 import { choice } from "./options.ts";
 import { type Workload, root, type Check } from "./workload.ts";
 
@@ -92,7 +92,7 @@ export const sequentialIdsWorkload: Workload<SequentialIdsOptions> = {
   },
 
   functions: ["generate"],
-  checks: [uniqueIds, progress, zookeeperPromises],
+  checks: [uniqueIds, progress],
 };
 
 function sourceOf(worker: Worker, { source }: SequentialIdsOptions): IdSource {

@@ -3,7 +3,7 @@ import { ClientOperations } from "../clients/client-operations.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
 import type { Session } from "../clients/session.ts";
 import type { Worker } from "../clients/worker.ts";
-import { progress, zookeeperPromises } from "./checks.ts";
+import { progress } from "./checks.ts";
 import { count, weight } from "./options.ts";
 import { type Workload, root, type Check } from "./workload.ts";
 
@@ -63,7 +63,7 @@ export const sessions: Workload<SessionsOptions> = {
   },
 
   functions: ["catch-up"],
-  checks: [ownEphemerals, progress, zookeeperPromises],
+  checks: [ownEphemerals, progress],
 };
 
 type Act = "create" | "remove" | "look" | "watch" | "move" | "crash" | "close";

@@ -1,6 +1,5 @@
 import { checkSetBySearch } from "../../checkers/index.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
-import { zookeeperPromises } from "./checks.ts";
 import { count, dataBytes, weight } from "./options.ts";
 import { type Workload, filled, root, type Check } from "./workload.ts";
 
@@ -75,5 +74,5 @@ export const set: Workload<SetOptions> = {
     await session.perform({ op: "getChildren", path: setPath }, { synced: true, final: true });
   },
 
-  checks: [setLinearizable, zookeeperPromises],
+  checks: [setLinearizable],
 };

@@ -15,6 +15,8 @@ export const initialValue = "initial";
 export interface Check {
   /** The verdict's name if the check fails with an error. */
   readonly name: string;
+  /** True if it confirms ZooKeeper's guarantees by another method. Its verdicts then come after theirs. */
+  readonly isCrossCheck?: true;
   /** Returns one verdict for each property. */
   run(history: readonly Event[]): Verdicts | Promise<Verdicts>;
 }
@@ -64,7 +66,7 @@ export interface Workload<Options extends object = object> {
    * answers by these logs, and it cannot run with `--connect`.
    */
   readonly needsLogs?: true;
-  /** True if its history is the traffic of an application. Then its own checks replace ZooKeeper's promises. */
+  /** True if its history is the traffic of an application. It may then lack writes. */
   readonly isForeign?: true;
   /** True if it works just as well with a large option `keys`. A lost write then stays visible for longer. */
   readonly hasManyKeys?: true;

@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
-import { judgesOf, runCheck } from "./checks.ts";
+import { checksFor } from "../judge/check-table.ts";
+import { evidenceInHistory } from "../judge/evidence.ts";
+import { judgesOf } from "./checks.ts";
 import { allWorkloads, loadWorkload, workloadNames } from "./index.ts";
 import { prepareWorkload } from "./prepare.ts";
 
@@ -10,16 +12,16 @@ test.each(workloadNames)(
     expect(workload).toMatchObject({ name, summary: expect.any(String) });
     prepareWorkload(workload, {});
     expect(() => prepareWorkload(workload, { nonsense: "1" })).toThrow("nonsense");
-    expect(judgesOf(workload, []).checks.length).toBeGreaterThan(1);
+    expect(judgesOf(workload, []).checks.length).toBeGreaterThan(0);
   },
 );
 
 test("every verdict of every workload says what its property promises", async () => {
   const checks = (await allWorkloads()).flatMap((workload) => [
-    ...judgesOf(workload, []).checks,
+    ...checksFor(evidenceInHistory([], workload)),
     ...(workload.programs ? [workload.programs.check] : []),
   ]);
-  const verdicts = (await Promise.all(checks.map((check) => runCheck(check, [])))).flat();
+  const verdicts = (await Promise.all(checks.map((check) => Promise.resolve(check.run([]))))).flat();
   expect(verdicts.filter(({ meaning }) => meaning === undefined).map(({ name }) => name)).toEqual([]);
   expect(verdicts.length).toBeGreaterThan(50);
 });

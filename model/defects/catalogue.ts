@@ -1,5 +1,5 @@
 import { includesChange, releases } from "../releases.ts";
-import type { Defect, KnownIssue, ServerDefect, Symptom } from "./defect.ts";
+import type { Defect, KnownIssue, LogSignature, ServerDefect } from "./defect.ts";
 import * as records from "./records/index.ts";
 
 /** Every known defect. Those that no issue describes come first, then the others, the newest first. */
@@ -47,21 +47,9 @@ export function asIssue({ id, summary, fixedIn }: ServerDefect): KnownIssue {
   return { issue: id, summary, fixedIn };
 }
 
-/** The known defects that have one of these symptoms, in the order of the symptoms, and the likeliest first. */
-export function issuesWith(...symptoms: readonly Symptom[]): readonly KnownIssue[] {
-  const found = symptoms.flatMap((symptom) =>
-    likeliestFirst(serverDefects.filter((defect) => defect.symptoms?.includes(symptom))),
-  );
-  return [...new Set(found)].map(asIssue);
-}
-
-/** The known defect that keeps a server from starting, according to the end of its log; undefined if there is none. */
-export function startupDefect(log: string): { readonly issue: string; readonly summary: string } | undefined {
-  for (const { id, logPatterns = [] } of serverDefects) {
-    const found = logPatterns.find(
-      ({ pattern, preventsStart }) => preventsStart === true && pattern.test(log),
-    );
-    if (found !== undefined) return { issue: id, summary: found.summary };
-  }
-  return undefined;
+/** The known reason why a server refuses to start, according to the end of its log; undefined if there is none. */
+export function knownRefusal(log: string): LogSignature | undefined {
+  return serverDefects
+    .flatMap(({ logPatterns = [] }) => logPatterns)
+    .find(({ pattern, preventsStart }) => preventsStart === true && pattern.test(log));
 }

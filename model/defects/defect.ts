@@ -1,4 +1,6 @@
+import type { FindingKind, LogFindingKind, Severity } from "../findings/index.ts";
 import type { JsonObject } from "../json.ts";
+import type { DefectMechanism } from "./triggers.ts";
 
 /** Everything that zabcheck knows about one defect. Each has its own file in `records/`. */
 export type Defect = ServerDefect | OtherDefect;
@@ -32,10 +34,8 @@ export interface ServerDefect extends DefectRecord {
   readonly proposal?: string;
   /** True for documented behaviour, which no release will change. */
   readonly isByDesign?: true;
-  /** What checkers report if a server has this defect. */
-  readonly symptoms?: readonly Symptom[];
-  /** It may explain a loss if one of these happened. */
-  readonly suspectIf?: readonly Circumstance[];
+  /** Its triggers and symptoms. Without them, it never explains a finding. */
+  readonly mechanisms?: readonly DefectMechanism[];
   /** What a server logs when it hits this defect. */
   readonly logPatterns?: readonly LogSignature[];
   /** Explorations that find it. The model `zookeeper` has a switch for each defect that has one. */
@@ -62,55 +62,9 @@ export const losses = [
 
 export type Loss = (typeof losses)[number];
 
-/** What a checker can see a server do. Checkers know no defects; the records say which defects have which symptom. */
-export type Symptom =
-  // In the messages between the servers.
-  | "changes its history"
-  | "leaves transactions out of a synchronization"
-  | "acknowledges a proposal before NEWLEADER"
-  | "forgets its accepted epoch"
-  | "forgets its accepted epoch in a power cut"
-  | "keeps transactions through a synchronization"
-  | "counts an observer in its quorum"
-  // On its disk.
-  | "has a hole in its log"
-  | "lacks the end of an epoch"
-  | "keeps an uncommitted transaction"
-  | "has an epoch below its last zxid"
-  | "has a log and no snapshot"
-  | "is synchronized from logs across a snapshot"
-  | "votes without what it logged in a synchronization"
-  | "logs out of order"
-  | "logs transactions twice"
-  | "has a snapshot that differs from its log"
-  // In its own log.
-  | "keeps truncated transactions in its snapshot"
-  | "serves before it has caught up"
-  // In a history.
-  | "answers sync with old data"
-  | "sends NodeDeleted to the wrong child watches"
-  | "leaves the Stat out of a multi"
-  | "answers exists without the permission to read"
-  | "removes half of a persistent watch"
-  | "skips an answer after a late handshake"
-  | "accepts a global session without a leader"
-  | "does not upgrade a local session"
-  | "confirms the watch of another client"
-  | "applies a write of a session that has returned"
-  | "keeps an ephemeral znode";
-
-/** Something that happened in a run, according to the servers' logs. */
-export type Circumstance =
-  | "a server showed it"
-  | "a server led after DIFF"
-  | "a disk failed"
-  | "a leader was deposed"
-  | "a server died after DIFF"
-  | "a server lost its leader after DIFF"
-  | "a server lost its leader";
-
 /** A line of a server's log. Taken from the sources of 3.4.14 to 3.9.5, and from servers that had the defect. */
 export interface LogSignature {
+  readonly kind: LogFindingKind;
   /** Tested on messages, and on each exception in one line with the methods that it came from. */
   readonly pattern: RegExp;
   /** What the server did, in one sentence. */
@@ -146,6 +100,8 @@ export interface Reproduction {
   readonly unaffected?: readonly string[];
   /** The defect's own symptom. A run counts only if it has all of these signs. */
   readonly shows: Sign | readonly Sign[];
+  /** A line that a server logs on the way there. Reports quote it, and it decides nothing. */
+  readonly quotes?: RegExp;
   /** What these runs lose, if that is milder than the worst that the defect causes. */
   readonly loses?: Loss;
   /** Options of the run, as in a plan. */
@@ -170,14 +126,25 @@ export interface DecisiveSteps {
 
 /** Something that a judged run can have. */
 export type Sign =
-  /** A verdict with this outcome, or a violated one, names the defect. */
-  | { readonly namedBy: "violated" | "known-defect" | "holds" }
-  /** This check is violated, and its detail matches. */
-  | { readonly violates: string; readonly saying?: RegExp }
+  /** The run blames a finding of at least this severity on the defect. */
+  | { readonly causes: Severity }
+  /** This check is violated. */
+  | { readonly violates: string }
+  | FindingSign
   /** These counts of one verdict add up to this much. */
   | { readonly counts: readonly string[]; readonly atLeast: number }
-  /** A server has logged a line that matches. */
+  /** A server has logged a line that matches. Only for a defect that violates no check, because builds differ in their wording. */
   | { readonly logs: RegExp };
+
+/** A violation of one of these kinds, with each of the other fields that is given. */
+export interface FindingSign {
+  readonly finds: readonly FindingKind[];
+  readonly path?: string;
+  /** The counter of its zxid. */
+  readonly counter?: number;
+  /** If it names the servers at fault: at least this many. */
+  readonly serversMin?: number;
+}
 
 /** A defect as a verdict names it. */
 export interface KnownIssue {
@@ -187,21 +154,6 @@ export interface KnownIssue {
   readonly summary: string;
   /** The first release of each line that has the fix; empty while the issue is open. */
   readonly fixedIn: readonly string[];
-  /** The evidence that suggests it, in one sentence; absent if the defect itself was seen. */
+  /** For a defect that a finding only resembles: why it does not count as the cause, as a clause. */
   readonly because?: string;
-}
-
-/** A known defect that a server showed, in its log or otherwise. */
-export interface SeenDefect {
-  readonly server: string;
-  /** "ZOOKEEPER-4882", or a name in your own tracker. */
-  readonly issue: string;
-  /** What the server did, in one or two sentences. */
-  readonly summary: string;
-  /** How often; once by default. */
-  readonly count?: number;
-  /** When it first happened, according to the server's log. */
-  readonly timeMs?: number | undefined;
-  /** The server from which it got the wrong data, and when that one met the defect's trigger. */
-  readonly source?: { readonly server: string; readonly timeMs: number | undefined };
 }

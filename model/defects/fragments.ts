@@ -51,10 +51,7 @@ export const commitAfterTruncation: readonly string[] = [
 ];
 
 /** A quorum lacks an acknowledged write. */
-export const lostByQuorum: Sign = {
-  violates: "acknowledged-writes",
-  saying: /^1 acknowledged write (was lost|is missing on \S+ and)/,
-};
+export const lostByQuorum: Sign = { finds: ["lost-write", "missing-write"], serversMin: 2 };
 
 /** The others continue without the former leader, which comes back when the workload has ended. */
 export const othersReturn: readonly string[] = [

@@ -1,2 +1,3 @@
 export * from "./catalogue.ts";
 export * from "./defect.ts";
+export * from "./triggers.ts";

@@ -1,10 +1,17 @@
 import type { ServerName } from "../server-names.ts";
 import type { Zxid } from "../zxid.ts";
-import type { HistoryFindingKind } from "./history-kinds.ts";
-import type { ServerFindingKind } from "./server-kinds.ts";
+import { type HistoryFindingKind, type Nature, historyKinds } from "./history-kinds.ts";
+import { type ServerFindingKind, serverKinds } from "./server-kinds.ts";
 
 /** The rule that a finding breaks. A check that names no rules, such as a user's own, reports "other". */
 export type FindingKind = HistoryFindingKind | ServerFindingKind | "other";
+
+/** Every kind, with what can cause it. */
+export const findingKinds: { readonly [kind in FindingKind]: Nature } = {
+  ...historyKinds,
+  ...serverKinds,
+  other: "conduct",
+};
 
 /** From the worst to the mildest. */
 export const severities = [
@@ -28,16 +35,25 @@ export interface Finding {
   readonly kind: FindingKind;
   readonly severity: Severity;
   readonly blame: Blame;
+  /** Other servers whose disks prove it: those that have a missing transaction, or lack a surplus one. */
+  readonly witnesses?: readonly ServerName[];
   /** When it showed, in the history's time. Absent for what the disks show at the end. */
   readonly timeNs?: number;
   /** The transaction that it is about, or the zxid of the wrong response. */
   readonly zxid?: Zxid;
+  /** If it is about several transactions in a row: the last one. */
+  readonly lastZxid?: Zxid;
+  /** The file on a server's disk that shows it, and the byte. */
+  readonly file?: string;
+  readonly offset?: number;
   /** The znode that it is about. */
   readonly path?: string;
   /** The session that saw it. */
   readonly session?: string;
   /** The events that prove it, by their index in the history, in order. */
   readonly events: readonly number[];
+  /** The known defects that explain it, by their ids. There are several if they share trigger and symptom. */
+  readonly causes?: readonly string[];
   /** One sentence for people. */
   readonly summary: string;
 }

@@ -1,4 +1,145 @@
-/** The rules that the servers' disks, messages and logs can break, one row for each. */
-export const serverKinds = {} as const;
+/* The rules that servers can break, one row for each, with its `Nature`. */
 
+/** In transaction logs and snapshots. */
+export const diskKinds = {
+  /** zabcheck could not read a transaction log. */
+  "unread-log": "conduct",
+  /** A snapshot or another file is not valid, and was left out. */
+  "ignored-file": "conduct",
+  /** A log ends in the middle of a record or of its header. */
+  "torn-log": "conduct",
+  /** A record has a wrong checksum, or cannot be decoded. */
+  "damaged-log": "conduct",
+  /** Complete records follow the point at which the server stops reading. */
+  "records-behind-end": "data",
+  /** acceptedEpoch is below currentEpoch. */
+  "accepted-epoch-behind": "conduct",
+  /** currentEpoch is below the epoch of the newest transaction. */
+  "current-epoch-behind": "conduct",
+  /** A transaction follows one with a greater zxid. */
+  "logged-out-of-order": "data",
+  /** A log has the same transactions a second time. */
+  "logged-twice": "conduct",
+  /** One log has two different transactions with one zxid. */
+  "zxid-logged-differently": "conduct",
+  /** Two servers have different transactions with one zxid. */
+  "conflicting-transactions": "conduct",
+  /** Two logs share a transaction, and differ before it. */
+  "prefixes-differ": "data",
+  /** A log lacks transactions, and has later ones of the same epoch. */
+  "hole-in-log": "data",
+  /** A log lacks the last committed transactions of an epoch, and continues with a later epoch. */
+  "epoch-end-missing": "data",
+  /** A log keeps a transaction that a later epoch went past. */
+  "uncommitted-kept": "data",
+  /** A log does not build the tree whose digest the leader logged. */
+  "digest-unexplained": "data",
+  /** A snapshot has another tree than the server's own log builds. */
+  "snapshot-differs-from-log": "data",
+  /** Two servers have different trees at one zxid. */
+  "trees-differ": "data",
+  /** Two files note different digests for one zxid. */
+  "digests-differ": "data",
+  /** Two snapshots of one zxid have different znodes. */
+  "snapshots-differ": "data",
+  /** Fewer servers than a quorum have an acknowledged write. */
+  "write-not-on-quorum": "data",
+  /** A server has logged later transactions without an acknowledged write. */
+  "write-skipped": "data",
+  /** A server's tree lacks the effect of an acknowledged write. */
+  "write-without-effect": "data",
+  /** The zxid of an acknowledged write names another transaction. */
+  "write-replaced": "conduct",
+  /** A write that a server refused is in a log. */
+  "failed-write-logged": "conduct",
+} as const;
+
+/** In the messages between the servers. */
+const messageKinds = {
+  /** A server names another last zxid than its own messages imply. */
+  "history-changed": "data",
+  /** A leader leaves transactions of its history out of a synchronization. */
+  "sync-omits-transactions": "data",
+  /** A leader gives or leaves a learner transactions that its own history lacks. */
+  "sync-keeps-transactions": "data",
+  /** A follower acknowledges a proposal before it acknowledges NEWLEADER. */
+  "ack-before-newleader": "conduct",
+  /** A server names an older accepted epoch than before. */
+  "accepted-epoch-forgotten": "conduct",
+  /** A leader counts an observer in its quorum. */
+  "observer-in-quorum": "conduct",
+  /** Any other message that the model of Zab does not allow. */
+  "impossible-message": "conduct",
+  /** A follower acknowledges a proposal that it has not synced to its disk. */
+  "unsynced-ack": "conduct",
+} as const;
+
+/** In what a server logs as text. */
+const logKinds = {
+  /** An error that is neither routine nor the effect of a fault. */
+  "unknown-error": "conduct",
+  /** A line that matches one of the user's patterns. */
+  "user-pattern": "conduct",
+  /** The server's tree has another digest than the leader's. */
+  "digest-mismatch": "data",
+  /** A committed write failed on the server's own tree. */
+  "commit-failed": "data",
+  /** The server warns that its log repeats transactions, or has them out of order. */
+  "zxid-order-warning": "conduct",
+  /** After TRUNC, the server read a snapshot with the truncated transactions. */
+  "snapshot-survives-truncation": "data",
+  /** The server refused a client for a transaction that its synchronization had brought. */
+  "serves-too-early": "conduct",
+  /** The log thread sent an acknowledgement after the end of its term. */
+  "log-thread-outlives-term": "conduct",
+  /** A commit during a synchronization found no proposal. */
+  "commit-without-proposal": "conduct",
+  /** A leader got an acknowledgement of a proposal when it waited for that of NEWLEADER. */
+  "unexpected-ack": "conduct",
+  /** A znode refers to an ACL that the server does not have. */
+  "acl-missing": "data",
+  /** The log has a check outside a multi, which no server can read. */
+  "unreadable-check": "conduct",
+  /** The server does not start, because its log has a hole. */
+  "refuses-hole": "data",
+  /** The server does not start, because its last log is empty. */
+  "refuses-empty-log": "conduct",
+  /** The server does not start, because it has a log and no snapshot. */
+  "refuses-without-snapshot": "conduct",
+  /** The server does not start, because its acceptedEpoch is too old. */
+  "refuses-accepted-epoch": "conduct",
+  /** The server does not start, because its currentEpoch is too old. */
+  "refuses-current-epoch": "conduct",
+} as const;
+
+/** In the state of an ensemble. */
+export const ensembleKinds = {
+  /** A server has exited, although no fault is in force. */
+  "server-down": "conduct",
+  /** A server runs and does not serve. */
+  "not-serving": "conduct",
+  /** A server will not start from its disk. */
+  "cannot-start": "conduct",
+  /** Two servers have the same myid. */
+  "duplicate-id": "conduct",
+  /** A server runs standalone beside the others. */
+  "standalone-server": "conduct",
+  /** Two servers lead for longer than a deposed leader would. */
+  "split-brain": "conduct",
+  /** The servers' newest configurations name different voters. */
+  "configurations-differ": "conduct",
+  /** A client or a log shows a later zxid than any server has. */
+  "transactions-forgotten": "data",
+} as const;
+
+export const serverKinds: typeof diskKinds & typeof messageKinds & typeof logKinds & typeof ensembleKinds = {
+  ...diskKinds,
+  ...messageKinds,
+  ...logKinds,
+  ...ensembleKinds,
+};
+
+export type DiskFindingKind = keyof typeof diskKinds;
+export type MessageFindingKind = keyof typeof messageKinds;
+export type LogFindingKind = keyof typeof logKinds;
 export type ServerFindingKind = keyof typeof serverKinds;

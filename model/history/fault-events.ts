@@ -10,7 +10,7 @@ const actions = ["apply", "applied", "undo", "undone", "skipped", "failed", "unf
 
 /**
  * What a history says about a fault: "apply", then "applied"; later "undo", then "undone". Instead of being applied, a fault
- * may be "skipped", which means that nothing was done, or have "failed". A "finding" is a known defect that a server showed
+ * may be "skipped", which means that nothing was done, or have "failed". A "finding" says that a server needed a repair
  * when the fault was undone. "unfired" says that an applied step, such as a breakpoint, has waited in vain for its trigger.
  */
 export interface FaultEvent {
@@ -25,23 +25,38 @@ export interface FaultEvent {
   readonly fault?: Fault;
   readonly leader?: ServerName | null;
   /** With "finding". */
-  readonly finding?: { readonly server: ServerName; readonly issue: string; readonly summary: string };
+  readonly repair?: Repair;
   /** Why it was skipped, failed, or did not fire. */
   readonly error?: string;
 }
+
+/** A server that could not continue with its disk after a fault. */
+export interface Repair {
+  readonly server: ServerName;
+  /** Its transaction log has lost records, or it refuses to start. Its own log says why it refuses. */
+  readonly kind: (typeof repairKinds)[number];
+  /** The first and the last lost transaction. */
+  readonly zxid?: number;
+  readonly lastZxid?: number;
+  /** True if it got an empty disk. It is left as it is unless all others serve. */
+  readonly isEmptied: boolean;
+  readonly summary: string;
+}
+
+export const repairKinds = ["hole-in-log", "records-behind-end", "refusal"] as const;
 
 /** The event that records this, without index and time. */
 export function faultEventDraft({
   family,
   error,
-  finding,
+  repair,
   ...value
 }: FaultEvent): Omit<Event, "index" | "time"> {
   const event = {
     process: faultsProcess,
     type: "info",
     f: family,
-    value: { ...value, ...finding } as Json,
+    value: { ...value, ...repair } as Json,
   } as const;
   return error === undefined ? event : { ...event, error };
 }
@@ -54,18 +69,30 @@ export function parseFaultEvent({
   error,
 }: Omit<Event, "index" | "time">): FaultEvent | undefined {
   if (process !== faultsProcess || !isRecord(value)) return undefined;
-  const { id, plan, fault, leader, server, issue, summary } = value;
+  const { id, plan, fault, leader } = value;
   const action = actions.find((each) => each === value["action"]);
   if (typeof id !== "number" || action === undefined) return undefined;
-  const isFinding = typeof server === "string" && typeof issue === "string" && typeof summary === "string";
+  const repair = parseRepair(value);
   return {
-    ...{ family: f, id, action },
+    family: f,
+    id,
+    action,
     ...(isRecord(plan) ? { plan } : {}),
     ...(isFault(fault) ? { fault } : {}),
     ...(typeof leader === "string" ? { leader } : {}),
-    ...(isFinding ? { finding: { server, issue, summary } } : {}),
+    ...(repair === undefined ? {} : { repair }),
     ...(error === undefined ? {} : { error }),
   };
+}
+
+function parseRepair(value: JsonObject): Repair | undefined {
+  // Older histories name a defect instead of a kind.
+  const implied = value["issue"] === "ZOOKEEPER-4882" ? "hole-in-log" : "refusal";
+  const { server, kind: given = implied, zxid, lastZxid, isEmptied, summary } = value;
+  const kind = repairKinds.find((each) => each === given);
+  if (kind === undefined || typeof server !== "string" || typeof summary !== "string") return undefined;
+  const lost = typeof zxid === "number" && typeof lastZxid === "number" ? { zxid, lastZxid } : {};
+  return { server, kind, ...lost, isEmptied: isEmptied === true, summary };
 }
 
 /** The events of all faults in a history, each with its time in ns. */

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import type { Outcome, Verdict, Observation } from "../../checkers/index.ts";
-import type { Event } from "../../model/index.ts";
+import { severities } from "../../model/findings/index.ts";
+import type { Event, Finding, FindingKind } from "../../model/index.ts";
 
 /** Verdicts in `--json`, manifests and reports. */
 
@@ -17,12 +18,52 @@ const eventSchema: z.ZodType<Event> = z.looseObject({
   value: z.json(),
 }) as z.ZodType<Event>;
 
+const servers = z.array(z.string()).readonly();
+
+export const findingSchema: z.ZodType<Finding> = z.object({
+  kind: z
+    .string()
+    .describe("the rule that it breaks (model/findings); kinds may be added") as z.ZodType<FindingKind>,
+  severity: z.enum(severities),
+  blame: z
+    .union([z.object({ all: servers }), z.object({ oneOf: servers })])
+    .describe("the servers at fault; an empty oneOf if the check cannot tell"),
+  witnesses: servers.exactOptional().describe("other servers whose disks prove it"),
+  timeNs: z.number().exactOptional(),
+  zxid: z.number().exactOptional(),
+  lastZxid: z.number().exactOptional(),
+  file: z.string().exactOptional(),
+  offset: z.number().exactOptional(),
+  path: z.string().exactOptional(),
+  session: z.string().exactOptional(),
+  events: z.array(z.int()).readonly().describe("indexes in the history"),
+  causes: z.array(z.string()).readonly().exactOptional().describe("the known defects that explain it"),
+  summary: z.string().describe("for people; its wording may change"),
+});
+
+const issuesSchema = z
+  .array(
+    z.object({
+      issue: z.string(),
+      summary: z.string(),
+      fixedIn: z.array(z.string()).describe("first releases with the fix; empty while it is open"),
+      because: z.string().exactOptional().describe("why it does not count as the cause"),
+    }),
+  )
+  .readonly();
+
 export const verdictSchema: z.ZodType<Verdict> = z.object({
   name: z.string(),
   verdict: outcomeSchema,
   meaning: z.string().exactOptional().describe("what the property promises"),
   detail: z.string(),
   vacuous: z.boolean().exactOptional().describe("true if nothing in the input tested the property"),
+  findings: z
+    .array(findingSchema)
+    .readonly()
+    .exactOptional()
+    .describe("up to 20 with the same kind, blame and cause"),
+  coverage: z.object({ examined: z.number(), skipped: z.number() }).exactOptional(),
   violation: z
     .object({
       summary: z.string(),
@@ -40,21 +81,10 @@ export const verdictSchema: z.ZodType<Verdict> = z.object({
     .string()
     .exactOptional()
     .describe("another violated property of which this one is a consequence"),
-  issues: z
-    .array(
-      z.object({
-        issue: z.string(),
-        summary: z.string(),
-        fixedIn: z.array(z.string()).describe("first releases with the fix; empty while it is open"),
-        because: z
-          .string()
-          .exactOptional()
-          .describe("the reason to suspect it; absent if the defect itself was seen"),
-      }),
-    )
-    .readonly()
+  issues: issuesSchema.exactOptional().describe("known defects that explain at least one finding"),
+  resembles: issuesSchema
     .exactOptional()
-    .describe("known defects of ZooKeeper that explain it, the likeliest first"),
+    .describe("known defects with the same symptom, which explain nothing"),
   counts: z.record(z.string(), z.number()).exactOptional(),
   messages: z
     .array(

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { repairKinds } from "../../model/history/index.ts";
 import { defectReportSchema } from "../defects/report.ts";
 import { runEvidenceSchema } from "../schemas/run-evidence.ts";
 import { outcomeSchema, verdictSchema, observationsSchema } from "../schemas/verdict.ts";
@@ -61,8 +62,17 @@ export const manifestSchema: z.ZodType<Manifest> = z.discriminatedUnion("kind", 
     stoppedNs: z.number().exactOptional(),
     stoppedAt: z.string().exactOptional(),
     recovery: verdictSchema.exactOptional(),
-    seenDefects: z
-      .array(z.object({ server: z.string(), issue: z.string(), summary: z.string() }))
+    repairs: z
+      .array(
+        z.object({
+          server: z.string(),
+          kind: z.enum(repairKinds),
+          zxid: z.number().exactOptional(),
+          lastZxid: z.number().exactOptional(),
+          isEmptied: z.boolean(),
+          summary: z.string(),
+        }),
+      )
       .exactOptional(),
     evidence: runEvidenceSchema.exactOptional(),
     observations: observationsSchema.exactOptional(),

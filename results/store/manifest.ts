@@ -1,5 +1,5 @@
 import type { Outcome, Verdict, Observation } from "../../checkers/index.ts";
-import type { Json, JsonObject, SeenDefect } from "../../model/index.ts";
+import type { Json, JsonObject, Repair } from "../../model/index.ts";
 import type { DefectReport } from "../defects/report.ts";
 import type { RunEvidence } from "../schemas/run-evidence.ts";
 
@@ -81,8 +81,8 @@ export interface RunManifest extends ManifestBase {
   readonly stoppedAt?: string;
   /** Whether the servers served again at the end. */
   readonly recovery?: Verdict;
-  /** Known defects that showed when servers were repaired. */
-  readonly seenDefects?: readonly SeenDefect[];
+  /** The servers that needed a repair after a fault. */
+  readonly repairs?: readonly Repair[];
 
   /** What the run has exercised; absent before it is judged. */
   readonly evidence?: RunEvidence;

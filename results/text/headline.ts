@@ -1,10 +1,10 @@
 import { byWeight, type Verdict } from "../../checkers/verdict.ts";
 
-/** The worst first, and causes before their consequences. */
+/** The worst first, new findings before known defects, and causes before their consequences. */
 export function fromTheWorst(verdicts: readonly Verdict[]): readonly Verdict[] {
   const causes = new Set(verdicts.map(({ sameCauseAs }) => sameCauseAs));
-  const rank = ({ verdict, name }: Verdict): number =>
-    2 * byWeight.indexOf(verdict) + (causes.has(name) ? 0 : 1);
+  const rank = ({ verdict, name, causedBy }: Verdict): number =>
+    4 * byWeight.indexOf(verdict) + (causedBy === undefined ? 0 : 2) + (causes.has(name) ? 0 : 1);
   return verdicts.toSorted((one, other) => rank(one) - rank(other));
 }
 

@@ -6,6 +6,6 @@ export {
   withServerNames,
   type FaultInterval,
 } from "./fault-intervals.ts";
-export { gravest } from "./headline.ts";
+export { fromTheWorst, gravest } from "./headline.ts";
 export { cut, formatEvent } from "./event-text.ts";
 export { duration, workSentence } from "./run-words.ts";

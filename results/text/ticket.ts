@@ -24,6 +24,7 @@ export function ticketOf(title: string, manifest: Manifest): string {
     headlineOf(verdicts),
     ...(worst?.meaning === undefined || worst.verdict === "holds" ? [] : [`Expected: ${worst.meaning}`]),
     ...(worst?.issues ?? []).map((issue) => `Known as ${describeIssue(issue)}`),
+    ...(worst?.resembles ?? []).map((issue) => `Resembles ${describeIssue(issue)}`),
     ...(caused.length === 0 ? [] : [`The same cause violates ${caused.map(({ name }) => name).join(", ")}.`]),
     ...evidenceOf(worst),
     ...(others.length === 0

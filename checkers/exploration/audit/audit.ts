@@ -7,7 +7,7 @@ import { arranged, renaming, tablesOf, type Fields, type Tables } from "./plain-
 import type { AuditQuestion } from "./questions.ts";
 
 /** Why the answers to a question differ. */
-export type Blame =
+export type AuditBlame =
   /** Plain execution throws this error. */
   | { readonly kind: "throws"; readonly error: unknown }
   /** The function changes a value in place; the error has the line. */
@@ -24,7 +24,7 @@ export type Blame =
 
 export interface AuditFinding {
   readonly question: AuditQuestion;
-  readonly cause: Blame;
+  readonly cause: AuditBlame;
 }
 
 type Permutation = ReadonlyMap<Identity, Identity>;
@@ -203,7 +203,7 @@ export class Audit {
   }
 
   /** Undefined if the difference does not matter. */
-  #causeOf(state: unknown, question: AuditQuestion, trial: Trial): Blame | undefined {
+  #causeOf(state: unknown, question: AuditQuestion, trial: Trial): AuditBlame | undefined {
     const ask = (variation?: Variation): string => answerOf(question, this.#run(state, variation));
     const own = this.#run(state);
     let plain: string;
@@ -229,7 +229,7 @@ export class Audit {
     return plain === "false" && renamed === fails ? undefined : { kind: "symmetry", permutation };
   }
 
-  #orderCause(state: unknown, question: AuditQuestion, variation: Variation, plain: string): Blame {
+  #orderCause(state: unknown, question: AuditQuestion, variation: Variation, plain: string): AuditBlame {
     const run = this.#run(state, variation);
     answerOf(question, run);
     const open = run.kinds.filter((kind) => !this.#ordered.has(kind));

@@ -1,7 +1,7 @@
 import { OperationError } from "../../../model/errors.ts";
 import { Random } from "../../../model/random.ts";
 import { ModelError, nameOf, type Action, type Model, type Now } from "../../../model/specification/index.ts";
-import { Audit, type Blame, type AuditFinding } from "../audit/audit.ts";
+import { Audit, type AuditBlame, type AuditFinding } from "../audit/audit.ts";
 import { AuditBudget, type Account } from "../audit/budget.ts";
 import {
   aboutCondition,
@@ -250,7 +250,7 @@ export class Auditor {
 function errorOf(
   model: Model<unknown>,
   { name, author }: AuditFinding["question"],
-  cause: Exclude<Blame, { kind: "order" }>,
+  cause: Exclude<AuditBlame, { kind: "order" }>,
 ): Error {
   const refusal = (reason: string, place = placeOfFunction(author)): Error =>
     new ModelError(`${name}: ${reason}`, { place });

@@ -24,14 +24,15 @@ export function slowTwin(disks: readonly ServerDisk[]): string[] {
   for (const zxid of everyZxid) {
     const keeping = disks.filter((server) => isKept(server, zxid));
     const other = keeping.find((server) => contentOf(server, zxid) !== contentOf(keeping[0]!, zxid));
-    if (other !== undefined) violated("same-transaction", other, zxid);
+    if (other !== undefined) violated("same-transaction", either(other, keeping[0]!), zxid);
 
     const losing = disks.filter((server) => isLost(server, zxid));
     for (const one of keeping) {
       for (const two of losing) {
         const agreeLater = zxidsOf(one).some((later) => later > zxid && zxidsOf(two).includes(later));
         const snapshots = [...one.snapshots, ...two.snapshots];
-        if (agreeLater && snapshots.every((each) => each.zxid < zxid)) violated("prefixes-agree", two, zxid);
+        if (agreeLater && snapshots.every((each) => each.zxid < zxid))
+          violated("prefixes-agree", either(one, two), zxid);
       }
     }
     const skipping = losing.filter((server) =>
@@ -122,4 +123,9 @@ function isLost(server: ServerDisk, zxid: Zxid): boolean {
   if (beginsWithLog && next <= (server.logs[0]?.firstZxid ?? 0)) return false;
   // Three snapshots, none of them the initial one: older ones may have been deleted.
   return snapshots.length < 3 || next > Math.min(...snapshots);
+}
+
+/** Stands for two servers, of which either may be the wrong one. */
+function either(one: ServerDisk, other: ServerDisk): ServerDisk {
+  return { ...one, name: [one.name, other.name].toSorted().join() };
 }

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { attribute } from "../../attribution/index.ts";
 import type { Verdict } from "../../verdict.ts";
 import { checkZookeeper } from "../check.ts";
 import { simulatedHistory } from "../testing/simulated-history.ts";
@@ -8,7 +9,7 @@ const epoch = 2 ** 32;
 const servers = ["s1", "s2", "s3"];
 
 function verdictOf(history: SmallHistory, name = "acknowledged-writes"): Verdict | undefined {
-  return checkZookeeper(history.events).find((verdict) => verdict.name === name);
+  return attribute(checkZookeeper(history.events)).find((verdict) => verdict.name === name);
 }
 
 /** Creates /a with `x`, then writes `y`. At the end, each server answers with one of these values. */

@@ -26,8 +26,6 @@ export interface LostWrite {
 export interface LostWrites {
   /** In the order of their zxids. */
   readonly lost: readonly LostWrite[];
-  /** The indexes of replies that lack a lost write or show it again. */
-  readonly replies: ReadonlySet<number>;
 }
 
 /** The limit of children to look for in lists. By then, each lost write was found many times. */
@@ -65,7 +63,6 @@ class LostWritesSearch {
   readonly #paths = new Set<string>();
   readonly #parents = new Set<string>();
   readonly #found = new Map<KnownWrite, Found>();
-  readonly #replies = new Set<number>();
   readonly #rising = new Map<string, readonly number[]>();
   #lookups = 0;
 
@@ -85,7 +82,7 @@ class LostWritesSearch {
       for (const name of this.#writes.namesBelow(parent)) this.#paths.add(childPath(parent, name));
     this.#history.answered.forEach((step) => this.#look(step));
     const lost = [...this.#found].map(([write, found]) => ({ write, ...found, showing: [...found.showing] }));
-    return { lost: lost.sort((a, b) => a.write.zxid - b.write.zxid), replies: this.#replies };
+    return { lost: lost.sort((a, b) => a.write.zxid - b.write.zxid) };
   }
 
   #look(step: Step): void {
@@ -181,7 +178,6 @@ class LostWritesSearch {
     if (!found.missing.has(step.server)) found.missing.set(step.server, step);
     if (!step.isWrite) found.lacking.add(step.server);
     found.showing.delete(step.server);
-    this.#replies.add(step.completedAt);
   }
 
   #shows(write: KnownWrite, step: Step): void {
@@ -189,6 +185,5 @@ class LostWritesSearch {
     if (found === undefined) return;
     found.missing.delete(step.server);
     found.showing.add(step.server);
-    if (step.dataRead === undefined || step.dataRead === write.data) this.#replies.add(step.completedAt);
   }
 }

@@ -8,10 +8,10 @@ import { type Contradiction, isPredictable, isServersOwn } from "../replay/attem
 import { eachSighting } from "../replay/implied-transactions.ts";
 import type { KnownWrites } from "../replay/known-writes.ts";
 import type { ReplayResult } from "../replay/replay.ts";
-import { Suspects } from "../replay/suspects.ts";
+import { SuspectServers } from "../replay/suspects.ts";
 import type { WritesByZxid } from "../replay/writes-by-zxid.ts";
 import { nameOf } from "./describe.ts";
-import { findUnwrittenData, type UnwrittenData } from "./unwritten-data.ts";
+import { describeUnwritten, findUnwrittenData, type UnwrittenData } from "./unwritten-data.ts";
 
 /** Reports everything that the replay could not explain. */
 export function reportReplay(
@@ -25,7 +25,7 @@ export function reportReplay(
   const shown = partsShown(history.steps, replay.acknowledged);
   const keyOf = ({ step, path }: UnwrittenData): string => `${step.invokedAt} ${path}`;
   const unwritten = new Map(findUnwrittenData(history).map((each) => [keyOf(each), each]));
-  const suspects = new Suspects();
+  const suspects = new SuspectServers();
   for (const found of contradictions) {
     const { kind, step, path, witness, isDoubtful } = found;
     const contradiction = { ...found, because: found.because ?? lastWriteOf(found, known, history) };
@@ -42,11 +42,7 @@ export function reportReplay(
     suspects.add(found);
   }
   // The tree has adopted the first of several equal wrong responses, so the others do not contradict it.
-  for (const { step, path } of unwritten.values()) {
-    const what = path === step.path ? JSON.stringify(step.dataRead) : path;
-    const summary = `${nameOf(step)} shows ${what}, which no client tried to write`;
-    promises.reads.broken({ kind: "unwritten-data", summary, at: step.reply, with: [step.invocation], path });
-  }
+  for (const each of unwritten.values()) promises.reads.broken(describeUnwritten(each));
   for (const { mention, isDoubtful } of fromNowhere) {
     const { path, zxid, type, seenAt } = mention;
     const at = new EventReference(history.events, seenAt);

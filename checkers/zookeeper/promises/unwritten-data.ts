@@ -4,9 +4,13 @@ import {
   requestedNames,
   type SubRequest,
 } from "../../../model/sequential/znodes/index.ts";
+import { groupBy } from "../../group-by.ts";
+import { type BrokenPromise, PromiseCheck } from "../../promise-check.ts";
+import type { Verdict } from "../../verdict.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { requestsOf } from "../replay/unanswered-writes.ts";
+import { nameOf } from "./describe.ts";
 
 /** A read that shows what no client tried to write. */
 export interface UnwrittenData {
@@ -19,21 +23,58 @@ export interface UnwrittenData {
  * Finds reads of data, or of names of children, that no request has for that znode, whatever its outcome. No lost or
  * uncommitted transaction explains them. The history must have all writes since its first one. O(n).
  */
-export function findUnwrittenData({ steps, creates, floor }: ZookeeperHistory): readonly UnwrittenData[] {
+export function findUnwrittenData({
+  steps,
+  creates,
+  positioned,
+  floor,
+}: ZookeeperHistory): readonly UnwrittenData[] {
   const written = new WrittenData(steps.flatMap(requestsOf));
   const createdAt = new Map(creates.map(({ created, zxid }) => [created, zxid]));
+  const acknowledged = groupBy(
+    positioned.filter(({ outcome }) => outcome === "ok"),
+    ({ zxid }) => zxid,
+  );
   return steps.flatMap((step) => {
     const { path, stat, dataRead, children = [] } = step;
     // Servers write below /zookeeper themselves, and older znodes have writes from before the history.
     const since = dataRead === undefined ? stat?.czxid : stat?.mzxid;
     const isCovered = since === undefined ? (createdAt.get(path) ?? Infinity) <= step.zxid : since >= floor;
     if (!isCovered || path.startsWith("/zookeeper/")) return [];
-    if (dataRead !== undefined)
-      return written.at(path).some((data) => data.has(dataRead ?? "")) ? [] : [{ step, path }];
+    if (dataRead !== undefined) {
+      // A server sets data and mzxid together, so the transaction that the Stat names must have these data.
+      const named = new WrittenData(acknowledged.get(stat?.mzxid ?? -1)?.flatMap(requestsOf) ?? []).at(path);
+      const candidates = named.length > 0 ? named : written.at(path);
+      return candidates.some((data) => data.has(dataRead ?? "")) ? [] : [{ step, path }];
+    }
     return children
       .map((name) => ({ step, path: childPath(path, name) }))
       .filter((child) => written.at(child.path).length === 0);
   });
+}
+
+/** Reports these reads, for a history with all writes that neither the replay nor a log can judge. */
+export function checkWrittenData(history: ZookeeperHistory): Verdict {
+  const promise = new PromiseCheck("written-data", "A read shows only what some client has tried to write.");
+  promise.checked(
+    history.steps.filter(({ dataRead, children }) => dataRead !== undefined || children !== undefined).length,
+  );
+  for (const each of findUnwrittenData(history)) promise.broken(describeUnwritten(each));
+  return promise.verdict("reads show only what clients have sent", "reads");
+}
+
+export function describeUnwritten({ step, path }: UnwrittenData): BrokenPromise {
+  const what =
+    path === step.path
+      ? `${JSON.stringify(step.dataRead)} in a version for which no client sent it`
+      : `${path}, which no client tried to create`;
+  return {
+    kind: "unwritten-data",
+    summary: `${nameOf(step)} shows ${what}`,
+    at: step.reply,
+    with: [step.invocation],
+    path,
+  };
 }
 
 class WrittenData {

@@ -5,7 +5,7 @@ import type { Contradiction } from "./attempt.ts";
  * The servers whose wrong responses the replayed tree has adopted, by path. After that, a correct response of another server
  * contradicts the tree too, so it must not get the blame alone. "" stands for an unknown server.
  */
-export class Suspects {
+export class SuspectServers {
   readonly #ofZnode = new Map<string, Set<string>>();
   /** For znodes whose existence is disputed. That affects all znodes below them. */
   readonly #ofSubtree = new Map<string, Set<string>>();

@@ -7,7 +7,7 @@ import type { Step } from "../history/steps.ts";
 import type { WatchStep } from "../history/zookeeper-history.ts";
 import { nameOf } from "../promises/describe.ts";
 import type { ZnodeChange } from "../replay/state.ts";
-import type { Suspects } from "../replay/suspects.ts";
+import type { SuspectServers } from "../replay/suspects.ts";
 import { eventOf, type WatchList } from "./watch-kinds.ts";
 import type { Registration } from "./watch-table.ts";
 
@@ -22,7 +22,7 @@ export interface DeliveredEvent {
 export class WatchViolations {
   readonly #promise: PromiseCheck;
   readonly #events: RecordedEvents;
-  readonly #suspects: Suspects;
+  readonly #suspects: SuspectServers;
 
   readonly #doubt: string | undefined;
   /** True if a session may have watches from before the history. */
@@ -32,7 +32,7 @@ export class WatchViolations {
   constructor(
     promise: PromiseCheck,
     events: RecordedEvents,
-    suspects: Suspects,
+    suspects: SuspectServers,
     mayHaveOlder: (session: string) => boolean,
     doubt?: string,
   ) {

@@ -3,7 +3,7 @@ import { nameOf } from "../promises/describe.ts";
 import { PromiseCheck } from "../../promise-check.ts";
 import { isUnknownSession, type Step } from "../history/steps.ts";
 import type { SessionStep, WatchStep, ZookeeperHistory } from "../history/zookeeper-history.ts";
-import { Suspects } from "../replay/suspects.ts";
+import { SuspectServers } from "../replay/suspects.ts";
 import { WatchedChanges, type WatchedReplay } from "./watched-changes.ts";
 import { Connection, type ConnectionContext } from "./connection.ts";
 import { WatchViolations } from "./violations.ts";
@@ -72,7 +72,7 @@ class WatchCheck {
       found: new WatchViolations(
         this.#promise,
         history.events,
-        new Suspects(replay.contradictions),
+        new SuspectServers(replay.contradictions),
         (session) => replay.isExcerpt && !this.#begun.has(session),
         doubtOf(history),
       ),

@@ -1,6 +1,6 @@
 import type { FaultKind, Fault } from "../../../model/fault.ts";
 import type { ServerName } from "../../../model/server-names.ts";
-import type { SeenDefect, ZnodeAnswer, ZnodeRequest } from "../../../model/index.ts";
+import type { Repair, ZnodeAnswer, ZnodeRequest } from "../../../model/index.ts";
 import type { ServerRole } from "../../cluster.ts";
 import type { MessageRule } from "../../interposer/rules.ts";
 import type { Disks } from "../disks.ts";
@@ -33,7 +33,7 @@ export interface DockerEnsemble {
     except: readonly ServerName[],
     timeoutMs: number,
   ): Promise<ZnodeAnswer | undefined>;
-  found(finding: SeenDefect): void;
+  repaired(repair: Repair): void;
 }
 
 /**

@@ -44,9 +44,11 @@ test("consecutive epochs, each numbered from 1, are complete across files", () =
 test("complete records after a torn one are lost, unless another log has them", () => {
   const zxids = [1, 2, 3, 4, 5].map((counter) => zxid(1, counter));
   const logs = { "log.1": torn(zxids, 2) };
-  expect(lostRecords(logs, [])).toBe(
-    "2 records stand behind one that was not written to its end, from 1:4 on",
-  );
+  expect(lostRecords(logs, [])).toMatchObject({
+    kind: "records-behind-end",
+    zxid: zxid(1, 4),
+    lastZxid: zxid(1, 5),
+  });
   expect(lostRecords({ ...logs, "log.3": log(zxids.slice(2)) }, [])).toBeUndefined();
 });
 
@@ -57,8 +59,12 @@ test("a torn record at the end of a log loses nothing", () => {
 test("logs may lack what the newest snapshot contains, but nothing after it", () => {
   const later = [7, 8, 9].map((counter) => zxid(3, counter));
   expect(lostRecords({ "log.1": log([zxid(1, 1)]), "log.2": log(later) }, [0, zxid(3, 6)])).toBeUndefined();
-  expect(lostRecords({ "log.2": log(later) }, [zxid(3, 5)])).toBe("3:7 follows 3:5");
-  expect(lostRecords({ "log.2": log(later) }, [])).toBe("3:7 follows 0:0");
+  expect(lostRecords({ "log.2": log(later) }, [zxid(3, 5)])).toMatchObject({
+    kind: "hole-in-log",
+    zxid: zxid(3, 6),
+    lastZxid: zxid(3, 6),
+  });
+  expect(lostRecords({ "log.2": log(later) }, [])).toMatchObject({ zxid: zxid(3, 1), lastZxid: zxid(3, 6) });
 });
 
 test("other files, and an empty folder, have nothing to lose", () => {

@@ -1,15 +1,15 @@
-import { type Zxid, epochOf, formatZxid, makeZxid } from "../../../model/index.ts";
+import { type Repair, type Zxid, epochOf, formatZxid, makeZxid } from "../../../model/index.ts";
 import { bufferSource, ProtocolError, readLog } from "../../protocol/index.ts";
 
 /**
  * Finds transactions that a server has logged but will not read again: complete records after an incomplete one, and gaps
  * between zxids. `logs` contains the files of version-2 by path. `snapshots` contains the zxids of the snapshots, because
- * logs may lack what the newest one contains. Returns a human-readable clause; undefined if nothing is lost.
+ * logs may lack what the newest one contains. Returns undefined if nothing is lost.
  */
 export function lostRecords(
   logs: Readonly<Record<string, Buffer>>,
   snapshots: readonly Zxid[],
-): string | undefined {
+): Required<Pick<Repair, "kind" | "zxid" | "lastZxid" | "summary">> | undefined {
   const newest = Math.max(0, ...snapshots);
   const readable = new Set<Zxid>();
   const behind = new Set<Zxid>();
@@ -20,11 +20,17 @@ export function lostRecords(
   }
   const unread = [...behind].filter((zxid) => !readable.has(zxid));
   if (unread.length > 0) {
-    return `${unread.length} records stand behind one that was not written to its end, from ${formatZxid(Math.min(...unread))} on`;
+    const zxid = Math.min(...unread);
+    const summary = `${unread.length} records follow a torn record, from ${formatZxid(zxid)} on`;
+    return { kind: "records-behind-end", zxid, lastZxid: Math.max(...unread), summary };
   }
   let before = newest;
   for (const zxid of [...readable].toSorted((a, b) => a - b)) {
-    if (zxid !== successor(before, zxid)) return `${formatZxid(zxid)} follows ${formatZxid(before)}`;
+    const expected = successor(before, zxid);
+    if (zxid !== expected) {
+      const summary = `${formatZxid(zxid)} follows ${formatZxid(before)}`;
+      return { kind: "hole-in-log", zxid: expected, lastZxid: zxid - 1, summary };
+    }
     before = zxid;
   }
   return undefined;

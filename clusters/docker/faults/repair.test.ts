@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { SeenDefect } from "../../../model/index.ts";
+import type { Repair } from "../../../model/index.ts";
 import type { Fault } from "../../../model/fault.ts";
 import type { DockerServer } from "../docker-server.ts";
 import type { DockerEnsemble } from "./effect.ts";
@@ -11,7 +11,7 @@ import { repairWhereRefused } from "./repair.ts";
  */
 function ensembleOf(startedMeanwhile: boolean) {
   const did: string[] = [];
-  const findings: SeenDefect[] = [];
+  const findings: Repair[] = [];
   let running = false;
   const member = {
     name: "s2",
@@ -27,7 +27,7 @@ function ensembleOf(startedMeanwhile: boolean) {
     inForce: () => [{ kind: "kill", servers: ["s2"] }],
     roles: async () => new Map([["s1", "leader"]]),
     awaitServing: async () => "ended",
-    found: (finding: SeenDefect) => void findings.push(finding),
+    repaired: (finding: Repair) => void findings.push(finding),
     inTurn: async <T>(work: () => Promise<T>) => {
       running = startedMeanwhile;
       return await work();
@@ -40,15 +40,14 @@ test("a server that refuses to start for a known reason is given an empty disk",
   const { ensemble, did, findings } = ensembleOf(false);
   await repairWhereRefused("s2", ensemble);
   expect(did).toEqual(["emptied"]);
-  expect(findings[0]?.issue).toBe("ZOOKEEPER-1653");
-  expect(findings[0]?.summary).toContain("Its data were emptied");
+  expect(findings).toMatchObject([{ server: "s2", kind: "refusal", isEmptied: true }]);
 });
 
 test("a server that another fault has started in the meantime keeps its files", async () => {
   const { ensemble, did, findings } = ensembleOf(true);
   await repairWhereRefused("s2", ensemble);
   expect(did).toEqual([]);
-  expect(findings[0]?.summary).toContain("It was left as it is");
+  expect(findings).toMatchObject([{ isEmptied: false }]);
 });
 
 /** What is done with a server of three that ended because its own configuration lacks it. */

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Fault, serversOf } from "../../../model/fault.ts";
 import type { ServerName } from "../../../model/server-names.ts";
-import { OperationError, type Zxid, inWords, startupDefect, issuesWith } from "../../../model/index.ts";
+import { OperationError, type Zxid, inWords, knownRefusal } from "../../../model/index.ts";
 import type { DockerServer } from "../docker-server.ts";
 import { type DockerEnsemble, heldDead, isRemoved } from "./effect.ts";
 import { hasForgottenItself, start } from "./lifecycle.ts";
@@ -147,10 +147,8 @@ async function repairLog(member: DockerServer, ensemble: DockerEnsemble): Promis
   if (lost === undefined) return;
   const emptied = await othersServe(member.name, ensemble);
   if (emptied) await member.emptyData();
-  const summary = `After a disk error it continued its log and left a hole: ${lost}. ${outcome(emptied)}`;
-  // A disk error leaves the hole even if the server has not noticed it yet.
-  for (const { issue } of issuesWith("has a hole in its log"))
-    ensemble.found({ server: member.name, issue, summary });
+  const summary = `Its transaction log has a hole: ${lost.summary}. ${outcome(emptied)}`;
+  ensemble.repaired({ ...lost, server: member.name, isEmptied: emptied, summary });
 }
 
 function outcome(emptied: boolean): string {
@@ -177,7 +175,7 @@ export async function repair(fault: Fault, ensemble: DockerEnsemble): Promise<vo
 }
 
 /**
- * A server that refuses to start because of a known defect is a finding. If all others serve, it gets an empty disk, as it
+ * A server that refuses to start for a known reason is a finding. If all others serve, it gets an empty disk, as it
  * would from an operator, and then fetches everything from its leader. A server that exited because it was removed from the
  * ensemble is started again once it is a member.
  */
@@ -189,11 +187,16 @@ export async function repairWhereRefused(server: ServerName, ensemble: DockerEns
     await ensemble.awaitServing(server, servingMsMax);
     return;
   }
-  const defect = startupDefect(await member.log(logTailLines));
-  if (defect === undefined) return;
+  const refusal = knownRefusal(await member.log(logTailLines));
+  if (refusal === undefined) return;
   const serve = await othersServe(server, ensemble);
   const emptied = serve && (await ensemble.inTurn(() => beginAnew(member, ensemble)));
-  ensemble.found({ server, issue: defect.issue, summary: `${defect.summary} ${outcome(emptied)}` });
+  ensemble.repaired({
+    server,
+    kind: "refusal",
+    isEmptied: emptied,
+    summary: `${refusal.summary} ${outcome(emptied)}`,
+  });
   if (emptied) await ensemble.awaitServing(server, servingMsMax);
 }
 

@@ -10,7 +10,7 @@ import {
   runLengthMax,
 } from "../../../model/index.ts";
 import { opCode } from "../codes.ts";
-import { ProtocolError } from "../errors.ts";
+import { EpochTooLarge, ProtocolError } from "../errors.ts";
 import { adler32 } from "./adler32.ts";
 import type { ByteSource } from "./byte-source.ts";
 import { readTransaction } from "./transactions.ts";
@@ -38,7 +38,7 @@ export interface LogReaderOptions {
 export const ownLimit = "zabcheck cannot decode zxids with an epoch above 2,097,151";
 
 export function isOwnLimit(error: unknown): boolean {
-  return error instanceof ProtocolError && error.message.includes("a zxid with an epoch below 2^21");
+  return error instanceof EpochTooLarge;
 }
 
 export type KnownRecords = Map<string, Omit<LoggedTransaction, "offset">>;
@@ -88,7 +88,13 @@ function* recordsOf<Record>(
 ): Generator<Record, LogEnd> {
   const cut = readHeader(source);
   if (cut !== undefined) {
-    return { kind: "torn", offset: 0, reason: cut, ...behind(source, logHeaderBytes, options) };
+    return {
+      kind: "torn",
+      ...(source.size === 0 && { isEmpty: true }),
+      offset: 0,
+      reason: cut,
+      ...behind(source, logHeaderBytes, options),
+    };
   }
   const recordBytesMax = options.recordBytesMax ?? recordBytesMaxDefault;
   let offset = logHeaderBytes;

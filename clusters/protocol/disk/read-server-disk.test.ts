@@ -105,7 +105,7 @@ describe("a server's directory", () => {
     expect(server?.logs.map(({ records }) => zxidsOf(records))).toEqual([[1], [], [], [], [5]]);
     expect(server?.logs.slice(1, 4).map(({ end }) => end)).toEqual([
       { kind: "torn", offset: 0, reason: "the file ends 6 bytes into its header" },
-      { kind: "torn", offset: 0, reason: "the file is empty" },
+      { kind: "torn", offset: 0, isEmpty: true, reason: "the file is empty" },
       { kind: "torn", offset: 0, reason: "the file begins with zeros in place of a header" },
     ]);
   });

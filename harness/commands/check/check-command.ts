@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { type Format, isWholeHistory, isCaptureFile } from "../../../checkers/readers/index.ts";
-import { plainVerdict, worst } from "../../../checkers/verdict.ts";
+import { storedVerdict, worst } from "../../../checkers/verdict.ts";
 import { InputError, OperationError } from "../../../model/errors.ts";
 import { complain, printJson } from "../../terminal/command-line.ts";
 import { exitCodeOf, exitCodes } from "../../terminal/exit-codes.ts";
@@ -115,6 +115,7 @@ async function checkFile(file: string, flags: CheckFlags): Promise<FileOutcome> 
 
 async function checkInPlace(file: string, flags: CheckFlags): Promise<FileOutcome> {
   flags.given.refuse(searchOptions, "a history of the type zookeeper");
+  const { attribute } = await import("../../../checkers/attribution/index.ts");
   const { judgeZookeeper, readZookeeperFile } = await import("../../../checkers/zookeeper/index.ts");
   const began = performance.now();
   const { history, operations, warnings: found, partial } = readZookeeperFile(file);
@@ -133,7 +134,7 @@ async function checkInPlace(file: string, flags: CheckFlags): Promise<FileOutcom
     seconds,
     readSeconds,
     operations,
-    checks: verdicts.map(plainVerdict),
+    checks: attribute(verdicts).map(storedVerdict),
     observations,
   };
 }

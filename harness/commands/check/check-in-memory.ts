@@ -1,7 +1,7 @@
 import type { LinedEvent } from "../../../checkers/event-names.ts";
-import { type Verdict, plainVerdict } from "../../../checkers/verdict.ts";
+import { type Verdict, storedVerdict } from "../../../checkers/verdict.ts";
 import { type FileHistory, type Format, readHistory } from "../../../checkers/readers/index.ts";
-import { withSameCauses } from "../../../checkers/same-cause.ts";
+import { attribute } from "../../../checkers/attribution/index.ts";
 import { isAnswer } from "../../../model/history/index.ts";
 import { withDeepValue } from "./deep-values.ts";
 import { outcomeOf, type FileOutcome } from "./file-outcome.ts";
@@ -36,9 +36,9 @@ async function checkHistory(
   const { verdicts, initial, warnings: noted = [], observations } = await judge(withLines(history), flags);
   const seconds = (performance.now() - start) / 1000;
   const tested = history.events.some(isAnswer) ? verdicts : verdicts.map(untested);
-  const { verdict, warnings } = outcomeOf(history.file, tested, [...history.warnings, ...noted]);
   // A violation is explained when its verdict is first read, which happens here.
-  const checks = withSameCauses(tested).map(plainVerdict);
+  const checks = attribute(tested, { events: history.events }).map(storedVerdict);
+  const { verdict, warnings } = outcomeOf(history.file, checks, [...history.warnings, ...noted]);
   if (flags.report !== undefined) {
     const { writeHistoryPage } = await import("./history-page.ts");
     const notes = initial === undefined ? warnings : [...warnings, initialLine(initial, history.format)];

@@ -107,13 +107,17 @@ const calls: ReadonlySet<string> = new Set([
   ...["sync+getData", "sync+exists", "sync+getChildren"],
 ]);
 
-async function checksOf(workload: string, all: readonly Event[]): Promise<Checks> {
-  const { judgesOf, runCheck } = await import("../../workloads/checks.ts");
+async function checksOf(name: string, all: readonly Event[]): Promise<Checks> {
+  const { judgesOf } = await import("../../workloads/checks.ts");
+  const { checksFor } = await import("../../judge/check-table.ts");
+  const { evidenceInHistory } = await import("../../judge/evidence.ts");
   const { judgesRequest } = await import("../../../checkers/index.ts");
-  const { functions, checks } = judgesOf(await loadWorkload(workload), all);
+  const workload = await loadWorkload(name);
+  const { functions } = judgesOf(workload, all);
   const check = async (events: readonly Event[]): Promise<readonly Verdict[]> => {
     const verdicts: Verdict[] = [];
-    for (const each of checks) verdicts.push(...(await runCheck(each, events)));
+    for (const each of checksFor(evidenceInHistory(events, workload)))
+      verdicts.push(...[await each.run(events)].flat());
     return verdicts;
   };
   return { check, judges: (f) => judgesRequest(f) || functions.includes(f) };

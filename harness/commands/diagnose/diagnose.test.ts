@@ -19,7 +19,13 @@ interface Judged {
   readonly output: {
     verdict: string;
     summary: string;
-    checks: { name: string; verdict: string; detail: string; issues?: { issue: string }[] }[];
+    checks: {
+      name: string;
+      verdict: string;
+      detail: string;
+      issues?: unknown;
+      resembles?: { issue: string }[];
+    }[];
     servers: string[];
   };
 }
@@ -227,13 +233,15 @@ describe.skipIf(!existsSync(join(cases, "servers")))(
       const detail = detailOf(judged, "nothing-missing");
       expect(detail).toMatch(/server-2 lacks 1:168 to 1:171, which server-1 and server-3 logged/);
       expect(detail).toMatch(/server-3 lacks 3:218 to 3:221, which server-1 and server-2 logged/);
-      const { issues } = judged.output.checks.find(({ name }) => name === "nothing-missing")!;
-      expect(issues?.[0]?.issue).toBe("ZOOKEEPER-4925");
+      // Without the servers' logs, nothing shows the trigger.
+      const { issues, resembles } = judged.output.checks.find(({ name }) => name === "nothing-missing")!;
+      expect(issues).toBeUndefined();
+      expect(resembles?.[0]?.issue).toBe("ZOOKEEPER-4925");
     });
 
-    test("reports transactions that were logged twice out of order as a known defect (ZOOKEEPER-4712)", async () => {
+    test("reports transactions that were logged twice out of order, and excuses them with no defect", async () => {
       const judged = await checkLogs(join(cases, "servers/4712-4394-on-3.8.4"));
-      expect(judged.code).toBe(3);
+      expect(judged.code).toBe(1);
       expect(detailOf(judged, "zxid-order")).toMatch(/server-3 .* logged 631 transactions a second time/);
     });
 

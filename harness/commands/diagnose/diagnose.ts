@@ -5,7 +5,8 @@ import type { Command } from "commander";
 import { readHistory, worst, diagnose } from "../../../checkers/index.ts";
 import { InputError } from "../../../model/errors.ts";
 import { faultEvents, parseRelease, plural, releases } from "../../../model/index.ts";
-import { findRun, isRun, runFiles, readRunManifest } from "../../../results/index.ts";
+import { findRun, isRun, runFiles, type RunManifest, readRunManifest } from "../../../results/index.ts";
+import { causeEvidenceIn } from "../../judge/evidence.ts";
 import { damagedOnPurpose } from "../../judge/judge-disks.ts";
 import { compilePatterns, readLogPatterns } from "../../judge/log-patterns.ts";
 import { exitWith, printJson, resultsOption, oneOf } from "../../terminal/command-line.ts";
@@ -117,13 +118,14 @@ async function diagnoseCommand(
         `--voters ${unknown}: no server has this name`,
         `the servers are ${servers.join(", ")}`,
       );
-    const voters = flags.voters ?? votersOfRun(given);
+    const manifest = manifestOfRun(given);
+    const voters = flags.voters ?? manifest?.cluster.voters;
     progress.stage("comparing the servers");
     const diagnosis = diagnose(files.servers, {
       ...(history === undefined ? {} : { history, damaged: damagedOnPurpose(history) }),
       ...(voters === undefined ? {} : { voters }),
       release: flags.release,
-      isRun: hasFaults,
+      run: manifest && { ...causeEvidenceIn(manifest), events: history },
       unread: files.unread
         .filter(({ couldMatter }) => couldMatter)
         .map(({ file, reason }) => `${file} was not read: ${reason}`),
@@ -166,13 +168,13 @@ async function diagnoseCommand(
   }
 }
 
-/** The servers with a vote, if the directories belong to a run whose manifest names them. */
-function votersOfRun(directories: readonly string[]): readonly string[] | undefined {
+/** Undefined unless the directories belong to a run. */
+function manifestOfRun(directories: readonly string[]): RunManifest | undefined {
   const run = directories
     .map((path) => resolve(path))
     .flatMap((path) => [path, dirname(path)])
     .find(
       (path) => basename(path) === runFiles.servers && existsSync(join(dirname(path), runFiles.manifest)),
     );
-  return run === undefined ? undefined : readRunManifest(dirname(run)).cluster.voters;
+  return run === undefined ? undefined : readRunManifest(dirname(run));
 }

@@ -38,9 +38,9 @@ test("exits 3 for a known defect in a server's log, or 0 with --known-defects re
   expect(await checkLogs()).toBe(0);
   writeFileSync(join(root, "s2", "server.log"), nullPointer);
   expect(await checkLogs()).toBe(3);
-  expect(stdout).toMatch(/^DEFECT +ZOOKEEPER-4394 +s2 at /m);
+  expect(stdout).toMatch(/^DEFECT +server-logs +s2 at [^]*ZOOKEEPER-4394/m);
   expect(await checkLogs("--known-defects", "report")).toBe(0);
-  expect(stdout).toMatch(/^DEFECT +ZOOKEEPER-4394/m);
+  expect(stdout).toMatch(/^DEFECT [^]*ZOOKEEPER-4394/m);
 });
 
 test("accepts logs by option or in the directories, and refuses files that are not logs", async () => {

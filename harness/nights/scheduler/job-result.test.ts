@@ -2,7 +2,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { asIssue, serverDefect } from "../../../model/index.ts";
+import type { Verdict } from "../../../checkers/index.ts";
+import { type Finding, asIssue, serverDefect } from "../../../model/index.ts";
 import { RunDirectory, type ReproductionManifest } from "../../../results/index.ts";
 import { nightFiles } from "../../../results/nights/index.ts";
 import { jobsOf } from "../plan/jobs-of-plan.ts";
@@ -54,19 +55,48 @@ test("a failing reproduction reports what it means for the harness, not what it 
   });
 });
 
-test("a job names a known defect once, whichever properties have met it", async () => {
+const issue = asIssue(serverDefect("ZOOKEEPER-4394")!);
+const fresh: Finding = {
+  kind: "wrong-read",
+  severity: "violation",
+  blame: { all: ["s1"] },
+  events: [],
+  summary: "",
+};
+const known: Finding = { ...fresh, causes: [issue.issue] };
+const reads: Verdict = { name: "reads", verdict: "violated", detail: "" };
+const explained: Verdict = { ...reads, findings: [known], causedBy: issue.issue, issues: [issue] };
+
+test.each<readonly [string, readonly Verdict[], readonly string[]]>([
+  [
+    "names a known defect once",
+    [explained, { ...explained, name: "writes" }],
+    ["ZOOKEEPER-4394 known-defect"],
+  ],
+  [
+    "fails for what only resembles one",
+    [{ ...reads, findings: [fresh], resembles: [issue] }],
+    ["reads violated"],
+  ],
+  [
+    "fails for what it explains in part",
+    [{ ...reads, findings: [known, fresh], issues: [issue] }],
+    ["reads violated", "ZOOKEEPER-4394 known-defect"],
+  ],
+  ["fails for a cause that no finding has", [{ ...explained, findings: [] }], ["reads violated"]],
+  [
+    "keeps an open question",
+    [{ ...explained, findings: [known, { ...fresh, severity: "undecided" }] }],
+    ["ZOOKEEPER-4394 known-defect", "reads unknown"],
+  ],
+])("a job %s", async (title, verdicts, failed) => {
   const [job] = jobsOf(
     await parsePlan({ runs: [{ workloads: ["register"], faults: ["none"] }] }, "plan.json"),
     1,
   );
-  const issue = asIssue(serverDefect("ZOOKEEPER-4394")!);
-  const verdicts = [
-    { name: "zxid-order", verdict: "known-defect", detail: "it went back in its log", issues: [issue] },
-    { name: "ZOOKEEPER-4394", verdict: "known-defect", detail: "it threw an exception" },
-  ] as const;
-  RunDirectory.create(join(night, nightFiles.runs, job!.id), manifest({ outcome: "known-defect", verdicts }));
-  const end = { code: 3, signal: null, ending: undefined, killed: false, ms: 1000 };
-  expect(outcomeOfJob(job!, end as never, night).result.failed.map(({ name }) => name)).toEqual([
-    "ZOOKEEPER-4394",
-  ]);
+  const own = join(night, title);
+  RunDirectory.create(join(own, nightFiles.runs, job!.id), manifest({ outcome: "violated", verdicts }));
+  const end = { code: 1, signal: null, ending: undefined, killed: false, ms: 1000 };
+  const { result } = outcomeOfJob(job!, end as never, own);
+  expect(result.failed.map(({ name, verdict }) => `${name} ${verdict}`)).toEqual(failed);
 });

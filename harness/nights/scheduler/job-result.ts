@@ -96,7 +96,7 @@ function resultOf(
   { status, detail, ms }: Ended & { readonly ms: number },
 ): JobResult {
   const found = run?.manifest.verdicts ?? [];
-  const verdicts = job.topic.kind === "run" ? withoutKnownCauses(found) : found;
+  const verdicts = job.topic.kind === "run" ? asNews(found) : found;
   const outcomes: readonly Outcome[] = [
     ...verdicts.map(({ verdict }) => verdict),
     ...(status === "done" && verdicts.length > 0 ? [] : (["unknown"] as const)),
@@ -130,11 +130,20 @@ function resultOf(
   };
 }
 
-/** Replaces the violations that a known defect has caused by one entry for that defect. They are no news. */
-function withoutKnownCauses(verdicts: readonly Verdict[]): readonly Verdict[] {
-  const renamed = verdicts.map(({ causedBy, ...verdict }): Verdict => {
-    const name = causedBy ?? (verdict.verdict === "known-defect" ? verdict.issues?.[0]?.issue : undefined);
-    return name === undefined ? verdict : { name, verdict: "known-defect", detail: verdict.detail };
+/**
+ * A run's verdicts as a nightly run counts them. One entry for each known defect stands for all that `attribute` has blamed on
+ * it. Whatever has no cause keeps its verdict.
+ */
+export function asNews(verdicts: readonly Verdict[]): readonly Verdict[] {
+  const renamed = verdicts.flatMap((verdict): readonly Verdict[] => {
+    const { name, causedBy, findings = [] } = verdict;
+    if (verdict.verdict === "holds") return [verdict];
+    const defects = findings.flatMap(({ causes = [], summary }) =>
+      causes.slice(0, 1).map((id): Verdict => ({ name: id, verdict: "known-defect", detail: summary })),
+    );
+    if (causedBy === undefined || defects.length === 0) return [verdict, ...defects];
+    const open = findings.find(({ severity, causes }) => severity === "undecided" && causes === undefined);
+    return open === undefined ? defects : [...defects, { name, verdict: "unknown", detail: open.summary }];
   });
   return renamed.filter(
     (verdict) =>

@@ -1,4 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
+import { selfEvident } from "../triggers.ts";
 
 export const foreignWatches: ServerDefect = {
   id: "foreign-watches",
@@ -9,5 +10,5 @@ export const foreignWatches: ServerDefect = {
   method: "WatchManager.containsWatcher",
   since: ["3.6.0"],
   fixedIn: ["3.9.0"],
-  symptoms: ["confirms the watch of another client"],
+  mechanisms: [selfEvident("foreign-watch")],
 };

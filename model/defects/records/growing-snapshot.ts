@@ -23,10 +23,8 @@ export const growingSnapshot: ServerDefect = {
   reproductions: [
     {
       affected: ["3.9.6"],
-      shows: [
-        { violates: "final-agreement", saying: /"written by 3"/ },
-        { logs: /Truncating log to get in sync/ },
-      ],
+      shows: { finds: ["replicas-diverge"], path: "/zabcheck/register-3" },
+      quotes: /Truncating log to get in sync/,
       // A snapshot after every second transaction.
       run: { set: { snapCount: 2 } },
       steps: [

@@ -20,10 +20,8 @@ export const keptAck: ServerDefect = {
   reproductions: [
     {
       affected: ["3.9.6"],
-      shows: [
-        { violates: "acknowledged-writes", saying: /^1 acknowledged write was lost/ },
-        { logs: /Truncating log to get in sync/ },
-      ],
+      shows: { finds: ["lost-write"] },
+      quotes: /Truncating log to get in sync/,
       steps: [
         "wait until quiet",
         // A slow disk: L proposes the write, and logs it later.

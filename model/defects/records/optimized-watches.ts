@@ -13,10 +13,16 @@ export const optimizedWatches: ServerDefect = {
   method: "WatchManagerOptimized.triggerWatch",
   since: ["3.6.0"],
   fixedIn: [],
-  symptoms: ["sends NodeDeleted to the wrong child watches"],
+  mechanisms: [
+    {
+      trigger: "optimized-watch-manager",
+      symptoms: ["wrong-child-watch"],
+      echoes: ["missed-watch-event", "unexpected-watch-event", "repeated-watch-event"],
+    },
+  ],
   reproductions: [
     {
-      shows: { namedBy: "violated" },
+      shows: { causes: "violation" },
       affected: ["3.9.6"],
       application: "watching.sh",
       // The steps begin with its first answer.

@@ -12,7 +12,8 @@ export const readOnly: ServerDefect = {
   reproductions: [
     {
       affected: ["3.9.6"],
-      shows: [{ violates: "acknowledged-writes" }, { logs: /Read-only server started/ }],
+      shows: { violates: "acknowledged-writes" },
+      quotes: /Read-only server started/,
       // A read-only server has only local sessions.
       run: {
         set: { localSessionsEnabled: true },

@@ -18,6 +18,9 @@ export const sessionReturns: ServerDefect = {
   method: "LearnerHandler.run",
   fixedIn: [],
   proposal: "the owner of a session is one connection of its client, and not a server",
+  mechanisms: [
+    { trigger: "late-write-after-return", symptoms: ["late-write-after-return"], echoes: ["late-write"] },
+  ],
   explorations: [
     {
       release: "3.9.5",
@@ -27,11 +30,10 @@ export const sessionReturns: ServerDefect = {
       large: "repaired",
     },
   ],
-  symptoms: ["applies a write of a session that has returned"],
   reproductions: [
     {
       affected: ["3.9.6"],
-      shows: [{ violates: "request-order" }, { namedBy: "violated" }],
+      shows: [{ violates: "request-order" }, { causes: "violation" }],
       application: "counting.sh",
       steps: [
         // This moves the clients of B to A.
@@ -65,7 +67,7 @@ export const sessionReturns: ServerDefect = {
     {
       // No thread is delayed, so the old write must win a race in the leader. On a busy machine it often loses.
       name: "race",
-      shows: [{ violates: "request-order" }, { namedBy: "violated" }],
+      shows: [{ violates: "request-order" }, { causes: "violation" }],
       affected: ["3.9.6"],
       run: { sessionTimeout: "2s", rate: 2000, options: { keys: "5", move: "10" } },
       steps: [...Array.from({ length: 8 }, () => delayRequests).flat(), "wait 1s", "end"],

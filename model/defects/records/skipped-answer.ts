@@ -9,11 +9,11 @@ export const skippedAnswer: ServerDefect = {
   method: "FinalRequestProcessor.processRequest",
   seenOn: ["3.8.0"],
   fixedIn: [],
-  symptoms: ["skips an answer after a late handshake"],
+  mechanisms: [{ trigger: "session-moved", symptoms: ["skipped-response"] }],
   reproductions: [
     {
       affected: ["3.9.6"],
-      shows: [{ violates: "wire-protocol" }, { namedBy: "violated" }],
+      shows: [{ violates: "wire-protocol" }, { causes: "violation" }],
       steps: [
         "wait until quiet",
         { decisive: ["hold REVALIDATE from A to L"] },

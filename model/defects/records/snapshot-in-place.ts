@@ -23,7 +23,8 @@ export const snapshotInPlace: ServerDefect = {
   reproductions: [
     {
       affected: ["3.9.6"],
-      shows: [lostByQuorum, { logs: /Getting a snapshot from leader/ }],
+      shows: lostByQuorum,
+      quotes: /Getting a snapshot from leader/,
       steps: [
         ...leaderIsLeftAlone,
         "write at B",

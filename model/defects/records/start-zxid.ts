@@ -13,7 +13,7 @@ export const startZxid: ServerDefect = {
   reproductions: [
     {
       affected: ["3.9.6"],
-      shows: { violates: "nothing-missing", saying: /lacks \d+:1\b.*closeSession/ },
+      shows: { finds: ["hole-in-log", "epoch-end-missing"], counter: 1 },
       run: { sessionTimeout: "4s" },
       steps: [
         "wait 1s",

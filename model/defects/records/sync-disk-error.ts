@@ -1,5 +1,6 @@
 import type { ServerDefect } from "../defect.ts";
 import { leaderIsAhead, lostByQuorum } from "../fragments.ts";
+import { lostTransactions } from "../triggers.ts";
 
 export const syncDiskError: ServerDefect = {
   id: "sync-disk-error",
@@ -13,6 +14,7 @@ export const syncDiskError: ServerDefect = {
   fixedIn: [],
   proposal:
     "after an error in syncWithLeader the database is read from the disk again, and the log is opened again",
+  mechanisms: [{ trigger: "disk-error-in-sync", symptoms: lostTransactions }],
   explorations: [
     {
       release: "3.9.5",
@@ -24,7 +26,8 @@ export const syncDiskError: ServerDefect = {
   reproductions: [
     {
       affected: ["3.9.6"],
-      shows: [lostByQuorum, { logs: /No space left on device/ }],
+      shows: lostByQuorum,
+      quotes: /No space left on device/,
       steps: [
         ...leaderIsAhead,
         "hold NEWLEADER from L to A",

@@ -1,5 +1,6 @@
 import type { ServerDefect } from "../defect.ts";
 import { lostByQuorum } from "../fragments.ts";
+import { lostTransactions } from "../triggers.ts";
 
 export const tornRecord: ServerDefect = {
   id: "torn-record",
@@ -11,6 +12,9 @@ export const tornRecord: ServerDefect = {
   method: "FileTxnLog.append",
   fixedIn: [],
   proposal: "the server begins another log file after an error",
+  mechanisms: [
+    { trigger: "append-after-torn-record", symptoms: ["records-behind-end", ...lostTransactions] },
+  ],
   explorations: [
     {
       release: "3.9.5",
@@ -22,7 +26,7 @@ export const tornRecord: ServerDefect = {
   reproductions: [
     {
       affected: ["3.9.6"],
-      shows: [lostByQuorum, { violates: "logs-readable", saying: /whole records? behind its end/ }],
+      shows: [lostByQuorum, { finds: ["records-behind-end"] }],
       steps: [
         "wait until quiet",
         {

@@ -22,10 +22,8 @@ export const truncation: ServerDefect = {
   reproductions: [
     {
       affected: ["3.9.6"],
-      shows: [
-        { violates: "nothing-kept", saying: /keeps 3:1,/ },
-        { logs: /Truncating log to get in sync with the leader 0x300000000/ },
-      ],
+      shows: { finds: ["uncommitted-kept"], counter: 1 },
+      quotes: /Truncating log to get in sync with the leader 0x300000000/,
       steps: [
         "wait until quiet",
         "reset B",

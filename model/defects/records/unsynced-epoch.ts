@@ -8,11 +8,17 @@ export const unsyncedEpoch: ServerDefect = {
   needs: "a failed election, and a power cut within seconds after the next one",
   method: "AtomicFileOutputStream.close",
   fixedIn: [],
-  symptoms: ["forgets its accepted epoch in a power cut"],
+  mechanisms: [
+    {
+      trigger: "power-cut",
+      symptoms: ["accepted-epoch-forgotten", "current-epoch-behind", "refuses-current-epoch"],
+    },
+  ],
   reproductions: [
     {
       affected: ["3.9.6"],
-      shows: [{ violates: "acknowledged-writes" }, { logs: /Truncating log to get in sync/ }],
+      shows: { violates: "acknowledged-writes" },
+      quotes: /Truncating log to get in sync/,
       steps: [
         "wait until quiet",
         "hold PROPOSAL from L to all",

@@ -10,6 +10,7 @@ export const unwrittenEpoch: ServerDefect = {
   method: "Leader.getEpochToPropose",
   fixedIn: [],
   proposal: "the leader writes the epoch before it sets waitingForNewEpoch to false",
+  mechanisms: [{ trigger: "disk-error-in-election", symptoms: ["accepted-epoch-forgotten"] }],
   explorations: [
     {
       release: "3.9.5",
@@ -21,10 +22,7 @@ export const unwrittenEpoch: ServerDefect = {
   reproductions: [
     {
       affected: ["3.9.6"],
-      shows: [
-        { violates: "acknowledged-writes", saying: /acknowledged write is missing on s\d:/ },
-        { violates: "writes-linearizable", saying: /were both acknowledged at zxid/ },
-      ],
+      shows: [{ finds: ["missing-write"] }, { finds: ["repeated-zxid"] }],
       loses: "agreement",
       // After the error nobody wakes the leader's main thread, so it waits for all of initLimit.
       run: { set: { initLimit: 50 } },

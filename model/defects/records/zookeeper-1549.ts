@@ -8,13 +8,17 @@ export const zookeeper1549: ServerDefect = {
   method: "ZKDatabase.truncateLog",
   fixedIn: [],
   proposal: "truncating also removes the snapshots that hold more",
-  symptoms: ["has a snapshot that differs from its log", "keeps truncated transactions in its snapshot"],
-  suspectIf: ["a server showed it"],
+  mechanisms: [
+    {
+      trigger: "snapshot-survives-truncation",
+      symptoms: ["snapshot-survives-truncation", "snapshot-differs-from-log"],
+    },
+  ],
   explorations: [{ release: "3.9.5", breaks: "SameHistory", states: 11 }],
   reproductions: [
     {
       affected: ["3.9.6"],
-      shows: [{ violates: "final-agreement" }, { namedBy: "violated" }],
+      shows: [{ violates: "final-agreement" }, { causes: "violation" }],
       steps: [
         "wait until quiet",
         "reset B",

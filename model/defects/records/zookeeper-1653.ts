@@ -10,9 +10,12 @@ export const zookeeper1653: ServerDefect = {
   since: ["3.5.0"],
   fixedIn: [],
   proposal: "the server takes the epoch of its last transaction, as 3.4 does",
-  symptoms: ["has an epoch below its last zxid"],
+  mechanisms: [
+    { trigger: "crash-before-epoch", symptoms: ["current-epoch-behind", "refuses-current-epoch"] },
+  ],
   logPatterns: [
     {
+      kind: "refuses-current-epoch",
       // The fix of ZOOKEEPER-4643 made it possible: it writes the transactions first, then the epoch.
       pattern: /The current epoch, \S+, is older than the last zxid/,
       summary: "Its current epoch is older than its last transaction, and it refuses to start.",
@@ -23,7 +26,8 @@ export const zookeeper1653: ServerDefect = {
   reproductions: [
     {
       affected: ["3.9.6"],
-      shows: [{ namedBy: "known-defect" }, { logs: /The current epoch, \S+, is older than the last zxid/ }],
+      shows: { causes: "anomaly" },
+      quotes: /The current epoch, \S+, is older than the last zxid/,
       steps: [
         "wait until quiet",
         "reset A",

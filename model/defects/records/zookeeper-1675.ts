@@ -1,4 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
+import { selfEvident } from "../triggers.ts";
 
 export const zookeeper1675: ServerDefect = {
   id: "ZOOKEEPER-1675",
@@ -11,11 +12,11 @@ export const zookeeper1675: ServerDefect = {
   fixedIn: [],
   proposal: "a leader asks a quorum before it answers sync",
   isByDesign: true,
-  symptoms: ["answers sync with old data"],
+  mechanisms: [selfEvident("stale-sync")],
   explorations: [{ release: "3.9.5", breaks: "SyncIsCurrent", states: 11, bounds: { deposedLeaders: true } }],
   reproductions: [
     {
-      shows: { namedBy: "holds" },
+      shows: { causes: "warning" },
       affected: ["3.9.6", "3.9.5"],
       // Most clients of the old leader read, because the first write that it cannot commit stops its client.
       run: { options: { setData: "1", setDataVersion: "1", syncGetData: "100" } },

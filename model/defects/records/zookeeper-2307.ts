@@ -8,9 +8,15 @@ export const zookeeper2307: ServerDefect = {
   needs: "a disk error during an election",
   method: "QuorumPeer.setAcceptedEpoch",
   fixedIn: ["3.5.8", "3.6.3", "3.7.0"],
-  symptoms: ["forgets its accepted epoch"],
+  mechanisms: [
+    {
+      trigger: "disk-error-in-election",
+      symptoms: ["accepted-epoch-forgotten", "accepted-epoch-behind", "refuses-accepted-epoch"],
+    },
+  ],
   logPatterns: [
     {
+      kind: "refuses-accepted-epoch",
       pattern: /The accepted epoch, \S+ is less than the current epoch/,
       summary: "It ended between writing its two epochs, and refuses to start.",
       preventsStart: true,

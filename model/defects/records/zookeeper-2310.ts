@@ -10,9 +10,13 @@ export const zookeeper2310: ServerDefect = {
   method: "FileTxnSnapLog.save",
   fixedIn: [],
   proposal: "every snapshot is synced to the disk",
-  symptoms: ["has a log and no snapshot"],
+  mechanisms: [
+    { trigger: "power-cut", symptoms: ["refuses-without-snapshot"] },
+    { trigger: "disk-error", symptoms: ["refuses-without-snapshot"] },
+  ],
   logPatterns: [
     {
+      kind: "refuses-without-snapshot",
       // Seen on 3.9.5, although the tracker says that 3.6.0 fixed it. The server does not sync its first snapshot.
       pattern: /No snapshot found, but there are log entries/,
       summary: "It has a log and no snapshot, and refuses to start.",
@@ -31,7 +35,7 @@ export const zookeeper2310: ServerDefect = {
   reproductions: [
     {
       affected: ["3.9.6"],
-      shows: [lostByQuorum, { violates: "nothing-missing", saying: /though it has later ones of epoch/ }],
+      shows: [lostByQuorum, { finds: ["hole-in-log"] }],
       steps: [
         ...leaderIsLeftAlone,
         ...commitAfterTruncation,

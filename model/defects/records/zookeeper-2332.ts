@@ -8,8 +8,13 @@ export const zookeeper2332: ServerDefect = {
   seenOn: ["3.8.7"],
   method: "FileTxnLog.FileTxnIterator.goToNextLog",
   fixedIn: ["3.9.3"],
+  mechanisms: [
+    { trigger: "disk-error", symptoms: ["refuses-empty-log"] },
+    { trigger: "restart", symptoms: ["refuses-empty-log"] },
+  ],
   logPatterns: [
     {
+      kind: "refuses-empty-log",
       pattern: /Unable to run quorum server[\s\S]{0,900}?[Cc]aused by:? java\.io\.EOFException/,
       summary: "A transaction log lacks its header, and it refuses to start.",
       preventsStart: true,

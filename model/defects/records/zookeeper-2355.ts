@@ -9,8 +9,7 @@ export const zookeeper2355: ServerDefect = {
   seenOn: ["3.4.10", "3.5.3"],
   method: "Learner.syncWithLeader",
   fixedIn: ["3.4.11", "3.5.4"],
-  symptoms: ["changes its history", "keeps an ephemeral znode"],
-  suspectIf: ["a server lost its leader"],
+  mechanisms: [{ trigger: "sync-interrupted", symptoms: ["history-changed", "surviving-ephemeral"] }],
   explorations: [
     { release: "3.4.10", fixed: "3.4.11", breaks: "SameHistory", states: 11 },
     { release: "3.5.3", fixed: "3.5.4", breaks: "SameHistory", states: 11 },

@@ -1,4 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
+import { selfEvident } from "../triggers.ts";
 
 export const zookeeper2590: ServerDefect = {
   id: "ZOOKEEPER-2590",
@@ -7,5 +8,5 @@ export const zookeeper2590: ServerDefect = {
   needs: "an ACL that forbids reading",
   method: "FinalRequestProcessor.processRequest",
   fixedIn: ["3.8.4", "3.9.2"],
-  symptoms: ["answers exists without the permission to read"],
+  mechanisms: [selfEvident("exists-without-permission")],
 };

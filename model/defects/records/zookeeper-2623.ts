@@ -1,4 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
+import { selfEvident } from "../triggers.ts";
 
 export const zookeeper2623: ServerDefect = {
   id: "ZOOKEEPER-2623",
@@ -7,9 +8,10 @@ export const zookeeper2623: ServerDefect = {
   needs: "a client that sends a check alone",
   method: "Request.isValid",
   fixedIn: ["3.8.5", "3.9.3"],
-  suspectIf: ["a server showed it"],
+  mechanisms: [selfEvident("unreadable-check")],
   logPatterns: [
     {
+      kind: "unreadable-check",
       pattern: /Unsupported Txn with type=(%d)?13\b/,
       summary: "It could not read the transaction of a check outside a multi.",
     },

@@ -1,4 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
+import { selfEvident } from "../triggers.ts";
 
 export const zookeeper2725: ServerDefect = {
   id: "ZOOKEEPER-2725",
@@ -8,5 +9,5 @@ export const zookeeper2725: ServerDefect = {
   method: "QuorumZooKeeperServer.checkUpgradeSession",
   since: ["3.5.3"],
   fixedIn: ["3.5.4"],
-  symptoms: ["does not upgrade a local session"],
+  mechanisms: [selfEvident("session-not-upgraded")],
 };

@@ -1,4 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
+import { surplusTransactions } from "../triggers.ts";
 
 export const zookeeper2845: ServerDefect = {
   id: "ZOOKEEPER-2845",
@@ -9,16 +10,11 @@ export const zookeeper2845: ServerDefect = {
   method: "ZooKeeperServer.shutdown",
   since: ["3.4.10", "3.5.3"],
   fixedIn: ["3.4.12", "3.5.4"],
-  symptoms: [
-    "changes its history",
-    "keeps transactions through a synchronization",
-    "keeps an uncommitted transaction",
-  ],
-  suspectIf: ["a leader was deposed"],
+  mechanisms: [{ trigger: "deposed", symptoms: surplusTransactions }],
   explorations: [{ release: "3.4.11", fixed: "3.4.12", breaks: "AcknowledgedIsKept", states: 10 }],
   reproductions: [
     {
-      shows: { namedBy: "violated" },
+      shows: { causes: "violation" },
       affected: ["3.4.11"],
       unaffected: ["3.4.12"],
       steps: [

@@ -12,8 +12,9 @@ export const zookeeper2846: ServerDefect = {
   since: ["3.5.0"],
   fixedIn: [],
   proposal: "the leader sends a snapshot, as with snapshotSizeFactor=-1",
-  symptoms: ["is synchronized from logs across a snapshot"],
-  suspectIf: ["a server showed it"],
+  mechanisms: [
+    { trigger: "diff-across-snapshot", symptoms: ["hole-in-log", "epoch-end-missing", "uncommitted-kept"] },
+  ],
   explorations: [
     {
       release: "3.9.5",
@@ -26,11 +27,8 @@ export const zookeeper2846: ServerDefect = {
   reproductions: [
     {
       affected: ["3.9.6"],
-      shows: [
-        { violates: "final-agreement" },
-        { violates: "acknowledged-writes" },
-        { logs: /Use txnlog and committedLog for peer sid: 4/ },
-      ],
+      shows: [{ violates: "final-agreement" }, { violates: "acknowledged-writes" }],
+      quotes: /Use txnlog and committedLog for peer sid: 4/,
       loses: "agreement",
       run: { observers: 1 },
       steps: [

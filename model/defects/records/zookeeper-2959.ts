@@ -1,4 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
+import { selfEvident } from "../triggers.ts";
 
 export const zookeeper2959: ServerDefect = {
   id: "ZOOKEEPER-2959",
@@ -8,5 +9,5 @@ export const zookeeper2959: ServerDefect = {
   needs: "an observer that connects before the followers",
   method: "Leader.getEpochToPropose",
   fixedIn: ["3.4.13", "3.5.4"],
-  symptoms: ["counts an observer in its quorum"],
+  mechanisms: [selfEvident("observer-in-quorum")],
 };

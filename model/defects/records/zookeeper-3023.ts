@@ -1,4 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
+import { selfEvident } from "../triggers.ts";
 
 export const zookeeper3023: ServerDefect = {
   id: "ZOOKEEPER-3023",
@@ -8,7 +9,7 @@ export const zookeeper3023: ServerDefect = {
   seenOn: ["3.8.4", "3.9.2"],
   method: "Learner.syncWithLeader",
   fixedIn: ["3.9.3"],
-  symptoms: ["serves before it has caught up"],
+  mechanisms: [selfEvident("serves-too-early")],
   explorations: [
     {
       release: "3.9.2",
@@ -20,7 +21,7 @@ export const zookeeper3023: ServerDefect = {
   ],
   reproductions: [
     {
-      shows: { namedBy: "known-defect" },
+      shows: { causes: "warning" },
       affected: ["3.8.6"],
       unaffected: ["3.9.4"],
       steps: [
@@ -44,7 +45,7 @@ export const zookeeper3023: ServerDefect = {
     },
     {
       name: "model",
-      shows: { namedBy: "known-defect" },
+      shows: { causes: "warning" },
       affected: ["3.9.2"],
       unaffected: ["3.9.3"],
       steps: "from the model",

@@ -14,10 +14,7 @@ export const zookeeper3598: ServerDefect = {
   reproductions: [
     {
       affected: ["3.9.6"],
-      shows: [
-        { violates: "acknowledged-writes", saying: /acknowledged write is missing on s\d:/ },
-        { violates: "final-agreement", saying: /"written by 1" on the/ },
-      ],
+      shows: [{ finds: ["missing-write"] }, { finds: ["replicas-diverge"], path: "/zabcheck/register-1" }],
       steps: [
         "wait until quiet",
         {

@@ -1,4 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
+import { lostTransactions } from "../triggers.ts";
 
 export const zookeeper3642: ServerDefect = {
   id: "ZOOKEEPER-3642",
@@ -9,7 +10,7 @@ export const zookeeper3642: ServerDefect = {
   seenOn: ["3.6.2"],
   method: "Learner.shutdown",
   fixedIn: ["3.5.10", "3.6.3", "3.7.0"],
-  symptoms: ["changes its history"],
+  mechanisms: [{ trigger: "snap-interrupted", symptoms: lostTransactions }],
   explorations: [
     {
       release: "3.6.2",

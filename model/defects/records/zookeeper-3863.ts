@@ -1,4 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
+import { selfEvident } from "../triggers.ts";
 
 export const zookeeper3863: ServerDefect = {
   id: "ZOOKEEPER-3863",
@@ -7,5 +8,5 @@ export const zookeeper3863: ServerDefect = {
   needs: "readonlymode.enabled, and a client that accepts it",
   method: "ReadOnlyZooKeeperServer.validateSession",
   fixedIn: ["3.7.0"],
-  symptoms: ["accepts a global session without a leader"],
+  mechanisms: [selfEvident("leaderless-session")],
 };

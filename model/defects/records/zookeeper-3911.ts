@@ -1,5 +1,6 @@
 import type { ServerDefect } from "../defect.ts";
 import { onlyOneLacksWrites, othersReturn } from "../fragments.ts";
+import { lostTransactions } from "../triggers.ts";
 
 export const zookeeper3911: ServerDefect = {
   id: "ZOOKEEPER-3911",
@@ -10,12 +11,11 @@ export const zookeeper3911: ServerDefect = {
   seenOn: ["3.4.14", "3.5.8", "3.6.2"],
   method: "Learner.syncWithLeader",
   fixedIn: ["3.5.10", "3.6.3", "3.7.0"],
-  symptoms: ["changes its history", "leaves transactions out of a synchronization"],
-  suspectIf: ["a server died after DIFF"],
+  mechanisms: [{ trigger: "crash-after-diff", symptoms: lostTransactions }],
   explorations: [{ release: "3.6.2", fixed: "3.6.3", breaks: "ReadIsKept", states: 14 }],
   reproductions: [
     {
-      shows: { namedBy: "violated" },
+      shows: { causes: "violation" },
       affected: ["3.4.14"],
       unaffected: ["3.6.4"],
       steps: [

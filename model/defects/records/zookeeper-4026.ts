@@ -1,4 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
+import { selfEvident } from "../triggers.ts";
 
 export const zookeeper4026: ServerDefect = {
   id: "ZOOKEEPER-4026",
@@ -8,5 +9,5 @@ export const zookeeper4026: ServerDefect = {
   method: "MultiOperationRecord.deserialize",
   since: ["3.5.3"],
   fixedIn: ["3.7.2", "3.8.2"],
-  symptoms: ["leaves the Stat out of a multi"],
+  mechanisms: [selfEvident("multi-without-stat")],
 };

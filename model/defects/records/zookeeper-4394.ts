@@ -1,5 +1,6 @@
 import type { ServerDefect } from "../defect.ts";
 import { onlyOneLacksWrites } from "../fragments.ts";
+import { lostTransactions, repeatedTransactions, selfEvident, surplusTransactions } from "../triggers.ts";
 
 export const zookeeper4394: ServerDefect = {
   id: "ZOOKEEPER-4394",
@@ -11,16 +12,17 @@ export const zookeeper4394: ServerDefect = {
   method: "Learner.syncWithLeader",
   since: ["3.5.10", "3.6.3", "3.7.0"],
   fixedIn: ["3.9.3"],
-  symptoms: [
-    "changes its history",
-    "leaves transactions out of a synchronization",
-    "lacks the end of an epoch",
-    "logs transactions twice",
-    "votes without what it logged in a synchronization",
+  mechanisms: [
+    selfEvident("commit-without-proposal"),
+    { trigger: "vote-without-logged", symptoms: [...lostTransactions, ...surplusTransactions] },
+    {
+      trigger: "sync-interrupted",
+      symptoms: [...repeatedTransactions, "history-changed", "sync-omits-transactions"],
+    },
   ],
-  suspectIf: ["a server showed it", "a server lost its leader after DIFF"],
   logPatterns: [
     {
+      kind: "commit-without-proposal",
       // Java 8 does not say what was null, and logback writes `null` for a missing message.
       pattern: /^java\.lang\.NullPointerException(: null|: .*"pif" is null)? at Learner\.syncWithLeader\b/,
       summary:
@@ -30,7 +32,7 @@ export const zookeeper4394: ServerDefect = {
   explorations: [{ release: "3.8.6", fixed: "3.9.3", breaks: "SynchronizationSucceeds", states: 11 }],
   reproductions: [
     {
-      shows: { namedBy: "known-defect" },
+      shows: { causes: "anomaly" },
       loses: "time",
       affected: ["3.8.6"],
       unaffected: ["3.9.4"],
@@ -55,7 +57,7 @@ export const zookeeper4394: ServerDefect = {
     },
     {
       name: "loss",
-      shows: { namedBy: "violated" },
+      shows: { causes: "violation" },
       affected: ["3.8.6"],
       unaffected: ["3.9.4"],
       steps: [
@@ -75,7 +77,7 @@ export const zookeeper4394: ServerDefect = {
     },
     {
       name: "model",
-      shows: { namedBy: "known-defect" },
+      shows: { causes: "anomaly" },
       loses: "time",
       affected: ["3.8.6"],
       unaffected: ["3.9.3"],

@@ -1,4 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
+import { selfEvident } from "../triggers.ts";
 
 export const zookeeper4471: ServerDefect = {
   id: "ZOOKEEPER-4471",
@@ -8,5 +9,5 @@ export const zookeeper4471: ServerDefect = {
   method: "DataTree.removeWatch",
   since: ["3.6.0"],
   fixedIn: ["3.9.0"],
-  symptoms: ["removes half of a persistent watch"],
+  mechanisms: [selfEvident("half-removed-watch")],
 };

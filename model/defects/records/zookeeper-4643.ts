@@ -1,5 +1,6 @@
 import type { ServerDefect } from "../defect.ts";
 import { onlyOneLacksWrites, othersReturn } from "../fragments.ts";
+import { lostTransactions } from "../triggers.ts";
 
 export const zookeeper4643: ServerDefect = {
   id: "ZOOKEEPER-4643",
@@ -10,12 +11,11 @@ export const zookeeper4643: ServerDefect = {
   seenOn: ["3.5.10", "3.6.4", "3.7.2", "3.8.0", "3.8.4", "3.9.1"],
   method: "Learner.syncWithLeader",
   fixedIn: ["3.8.5", "3.9.2"],
-  symptoms: ["changes its history", "leaves transactions out of a synchronization"],
-  suspectIf: ["a server died after DIFF"],
+  mechanisms: [{ trigger: "crash-after-diff", symptoms: lostTransactions }],
   explorations: [{ release: "3.8.4", fixed: "3.8.5", breaks: "AcknowledgedIsKept", states: 15 }],
   reproductions: [
     {
-      shows: { namedBy: "violated" },
+      shows: { causes: "violation" },
       affected: ["3.8.4"],
       unaffected: ["3.8.6"],
       steps: [

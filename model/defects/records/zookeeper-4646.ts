@@ -1,5 +1,6 @@
 import type { ServerDefect } from "../defect.ts";
 import { onlyOneLacksWrites, othersReturn } from "../fragments.ts";
+import { lostTransactions } from "../triggers.ts";
 
 export const zookeeper4646: ServerDefect = {
   id: "ZOOKEEPER-4646",
@@ -11,12 +12,11 @@ export const zookeeper4646: ServerDefect = {
   method: "Learner.syncWithLeader",
   since: ["3.5.10", "3.6.3", "3.7.0"],
   fixedIn: ["3.8.5", "3.9.2"],
-  symptoms: ["changes its history", "leaves transactions out of a synchronization"],
-  suspectIf: ["a server died after DIFF"],
+  mechanisms: [{ trigger: "crash-after-diff", symptoms: lostTransactions }],
   explorations: [{ release: "3.8.4", fixed: "3.8.5", breaks: "ReadIsKept", states: 14 }],
   reproductions: [
     {
-      shows: { namedBy: "violated" },
+      shows: { causes: "violation" },
       affected: ["3.8.4"],
       unaffected: ["3.8.6"],
       steps: [

@@ -1,4 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
+import { selfEvident } from "../triggers.ts";
 
 export const zookeeper4685: ServerDefect = {
   id: "ZOOKEEPER-4685",
@@ -10,9 +11,10 @@ export const zookeeper4685: ServerDefect = {
   // They came with the fix of ZOOKEEPER-3911, as 4646 and 4394 did.
   since: ["3.5.10", "3.6.3", "3.7.0"],
   fixedIn: ["3.8.5", "3.9.2"],
-  symptoms: ["acknowledges a proposal before NEWLEADER"],
+  mechanisms: [selfEvident("ack-before-newleader"), selfEvident("unexpected-ack")],
   logPatterns: [
     {
+      kind: "unexpected-ack",
       pattern: /^NEWLEADER ACK from sid: .* is from a different epoch/,
       summary:
         "A follower acknowledged a proposal before it acknowledged NEWLEADER, so the leader gets no quorum.",
@@ -31,7 +33,8 @@ export const zookeeper4685: ServerDefect = {
     {
       affected: ["3.8.4"],
       unaffected: ["3.8.5"],
-      shows: [{ namedBy: "known-defect" }, { logs: /NEWLEADER ACK from sid: .* is from a different epoch/ }],
+      shows: { causes: "anomaly" },
+      quotes: /NEWLEADER ACK from sid: .* is from a different epoch/,
       steps: "from the model",
     },
   ],

@@ -1,4 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
+import { repeatedTransactions, surplusTransactions } from "../triggers.ts";
 
 export const zookeeper4712: ServerDefect = {
   id: "ZOOKEEPER-4712",
@@ -9,16 +10,21 @@ export const zookeeper4712: ServerDefect = {
   seenOn: ["3.4.14", "3.5.8", "3.5.9", "3.5.10", "3.6.2", "3.6.4", "3.7.2", "3.8.0", "3.8.6", "3.9.2"],
   method: "LearnerZooKeeperServer.shutdown",
   fixedIn: ["3.9.3"],
-  symptoms: [
-    "changes its history",
-    "keeps transactions through a synchronization",
-    "keeps an uncommitted transaction",
-    "logs out of order",
-    "logs transactions twice",
+  mechanisms: [
+    {
+      trigger: "log-thread-outlives-term",
+      symptoms: [
+        "log-thread-outlives-term",
+        ...surplusTransactions,
+        ...repeatedTransactions,
+        "logged-out-of-order",
+        "digest-mismatch",
+      ],
+    },
   ],
-  suspectIf: ["a server showed it"],
   logPatterns: [
     {
+      kind: "log-thread-outlives-term",
       // Also ZOOKEEPER-4409: the log thread acknowledges to a leader that the server no longer follows.
       pattern:
         /^java\.lang\.NullPointerException(: null|: .*"(this\.)?learner\.sock" is null)? at SendAckRequestProcessor\./,
@@ -36,7 +42,7 @@ export const zookeeper4712: ServerDefect = {
   ],
   reproductions: [
     {
-      shows: { namedBy: "violated" },
+      shows: { causes: "violation" },
       affected: ["3.8.6"],
       unaffected: ["3.9.4"],
       steps: [

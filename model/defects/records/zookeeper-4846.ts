@@ -8,9 +8,13 @@ export const zookeeper4846: ServerDefect = {
   needs: "a new ACL during a snapshot, and a restart",
   method: "DataTree.createNode",
   fixedIn: ["3.8.5", "3.9.4"],
-  suspectIf: ["a server showed it"],
+  mechanisms: [
+    { trigger: "restart", symptoms: ["acl-missing"] },
+    { trigger: "snap", symptoms: ["acl-missing"] },
+  ],
   logPatterns: [
     {
+      kind: "acl-missing",
       pattern: /ACL not available for long \d|Failed to fetch acls for \d/,
       summary: "A znode refers to an ACL that is not in its table.",
     },

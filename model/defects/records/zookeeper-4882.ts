@@ -1,26 +1,25 @@
 import type { ServerDefect } from "../defect.ts";
 import { lostByQuorum } from "../fragments.ts";
+import { lostTransactions, repeatedTransactions } from "../triggers.ts";
 
 export const zookeeper4882: ServerDefect = {
   id: "ZOOKEEPER-4882",
-  summary:
-    "A disk error leaves a hole or a torn record in the transaction log, and acknowledged writes are lost.",
+  summary: "A disk error leaves a hole in the transaction log, and acknowledged writes are lost.",
   loses: "acknowledged writes",
   needs: "a disk error",
   seenOn: ["3.4.14", "3.5.10", "3.7.2", "3.8.6", "3.9.3", "3.9.4", "3.9.5"],
   method: "ZKDatabase.fastForwardDataBase",
   fixedIn: [],
   proposal: "pull request 2268: a database that is ahead of the disk is read from the disk again",
-  symptoms: [
-    "changes its history",
-    "leaves transactions out of a synchronization",
-    "keeps transactions through a synchronization",
-    "has a hole in its log",
-    "lacks the end of an epoch",
+  mechanisms: [
+    {
+      trigger: "disk-error",
+      symptoms: [...lostTransactions, ...repeatedTransactions, "sync-keeps-transactions", "digest-mismatch"],
+    },
   ],
-  suspectIf: ["a server showed it", "a disk failed"],
   logPatterns: [
     {
+      kind: "refuses-hole",
       // The check was added in 3.9.4 (ZOOKEEPER-4925), so the hole may be older than the release that finds it. A failing
       // disk leaves one. Before 3.9.3, so did a term that ended with requests waiting for the disk (ZOOKEEPER-4712), or
       // with no leader to acknowledge to (ZOOKEEPER-4409).
@@ -47,7 +46,8 @@ export const zookeeper4882: ServerDefect = {
   reproductions: [
     {
       affected: ["3.9.6"],
-      shows: [lostByQuorum, { logs: /Severe unrecoverable error, from thread : SyncThread/ }],
+      shows: lostByQuorum,
+      quotes: /Severe unrecoverable error, from thread : SyncThread/,
       steps: [
         "wait until quiet",
         // A applies the committed write before it has logged it.
@@ -75,7 +75,7 @@ export const zookeeper4882: ServerDefect = {
     },
     {
       name: "disk-full",
-      shows: { namedBy: "known-defect" },
+      shows: { causes: "anomaly" },
       loses: "a server",
       affected: ["3.9.5"],
       steps: [
@@ -96,7 +96,8 @@ export const zookeeper4882: ServerDefect = {
     {
       name: "model",
       affected: ["3.9.6"],
-      shows: [lostByQuorum, { logs: /No space left on device/ }],
+      shows: lostByQuorum,
+      quotes: /No space left on device/,
       steps: "from the model",
     },
   ],

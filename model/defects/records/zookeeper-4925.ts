@@ -10,12 +10,16 @@ export const zookeeper4925: ServerDefect = {
   method: "ZooKeeperServer.processTxn",
   since: ["3.9.3"],
   fixedIn: ["3.9.4"],
-  symptoms: ["leaves transactions out of a synchronization", "lacks the end of an epoch"],
-  suspectIf: ["a server led after DIFF"],
+  mechanisms: [
+    {
+      trigger: "leads-after-diff",
+      symptoms: ["sync-omits-transactions", "epoch-end-missing", "hole-in-log"],
+    },
+  ],
   explorations: [{ release: "3.9.3", fixed: "3.9.4", breaks: "SameHistory", states: 19 }],
   reproductions: [
     {
-      shows: { namedBy: "violated" },
+      shows: { causes: "violation" },
       affected: ["3.9.3"],
       unaffected: ["3.9.4"],
       steps: [

@@ -22,7 +22,7 @@ export const zookeeper5094: ServerDefect = {
   reproductions: [
     {
       affected: ["3.9.6"],
-      shows: [lostByQuorum, { violates: "nothing-missing", saying: /though it has later ones of epoch/ }],
+      shows: [lostByQuorum, { finds: ["hole-in-log"] }],
       steps: [
         ...leaderIsLeftAlone,
         ...commitAfterTruncation,

@@ -76,7 +76,7 @@ function More({
   readonly verdict: Verdict;
   readonly describe: Describe;
 }): ComponentChild {
-  const { name, violation, issues = [], messages = [], evidence } = verdict;
+  const { name, violation, issues = [], resembles = [], findings = [], messages = [], evidence } = verdict;
   const show = (): void => {
     setParameters(
       { tab: undefined, verdict: name, event: undefined, from: undefined, to: undefined },
@@ -91,11 +91,32 @@ function More({
           {describe(issue)}
         </p>
       ))}
+      {resembles.map((issue) => (
+        <p class="issue" key={issue.issue}>
+          Resembles {describe(issue)}
+        </p>
+      ))}
       <Counts verdict={verdict} />
       {violation === undefined || violation.events.length === 0 ? null : (
         <button type="button" onClick={show}>
           Show its evidence
         </button>
+      )}
+      {findings.length < 2 ? null : (
+        <details>
+          <summary>the findings, with their causes</summary>
+          <ul>
+            {findings.map(({ kind, summary, causes }, index) => (
+              <li key={index}>
+                <Data
+                  text={`${kind}, ${causes?.join(" or ") ?? "no known cause"}: ${summary}`}
+                  max={600}
+                  isSentence
+                />
+              </li>
+            ))}
+          </ul>
+        </details>
       )}
       {messages.length === 0 ? null : (
         <details>

@@ -37,7 +37,7 @@ export function focusOf(verdict: Verdict | undefined, history: History): Focus |
   if (wrong !== undefined) return { ...periodAround(sent), at: wrong };
   const at =
     violation.time === undefined
-      ? firstAnswerFrom(Number(diskViolationsOf(verdict)[0]?.["zxid"]), history)
+      ? firstAnswerFrom(diskViolationsOf(verdict)[0]?.zxid ?? Infinity, history)
       : violation.time - read.originNs;
   return at === Infinity ? undefined : { from: at - recoveryNs, to: at + recoveryNs, at };
 }

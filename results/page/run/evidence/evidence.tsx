@@ -29,7 +29,7 @@ export function Evidence({
   /** True if the head of the page already says what was seen. */
   readonly isHeadline: boolean;
 }): ComponentChild {
-  const { name, meaning, violation, issues = [], messages = [] } = verdict;
+  const { name, meaning, violation, issues = [], resembles = [], messages = [] } = verdict;
   if (violation === undefined) return null;
   const { events, earliest, summary } = violation;
   const [fault] = faults.toSorted((one, other) => other.from - one.from);
@@ -54,6 +54,12 @@ export function Evidence({
           <span class="note">Known as</span> <Data text={describeIssue(issue)} max={600} isSentence />
         </p>
       ))}
+      {resembles.length === 0 ? null : (
+        <p>
+          <span class="note">Resembles, without proof:</span>{" "}
+          <Data text={resembles.map(({ issue }) => issue).join(", ")} max={600} />
+        </p>
+      )}
       {fault === undefined ? null : (
         <p>
           <span class="note">The last fault before it:</span> <Data text={fault.label} />, at{" "}
@@ -81,9 +87,9 @@ export function Evidence({
         ))}
         {diskViolationsOf(verdict)
           .slice(0, findingsMax)
-          .map(({ text }, index) => (
+          .map(({ summary: text }, index) => (
             <li key={`finding ${index}`} class="message">
-              <Data text={String(text)} max={600} isSentence />
+              <Data text={text} max={600} isSentence />
             </li>
           ))}
       </ol>

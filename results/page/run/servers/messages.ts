@@ -19,7 +19,9 @@ export function messagesIn(
       ...(zxid === undefined || /^(0|f{16})$/.test(zxid) ? [] : [formatZxid(Number(`0x${zxid}`))]),
       ...facts,
     ].join(" ");
-    return [{ at: at(timeMs), from: nameOf(from), to: nameOf(to), label }];
+    return [
+      { at: at(timeMs), from: nameOf(from), to: nameOf(to), type, zxid: Number(`0x${zxid ?? 0}`), label },
+    ];
   });
   return messages.toSorted((one, other) => one.at - other.at);
 }

@@ -9,18 +9,14 @@ test("a real follower's leader and epoch are those of the LEADERINFO that it rec
     "35.000 pass 2>1 2888 2.1 1 LEADERINFO a00000000",
   ];
   const messages = messagesIn(`${record.join("\n")}\n`, (timeMs) => timeMs - 10);
-  const spans = [0, 10, 20].map((from) => ({ from, to: from + 10, label: "follows", colour: "" }));
+  const spans = [0, 10, 20].map((from) => ({ from, to: from + 10, label: "", state: "follows", colour: "" }));
   const [band] = withLeaders([{ label: "s1", spans, moments: [] }], messages);
-  expect(band!.spans.map(({ label }) => label)).toEqual([
-    "follows s3, epoch 1",
-    "follows",
-    "follows s2, epoch 10",
-  ]);
+  expect(band!.spans.map(({ label }) => label)).toEqual(["follows s3, epoch 1", "", "follows s2, epoch 10"]);
 });
 
 test("a pause interrupts the roles that it covers", () => {
-  const part = (label: string, from: number, to: number) => ({ label, from, to, colour: "" });
-  const pause = part("is paused", 3, 5);
+  const part = (state: string, from: number, to: number) => ({ label: "", state, from, to, colour: "" });
+  const pause = part("paused", 3, 5);
   const spans = [part("follows", 0, 1), part("leads", 1, 9), pause];
   expect(withPausesApart({ label: "s1", spans, moments: [] }).spans).toEqual([
     part("follows", 0, 1),

@@ -1,7 +1,11 @@
-import { readServerLines, type ServerEvent } from "../../../../checkers/server-logs/index.ts";
+import {
+  describeDetails,
+  readServerLines,
+  type ServerEvent,
+} from "../../../../checkers/server-logs/index.ts";
 import { serversOf } from "../../../../model/fault.ts";
 import { type Event, faultEvents } from "../../../../model/history/index.ts";
-import { epochOf, parseZxid } from "../../../../model/zxid.ts";
+import { epochOf } from "../../../../model/zxid.ts";
 import { faultIntervals } from "../../../text/fault-intervals.ts";
 import type { Arrow, Band, Span } from "../timeline/bands.ts";
 
@@ -76,7 +80,8 @@ export async function serverBand(
 }
 
 function momentsOf(events: readonly Placed[]): Band["moments"] {
-  return events.flatMap(({ kind, at, details }) => {
+  return events.flatMap(({ kind, at, ...event }) => {
+    const details = describeDetails(event);
     const label = momentOf[kind];
     if (label === undefined) return [];
     return [{ at, label: details === undefined ? label : `${label}, ${details}` }];
@@ -92,24 +97,24 @@ interface Hit {
 
 function spansOf(events: readonly Placed[], hits: readonly Hit[], spanNs: number): readonly Span[] {
   const changes = [
-    ...events.flatMap(({ kind, at, details }) => {
+    ...events.flatMap(({ kind, at, epoch }) => {
       const state = stateOf[kind];
-      return state === undefined ? [] : [{ state, at, details }];
+      return state === undefined ? [] : [{ state, at, epoch }];
     }),
-    ...hits.flatMap(({ state, from }) => (state === "down" ? [{ state, at: from, details: undefined }] : [])),
+    ...hits.flatMap(({ state, from }) => (state === "down" ? [{ state, at: from, epoch: undefined }] : [])),
   ].toSorted((one, other) => one.at - other.at);
-  const spans = changes.flatMap(({ state, at, details }, i) => {
+  const spans = changes.flatMap(({ state, at, epoch }, i) => {
     const from = Math.max(0, at);
     const to = Math.min(spanNs, changes[i + 1]?.at ?? spanNs);
-    return to > from ? [spanOf(state, from, to, details)] : [];
+    return to > from ? [spanOf(state, from, to, epoch)] : [];
   });
   const paused = hits.filter(({ state }) => state === "paused");
   return [...spans, ...paused.map(({ state, from, to }) => spanOf(state, from, to))];
 }
 
-function spanOf(state: ServerState, from: number, to: number, details?: string): Span {
-  const label = details === undefined ? words[state] : `${words[state]}, ${details}`;
-  return { from, to, label, colour: `--${state}` };
+function spanOf(state: ServerState, from: number, to: number, epoch?: number): Span {
+  const label = epoch === undefined ? words[state] : `${words[state]}, epoch ${epoch}`;
+  return { from, to, label, colour: `--${state}`, state, epoch };
 }
 
 const stops: { readonly [kind: string]: Hit["state"] } = {
@@ -137,26 +142,29 @@ function hitsOf(server: string, events: readonly Event[], originNs: number, span
  * may not name the epoch. Its leader is then the sender of LEADERINFO.
  */
 export function withLeaders(bands: readonly Band[], messages: readonly Arrow[]): readonly Band[] {
-  const greetings = messages.filter(({ label }) => label.startsWith("LEADERINFO "));
-  const termOf = (server: string, span: Span, epoch: string | undefined): string | undefined => {
-    const leader = bands.find(({ spans }) => spans.some(({ label }) => label === `${words.leads}, ${epoch}`));
-    if (leader !== undefined) return `${leader.label}, ${epoch}`;
+  const greetings = messages.filter(({ type }) => type === "LEADERINFO");
+  const termOf = (server: string, span: Span): string | undefined => {
+    const leader = bands.find(({ spans }) =>
+      spans.some(({ state, epoch }) => state === "leads" && epoch === span.epoch),
+    );
+    if (leader !== undefined && span.epoch !== undefined) return `${leader.label}, epoch ${span.epoch}`;
     const last = greetings.findLast(
       ({ to, at }) => to === server && at < span.to && Math.max(0, at) >= span.from,
     );
-    return last && `${last.from}, epoch ${epochOf(parseZxid(last.label.split(" ")[1] ?? ""))}`;
+    return last && `${last.from}, epoch ${epochOf(last.zxid ?? 0)}`;
   };
   const named = (server: string, span: Span): Span => {
-    const [role, epoch] = span.label.split(", ");
-    const term = role === words.follows || role === words.observes ? termOf(server, span, epoch) : undefined;
-    return term === undefined ? span : { ...span, label: `${role} ${term}` };
+    const { state } = span;
+    if (state !== "follows" && state !== "observes") return span;
+    const term = termOf(server, span);
+    return term === undefined ? span : { ...span, label: `${words[state]} ${term}` };
   };
   return bands.map((band) => ({ ...band, spans: band.spans.map((span) => named(band.label, span)) }));
 }
 
 /** Cuts the pauses out of a server's roles, so that their labels do not overlap. */
 export function withPausesApart(band: Band): Band {
-  const pauses = band.spans.filter(({ label }) => label === words.paused);
+  const pauses = band.spans.filter(({ state }) => state === "paused");
   const roles = pauses.reduce(
     (spans, pause) =>
       spans
@@ -165,7 +173,7 @@ export function withPausesApart(band: Band): Band {
           { ...span, from: Math.max(span.from, pause.to) },
         ])
         .filter(({ from, to }) => from < to),
-    band.spans.filter(({ label }) => label !== words.paused),
+    band.spans.filter(({ state }) => state !== "paused"),
   );
   return { ...band, spans: [...roles, ...pauses] };
 }

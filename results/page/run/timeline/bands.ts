@@ -18,6 +18,8 @@ export interface Arrow {
   /** The labels of bands. */
   readonly from: string;
   readonly to: string;
+  readonly type?: string;
+  readonly zxid?: number;
   readonly label: string;
 }
 
@@ -27,6 +29,9 @@ export interface Span {
   readonly label: string;
   /** The name of a variable, such as "--kill". */
   readonly colour: string;
+  /** For a server's span: what it did, and in which epoch. */
+  readonly state?: string;
+  readonly epoch?: number | undefined;
   /** True if the operations below are shaded for this period. */
   readonly isShading?: true;
 }

@@ -2,8 +2,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { judgeServerLogs } from "../../checkers/index.ts";
 import { type Event, HistoryBuilder } from "../../model/index.ts";
-import { judgeServers } from "./judge-servers.ts";
+import { readServerLogs } from "./server-logs.ts";
 
 /** s1 logs three unknown errors, and then a forbidden one. s2 logs the forbidden one earlier. */
 async function violationWith(events: readonly Event[]) {
@@ -19,19 +20,19 @@ async function violationWith(events: readonly Event[]) {
   }
   const patterns = [{ pattern: /forbidden/, verdict: "violated", summary: "It is forbidden." }] as const;
   const zeroMs = Date.UTC(2026, 0, 1);
-  const { verdicts } = await judgeServers({ events, cluster: "docker", logs, zeroMs, seen: [], patterns });
-  return verdicts.at(-1)?.violation;
+  const read = await readServerLogs({ events, kind: "zookeeper", folder: logs, zeroMs, patterns });
+  return judgeServerLogs(read, { events, zeroMs }).violation;
 }
 
 test("a violation in the logs begins with the earliest of the worst errors, and has its time", async () => {
   expect(await violationWith([])).toMatchObject({
-    summary: expect.stringMatching(/^s2 at 7\.0 s: It is forbidden; s1 at 9\.0 s/),
+    summary: expect.stringMatching(/^s2 at 7\.0 s: It is forbidden\. s1 at 9\.0 s/),
     time: 7e9,
   });
 });
 
-test("it has no time if a fault changed that server's clock", async () => {
-  const fault = { kind: "clock", servers: ["s2"], offsetMs: 5000 };
+test("it has no time if a fault changed the servers' clocks", async () => {
+  const fault = { kind: "clock", servers: ["s1", "s2"], offsetMs: 5000 };
   const value = { id: 0, action: "apply", plan: {}, fault };
   const history = new HistoryBuilder();
   history.add({ process: "faults", type: "info", f: "clock", value });

@@ -1,0 +1,105 @@
+import { type KnownIssue, asIssue, isFixedIn } from "../../model/defects/index.ts";
+import { type Finding, blamedServers } from "../../model/findings/index.ts";
+import { isPossibleIn } from "../known-issues.ts";
+import { preventsStart } from "../server-logs/signatures.ts";
+import type { Verdict } from "../verdict.ts";
+import { concluded } from "./conclude.ts";
+import { withConsequences } from "./consequences.ts";
+import { type WrongData, findDamage } from "./damage.ts";
+import { type CauseEvidence, Facts } from "./facts.ts";
+import { type Sighting, sightings, suspects, triggered } from "./symptoms.ts";
+import { type MetTrigger, findTriggers } from "./triggers.ts";
+
+/**
+ * Says for each finding which known defect has caused it, and concludes the verdicts from that (README.md). Nothing else in
+ * zabcheck decides a cause. It reads only the fields of findings, so a verdict without findings is never excused.
+ */
+export function attribute(verdicts: readonly Verdict[], evidence: CauseEvidence = {}): readonly Verdict[] {
+  const all = verdicts.flatMap(({ findings = [] }) => findings);
+  if (all.length === 0) return verdicts;
+  const facts = new Facts(evidence);
+  const causes = new Causes(all, facts);
+  return withConsequences(
+    verdicts.map((verdict) => {
+      if (verdict.findings === undefined) return verdict;
+      const findings = verdict.findings.map((finding) => withCauses(finding, causes.of(finding)));
+      return concluded(verdict, findings, (finding) => causes.resembledBy(finding), facts.events);
+    }),
+  );
+}
+
+function withCauses(given: Finding, causes: readonly string[]): Finding {
+  const { causes: _, ...finding } = given;
+  return causes.length === 0 ? finding : { ...finding, causes: [...new Set(causes)] };
+}
+
+/** The known defects that a run has met. */
+class Causes {
+  readonly #facts: Facts;
+  readonly #triggers: readonly MetTrigger[];
+  readonly #sightings: readonly Sighting[];
+  readonly #damage: readonly WrongData[];
+
+  constructor(findings: readonly Finding[], facts: Facts) {
+    this.#facts = facts;
+    this.#triggers = findTriggers(findings, facts);
+    this.#sightings = findings.flatMap((finding) => this.#asSymptom(finding));
+    this.#damage = findDamage(this.#sightings, findings, facts);
+  }
+
+  /** The ids of the defects that explain a finding: as their symptom, or else as a consequence of one. */
+  of(finding: Finding): readonly string[] {
+    const { kind, severity, blame, causes = [] } = finding;
+    // The user has said what this line means.
+    if (kind === "user-pattern")
+      return causes.filter((id) => isPossibleIn(this.#facts.releases(blamedServers(blame)), id));
+    const direct = this.#asSymptom(finding);
+    const found =
+      direct.length > 0 || severity === "warning"
+        ? direct
+        : [
+            ...this.#sightings.filter((sighting) => this.#isEcho(finding, sighting)),
+            ...this.#damage.filter((damage) => damage.explains(finding)),
+          ];
+    return found.map(({ defect }) => defect.id);
+  }
+
+  /** The defects with this symptom that lack their trigger, or that the release has fixed. */
+  resembledBy(finding: Finding): readonly KnownIssue[] {
+    const releases = this.#facts.releases(blamedServers(finding.blame));
+    const met = triggered(finding, this.#triggers, this.#facts);
+    return suspects(finding).flatMap(({ defect }) => {
+      const isMet = met.some((each) => each.defect === defect);
+      const issue = asIssue(defect);
+      if (isPossibleIn(releases, defect.id))
+        return {
+          ...issue,
+          because: isMet ? "the release is unknown" : `nothing shows its trigger: ${defect.needs}`,
+        };
+      return isMet && releases.every((release) => isFixedIn(release, defect))
+        ? { ...issue, because: `${releases.join(", ")} has its fix, so this may be a regression` }
+        : [];
+    });
+  }
+
+  /** What is legal needs no cause, unless it shows a defect by itself. */
+  #asSymptom(finding: Finding): readonly Sighting[] {
+    return sightings(finding, finding.severity === "warning" ? [] : this.#triggers, this.#facts);
+  }
+
+  /** True if another check has reported the same incident in its own way. */
+  #isEcho(finding: Finding, { mechanism, symptom }: Sighting): boolean {
+    if (finding.kind === "server-down" || finding.kind === "cannot-start") {
+      const [server = ""] = blamedServers(symptom.blame);
+      return (
+        preventsStart(symptom.kind) &&
+        blamedServers(finding.blame).includes(server) &&
+        this.#facts.next("looks for a leader", server, symptom.timeNs ?? Infinity) === Infinity
+      );
+    }
+    if (mechanism.echoes?.includes(finding.kind) !== true) return false;
+    const isSameWatch =
+      finding.path !== undefined && finding.path === symptom.path && finding.session === symptom.session;
+    return isSameWatch || finding.events.some((index) => symptom.events.includes(index));
+  }
+}

@@ -1,0 +1,67 @@
+import { type KnownIssue, asIssue, serverDefect } from "../../model/defects/index.ts";
+import type { Event, Finding } from "../../model/index.ts";
+import { ListedEvents } from "../recorded-events.ts";
+import { type Verdict, type Violation, outcomeOfSeverity } from "../verdict.ts";
+
+/**
+ * A verdict whose findings have their causes. A broken guarantee stays violated, whatever has caused it. Anything milder becomes
+ * `known-defect` once all of it is explained. If only a part is explained, the verdict shows the rest.
+ */
+export function concluded(
+  verdict: Verdict,
+  findings: readonly Finding[],
+  resembledBy: (finding: Finding) => readonly KnownIssue[],
+  events: readonly Event[],
+): Verdict {
+  const explained = findings.filter(({ causes }) => causes !== undefined);
+  const open = findings.filter(({ causes, severity }) => causes === undefined && severity !== "warning");
+  const issues = distinct(explained.flatMap(describeCauses));
+  const resembles = distinct(open.flatMap(resembledBy));
+  const { causedBy: _, issues: _before, resembles: _hints, ...rest } = verdict;
+  const named = {
+    ...rest,
+    findings,
+    ...(issues.length === 0 ? {} : { issues }),
+    ...(resembles.length === 0 ? {} : { resembles }),
+  };
+  if (issues.every(({ issue }) => serverDefect(issue)?.isByDesign === true)) return named;
+
+  const news = open.filter(({ severity }) => outcomeOfSeverity[severity] === "violated");
+  if (news[0] !== undefined) {
+    const { messages, ...others } = named;
+    // The messages belong to the first finding.
+    const shown = messages !== undefined && news[0] === findings[0] ? named : others;
+    return { ...shown, detail: listed(news, explained.length), violation: asViolation(news[0], events) };
+  }
+  const broken = explained.find(({ severity }) => severity === "violation");
+  if (broken !== undefined) return { ...named, causedBy: broken.causes![0]! };
+  const { violation: _violation, ...mild } = named;
+  return open.length > 0
+    ? { ...mild, verdict: "unknown", detail: listed(open, explained.length) }
+    : { ...mild, verdict: "known-defect", detail: listed(explained, 0), causedBy: issues[0]!.issue };
+}
+
+/** A cause may also be a name in the user's own tracker. */
+function describeCauses({ causes = [], summary }: Finding): readonly KnownIssue[] {
+  return causes.map((issue) => {
+    const defect = serverDefect(issue);
+    return defect === undefined ? { issue, summary, fixedIn: [] } : asIssue(defect);
+  });
+}
+
+function distinct(issues: readonly KnownIssue[]): readonly KnownIssue[] {
+  return [...new Map(issues.map((each) => [each.issue, each])).values()];
+}
+
+function listed([first, ...others]: readonly Finding[], explained: number): string {
+  const more = others.length === 0 ? "" : ` (and ${others.length} more)`;
+  return `${first!.summary}${more}${explained === 0 ? "" : `; known defects explain another ${explained}`}`;
+}
+
+function asViolation({ summary, events: indexes, timeNs }: Finding, history: readonly Event[]): Violation {
+  const recorded = new ListedEvents(history);
+  const events = history.length === 0 ? [] : indexes.map((index) => recorded.at(index));
+  const earliest = events.findLast(({ time }) => time === timeNs) ?? events.at(-1);
+  if (earliest !== undefined) return { summary, events, earliest };
+  return timeNs === undefined ? { summary, events } : { summary, events, time: timeNs };
+}

@@ -1,0 +1,140 @@
+import { describe, expect, test } from "vitest";
+import {
+  type Event,
+  type Finding,
+  type FindingKind,
+  type Json,
+  findingKinds,
+  parseZxid,
+} from "../../model/index.ts";
+import { checkZookeeper } from "../zookeeper/index.ts";
+import { SmallHistory, client, statAt } from "../zookeeper/testing/small-history.ts";
+import { attribute } from "./index.ts";
+import { type Scene, causeOfLast, evidenceOf, found, logs, repaired, verdictOn } from "./testing/scene.ts";
+
+/* The disk of s3 fails at 10 s, and its log lacks 1:7 and 1:8. What else does that explain? */
+
+const { looks, leads, starts } = logs;
+const hole = found("hole-in-log", "s3", { zxids: "1:7-1:8" });
+const causeOf = (scene: Scene, ...findings: readonly Finding[]): Promise<string> =>
+  causeOfLast({ ...scene, s3: { 10: logs.logFails, ...scene.s3 } }, hole, ...findings);
+const read = (on: string, at = 20): Finding => found("wrong-read", on, { at });
+const led = { s3: { 15: looks, 16: leads } };
+const emptied = { history: { 12: repaired("s3") } };
+const lostByQuorum = (zxids: string): Finding => found("write-not-on-quorum", "s1 and s3", { zxids });
+
+test.for<readonly [string, string, Scene, ...Finding[]]>([
+  ["a wrong read of s3", "4882", {}, read("s3", 10)],
+  ["a wrong read of s3 before", "new", {}, read("s3", 9)],
+  ["a wrong read of s1", "new", {}, read("s1")],
+  ["a wrong tree of s3", "4882", {}, found("digest-unexplained", "s3")],
+  ["a wrong tree of s1", "new", {}, found("digest-unexplained", "s1")],
+  ["a warning about s3", "new", {}, found("digest-unexplained", "s3", { severity: "warning" })],
+  ["s1 or s3 is wrong", "4882", {}, read("s1 or s3")],
+  ["s1 or s2 is wrong", "new", {}, read("s1 or s2")],
+  ["s1 and s3 are wrong", "new", {}, read("s1 and s3")],
+  ["a write is lost everywhere", "new", {}, found("lost-write", "")],
+  ["some server is wrong", "4882", {}, read("")],
+  ["s1, after s3 has led", "4882", led, read("s1", 15)],
+  ["s1, before s3 leads", "new", led, read("s1", 14)],
+  ["s1, after s3 only looked for a leader", "new", { s3: { 15: looks } }, read("s1")],
+  ["s1, if s3 led while its disk failed", "4882", { s3: { 1: leads, 11: looks } }, read("s1")],
+  ["s1, if s3 led before", "new", { s3: { 1: leads, 5: looks } }, read("s1")],
+  ["s1, if s3 led and died before", "new", { s3: { 1: leads, 5: starts } }, read("s1")],
+  ["s1, if s3 may be its observer master", "4882", { relayed: ["s1"] }, read("s1")],
+  ["s1, if a quorum has lost the transaction", "4882", {}, lostByQuorum("1:8"), read("s1")],
+  ["s1, if a quorum has lost another one", "new", {}, lostByQuorum("1:9"), read("s1")],
+  ["s3, until it gets an empty disk", "4882", emptied, read("s3", 12)],
+  ["s3, after it got an empty disk", "new", emptied, read("s3")],
+  ["some server, after that", "new", emptied, read("")],
+  ["s1, if s3 leads only after that", "new", { ...led, ...emptied }, read("s1")],
+  ["s3, if it kept its disk", "4882", { history: { 12: repaired("s3", false) } }, read("s3")],
+  ["s3, if it got an empty disk before the error", "4882", { history: { 9: repaired("s3") } }, read("s3")],
+  ["s3, if s1 got an empty disk", "4882", { history: { 12: repaired("s1") } }, read("s3")],
+  ["the same hole on a follower of s3", "4882", led, found("hole-in-log", "s1", { zxids: "1:5-1:7" })],
+  ["an earlier hole on a follower of s3", "new", led, found("hole-in-log", "s1", { zxids: "1:5-1:6" })],
+  ["a later hole on a follower of s3", "new", led, found("epoch-end-missing", "s1", { zxids: "1:9" })],
+])("%s: %s", async ([, cause, scene, ...findings]) => {
+  expect(await causeOf(scene, ...findings)).toBe(cause);
+});
+
+test("a trigger without a symptom of wrong data explains nothing", async () => {
+  const full = { s3: { 10: logs.logFails } };
+  expect(await causeOfLast(full, read("s3"))).toBe("new");
+  expect(await causeOfLast(full, found("logged-twice", "s3"), read("s3"))).toBe("new");
+});
+
+test("wrong data never explain a server's conduct, however far they have spread", async () => {
+  const kinds = (Object.keys(findingKinds) as FindingKind[]).filter(
+    (kind) => findingKinds[kind] === "conduct",
+  );
+  for (const kind of kinds)
+    expect([kind, await causeOf(led, found(kind, "s1", { at: 20 }))]).not.toContain("4882");
+});
+
+test("a defect that only makes one server differ does not take a write from a quorum", async () => {
+  const truncated = found("snapshot-survives-truncation", "s3", { at: 10 });
+  const causeOfKind = (kind: FindingKind): Promise<string> =>
+    causeOfLast(led, truncated, found(kind, "s1 and s3", { at: 20, path: "/a" }));
+  expect(await causeOfKind("lost-write")).toBe("new");
+  expect(await causeOfKind("write-not-on-quorum")).toBe("new");
+  expect(await causeOfKind("missing-write")).toBe("1549");
+  expect(await causeOfKind("uncommitted-kept")).toBe("1549");
+});
+
+test.each<readonly [string, Event["type"], string, Json, string, string]>([
+  ["setData", "ok", "1:7", { path: "/a/b" }, "/a/b", "4882"],
+  ["setACL", "ok", "1:8", { path: "/a/b" }, "/a/b", "4882"],
+  ["setData", "ok", "1:6", { path: "/a/b" }, "/a/b", "new"],
+  ["setData", "ok", "1:9", { path: "/a/b" }, "/a/b", "new"],
+  ["setData", "info", "0:0", { path: "/a/b" }, "/a/b", "4882"],
+  ["setData", "fail", "1:7", { path: "/a/b" }, "/a/b", "new"],
+  ["getData", "ok", "1:7", { path: "/a/b" }, "/a/b", "new"],
+  ["delete", "ok", "1:7", { path: "/a/b" }, "/a", "4882"],
+  ["create", "ok", "1:7", { path: "/a/b" }, "/a/b/c", "4882"],
+  ["create", "ok", "1:7", { path: "/a/b" }, "/a/c", "new"],
+  ["create", "ok", "1:7", { path: "/a/b", mode: "persistent-sequential" }, "/a/c", "4882"],
+  ["create", "ok", "1:2", { path: "/a/b", mode: "persistent-sequential" }, "/a/b", "new"],
+  ["create", "ok", "1:2", { path: "/a/b", mode: "ephemeral" }, "/a/b", "4882"],
+  ["create", "invoke", "0:0", { path: "/a/b", mode: "ephemeral" }, "/a/b", "new"],
+  ["multi", "ok", "1:7", { operations: [{}, { path: "/a/b" }] }, "/a/b", "4882"],
+])("after %s (%s at %s) of %j, a wrong read of %s on s3: %s", async (f, type, zxid, value, path, cause) => {
+  const history = { 10: { process: 0, type, f, value, zxid: parseZxid(zxid) } };
+  expect(await causeOf({ history }, { ...read("s3"), path })).toBe(cause);
+});
+
+describe.each([
+  [
+    "data that nobody wrote",
+    { data: "odd", ...statAt(parseZxid("1:6"), { mzxid: parseZxid("1:7"), version: 1, dataLength: 3 }) },
+  ],
+  [
+    "old data with a new Stat",
+    { data: "old", ...statAt(parseZxid("1:6"), { mzxid: parseZxid("1:7"), version: 1, dataLength: 3 }) },
+  ],
+  ["the znode without the lost write", { data: "old", ...statAt(parseZxid("1:6"), { dataLength: 3 }) }],
+])("reads on healthy servers that show %s are new findings", (_, wrong) => {
+  const twenty = Array.from({ length: 20 }, (_, at) => `s${1 + (at % 2)}`);
+  test.each([
+    ["one on s1", "/bucket", "s2", ["s1"]],
+    ["one whose path has the name of s3", "/s3-bucket", "s2", ["s1"]],
+    ["one whose writer was connected to s3", "/bucket", "s3", ["s1"]],
+    ["twenty on s1 and s2", "/bucket", "s2", twenty],
+    ["the same after one on s3", "/bucket", "s2", ["s3", ...twenty]],
+  ])("%s", async (_, path, writer, readers) => {
+    const [created, written] = [parseZxid("1:6"), parseZxid("1:7")];
+    const history = new SmallHistory()
+      .ok(client(0, writer), "create", { path, data: "old", mode: "persistent" }, created)
+      .ok(client(0, writer), "setData", { path, data: "new", version: -1 }, written);
+    for (const [at, server] of readers.entries())
+      history.ok(client(at + 1, server), "getData", { path }, written, wrong);
+    const { events } = history;
+    const evidence = { ...(await evidenceOf({ s3: { 0: logs.logFails } })), events };
+    const [ofDisk, ...ofHistory] = attribute([verdictOn(hole), ...checkZookeeper(events)], evidence);
+    expect(ofDisk?.causedBy).toBe("ZOOKEEPER-4882");
+    const news = ofHistory.filter(
+      ({ verdict, causedBy }) => verdict === "violated" && causedBy === undefined,
+    );
+    expect(news).not.toEqual([]);
+  });
+});

@@ -1,0 +1,101 @@
+import type { ServerDefect } from "../../model/defects/index.ts";
+import { type Finding, findingKinds } from "../../model/findings/index.ts";
+import type { ServerName } from "../../model/index.ts";
+import { groupBy } from "../group-by.ts";
+import type { Facts } from "./facts.ts";
+import type { Sighting } from "./symptoms.ts";
+import { touchedZnodes } from "./touched-znodes.ts";
+import type { MetTrigger } from "./triggers.ts";
+
+/** Findings that name the transactions which a disk lacks, or should not have. */
+const locating: ReadonlySet<Finding["kind"]> = new Set([
+  "records-behind-end",
+  "hole-in-log",
+  "epoch-end-missing",
+  "uncommitted-kept",
+  "write-not-on-quorum",
+]);
+
+/** Findings about a write that a quorum had, and no longer has. */
+const quorumLosses: ReadonlySet<Finding["kind"]> = new Set(["write-not-on-quorum", "lost-write"]);
+
+/** The wrong data that a defect has left on a server, and how far they can have spread. */
+export class WrongData {
+  readonly defect: ServerDefect;
+  readonly #fromNs: number;
+  /** The servers that have the wrong data first, and until when. */
+  readonly #untilNs: ReadonlyMap<ServerName, number>;
+  /** From then on, any server can have them. Infinite if they never spread. */
+  readonly #spreadNs: number;
+  /** The symptoms that name the transactions. If there are none, it may be any. */
+  readonly #located: readonly Finding[];
+  readonly #isTouched: (path: string) => boolean;
+
+  constructor(
+    defect: ServerDefect,
+    trigger: MetTrigger,
+    symptoms: readonly Finding[],
+    all: readonly Finding[],
+    facts: Facts,
+  ) {
+    const { server, timeNs } = trigger;
+    const servers = [
+      ...new Set([server, ...symptoms.flatMap(({ blame }) => ("all" in blame ? blame.all : []))]),
+    ];
+    this.defect = defect;
+    this.#fromNs = timeNs;
+    this.#untilNs = new Map(
+      [...servers, ...facts.relayed].map((each) => [each, facts.nextEmptied(each, timeNs)]),
+    );
+    this.#located = symptoms.filter(({ kind, zxid }) => locating.has(kind) && zxid !== undefined);
+    this.#isTouched = this.#located.length === 0 ? () => true : touchedZnodes(this.#located, facts.events);
+    const terms = servers.map((each) => {
+      const ledNs = facts.leadsFrom(each, timeNs);
+      return ledNs < this.#untilNs.get(each)! ? ledNs : Infinity;
+    });
+    // A server that has lost a write can also vote for a leader that never had it.
+    const hasVoted = all.some(
+      (each) =>
+        each.kind === "write-not-on-quorum" && this.#located.some((symptom) => overlap(symptom, each)),
+    );
+    this.#spreadNs = hasVoted ? timeNs : Math.min(...terms);
+  }
+
+  /** True if servers that work correctly on these data can produce the finding. */
+  explains(finding: Finding): boolean {
+    const { kind, blame, path, timeNs = Infinity } = finding;
+    if (findingKinds[kind] !== "data" || timeNs < this.#fromNs) return false;
+    if (quorumLosses.has(kind) && this.defect.loses === "agreement") return false;
+    if (path !== undefined && !this.#isTouched(path)) return false;
+    if (
+      locating.has(kind) &&
+      this.#located.length > 0 &&
+      !this.#located.some((each) => overlap(each, finding))
+    )
+      return false;
+    if (this.#spreadNs < Infinity && timeNs >= this.#spreadNs) return true;
+    if (quorumLosses.has(kind)) return false;
+    const isReached = (server: ServerName): boolean => timeNs <= (this.#untilNs.get(server) ?? -Infinity);
+    if ("all" in blame) return blame.all.every(isReached);
+    return (blame.oneOf.length > 0 ? blame.oneOf : [...this.#untilNs.keys()]).some(isReached);
+  }
+}
+
+function overlap(one: Finding, other: Finding): boolean {
+  return one.zxid! <= (other.lastZxid ?? other.zxid!) && other.zxid! <= (one.lastZxid ?? one.zxid!);
+}
+
+/** One for each trigger and defect whose symptoms show wrong data. `all` are the findings of all checks. */
+export function findDamage(
+  sightings: readonly Sighting[],
+  all: readonly Finding[],
+  facts: Facts,
+): readonly WrongData[] {
+  const harmful = sightings.filter(({ symptom }) => findingKinds[symptom.kind] === "data");
+  return [...groupBy(harmful, ({ trigger }) => trigger)].flatMap(([trigger, ofTrigger]) =>
+    [...groupBy(ofTrigger, ({ defect }) => defect)].flatMap(([defect, own]) => {
+      const symptoms = own.map(({ symptom }) => symptom);
+      return trigger === undefined ? [] : new WrongData(defect, trigger, symptoms, all, facts);
+    }),
+  );
+}

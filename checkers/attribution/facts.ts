@@ -1,0 +1,90 @@
+import { type Event, faultEvents } from "../../model/history/index.ts";
+import type { ServerDisk, ServerName } from "../../model/index.ts";
+import type { ReadServerLog } from "../server-logs/index.ts";
+import { type LogClock, logClock } from "../server-logs/log-clock.ts";
+
+/** What is known besides the findings. With less evidence, fewer findings get a cause. */
+export interface CauseEvidence {
+  /** The history, with its faults. */
+  readonly events?: readonly Event[] | undefined;
+  /** The logs of ZooKeeper's own servers. They name the releases, and show most triggers. */
+  readonly logs?: readonly ReadServerLog[] | undefined;
+  /** The history's time 0 on the clock of the logs, in ms. */
+  readonly zeroMs?: number | undefined;
+  readonly disks?: readonly ServerDisk[] | undefined;
+  /** The release of servers whose logs do not name it. */
+  readonly release?: string | undefined;
+  /** The observers that may learn from any follower, as with observer masters. */
+  readonly relayed?: readonly ServerName[] | undefined;
+}
+
+/** Answers questions about the evidence. Times are in ns of the history's time, and infinite for "never". */
+export class Facts {
+  readonly events: readonly Event[];
+  readonly faults: ReturnType<typeof faultEvents>;
+  readonly logs: readonly ReadServerLog[];
+  readonly disks: readonly ServerDisk[];
+  readonly relayed: readonly ServerName[];
+  readonly clock: LogClock;
+  readonly #release: string | undefined;
+
+  constructor({ events = [], logs = [], zeroMs = 0, disks = [], release, relayed = [] }: CauseEvidence) {
+    this.events = events;
+    this.faults = faultEvents(events);
+    this.logs = logs;
+    this.disks = disks;
+    this.relayed = relayed;
+    this.clock = logClock(events, zeroMs);
+    this.#release = release;
+  }
+
+  /** The releases that these servers ran, or else those of the ensemble; empty if nothing names them. */
+  releases(servers: readonly ServerName[]): readonly string[] {
+    const own = this.logs
+      .filter(({ server }) => servers.includes(server))
+      .flatMap(({ releases }) => releases);
+    const named = own.length > 0 ? own : this.logs.flatMap(({ releases }) => releases);
+    return named.length > 0 || this.#release === undefined ? [...new Set(named)] : [this.#release];
+  }
+
+  /** The first moment from `timeNs` on at which the server leads. */
+  leadsFrom(server: ServerName, timeNs: number): number {
+    const roles = this.#eventsOf(server).filter(
+      ({ kind }) => kind === "leads" || kind === "looks for a leader" || kind === "starts",
+    );
+    const term = roles.findIndex(
+      ({ kind }, at) => kind === "leads" && (roles[at + 1]?.timeNs ?? Infinity) > timeNs,
+    );
+    // A leader synchronizes its followers before it logs that it has a quorum.
+    return term === -1 ? Infinity : Math.max(timeNs, (roles[term - 1] ?? roles[term]!).timeNs ?? timeNs);
+  }
+
+  /** When the server last looked for a leader before `timeNs`; `timeNs` itself if its log does not say. */
+  startOfTerm(server: ServerName, timeNs: number): number {
+    const found = this.#eventsOf(server).findLast(
+      (each) => each.kind === "looks for a leader" && each.timeNs! <= timeNs,
+    );
+    return found?.timeNs ?? timeNs;
+  }
+
+  /** When the server next starts, or looks for a leader, after `timeNs`. */
+  next(kind: "starts" | "looks for a leader", server: ServerName, timeNs: number): number {
+    const found = this.#eventsOf(server).find(
+      (each) => each.kind === kind && (each.timeNs ?? timeNs) > timeNs,
+    );
+    return found?.timeNs ?? Infinity;
+  }
+
+  /** When the server next gets an empty disk. It then fetches everything from its leader. */
+  nextEmptied(server: ServerName, timeNs: number): number {
+    const found = this.faults.find(
+      ({ repair, time }) => repair?.server === server && repair.isEmptied && time > timeNs,
+    );
+    return found?.time ?? Infinity;
+  }
+
+  #eventsOf(server: ServerName): readonly { readonly kind: string; readonly timeNs: number | undefined }[] {
+    const events = this.logs.find((log) => log.server === server)?.events ?? [];
+    return events.map(({ kind, timeMs }) => ({ kind, timeNs: this.clock(server, timeMs) }));
+  }
+}

@@ -1,0 +1,90 @@
+import {
+  type DefectMechanism,
+  type ServerDefect,
+  type TriggerKind,
+  hasDefect,
+  likeliestFirst,
+  serverDefects,
+  triggerKinds,
+} from "../../model/defects/index.ts";
+import { type Finding, blamedServers } from "../../model/findings/index.ts";
+import { groupBy } from "../group-by.ts";
+import type { Facts } from "./facts.ts";
+import { type MetTrigger, isWithin } from "./triggers.ts";
+
+interface Suspect {
+  readonly defect: ServerDefect;
+  readonly mechanism: DefectMechanism;
+}
+
+/** A finding that is a defect's own symptom, and follows its trigger. */
+export interface Sighting extends Suspect {
+  readonly symptom: Finding;
+  /** Undefined if the finding is its own trigger, and no other symptom follows from that. */
+  readonly trigger: MetTrigger | undefined;
+}
+
+const suspectsByKind = groupBy(
+  likeliestFirst(serverDefects).flatMap((defect) =>
+    (defect.mechanisms ?? []).flatMap((mechanism) =>
+      mechanism.symptoms.map((kind) => ({ kind, defect, mechanism })),
+    ),
+  ),
+  ({ kind }) => kind,
+);
+
+/** The defects that have this finding among their symptoms, in any release. */
+export function suspects({ kind }: Finding): readonly Suspect[] {
+  return suspectsByKind.get(kind) ?? [];
+}
+
+/** The suspects whose trigger came before the finding on its server, in any release. */
+export function triggered(
+  symptom: Finding,
+  triggers: readonly MetTrigger[],
+  facts: Facts,
+): readonly Sighting[] {
+  return suspects(symptom).flatMap(({ defect, mechanism }) => {
+    const met = triggers.filter(
+      (trigger) => trigger.kind === mechanism.trigger && follows(symptom, trigger, facts),
+    );
+    const isOwnTrigger = met.length === 0 && mechanism.trigger === symptom.kind;
+    return (isOwnTrigger ? [undefined] : met).map((trigger) => ({ defect, mechanism, symptom, trigger }));
+  });
+}
+
+/** Those of `triggered` that the server's release has. Only those with the most specific trigger count. */
+export function sightings(
+  symptom: Finding,
+  triggers: readonly MetTrigger[],
+  facts: Facts,
+): readonly Sighting[] {
+  const possible = triggered(symptom, triggers, facts).filter(({ defect, mechanism, trigger }) => {
+    const releases = facts.releases(trigger === undefined ? [] : [trigger.server]);
+    if (releases.length > 0) return releases.some((release) => hasDefect(release, defect));
+    // Without a release, a fixed defect must show its faulty code at work.
+    return defect.fixedIn.length === 0 || mechanism.trigger === symptom.kind;
+  });
+  const best = Math.min(...possible.map(rank));
+  return possible.filter((each) => rank(each) === best);
+}
+
+/** A trigger that is a finding is not in the list, and comes first. */
+function rank({ mechanism }: Sighting): number {
+  return (triggerKinds as readonly TriggerKind[]).indexOf(mechanism.trigger);
+}
+
+/** After these, the server itself has the transactions on its disk, and others go without them. */
+const harmsOthers: ReadonlySet<TriggerKind> = new Set(["vote-without-logged", "leads-after-diff"]);
+
+function follows(finding: Finding, trigger: MetTrigger, facts: Facts): boolean {
+  const { blame, witnesses = [], timeNs = Infinity } = finding;
+  const { kind, server, learner = server, untilNs = Infinity, session = finding.session } = trigger;
+  if (timeNs < trigger.timeNs || timeNs > untilNs) return false;
+  if (session !== finding.session || !isWithin(finding, trigger.zxids)) return false;
+  if (harmsOthers.has(kind) && witnesses.includes(server)) return true;
+  if (!blamedServers(blame).includes(learner)) return false;
+  if ("oneOf" in blame || blame.all.length === 1) return true;
+  // Several servers are wrong, and only a leader makes the others equal to itself.
+  return facts.leadsFrom(server, trigger.timeNs) < facts.nextEmptied(server, trigger.timeNs);
+}

@@ -1,0 +1,121 @@
+import { type TriggerKind, serverDefects } from "../../model/defects/index.ts";
+import { type Finding, blamedServers } from "../../model/findings/index.ts";
+import type { ServerName } from "../../model/index.ts";
+import { refusalIn } from "../../model/sequential/znodes/index.ts";
+import type { ReadServerLog, ZxidRange } from "../server-logs/index.ts";
+import type { Facts } from "./facts.ts";
+
+/** A moment at which a server met the trigger of a known defect. Times are in ns of the history's time. */
+export interface MetTrigger {
+  readonly kind: TriggerKind;
+  readonly server: ServerName;
+  /** Minus infinity if the server's clock cannot be trusted. */
+  readonly timeNs: number;
+  /** From then on, it can cause no new symptom. */
+  readonly untilNs?: number | undefined;
+  /** Each of these limits the findings that it can explain. */
+  readonly zxids?: ZxidRange | undefined;
+  readonly session?: string | undefined;
+  /** The learner to which the server sent wrong data. The symptom shows there. */
+  readonly learner?: ServerName | undefined;
+}
+
+/** Every trigger that the evidence shows. O(events) for each disk error. */
+export function findTriggers(findings: readonly Finding[], facts: Facts): readonly MetTrigger[] {
+  const logged = facts.logs.flatMap((log) => [...inLog(log, facts), ...powerCuts(log.server, facts)]);
+  return [
+    ...logged,
+    ...tornRecords(logged, findings),
+    ...movedSessions(facts),
+    ...inFindings(findings, facts),
+  ];
+}
+
+function inLog({ server, triggers = [] }: ReadServerLog, facts: Facts): readonly MetTrigger[] {
+  return triggers.flatMap(({ kind, timeMs, untilMs, zxids, learner: id }) => {
+    const timeNs = facts.clock(server, timeMs) ?? -Infinity;
+    const untilNs = facts.clock(server, untilMs);
+    if (kind === "disk-error" || kind === "disk-error-in-sync")
+      return { kind, server, timeNs, zxids: unsafeAround(server, timeNs, facts) };
+    if (kind === "leads-after-diff")
+      return { kind, server, timeNs: facts.startOfTerm(server, timeNs), zxids };
+    if (id === undefined) return { kind, server, timeNs, untilNs, zxids };
+    const learner = facts.logs.find((log) => log.facts?.id === id)?.server;
+    return learner === undefined ? [] : { kind, server, timeNs, zxids, learner };
+  });
+}
+
+/** How far a server's log and what its clients see may be apart. */
+const loggingLagNs = 10e9;
+
+/**
+ * The transactions that a disk error can cost. The server had logged those that it had served well before. After its next start,
+ * its memory fits its disk again.
+ */
+function unsafeAround(server: ServerName, timeNs: number, facts: Facts): ZxidRange {
+  const safeAgainNs = facts.next("starts", server, timeNs) + loggingLagNs;
+  let after = 0;
+  let newest = 0;
+  for (const { time, zxid = 0, server: answering } of facts.events) {
+    if (answering === server && time < timeNs - loggingLagNs) after = Math.max(after, zxid);
+    if (time > safeAgainNs && zxid > newest) return { after, to: zxid };
+    newest = Math.max(newest, zxid);
+  }
+  return { after, to: Infinity };
+}
+
+function powerCuts(server: ServerName, { faults }: Facts): readonly MetTrigger[] {
+  return faults
+    .filter(({ fault }) => fault?.kind === "power-cut" && fault.servers.includes(server))
+    .map(({ time }) => ({ kind: "power-cut", server, timeNs: time }));
+}
+
+/** Only the disk shows whether an error has left a part of a record. */
+function tornRecords(logged: readonly MetTrigger[], findings: readonly Finding[]): readonly MetTrigger[] {
+  const behind = findings.filter(
+    ({ kind, severity }) => kind === "records-behind-end" && severity !== "warning",
+  );
+  return logged
+    .filter(({ kind }) => kind === "disk-error")
+    .filter(({ server, zxids }) =>
+      behind.some((finding) => blamedServers(finding.blame).includes(server) && isWithin(finding, zxids)),
+    )
+    .map((trigger) => ({ ...trigger, kind: "append-after-torn-record" }));
+}
+
+/** True unless the finding names transactions outside of the range. */
+export function isWithin({ zxid, lastZxid = zxid }: Finding, range: ZxidRange | undefined): boolean {
+  return range === undefined || zxid === undefined || (range.after < zxid && lastZxid! <= range.to);
+}
+
+/** A leader logs an error for a write that comes from another server than the session's owner. That write gets no response. */
+function movedSessions({ disks, events }: Facts): readonly MetTrigger[] {
+  const refused = new Set<string>();
+  for (const { records } of disks.flatMap(({ logs }) => logs))
+    for (const { header, body } of records.map(({ transaction }) => transaction)) {
+      if (refusalIn(body)?.error === "SessionMoved") refused.add(`${header.session} ${header.cxid}`);
+    }
+  const invokedNs = new Map<string | number, number>();
+  return events.flatMap(({ type, process, time, session, xid, server }) => {
+    if (type === "invoke") invokedNs.set(process, time);
+    if (type !== "info" || server === undefined || !refused.has(`${session} ${xid}`)) return [];
+    return { kind: "session-moved", server, session, timeNs: invokedNs.get(process) ?? time, untilNs: time };
+  });
+}
+
+/** The kinds of findings that trigger other symptoms than themselves. */
+const triggering: ReadonlySet<TriggerKind> = new Set(
+  serverDefects
+    .flatMap(({ mechanisms = [] }) => mechanisms)
+    .filter(({ trigger, symptoms }) => symptoms.some((symptom) => symptom !== trigger))
+    .map(({ trigger }) => trigger),
+);
+
+/** The faulty code is at work from the change of terms on, and often logs its error last. */
+function inFindings(findings: readonly Finding[], facts: Facts): readonly MetTrigger[] {
+  return findings
+    .filter(({ kind }) => triggering.has(kind))
+    .flatMap(({ kind, blame, timeNs = -Infinity }) =>
+      blamedServers(blame).map((server) => ({ kind, server, timeNs: facts.startOfTerm(server, timeNs) })),
+    );
+}

@@ -1,0 +1,114 @@
+import { type TriggerKind, epochOf, makeZxid } from "../../model/index.ts";
+import { type LogEntry, textOfException } from "./log-entries.ts";
+import { ordinaryCause } from "./ordinary.ts";
+import type { ServerEvent, ZxidRange } from "./server-events.ts";
+
+/** A moment at which a server's log shows the trigger of a known defect. Only a symptom can tell whether it did harm. */
+export interface LoggedTrigger {
+  readonly kind: TriggerKind;
+  readonly timeMs: number | undefined;
+  /** From then on, it can cause no new symptom. */
+  readonly untilMs?: number | undefined;
+  /** The transactions that it can affect, if the log names them. */
+  readonly zxids?: ZxidRange | undefined;
+  /** The myid of the learner to which the server sent these transactions. */
+  readonly learner?: number;
+}
+
+const writesEpoch = /\bQuorumPeer\.(writeLongToFile|set\w+Epoch)\b|\bAtomicFileWritingIdiom\b/;
+const hasJoined = /^Learner received UPTODATE|^Peer state changed: \w+ - broadcast/;
+
+/** Finds the triggers in a server's terms: crashes, disk errors, and synchronizations that did not end well. */
+export class TermTriggers {
+  #all: LoggedTrigger[] = [];
+  /** False until the first entry that an earlier process must have written. */
+  #hasRun = false;
+  /** The synchronization that it is in. */
+  #sync: ServerEvent | undefined;
+  /** True from the start of a synchronization until the server has written the new epoch. */
+  #owesEpoch = false;
+  /** The DIFFs since its start, and whether the last one began its current term. */
+  #diffs: ZxidRange[] = [];
+  #isAfterDiff = false;
+  /** A full disk fails many times in a term. */
+  readonly #diskErrors = new Set<TriggerKind>();
+
+  get all(): readonly LoggedTrigger[] {
+    return this.#all;
+  }
+
+  /** `events` are those that this entry reports. */
+  take({ message, exceptions, timeMs }: LogEntry, events: readonly ServerEvent[]): void {
+    for (const event of events) this.#takeEvent(event);
+    for (const text of exceptions.map(textOfException))
+      if (ordinaryCause(text) === "disk") this.#takeDiskError(text, timeMs);
+    if (/^Using \S+\.WatchManagerOptimized as watch manager/.test(message))
+      this.#all.push({ kind: "optimized-watch-manager", timeMs });
+    if (hasJoined.test(message)) this.#sync = undefined;
+    if (hasJoined.test(message) || message.startsWith("Set the current epoch to ")) this.#wroteEpoch(timeMs);
+  }
+
+  #takeEvent(event: ServerEvent): void {
+    const { kind, timeMs, zxids } = event;
+    switch (kind) {
+      case "starts":
+        if (this.#hasRun) this.#all.push({ kind: "restart", timeMs });
+        if (this.#owesEpoch) this.#all.push({ kind: "crash-before-epoch", timeMs });
+        if (this.#isAfterDiff)
+          this.#all.push({ kind: "crash-after-diff", timeMs, zxids: this.#diffs.at(-1)! });
+        this.#diffs = [];
+        this.#isAfterDiff = false;
+        this.#sync = undefined;
+        break;
+      case "looks for a leader":
+        if (this.#sync?.kind === "SNAP")
+          this.#all.push({ kind: "snap-interrupted", timeMs, zxids: this.#sync.zxids });
+        if (this.#sync !== undefined) this.#all.push({ kind: "sync-interrupted", timeMs });
+        this.#sync = undefined;
+        this.#diskErrors.clear();
+        break;
+      case "leads":
+        for (const diff of this.#diffs.splice(0))
+          this.#all.push({ kind: "leads-after-diff", timeMs, zxids: toEndOfEpoch(diff) });
+        this.#isAfterDiff = false;
+        break;
+      case "is deposed":
+        this.#all.push({ kind: "deposed", timeMs });
+        break;
+      case "DIFF":
+      case "TRUNC":
+      case "SNAP":
+        this.#sync = event;
+        this.#owesEpoch = true;
+        this.#isAfterDiff = kind === "DIFF" && zxids !== undefined;
+        if (this.#isAfterDiff) this.#diffs.push(zxids!);
+        if (kind === "SNAP") this.#all.push({ kind: "snap", timeMs });
+        break;
+      default:
+    }
+    this.#hasRun = true;
+  }
+
+  #takeDiskError(exception: string, timeMs: number | undefined): void {
+    const isOfSync =
+      this.#sync !== undefined &&
+      exception.includes("FileTxnLog.") &&
+      !exception.includes("SyncRequestProcessor.");
+    const kinds: TriggerKind[] = [writesEpoch.test(exception) ? "disk-error-in-election" : "disk-error"];
+    if (isOfSync) kinds.push("disk-error-in-sync");
+    for (const kind of kinds.filter((each) => !this.#diskErrors.has(each))) {
+      this.#diskErrors.add(kind);
+      this.#all.push({ kind, timeMs });
+    }
+  }
+
+  #wroteEpoch(untilMs: number | undefined): void {
+    this.#owesEpoch = false;
+    this.#all = this.#all.map((each) => (each.kind === "crash-before-epoch" ? { untilMs, ...each } : each));
+  }
+}
+
+/** A leader continues to commit while it synchronizes a learner, and the learner's log does not say how far. */
+function toEndOfEpoch({ after, to }: ZxidRange): ZxidRange {
+  return { after, to: makeZxid(epochOf(to) + 1, 0) };
+}

@@ -1,0 +1,76 @@
+import type { FindingKind } from "../findings/index.ts";
+
+/**
+ * What must happen to a server before a defect can strike. The more specific one comes first: if two triggers fit a finding, the
+ * earlier one in this list names the defect.
+ */
+export const triggerKinds = [
+  /** After a disk error, it appended records behind a torn one. */
+  "append-after-torn-record",
+  /** It could not log the transactions of a synchronization. */
+  "disk-error-in-sync",
+  /** It could not write an epoch file. */
+  "disk-error-in-election",
+  /** It synchronized a learner from its log files, across a range that it had only received as a snapshot. */
+  "diff-across-snapshot",
+  /** It lost its leader between NEWLEADER and UPTODATE, and voted without what it had logged. */
+  "vote-without-logged",
+  /** It could not write a log or a snapshot. */
+  "disk-error",
+  /** It died in a synchronization, before it had written the new epoch. */
+  "crash-before-epoch",
+  /** It led after a DIFF, without a restart in between. */
+  "leads-after-diff",
+  /** It lost its leader in a synchronization by SNAP. */
+  "snap-interrupted",
+  /** It died in the term that a DIFF had begun. */
+  "crash-after-diff",
+  /** It lost its leader in a synchronization. */
+  "sync-interrupted",
+  /** It lost its quorum as a leader. */
+  "deposed",
+  /** The leader refused a request of one of its connections, because the session had moved. */
+  "session-moved",
+  "power-cut",
+  "restart",
+  /** It received a snapshot from its leader. */
+  "snap",
+  /** It runs with WatchManagerOptimized. */
+  "optimized-watch-manager",
+] as const;
+
+/** A finding can be a trigger too, if it shows the faulty code at work: a stack trace, or the very request that it gets wrong. */
+export type TriggerKind = (typeof triggerKinds)[number] | FindingKind;
+
+/** One way in which a defect shows. It explains a symptom only after the trigger, on the same server. */
+export interface DefectMechanism {
+  readonly trigger: TriggerKind;
+  readonly symptoms: readonly FindingKind[];
+  /** How other checks report the same incident. These count only beside an explained symptom. */
+  readonly echoes?: readonly FindingKind[];
+}
+
+/** For a finding that contains its own trigger. */
+export function selfEvident(kind: FindingKind): DefectMechanism {
+  return { trigger: kind, symptoms: [kind] };
+}
+
+/** What a server shows if it has lost transactions that it had acknowledged. */
+export const lostTransactions: readonly FindingKind[] = [
+  "hole-in-log",
+  "epoch-end-missing",
+  "refuses-hole",
+  "write-not-on-quorum",
+  "history-changed",
+  "sync-omits-transactions",
+];
+
+/** What a server shows if it keeps transactions that were never committed. */
+export const surplusTransactions: readonly FindingKind[] = [
+  "uncommitted-kept",
+  "history-changed",
+  "sync-keeps-transactions",
+];
+
+/** What a server shows if it logs transactions a second time. */
+export const repeatedTransactions: readonly FindingKind[] = ["logged-twice", "zxid-order-warning"];
