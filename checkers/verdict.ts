@@ -16,6 +16,8 @@ export interface Verdict {
   readonly meaning?: string;
   /** One sentence for people: what held and within which bounds, what broke, or what was left undone. */
   readonly detail: string;
+  /** For an exploration: the same for readers who see the name and the bounds already, such as "holds in all 20 states". */
+  readonly brief?: string;
   /** True when nothing in the input exercised the property: it holds vacuously. */
   readonly vacuous?: boolean;
   /** Everything that the check has found. A stored verdict keeps a few of each kind and cause (`storedVerdict`). */

@@ -79,6 +79,18 @@ export class InputError extends Error {
   }
 }
 
+/** An event that a check cannot use. The reader of the history can name its file and line instead of `place`. */
+export class EventError extends InputError {
+  readonly index: number;
+  readonly problem: string;
+
+  constructor(index: number, problem: string, hint: string, place: string = `event ${index}`) {
+    super(`${place}: ${problem}`, hint);
+    this.index = index;
+    this.problem = problem;
+  }
+}
+
 /** Stops the program if the condition is false. Only a bug, or a limit that nobody expects to reach, can cause that. */
 export function assert(condition: boolean, expected: string): asserts condition {
   if (!condition) throw new Error(`assertion failed: expected ${expected}`);

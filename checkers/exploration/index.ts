@@ -4,7 +4,15 @@ export { evaluate } from "./conditions/evaluate.ts";
 export { parseExpression } from "./conditions/syntax.ts";
 export { changedParts } from "./findings/changes.ts";
 export * from "./findings/counterexample.ts";
-export { pathLines, stepLines, type ShownExpressions, type StepDetails } from "./findings/path-text.ts";
+export {
+  pathLines,
+  pathRows,
+  rowHead,
+  type PathRow,
+  stepLines,
+  type ShownExpressions,
+  type StepDetails,
+} from "./findings/path-text.ts";
 export * from "./input/definitions.ts";
 export * from "./findings/dot.ts";
 export * from "./findings/described-path.ts";
@@ -16,7 +24,7 @@ export { exploreEach } from "./explore-each.ts";
 export { exploreEachDefect } from "./explore-each-defect.ts";
 export { propertiesOf } from "./input/select-properties.ts";
 export { checkDefinition } from "./input/check-model.ts";
-export { noProperty, withoutBounds } from "./findings/verdicts.ts";
+export { noProperty } from "./findings/verdicts.ts";
 export * from "./findings/walks.ts";
 export type { ExplorationOptions, ExplorationProgress } from "./options.ts";
 export * from "./input/parameters.ts";

@@ -158,20 +158,15 @@ function verdictOf(
     return { name, verdict: "unknown", detail, counts };
   }
   if (coverage !== "every") {
-    const detail = `not broken in ${histories}${known}: ${describeCoverage(coverage)}; ${bounds}`;
-    return { name, verdict: "unknown", detail, counts };
+    const brief = `not broken in ${histories}${known}: ${describeCoverage(coverage)}`;
+    return { name, verdict: "unknown", detail: `${brief}; ${bounds}`, brief, counts };
   }
   if (exercised > 0) {
-    const detail = `holds in all ${histories} that runs leave${known}; ${bounds}`;
-    return { name, verdict: "holds", detail, counts };
+    const brief = `holds in all ${histories} that runs leave${known}`;
+    return { name, verdict: "holds", detail: `${brief}; ${bounds}`, brief, counts };
   }
-  return {
-    name,
-    verdict: "holds",
-    vacuous: true,
-    detail: `never exercised in ${histories}; ${bounds}`,
-    counts,
-  };
+  const brief = `never exercised in ${histories}`;
+  return { name, verdict: "holds", vacuous: true, detail: `${brief}; ${bounds}`, brief, counts };
 }
 
 function number(value: number): string {

@@ -1,6 +1,6 @@
 import {
   type Event,
-  InputError,
+  EventError,
   integerOf,
   type Json,
   type Operation,
@@ -189,8 +189,9 @@ function numberOf({ completion }: Operation): bigint {
   const number =
     typeof value === "number" ? integerOf(value) : digits === undefined ? undefined : BigInt(digits);
   if (number !== undefined) return number;
-  throw new InputError(
-    `event ${completion?.index ?? 0}: the id ${JSON.stringify(value)} has no order; expected an integer, or text with one at its end`,
+  throw new EventError(
+    completion?.index ?? 0,
+    `the id ${JSON.stringify(value)} has no order; expected an integer, or text with one at its end`,
     "Judge without asking for increasing ids.",
   );
 }

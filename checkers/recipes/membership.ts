@@ -1,6 +1,6 @@
 import {
   type Event,
-  InputError,
+  EventError,
   type Json,
   type Operation,
   pairOperations,
@@ -168,8 +168,9 @@ class MembershipCheck {
 /** Throws InputError for an answer that is not a list. */
 function listOf({ value, index }: Event): ReadonlySet<string> {
   if (Array.isArray(value)) return new Set((value as readonly Json[]).map((each) => JSON.stringify(each)));
-  throw new InputError(
-    `event ${index}: members answered ${JSON.stringify(value)}; expected a list`,
+  throw new EventError(
+    index,
+    `members answered ${JSON.stringify(value)}; expected a list`,
     "The answer to members is the list of those who are there.",
   );
 }

@@ -1,4 +1,4 @@
-import { bystanders, type Event, InputError, lockFunction, lockFunctions } from "../../model/index.ts";
+import { bystanders, type Event, EventError, lockFunction, lockFunctions } from "../../model/index.ts";
 import { combinedFindings } from "../combined-findings.ts";
 import type { Verdict } from "../verdict.ts";
 import { checkZookeeper, judgesRequest } from "../zookeeper/index.ts";
@@ -52,8 +52,9 @@ function recipe(
         if (type !== "invoke" || bystanders.has(process) || knows(f)) continue;
         others++;
         if (session !== undefined) continue;
-        throw new InputError(
-          `event ${index}: ${name} knows no operation ${JSON.stringify(f)}, only ${functions.join(", ")}`,
+        throw new EventError(
+          index,
+          `${name} knows no operation ${JSON.stringify(f)}, only ${functions.join(", ")}`,
           "choose what the history is about with --as",
         );
       }

@@ -9,10 +9,12 @@ function failure(
   more: Partial<FailureGroup> = {},
 ): FailureGroup {
   const jobs = ids.split(" ").map((id) => ({ id, faults: "", seed: 1, directory: null, command: "" }));
+  const [workload = "", ensemble] = where.split(" on ");
   return {
     key: property + where,
     property,
     where,
+    ...(ensemble === undefined ? {} : { run: { workload, ensemble } }),
     verdict: "violated",
     summary: "",
     since: "",

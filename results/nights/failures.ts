@@ -83,10 +83,12 @@ function groupOf(
     (a, b) => byWeight.indexOf(a.verdict) - byWeight.indexOf(b.verdict),
   );
   const known = before?.failures.find((group) => group.key === key);
+  const { kind, name: workload, where: ensemble } = worst.job.topic;
   return {
     key,
     property: worst.property,
     where: placeOf(worst),
+    ...(kind === "run" && worst.verdict !== "known-defect" ? { run: { workload, ensemble } } : {}),
     verdict: worst.verdict,
     summary: worst.summary,
     ...(worst.meaning === undefined ? {} : { meaning: worst.meaning }),
@@ -168,10 +170,10 @@ export function causesOf(failures: readonly FailureGroup[]): readonly FailureCau
 
 /** Names each workload once if all of them failed on the same ensembles. */
 function placesOf(groups: readonly FailureGroup[]): string {
-  const pairs = groups.map(({ where }) => where.split(/ on (.*)/s));
-  const [names, ensembles] = [0, 1].map((part) => [...new Set(pairs.map((pair) => pair[part]))]);
-  const isProduct = !ensembles!.includes(undefined) && names!.length * ensembles!.length === groups.length;
+  const names = [...new Set(groups.map(({ run }) => run?.workload))];
+  const ensembles = [...new Set(groups.map(({ run }) => run?.ensemble))];
+  const isProduct = !ensembles.includes(undefined) && names.length * ensembles.length === groups.length;
   return isProduct
-    ? `${names!.join(", ")} on ${ensembles!.join(", ")}`
+    ? `${names.join(", ")} on ${ensembles.join(", ")}`
     : groups.map(({ where }) => where).join(", ");
 }

@@ -108,6 +108,8 @@ export interface FailureGroup {
   readonly key: string;
   readonly property: string;
   readonly where: string;
+  /** The two parts of `where`, if it names a workload. */
+  readonly run?: { readonly workload: string; readonly ensemble: string };
   readonly verdict: Exclude<Outcome, "holds">;
   /** The summary of the first of its jobs. */
   readonly summary: string;
@@ -219,6 +221,7 @@ export const nightSummarySchema: z.ZodType<NightSummary> = z.object({
       key: z.string().describe("the same in every night"),
       property: z.string(),
       where: z.string(),
+      run: z.object({ workload: z.string(), ensemble: z.string() }).exactOptional(),
       verdict: failedOutcome,
       summary: z.string(),
       meaning,

@@ -57,6 +57,7 @@ export const verdictSchema: z.ZodType<Verdict> = z.object({
   verdict: outcomeSchema,
   meaning: z.string().exactOptional().describe("what the property promises"),
   detail: z.string(),
+  brief: z.string().exactOptional().describe("for an exploration: the verdict without its bounds"),
   vacuous: z.boolean().exactOptional().describe("true if nothing in the input tested the property"),
   findings: z
     .array(findingSchema)

@@ -12,10 +12,13 @@ import type { Counterexample } from "./counterexample.ts";
 
 /**
  * What happened on a path, in one sentence without a full stop: "s1 and s4 both lead epoch 1". If the model has no
- * sentence, it names the property. For a walk, it is about the first property that the last step breaks; undefined if
+ * sentence, it names the property, and is generic. For a walk, it is about the first property that the last step breaks; undefined if
  * there is none.
  */
-export function findingOf(model: Model<unknown>, path: Counterexample): BreachDescription | undefined {
+export function findingOf(
+  model: Model<unknown>,
+  path: Counterexample,
+): (BreachDescription & { readonly isGeneric?: true }) | undefined {
   const { kind, initial, steps, loop } = path;
   if (kind === "deadlock") return { sentence: "Nothing can happen any more" };
   if (kind === "witness") {
@@ -38,6 +41,7 @@ export function findingOf(model: Model<unknown>, path: Counterexample): BreachDe
     model.presentation?.finding?.({ ...broken, before: before!, now: now! }) ?? {
       sentence: `${broken.property} ${what}${marked.length === 0 ? "" : ` for ${inWords(marked)}`}`,
       marked,
+      isGeneric: true,
     }
   );
 }

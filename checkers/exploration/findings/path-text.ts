@@ -19,16 +19,31 @@ export interface StepDetails {
   readonly isCompact?: boolean;
 }
 
-const indent = "       ";
+/** A line of a path: a step with its number from 1, a remark between steps, or a value below one. */
+export type PathRow =
+  | { readonly kind: "step"; readonly number: number; readonly text: string }
+  | { readonly kind: "remark" | "value"; readonly text: string };
+
+/** What stands before a row's text: "  3. ", or its indentation. */
+export function rowHead(row: PathRow): string {
+  return row.kind === "step" ? `${row.number}. `.padStart(5) : " ".repeat(row.kind === "remark" ? 5 : 7);
+}
+
+const remark = (text: string): PathRow => ({ kind: "remark", text });
+const valueRow = (text: string): PathRow => ({ kind: "value", text });
+
+/** `pathRows` as lines of text. */
+export function pathLines(...path: Parameters<typeof pathRows>): readonly string[] {
+  return pathRows(...path).map((row) => rowHead(row) + row.text);
+}
 
 /** The steps of a path, with what is watched in each state. `words`: the steps in the words of the model's users. */
-export function pathLines(
+export function pathRows(
   { initial, length, steps, trap, loop, property }: Counterexample,
   words: readonly (string | null)[],
   { watch, ...details }: StepDetails & { readonly watch: ShownExpressions },
-): readonly string[] {
-  const watched = (state: Counterexample["initial"]): readonly string[] =>
-    watch(state).map((line) => indent + line);
+): readonly PathRow[] {
+  const watched = (state: Counterexample["initial"]): readonly PathRow[] => watch(state).map(valueRow);
   const showsValues = details.changes || (words[0] ?? null) === null;
   const variables =
     details.hasSeveralStarts === true && showsValues
@@ -36,32 +51,32 @@ export function pathLines(
       : [];
   const shown = variables.filter(([name]) => !details.hidden.includes(name));
   const first = [
-    ...shown.map(([name, value]) => `${indent}${name}: ${showValue(value)}`),
+    ...shown.map(([name, value]) => valueRow(`${name}: ${showValue(value)}`)),
     ...watched(initial),
   ];
   const repeats = loop === undefined || loop.at === steps.length ? -1 : loop.at;
-  const again = "     the next steps repeat forever:";
-  const lost = `     from here on, ${property} cannot be reached; the next steps show why:`;
+  const again = remark("the next steps repeat forever:");
+  const lost = remark(`from here on, ${property} cannot be reached; the next steps show why:`);
   return [
-    ...(first.length === 0 ? [] : ["  0. at first", ...first]),
+    ...(first.length === 0 ? [] : [{ kind: "step", number: 0, text: "at first" } as const, ...first]),
     ...(trap !== undefined && length === 1 ? [lost] : []),
     ...(repeats === 0 ? [again] : []),
     ...steps.flatMap((step, index) => [
-      ...stepLines(step, index, words[index] ?? null, details),
+      ...stepRows(step, index, words[index] ?? null, details),
       ...watched(step.state),
       ...(trap !== undefined && index + 2 === length && steps.length >= length ? [lost] : []),
       ...(repeats === index + 1 ? [again] : []),
     ]),
-    ...(trap === undefined ? [] : [`     ${ends[trap]}`]),
-    ...(loop === undefined ? [] : loopLines(loop, steps.length)),
+    ...(trap === undefined ? [] : [remark(ends[trap])]),
+    ...(loop === undefined ? [] : loopLines(loop, steps.length).map(remark)),
   ];
 }
 
 function loopLines(loop: NonNullable<Counterexample["loop"]>, steps: number): readonly string[] {
   const line = (what: string, calls: readonly string[]): readonly string[] =>
-    calls.length === 0 ? [] : [`     ${what}: ${calls.join(", ")}`];
+    calls.length === 0 ? [] : [`${what}: ${calls.join(", ")}`];
   return [
-    `     ${describeReturn(loop, steps)}`,
+    describeReturn(loop, steps),
     ...line("always possible and never taken", loop.enabledAlways),
     ...line("possible again and again and never taken", loop.enabledSometimes),
   ];
@@ -74,16 +89,23 @@ const ends: { readonly [end in NonNullable<Counterexample["trap"]>]: string } = 
 };
 
 /** "  3. FollowerProcessNEWEPOCH(s2, s1)" and what it changed; or only its words, if the model has any. */
-export function stepLines(
+export function stepLines(...step: Parameters<typeof stepRows>): string[] {
+  return stepRows(...step).map((row) => rowHead(row) + row.text);
+}
+
+function stepRows(
   step: Pick<CounterexampleStep, "action" | "parameters" | "changes">,
   index: number,
   words: string | null,
   { changes, hidden, isCompact }: StepDetails,
-): string[] {
-  const head = `${String(index + 1).padStart(3)}. `;
+): readonly PathRow[] {
   const shown = changes || words === null ? changeLines(step.changes, hidden) : [];
-  const first = head + (words ?? showCall(step.action, step.parameters));
+  const first = {
+    kind: "step",
+    number: index + 1,
+    text: words ?? showCall(step.action, step.parameters),
+  } as const;
   if (isCompact === true && shown.length > 0)
-    return [`${first}: ${shown.join("; ").replaceAll(/ {2,}/g, " ")}`];
-  return [first, ...shown.map((line) => indent + line)];
+    return [{ ...first, text: `${first.text}: ${shown.join("; ").replaceAll(/ {2,}/g, " ")}` }];
+  return [first, ...shown.map(valueRow)];
 }

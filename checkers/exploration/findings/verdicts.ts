@@ -25,6 +25,23 @@ export function verdictsOf(
   ended: Ended,
   counted: Counted,
 ): Pick<ExplorationResult, "verdicts" | "notJudged"> {
+  const { distinct, depth, audited } = counted;
+  const states = `${number(distinct)} states`;
+  const bounds = `${states}, up to ${plural(Math.max(0, depth - 1), "step")} deep; ${describeBounds(counted)}; audited ${number(audited)} of ${states}`;
+  const { verdicts, notJudged } = judgeProperties(ended, counted, bounds);
+  const brief = judgeProperties(ended, counted, states).verdicts;
+  return {
+    verdicts: verdicts.map((verdict, at) => ({ ...verdict, brief: verdict.brief ?? brief[at]!.detail })),
+    notJudged,
+  };
+}
+
+/** `bounds` says in the verdicts what was examined. */
+function judgeProperties(
+  ended: Ended,
+  counted: Counted,
+  bounds: string,
+): Pick<ExplorationResult, "verdicts" | "notJudged"> {
   const { model, knowledge, predicates } = ended.program;
   const {
     invariants = [],
@@ -33,7 +50,7 @@ export function verdictsOf(
     recoverable = [],
     temporalProperties = [],
   } = model;
-  const judge = new Judge(ended, counted);
+  const judge = new Judge(ended, counted, bounds);
   const verdicts: Verdict[] = [];
   const notJudged: { name: string; reason: string }[] = [];
   const add = ({ name, meaning }: Property, finding: Finding): void => {
@@ -72,13 +89,6 @@ export function verdictsOf(
   return { verdicts, notJudged };
 }
 
-/** A verdict's detail for readers who know the bounds already: "holds in all 20 states". */
-export function withoutBounds(detail: string, result: ExplorationResult): string {
-  return detail
-    .replace(/, up to [\d,]+ steps? deep; .*?; audited [\d,]+ of [\d,]+ states/, "")
-    .replace(`; ${describeBounds(result)}`, "");
-}
-
 /** Why an exploration ended early, and what to do about it. */
 const endings: { readonly [E in Exclude<Ending, "complete">]: string } = {
   violation: "the exploration ended when another property was violated; --continue judges it",
@@ -95,11 +105,10 @@ class Judge {
   /** What was examined: "20 states, up to 6 steps deep; servers 3; audited 20 of 20 states". */
   readonly #bounds: string;
 
-  constructor(ended: Ended, counted: Counted) {
-    const { distinct, depth, audited } = counted;
+  constructor(ended: Ended, counted: Counted, bounds: string) {
     this.#ended = ended;
     this.#counted = counted;
-    this.#bounds = `${number(distinct)} states, up to ${plural(Math.max(0, depth - 1), "step")} deep; ${describeBounds(counted)}; audited ${number(audited)} of ${number(distinct)} states`;
+    this.#bounds = bounds;
   }
 
   /** For a property that the search itself judges. `reads`: the components that it has read. */
@@ -107,10 +116,8 @@ class Judge {
     const { counterexample, ending } = this.#counted;
     if (counterexample?.property === name) {
       const steps = counterexample.length - 1;
-      return violated(
-        `broken within ${this.#bounds}`,
-        `${name} is broken by a path of ${steps} step${steps === 1 ? "" : "s"}`,
-      );
+      const brief = `broken by a path of ${plural(steps, "step")}`;
+      return violated(`broken within ${this.#bounds}`, `${name} is ${brief}`, brief);
     }
     if (ending !== "complete") return this.incomplete(true);
     return (
@@ -161,9 +168,11 @@ class Judge {
     if (broken !== undefined) {
       const loop = counterexample?.property === name ? counterexample.loop : undefined;
       const whom = withParameters(name, broken.parameters.map(encodeValue));
+      const how = `broken: ${describeLoop(broken.loopAt, broken.path.instances.length, loop)}`;
       return violated(
         `broken within ${where}`,
-        `${whom} is broken: ${describeLoop(broken.loopAt, broken.path.instances.length, loop)}`,
+        `${whom} is ${how}`,
+        broken.parameters.length === 0 ? how : undefined,
       );
     }
     if (given === 0) return this.#vacuous("its premise is false", where);
@@ -217,8 +226,8 @@ function unknown(detail: string): Finding {
   return { verdict: "unknown", detail };
 }
 
-function violated(detail: string, summary: string): Finding {
-  return { verdict: "violated", detail, violation: { summary, events: [] } };
+function violated(detail: string, summary: string, brief: string = summary): Finding {
+  return { verdict: "violated", detail, brief, violation: { summary, events: [] } };
 }
 
 function number(value: number): string {

@@ -1,4 +1,4 @@
-import { InputError } from "../../../model/errors.ts";
+import { EventError } from "../../../model/errors.ts";
 import type { Event } from "../../../model/history/index.ts";
 import type { ZnodeRequest } from "../../../model/sequential/znodes/index.ts";
 import type { ServerResponse } from "../../blame.ts";
@@ -69,11 +69,21 @@ export function isUnjudgedRead(f: string): boolean {
 }
 
 /** The error for any other operation. It may have written something, and that write would appear to have no request. */
-export function unknownOperation({ f, place }: { readonly f: string; readonly place: string }): InputError {
+export function unknownOperation({
+  f,
+  index,
+  place,
+}: {
+  readonly index: number;
+  readonly f: string;
+  readonly place: string;
+}): EventError {
   const names = [...plain, ...reads, ...others].join(", ");
-  return new InputError(
-    `${place}: ZooKeeper has no operation ${JSON.stringify(f)}; expected ${names}`,
+  return new EventError(
+    index,
+    `ZooKeeper has no operation ${JSON.stringify(f)}; expected ${names}`,
     "name operations as these, or say with --as what else the history is about",
+    place,
   );
 }
 

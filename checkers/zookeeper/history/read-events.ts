@@ -104,7 +104,7 @@ export class StepReader {
     if (f !== "ping") this.#others.set(f, (this.#others.get(f) ?? 0) + 1);
     // Requests belong to numbered processes; what clients do above znodes belongs to named ones.
     if (typeof process !== "number" || isUnjudgedRead(f)) return;
-    this.#unknown ??= { f, place: this.#locate(this.#record) };
+    this.#unknown ??= { f, index: this.#record.index, place: this.#locate(this.#record) };
   }
 
   #watched(): void {

@@ -1,4 +1,4 @@
-import { InputError } from "../../../model/errors.ts";
+import { EventError, InputError } from "../../../model/errors.ts";
 import { HistoryLines, type TornLine, type Partiality } from "../../../model/history/index.ts";
 import { tornWarnings } from "../../readers/history-reader.ts";
 import { chunksOf } from "../../readers/read-file.ts";
@@ -43,9 +43,9 @@ export function readZookeeperFile(file: string): FiledHistory {
     for (const chunk of chunksOf(file)) lines.write(chunk);
     torn = lines.end();
   } catch (error) {
-    if (!(error instanceof InputError) || error.message.startsWith(`${file}:`)) throw error;
+    if (!(error instanceof EventError)) throw error;
     // The checks of an operation's form know only its event.
-    throw new InputError(`${lines.location}: ${error.message}`, error.hint, error);
+    throw new InputError(`${lines.location}: ${error.problem}`, error.hint, error);
   }
   return {
     history: intake.end(),

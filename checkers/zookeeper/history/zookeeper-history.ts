@@ -45,5 +45,5 @@ export interface ZookeeperHistory extends StepLists {
   readonly others: ReadonlyMap<string, number>;
   readonly otherAnswers: readonly OtherAnswer[];
   /** The first request that is not an operation of ZooKeeper, and its position for messages. */
-  readonly unknown: { readonly f: string; readonly place: string } | undefined;
+  readonly unknown: { readonly f: string; readonly index: number; readonly place: string } | undefined;
 }

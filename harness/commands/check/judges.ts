@@ -1,6 +1,6 @@
 import { dirname } from "node:path";
 import type { FileHistory, NamedCheck, Verdict } from "../../../checkers/index.ts";
-import { InputError } from "../../../model/errors.ts";
+import { EventError, InputError } from "../../../model/errors.ts";
 import type { Event, Partiality } from "../../../model/index.ts";
 import { hintOfNames, isModule } from "../../terminal/names.ts";
 import { loadWorkload, workloadNames } from "../../workloads/index.ts";
@@ -128,11 +128,11 @@ async function inFile<Result>(history: FileHistory, run: () => Result | Promise<
   try {
     return await run();
   } catch (error) {
-    if (!(error instanceof InputError) || error.message.startsWith(history.file)) throw error;
-    const message = error.message.replace(/^event (\d+)/, (_, index) =>
-      history.locate({ index: Number(index) }),
-    );
-    const isLocated = message.startsWith(history.file);
-    throw new InputError(isLocated ? message : `${history.file}: ${message}`, error.hint, error);
+    if (!(error instanceof InputError)) throw error;
+    const message =
+      error instanceof EventError
+        ? `${history.locate(error)}: ${error.problem}`
+        : `${history.file}: ${error.message}`;
+    throw new InputError(message, error.hint, error);
   }
 }

@@ -1,39 +1,27 @@
 import { expect, it } from "vitest";
+import type { PathRow } from "../../../checkers/exploration/index.ts";
 import { joinSteps } from "./joined-steps.ts";
 
+const step = (number: number, text = "A"): PathRow => ({ kind: "step", number, text });
+const remark: PathRow = { kind: "remark", text: "again:" };
+const actors = [undefined, "s1", "s1", "s1", "s2"];
+const joined = (...rows: readonly PathRow[]): readonly string[] =>
+  joinSteps(rows, (number) => actors[number]).map((line) => line.join(""));
+
 it("joins the steps in a row of one server", () => {
-  expect(
-    joinSteps([
-      "  8. s2 processes DIFF 1:2",
-      "  9. s2 processes NEWLEADER 2:0",
-      " 10. s2 logs 1:2, and acknowledges it",
-      " 11. s21 logs 1:2",
-      "     here nothing can happen any more",
-    ]),
-  ).toEqual([
-    " 8-10. s2 processes DIFF 1:2, NEWLEADER 2:0. It logs 1:2, and acknowledges it",
-    "   11. s21 logs 1:2",
-    "       here nothing can happen any more",
+  expect(joined(step(1), step(2, "B"), step(3, "C"), step(4), remark)).toEqual([
+    "  1-3. A; B; C",
+    "    4. A",
+    "       again:",
   ]);
 });
 
-it("joins no steps across a remark, of different servers, or beyond the screen's width", () => {
-  const lines = [
-    "  1. s1 sends A",
-    "     the next steps repeat forever:",
-    "  2. s1 sends B",
-    "  3. s2 sends C",
-    `  4. s2 sends ${"D".repeat(90)}`,
-  ];
-  expect(joinSteps(lines)).toEqual(lines);
-});
-
-it("joins no steps across a gap, or after a sentence about two servers", () => {
-  const lines = [
-    "  1. s1 sends A",
-    "  3. s1 sends B",
-    "  4. s2 and s3 lose their connection",
-    "  5. s2 sends C",
-  ];
-  expect(joinSteps(lines)).toEqual(lines);
+it.each([
+  ["across a remark", [step(1), remark, step(2)]],
+  ["across a gap", [step(1), step(3)]],
+  ["of different servers", [step(3), step(4)]],
+  ["without an actor", [step(5), step(6)]],
+  ["beyond the screen's width", [step(1), step(2, "B".repeat(95))]],
+])("joins no steps %s", (_, rows) => {
+  expect(joined(...rows)).toHaveLength(rows.length);
 });

@@ -3,8 +3,8 @@ import {
   describeKind,
   detailsOf,
   findingOf,
-  pathLines,
-  withoutBounds,
+  pathRows,
+  type PathRow,
   type Counterexample,
   type ExplorationResult,
 } from "../../../checkers/exploration/index.ts";
@@ -151,17 +151,18 @@ function boundsOf({ definition, explored: { result }, choice }: ToldExploration)
 /** The first line has the bounds, so a verdict need not repeat them. A model may have a sentence for what broke. */
 function briefly(verdict: Verdict, { model, explored: { result } }: ToldExploration): Verdict {
   const { name, violation } = verdict;
-  const detail = withoutBounds(verdict.detail, result);
+  const detail = verdict.brief ?? verdict.detail;
   if (violation === undefined) return { ...verdict, detail };
   const path = counterexamplesOf(result).find(({ property }) => property === name);
-  const sentence = path === undefined ? undefined : findingOf(model, path)?.sentence;
-  const summary = sentence === undefined || sentence.startsWith(name) ? violation.summary : sentence;
+  const found = path && findingOf(model, path);
+  const sentence = found?.isGeneric === true ? undefined : found?.sentence;
+  const summary = sentence ?? verdict.brief ?? violation.summary;
   const { meaning: _, ...withoutMeaning } = verdict;
   return {
     // The description of a known defect takes the place of the property's meaning.
     ...((verdict.issues ?? []).length > 0 ? withoutMeaning : verdict),
     detail,
-    violation: { ...violation, summary: summary.replace(`${name} is broken`, "broken") },
+    violation: { ...violation, summary },
   };
 }
 
@@ -185,21 +186,23 @@ function briefPath(
   const words = shown.wordsOf(path);
   const details = detailsOf(model, path);
   const sentences = details.steps.map(({ explanation }, index) => explanation ?? words[index] ?? null);
-  const all = pathLines(path, sentences, { ...shown, isCompact: !wantsValues });
-  const wrapped = (lines: readonly string[]): readonly string[] =>
-    lines.flatMap((line) => {
-      const [head] = /^ *(?:[\d-]+\. )?/.exec(line)!;
-      return wrap(head, line.slice(head.length), wantsValues ? Infinity : 2);
-    });
-  const whole = wrapped(wantsValues ? all : joinSteps(all));
+  const all = pathRows(path, sentences, { ...shown, isCompact: !wantsValues });
+  // An explanation is a full sentence, and a step without words has its changes beside it.
+  const actorOf = (step: number): string | undefined =>
+    wantsValues || details.steps[step - 1]?.explanation !== null || sentences[step - 1] === null
+      ? undefined
+      : JSON.stringify(path.steps[step - 1]!.parameters[0]);
+  const wrapped = (rows: readonly PathRow[]): readonly string[] =>
+    joinSteps(rows, actorOf).flatMap(([head, text]) => wrap(head, text, wantsValues ? Infinity : 2));
+  const whole = wrapped(all);
   // Gaps make a path harder to follow, so one extra line is allowed.
   if (wantsValues || whole.length <= room + 1) return whole;
   const { needed, others } = rankSteps(model, path, details);
   const linesWith = (count: number): readonly string[] => {
     const left = new Set(others.slice(count));
-    const kept = all.filter((line) => !left.has(Number(/^ *(\d+)\. /.exec(line)?.[1])));
-    const note = `     ${needed.length + count} of ${path.steps.length} steps; --verbose shows all`;
-    return wrapped(joinSteps(left.size === 0 ? kept : [note, ...kept]));
+    const kept = all.filter((row) => row.kind !== "step" || !left.has(row.number));
+    const text = `${needed.length + count} of ${path.steps.length} steps; --verbose shows all`;
+    return wrapped(left.size === 0 ? kept : [{ kind: "remark", text }, ...kept]);
   };
   let count = 0;
   while (count < others.length && linesWith(count + 1).length <= room) count++;

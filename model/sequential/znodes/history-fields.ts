@@ -1,4 +1,4 @@
-import { InputError } from "../../errors.ts";
+import { EventError } from "../../errors.ts";
 import { type Event, isStat } from "../../history/events.ts";
 import { type Json, type JsonObject, isRecord } from "../../json.ts";
 import type { ZnodeRequest } from "./operations.ts";
@@ -164,9 +164,10 @@ export function integer(event: Event, fields: JsonObject, name: string): number 
   return fields[name] as number;
 }
 
-function unusable(event: Event, expected: string): InputError {
-  return new InputError(
-    `event ${event.index} (${event.type} ${event.f} of ${event.process}): expected ${expected}`,
+function unusable(event: Event, expected: string): EventError {
+  return new EventError(
+    event.index,
+    `${event.type} ${event.f} of ${event.process}: expected ${expected}`,
     "the history is not one of znode operations; choose another --as",
   );
 }
