@@ -161,13 +161,18 @@ table("after a DIFF", [
   ],
   ["it leads, and a follower lacks a later epoch", "new", afterDiff("3.9.3", led), onFollower("2:1")],
   ["it leads after a restart", "new", afterDiff("3.9.3", { ...led, 4: starts }), onFollower("1:7")],
-  ["it loses its leader in the middle", "4394", afterDiff("3.8.6", { 3: looks }), twice],
-  ["it loses its leader afterwards", "new", afterDiff("3.8.6", { 3: joined, 4: looks }), twice],
-  ["it loses its leader in a SNAP", "3642", afterDiff("3.6.2", { 3: snap("1:7"), 4: looks }), hole()],
-  ["it loses its leader in the DIFF", "new", afterDiff("3.6.2", { 4: looks }), hole()],
-  ["it restarts in the middle", "new", afterDiff("3.8.6", { 3: starts, 4: looks }), twice],
-  ["it is deposed", "2845", afterDiff("3.4.11", { ...led, 8: logs.deposed }), kept],
-  ["it is not deposed", "new", afterDiff("3.4.11", led), kept],
+  ["it loses its leader in the middle", "4394", afterDiff("3.8.6", { 3: logs.cutOff }), twice],
+  ["it loses its leader afterwards", "new", afterDiff("3.8.6", { 4: looks }), twice],
+  ["it loses its leader in a SNAP", "3642", afterDiff("3.6.2", { 3: snap("1:7"), 4: logs.cutOff }), hole()],
+  ["it loses its leader in the DIFF", "new", afterDiff("3.6.2", { 4: logs.cutOff }), hole()],
+  [
+    "it loses its next leader before that has sent anything",
+    "new",
+    afterDiff("3.8.6", { 3: starts, 4: logs.cutOff }),
+    twice,
+  ],
+  ["its term ends", "2845", afterDiff("3.4.11", { 8: looks }), kept],
+  ["its term ends by a restart", "new", afterDiff("3.4.11", { 7: starts, 8: looks }), kept],
 ]);
 
 const fromFiles = {

@@ -93,6 +93,8 @@ describe("defects that a server's log shows", () => {
 
   test("a follower of 3.8 that logs its synchronization twice, as it lost its leader in the middle, shows ZOOKEEPER-4394", async () => {
     const log = `2026-12-18 08:22:37,273 [x] INFO Learner - Getting a diff from the leader 0x1000001a7
+java.io.EOFException
+	at org.apache.zookeeper.server.quorum.Learner.syncWithLeader(Learner.java:1)
 2026-12-18 08:22:47,369 [x] INFO QuorumPeer - LOOKING
 2026-12-18 08:22:48,940 [x] WARN FileTxnLog - Current zxid 4294967714 is <= 4294967719 for delete
 `;

@@ -21,8 +21,7 @@ const hasJoined = /^Learner received UPTODATE|^Peer state changed: \w+ - broadca
 /** Finds the triggers in a server's terms: crashes, disk errors, and synchronizations that did not end well. */
 export class TermTriggers {
   #all: LoggedTrigger[] = [];
-  /** False until the first entry that an earlier process must have written. */
-  #hasRun = false;
+  #previous: ServerEvent["kind"] | undefined;
   /** The synchronization that it is in. */
   #sync: ServerEvent | undefined;
   /** True from the start of a synchronization until the server has written the new epoch. */
@@ -40,8 +39,10 @@ export class TermTriggers {
   /** `events` are those that this entry reports. */
   take({ message, exceptions, timeMs }: LogEntry, events: readonly ServerEvent[]): void {
     for (const event of events) this.#takeEvent(event);
-    for (const text of exceptions.map(textOfException))
+    for (const text of exceptions.map(textOfException)) {
       if (ordinaryCause(text) === "disk") this.#takeDiskError(text, timeMs);
+      if (text.includes("Learner.syncWithLeader")) this.#takeInterruption(timeMs);
+    }
     if (/^Using \S+\.WatchManagerOptimized as watch manager/.test(message))
       this.#all.push({ kind: "optimized-watch-manager", timeMs });
     if (hasJoined.test(message)) this.#sync = undefined;
@@ -52,7 +53,7 @@ export class TermTriggers {
     const { kind, timeMs, zxids } = event;
     switch (kind) {
       case "starts":
-        if (this.#hasRun) this.#all.push({ kind: "restart", timeMs });
+        if (this.#previous !== undefined) this.#all.push({ kind: "restart", timeMs });
         if (this.#owesEpoch) this.#all.push({ kind: "crash-before-epoch", timeMs });
         if (this.#isAfterDiff)
           this.#all.push({ kind: "crash-after-diff", timeMs, zxids: this.#diffs.at(-1)! });
@@ -61,9 +62,7 @@ export class TermTriggers {
         this.#sync = undefined;
         break;
       case "looks for a leader":
-        if (this.#sync?.kind === "SNAP")
-          this.#all.push({ kind: "snap-interrupted", timeMs, zxids: this.#sync.zxids });
-        if (this.#sync !== undefined) this.#all.push({ kind: "sync-interrupted", timeMs });
+        if ((this.#previous ?? "starts") !== "starts") this.#all.push({ kind: "term-ended", timeMs });
         this.#sync = undefined;
         this.#diskErrors.clear();
         break;
@@ -71,9 +70,6 @@ export class TermTriggers {
         for (const diff of this.#diffs.splice(0))
           this.#all.push({ kind: "leads-after-diff", timeMs, zxids: toEndOfEpoch(diff) });
         this.#isAfterDiff = false;
-        break;
-      case "is deposed":
-        this.#all.push({ kind: "deposed", timeMs });
         break;
       case "DIFF":
       case "TRUNC":
@@ -86,7 +82,15 @@ export class TermTriggers {
         break;
       default:
     }
-    this.#hasRun = true;
+    this.#previous = kind;
+  }
+
+  /** Only the exception proves it, because 3.4 does not log the end of a synchronization. */
+  #takeInterruption(timeMs: number | undefined): void {
+    if (this.#sync === undefined) return;
+    if (this.#sync.kind === "SNAP")
+      this.#all.push({ kind: "snap-interrupted", timeMs, zxids: this.#sync.zxids });
+    this.#all.push({ kind: "sync-interrupted", timeMs });
   }
 
   #takeDiskError(exception: string, timeMs: number | undefined): void {

@@ -27,8 +27,8 @@ export const triggerKinds = [
   "crash-after-diff",
   /** It lost its leader in a synchronization. */
   "sync-interrupted",
-  /** It lost its quorum as a leader. */
-  "deposed",
+  /** Its term ended, and it entered an election without a restart. */
+  "term-ended",
   /** The leader refused a request of one of its connections, because the session had moved. */
   "session-moved",
   "power-cut",

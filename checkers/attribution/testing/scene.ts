@@ -38,8 +38,8 @@ type Line =
   | "starts"
   | "looks"
   | "leads"
-  | "deposed"
   | "joined"
+  | "cutOff"
   | "wroteEpoch"
   | "logFails"
   | "syncFails"
@@ -52,8 +52,9 @@ export const logs: { readonly [name in Line]: string } & {
   starts: "Starting quorum peer",
   looks: "LOOKING",
   leads: "Have quorum of supporters, sids: []; starting up",
-  deposed: "Shutdown called. For the reason x",
   joined: "Learner received UPTODATE",
+  cutOff:
+    "Exception\njava.io.EOFException\n\tat org.apache.zookeeper.server.Learner.syncWithLeader(X.java:1)",
   wroteEpoch: "Set the current epoch to 2",
   logFails: diskError("FileTxnLog.commit", "SyncRequestProcessor.flush"),
   syncFails: diskError("FileTxnLog.commit", "Learner.syncWithLeader"),

@@ -10,7 +10,7 @@ export const zookeeper2845: ServerDefect = {
   method: "ZooKeeperServer.shutdown",
   since: ["3.4.10", "3.5.3"],
   fixedIn: ["3.4.12", "3.5.4"],
-  mechanisms: [{ trigger: "deposed", symptoms: surplusTransactions }],
+  mechanisms: [{ trigger: "term-ended", symptoms: [...surplusTransactions, "sync-omits-transactions"] }],
   explorations: [{ release: "3.4.11", fixed: "3.4.12", breaks: "AcknowledgedIsKept", states: 10 }],
   reproductions: [
     {
