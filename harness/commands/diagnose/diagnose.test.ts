@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
@@ -6,6 +6,7 @@ import { logRecord } from "../../../clusters/index.ts";
 import { logFile } from "../../../clusters/protocol/disk/testing/index.ts";
 import { encodeEvent, encodeHeader, type Event, type Transaction } from "../../../model/index.ts";
 import { main } from "../../main.ts";
+import { unpackRecordings } from "./testing/recordings.ts";
 
 let root: string;
 beforeEach(() => {
@@ -218,97 +219,87 @@ describe("diagnose", () => {
   });
 });
 
-/** Disks of runs on releases with known defects. They are not part of the project. */
-const cases = process.env["ZABCHECK_CASES"] ?? "../shared/cases";
+describe("disks of runs with known defects", () => {
+  const cases = unpackRecordings("long-runs");
+  const detailOf = ({ output }: Judged, name: string): string =>
+    output.checks.find((check) => check.name === name)?.detail ?? "";
 
-describe.skipIf(!existsSync(join(cases, "servers")))(
-  `disks of runs with known defects (in ${cases}; set ZABCHECK_CASES)`,
-  () => {
-    const detailOf = ({ output }: Judged, name: string): string =>
-      output.checks.find((check) => check.name === name)?.detail ?? "";
+  test("finds transactions that a wrong DIFF left out, despite newer snapshots (ZOOKEEPER-4925)", async () => {
+    const judged = await checkLogs(join(cases, "4925-on-3.9.3"));
+    expect(judged.code).toBe(1);
+    const detail = detailOf(judged, "nothing-missing");
+    expect(detail).toMatch(/server-2 lacks 1:168 to 1:171, which server-1 and server-3 logged/);
+    expect(detail).toMatch(/server-3 lacks 3:218 to 3:221, which server-1 and server-2 logged/);
+    // Without the servers' logs, nothing shows the trigger.
+    const { issues, resembles } = judged.output.checks.find(({ name }) => name === "nothing-missing")!;
+    expect(issues).toBeUndefined();
+    expect(resembles?.[0]?.issue).toBe("ZOOKEEPER-4925");
+  });
 
-    test("finds transactions that a wrong DIFF left out, despite newer snapshots (ZOOKEEPER-4925)", async () => {
-      const judged = await checkLogs(join(cases, "servers/4925-on-3.9.3"));
-      expect(judged.code).toBe(1);
-      const detail = detailOf(judged, "nothing-missing");
-      expect(detail).toMatch(/server-2 lacks 1:168 to 1:171, which server-1 and server-3 logged/);
-      expect(detail).toMatch(/server-3 lacks 3:218 to 3:221, which server-1 and server-2 logged/);
-      // Without the servers' logs, nothing shows the trigger.
-      const { issues, resembles } = judged.output.checks.find(({ name }) => name === "nothing-missing")!;
-      expect(issues).toBeUndefined();
-      expect(resembles?.[0]?.issue).toBe("ZOOKEEPER-4925");
-    });
+  test("reports transactions that were logged twice out of order, and excuses them with no defect", async () => {
+    const judged = await checkLogs(join(cases, "4712-4394-on-3.8.4"));
+    expect(judged.code).toBe(1);
+    expect(detailOf(judged, "zxid-order")).toMatch(/server-3 .* logged 631 transactions a second time/);
+  });
 
-    test("reports transactions that were logged twice out of order, and excuses them with no defect", async () => {
-      const judged = await checkLogs(join(cases, "servers/4712-4394-on-3.8.4"));
-      expect(judged.code).toBe(1);
-      expect(detailOf(judged, "zxid-order")).toMatch(/server-3 .* logged 631 transactions a second time/);
-    });
+  test("judges a log with an incomplete header, with a warning", async () => {
+    const judged = await checkLogs(join(cases, "12-torn-log-header"));
+    expect(judged.code).toBe(2);
+    expect(detailOf(judged, "logs-readable")).toMatch(
+      /warning: .*log.100000002 has no whole header.*the file ends 6 bytes into its header/,
+    );
+  });
+});
 
-    test("judges a log with an incomplete header, with a warning", async () => {
-      const judged = await checkLogs(join(cases, "12-torn-log-header"));
-      expect(judged.code).toBe(2);
-      expect(detailOf(judged, "logs-readable")).toMatch(
-        /warning: .*log.100000002 has no whole header.*the file ends 6 bytes into its header/,
-      );
-    });
-  },
-);
+describe("disks of real ensembles", () => {
+  const recorded = unpackRecordings("known-defects");
+  const verdicts: { readonly [name: string]: readonly [string, RegExp] } = {
+    "3.4.11-2845": ["violated", /server-3 keeps 1:3/],
+    "3.4.12-2845": ["holds", /^/],
+    "3.8.4-4643": ["holds", /^/],
+    "3.8.6-4394": ["holds", /warning: server-1 logged 1:3 twice, with the same content/],
+    "3.8.6-4712": ["violated", /server-1 logged 1:3 .* behind 2:2/],
+    "3.9.3-4712": ["holds", /^/],
+    "3.9.3-4925": ["violated", /server-1 lacks 1:3/],
+    "3.9.4-4925": ["holds", /^/],
+    "3.9.5-4882": ["violated", /server-1 lacks 1:4/],
+  };
+  test.each(Object.entries(verdicts))("%s has the expected verdicts", async (name, [verdict, detail]) => {
+    const { output } = await checkLogs(join(recorded, name));
+    expect(output.verdict).toBe(verdict);
+    expect(output.servers).toHaveLength(3);
+    expect(output.checks.map((check) => check.detail).join("\n")).toMatch(detail);
+  });
 
-/** Folders with the disks of three servers each. They are not part of the project. */
-const recorded = process.env["ZABCHECK_TRANSACTION_LOGS"] ?? "../shared/transaction-logs";
-
-describe.skipIf(!existsSync(recorded))(
-  `disks of real ensembles (in ${recorded}; set ZABCHECK_TRANSACTION_LOGS)`,
-  () => {
-    const verdicts: { readonly [name: string]: readonly [string, RegExp] } = {
-      "3.4.11-2845": ["violated", /server-3 keeps 1:3/],
-      "3.4.12-2845": ["holds", /^/],
-      "3.8.4-4643": ["holds", /^/],
-      "3.8.6-4394": ["holds", /warning: server-1 logged 1:3 twice, with the same content/],
-      "3.8.6-4712": ["violated", /server-1 logged 1:3 .* behind 2:2/],
-      "3.9.3-4712": ["holds", /^/],
-      "3.9.3-4925": ["violated", /server-1 lacks 1:3/],
-      "3.9.4-4925": ["holds", /^/],
-      "3.9.5-4882": ["violated", /server-1 lacks 1:4/],
+  test("needs the clients' history to find one lost write (3.8.4-4643)", async () => {
+    const invocation: Event = {
+      index: 0,
+      time: 0,
+      process: 0,
+      type: "invoke",
+      f: "setData",
+      value: { path: "/a", data: "T", version: -1 },
     };
-    test.each(Object.entries(verdicts))("%s has the expected verdicts", async (name, [verdict, detail]) => {
-      const { output } = await checkLogs(join(recorded, name));
-      expect(output.verdict).toBe(verdict);
-      expect(output.servers).toHaveLength(3);
-      expect(output.checks.map((check) => check.detail).join("\n")).toMatch(detail);
-    });
+    const completion: Event = {
+      ...invocation,
+      index: 1,
+      time: 1,
+      type: "ok",
+      zxid: 0x1_0000_0003,
+      session: "0x30000241e480000",
+      xid: 2,
+    };
+    const history = join(root, "history.jsonl");
+    writeFileSync(history, [encodeHeader(), encodeEvent(invocation), encodeEvent(completion)].join(""));
+    const judged = await checkLogs(join(recorded, "3.8.4-4643"), "--history", history);
+    expect(broken(judged)).toEqual(["acknowledged-on-disk"]);
+    expect(judged.output.checks.find(({ name }) => name === "acknowledged-on-disk")?.detail).toMatch(
+      /acknowledged as 1:3, is on server-3; a quorum is 2 of 3/,
+    );
+  });
 
-    test("needs the clients' history to find one lost write (3.8.4-4643)", async () => {
-      const invocation: Event = {
-        index: 0,
-        time: 0,
-        process: 0,
-        type: "invoke",
-        f: "setData",
-        value: { path: "/a", data: "T", version: -1 },
-      };
-      const completion: Event = {
-        ...invocation,
-        index: 1,
-        time: 1,
-        type: "ok",
-        zxid: 0x1_0000_0003,
-        session: "0x30000241e480000",
-        xid: 2,
-      };
-      const history = join(root, "history.jsonl");
-      writeFileSync(history, [encodeHeader(), encodeEvent(invocation), encodeEvent(completion)].join(""));
-      const judged = await checkLogs(join(recorded, "3.8.4-4643"), "--history", history);
-      expect(broken(judged)).toEqual(["acknowledged-on-disk"]);
-      expect(judged.output.checks.find(({ name }) => name === "acknowledged-on-disk")?.detail).toMatch(
-        /acknowledged as 1:3, is on server-3; a quorum is 2 of 3/,
-      );
-    });
-
-    test("finds a hole in a real server's log also by the digests of its tree", async () => {
-      expect(broken(await checkLogs(join(recorded, "3.9.3-4925")))).toEqual(["nothing-missing", "digests"]);
-      expect(broken(await checkLogs(join(recorded, "3.9.4-4925")))).toEqual([]);
-    });
-  },
-);
+  test("finds a hole in a real server's log also by the digests of its tree", async () => {
+    expect(broken(await checkLogs(join(recorded, "3.9.3-4925")))).toEqual(["nothing-missing", "digests"]);
+    expect(broken(await checkLogs(join(recorded, "3.9.4-4925")))).toEqual([]);
+  });
+});

@@ -1,11 +1,12 @@
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { main } from "../../main.ts";
 import { catchPrinted, stdout } from "../../testing/printed.ts";
+import { unpackRecordings } from "./testing/recordings.ts";
 
 catchPrinted();
 
@@ -57,10 +58,9 @@ describe.each(Object.entries(layouts))("a log in the layout of %s", (_, layout) 
   });
 });
 
-/** Disks and logs of stock servers. They are not part of the project. */
-const cases = join(process.env["ZABCHECK_CASES"] ?? "../shared/cases", "disks");
+describe("broken ensembles", () => {
+  const cases = unpackRecordings("broken-ensembles");
 
-describe.skipIf(!existsSync(cases))(`broken ensembles (in ${cases}; set ZABCHECK_CASES)`, () => {
   test.each<[string, number, RegExp]>([
     ["01-epoch-file-empty", 1, /^zk\d will not start on .*Epoch/],
     ["01-snapshot-cut", 1, /^zk3 will not start on .*snapshot\.0/],
