@@ -99,7 +99,9 @@ test("a results folder that cannot be created", () => {
   return refuses(70, /cannot be written.*--results DIR/, ...run, "--results", join(folder, "file", "runs"));
 });
 
-test.skipIf(process.getuid?.() === 0)("a results folder that cannot be written (skipped for root)", () => {
+test("a results folder that cannot be written", () => {
   chmodSync(folder, 0o500);
-  return refuses(70, /cannot be written/, ...run, "--results", join(folder, "runs"));
+  // Permissions do not stop root, but sysfs does.
+  const parent = process.getuid?.() === 0 ? "/sys" : folder;
+  return refuses(70, /cannot be written/, ...run, "--results", join(parent, "runs"));
 });

@@ -83,11 +83,12 @@ describe.concurrent.each(Object.entries(commands))("the installed command's %s",
     expect(stdout).toContain(`Usage: zabcheck ${name}`);
   });
 
-  test.skipIf(valid === undefined)("works", async () => {
-    const { code, stdout, stderr } = await zabcheck(...(valid ?? "").split(" "));
-    expect(code, stderr).toBe(0);
-    expect(stdout).not.toBe("");
-  });
+  if (valid !== undefined)
+    test("works", async () => {
+      const { code, stdout, stderr } = await zabcheck(...valid.split(" "));
+      expect(code, stderr).toBe(0);
+      expect(stdout).not.toBe("");
+    });
 
   test("refuses an unknown option and a bad value", async () => {
     const needed = { explore: "explore zab", worker: "worker --queue redis://localhost" }[name] ?? name;

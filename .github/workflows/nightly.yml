@@ -12,7 +12,8 @@ jobs:
       matrix: { series: [large, defects, seeds] }
     steps:
       - uses: actions/checkout@v4
-      - run: docker run --rm --privileged -v /var/lib/docker -v "$PWD:/zabcheck" node:20-bookworm /zabcheck/.ci/run ${{ matrix.series }}
+      # A clone lacks the histories of Porcupine and Knossos (CONTRIBUTING.md).
+      - run: docker run --rm --privileged -e ZABCHECK_HISTORIES=none -v /var/lib/docker -v "$PWD:/zabcheck" node:20-bookworm /zabcheck/.ci/run ${{ matrix.series }}
       - if: failure() && matrix.series == 'defects'
         uses: actions/upload-artifact@v4
         with: { name: defects, path: zabcheck-results/nightly-defects/latest/ }

@@ -5,11 +5,19 @@ import { casRegister, keyValue, mutex, type Event } from "../../model/index.ts";
 import { readHistory } from "../readers/index.ts";
 import { linearizable } from "./linearizable.ts";
 
-const folder = process.env["ZABCHECK_HISTORIES"];
+/*
+ * The folder has files of other projects. From Porcupine's test data: `porcupine-etcd/etcd_000.log` to `etcd_059.log`,
+ * and `porcupine-kv/*.txt`. From Knossos's data: `knossos/cas-register` and `knossos/mutex`.
+ */
+const folder = process.env["ZABCHECK_HISTORIES"] ?? join(import.meta.dirname, "../../../shared/histories");
 const why = "set ZABCHECK_HISTORIES to the folder of recorded histories with known verdicts";
-const inFolder = (...parts: readonly string[]): string => join(folder ?? "", ...parts);
-const filesIn = (...parts: readonly string[]): readonly string[] =>
-  folder !== undefined && existsSync(inFolder(...parts)) ? readdirSync(inFolder(...parts)) : [];
+const inFolder = (...parts: readonly string[]): string => join(folder, ...parts);
+
+function filesIn(...parts: readonly string[]): readonly string[] {
+  const files = readdirSync(inFolder(...parts));
+  expect(files).not.toEqual([]);
+  return files;
+}
 
 /** Knossos treats a read that returned nil as one with an unknown answer. */
 function knownReads(events: readonly Event[]): readonly Event[] {
@@ -18,7 +26,7 @@ function knownReads(events: readonly Event[]): readonly Event[] {
   );
 }
 
-describe.skipIf(folder === undefined)(`recorded histories (${why})`, () => {
+describe.skipIf(!existsSync(folder))(`recorded histories (${why})`, () => {
   const linearizableLogs = new Set([2, 5, 7, 18, 25, 31, 38, 45, 48, 49, 51, 53, 56]);
 
   test("etcd's logs have the verdicts that Porcupine gives them", async () => {
