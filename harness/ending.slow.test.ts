@@ -1,7 +1,6 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { startProcess, type EndedProcess } from "../results/testing/index.ts";
 import { installed } from "./testing/index.ts";
@@ -63,12 +62,21 @@ describe.concurrent("keeps the exit code if nobody reads the verdict", () => {
 });
 
 /** Stops a command after it has started to work, and closes its pipes, as Node's `spawnSync` does on a timeout. */
-async function stopped(words: string, working: RegExp, signal: NodeJS.Signals): Promise<EndedProcess> {
-  const child = startProcess(command, words.split(" "), folder);
+async function stopped(
+  words: string,
+  working: RegExp,
+  signal: NodeJS.Signals,
+  isReady = (): boolean => true,
+): Promise<EndedProcess> {
+  const spy = `process.on("newListener", (name) => name === "${signal}" && setImmediate(() => console.error("listening")))`;
+  const child = startProcess(
+    process.execPath,
+    ["--import", `data:text/javascript,${spy}`, command, ...words.split(" ")],
+    folder,
+  );
   let said = "";
   child.process.stderr?.on("data", (text: string) => (said += text));
-  while (!working.test(said) && child.process.exitCode === null) await sleep(50);
-  await sleep(200);
+  await vi.waitUntil(() => working.test(said) && said.includes("listening") && isReady(), 120_000);
   child.process.stdout?.destroy();
   child.process.stderr?.destroy();
   child.process.kill(signal);
@@ -94,7 +102,15 @@ describe.concurrent("a stopped command does not report a verdict that it has not
   });
 
   test("a run is judged by what it did", async () => {
-    const { code } = await stopped("run register --time 1000h --results long", /running/, "SIGTERM");
+    const runs = join(folder, "long", "register");
+    const hasWorked = (): boolean =>
+      readdirSync(runs).some((run) => statSync(join(runs, run, "history.jsonl")).size > 100_000);
+    const { code } = await stopped(
+      "run register --time 1000h --results long",
+      /running/,
+      "SIGTERM",
+      hasWorked,
+    );
     expect(code).toBe(0);
   });
 });

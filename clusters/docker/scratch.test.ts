@@ -40,12 +40,13 @@ test("distinguishes folders of dead and running processes, and keeps new ones wi
 test("only one holds the lock at a time, and it is released after a failure", async () => {
   let inside = 0;
   let most = 0;
+  let waiters = 0;
   const work = async (): Promise<void> => {
     most = Math.max(most, ++inside);
-    await new Promise((resolve) => setTimeout(resolve, 5));
+    await expect.poll(() => waiters).toBeGreaterThan(0);
     inside -= 1;
   };
-  const lock = (): Promise<void> => whileLocked("x", 10_000, () => {}, work);
+  const lock = (): Promise<void> => whileLocked("x", 10_000, () => void waiters++, work);
   await Promise.all([lock(), lock(), lock()]);
   expect(most).toBe(1);
   await expect(

@@ -60,7 +60,7 @@ describe("the embedded ensemble", () => {
   it("stands still while nobody waits", async () => {
     const cluster = await started({ seed: 1 });
     const before = cluster.clock.now();
-    await new Promise((resolve) => setTimeout(resolve, 20));
+    for (let turn = 0; turn < 100; turn++) await new Promise(setImmediate);
     expect(cluster.clock.now()).toBe(before);
     await cluster.clock.sleep(1);
     expect(cluster.clock.now()).toBe(before + 1e6);

@@ -56,7 +56,8 @@ test("forwards every byte and reports every packet, wherever the stream is split
       let from = 0;
       for (const to of [...cuts.toSorted((a, b) => a - b), stream.length]) {
         peer.write(stream.subarray(from, (from = to)));
-        await new Promise((resolve) => setTimeout(resolve, 1));
+        // Sockets are read between two turns of the event loop.
+        for (let turn = 0; turn < 2; turn++) await new Promise(setImmediate);
       }
       await soon(() => expect(bytes()).toEqual(stream));
       expect(said()).toEqual(["open", "pass SNAP 7", "pass COMMIT 8"]);

@@ -239,9 +239,13 @@ describe.skipIf(docker.reason !== undefined).each(releases)(
 
     test("stays alive by pings alone, longer than the session's timeout", async () => {
       const idle = await connected({ sessionTimeoutMs: 1_000 });
-      await new Promise((resolve) => {
-        setTimeout(resolve, 2 * idle.credentials.timeoutMs);
-      });
+      // A younger session with a longer timeout expires meanwhile.
+      const silent = await connected({ sessionTimeoutMs: 2 * idle.credentials.timeoutMs });
+      expect(
+        await ask({ op: "create", path: "/silent", data: null, mode: "ephemeral" }, silent),
+      ).toMatchObject({ error: null });
+      silent.disconnect();
+      await expect.poll(() => ask({ op: "exists", path: "/silent" })).toMatchObject({ error: "NoNode" });
       expect(await ask({ op: "exists", path: "/a" }, idle)).toMatchObject({ error: null });
       await idle.close();
     });

@@ -1,6 +1,5 @@
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
-import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type WatchEvent, type ZnodeRequest, defaultRelease } from "../../model/index.ts";
 import type { ClusterClient, ConnectOptions, ConnectResult } from "../cluster.ts";
@@ -70,7 +69,8 @@ describe("sessions", () => {
     const client = await open(1);
     const until = performance.now() + 2 * client.credentials.timeoutMs;
     while (performance.now() < until);
-    await sleep(300);
+    // A new session needs a quorum, so the ensemble has run again after this.
+    await (await open(1)).close();
     // Our own client may have given up meanwhile. Its session must be there.
     const { credentials } = client;
     client.disconnect();

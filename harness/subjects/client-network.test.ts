@@ -29,8 +29,12 @@ function client(network: ClientNetwork): { readonly socket: Socket; readonly hea
   return { socket, heard: () => text };
 }
 
-/** Time enough for bytes to pass, if they can. */
-const aMoment = (): Promise<unknown> => new Promise((resolve) => setTimeout(resolve, 100));
+/** Sends bytes through another network and back. Earlier bytes have then passed too, if they can. */
+async function roundTrip(): Promise<void> {
+  const { socket, heard } = client(await echo());
+  socket.write("ping");
+  await expect.poll(heard).toBe("ping");
+}
 
 test("a client that is cut off hears nothing, not even the end, until its network is back", async () => {
   const network = await echo();
@@ -41,7 +45,7 @@ test("a client that is cut off hears nothing, not even the end, until its networ
   socket.write("two ");
   const late = client(network);
   late.socket.write("late");
-  await aMoment();
+  await roundTrip();
   expect([heard(), late.heard(), socket.destroyed]).toEqual(["one ", "", false]);
   network.mend();
   await expect.poll(heard).toBe("one two ");

@@ -17,7 +17,7 @@ it("lets a thread sleep while another one holds the lock, and wakes it afterward
   const ended = once(thread, "exit");
   // `notify` returns the number of threads that were asleep. The thread must then go back to sleep.
   await expect.poll(() => Atomics.notify(words, lockWord)).toBe(1);
-  await new Promise((resolve) => setTimeout(resolve, 50));
+  await expect.poll(() => Atomics.notify(words, lockWord)).toBe(1);
   expect(words[entered]).toBe(0);
   unlock(words, lockWord);
   await ended;

@@ -1,9 +1,9 @@
-import { setTimeout as sleep } from "node:timers/promises";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, test } from "vitest";
 import type { Grant } from "./client.ts";
 import { Possession } from "./possession.ts";
 
-const sessionMs = 200;
+const sessionMs = 600;
 
 interface Scene {
   readonly possession: Possession;
@@ -28,14 +28,21 @@ function scene(keep: Grant["keep"], take: (grant: Grant) => Promise<Grant | unde
 
 test("lasts while it is extended, and counts as lost when nobody extends it", async () => {
   let isReachable = true;
-  const keep = (): Promise<boolean> => (isReachable ? Promise.resolve(true) : new Promise(() => {}));
+  let asked = 0;
+  const keep = (): Promise<boolean> => {
+    asked++;
+    return isReachable ? Promise.resolve(true) : new Promise(() => {});
+  };
   const { possession, told } = scene(keep, async (grant) => grant);
   await possession.get();
-  await sleep(2 * sessionMs);
+  // Four requests take as long as one grant lasts.
+  await expect.poll(() => asked).toBeGreaterThan(5);
   expect(told).toEqual([true]);
   isReachable = false;
-  await sleep(1.5 * sessionMs);
-  expect(told).toEqual([true, false]);
+  const before = asked;
+  await expect.poll(() => told).toEqual([true, false]);
+  // The first unanswered request uses up the grant. Timers that fire early can allow a few more.
+  expect(asked - before).toBeLessThanOrEqual(3);
 });
 
 test("is lost at once when the system says so", async () => {
@@ -44,7 +51,7 @@ test("is lost at once when the system says so", async () => {
     async (grant) => grant,
   );
   await possession.get();
-  await sleep(sessionMs / 2);
+  await nextTurn();
   expect(told).toEqual([true, false]);
 });
 
@@ -52,7 +59,7 @@ test("a client that leaves while a request is in flight holds nothing afterwards
   const { possession, told, returned } = scene(
     async () => true,
     async (grant) => {
-      await sleep(sessionMs / 4);
+      await nextTurn();
       return grant;
     },
   );

@@ -1,3 +1,4 @@
+import type { ChildProcess } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
@@ -229,9 +230,18 @@ test("a checkpoint survives a move of the model, but not a change of a function 
   });
 });
 
+/** Code with which a model tells the test how far it has got. It bypasses the streams, which a busy thread never flushes. */
+const announce = `require("node:fs").writeSync(2, "arrived\\n");`;
+
+function signalOnArrival(child: ChildProcess, signal: NodeJS.Signals): void {
+  child.stderr?.on("data", (text) => {
+    if (String(text).includes("arrived") && !child.killed) child.kill(signal);
+  });
+}
+
 const spinning = {
-  action: counter().replace("return disabled", "for (;;);"),
-  property: counter().replace("now.n < 4", "{ for (;;); }"),
+  action: counter().replace("return disabled", `{ ${announce} for (;;); }`),
+  property: counter().replace("now.n < 4", `{ ${announce} for (;;); }`),
 };
 
 describe("an endless loop ends", () => {
@@ -242,11 +252,7 @@ describe("an endless loop ends", () => {
   ] as const)("%s", async (_, where, words, signal, message) => {
     write("endless.js", spinning[where]);
     const child = startProcess(command, ["explore", "./endless.js", "--no-keep", ...words], folder);
-    if (signal !== undefined)
-      child.process.stderr?.on("data", (text) => {
-        // Later, so that all threads have started.
-        if (String(text).includes("exploring")) setTimeout(() => child.process.kill(signal), 4000);
-      });
+    if (signal !== undefined) signalOnArrival(child.process, signal);
     const { code, stdout, stderr } = await child.ended;
     expect({ code, stdout }, stderr).toEqual({ code: 64, stdout: "" });
     expect(stderr).toContain(`./endless.js: ${message}`);
@@ -266,11 +272,9 @@ exports.box = { kind: "model", name: "box", summary: "a walk", parameters: {}, b
 }) };`;
 
 test("Ctrl-C ends an exploration, and says what it is still doing", async () => {
-  write("large.js", box(300));
+  write("large.js", box(300).replace("next[name] =", `if (now[name] === 20) ${announce} next[name] =`));
   const child = startProcess(command, ["explore", "./large.js", "--no-keep", "-v"], folder);
-  child.process.stderr?.on("data", (text) => {
-    if (String(text).includes("exploring")) setTimeout(() => child.process.kill("SIGINT"), 4000);
-  });
+  signalOnArrival(child.process, "SIGINT");
   const { code, stdout, stderr } = await child.ended;
   expect(code).toBe(2);
   expect(stderr).toContain("ending early: showing what was found so far; press again to quit at once");

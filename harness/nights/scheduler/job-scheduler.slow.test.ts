@@ -11,7 +11,6 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { thisOwner } from "../../../clusters/index.ts";
 import { nightFiles, type JobResult } from "../../../results/nights/index.ts";
@@ -273,7 +272,7 @@ test("ends a process that has outlived its supervisor before its job runs again"
     stdio: "ignore",
   });
   const ended = new Promise((resolve) => orphan.once("exit", (_, signal) => resolve(signal)));
-  await sleep(200);
+  await new Promise((resolve) => orphan.once("spawn", resolve));
   const at = new Date().toISOString();
   const journal = join(folder, nightFiles.journal);
   const line = { event: "running", at, job: "lost", owner: thisOwner(orphan.pid) };

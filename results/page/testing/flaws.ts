@@ -22,10 +22,9 @@ export async function flawsOf(page: Page, evidence: readonly string[]): Promise<
     await page.setViewportSize({ width, height: 900 });
     for (const selector of evidence) await page.locator(selector).first().waitFor();
     await page.locator(".loading").first().waitFor({ state: "detached" });
-    // The charts follow a new size after 120 ms.
-    await page.evaluate(
-      "new Promise((drawn) => setTimeout(() => requestAnimationFrame(() => requestAnimationFrame(drawn)), 200))",
-    );
+    // The charts notice a new size with the next frame, and are busy until they are drawn again.
+    await page.evaluate("new Promise((drawn) => requestAnimationFrame(() => requestAnimationFrame(drawn)))");
+    await page.locator("[aria-busy=true]").first().waitFor({ state: "detached" });
     const found = [
       ...(await page.evaluate(textFlaws)),
       ...(await page.evaluate(pageFlaws, width === widths[0] ? ["h1", ...evidence] : [])),

@@ -35,9 +35,11 @@ export function Charts({ history, lanes, window, shades }: TimelineView): Compon
       const bins = ratesOf(history.operations, window, (row) => lanes.laneOf[row] !== -1);
       const frame = { width: element.clientWidth, window, shades };
       element.replaceChildren(latencyChart(bins, frame), rateChart(bins, frame));
+      element.removeAttribute("aria-busy");
     };
     const isLarge = history.operations.count > operationsMax;
     const later = (): void => {
+      box.current?.setAttribute("aria-busy", "true");
       if (isLarge) clearTimeout(timer);
       if (isLarge || timer === 0) timer = setTimeout(draw, isLarge ? restMs : everyMs) as unknown as number;
     };
