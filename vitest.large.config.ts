@@ -1,9 +1,26 @@
 import { defineConfig, type ViteUserConfig } from "vitest/config";
+import { builtFiles } from "./vitest.config.ts";
+
+const rooms = "{model,checkers,clusters,results,harness}";
 
 /** The tests that take minutes: `npm run test:large`. */
 const config: ViteUserConfig = defineConfig({
   test: {
-    include: ["{model,checkers,clusters,results,harness}/**/*.large.test.ts"],
+    projects: [
+      { extends: true, test: { name: "large", include: [`${rooms}/**/*.large.test.ts`] } },
+      // The gate runs only a sample of these files' series. See model/testing/index.ts.
+      {
+        extends: true,
+        plugins: [builtFiles("dist")],
+        test: {
+          name: "full",
+          include: [`${rooms}/**/*.{slow,docker}.test.ts`],
+          env: { ZABCHECK_TEST_SIZE: "full" },
+          server: { deps: { external: [/\/dist\//] } },
+        },
+      },
+    ],
+    expect: { poll: { timeout: 60_000 } },
     exclude: ["**/node_modules/**", "dist/**"],
     testTimeout: 3_600_000,
     hookTimeout: 600_000,

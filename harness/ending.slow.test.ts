@@ -2,6 +2,7 @@ import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { sampled } from "../model/testing/index.ts";
 import { startProcess, type EndedProcess } from "../results/testing/index.ts";
 import { installed } from "./testing/index.ts";
 
@@ -45,18 +46,23 @@ async function unread(words: string): Promise<EndedProcess> {
 }
 
 describe.concurrent("keeps the exit code if nobody reads the verdict", () => {
-  test.each([
-    ["check holds.jsonl --as register", 0],
-    ["check violated.jsonl --as register", 1],
-    ["check violated.jsonl --as register --json", 1],
-    ["check nowhere.jsonl --as register", 64],
-    ["explore die-hard --no-keep", 1],
-    ["explore two-phase-commit --no-keep --processors 2", 0],
-    ["replay latest --results broken", 1],
-    ["serve --report latest --results broken", 0],
-    ["run register --time 1s --seed 1 --json", 0],
-    ["--help", 0],
-  ])("%s: %i", async (words, code) => {
+  test.each(
+    sampled<[string, number]>(
+      [
+        ["check holds.jsonl --as register", 0],
+        ["check violated.jsonl --as register", 1],
+        ["check violated.jsonl --as register --json", 1],
+        ["check nowhere.jsonl --as register", 64],
+        ["explore die-hard --no-keep", 1],
+        ["explore two-phase-commit --no-keep --processors 2", 0],
+        ["replay latest --results broken", 1],
+        ["serve --report latest --results broken", 0],
+        ["run register --time 1s --seed 1 --json", 0],
+        ["--help", 0],
+      ],
+      ([words]) => words.startsWith("check"),
+    ),
+  )("%s: %i", async (words, code) => {
     expect(await unread(words)).toMatchObject({ code, signal: null });
   });
 });
@@ -84,14 +90,19 @@ async function stopped(
 }
 
 describe.concurrent("a stopped command does not report a verdict that it has not reached", () => {
-  test.each([
-    ["explore replicated-service --json --no-keep", /exploring/, "SIGTERM"],
-    ["explore zab --servers 4 --processors 2 --no-keep", /exploring/, "SIGTERM"],
-    ["explore zab --servers 4 --no-keep", /exploring/, "SIGINT"],
-    ["explore zab --servers 4 --no-keep", /exploring/, "SIGHUP"],
-    ["nightly long.json --results nights", /1 jobs?/, "SIGTERM"],
-    ["demo --results demos", /running register/, "SIGTERM"],
-  ] as const)("%s", async (words, working, signal) => {
+  test.each(
+    sampled(
+      [
+        ["explore replicated-service --json --no-keep", /exploring/, "SIGTERM"],
+        ["explore zab --servers 4 --processors 2 --no-keep", /exploring/, "SIGTERM"],
+        ["explore zab --servers 4 --no-keep", /exploring/, "SIGINT"],
+        ["explore zab --servers 4 --no-keep", /exploring/, "SIGHUP"],
+        ["nightly long.json --results nights", /1 jobs?/, "SIGTERM"],
+        ["demo --results demos", /running register/, "SIGTERM"],
+      ] as const,
+      ([words, , signal]) => signal === "SIGINT" || words.startsWith("nightly"),
+    ),
+  )("%s", async (words, working, signal) => {
     expect(await stopped(words, working, signal)).toMatchObject({ code: 2, signal: null });
   });
 

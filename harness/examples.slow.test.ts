@@ -11,12 +11,11 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { dockerForTests } from "../clusters/testing/index.ts";
+import { largeTest } from "../model/testing/index.ts";
 import { startProcess } from "../results/testing/index.ts";
 import { installed } from "./testing/index.ts";
 
 const repository = join(import.meta.dirname, "..");
-const docker = await dockerForTests();
 let project = "";
 
 /** A user's project with the packed package, the examples that it contains, and the tools that they name. */
@@ -64,13 +63,13 @@ test("a user's workload holds, and its check finds its bug, again in `check` and
     });
 });
 
-test.skipIf(docker.reason !== undefined)(docker.title("a user's workload runs on real servers"), async () => {
+largeTest("a user's workload runs on real servers", async () => {
   const { code, stdout } = await zabcheck("run ./counter.ts --cluster docker --time 3s --rate 100");
   expect(code, stdout).toBe(0);
   expect(stdout).toMatch(/holds +nothing-lost/);
 });
 
-test("a plan runs a user's workload", async () => {
+largeTest("a plan runs a user's workload", async () => {
   const { code, stdout } = await zabcheck("nightly plan.json --seed 1");
   expect(code, stdout).toBe(0);
   expect(readdirSync(join(project, "zabcheck-results/nightly-example/latest/runs")).join()).toMatch(

@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { sampled } from "../model/testing/index.ts";
 import { logFile } from "../clusters/protocol/disk/testing/index.ts";
 import type { Transaction } from "../model/index.ts";
 import { startProcess, type EndedProcess } from "../results/testing/index.ts";
@@ -76,7 +77,10 @@ test("covers every command", async () => {
   expect(Object.keys(commands).sort()).toEqual(program.commands.map((each) => each.name()).sort());
 });
 
-describe.concurrent.each(Object.entries(commands))("the installed command's %s", (name, { valid, bad }) => {
+// Other tests of the gate start the remaining commands.
+describe.concurrent.each(
+  sampled(Object.entries(commands), ([name]) => ["reproduce", "serve", "docker", "defects"].includes(name)),
+)("the installed command's %s", (name, { valid, bad }) => {
   test("shows its help", async () => {
     const { code, stdout, stderr } = await zabcheck(name, "--help");
     expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
@@ -98,20 +102,25 @@ describe.concurrent.each(Object.entries(commands))("the installed command's %s",
 });
 
 describe.concurrent("the installed command", () => {
-  test.each([
-    ["chek", /unknown command 'chek' \(did you mean 'check'\?/],
-    ["help chek", /unknown command 'chek' \(did you mean 'check'\?/],
-    ["run", /missing required argument 'workload'/],
-    ["run registr", /unknown workload 'registr' \(did you mean 'register'\?/],
-    ["run register --faults partitoin", /unknown fault 'partitoin' \(did you mean 'partition'\?/],
-    ["nightly dokcer", /unknown plan 'dokcer' \(did you mean 'docker'/],
-    ["run register --defect reused-epoch", /use --variant/],
-    ["run lock -o mistake=watch-all", /--variant/],
-    ["explore zap", /unknown model 'zap' \(did you mean 'zab'\?/],
-    ["explore zab --serverz 3", /unknown option '--serverz' \(did you mean --servers\?/],
-    ["explore --servers 3", /expected a model before '--servers'/],
-    ["check history.jsonl --as constructor", /unknown type 'constructor'/],
-  ])("refuses `%s` with a hint", refuses);
+  test.each(
+    sampled<[string, RegExp]>(
+      [
+        ["chek", /unknown command 'chek' \(did you mean 'check'\?/],
+        ["help chek", /unknown command 'chek' \(did you mean 'check'\?/],
+        ["run", /missing required argument 'workload'/],
+        ["run registr", /unknown workload 'registr' \(did you mean 'register'\?/],
+        ["run register --faults partitoin", /unknown fault 'partitoin' \(did you mean 'partition'\?/],
+        ["nightly dokcer", /unknown plan 'dokcer' \(did you mean 'docker'/],
+        ["run register --defect reused-epoch", /use --variant/],
+        ["run lock -o mistake=watch-all", /--variant/],
+        ["explore zap", /unknown model 'zap' \(did you mean 'zab'\?/],
+        ["explore zab --serverz 3", /unknown option '--serverz' \(did you mean --servers\?/],
+        ["explore --servers 3", /expected a model before '--servers'/],
+        ["check history.jsonl --as constructor", /unknown type 'constructor'/],
+      ],
+      ([words]) => !words.startsWith("run "),
+    ),
+  )("refuses `%s` with a hint", refuses);
 
   test("says which packages --queue needs if they are not installed", async () => {
     for (const words of [["worker"], ["nightly", "embedded"]]) {

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { largeTest, sampled } from "../../model/testing/index.ts";
 import { dieHard } from "../../model/examples/index.ts";
 import { disabled, opaque, update, vocabulary } from "../../model/index.ts";
 import { zabModel } from "../../model/zab/index.ts";
@@ -71,7 +72,7 @@ const rows = [
   },
 ] as const;
 
-it.each(rows)(
+it.each(sampled(rows, ({ counts: [generated] }) => generated < 20_000))(
   "counts Zab as TLC does: $parameters, symmetry $symmetry",
   async ({ parameters, symmetry, counts }) => {
     const result = await explore(zabModel, { parameters, symmetry });
@@ -80,7 +81,7 @@ it.each(rows)(
   },
 );
 
-it("leaves the ghosts out of a view", async () => {
+largeTest("leaves the ghosts out of a view", async () => {
   const parameters = { servers: 2, transactions: 2, timeouts: 2, restarts: 0, epochs: 10 };
   const result = await explore(zabModel, { parameters, view: true });
   expect([result.generated, result.distinct, result.depth]).toEqual([33_521, 26_695, 38]);

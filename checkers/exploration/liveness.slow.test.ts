@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { sized } from "../../model/testing/index.ts";
 import {
   clients,
   disabled,
@@ -35,7 +36,7 @@ it("agrees with its slow twin on random graphs with random fairness, and shows f
       if (counterexample !== null)
         expect(replay(definitionOf(model), traceOf(model, null, counterexample)).outcome).toBe("broken");
     }),
-    { numRuns: 300 },
+    { numRuns: sized(60, 300) },
   );
 });
 

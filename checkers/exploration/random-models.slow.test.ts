@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, vi } from "vitest";
+import { sized } from "../../model/testing/index.ts";
 import type { Model } from "../../model/index.ts";
 import { explore } from "./explore.ts";
 import type { ExplorationOptions } from "./options.ts";
@@ -53,7 +54,7 @@ function smallEnough(model: Model<unknown>, options: NaiveOptions = {}): NaiveRe
 
 const anyModel = fc.oneof(modelPlan.map(modelOf), ladderPlan.map(ladderOf));
 const statesMax = 1500;
-const runs = { numRuns: 150 };
+const runs = { numRuns: sized(30, 150) };
 
 it("agrees with the slow twin on random models", async () => {
   await fc.assert(
@@ -152,7 +153,7 @@ it("resumes from a checkpoint to the same counts", async () => {
           whole.verdicts.map(({ verdict }) => verdict),
         );
       }),
-      { numRuns: 8 },
+      { numRuns: sized(3, 8) },
     );
   } finally {
     rmSync(folder, { recursive: true, force: true });

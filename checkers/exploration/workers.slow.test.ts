@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import fc from "fast-check";
 import { expect, it, onTestFinished } from "vitest";
+import { largeTest, sampled, sized } from "../../model/testing/index.ts";
 import * as engine from "../../model/index.ts";
 import { zabModel } from "../../model/zab/index.ts";
 import type { ModelDefinition, Now } from "../../model/index.ts";
@@ -33,12 +34,17 @@ function withoutAudit(verdicts: ExplorationResult["verdicts"]): ExplorationResul
   return verdicts.map((each) => ({ ...each, detail: each.detail.replace(/audited [\d,]+ of/, "") }));
 }
 
-const parameters = { servers: 2, transactions: 2, timeouts: 1, restarts: 1, epochs: 3 };
+const parameters = { servers: 2, transactions: sized(1, 2), timeouts: 1, restarts: 1, epochs: 3 };
 
-it.each([
-  { workers: 2, symmetry: false },
-  { workers: 3, symmetry: true },
-])("counts the same with $workers workers, symmetry $symmetry", async ({ workers, symmetry }) => {
+it.each(
+  sampled(
+    [
+      { workers: 2, symmetry: false },
+      { workers: 3, symmetry: true },
+    ],
+    ({ symmetry }) => symmetry,
+  ),
+)("counts the same with $workers workers, symmetry $symmetry", async ({ workers, symmetry }) => {
   const alone = await explore(zabModel, { parameters, symmetry });
   const together = await explore(zabModel, { parameters, symmetry, workers });
   expect(together.actions.map(({ name, generated }) => [name, generated])).toEqual(
@@ -59,7 +65,7 @@ it("finds a shortest counterexample with several workers", async () => {
   expect(result.counterexample).toEqual(alone.counterexample);
 });
 
-it("resumes with another number of workers", async () => {
+largeTest("resumes with another number of workers", async () => {
   const folder = mkdtempSync(join(tmpdir(), "zabcheck-workers-"));
   try {
     const whole = await explore(zabModel, { parameters });
@@ -150,7 +156,7 @@ async function withWalk(run: (walk: ModelDefinition, module: string) => Promise<
   }
 }
 
-it("shows a path whose steps only workers have met", async () => {
+largeTest("shows a path whose steps only workers have met", async () => {
   await withWalk(async (walk, module) => {
     const size = 37;
     const { counterexample, distinct } = await explore(walk, {
@@ -164,7 +170,7 @@ it("shows a path whose steps only workers have met", async () => {
   });
 });
 
-it("counts the same with several workers if states differ only in ghosts", async () => {
+largeTest("counts the same with several workers if states differ only in ghosts", async () => {
   await withWalk(async (walk, module) => {
     const distance = fc.oneof(
       { weight: 2, arbitrary: fc.constant(0) },
@@ -196,7 +202,7 @@ it("counts the same with several workers if states differ only in ghosts", async
         };
         expect(said(together)).toEqual(said(alone));
       }),
-      { numRuns: 12 },
+      { numRuns: sized(2, 12) },
     );
   });
 });
@@ -226,7 +232,7 @@ it.each([0, 3999])(
   },
 );
 
-it("exchanges many values between workers, also after a checkpoint", async () => {
+largeTest("exchanges many values between workers, also after a checkpoint", async () => {
   const checkpoint = join(scratch(), "checkpoint");
   // Each level has eight times as many queues as the one before. Each queue occurs in two states.
   const { model, module } = await written(

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { sampled, sized } from "../../model/testing/index.ts";
 import { linearizableOperations } from "./linearizable.ts";
 import { operationsOf } from "./operations.ts";
 import { searchPlainly } from "./testing/plain-search.ts";
@@ -14,6 +15,7 @@ test.each(names)(
   (name) => {
     const found = { holds: 0, violated: 0 };
     for (let seed = 1; seed <= 60; seed++) {
+      if (seed > sized(15, 60) && found.holds > 10 && found.violated > 2) break;
       const draw = drawFrom(seed);
       const type = repeatingTypes(2 + draw(8))[name] as SimulatedType;
       const shape = {
@@ -34,7 +36,7 @@ test.each(names)(
   },
 );
 
-test.each(["queue", "growing set", "append-list"])(
+test.each(sampled(["queue", "growing set", "append-list"], (name) => name === "queue"))(
   "a %s of 60 operations that all overlap is decided, although the plain search gives up",
   (name) => {
     let lost = 0;

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { largeTest, sampled } from "../../model/testing/index.ts";
 import { replicatedService } from "../../model/examples/index.ts";
 import {
   successors,
@@ -32,34 +33,42 @@ function found({ examples }: HistoryExploration): { readonly [name: string]: num
 const symmetric: ExplorationOptions = { symmetry: true };
 
 describe("the histories of the replicated service", () => {
-  it("are linearizable in their writes, not in their reads; syncs may be stale, sessions run forwards", async () => {
-    const exploration = await exploreHistories(modelOf({ operations: 2 }), symmetric);
-    expect(exploration.coverage).toBe("every");
-    expect(said(exploration)).toEqual({
-      WritesLinearizable: "holds",
-      ReadsLinearizable: "violated",
-      SessionOrder: "holds",
-      SingleSystemImage: "holds",
-      SyncedReads: "holds",
-    });
-    expect(found(exploration)).toEqual({ "ReadsLinearizable violation": 7, "SyncedReads anomaly": 8 });
-    const [read, sync] = exploration.examples;
-    expect(read?.events.at(-1)).toMatchObject({ type: "ok", f: "getData", value: { data: "" } });
-    expect(read?.violation?.summary).toContain("can't be explained");
-    expect(sync?.events.at(-1)).toMatchObject({ type: "ok", f: "sync+getData", value: { data: "" } });
-  });
+  largeTest(
+    "are linearizable in their writes, not in their reads; syncs may be stale, sessions run forwards",
+    async () => {
+      const exploration = await exploreHistories(modelOf({ operations: 2 }), symmetric);
+      expect(exploration.coverage).toBe("every");
+      expect(said(exploration)).toEqual({
+        WritesLinearizable: "holds",
+        ReadsLinearizable: "violated",
+        SessionOrder: "holds",
+        SingleSystemImage: "holds",
+        SyncedReads: "holds",
+      });
+      expect(found(exploration)).toEqual({ "ReadsLinearizable violation": 7, "SyncedReads anomaly": 8 });
+      const [read, sync] = exploration.examples;
+      expect(read?.events.at(-1)).toMatchObject({ type: "ok", f: "getData", value: { data: "" } });
+      expect(read?.violation?.summary).toContain("can't be explained");
+      expect(sync?.events.at(-1)).toMatchObject({ type: "ok", f: "sync+getData", value: { data: "" } });
+    },
+  );
 
-  it("are linearizable in their reads, too, and never stale, if reads ask a quorum", async () => {
+  largeTest("are linearizable in their reads, too, and never stale, if reads ask a quorum", async () => {
     const exploration = await exploreHistories(modelOf({ operations: 2 }, "quorum-reads"), symmetric);
     expect(new Set(Object.values(said(exploration)))).toEqual(new Set(["holds"]));
     expect(exploration.examples).toEqual([]);
   });
 
-  it.each([
-    ["lost-write", "WritesLinearizable", 9],
-    ["takes-anybody", "SingleSystemImage", 8],
-    ["old-snapshot", "SessionOrder", 8],
-  ] as const)("break with %s the promise %s, in %d states", async (variant, promise, states) => {
+  it.each(
+    sampled(
+      [
+        ["lost-write", "WritesLinearizable", 9],
+        ["takes-anybody", "SingleSystemImage", 8],
+        ["old-snapshot", "SessionOrder", 8],
+      ] as const,
+      ([variant]) => variant === "old-snapshot",
+    ),
+  )("break with %s the promise %s, in %d states", async (variant, promise, states) => {
     expect(replicatedService.variants?.[variant]?.property).toBe(promise);
     const exploration = await exploreHistories(modelOf({}, variant), symmetric);
     expect(said(exploration)[promise]).toBe("violated");
@@ -98,15 +107,18 @@ describe("what is covered", () => {
     expect(seen.size).toBeGreaterThan(20);
   });
 
-  it("is one history per state if states exclude the history, so finding nothing gives unknown", async () => {
-    const model = modelOf({ servers: 2, operations: 3, moves: 0 });
-    const exploration = await exploreHistories(model, { ...symmetric, view: true });
-    expect(exploration.coverage).toBe("one a state");
-    expect(said(exploration)).toMatchObject({ ReadsLinearizable: "violated", SessionOrder: "unknown" });
-    expect(exploration.result.distinct).toBeLessThan(5_000);
-  });
+  largeTest(
+    "is one history per state if states exclude the history, so finding nothing gives unknown",
+    async () => {
+      const model = modelOf({ servers: 2, operations: 3, moves: 0 });
+      const exploration = await exploreHistories(model, { ...symmetric, view: true });
+      expect(exploration.coverage).toBe("one a state");
+      expect(said(exploration)).toMatchObject({ ReadsLinearizable: "violated", SessionOrder: "unknown" });
+      expect(exploration.result.distinct).toBeLessThan(5_000);
+    },
+  );
 
-  it("is what random walks visit, so finding nothing gives unknown", async () => {
+  largeTest("is what random walks visit, so finding nothing gives unknown", async () => {
     const options: ExplorationOptions = { mode: "simulation", walksMax: 300, seed: 1 };
     const exploration = await exploreHistories(modelOf({ operations: 4 }), options);
     expect(exploration.coverage).toBe("walks");

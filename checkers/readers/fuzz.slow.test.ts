@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { sized } from "../../model/testing/index.ts";
 import { casRegister, encodeEvent, encodeHeader, type Event, etcd, InputError } from "../../model/index.ts";
 import { linearizable } from "../linearizability/index.ts";
 import {
@@ -145,7 +146,7 @@ describe.each(Object.keys(writers) as Format[])("%s", (format) => {
         if (isWhole && format !== "etcd-report")
           expect(events.length).toBe(format === "zabcheck" ? lines - 1 : lines);
       }),
-      { numRuns: 300, seed: 3 },
+      { numRuns: sized(75, 300), seed: 3 },
     );
   });
 });

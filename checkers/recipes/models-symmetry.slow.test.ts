@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { sampled } from "../../model/testing/index.ts";
 import { mention, type ModelDefinition } from "../../model/index.ts";
 import { recipeModels } from "../../model/registry.ts";
 import { replicatedService } from "../../model/examples/index.ts";
@@ -10,7 +11,7 @@ const symmetric: readonly ModelDefinition[] = [
   replicatedService,
 ];
 
-it.each(symmetric.map((definition) => ({ name: definition.name, definition })))(
+it.each(sampled(symmetric, (_, at) => at === 0).map((definition) => ({ name: definition.name, definition })))(
   "$name does not tell its clients apart",
   async ({ name, definition }) => {
     const failures = { clients: 3, "sessions-expire": 2, "connection-losses": 2 };

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { sampled } from "../../model/testing/index.ts";
 import {
   configurationModel,
   doubleBarrierModel,
@@ -81,7 +82,9 @@ const herds: readonly (readonly [ModelDefinition, string, number])[] = [
 
 describe("a recipe", () => {
   it.each(
-    right.map(([definition, variant, parameters]) => ({
+    sampled(right, ([definition]) =>
+      [lockModel, configurationModel, membershipModel].includes(definition),
+    ).map(([definition, variant, parameters]) => ({
       name: definition.name,
       definition,
       variant,
@@ -106,7 +109,12 @@ describe("a recipe", () => {
   );
 
   it.each(
-    herds.map(([definition, variant, woken]) => ({ name: definition.name, definition, variant, woken })),
+    sampled(herds, ([, variant]) => variant === "single-node").map(([definition, variant, woken]) => ({
+      name: definition.name,
+      definition,
+      variant,
+      woken,
+    })),
   )(
     "$name $variant is right, and one departure wakes $woken of three clients",
     async ({ definition, variant, woken }) => {
@@ -125,38 +133,46 @@ describe("a client that waits", () => {
     name: definition.name,
     definition,
   }));
-  it.each(waiting)("gets its turn in $name, under failures, too", async ({ definition }) => {
-    const bounds = { clients: 2, "sessions-expire": 1, "connection-losses": 1 };
-    const parameters = definition === leaderElectionModel ? { ...bounds, candidacies: 1 } : bounds;
-    const options = { parameters, symmetry: true, liveness: true };
-    const name = definition === leaderElectionModel ? "EveryCandidateLeads" : "WhoWaitsHolds";
-    const { verdicts } = await explore(definition, { ...options, properties: [name] });
-    expect(verdicts).toMatchObject([{ name, verdict: "holds" }]);
-    expect(verdicts[0]?.vacuous).not.toBe(true);
-    const broken = await explore(definition, { ...options, variant: "lost-wake-up", properties: [name] });
-    expect(broken.verdicts).toMatchObject([{ name, verdict: "violated" }]);
-  });
-});
-
-describe("the service's reductions", () => {
-  it.each(recipeModels.map((definition) => ({ name: definition.name, definition })))(
-    "agree with the plain service on $name",
+  it.each(sampled(waiting, ({ definition }) => definition === leaderElectionModel))(
+    "gets its turn in $name, under failures, too",
     async ({ definition }) => {
-      for (const [expiries, losses] of [
-        [1, 0],
-        [0, 1],
-      ] as const) {
-        const bounds = { clients: 2, "sessions-expire": expiries, "connection-losses": losses };
-        const said = await sayings(definition, undefined, bounds);
-        expect(said).toEqual(await sayings(definition, undefined, { ...bounds, plain: true }));
-      }
+      const bounds = { clients: 2, "sessions-expire": 1, "connection-losses": 1 };
+      const parameters = definition === leaderElectionModel ? { ...bounds, candidacies: 1 } : bounds;
+      const options = { parameters, symmetry: true, liveness: true };
+      const name = definition === leaderElectionModel ? "EveryCandidateLeads" : "WhoWaitsHolds";
+      const { verdicts } = await explore(definition, { ...options, properties: [name] });
+      expect(verdicts).toMatchObject([{ name, verdict: "holds" }]);
+      expect(verdicts[0]?.vacuous).not.toBe(true);
+      const broken = await explore(definition, { ...options, variant: "lost-wake-up", properties: [name] });
+      expect(broken.verdicts).toMatchObject([{ name, verdict: "violated" }]);
     },
   );
 });
 
-describe("a mistake in a recipe", () => {
+describe("the service's reductions", () => {
   it.each(
-    mistakes.map(([definition, variant, states]) => ({ name: definition.name, definition, variant, states })),
+    sampled(recipeModels, (definition) => definition === configurationModel).map((definition) => ({
+      name: definition.name,
+      definition,
+    })),
+  )("agree with the plain service on $name", async ({ definition }) => {
+    for (const [expiries, losses] of [
+      [1, 0],
+      [0, 1],
+    ] as const) {
+      const bounds = { clients: 2, "sessions-expire": expiries, "connection-losses": losses };
+      const said = await sayings(definition, undefined, bounds);
+      expect(said).toEqual(await sayings(definition, undefined, { ...bounds, plain: true }));
+    }
+  });
+});
+
+describe("a mistake in a recipe", () => {
+  // The gate takes the last mistake of each recipe.
+  it.each(
+    sampled(mistakes, ([definition], at) => mistakes[at + 1]?.[0] !== definition).map(
+      ([definition, variant, states]) => ({ name: definition.name, definition, variant, states }),
+    ),
   )("$name $variant is found in $states states", async ({ definition, variant, states }) => {
     // A mistake that makes the goal unreachable breaks the temporal property, too.
     const liveness = variant.startsWith("never-re");

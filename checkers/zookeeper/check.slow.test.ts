@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { sized } from "../../model/testing/index.ts";
 import type { Event } from "../../model/index.ts";
 import { readHistory } from "../readers/index.ts";
 import type { Verdict } from "../verdict.ts";
@@ -24,7 +25,7 @@ describe("checkZookeeper", () => {
         const blamed = verdicts.filter(({ verdict }) => verdict !== "holds");
         expect(blamed.map(({ name, detail }) => `${name}: ${detail}`)).toEqual([]);
       }),
-      { numRuns: 100, seed: 7 },
+      { numRuns: sized(25, 100), seed: 7 },
     );
   });
 
@@ -36,7 +37,7 @@ describe("checkZookeeper", () => {
         const watches = checkZookeeper(simulatedHistory(options)).find(({ name }) => name === "watches");
         expect([watches?.verdict, watches?.detail]).toEqual(["holds", watches?.detail]);
       }),
-      { numRuns: 60 },
+      { numRuns: sized(15, 60) },
     );
   });
 
@@ -100,7 +101,7 @@ describe("checkZookeeper", () => {
           expect(violatedIn(checkZookeeper(told))).toEqual([]);
         },
       ),
-      { numRuns: 100 },
+      { numRuns: sized(25, 100) },
     );
   });
 
@@ -155,8 +156,9 @@ describe("checkZookeeper", () => {
   };
 
   test.each(Object.entries(defects))("finds %s", (defect, [promise, times]) => {
+    const wanted = sized(1, times);
     let found = 0;
-    for (let seed = 1; seed <= 10; seed++) {
+    for (let seed = 1; seed <= 10 && found < wanted; seed++) {
       const options = {
         seed: seed * 7919,
         steps: 1500,
@@ -166,7 +168,7 @@ describe("checkZookeeper", () => {
       };
       if (violatedIn(checkZookeeper(simulatedHistory(options))).includes(promise)) found++;
     }
-    expect(found).toBeGreaterThanOrEqual(times);
+    expect(found).toBeGreaterThanOrEqual(wanted);
   });
 
   test("is vacuous for an empty history, and marks every property without cases", () => {

@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { largeTest } from "../../model/testing/index.ts";
 import type { Link } from "../../model/fault.ts";
 import type { ServerName } from "../../model/server-names.ts";
 import { createDockerCluster, type DockerCluster } from "./docker-cluster.ts";
@@ -276,25 +277,28 @@ describe.skipIf(docker.reason !== undefined)(docker.title("a power cut"), () => 
     }
   });
 
-  test("does not affect the restarted server, even if another process still uses the old file system", async () => {
-    const cluster = await createDockerCluster({ release: "3.9.5", servers: 1 });
-    let holder: ChildProcess | undefined;
-    try {
-      await cluster.prepare(["power-cut"]);
-      await cluster.start();
-      await write(cluster, "/before", "acknowledged");
-      // A new mount namespace copies every mount of the host, and keeps it when the Engine unmounts it.
-      holder = spawn("unshare", ["--mount", "sleep", "60"], { stdio: "ignore" });
-      await cluster.clock.sleep(500);
-      const fault = await cluster.apply({ kind: "power-cut", servers: cluster.servers });
-      await fault.undo();
-      await cluster.awaitQuorum(20_000);
-      await write(cluster, "/after", "acknowledged");
-      expect(await read(cluster, "/before", "s1")).toBe("acknowledged");
-      expect(await read(cluster, "/after", "s1")).toBe("acknowledged");
-    } finally {
-      holder?.kill("SIGKILL");
-      await cluster.stop();
-    }
-  });
+  largeTest(
+    "does not affect the restarted server, even if another process still uses the old file system",
+    async () => {
+      const cluster = await createDockerCluster({ release: "3.9.5", servers: 1 });
+      let holder: ChildProcess | undefined;
+      try {
+        await cluster.prepare(["power-cut"]);
+        await cluster.start();
+        await write(cluster, "/before", "acknowledged");
+        // A new mount namespace copies every mount of the host, and keeps it when the Engine unmounts it.
+        holder = spawn("unshare", ["--mount", "sleep", "60"], { stdio: "ignore" });
+        await cluster.clock.sleep(500);
+        const fault = await cluster.apply({ kind: "power-cut", servers: cluster.servers });
+        await fault.undo();
+        await cluster.awaitQuorum(20_000);
+        await write(cluster, "/after", "acknowledged");
+        expect(await read(cluster, "/before", "s1")).toBe("acknowledged");
+        expect(await read(cluster, "/after", "s1")).toBe("acknowledged");
+      } finally {
+        holder?.kill("SIGKILL");
+        await cluster.stop();
+      }
+    },
+  );
 });

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { describe, expect, test } from "vitest";
+import { largeTest, sampled } from "../../model/testing/index.ts";
 import { OperationError } from "../../model/index.ts";
 import type { ClusterClient, Cluster } from "../cluster.ts";
 import { type FaultKind, faultKinds } from "../../model/fault.ts";
@@ -19,7 +20,7 @@ const docker = await dockerForTests();
  * Shorter than the contract, for releases that differ from the newest in their features, but not in how they are run.
  */
 describe.skipIf(docker.reason !== undefined)(docker.title("older releases"), () => {
-  test.for(["3.8.7", "3.6.4", "3.4.14"])(
+  test.for(sampled(["3.8.7", "3.6.4", "3.4.14"], (release) => release === "3.4.14"))(
     "%s serves, loses its leader and elects another",
     async (release) => {
       const cluster = await createDockerCluster({ release, servers: 3 });
@@ -90,7 +91,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("older releases"), () 
     );
   });
 
-  test("an image without tools can run servers, and refuses every fault that needs a tool", async () => {
+  largeTest("an image without tools can run servers, and refuses every fault that needs a tool", async () => {
     const engine = await connectEngine();
     const tag = "zabcheck/test-no-tools:1";
     const made = await importNothing(engine, tag);

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { largeTest, sized } from "../../model/testing/index.ts";
 import type { ServerName } from "../../model/server-names.ts";
 import { Random } from "../../model/random.ts";
 import { drawFaults, drive, type DrivenFault, drawFault } from "../testing/embedded-driver.ts";
@@ -76,7 +77,7 @@ const actions = [
 ];
 
 describe("the embedded ensemble refines the model of Zab", () => {
-  it("takes only steps of the model under faults, and every one of them", async () => {
+  largeTest("takes only steps of the model under faults, and every one of them", async () => {
     const taken = new Set<string>();
     const synchronizations = new Set<string>();
     for (const seed of [1, 2, 3, 4, 5, 6]) {
@@ -110,7 +111,7 @@ describe("the embedded ensemble refines the model of Zab", () => {
         expect((await walk(seed, { servers, durationMs: 10_000, faults })).failure).toBeUndefined();
       },
     );
-    await fc.assert(property, { numRuns: 8, endOnFailure: true });
+    await fc.assert(property, { numRuns: sized(2, 8), endOnFailure: true });
   });
 
   it("removes what only a deposed leader had logged, with TRUNC", async () => {

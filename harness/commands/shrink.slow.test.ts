@@ -2,6 +2,7 @@ import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, wri
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
+import { largeTest } from "../../model/testing/index.ts";
 import { findRun, readManifest, readRunManifest } from "../../results/index.ts";
 import { shrinkOutput } from "../../results/schemas/testing/index.ts";
 import { main } from "../main.ts";
@@ -85,7 +86,7 @@ function endAfterTrials(count: number): void {
   });
 }
 
-test("accepts another violated property, and refuses one that holds", async () => {
+largeTest("accepts another violated property, and refuses one that holds", async () => {
   const violated = readManifest(original).verdicts.filter(({ verdict }) => verdict === "violated");
   const last = violated.at(-1)?.name ?? "";
   expect(violated.length).toBeGreaterThan(1);

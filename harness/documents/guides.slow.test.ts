@@ -1,6 +1,9 @@
 import { test } from "vitest";
+import { sampled } from "../../model/testing/index.ts";
 import { follow, guides } from "./testing/sessions.ts";
 
-test.each(guides)("the commands in %s print what it shows", { timeout: 600_000 }, (path) =>
-  follow(path, "usual"),
+test.each(sampled(guides, (path) => ["docs/reports.md", "docs/guides/ensemble.md"].includes(path)))(
+  "the commands in %s print what it shows",
+  { timeout: 600_000 },
+  (path) => follow(path, "usual"),
 );

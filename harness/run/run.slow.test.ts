@@ -30,7 +30,7 @@ function zabcheck(...words: readonly string[]): Promise<number> {
   return main([...words, "--results", results]);
 }
 
-const short = ["--time", "10s", "--seed", "3", "--faults", "partition,kill,pause"];
+const short = ["--time", "10s", "--rate", "300", "--seed", "3", "--faults", "partition,kill,pause"];
 
 test("stores a run's manifest, history, faults, servers' data, report, and the link to the newest run", async () => {
   expect(await zabcheck("run", "register", ...short, "--json")).toBe(0);

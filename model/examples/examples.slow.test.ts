@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { largeTest, sampled } from "../testing/index.ts";
 import { fastLeaderElection } from "../fast-leader-election/index.ts";
 import { fencingLock, paxos, raft, redlock, threePhaseCommit, twoPhaseCommit } from "./index.ts";
 import type { ModelDefinition, Parameters } from "../index.ts";
@@ -31,17 +32,16 @@ const rows: readonly Row[] = [
   [fastLeaderElection, { messages: 2 }, "no symmetry", [9_199, 2_947, 32]],
 ];
 
-it.each(rows.map((row) => [row[0].name, ...row] as const))(
-  "counts %s as TLC does",
-  async (_, definition, parameters, symmetry, counts) => {
-    const result = await explore(definition, { parameters, symmetry: symmetry === "symmetry" });
-    expect([result.generated, result.distinct, result.depth]).toEqual(counts);
-    expect(result.verdicts.filter(({ verdict }) => verdict !== "holds")).toEqual([]);
-    expect(result.witnesses.filter(({ seen }) => !seen)).toEqual([]);
-  },
-);
+it.each(
+  sampled(rows, ([, , , [generated]]) => generated < 5000).map((row) => [row[0].name, ...row] as const),
+)("counts %s as TLC does", async (_, definition, parameters, symmetry, counts) => {
+  const result = await explore(definition, { parameters, symmetry: symmetry === "symmetry" });
+  expect([result.generated, result.distinct, result.depth]).toEqual(counts);
+  expect(result.verdicts.filter(({ verdict }) => verdict !== "holds")).toEqual([]);
+  expect(result.witnesses.filter(({ seen }) => !seen)).toEqual([]);
+});
 
-it("counts redlock without its invariant as TLC does", async () => {
+largeTest("counts redlock without its invariant as TLC does", async () => {
   const model = redlock.build(completeParameters(redlock, { ttl: 1, maxTime: 1 }));
   const { generated, distinct, depth } = await explore({ ...model, invariants: [] });
   expect([generated, distinct, depth]).toEqual([72_384, 22_855, 23]);
@@ -75,7 +75,7 @@ describe("a seeded defect", () => {
   );
 });
 
-it("finds Kleppmann's objection to Redlock in 15 states", async () => {
+largeTest("finds Kleppmann's objection to Redlock in 15 states", async () => {
   const { verdicts, counterexample } = await explore(redlock);
   expect(verdicts).toMatchObject([{ name: "MutualExclusion", verdict: "violated" }]);
   expect(counterexample?.length).toBe(15);

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { largeTest, sampled } from "../testing/index.ts";
 import { InputError, type Parameters } from "../index.ts";
 import { zabModel } from "./index.ts";
 import { exploreNaively } from "../../checkers/exploration/testing/slow-twin.ts";
@@ -17,11 +18,14 @@ const separate = [
   },
 ] as const;
 
-it.each(separate)("counts Zab with separate budgets as published: $parameters", async (row) => {
-  const parameters = { ...row.parameters, separateBudgets: true };
-  const result = await explore(zabModel, { parameters, symmetry: true });
-  expect([result.generated, result.distinct, result.depth]).toEqual(row.counts);
-});
+it.each(sampled(separate, (_, at) => at === 0))(
+  "counts Zab with separate budgets as published: $parameters",
+  async (row) => {
+    const parameters = { ...row.parameters, separateBudgets: true };
+    const result = await explore(zabModel, { parameters, symmetry: true });
+    expect([result.generated, result.distinct, result.depth]).toEqual(row.counts);
+  },
+);
 
 it("agrees with the slow twin", async () => {
   const parameters = { servers: 2, transactions: 1, timeouts: 1, restarts: 1, epochs: 3 };
@@ -56,18 +60,21 @@ const lengths: { readonly [variant: string]: number } = {
 };
 
 describe("a seeded defect", () => {
-  it.each(Object.entries(lengths))("%s is found in %i states", async (variant, states) => {
-    const declared = zabModel.variants?.[variant];
-    const { verdicts, counterexample } = await explore(zabModel, {
-      ...withParameters(declared?.parameters),
-      variant,
-    });
-    const violated = verdicts.filter(({ verdict }) => verdict === "violated");
-    expect(violated.map(({ name }) => name)).toEqual([declared?.property]);
-    expect(counterexample?.length).toBe(states);
-  });
+  it.each(sampled(Object.entries(lengths), ([, states]) => states <= 14))(
+    "%s is found in %i states",
+    async (variant, states) => {
+      const declared = zabModel.variants?.[variant];
+      const { verdicts, counterexample } = await explore(zabModel, {
+        ...withParameters(declared?.parameters),
+        variant,
+      });
+      const violated = verdicts.filter(({ verdict }) => verdict === "violated");
+      expect(violated.map(({ name }) => name)).toEqual([declared?.property]);
+      expect(counterexample?.length).toBe(states);
+    },
+  );
 
-  it("that reads beyond a history is an error of the model, as it is for TLC", async () => {
+  largeTest("that reads beyond a history is an error of the model, as it is for TLC", async () => {
     const exploration = explore(zabModel, { variant: "least-recent-history" });
     await expect(exploration).rejects.toThrow(InputError);
     await expect(exploration).rejects.toThrow(
@@ -75,7 +82,7 @@ describe("a seeded defect", () => {
     );
   });
 
-  it("that leaves the leader's own acknowledgement out can't always be recovered from", async () => {
+  largeTest("that leaves the leader's own acknowledgement out can't always be recovered from", async () => {
     const parameters = { transactions: 0 };
     const whole = await explore(zabModel, { parameters });
     const broken = await explore(zabModel, { parameters, variant: "uncounted-leader" });
@@ -84,10 +91,15 @@ describe("a seeded defect", () => {
   });
 });
 
-it.each([
-  { transactions: 1, timeouts: 0 },
-  { servers: 2, transactions: 2, timeouts: 1 },
-])("establishes a leader and commits requests after the last failure: %j", async (parameters) => {
+it.each(
+  sampled<Parameters>(
+    [
+      { transactions: 1, timeouts: 0 },
+      { servers: 2, transactions: 2, timeouts: 1 },
+    ],
+    ({ servers }) => servers === 2,
+  ),
+)("establishes a leader and commits requests after the last failure: %j", async (parameters) => {
   const { verdicts } = await explore(zabModel, { parameters, liveness: true });
   for (const name of ["LeaderIsEstablished", "RequestCommits"]) {
     const verdict = verdicts.find((each) => each.name === name);

@@ -1,4 +1,5 @@
 import { expect, it, vi } from "vitest";
+import { largeTest, sampled } from "../testing/index.ts";
 import { exploreEachDefect } from "../../checkers/exploration/explore-each-defect.ts";
 import { explore } from "../../checkers/exploration/explore.ts";
 import type { ExplorationResult } from "../../checkers/exploration/findings/result.ts";
@@ -11,10 +12,21 @@ import { repaired, testDefects, testRepairs, defectRows } from "./testing/index.
 // An exploration takes seconds, but on a busy machine minutes.
 vi.setConfig({ testTimeout: 900_000 });
 
-testDefects(defectRows.filter(({ large }) => large !== "both"));
-testRepairs(defectRows.filter(({ large }) => large === undefined));
+testDefects(
+  sampled(
+    defectRows.filter(({ large }) => large !== "both"),
+    ({ id }) => ["ZOOKEEPER-1549", "ZOOKEEPER-4925"].includes(id),
+  ),
+);
+// The rows without bounds share one exploration.
+testRepairs(
+  sampled(
+    defectRows.filter(({ large }) => large === undefined),
+    ({ release, bounds }) => bounds === undefined && !release.startsWith("3.4."),
+  ),
+);
 
-it("finds each defect of a release, one after the other", async () => {
+largeTest("finds each defect of a release, one after the other", async () => {
   const { counterexamples, verdicts } = await exploreEachDefect(zookeeperModel, {
     parameters: { release: "3.9.3" },
     symmetry: true,
@@ -34,7 +46,7 @@ it("counts the states of a repaired server", async () => {
   expect(witnesses.filter(({ seen }) => !seen)).toEqual([]);
 });
 
-it("finds a leader by votes, in place of one step", async () => {
+largeTest("finds a leader by votes, in place of one step", async () => {
   const parameters = {
     ...{ rounds: 2, epochs: 2, transactions: 0, departures: 0, crashesBetweenWrites: false },
     with: repairs("3.9.5", []),

@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it, vi } from "vitest";
+import { sampled } from "../../../model/testing/index.ts";
 import {
   disabled,
   each,
@@ -244,17 +245,20 @@ it("says how many states it has audited, and audits all on request", async () =>
   );
 });
 
-it.each(models)("accepts the walks of $name in every state", async (definition) => {
-  const symmetry = definition.exploration?.symmetry === true;
-  const { audited } = await explore(definition, {
-    mode: "simulation",
-    walksMax: 3,
-    depthMax: 30,
-    audit: "all",
-    symmetry,
-  });
-  expect(audited).toBeGreaterThan(1);
-});
+it.each(sampled(models, ({ name }) => name === "zab"))(
+  "accepts the walks of $name in every state",
+  async (definition) => {
+    const symmetry = definition.exploration?.symmetry === true;
+    const { audited } = await explore(definition, {
+      mode: "simulation",
+      walksMax: 3,
+      depthMax: 30,
+      audit: "all",
+      symmetry,
+    });
+    expect(audited).toBeGreaterThan(1);
+  },
+);
 
 it("shares no code with the engine, and does not use its values' hashes, texts or drafts", () => {
   const files = readdirSync(import.meta.dirname).filter((name) => /^[^.]+\.ts$/.test(name));

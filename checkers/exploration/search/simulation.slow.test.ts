@@ -1,4 +1,5 @@
 import { expect, it, vi } from "vitest";
+import { largeTest } from "../../../model/testing/index.ts";
 import { disabled, opaque, Random, vocabulary, type Model } from "../../../model/index.ts";
 import { repairs, zookeeperModel } from "../../../model/zookeeper/index.ts";
 import { AuditBudget } from "../audit/budget.ts";
@@ -120,7 +121,7 @@ it("repeats its walks for a seed, whatever the audit has time for", async () => 
   expect(await walk(2)).not.toEqual(first);
 });
 
-it("finds a deep defect of ZooKeeper with all faults on, and the result replays", async () => {
+largeTest("finds a deep defect of ZooKeeper with all faults on, and the result replays", async () => {
   const parameters = { ...allFaults, with: repairs("3.9.5", ["truncation"]) };
   const { counterexample } = await explore(zookeeperModel, {
     mode: "simulation",

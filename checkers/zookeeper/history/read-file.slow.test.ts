@@ -2,6 +2,7 @@ import { appendFileSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
+import { sized } from "../../../model/testing/index.ts";
 import {
   encodeEvent,
   encodeHeader,
@@ -152,7 +153,7 @@ describe("a history that is read without its events", () => {
           expect(judgeZookeeper(history)).toEqual(checkZookeeper(events));
         },
       ),
-      { numRuns: 24 },
+      { numRuns: sized(6, 24) },
     );
   });
 
@@ -177,7 +178,7 @@ describe("a history that is read without its events", () => {
         expect(whole(history)).toEqual(whole(readEvents(builder.events)));
         expect(judgeZookeeper(history)).toEqual(checkZookeeper(builder.events));
       }),
-      { numRuns: 400 },
+      { numRuns: sized(100, 400) },
     );
   });
 
@@ -207,9 +208,9 @@ describe("a history that is read without its events", () => {
         if (typeof slow === "string" && typeof fast === "string") return;
         expect(fast).toEqual(slow);
       }),
-      { numRuns: 800 },
+      { numRuns: sized(200, 800) },
     );
-    expect(refused).toBeGreaterThan(150);
+    expect(refused).toBeGreaterThan(sized(37, 150));
   });
 
   test("is refused with the file, the line and what was expected", () => {

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { sized } from "../../../model/testing/index.ts";
 import {
   type Event,
   type Json,
@@ -130,9 +131,9 @@ describe("the replay and its slow twin", () => {
         });
         expect(fast).toEqual(slow);
       }),
-      { numRuns: 12, seed: 11 },
+      { numRuns: sized(3, 12), seed: 11 },
     );
-    expect(several).toBeGreaterThan(8);
+    expect(several).toBeGreaterThan(sized(2, 8));
   });
 
   test("explain the same histories of registers", () => {
@@ -150,8 +151,8 @@ describe("the replay and its slow twin", () => {
         if (expected) good++;
         else bad++;
       }),
-      { numRuns: 400 },
+      { numRuns: sized(200, 400) },
     );
-    expect(Math.min(good, bad)).toBeGreaterThan(20);
+    expect(Math.min(good, bad)).toBeGreaterThan(sized(10, 20));
   });
 });

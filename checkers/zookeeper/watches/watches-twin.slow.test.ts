@@ -1,10 +1,11 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { sized } from "../../../model/testing/index.ts";
 import { plan } from "../testing/watched-histories.ts";
 import { compare, compareMany, neverBlames, neverBlamesLosses } from "../testing/watches-comparison.ts";
 
 test("agrees with trying every way in which the servers may have answered", () => {
-  const counts = compareMany(plan, 6000);
+  const counts = compareMany(plan, sized(3000, 6000));
   for (const damage of ["lost", "twice", "moved", "elsewhere", "retyped", "without zxid", "other zxid"]) {
     const seen = counts.get(`${damage} violated`) ?? 0;
     expect([damage, seen > 1, (counts.get(`${damage} holds`) ?? 0) > 1]).toEqual([damage, true, true]);
@@ -18,7 +19,7 @@ test("blames nobody if ephemeral nodes may disappear at any time", () => {
 });
 
 test("blames nobody if any answers are lost, and if the end of a connection is not recorded", () => {
-  expect(neverBlamesLosses(1500)).toBeGreaterThan(200);
+  expect(neverBlamesLosses(sized(375, 1500))).toBeGreaterThan(sized(50, 200));
 });
 
 test("the random plans contain something to watch", () => {

@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
+import { sampled, sized } from "../../../model/testing/index.ts";
 import { historyOf, packetsOf, pcapOf, recorded } from "../../../clusters/capture/testing/index.ts";
 import { main } from "../../main.ts";
 import { catchPrinted, forgetPrinted, stderr, stdout } from "../../testing/printed.ts";
@@ -24,42 +25,49 @@ function check(...words: readonly string[]): Promise<number> {
   return main(["check", ...words]);
 }
 
-describe.each(["kafka", "recipes"] as const)("the capture of %s", (name) => {
-  const { folder, file, bytes } = recorded(name);
-  const packets = packetsOf(bytes);
-  const servers = serversIn(packets);
-  const at = (server: string) =>
-    packets.filter(({ segment: { from, to } }) => from === server || to === server);
+describe.each(sampled(["kafka", "recipes"] as const, (name) => name === "kafka"))(
+  "the capture of %s",
+  (name) => {
+    const { folder, file, bytes } = recorded(name);
+    const packets = packetsOf(bytes);
+    const servers = serversIn(packets);
+    const at = (server: string) =>
+      packets.filter(({ segment: { from, to } }) => from === server || to === server);
 
-  test("holds in every view", () => assertViewsHold(bytes, folder, 25));
+    test("holds in every view", () => assertViewsHold(bytes, folder, sized(5, 25)));
 
-  test.each<PlantedFault>(["stale read", "lost write", "missed event"])("a planted %s is found", (fault) => {
-    const whole = foundOf(historyOf(bytes).events, fault, 5);
-    expect(whole.found).toBe(whole.planted);
-    const busiest = servers.map(at).toSorted((a, b) => b.length - a.length)[0]!;
-    const withLog = foundOf(historyOf(pcapOf(busiest)).events, fault, 4, folder);
-    expect(withLog.found).toBe(withLog.planted);
-    expect(whole.planted + withLog.planted).toBeGreaterThan(0);
-  });
+    test.each<PlantedFault>(["stale read", "lost write", "missed event"])(
+      "a planted %s is found",
+      (fault) => {
+        const whole = foundOf(historyOf(bytes).events, fault, 5);
+        expect(whole.found).toBe(whole.planted);
+        const busiest = servers.map(at).toSorted((a, b) => b.length - a.length)[0]!;
+        const withLog = foundOf(historyOf(pcapOf(busiest)).events, fault, 4, folder);
+        expect(withLog.found).toBe(withLog.planted);
+        expect(whole.planted + withLog.planted).toBeGreaterThan(0);
+      },
+    );
 
-  test("holds as one file for each server, with clocks a second apart, and beside a copy of it all", async () => {
-    const files = servers.map((server, i) => {
-      const path = join(scratch, `${name}-${i}.pcap`);
-      writeFileSync(
-        path,
-        pcapOf(at(server).map((packet) => ({ ...packet, timeUs: packet.timeUs + 1e6 * (i % 2) }))),
-      );
-      return path;
+    test("holds as one file for each server, with clocks a second apart, and beside a copy of it all", async () => {
+      const files = servers.map((server, i) => {
+        const path = join(scratch, `${name}-${i}.pcap`);
+        writeFileSync(
+          path,
+          pcapOf(at(server).map((packet) => ({ ...packet, timeUs: packet.timeUs + 1e6 * (i % 2) }))),
+        );
+        return path;
+      });
+      expect(await check(...files, "--logs", folder)).toBe(0);
+      expect(await check(...files, file)).toBe(0);
+      expect(await check(...files, "--clock-error", "1s")).toBe(0);
+      expect(await check(...files, "--clock-error", "1ms")).toBe(1);
+      expect(stdout).toMatch(/VIOLATED +writes-across-servers/);
     });
-    expect(await check(...files, "--logs", folder)).toBe(0);
-    expect(await check(...files, file)).toBe(0);
-    expect(await check(...files, "--clock-error", "1s")).toBe(0);
-    expect(await check(...files, "--clock-error", "1ms")).toBe(1);
-    expect(stdout).toMatch(/VIOLATED +writes-across-servers/);
-  });
-});
+  },
+);
 
-test("damage causes no crash and no violation", () => assertDamageIsHarmless(recorded("kafka").bytes, 500));
+test("damage causes no crash and no violation", () =>
+  assertDamageIsHarmless(recorded("kafka").bytes, sized(100, 500)));
 
 test("the history has no data by default, can be judged again, and the report names the controllers", async () => {
   const { file, folder } = recorded("kafka");
@@ -84,5 +92,5 @@ test.each(["gunzip", "cat"])("a capture may come from a pipe: %s", (filter) => {
 });
 
 test("the full replay accepts Kafka's history from any moment on", () => {
-  expect(falseAlarmsFromMidLife(historyOf(recorded("kafka").bytes).events, 40)).toEqual([]);
+  expect(falseAlarmsFromMidLife(historyOf(recorded("kafka").bytes).events, sized(10, 40))).toEqual([]);
 });

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Command } from "commander";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { sized } from "../../../model/testing/index.ts";
 import type { Verdict } from "../../../checkers/index.ts";
 import { readHistory } from "../../../checkers/readers/index.ts";
 import type { Event } from "../../../model/index.ts";
@@ -16,7 +17,7 @@ let folder = "";
 beforeAll(() => (folder = mkdtempSync(join(tmpdir(), "zabcheck-excerpts-"))));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-const seeds = 10;
+const seeds = sized(2, 10);
 /** Up to this many operations count as picked by hand, to show something. */
 const pickedMax = 5;
 

@@ -2,6 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { largeTest } from "../../../model/testing/index.ts";
 import { findRun } from "../../../results/index.ts";
 import { exploreOutput, modelsOutput } from "../../../results/schemas/testing/index.ts";
 import { main } from "../../main.ts";
@@ -50,7 +51,7 @@ describe("zabcheck explore replicated-service", () => {
     expect(text).toContain('ok      getData  {"path":"/x","data":""}');
   });
 
-  test("keeps histories that zabcheck check judges the same", async () => {
+  largeTest("keeps histories that zabcheck check judges the same", async () => {
     await zabcheck("explore", "replicated-service", ...small, "--results", folder, "-v");
     const again = /again: zabcheck (check .*ReadsLinearizable.*)$/m.exec(stdout)?.[1] ?? "";
     const directory = findRun("latest", folder);
@@ -95,7 +96,7 @@ describe("zabcheck explore replicated-service", () => {
     expect(replayed.text).toContain('1. c1: setData("<c1>.1")');
   });
 
-  test("prints one object with the histories in it", async () => {
+  largeTest("prints one object with the histories in it", async () => {
     const { text } = await zabcheck("explore", "replicated-service", ...small, "--no-keep", "--json");
     const output = JSON.parse(text) as { histories: { property: string; kind: string; events: unknown[] }[] };
     expect(exploreOutput.safeParse(output).error).toBeUndefined();
@@ -132,7 +133,7 @@ describe("zabcheck explore of a recipe", () => {
     expect(text).toMatch(/^ +request\[c\d\] +null {2}-> {2}\[op \|-> "create"/m);
   });
 
-  test("proves a recipe correct except for its herd, and counts the herd", async () => {
+  largeTest("proves a recipe correct except for its herd, and counts the herd", async () => {
     const { code, text } = await zabcheck(
       "explore",
       "lock",

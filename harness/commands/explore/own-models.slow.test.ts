@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { largeTest, sized } from "../../../model/testing/index.ts";
 import { startProcess, type EndedProcess } from "../../../results/testing/index.ts";
 import { installed } from "../../testing/index.ts";
 
@@ -63,7 +64,7 @@ describe("a module with a model can", () => {
     const typed = (text: string): string =>
       `interface State { n: number }\n${text.replace("vocabulary()", "vocabulary<State>()")}`;
     write(path, path.endsWith(".ts") ? typed(counter()) : counter());
-    for (const workers of ["1", "2"]) {
+    for (const workers of path.endsWith(".ts") ? ["1", "2"] : sized(["1"], ["1", "2"])) {
       const { code, stdout, stderr } = await explore(`./${path}`, "--processors", workers);
       expect({ code, stderr }).toEqual({ code: 0, stderr: "exploring counter\n" });
       expect(stdout).toContain("4 generated, 4 distinct, up to 3 steps deep");
@@ -176,7 +177,7 @@ test("an exploration that ends early does not claim that something never happens
   expect(whole.stdout).toMatch(/never enabled\n[^]*NOT SEEN +Huge\n/);
 });
 
-test("parameter lists that are not lists get a readable error", async () => {
+largeTest("parameter lists that are not lists get a readable error", async () => {
   const given = (lists: string): string => counter().replace("[[]]", lists);
   for (const lists of ["[0, 1]", "() => [0, 1]", '["ab"]', "3", "() => 3"])
     expect(await refusal(given(lists)), lists).toMatch(/Count.*expected parameter lists.*\[\[0\], \[1\]\]/);
@@ -281,7 +282,7 @@ test("Ctrl-C ends an exploration, and says what it is still doing", async () => 
   expect(stdout).toContain("it was interrupted before everything was explored");
 });
 
-test("the memory limit holds for the whole process, also with a folder to spill to", async () => {
+largeTest("the memory limit holds for the whole process, also with a folder to spill to", async () => {
   write("box.js", box(110));
   const words = ["explore", "./box.js", "--no-keep", "--spill", "spill", "--memory"];
   expect((await startProcess(command, [...words, "60m"], folder).ended).stderr).toMatch(

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
+import { largeTest, sampled } from "../../../model/testing/index.ts";
 import {
   explore,
   withDefects,
@@ -24,25 +25,32 @@ async function translationOf(id: string): Promise<Translation> {
 }
 
 // Stock servers have shown each defect with these steps. After a change, run `zabcheck reproduce` before you update them.
-test.each(reproductions.filter(({ reproduction }) => reproduction.steps === "from the model"))(
-  "the steps of $name stay the same",
-  async (chosen) => {
-    const { steps = [], model } = await stepsOf(chosen, noProgress);
-    expect(Object.keys(model?.cast ?? {})).toEqual(["L", "A", "B"]);
-    await expect(`${steps.join("\n")}\n`).toMatchFileSnapshot(`testing/${chosen.name}.txt`);
-  },
-);
+test.each(
+  sampled(
+    reproductions.filter(({ reproduction }) => reproduction.steps === "from the model"),
+    ({ name }) => name === "4925-model",
+  ),
+)("the steps of $name stay the same", async (chosen) => {
+  const { steps = [], model } = await stepsOf(chosen, noProgress);
+  expect(Object.keys(model?.cast ?? {})).toEqual(["L", "A", "B"]);
+  await expect(`${steps.join("\n")}\n`).toMatchFileSnapshot(`testing/${chosen.name}.txt`);
+});
 
 // Stock 3.9.6 has taken these steps, and shown each defect.
-test.each([
-  "kept-ack",
-  "growing-snapshot",
-  "session-returns",
-  "unwritten-epoch",
-  "observer-sync",
-  "snapshot-in-place",
-  "sync-disk-error",
-])("the steps and the options for %s stay the same", async (id) => {
+test.each(
+  sampled(
+    [
+      "kept-ack",
+      "growing-snapshot",
+      "session-returns",
+      "unwritten-epoch",
+      "observer-sync",
+      "snapshot-in-place",
+      "sync-disk-error",
+    ],
+    (id) => id === "observer-sync",
+  ),
+)("the steps and the options for %s stay the same", async (id) => {
   const { steps, options } = (await translationOf(id)) as TranslatedSchedule;
   const lines = [performingCommand("3.9.6", "schedule.json", options), ...steps.map(formatStep)];
   await expect(`${lines.join("\n")}\n`).toMatchFileSnapshot(`testing/${id}.txt`);
@@ -56,7 +64,7 @@ test("every action of the model has a translation", () => {
   expect(names.filter((name) => !source.includes(`"${name}"`))).toEqual([]);
 });
 
-test("finds a schedule with simple faults for the defect of a walk with a slow disk", async () => {
+largeTest("finds a schedule with simple faults for the defect of a walk with a slow disk", async () => {
   const given = {
     release: "3.9.3",
     with: repairs("3.9.3", ["ZOOKEEPER-4925"]),

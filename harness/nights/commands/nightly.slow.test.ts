@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from "vitest";
+import { largeTest } from "../../../model/testing/index.ts";
 import { Random } from "../../../model/random.ts";
 import { nightFiles, nightsOf, type NightSummary } from "../../../results/nights/index.ts";
 import { nightlyOutput } from "../../../results/schemas/testing/index.ts";
@@ -137,7 +138,7 @@ test.skipIf(!canMount)(
   },
 );
 
-test("a plan that is killed at any moment resumes and repeats nothing", async () => {
+largeTest("a plan that is killed at any moment resumes and repeats nothing", async () => {
   const plan = planFile({ runs: [{ ...quick, faults: ["kill,pause"], seeds: 5 }] });
   const random = new Random(20);
   const report = await killRepeatedly({ command, plan, results, kills: 4, random, withinMs: 6000 });

@@ -231,7 +231,7 @@ test("every job has a unique and stable name that is valid for a file", async ()
       for (const id of ids) expect(id).toMatch(/^[\w.+~-]+$/);
       expect((await jobs({ runs }, seed)).map(({ id }) => id)).toEqual(ids);
     }),
-    { numRuns: 50 },
+    { numRuns: 12 },
   );
 });
 

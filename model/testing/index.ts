@@ -1,0 +1,25 @@
+import { test } from "vitest";
+
+/* The gate runs a sample of each long series. `npm run test:large` runs the same files again, at full size. */
+
+const isFullSize = process.env["ZABCHECK_TEST_SIZE"] === "full";
+
+/** A bound or a number of cases: the first for the gate, the second for `test:large`. */
+export function sized<T>(inGate: T, full: T): T {
+  return isFullSize ? full : inGate;
+}
+
+/** The rows of a table that the gate runs; all of them in `test:large`. Throws if the gate would run none. */
+export function sampled<Row>(
+  rows: readonly Row[],
+  isInGate: (row: Row, at: number) => boolean,
+): readonly Row[] {
+  const sample = rows.filter(isInGate);
+  if (sample.length === 0) throw new Error("the gate's sample of this table is empty");
+  return sized(sample, rows);
+}
+
+/** Declares a test that only `test:large` has, beside the smaller ones whose helpers it shares. */
+export function largeTest(name: string, body: () => void | Promise<void>, timeoutMs?: number): void {
+  if (isFullSize) test(name, body, timeoutMs);
+}
