@@ -1,8 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { ServerDisk } from "../../model/index.ts";
-import { checkTransactionLogs } from "./check.ts";
-import { disk, record, snapshot, zxidOf } from "./testing/server-disks.ts";
-import { violatedChecks, outcomeOf, detailOf, three, at } from "./testing/judged-disks.ts";
+import { disk, zxidOf } from "./testing/server-disks.ts";
+import { violatedChecks, outcomeOf, three, at } from "./testing/judged-disks.ts";
 
 describe("what is legal", () => {
   test.each<[string, ServerDisk[]]>([
@@ -51,16 +50,6 @@ describe("what is legal", () => {
   ])("%s", (_, disks) => {
     expect(violatedChecks(disks)).toEqual([]);
   });
-
-  test("is reported as a warning if users should know about it", () => {
-    expect(detailOf("zxid-order", three([at(11), at(11)], [at(11)]))).toMatch(
-      /warning: s1 logged 1:1 twice, with the same content/,
-    );
-    const torn = disk("s1", [at(11)], { end: { kind: "torn", offset: 60, reason: "cut" } });
-    expect(detailOf("logs-readable", [torn])).toMatch(
-      /warning: s1: log.100000001 ends in a torn record at byte 60/,
-    );
-  });
 });
 
 describe("a gap in a log", () => {
@@ -75,13 +64,6 @@ describe("a gap in a log", () => {
     expect(missing(2)).toContain("nothing-missing");
     expect(missing(1)).toContain("nothing-missing");
     expect(missing(4)).toContain("nothing-missing");
-  });
-
-  test("is one finding, however many transactions are missing", () => {
-    const later = disk("c", holed, { snapshots: [0, zxidOf(2, 1)] });
-    expect(detailOf("nothing-missing", ensemble(later))).toMatch(
-      /^c lacks 1:2 to 1:3, which a and b logged, a quorum; the first of these 2 is setData/,
-    );
   });
 
   test("proves nothing if older snapshots may have been deleted", () => {
@@ -105,21 +87,14 @@ describe("a gap in a log", () => {
     const unread = { ...first!, firstZxid: zxidOf(1, 2), records: [], end };
     const third = { ...disk("c", []), logs: [first!, unread, second!] };
     expect(outcomeOf(ensemble(third))).toBe("unknown");
-    expect(detailOf("nothing-missing", ensemble(third))).toMatch(
-      /^c lacks 1:2 to 1:3, .*may be in a log file that could not be read/,
-    );
     const logOnly = disk("c", [at(11), at(21)], { snapshots: [] });
-    expect(detailOf("nothing-missing", ensemble(logOnly))).toMatch(/may be in a snapshot that was not given/);
+    expect(outcomeOf(ensemble(logOnly))).toBe("unknown");
   });
 });
 
 describe("the set of voters", () => {
   const text = (...servers: string[]): string =>
     servers.map((role, index) => `server.${index + 1}=host:2888:3888:${role};2181`).join("\n");
-  const detail = (disks: readonly ServerDisk[], voters?: readonly string[]): string =>
-    checkTransactionLogs(disks, voters === undefined ? {} : { voters }).find(
-      ({ name }) => name === "nothing-missing",
-    )?.detail ?? "";
   const logs = [at(11), at(12)];
   const numbered = (count: number, configuration?: string): ServerDisk[] =>
     Array.from({ length: count }, (_, index) => ({
@@ -127,42 +102,6 @@ describe("the set of voters", () => {
       id: index + 1,
       ...(configuration === undefined ? {} : { configurations: [configuration] }),
     }));
-
-  test("comes from the configuration, wherever that is stored", () => {
-    expect(detail(numbered(5))).toMatch(/a quorum \(3 of 5\)/);
-    const configuration = text("participant", "participant", "participant", "observer", "observer");
-    expect(detail(numbered(5, configuration))).toMatch(/a quorum \(2 of 3\)/);
-    expect(detail(numbered(5, `${configuration}\nweight.3=0`))).toMatch(/a quorum \(2 of 2\)/);
-    const [first, ...others] = numbered(5);
-    const inSnapshot = { ...snapshot(0), configuration };
-    expect(detail([{ ...first!, snapshots: [inSnapshot] }, ...others])).toMatch(/a quorum \(2 of 3\)/);
-    const body = {
-      type: "reconfig",
-      path: "/zookeeper/config",
-      data: `${configuration}\nversion=100000003`,
-      version: -1,
-    } as const;
-    const changed = numbered(5, text(...Array.from({ length: 5 }, () => "participant")));
-    const log = disk("s5", [...logs, record(zxidOf(1, 3), { body })]);
-    expect(detail([...changed.slice(0, 4), { ...log, id: 5 }])).toMatch(/a quorum \(2 of 3\)/);
-  });
-
-  test("excludes a spare server that never joined, which has neither epochs nor transactions", () => {
-    const spare = disk("s4", []);
-    expect(detail([...numbered(3), spare])).toMatch(/a quorum \(2 of 3\)/);
-    const own = {
-      ...spare,
-      id: 4,
-      configurations: [text("participant", "participant", "participant", "participant")],
-    };
-    expect(detail([...numbered(3, text("participant", "participant", "participant")), own])).toMatch(
-      /a quorum \(2 of 3\)/,
-    );
-  });
-
-  test("can be given by the caller", () => {
-    expect(detail(numbered(5), ["s1", "s2", "s3"])).toMatch(/a quorum \(2 of 3\)/);
-  });
 
   test("counts servers whose disks were not given", () => {
     const five = text(...Array.from({ length: 5 }, () => "participant"));

@@ -4,7 +4,8 @@ import type { LoggedTransaction, ServerDisk } from "../../model/index.ts";
 import { checkTransactionLogs } from "./check.ts";
 import type { LogCheck } from "./findings.ts";
 import { disk, record, snapshot, zxidOf } from "./testing/server-disks.ts";
-import { violatedChecks, detailOf, three, at, Ensemble, ensembles } from "./testing/judged-disks.ts";
+import { violatedChecks, three, at, Ensemble, ensembles } from "./testing/judged-disks.ts";
+import { fieldsIn, findingsOn } from "./testing/rows.ts";
 
 describe("seeded defects", () => {
   const behind = (record: LoggedTransaction): ServerDisk["logs"][number]["end"] => ({
@@ -13,42 +14,42 @@ describe("seeded defects", () => {
     reason: "expected 0x42 at the end of the record, found 0x00",
     behind: { records: [record], more: false },
   });
-  test.each<[string, LogCheck[], ServerDisk[], RegExp]>([
+  test.each<[string, LogCheck[], ServerDisk[], string]>([
     [
       "a record that one server lost",
       ["prefixes-agree", "nothing-missing"],
       three([at(11), at(12), at(13)], [at(11), at(13)], [at(11), at(12), at(13)]),
-      /s2 lacks 1:2, which s1 and s3 logged, a quorum/,
+      "hole-in-log s2 1:2",
     ],
     [
       "a record that one server lost, with later epochs only behind it",
       ["prefixes-agree", "nothing-missing"],
       three([at(11), at(12), at(21)], [at(11), at(21)], [at(11), at(12), at(21)]),
-      /s2 lacks 1:2/,
+      "epoch-end-missing s2 1:2",
     ],
     [
       "a record of its leader that a server skipped, though no quorum logged it",
       ["nothing-missing"],
       three([at(11), at(12)], [at(11), at(13)], [at(11)]),
-      /s2 lacks 1:2, .*though it has later ones of epoch 1/,
+      "hole-in-log s2 1:2",
     ],
     [
       "a record that nobody has",
       ["nothing-missing"],
       three([at(11), at(13)], [at(11), at(13)], [at(11), at(13)]),
-      /s1 lacks 1:2, which nobody logged/,
+      "hole-in-log s1 1:2",
     ],
     [
       "an epoch that does not begin with its first transaction",
       ["nothing-missing"],
       three([at(11), at(22)], [at(11), at(22)]),
-      /s1 lacks 2:1, which nobody logged/,
+      "hole-in-log s1 2:1",
     ],
     [
       "a transaction that was never committed and is kept",
       ["prefixes-agree", "nothing-kept"],
       three([at(11), at(12), at(21)], [at(11), at(21)], [at(11), at(21)]),
-      /s1 keeps 1:2, which no quorum logged and s2 and s3 went past in a later epoch/,
+      "uncommitted-kept s1 1:2",
     ],
     [
       "kept by one and lost by another, where a snapshot hides which",
@@ -58,43 +59,43 @@ describe("seeded defects", () => {
         disk("s2", [at(11), at(21)]),
         disk("s3", [at(22)], { snapshots: [zxidOf(2, 1)] }),
       ],
-      /s2 lacks 1:2, .*snapshots hide whether s3 had it, too/,
+      "epoch-end-missing s2 1:2",
     ],
     [
       "two transactions of one zxid",
       ["same-transaction"],
       three([at(11), at(12, "x")], [at(11), at(12, "x")], [at(11), at(12, "y")]),
-      /1:2 is setData \/a .* on s1 .*and with other content setData \/a .* on s3/,
+      "conflicting-transactions s1|s3 1:2",
     ],
     [
       "two transactions of one zxid in one log",
       ["same-transaction"],
       three([at(11), at(12, "x"), at(12, "y")], [at(11), at(12, "x")]),
-      /s1 logged 1:2 twice with different content/,
+      "zxid-logged-differently s1 1:2",
     ],
     [
       "swapped records",
       ["zxid-order"],
       three([at(11), at(13), at(12)], [at(11), at(12), at(13)]),
-      /s1 logged 1:2 .*behind 1:3/,
+      "logged-out-of-order s1 1:2",
     ],
     [
       "an old epoch's record behind a new epoch's",
       ["zxid-order"],
       three([at(11), at(21), at(12)], [at(11), at(12)], [at(11), at(12)]),
-      /s1 logged 1:2 .*behind 2:1 .*of a later epoch/,
+      "logged-out-of-order s1 1:2",
     ],
     [
       "a log of an epoch that the server never entered",
       ["epochs"],
       [disk("s1", [at(11), at(21)], { currentEpoch: 1, acceptedEpoch: 2 })],
-      /currentEpoch is 1, below that of its newest transaction, 2:1/,
+      "current-epoch-behind s1 2:1",
     ],
     [
       "an accepted epoch below the current one",
       ["epochs"],
       [disk("s1", [at(11)], { currentEpoch: 2, acceptedEpoch: 1 })],
-      /acceptedEpoch is 1, below currentEpoch, which is 2/,
+      "accepted-epoch-behind s1",
     ],
     [
       "records behind a torn one",
@@ -104,7 +105,7 @@ describe("seeded defects", () => {
         disk("s2", [at(11)], { end: behind(at(13)) }),
         disk("s3", [at(11), at(12), at(13)]),
       ],
-      /s1: log.100000001 has 1 whole record behind its end at byte 60.*the first lost is 1:3/,
+      "records-behind-end s1 1:3",
     ],
     [
       "a damaged record",
@@ -114,17 +115,17 @@ describe("seeded defects", () => {
           end: { kind: "damaged", offset: 60, reason: "expected the checksum 0x1" },
         }),
       ],
-      /damaged at byte 60: expected the checksum 0x1; the server refuses to start from it/,
+      "damaged-log s1",
     ],
     [
       "digests that differ",
       ["digests"],
       three([record(zxidOf(1, 1), { digest: "0x1" })], [record(zxidOf(1, 1), { digest: "0x2" })]),
-      /1:1 leaves the tree with digest 0x1 on s1 .*and 0x2 on s2/,
+      "digests-differ s1|s2 1:1",
     ],
-  ])("%s", (_, checks, disks, detail) => {
+  ])("%s", (_, checks, disks, finding) => {
     expect(violatedChecks(disks)).toEqual(checks);
-    expect(detailOf(checks.at(-1) as LogCheck, disks)).toMatch(detail);
+    expect(findingsOn(disks).map(fieldsIn)).toContain(finding);
   });
 
   test("each mutation of a defect-free ensemble's disks that changes what is agreed on is found", () => {

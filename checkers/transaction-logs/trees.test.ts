@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { Event, LoggedTransaction, ServerDisk, TransactionBody } from "../../model/index.ts";
 import { worst, type Verdict } from "../verdict.ts";
 import { checkTransactionLogs } from "./check.ts";
+import { fieldsIn } from "./testing/rows.ts";
 import { disk, record, snapshot, zxidOf } from "./testing/server-disks.ts";
 
 const create = (path: string, parentCversion: number): TransactionBody => ({
@@ -47,9 +48,6 @@ describe("a server's trees", () => {
     const third = disk("s3", history, { snapshots: [empty, kept] });
     const verdict = verdictOf("digests", beside(third));
     expect(verdict?.verdict).toBe("violated");
-    expect(verdict?.detail).toMatch(
-      /s3: snapshot.100000003 does not hold the znodes that the log builds: \/kept .* is on the tree of snapshot/,
-    );
     expect(verdict?.findings?.map(({ kind }) => kind)).toContain("snapshot-differs-from-log");
   });
 
@@ -58,8 +56,8 @@ describe("a server's trees", () => {
     const log = [...history, at(21, create("/c", 3))];
     const third = disk("s3", [...begin, log.at(-1)!], { snapshots: [empty, wrong] });
     expect(verdictOf("nothing-missing", beside(third, log))?.verdict).toBe("holds");
-    expect(verdictOf("digests", beside(third, log))?.detail).toMatch(
-      /s3 and s1 have different znodes behind 2:1: \/a has the data "y" .* and "x"/,
+    expect(verdictOf("digests", beside(third, log))?.findings?.map(fieldsIn)).toContain(
+      "trees-differ s1|s3 2:1",
     );
   });
 
@@ -74,8 +72,8 @@ describe("a server's trees", () => {
       disk("s2", [], { snapshots: [noted] }),
     ];
     expect(verdictOf("digests", disks("0xabc"))?.verdict).toBe("holds");
-    expect(verdictOf("digests", disks("0xdef"))?.detail).toMatch(
-      /1:3 leaves the tree with digest 0xdef on s1 .* and 0xabc on s2 \(snapshot.100000003\)/,
+    expect(verdictOf("digests", disks("0xdef"))?.findings?.map(fieldsIn)).toContain(
+      "digests-differ s1|s2 1:3",
     );
   });
 
@@ -83,7 +81,7 @@ describe("a server's trees", () => {
     const one = disk("s1", [], { snapshots: [snapshot(zxidOf(1, 2), begin)] });
     const other = [begin[0] as LoggedTransaction, set(12, "other")];
     const two = disk("s2", [], { snapshots: [snapshot(zxidOf(1, 2), other)] });
-    expect(verdictOf("digests", [one, two])?.detail).toMatch(/differ.*\/a has the data "x" .* and "other"/);
+    expect(verdictOf("digests", [one, two])?.findings?.map(fieldsIn)).toContain("snapshots-differ s1|s2 1:2");
   });
 });
 
@@ -91,18 +89,17 @@ describe("a log that goes back", () => {
   const again = (count: number): ServerDisk =>
     disk("s3", [...history, ...history.slice(1, 1 + count)], { snapshots: [empty] });
 
-  test("is a known defect if it reaches its end again", () => {
+  test("is an anomaly if it reaches its end again", () => {
     const verdict = verdictOf("zxid-order", beside(again(3)));
     expect(verdict).toMatchObject({ findings: [{ kind: "logged-twice", severity: "anomaly" }] });
-    expect(verdict?.detail).toMatch(/^s3 went back in its log, and logged 3 transactions a second time/);
     expect(verdictOf("digests", beside(again(3)))?.verdict).toBe("holds");
   });
 
   test("has lost data if it stopped in the middle", () => {
     const verdicts = checkTransactionLogs(beside(again(1)));
     expect(worst(verdicts.map(({ verdict }) => verdict))).toBe("violated");
-    expect(verdictOf("digests", beside(again(1)))?.detail).toMatch(
-      /\/a has the data "y" .* on s1, and "x" .* on s3/,
+    expect(verdictOf("digests", beside(again(1)))?.findings?.map(fieldsIn)).toContain(
+      "trees-differ s1|s3 1:4",
     );
   });
 });
@@ -128,8 +125,8 @@ describe("an acknowledged write", () => {
     const log = [...begin, at(21, create("/c", 2))];
     const disks = [1, 2, 3].map((server) => disk(`s${server}`, log, { snapshots }));
     expect(worst(checkTransactionLogs(disks).map(({ verdict }) => verdict))).toBe("holds");
-    expect(verdictOf("acknowledged-on-disk", disks, events)?.detail).toMatch(
-      /is gone from the znodes of s1, s2 and s3: \/a was last written by 1:2/,
+    expect(verdictOf("acknowledged-on-disk", disks, events)?.findings?.map(fieldsIn)).toContain(
+      "write-without-effect s1+s2+s3 1:3",
     );
     expect(verdictOf("acknowledged-on-disk", beside(disk("s3", history)), events)?.verdict).toBe("holds");
   });

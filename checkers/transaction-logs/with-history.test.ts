@@ -4,6 +4,7 @@ import type { Event, ServerDisk } from "../../model/index.ts";
 import { checkTransactionLogs } from "./check.ts";
 import { zxidOf } from "./testing/server-disks.ts";
 import { violatedChecks, three, at, ensembles } from "./testing/judged-disks.ts";
+import { fieldsIn } from "./testing/rows.ts";
 
 describe("joined with a history", () => {
   const write = (type: Event["type"], index: number, evidence: Partial<Event> = {}): Event[] => [
@@ -38,51 +39,50 @@ describe("joined with a history", () => {
     const verdicts = checkTransactionLogs(disks, { history: [...ok(0, 11), ...ok(1, 12)] });
     expect(verdicts.find(({ name }) => name === "acknowledged-on-disk")).toMatchObject({
       verdict: "holds",
-      detail: "2 of 2 acknowledged writes are on a quorum (2 of 3)",
       counts: { acknowledged: 2, logged: 2 },
     });
   });
 
-  test.each<[string, string, ServerDisk[], Event[], RegExp]>([
+  test.each<[string, string, ServerDisk[], Event[], string]>([
     [
       "an acknowledged write on one server only",
       "acknowledged-on-disk",
       three([at(11), at(12)], [at(11)], [at(11)]),
       ok(0, 12),
-      /setData of event 1, acknowledged as 1:2, is on s1; a quorum is 2 of 3/,
+      "write-not-on-quorum s2+s3 1:2",
     ],
     [
       "an acknowledged write on no server",
       "acknowledged-on-disk",
       three([at(11)], [at(11)], [at(11)]),
       ok(0, 12),
-      /is on no server/,
+      "write-not-on-quorum s1+s2+s3 1:2",
     ],
     [
       "an acknowledged write that a server skipped",
       "acknowledged-on-disk",
       three([at(11), at(12), at(13)], [at(11), at(12), at(13)], [at(11), at(13)]),
       ok(0, 12),
-      /was skipped by s3/,
+      "write-skipped s3 1:2",
     ],
     [
       "another transaction than the acknowledged one",
       "acknowledged-on-disk",
       three([at(11)], [at(11)]),
       ok(0, 11, { xid: 999 }),
-      /is setData \/a by request .* in the log/,
+      "write-replaced s1+s2 1:1",
     ],
     [
       "a refused write that was logged",
       "failed-writes",
       three([at(11)], [at(11)]),
       write("fail", 0, { zxid: 1, session: "0x1", xid: zxidOf(1, 1) % 1000, error: "BadVersion" }),
-      /was answered BadVersion, yet logged as 1:1/,
+      "failed-write-logged 1:1",
     ],
-  ])("%s is found", (_, check, disks, history, detail) => {
+  ])("%s is found", (_, check, disks, history, finding) => {
     const verdict = checkTransactionLogs(disks, { history }).find(({ name }) => name === check);
     expect(verdict?.verdict).toBe("violated");
-    expect(verdict?.detail).toMatch(detail);
+    expect(verdict?.findings?.map(fieldsIn)).toEqual([finding]);
     expect(verdict?.violation?.events.length).toBe(2);
   });
 

@@ -2,7 +2,6 @@ import fc from "fast-check";
 import { type Event, type LoggedTransaction, type ServerDisk, serverName } from "../../../model/index.ts";
 import { worst } from "../../verdict.ts";
 import { checkTransactionLogs } from "../check.ts";
-import type { LogCheck } from "../findings.ts";
 import { type Choose, DefectFreeEnsemble, disk, record, zxidOf } from "./server-disks.ts";
 
 /** The names of the checks that these disks violate. */
@@ -14,10 +13,6 @@ export function violatedChecks(disks: readonly ServerDisk[], history?: Event[]):
 
 export function outcomeOf(disks: readonly ServerDisk[]): string {
   return worst(checkTransactionLogs(disks).map(({ verdict }) => verdict));
-}
-
-export function detailOf(name: LogCheck, disks: readonly ServerDisk[]): string {
-  return checkTransactionLogs(disks).find((verdict) => verdict.name === name)?.detail ?? "";
 }
 
 /** The disks of three servers with these logs. */
