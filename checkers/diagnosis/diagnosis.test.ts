@@ -1,0 +1,403 @@
+import { describe, expect, test } from "vitest";
+import { type ServerDisk, ensembleKinds } from "../../model/index.ts";
+import { readServerLines } from "../server-logs/index.ts";
+import { at } from "../transaction-logs/testing/judged-disks.ts";
+import { creation, digested, fieldsIn, s1, snap, txn, zx } from "../transaction-logs/testing/rows.ts";
+import {
+  type Diagnosis,
+  type DiagnosisOptions,
+  type SavedStatus,
+  diagnose,
+  parseSavedStatus,
+} from "./index.ts";
+import { refusalKinds } from "./refusals.ts";
+
+/** What is given of a server. Its log is by the second. */
+interface Given {
+  readonly disk?: ServerDisk;
+  readonly log?: { readonly [second: number]: string };
+  readonly status?: SavedStatus;
+}
+
+/** The servers are s1, s2 and so on. */
+async function diagnosed(servers: readonly Given[], options?: DiagnosisOptions): Promise<Diagnosis> {
+  const given = servers.map(async ({ disk, log = {}, status }, index) => {
+    const name = `s${index + 1}`;
+    const lines = Object.entries(log).flatMap(([second, text]) =>
+      `${new Date(1000 * Number(second)).toISOString()} INFO X - ${text}`.split("\n"),
+    );
+    return {
+      name,
+      status,
+      disk: disk && { ...disk, name },
+      log: await readServerLines(lines, { server: name }),
+    };
+  });
+  return diagnose(await Promise.all(given), options);
+}
+
+const disk = s1([11]);
+const serves = "Peer state changed: following - broadcast";
+const leads = "Peer state changed: leading - broadcast";
+const dies = "exiting abnormally";
+const cannotJoin = "Exception when following the leader";
+const refuses = (seen: string): string => `client as it has seen zxid 0x${seen} our last zxid is 0x100000001`;
+const role = (name: string): Given => ({ status: { role: name } });
+const voters = (ids: string, version = 0): string =>
+  `${ids.replaceAll(/\d/g, "server.$&=host\n")}version=${version}`;
+const configured = (ids: string, version = 0): Given => ({ status: { configuration: voters(ids, version) } });
+const refusing = { disk, log: { 1: refuses("100000002") } };
+const three = { 1: cannotJoin, 2: cannotJoin, 3: cannotJoin };
+
+type Row = readonly [what: string, findings: string, ...servers: readonly Given[]];
+
+/** For each rule: first the smallest input that breaks it, then a neighbour that passes, then its other edges. */
+const rules: { readonly [kind in keyof typeof ensembleKinds]: readonly [Row, Row, ...Row[]] } = {
+  "server-down": [
+    ["its log ends with an error", "server-down s1", { log: { 1: dies } }],
+    ["it serves again", "", { log: { 1: dies, 2: serves } }],
+    ["its status says that it serves", "", { log: { 1: dies }, ...role("follower") }],
+  ],
+  "not-serving": [
+    ["by its status", "not-serving s1", role("none")],
+    ["a follower", "", role("follower")],
+    ["four failures to join", "not-serving s1", { log: { ...three, 4: cannotJoin } }],
+    ["three", "", { log: three }],
+    ["four, and then it stops", "", { log: { ...three, 4: cannotJoin, 5: "Exiting normally" } }],
+    [
+      "more than five minutes without a leader",
+      "not-serving s1",
+      { log: { 1: "LOOKING", 302: "FOLLOWING" } },
+    ],
+    ["five minutes", "", { log: { 1: "LOOKING", 301: "x" } }],
+    ["a long term", "", { log: { 1: "LOOKING", 2: leads, 400: "x" } }],
+    ["idle after a DIFF", "", { log: { 1: "LOOKING", 2: "Getting a diff from the leader", 400: "x" } }],
+    ["idle after a SNAP", "", { log: { 1: "LOOKING", 2: "Getting a snapshot from leader", 400: "x" } }],
+    [
+      "idle after a TRUNC",
+      "",
+      { log: { 1: "LOOKING", 2: "Truncating log to get in sync with the leader", 400: "x" } },
+    ],
+  ],
+  "cannot-start": [
+    ["only one lacks its myid", "cannot-start s1", { disk }, { disk: { ...disk, id: 2 } }],
+    ["no myid was given", "", { disk }, { disk }],
+    ["only one was given", "", { disk }, { disk }, { disk: { ...disk, id: 3 } }],
+  ],
+  "duplicate-id": [
+    ["in a status and a log", "duplicate-id s1|s2", { status: { id: 1 } }, { log: { 1: "myid=1" } }],
+    ["different ones", "", { status: { id: 1 } }, { log: { 1: "myid=2" } }],
+  ],
+  "standalone-server": [
+    ["beside another", "standalone-server s1", role("standalone"), role("leader")],
+    ["alone", "", role("standalone")],
+    ["by its disk", "standalone-server s1", { disk: s1([1]) }, {}],
+    ["one that has joined since", "", { disk: s1([1], { currentEpoch: 1, acceptedEpoch: 1 }) }, {}],
+    ["an empty disk", "", { disk: s1([]) }, {}],
+    ["logs alone", "", { disk: s1([1], { snapshots: [] }) }, {}],
+  ],
+  "split-brain": [
+    ["by their statuses", "split-brain s1|s2", role("leader"), role("leader")],
+    ["one leader", "", role("leader"), role("follower")],
+    [
+      "for more than a minute",
+      "split-brain s1|s2",
+      { log: { 1: leads, 71: "x" } },
+      { log: { 10: leads, 99: "x" } },
+    ],
+    ["for a minute", "", { log: { 1: leads, 70: "x" } }, { log: { 10: leads, 99: "x" } }],
+    ["a status of an unknown time", "", role("leader"), { log: { 10: leads, 99: "x" } }],
+  ],
+  "configurations-differ": [
+    ["in one version", "configurations-differ s1|s2", configured("12"), configured("13"), {}],
+    ["one is behind", "", configured("12"), configured("13", 1)],
+    ["equal ones", "", configured("12"), configured("21")],
+    [
+      "the newest on a disk",
+      "configurations-differ s1|s2",
+      configured("12", 1),
+      { disk: { ...disk, configurations: [voters("12"), voters("13", 1)] } },
+    ],
+  ],
+  "transactions-forgotten": [
+    ["a client has seen more than a majority has", "transactions-forgotten 1:2", refusing, { disk }],
+    ["one server has it", "", refusing, { disk: s1([11, 12]) }],
+    ["it is in a snapshot", "", refusing, { disk: s1([11], { snapshots: [zx(12)] }) }],
+    [
+      "that snapshot is invalid",
+      "transactions-forgotten 1:2",
+      refusing,
+      { disk: s1([11], { snapshots: [0, { ...snap(12, []), invalid: "" }] }) },
+    ],
+    [
+      "it is behind the end of a log",
+      "",
+      refusing,
+      { disk: s1([11], { end: { kind: "clean", offset: 16, behind: { records: [at(12)], more: false } } }) },
+    ],
+    ["a status has it", "", { ...refusing, status: { zxid: zx(12) } }, { disk }],
+    ["a minority of the disks", "transactions-forgotten 1:2 (undecided)", refusing, {}],
+    ["a single server", "transactions-forgotten 1:2 (undecided)", refusing],
+    [
+      "two of five voters",
+      "transactions-forgotten 1:2 (undecided)",
+      refusing,
+      { disk: { ...disk, configurations: [voters("12345")] } },
+    ],
+    [
+      "all servers refuse that client",
+      "transactions-forgotten 1:2",
+      { log: refusing.log },
+      { log: refusing.log },
+    ],
+    [
+      "a server had applied even more",
+      "transactions-forgotten 1:3",
+      refusing,
+      {
+        disk,
+        log: { 1: "Snapshotting: 0x100000003", 2: "Starting quorum peer", 3: "proposed zxid=0x100000001" },
+      },
+    ],
+  ],
+};
+
+describe.each(Object.entries(rules))("%s", (_, rows) => {
+  test.for(rows)("%s", async ([, expected, ...servers]) => {
+    const checks = (await diagnosed(servers)).checks.filter(({ findings = [] }) =>
+      findings.some(({ kind }) => kind in ensembleKinds),
+    );
+    expect(checks.flatMap(({ findings = [] }) => findings.map(fieldsIn)).join(", ")).toBe(expected);
+    for (const { verdict, violation } of checks)
+      expect([verdict, violation?.events]).toEqual(
+        expected.endsWith("(undecided)") ? ["unknown", undefined] : ["violated", []],
+      );
+  });
+});
+
+test("each check counts the servers that it examined, and is vacuous without any", async () => {
+  const counts = async (...servers: readonly Given[]): Promise<readonly string[]> =>
+    (await diagnosed(servers)).checks
+      .slice(0, 4)
+      .map(
+        ({ name, verdict, vacuous, coverage }) =>
+          `${name} ${vacuous === true ? "vacuous" : verdict} ${coverage?.examined}/${coverage?.skipped}`,
+      );
+  expect(await counts({ status: { id: 1 } })).toEqual([
+    "starts vacuous 0/1",
+    "serves vacuous 0/1",
+    "one-ensemble vacuous 0/1",
+    "nothing-forgotten vacuous 0/0",
+  ]);
+  expect(
+    await counts(
+      { disk, ...role("leader") },
+      { disk: s1([11, 13]), ...role("none") },
+      { log: { 1: serves, 2: refuses("1") } },
+      configured("1"),
+    ),
+  ).toEqual([
+    "starts violated 2/2",
+    "serves violated 3/1",
+    "one-ensemble holds 2/2",
+    "nothing-forgotten holds 1/0",
+  ]);
+});
+
+const a = txn(11, creation("/a"));
+const withTree = { snapshots: [snap(0, [])] };
+const version = (release: string): string => `Server environment:zookeeper.version=${release}`;
+const skimmed = (to: number) => [{ ...disk.logs[0]!, runs: [{ from: zx(11), to: zx(to), sum: 0 }] }];
+const ownZnodes = snap(0, []).readTree!().size;
+
+test.each<readonly [string, object, readonly Given[]]>([
+  [
+    "a disk",
+    {
+      id: 7,
+      currentEpoch: 1,
+      acceptedEpoch: 2,
+      lastZxid: "0x100000001",
+      znodes: ownZnodes + 1,
+      starts: "yes",
+      reason: undefined,
+      release: "3.9.6",
+    },
+    [{ disk: { ...s1([a], { ...withTree, currentEpoch: 1, acceptedEpoch: 2 }), id: 7 } }],
+  ],
+  [
+    "a snapshot alone",
+    { znodes: 9, release: "3.4.14" },
+    [{ disk: s1([11], { snapshots: [{ ...snap(11, []), nodes: 9 }] }) }],
+  ],
+  [
+    "a snapshot that replaces a record",
+    { znodes: ownZnodes },
+    [{ disk: s1([a, 12], { snapshots: [snap(11, [])] }) }],
+  ],
+  [
+    "a log without a snapshot",
+    { znodes: ownZnodes + 1 },
+    [{ disk: s1([a], { snapshots: [], currentEpoch: 1 }), status: { release: "3.4.14" } }],
+  ],
+  [
+    "skimmed logs after its snapshot",
+    { znodes: undefined },
+    [{ disk: { ...s1([12], withTree), skimmed: skimmed(11) } }],
+  ],
+  [
+    "skimmed logs before it",
+    { znodes: ownZnodes },
+    [{ disk: { ...s1([12], { snapshots: [snap(11, [])] }), skimmed: skimmed(11) } }],
+  ],
+  [
+    "a disk that does not start",
+    {
+      starts: "no",
+      lastZxid: "0x100000003",
+      znodes: undefined,
+      reason: expect.stringContaining("log.100000001"),
+    },
+    [{ disk: s1([11, 13]) }],
+  ],
+  [
+    "logs alone",
+    { starts: "unknown", lastZxid: undefined, release: "3.9.6", reason: expect.any(String) },
+    [{ disk: s1([11], { snapshots: [] }) }],
+  ],
+  [
+    "a status",
+    { lastZxid: "0x5", znodes: 6, lastRole: "leader", release: "3.8.1", starts: undefined },
+    [{ status: { role: "leader", zxid: 5, nodes: 6, release: "3.8.1" } }],
+  ],
+  [
+    "a log",
+    { lastZxid: "0x5", lastRole: "joins", release: "3.8.2" },
+    [
+      {
+        log: {
+          1: version("3.8.1"),
+          2: version("3.7.0"),
+          3: version("3.8.2"),
+          4: "LOOKING",
+          5: "proposed zxid=0x5",
+        },
+      },
+    ],
+  ],
+  [
+    "the log of another server",
+    { release: "3.8.1", lastRole: undefined },
+    [{ log: { 1: "x" } }, { log: { 1: version("3.8.1") } }],
+  ],
+  [
+    "digests in a log",
+    { release: "3.9.6" },
+    [{ disk: s1([digested(a)], { snapshots: [zx(11)] }) }, { disk: s1([], { snapshots: [] }) }],
+  ],
+  [
+    "a configuration in a snapshot",
+    { release: "3.9.6" },
+    [{ disk: s1([], { snapshots: [zx(11), { ...snap(12, []), configuration: "" }] }) }],
+  ],
+])("the overview of a server from %s", async (_, expected, servers) => {
+  expect((await diagnosed(servers)).overview[0]).toMatchObject(expected);
+});
+
+const fails = (why: string): Given => ({ log: { 1: `${dies}\njava.io.IOException: ${why}` } });
+
+test.each<readonly [keyof typeof refusalKinds, Given]>([
+  ["hole", { disk: s1([11, 13]) }],
+  ["no-snapshot", fails("No snapshot found, but there are log entries")],
+  ["bad-snapshots", fails("Not able to find valid snapshots")],
+  ["empty-log", fails("EOFException at FileHeader.deserialize")],
+  ["bad-log", fails("CRC check failed")],
+  ["long-record", fails("Unreasonable length")],
+  ["epoch", fails("Found abc in /data/currentEpoch")],
+  ["myid", fails("My id 12 not in the peer list")],
+  ["port", fails("BindException")],
+])("a server gets the remedy for %s", async (kind, server) => {
+  expect((await diagnosed([server, { disk }])).remedies).toEqual([
+    expect.stringContaining(refusalKinds[kind].remedy),
+  ]);
+});
+
+test("a server that runs gets a remedy only if its epoch keeps it from joining", async () => {
+  const remedies = async (why: string): Promise<number> =>
+    (await diagnosed([{ log: { 1: `${cannotJoin}\njava.io.IOException: ${why}` } }])).remedies.length;
+  expect([
+    await remedies("Leaders epoch, 12 is less than accepted epoch"),
+    await remedies("CRC check failed"),
+  ]).toEqual([1, 0]);
+});
+
+test("an old refusal to start counts only in a run", async () => {
+  const servers = [{ log: { 1: "No snapshot found, but there are log entries", 2: serves } }];
+  expect((await diagnosed(servers)).checks.at(-1)).toMatchObject({ name: "server-logs", verdict: "holds" });
+  expect((await diagnosed(servers, { run: {} })).checks.at(-1)).toMatchObject({ verdict: "violated" });
+});
+
+test("a hole gets its cause from the server's log", async () => {
+  const log = { 1: "Error\njava.io.IOException: No space left on device" };
+  const { checks } = await diagnosed([{ disk: s1([11, 13]), log }]);
+  expect(checks.find(({ name }) => name === "nothing-missing")?.causedBy).toBe("ZOOKEEPER-4882");
+});
+
+test.each<readonly [string, readonly Given[], readonly string[]]>([
+  ["nothing-forgotten", [{ disk: s1([11, 13]), log: { 1: refuses("200000001") } }, { disk }], []],
+  ["nothing-missing", [{ disk: s1([11, 13]) }], ["x"]],
+  ["one-ensemble", [role("none"), role("standalone")], []],
+  ["zxid-order", [{ disk: s1([11, 21, 12]) }, { disk: s1([at(11, "x")]) }], []],
+  ["files-read", [{ disk }], ["a.zip"]],
+  ["logs-readable", [{ disk: s1([]) }], []],
+])("the summary is that of the gravest check: %s", async (name, servers, unread) => {
+  const { summary, checks } = await diagnosed(servers, { unread });
+  const { detail, violation } = checks.find((check) => check.name === name)!;
+  expect(summary).toContain(violation?.summary ?? detail);
+});
+
+test("znodes are compared with those of the newest server, if something is wrong", async () => {
+  const creates = [1, 2, 3, 4, 5, 6, 7].map((number) => txn(10 + number, creation(`/n${number}`)));
+  const paths = async (count: number, more: Given): Promise<readonly unknown[]> => {
+    const servers = [1, count, count].map((own) => ({ disk: s1(creates.slice(0, own), withTree) }));
+    return (await diagnosed([...servers, more])).differences.map((line) => line.split(" ")[0]);
+  };
+  expect(await paths(7, {})).toEqual([]);
+  expect(await paths(7, role("none"))).toEqual(["/n2", "/n3", "/n4", "/n5", "/n6", "2"]);
+  expect(await paths(1, { disk: s1([11, 13]) })).toEqual([]);
+});
+
+test("the timeline merges events, errors and exits by their times", async () => {
+  const { timeline } = await diagnosed([
+    { log: { 1: "LOOKING", 4: "x\njava.lang.Error", 5: dies } },
+    { log: { 2: "Getting a diff from the leader 0x100000002", 6: "Exiting normally" } },
+    { log: { 3: serves } },
+  ]);
+  expect(timeline.map(({ timeMs, server }) => `${timeMs / 1000} ${server}`)).toEqual([
+    "1 s1",
+    "2 s2",
+    "4 s1",
+    "5 s1",
+    "6 s2",
+  ]);
+  expect(timeline[1]?.text).toMatch(/DIFF.*1:2/);
+});
+
+test.each([
+  [
+    "Zookeeper version: 3.10.12-abc\nZxid: 0x1a\nMode: leader\nNode count: 12",
+    { release: "3.10.12", zxid: 26, role: "leader", nodes: 12 },
+  ],
+  [
+    "zk_version\t3.9.6\nzk_server_state\tfollower\nzk_znode_count\t5",
+    { release: "3.9.6", role: "follower", nodes: 5 },
+  ],
+  [
+    "serverId=2\nserver.12=a:1\nx.version=1\nversion=1a",
+    { id: 2, configuration: "server.12=a:1\nversion=1a" },
+  ],
+  ["This ZooKeeper instance is not currently serving requests", { role: "none" }],
+  ["Zxid: 0x1", undefined],
+])("reads the status %j", (text, status) => {
+  expect(parseSavedStatus(text)).toStrictEqual(status);
+});
