@@ -1,0 +1,366 @@
+import { describe, expect, test } from "vitest";
+import type { LogFindingKind } from "../../model/index.ts";
+import { judgeServerLogs } from "./check.ts";
+import { type Cause, ordinaryCause } from "./ordinary.ts";
+import { type ReadServerLog, type ServerLogOptions, readServerLines } from "./read-server-log.ts";
+
+/** Entry n has the time n s. One that begins with "!" is an error. */
+async function read(
+  entries: readonly string[],
+  options: Partial<ServerLogOptions> = {},
+): Promise<ReadServerLog> {
+  const lines = entries.flatMap((text, at) =>
+    `${new Date(1000 * (at + 1)).toISOString()} ${text.startsWith("!") ? "ERROR" : "INFO"} X - ${text.replace(/^!/, "")}`.split(
+      "\n",
+    ),
+  );
+  const patterns = [
+    { pattern: /forbidden/, verdict: "violated" },
+    { pattern: /odd/, verdict: "unknown", summary: "Odd." },
+  ] as const;
+  return (await readServerLines(lines, { server: "s1", patterns, ...options }))!;
+}
+
+const thrown = (what: string, frame = "X.run"): string =>
+  `x\njava.${what}\n\tat org.apache.zookeeper.${frame}(X.java:1)`;
+const nullAt = (frame: string): string => thrown("lang.NullPointerException", frame);
+const closedAt = (frame: string): string => thrown("net.SocketException", frame);
+const diskFull = thrown("io.IOException: No space left on device");
+const differs = (zxid: number): string => `Digests are not matching. Value:${zxid}`;
+const snap = "Getting a snapshot from leader 0x10";
+const diff = "Getting a diff from the leader 0x10";
+const trunc = "Truncating log to get in sync with the leader 0x10";
+const refuses = (own: string, seen = "20"): string =>
+  `Refusing session request as it has seen zxid 0x${seen} our last zxid is 0x${own}`;
+const exits = "!Exiting JVM with code 13";
+const hole = "!Committed proposal cached out of order";
+const idle = (count: number): readonly string[] => Array.from({ length: count }, () => "x");
+
+/** The findings, each with its severity unless it is an anomaly, and the entries. */
+type Row = readonly [findings: string, ...entries: readonly string[]];
+
+const unknown = "unknown-error undecided";
+const mismatch = "digest-mismatch undecided";
+
+/** For each rule: first the smallest log that breaks it, then a neighbour that passes, then its other edges. */
+const rules: { readonly [kind in LogFindingKind]: readonly [Row, Row, ...Row[]] } = {
+  "unknown-error": [
+    [unknown, "!It Failed"],
+    ["", "It Failed"],
+    ["", "!Failed to connect"],
+    ["", `!${closedAt("X.run")}`],
+    [unknown, "!at 0xa1b of 7", "!at 0xffc2 of 123"],
+    [`${unknown}, ${unknown}`, "!one", "!two"],
+    [unknown, "Terminating due to java.lang.OutOfMemoryError"],
+    [unknown, closedAt("X.run"), exits],
+    ["", diskFull, exits],
+    [unknown, "!one", ...idle(59), exits],
+    [`${unknown}, ${unknown}`, "!one", ...idle(60), exits],
+  ],
+  "user-pattern": [
+    ["user-pattern violation", "forbidden 1", "forbidden 2", exits],
+    ["", "allowed"],
+    ["user-pattern violation, user-pattern violation", "forbidden one", "forbidden two"],
+    ["user-pattern violation, user-pattern undecided", "!odd one", "odd two", "forbidden"],
+  ],
+  "digest-mismatch": [
+    [mismatch, differs(16)],
+    ["", snap, ...idle(9), differs(16)],
+    ["", snap, ...idle(4), differs(1016)],
+    [mismatch, snap, differs(1017)],
+    [mismatch, snap, ...idle(5), differs(17)],
+    ["", snap, "First digest mismatch on txn: -12,-34,16,"],
+    [mismatch, "First digest mismatch on txn: 12,34,16,"],
+    [mismatch, diskFull, differs(16)],
+  ],
+  // Only a server that has reported another digest can show it.
+  "commit-failed": [
+    [`${mismatch}, commit-failed undecided`, differs(1), nullAt("SetDataResponse.serialize")],
+    ["", closedAt("SetDataResponse.serialize")],
+    [`${mismatch}, ${unknown}`, differs(1), nullAt("X.run")],
+  ],
+  "zxid-order-warning": [
+    ["zxid-order-warning undecided", "Current zxid 11 is <= 12 for x"],
+    ["", diskFull, "!Current zxid 11 is <= 12 for x"],
+    ["zxid-order-warning undecided", "12(higestZxid) > 11(next log)"],
+    ["zxid-order-warning undecided", "12(highestZxid) > 11(next log)"],
+  ],
+  "snapshot-survives-truncation": [
+    [
+      "snapshot-survives-truncation",
+      trunc,
+      "Reading snapshot /d/snapshot.11",
+      trunc,
+      "Reading snapshot /d/snapshot.11",
+    ],
+    ["", trunc, "Reading snapshot /d/snapshot.10", "Reading snapshot /d/snapshot.11"],
+  ],
+  "serves-too-early": [
+    ["serves-too-early warning", diff, refuses("f")],
+    ["", diff, refuses("10")],
+    ["", diff, "LOOKING", refuses("f")],
+  ],
+  "log-thread-outlives-term": [
+    ["log-thread-outlives-term", nullAt("SendAckRequestProcessor.flush")],
+    ["", closedAt("SendAckRequestProcessor.flush")],
+  ],
+  "commit-without-proposal": [
+    ["commit-without-proposal", nullAt("Learner.syncWithLeader")],
+    ["", closedAt("Learner.syncWithLeader")],
+  ],
+  "unexpected-ack": [
+    ["unexpected-ack", "NEWLEADER ACK from sid: 2 is from a different epoch"],
+    ["", "NEWLEADER ACK from sid: 2"],
+  ],
+  "acl-missing": [
+    ["acl-missing", "ACL not available for long 3", "LOOKING", "Failed to fetch acls for 4"],
+    ["", "ACL 3"],
+  ],
+  "unreadable-check": [
+    ["unreadable-check", "Unsupported Txn with type=13"],
+    ["", "Txn with type=13"],
+  ],
+  "refuses-hole": [
+    ["refuses-hole", hole, exits, hole],
+    ["", "Committed proposal"],
+    ["refuses-hole, refuses-hole", hole, "LOOKING", hole],
+  ],
+  "refuses-empty-log": [
+    [
+      "refuses-empty-log",
+      `${thrown("lang.RuntimeException: Unable to run quorum server")}\nCaused by: java.io.EOFException`,
+    ],
+    ["", thrown("io.EOFException")],
+  ],
+  "refuses-without-snapshot": [
+    ["refuses-without-snapshot", "No snapshot found, but there are log entries"],
+    ["", "No snapshot found"],
+  ],
+  "refuses-accepted-epoch": [
+    ["refuses-accepted-epoch", "The accepted epoch, 1 is less than the current epoch"],
+    ["", "Leaders epoch, 1 is less than accepted epoch"],
+  ],
+  "refuses-current-epoch": [
+    ["refuses-current-epoch", "The current epoch, 1, is older than the last zxid"],
+    ["", "Set the current epoch to 1"],
+  ],
+};
+
+describe.each(Object.entries(rules))("%s", (_, rows) => {
+  test.for(rows)("row %$ finds '%s'", async ([expected, ...entries]) => {
+    const { findings = [] } = judgeServerLogs([await read(entries)]);
+    expect(
+      findings
+        .map(({ kind, severity }) => (severity === "anomaly" ? kind : `${kind} ${severity}`))
+        .join(", "),
+    ).toBe(expected);
+  });
+});
+
+test("the verdict begins with the earliest of the worst findings, and counts the rest", async () => {
+  const logs = [
+    await read(["!one   two ", diskFull, "x", hole, hole]),
+    await read([diskFull, "x", hole], { server: "s2" }),
+  ];
+  expect(judgeServerLogs(logs, { zeroMs: 1000, unread: 1 })).toMatchObject({
+    verdict: "violated",
+    findings: [{ blame: { all: ["s2"] }, timeNs: 2e9, events: [] }, { timeNs: 3e9 }, { timeNs: 0 }],
+    coverage: { examined: 2, skipped: 1 },
+    violation: { time: 2e9, events: [] },
+    counts: { disk: 2, unexplained: 4 },
+    evidence: [{ server: "s1", line: 1, text: "one two", count: 1 }, { line: 6, count: 2 }, { server: "s2" }],
+  });
+  expect(judgeServerLogs(logs).violation).not.toHaveProperty("time");
+  expect(judgeServerLogs([await read(["!one"])])).not.toHaveProperty("violation");
+});
+
+test("a flood of unknown errors is bounded, and does not push out a symptom", async () => {
+  const flood = idle(150).map((_, at) => `!${"y".repeat(at)} ${"z".repeat(400)}`);
+  const { complaints } = await read([...flood, flood[0]!, hole]);
+  expect(complaints[0]).toMatchObject({ count: 2, text: `${"z".repeat(300)}…` });
+  expect(complaints.slice(100)).toMatchObject([
+    { kind: "unknown-error", severity: "undecided", count: 50 },
+    { kind: "refuses-hole" },
+  ]);
+});
+
+const npe = "java.lang.NullPointerException";
+
+/** True if the text counts only at the start of a line. Elsewhere it is the cause of some other error. */
+test.each<readonly [Cause, string, boolean]>([
+  ["disk", "Input/output error", false],
+  ["disk", "Unable to create snap directory", false],
+  [
+    "purges",
+    "java.io.FileNotFoundException: /data/snapshot.1a (gone) at Util.get, SnapStream.isValidSnapshot",
+    true,
+  ],
+  ["damaged files", "java.io.EOFException: null at FileHeader.deserialize", true],
+  ["damaged files", "Last transaction was partial", true],
+  ["damaged files", "Read incorrect number of bytes from snapshot", true],
+  ["damaged files", "CRC check failed", false],
+  ["reconfiguration", "My id 12 not in the peer list", false],
+  ["reconfiguration", "/conf/zoo.cfg.tmp (Permission denied)", false],
+  ["reconfiguration", "setLastSeenQuorumVerifier called with stale config", true],
+  ["shutdown", "java.lang.Exception: shutdown Follower", true],
+  ["shutdown", "java.lang.InterruptedException", true],
+  ["shutdown", "java.util.concurrent.RejectedExecutionException", true],
+  ["shutdown", "javax.management.InstanceNotFoundException", true],
+  ["shutdown", `${npe} at ServerCnxnFactory.registerConnection`, true],
+  ["shutdown", `${npe}: "LeaderZooKeeperServer.getLeader()" is null`, true],
+  ["connections", `${npe} at ZooKeeperServer.removeCnxn, NIOServerCnxn.close, NIOServerCnxn.doIO`, true],
+  ["connections", `${npe}: "this.zkServer" is null at NettyServerCnxnFactory$CertificateVerifier.run`, true],
+  ["connections", "Unsuccessful handshake with session 0x0", true],
+  ["connections", "io.netty.DecoderException", true],
+  ["connections", "java.io.InterruptedIOException", true],
+  ["connections", "java.io.IOException: Broken pipe", true],
+  ["connections", "org.apache.zookeeper.KeeperException", true],
+  ["connections", "Unhandled scenario for peer sid: 12 fall back to use snapshot", true],
+  ["elections", "LearnerHandler is too far behind (", true],
+  ["elections", "java.io.IOException: Follower is ahead of the leader", true],
+])("%s explain: %s", async (cause, text, isAnchored) => {
+  expect([ordinaryCause(text), ordinaryCause(`a.Error; caused by ${text}`)]).toEqual([
+    cause,
+    isAnchored ? undefined : cause,
+  ]);
+  const entry = text.startsWith("Unable") ? thrown(`io.IOException: ${text}`) : `!${text}`;
+  const needsFault = ["disk", "damaged files", "reconfiguration"].includes(cause);
+  expect((await read([entry], { explains: () => false })).complaints).toHaveLength(needsFault ? 1 : 0);
+});
+
+const joined = "Learner received UPTODATE";
+const cannotJoin = "Exception when observing the leader\na.Error";
+const noChannel = "Cannot open channel to 12 at election address";
+const last = (state: string, more: object = {}) => ({
+  last: { state, role: undefined, reason: undefined, ...more },
+});
+
+test.for<readonly [object, ...string[]]>([
+  [
+    { id: 12, maxBufferBytes: 4096, lastTimeMs: 3000, last: { state: "unknown" } },
+    "My id =  12",
+    "jute.maxbuffer is 4096",
+    "x",
+  ],
+  [{ id: 12 }, "[myid:12]"],
+  [{ zxid: 26, appliedBeforeStart: 0 }, "Snapshotting: 0x1a", "at 0x5"],
+  [{ zxid: 5, appliedBeforeStart: 26 }, "Snapshotting: 0x1a", "proposed zxid=0x5", "Starting quorum peer"],
+  [
+    { refused: { seen: 32, own: 2 } },
+    refuses("1"),
+    refuses("2"),
+    refuses("3", "1f"),
+    "x as it has seen zxid 0x99",
+  ],
+  [last("starts"), "Starting server", "Reading configuration from"],
+  [last("serves", { role: "standalone" }), "Starting server"],
+  [last("serves"), "LEADING", "Starting quorum peer", joined],
+  [
+    last("serves", { role: "observer", sinceMs: 2000 }),
+    "OBSERVING",
+    "Established session",
+    "LEADING soon",
+    joined,
+  ],
+  [last("serves", { role: "follower" }), "FOLLOWING", "Got zxid 0x12 expected"],
+  [last("serves", { role: "leader" }), "LEADING", "Have quorum of supporters"],
+  [last("serves"), "Configuring CommitProcessor with 16 worker"],
+  [
+    { ...last("joins", { reason: "a.Error", sinceMs: 2000 }), failedJoins: 2 },
+    "LEADING",
+    cannotJoin,
+    cannotJoin,
+    "LOOKING",
+    noChannel,
+  ],
+  [{ ...last("serves"), failedJoins: 0 }, cannotJoin, joined, cannotJoin, noChannel],
+  [last("joins", { reason: noChannel }), "exiting abnormally", "LOOKING", noChannel],
+  [
+    last("has failed", { reason: "a.Error" }),
+    "Severe unrecoverable error\na.Error",
+    "exiting abnormally",
+    exits,
+    "Exiting normally",
+  ],
+  [last("has failed", { reason: exits.slice(1) }), exits],
+  [last("has stopped"), "Exiting JVM with code 0", "QuorumPeer main thread exited"],
+])("a log shows %j", async ([facts, ...entries]) => {
+  expect((await read(entries)).facts).toMatchObject(facts);
+});
+
+// A client chooses its paths, and a server quotes them.
+test("a line that only quotes a message shows nothing", async () => {
+  const messages = [
+    "LOOKING",
+    "FOLLOWING",
+    "OBSERVING",
+    "Starting quorum peer",
+    "Exiting normally",
+    "Exiting JVM with code 1",
+    "Have quorum of supporters, sids: 1; starting up",
+    "Peer state changed: leading - broadcast",
+    "Established session",
+    "Got zxid 0x1 expected",
+    "Configuring CommitProcessor with 2 worker",
+    "Exception when following the leader",
+    "Unable to load database on disk",
+    "Severe unrecoverable error",
+    "Terminating due to java.lang.Error",
+    "# A fatal error has been detected by the Java Runtime Environment",
+    "First digest mismatch on txn",
+    "Current zxid 1 is <= 2 for",
+    "2(highestZxid) > 1(next log)",
+    "Snapshotting: 0x1",
+    "Server environment:zookeeper.version=3.4.5",
+    "Using a.WatchManagerOptimized as watch manager",
+    diff,
+    snap,
+    trunc,
+    joined,
+  ];
+  const nothing = {
+    releases: [],
+    events: [],
+    complaints: [],
+    triggers: [],
+    facts: { zxid: undefined, last: { state: "unknown" } },
+  };
+  expect(
+    await read([...messages.map((each) => `path /${each}`), "LOOKING x", "FOLLOWING x", "OBSERVING x"]),
+  ).toMatchObject(nothing);
+});
+
+test("events have their epochs and zxids, and the last release comes last", async () => {
+  const ran = ["3.10.12", "3.9.6", "3.10.12"].map(
+    (release) => `Server environment:zookeeper.version=${release}`,
+  );
+  const leads = "Have quorum of supporters, sids: [1]; starting up with zxid: 0x1a00000000";
+  const { events, releases } = await read([
+    ...ran,
+    snap,
+    "New election. My id =  12, proposed zxid=0x1f",
+    trunc,
+    "OBSERVING",
+    leads,
+  ]);
+  expect(releases).toEqual(["3.9.6", "3.10.12"]);
+  expect(events).toEqual([
+    { kind: "SNAP", timeMs: 4000, zxids: { after: 0, to: 16 } },
+    { kind: "TRUNC", timeMs: 6000, zxids: { after: 31, to: 16 } },
+    { kind: "observes", timeMs: 7000 },
+    { kind: "leads", timeMs: 8000, epoch: 26 },
+  ]);
+});
+
+test("so do the notes of an embedded server", async () => {
+  const notes = [
+    "10.000000 leads in epoch 12",
+    "11.000000 follows s12 in epoch 13, synchronized by TRUNC",
+    "12.000000 s2 starts, observes, leads in epoch 1",
+  ];
+  expect(await readServerLines(notes, { server: "s1", kind: "embedded" })).toMatchObject({
+    releases: [],
+    complaints: [],
+    events: [{ kind: "leads", timeMs: 10_000, epoch: 12 }, { kind: "follows", epoch: 13 }, { kind: "TRUNC" }],
+  });
+});
