@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { largeTest } from "../model/testing/index.ts";
 import { installed } from "./testing/index.ts";
 
 const execute = promisify(execFile);
@@ -108,7 +109,7 @@ test("the verdict on a stored run needs neither Docker's client nor the librarie
   for (const heavy of ["dockerode", "rolldown"]) expect([...packages]).not.toContain(heavy);
 });
 
-test("the installed command runs an ensemble and stores the run in the current folder", async () => {
+largeTest("the installed command runs an ensemble and stores the run in the current folder", async () => {
   const zabcheck = join(folder, "node_modules", ".bin", "zabcheck");
   const stdout = await run(
     zabcheck,

@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { largeTest } from "../../model/testing/index.ts";
 import { dieHard } from "../../model/examples/index.ts";
 import {
   each,
@@ -255,7 +256,7 @@ it("refuses more workers than the machine can run", async () => {
   await expect(explore(dieHard, { workers: 100_000 })).rejects.toThrow(/100000 workers/);
 });
 
-it("reports unknown when memory runs out, and what was explored", async () => {
+largeTest("reports unknown when memory runs out, and what was explored", async () => {
   // The real heap also holds what other tests have left.
   using _ = vi.spyOn(Heaps.prototype, "bytes", "get").mockReturnValue(30 * 2 ** 20);
   const result = await explore(zabModel, { memoryBytesMax: 100 * 2 ** 20 });

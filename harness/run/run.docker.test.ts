@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { largeTest } from "../../model/testing/index.ts";
 import { checkZookeeper, readHistory } from "../../checkers/index.ts";
 import { connectEngine, sweep } from "../../clusters/index.ts";
 import { dockerForTests } from "../../clusters/testing/index.ts";
@@ -96,7 +97,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("runs against real ser
     ]);
   });
 
-  test("a user's pattern makes a run violated, and `check` agrees", async () => {
+  largeTest("a user's pattern makes a run violated, and `check` agrees", async () => {
     const patterns = [
       { pattern: "LEADER ELECTION TOOK", verdict: "violated", summary: "An election happened." },
     ];
@@ -132,7 +133,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("runs against real ser
     expect([again.containers, again.networks, again.volumes]).toEqual([0, 0, 0]);
   });
 
-  test("an interrupted run is judged and kept, and its containers are removed", async () => {
+  largeTest("an interrupted run is judged and kept, and its containers are removed", async () => {
     const child = startProcess(
       zabcheckPath,
       words("--faults", "pause", "--time", "600s", "--seed", "2", "--json"),

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { largeTest } from "../../model/testing/index.ts";
 import { checkSetBySearch } from "../../checkers/index.ts";
 import { HistoryBuilder } from "../../model/index.ts";
 import { trial, trouble } from "../testing/trial.ts";
@@ -33,7 +34,7 @@ describe("queue", () => {
     expect(violated).toEqual(["queue-elements", "queue-order"]);
   });
 
-  test("has lost elements at the end if servers lose acknowledged writes", async () => {
+  largeTest("has lost elements at the end if servers lose acknowledged writes", async () => {
     const { violated } = await trial("queue", forgetful);
     expect(violated).toContain("queue-remains");
   });

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { largeTest } from "../../model/testing/index.ts";
 import { trial, trouble } from "../testing/trial.ts";
 
 describe("double barrier", () => {
@@ -35,7 +36,7 @@ describe("multi", () => {
     expect(violated).toContain("audits");
   });
 
-  test("leaves wrong balances if servers lose acknowledged writes", async () => {
+  largeTest("leaves wrong balances if servers lose acknowledged writes", async () => {
     const flags = { variant: "commit-without-quorum", faults: "partition", time: "20s", rate: 300 };
     const { violated } = await trial("multi", flags);
     expect(violated).toContain("final-balances");
@@ -62,7 +63,7 @@ describe("sessions", () => {
     expect(violated).toEqual(expect.arrayContaining(["ephemerals-go", "progress"]));
   });
 
-  test("do not find their znodes if a server that lags behind accepts them", async () => {
+  largeTest("do not find their znodes if a server that lags behind accepts them", async () => {
     const flags = { variant: "session-from-the-future", faults: "partition", time: "20s", rate: 1000 };
     const found = new Set<string>();
     // A session has to move at the right moment, which happens with most seeds.
@@ -74,7 +75,7 @@ describe("sessions", () => {
   });
 });
 
-test("do not violate anything if they take long to expire", async () => {
+largeTest("do not violate anything if they take long to expire", async () => {
   for (const name of ["lock", "membership", "double-barrier", "sessions"]) {
     const { violated, outcome } = await trial(name, { sessionTimeout: "40000ms", faults: "kill", rate: 100 });
     expect([name, ...violated, outcome("progress")]).toEqual([name, "holds"]);

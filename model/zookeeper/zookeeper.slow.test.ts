@@ -15,7 +15,7 @@ vi.setConfig({ testTimeout: 900_000 });
 testDefects(
   sampled(
     defectRows.filter(({ large }) => large !== "both"),
-    ({ id }) => ["ZOOKEEPER-1549", "ZOOKEEPER-4925"].includes(id),
+    ({ id }) => id === "ZOOKEEPER-1549",
   ),
 );
 // The rows without bounds share one exploration.

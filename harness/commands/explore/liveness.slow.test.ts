@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { largeTest } from "../../../model/testing/index.ts";
 import { startProcess, type EndedProcess } from "../../../results/testing/index.ts";
 import { installed } from "../../testing/index.ts";
 
@@ -91,7 +92,7 @@ test.each([
   expect(code).toBe(2);
 });
 
-test("built-in models judge temporal properties unless they are switched off", async () => {
+largeTest("built-in models judge temporal properties unless they are switched off", async () => {
   const small = [
     "lock",
     "--clients",
