@@ -1,15 +1,12 @@
-import { byIndex, type EventHead, HistoryRules, type Event } from "../../../model/history/index.ts";
+import { byIndex, type EventHead, HistoryRules, type Event, isAnswer } from "../../../model/history/index.ts";
 import {
   authenticate,
   type AuthId,
-  checkAnswer,
   checkedOperation,
-  sessionsProcess,
-  watchesProcess,
-  type WatchEventType,
+  parseSessionEvent,
+  parseWatchEvent,
   type ZnodeRequest,
 } from "../../../model/sequential/znodes/index.ts";
-import { EventRecord } from "./event-record.ts";
 import { isUnjudgedRead, kindNamed, type OperationKind } from "./operation-kinds.ts";
 import { ListedEvents, type RecordedEvents } from "../../recorded-events.ts";
 import { SeenPaths } from "./seen-paths.ts";
@@ -31,7 +28,6 @@ export function readEvents(events: readonly Event[]): ZookeeperHistory {
 
 /** Turns a history's events into steps, one event after the other. */
 export class StepReader {
-  readonly #record = new EventRecord();
   readonly #events: RecordedEvents;
   readonly #rules: HistoryRules<Step | undefined>;
   readonly #paths = new SeenPaths();
@@ -55,25 +51,19 @@ export class StepReader {
   }
 
   take(event: Event): void {
-    const record = this.#record;
-    record.takeHead(event);
     const step = this.#rules.check(event);
     if (step !== undefined) {
-      if (record.isAnswer) {
-        checkAnswer(event, step.op);
-        record.takeAnswer(event.value, step.op);
-      }
-      this.#completed(step);
-    } else if (event.process === watchesProcess) {
-      record.takeWatch(event);
-      this.#watched();
-    } else if (event.process === sessionsProcess) {
-      record.takeLife(event);
-      this.#lived();
-    } else if (record.isAnswer && isUnjudgedRead(event.f)) {
-      const { index, f, session = "", server = "", zxid = 0 } = event;
-      if (zxid > 0) this.#otherAnswers.push({ index, f, session, server, zxid });
+      step.complete(event, this.#paths);
+      this.#lists.completes(step);
+      return;
     }
+    const { index, f, session = "", server = "", zxid = 0 } = event;
+    const watch = parseWatchEvent(event);
+    const life = parseSessionEvent(event);
+    if (watch !== undefined) this.#watches.push({ ...watch, index, server });
+    if (life !== undefined && life.f !== "connect-failed") this.#sessions.push({ index, what: life });
+    if (zxid > 0 && isAnswer(event) && isUnjudgedRead(f))
+      this.#otherAnswers.push({ index, f, session, server, zxid });
   }
 
   end(): ZookeeperHistory {
@@ -87,46 +77,23 @@ export class StepReader {
   }
 
   #invoked(event: Event): Step | undefined {
-    const record = this.#record;
     this.operations++;
     if (checkedOperation(event) === undefined) {
       this.#noteOther(event);
       return undefined;
     }
-    record.takeRequest(event, kindNamed(event.f) as OperationKind);
-    this.#ops.add(record.kind.op);
-    const step = new Step(record, this.#paths, this.#events);
+    const step = new Step(event, kindNamed(event.f) as OperationKind, this.#paths, this.#events);
+    this.#ops.add(step.op);
     this.#steps.push(step);
     return step;
   }
 
-  #noteOther({ f, process }: Event): void {
+  #noteOther(event: Event): void {
+    const { f, process, index } = event;
     if (f !== "ping") this.#others.set(f, (this.#others.get(f) ?? 0) + 1);
     // Requests belong to numbered processes; what clients do above znodes belongs to named ones.
     if (typeof process !== "number" || isUnjudgedRead(f)) return;
-    this.#unknown ??= { f, index: this.#record.index, place: this.#locate(this.#record) };
-  }
-
-  #watched(): void {
-    const { index, f, path, ofSession, server, watchZxid } = this.#record;
-    this.#watches.push({
-      index,
-      type: f as WatchEventType,
-      path,
-      session: ofSession,
-      server,
-      zxid: watchZxid,
-    });
-  }
-
-  #lived(): void {
-    const { index, life } = this.#record;
-    if (life !== undefined && life.f !== "connect-failed") this.#sessions.push({ index, what: life });
-  }
-
-  #completed(step: Step): void {
-    step.complete(this.#record, this.#paths);
-    this.#lists.completes(step);
+    this.#unknown ??= { f, index, place: this.#locate(event) };
   }
 }
 
@@ -156,11 +123,8 @@ function noteIdentities(steps: readonly Step[], sessions: readonly SessionStep[]
 function noteSyncs(steps: readonly Step[]): void {
   const lastSync = new Map<string, Step>();
   for (const step of steps) {
-    if (lastSync.size > 0) {
-      const sync = lastSync.get(step.session);
-      if (sync !== undefined) lastSync.delete(step.session);
-      step.syncedSince ??= syncBefore(sync, step);
-    }
+    step.syncedSince ??= syncBefore(lastSync.get(step.session), step);
+    lastSync.delete(step.session);
     if (step.op === "sync" && step.outcome === "ok") lastSync.set(step.session, step);
   }
 }

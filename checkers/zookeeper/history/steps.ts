@@ -1,5 +1,5 @@
-import type { Stat } from "../../../model/history/index.ts";
-import type { JsonObject } from "../../../model/json.ts";
+import type { Stat, Event } from "../../../model/history/index.ts";
+import { type JsonObject, fieldsOf } from "../../../model/json.ts";
 import {
   type AuthId,
   type CreateMode,
@@ -9,18 +9,18 @@ import {
   type SubResult,
   type WriteRequest,
   type ZnodeRequest,
+  checkAnswer,
+  isFinalRead,
+  type ZnodeResult,
 } from "../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../model/zxid.ts";
-import { type EventRecord, leaderErrors } from "./event-record.ts";
 import type { OperationKind } from "./operation-kinds.ts";
 import { EventReference, type RecordedEvents } from "../../recorded-events.ts";
+import { type StepOutcome, leaderErrors, outcomeIn } from "./outcomes.ts";
 import type { SeenPath, SeenPaths } from "./seen-paths.ts";
 
 /** Above every index of an event, and small enough for V8 to store without an object. */
 const neverCompleted: number = 2 ** 31 - 1;
-
-/** `rejected`: the server answered with an error. `unsent`: the request certainly never reached a server. */
-export type StepOutcome = "ok" | "rejected" | "unsent" | "unknown";
 
 /**
  * One operation of a client: an invocation and its outcome. A step holds only what checks use. The history keeps the
@@ -60,45 +60,51 @@ export class Step {
   readonly #request: JsonObject | undefined;
   readonly #events: RecordedEvents;
 
-  constructor(record: EventRecord, paths: SeenPaths, events: RecordedEvents) {
-    const { kind } = record;
-    const asksForWatch = record.watch || kind.op === "addWatch" || kind.op === "setWatches";
+  /** The form of the invocation must have been checked. */
+  constructor(invocation: Event, kind: OperationKind, paths: SeenPaths, events: RecordedEvents) {
+    const { index, process, session, server = "" } = invocation;
+    const request = fieldsOf(invocation.value);
+    const { path, data, version, mode, watch, acl, ttlMs } = request;
+    const { op } = kind;
+    const asksForWatch = watch === true || op === "addWatch" || op === "setWatches";
     this.kind = kind;
-    this.process = record.process;
-    this.#seen = paths.of(record.path);
-    this.data = record.data;
-    this.version = record.version;
-    this.mode = record.mode;
-    this.syncedSince = kind.isComposite ? record.index : undefined;
-    this.#flags = (asksForWatch ? flags.setsWatches : 0) | (record.isFinal ? flags.isFinal : 0);
-    this.invokedAt = record.index;
-    this.session = record.session === "" ? `${unknownSession}${record.index}` : record.session;
-    this.server = record.server;
-    this.#request = record.request;
+    this.process = process;
+    this.#seen = paths.of(typeof path === "string" ? path : "");
+    this.data = op === "create" || op === "setData" ? (data as string | null) : undefined;
+    this.version = typeof version === "number" ? version : -1;
+    this.mode = op === "create" ? (mode as CreateMode) : undefined;
+    this.syncedSince = kind.isComposite ? index : undefined;
+    this.#flags = (asksForWatch ? flags.setsWatches : 0) | (isFinalRead(invocation) ? flags.isFinal : 0);
+    this.invokedAt = index;
+    this.session = session || `${unknownSession}${index}`;
+    this.server = server;
+    this.#request = kind.isPlain && acl === undefined && ttlMs === undefined ? undefined : request;
     this.#events = events;
   }
 
-  /** Takes the outcome from the record of the completion. */
-  complete(record: EventRecord, paths: SeenPaths): void {
-    const { op, isWrite } = this;
-    this.completedAt = record.index;
-    this.zxid = record.zxid;
-    if (record.session !== "") this.session = record.session;
-    if (record.server !== "") this.server = record.server;
-    this.outcome = record.outcome;
+  /** Takes the outcome. Throws InputError if an answer does not have the form of its operation. */
+  complete(completion: Event, paths: SeenPaths): void {
+    const { op } = this;
+    const { index, zxid = -1, session, server, error = "" } = completion;
+    this.completedAt = index;
+    this.zxid = zxid;
+    this.session = session || this.session;
+    this.server = server || this.server;
+    this.outcome = outcomeIn(completion);
     if (!this.isAnswered) return;
-    if (op === "multi") this.#list = record.results;
+    checkAnswer(completion, op);
+    const { path, data, stat, children, results } = fieldsOf(completion.value) as ZnodeResult;
+    if (op === "multi") this.#list = results;
     if (this.outcome === "ok") {
-      const seen = op === "create" ? paths.of(record.path) : this.#seen;
+      const seen = op === "create" ? paths.of(path!) : this.#seen;
       if (op === "create") this.#answered = seen.path;
-      else if (op === "getData") this.data = record.data;
-      else if (op === "getChildren") this.#list = record.children;
-      if (record.stat !== undefined) this.#show(seen, record.stat);
-      else if (this.zxid === -1 && op === "multi") this.zxid = zxidOf(record.results);
-    } else this.#answered = record.error;
-    const isPositioned =
-      isWrite && this.zxid > 0 && (this.outcome === "ok" || leaderErrors.has(record.error));
-    if (isPositioned) this.#flags |= flags.hasPosition;
+      else if (op === "getData") this.data = data;
+      else if (op === "getChildren") this.#list = children;
+      if (stat !== undefined) this.#show(seen, stat);
+      else if (zxid === -1) this.zxid = zxidOf(this.results);
+    } else this.#answered = error;
+    if (this.isWrite && this.zxid > 0 && (this.outcome === "ok" || leaderErrors.has(error)))
+      this.#flags |= flags.hasPosition;
   }
 
   /**
@@ -222,7 +228,7 @@ export class Step {
     const data = this.data as string | null;
     if (op === "setData") return { op, path, data, version };
     if (op === "delete" || op === "check") return { op, path, version };
-    if (op === "multi") return { op, operations: this.operations };
+
     if (op === "create") {
       const { acl, ttlMs } = this.#request ?? noFields;
       return { op, path, data, mode: this.mode, acl, ttlMs } as unknown as WriteRequest;

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { kindNamed } from "../history/operation-kinds.ts";
 import { WritesByZxid } from "./writes-by-zxid.ts";
-import { EventRecord } from "../history/event-record.ts";
 import { ListedEvents } from "../../recorded-events.ts";
 import { SeenPaths } from "../history/seen-paths.ts";
 import { Step } from "../history/steps.ts";
@@ -12,7 +12,8 @@ const zxid = fc
   .map(([epoch, counter]) => epoch * epochs + counter);
 
 function write(at: number, completedAt: number): Step {
-  const made = new Step(new EventRecord(), new SeenPaths(), new ListedEvents([]));
+  const invocation = { index: 0, time: 0, process: 0, type: "invoke", f: "closeSession", value: {} } as const;
+  const made = new Step(invocation, kindNamed(invocation.f)!, new SeenPaths(), new ListedEvents([]));
   made.zxid = at;
   made.completedAt = completedAt;
   return made;
