@@ -7,20 +7,20 @@ import { showSteps } from "./history/show-steps.ts";
 import type { Step } from "./history/steps.ts";
 import type { ZookeeperHistory } from "./history/zookeeper-history.ts";
 import { acknowledgedWrites } from "./promises/acknowledged-writes.ts";
-import { ClientOrderCheck, type Happened } from "./promises/client-order.ts";
+import { ClientOrderCheck } from "./promises/client-order.ts";
 import { checkFinalReads } from "./promises/final-agreement.ts";
-import { findLostWrites, type LostWrites } from "./promises/lost-writes.ts";
+import { findLostWrites } from "./promises/lost-writes.ts";
 import { FutureCheck } from "./promises/never-from-the-future.ts";
-import { countCases, reportReplay } from "./promises/replayed-tree.ts";
+import { countCases, reportReplay, type TreePromises } from "./promises/replayed-tree.ts";
 import { checkSequentialNodes } from "./promises/sequential-nodes.ts";
-import { SessionEndCheck } from "./promises/session-end.ts";
+import { SessionEndCheck, type Expiry } from "./promises/session-end.ts";
 import { SessionOrderCheck, VersionOrderCheck } from "./promises/session-order.ts";
 import { StalenessCheck } from "./promises/staleness.ts";
 import { StatFieldsCheck } from "./promises/stat-fields.ts";
 import { checkSyncedReads } from "./promises/synced-reads.ts";
 import { writeOrder } from "./promises/write-order.ts";
 import { KnownWrites } from "./replay/known-writes.ts";
-import { replayHistory } from "./replay/replay.ts";
+import { replayHistory, type ReplayResult } from "./replay/replay.ts";
 import { WritesByZxid } from "./replay/writes-by-zxid.ts";
 import { type MissedChange, missedChanges } from "./watches/changes-while-disconnected.ts";
 import { watchedChanges } from "./watches/watched-changes.ts";
@@ -51,9 +51,6 @@ export function judgeZookeeper(history: ZookeeperHistory, options: ZookeeperOpti
   if (history.steps.some((step) => step.isAnswered) && history.steps.every((step) => step.zxid <= 0)) {
     return withoutZxids(history);
   }
-  const { writes, reads } = promisesOfReplay();
-  const multi = new PromiseCheck("multi", "The operations of a multi take effect together or not at all.");
-  const ephemerals = new PromiseCheck("ephemerals", "An ephemeral znode lives as long as its session.");
   const missed = new Map<Step, readonly MissedChange[]>();
   const replay = replayHistory(history, {
     look: (step, tree) => {
@@ -61,70 +58,86 @@ export function judgeZookeeper(history: ZookeeperHistory, options: ZookeeperOpti
     },
     wants: watchedChanges(history),
   });
-  const isExplained = replay.contradictions.length === 0;
-  const known = new KnownWrites(isExplained ? [] : history.positioned, isExplained ? [] : replay.happened);
-  const ofTree = { writes, reads, multi, ephemerals };
-  reportReplay(history, replay, known, ofTree);
-  const happened: Happened[] = [];
-  for (const { candidate, place } of replay.happened) {
-    writes.count("unanswered writes found to have happened");
-    if (place.exact && place.guessed !== true) happened.push({ candidate, zxid: place.zxid });
-  }
-  // If the replay had to choose between explanations, the ends of sessions are only guesses.
-  const ends = replay.choices.taken.length > 0 ? [] : replay.expired;
-  const expiries = ends.map(({ session, place }) => ({ session, zxid: place.zxid, seenAt: place.seenAt }));
-  const clientOrder = new ClientOrderCheck(happened);
-  showSteps(history.positioned, [writeOrder(history, replay.acknowledged, writes), clientOrder.see]);
-  clientOrder.checkUnanswered();
+  const { acknowledged, writes, reads, multi, ephemerals } = judgeTree(history, replay);
   const sessionOrder = new SessionOrderCheck();
   const versionOrder = new VersionOrderCheck(history);
   const future = new FutureCheck(history);
   const staleness = new StalenessCheck(history, options);
   const sessionEnds = new SessionEndCheck(history);
-  showSteps(history.steps, [
-    (step) => countCases(step, history.floor, ofTree),
-    sessionOrder.see,
-    versionOrder.see,
-    future.see,
-    staleness.see,
-    sessionEnds.see,
-    new StatFieldsCheck(reads, writes).see,
-  ]);
-  sessionEnds.checkExpiries(expiries, options);
-  const lost = isExplained ? noneLost : findLostWrites(history, replay, known);
-  const final = checkFinalReads(history);
+  showSteps(history.steps, [sessionOrder.see, versionOrder.see, future.see, staleness.see, sessionEnds.see]);
+  sessionEnds.checkExpiries(certainExpiries(replay), options);
   return [
-    acknowledgedWrites(history, lost),
-    writes.verdict(
-      "acknowledged writes have one order that fits real time and explains every answer",
-      "writes",
-    ),
-    reads.verdict("reads show the tree at their zxid", "reads"),
+    acknowledged,
+    writes,
+    reads,
     ...verdictsOfOrder(sessionOrder),
-    clientOrder.promise.verdict(
-      "a client's writes apply in the order in which it sent them",
-      "pairs of writes",
-    ),
-    versionOrder.promise.verdict("the versions that a session sees never decrease", "pairs of answers"),
-    future.promise.verdict("nothing is read before it is written", "answers"),
+    judgeClientOrder(history, replay),
+    versionOrder.verdict(),
+    future.verdict(),
     checkSyncedReads(history),
     staleness.verdict(),
-    multi.verdict("a multi takes effect as a whole", "multis"),
-    ephemerals.verdict(
-      "ephemeral nodes live as long as their session, and disappear in one step",
-      "ephemeral nodes",
-    ),
-    sessionEnds.promise.verdict("no operation succeeds after the end of its session", "ended sessions"),
-    checkSequentialNodes(history).verdict(
-      "the numbers of sequential nodes are unique and increase",
-      "sequential nodes",
-    ),
+    multi,
+    ephemerals,
+    sessionEnds.verdict(),
+    checkSequentialNodes(history),
     checkWatches(history, { ...replay, missed }).verdict(
       "watches report each change once and in order",
       "events",
     ),
-    final.verdict("all servers show the same at the end", "pairs of final reads"),
+    checkFinalReads(history),
   ];
+}
+
+/** The verdicts on what responses show of the tree. */
+function judgeTree(
+  history: ZookeeperHistory,
+  replay: ReplayResult,
+): Readonly<Record<"acknowledged" | keyof TreePromises, Verdict>> {
+  const { writes, reads } = promisesOfReplay();
+  const multi = new PromiseCheck("multi", "The operations of a multi take effect together or not at all.");
+  const ephemerals = new PromiseCheck("ephemerals", "An ephemeral znode lives as long as its session.");
+  const promises = { writes, reads, multi, ephemerals };
+  const { contradictions, happened } = replay;
+  const isExplained = contradictions.length === 0;
+  const known = new KnownWrites(isExplained ? [] : history.positioned, happened);
+  reportReplay(history, replay, known, promises);
+  if (happened.length > 0) writes.count("unanswered writes found to have happened", happened.length);
+  showSteps(history.positioned, [writeOrder(history, replay.acknowledged, writes)]);
+  showSteps(history.steps, [
+    (step) => countCases(step, history.floor, promises),
+    new StatFieldsCheck(reads, writes).see,
+  ]);
+  return {
+    acknowledged: acknowledgedWrites(history, isExplained ? [] : findLostWrites(history, replay, known)),
+    writes: writes.verdict(
+      "acknowledged writes have one order that fits real time and explains every answer",
+      "writes",
+    ),
+    reads: reads.verdict("reads show the tree at their zxid", "reads"),
+    multi: multi.verdict("a multi takes effect as a whole", "multis"),
+    ephemerals: ephemerals.verdict(
+      "ephemeral nodes live as long as their session, and disappear in one step",
+      "ephemeral nodes",
+    ),
+  };
+}
+
+function judgeClientOrder({ positioned }: ZookeeperHistory, { happened }: ReplayResult): Verdict {
+  const placed = happened.filter(({ place }) => place.exact && place.guessed !== true);
+  const check = new ClientOrderCheck(placed.map(({ candidate, place }) => ({ candidate, zxid: place.zxid })));
+  showSteps(positioned, [check.see]);
+  check.checkUnanswered();
+  return check.promise.verdict(
+    "a client's writes apply in the order in which it sent them",
+    "pairs of writes",
+  );
+}
+
+/** If the replay had to choose between explanations, the ends of sessions are only guesses. */
+function certainExpiries({ choices, expired }: ReplayResult): readonly Expiry[] {
+  return choices.taken.length > 0
+    ? []
+    : expired.map(({ session, place }) => ({ session, zxid: place.zxid, seenAt: place.seenAt }));
 }
 
 /** The promises that need no tree, so that it does not matter what unanswered writes did. */
@@ -147,10 +160,10 @@ export function judgeOrderOfReplies(history: ZookeeperHistory): Verdict[] {
   return [
     writes.verdict("acknowledged writes have one order that fits real time", "writes"),
     ...verdictsOfOrder(sessionOrder),
-    future.promise.verdict("nothing is read before it is written", "answers"),
+    future.verdict(),
     checkSyncedReads(history),
     staleness.verdict(),
-    sessionEnds.promise.verdict("no operation succeeds after the end of its session", "ended sessions"),
+    sessionEnds.verdict(),
   ];
 }
 
@@ -160,8 +173,6 @@ function verdictsOfOrder({ sameServer, acrossServers }: SessionOrderCheck): Verd
     acrossServers.verdict("a session that moves never sees older data than before", "moves"),
   ];
 }
-
-const noneLost: LostWrites = { lost: [] };
 
 /** The verdicts on a history whose replies have no zxids. */
 function withoutZxids(history: ZookeeperHistory): Verdict[] {
@@ -181,13 +192,10 @@ function withoutZxids(history: ZookeeperHistory): Verdict[] {
   });
   return [
     ...[writes, reads, sameServer, acrossServers].map(unknown),
-    versionOrder.promise.verdict("the versions that a session sees never decrease", "pairs of answers"),
-    checkSequentialNodes(history).verdict(
-      "the numbers of sequential nodes are unique and increase",
-      "sequential nodes",
-    ),
-    sessionEnds.promise.verdict("no operation succeeds after the end of its session", "ended sessions"),
-    checkFinalReads(history).verdict("all servers show the same at the end", "pairs of final reads"),
+    versionOrder.verdict(),
+    checkSequentialNodes(history),
+    sessionEnds.verdict(),
+    checkFinalReads(history),
   ];
 }
 

@@ -8,14 +8,14 @@ import type { Verdict } from "../../verdict.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import type { KnownWrite } from "../replay/known-writes.ts";
-import type { LostWrite, LostWrites } from "./lost-writes.ts";
+import type { LostWrite } from "./lost-writes.ts";
 
 /** The number of lost writes in the sentence. The evidence lists more of them. */
 const namedMax = 3;
 const evidenceMax = 1000;
 
 /** Every acknowledged write is visible in all later answers. */
-export function acknowledgedWrites(history: ZookeeperHistory, { lost }: LostWrites): Verdict {
+export function acknowledgedWrites(history: ZookeeperHistory, lost: readonly LostWrite[]): Verdict {
   const writes = history.positioned.filter(({ outcome }) => outcome === "ok").length;
   const named = {
     name: "acknowledged-writes",

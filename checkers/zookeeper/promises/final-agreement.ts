@@ -1,5 +1,6 @@
 import type { Stat } from "../../../model/index.ts";
 import { blameFor } from "../../blame.ts";
+import type { Verdict } from "../../verdict.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { showField } from "../replay/differences.ts";
@@ -10,7 +11,7 @@ import { PromiseCheck } from "../../promise-check.ts";
  * When faults are undone and nobody writes, all servers show the same. For each path, the last final reads of all
  * servers must have the same answer. Does not use zxids.
  */
-export function checkFinalReads(history: ZookeeperHistory): PromiseCheck {
+export function checkFinalReads(history: ZookeeperHistory): Verdict {
   const promise = new PromiseCheck(
     "final-agreement",
     "When all faults are undone and nobody writes, all servers show the same.",
@@ -41,7 +42,7 @@ export function checkFinalReads(history: ZookeeperHistory): PromiseCheck {
       });
     }
   }
-  return promise;
+  return promise.verdict("all servers show the same at the end", "pairs of final reads");
 }
 
 /** The fields of a Stat that have to agree. The counts of children are left out, because sessions may still end. */

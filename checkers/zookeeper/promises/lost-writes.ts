@@ -23,16 +23,11 @@ export interface LostWrite {
   readonly isReplaced: boolean;
 }
 
-export interface LostWrites {
-  /** In the order of their zxids. */
-  readonly lost: readonly LostWrite[];
-}
-
 /** The limit of children to look for in lists. By then, each lost write was found many times. */
 const lookupsMax = 50_000_000;
 
 /**
- * Looks for writes that were lost. It starts from answers that the replay cannot explain. An answer at a zxid has to
+ * The lost writes, by zxid. The search starts from answers that the replay cannot explain. An answer at a zxid has to
  * show every write up to that zxid. A write is missing from it if
  * - the node's mzxid, or its czxid after a deletion, is older than the write;
  * - a later write of the same node made the same version, or an older one;
@@ -42,7 +37,7 @@ export function findLostWrites(
   history: ZookeeperHistory,
   replay: ReplayResult,
   writes: KnownWrites,
-): LostWrites {
+): readonly LostWrite[] {
   return new LostWritesSearch(history, replay, writes).run();
 }
 
@@ -77,12 +72,12 @@ class LostWritesSearch {
     }
   }
 
-  run(): LostWrites {
+  run(): readonly LostWrite[] {
     for (const parent of this.#parents)
       for (const name of this.#writes.namesBelow(parent)) this.#paths.add(childPath(parent, name));
     this.#history.answered.forEach((step) => this.#look(step));
     const lost = [...this.#found].map(([write, found]) => ({ write, ...found, showing: [...found.showing] }));
-    return { lost: lost.sort((a, b) => a.write.zxid - b.write.zxid) };
+    return lost.sort((a, b) => a.write.zxid - b.write.zxid);
   }
 
   #look(step: Step): void {

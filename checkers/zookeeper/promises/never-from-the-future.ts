@@ -1,6 +1,7 @@
 import { formatZxid } from "../../../model/zxid.ts";
 import { unknownBlame } from "../../blame.ts";
 import { PromiseCheck } from "../../promise-check.ts";
+import type { Verdict } from "../../verdict.ts";
 import type { See } from "../history/show-steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { eachSighting, type SeeStat } from "../replay/implied-transactions.ts";
@@ -52,5 +53,9 @@ export class FutureCheck {
       }
       eachSighting(step, see);
     };
+  }
+
+  verdict(): Verdict {
+    return this.promise.verdict("nothing is read before it is written", "answers");
   }
 }

@@ -8,6 +8,7 @@ import {
 import { formatZxid } from "../../../model/zxid.ts";
 import { unknownBlame } from "../../blame.ts";
 import { PromiseCheck } from "../../promise-check.ts";
+import type { Verdict } from "../../verdict.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { nameOf } from "./describe.ts";
@@ -23,7 +24,7 @@ interface Numbered {
  * The numbers of sequential nodes are unique for each parent and grow with the zxid. Without zxids, they must grow if
  * one create was acknowledged before the other began. Numbers are 32-bit integers: -2147483648 follows 2147483647.
  */
-export function checkSequentialNodes(history: ZookeeperHistory): PromiseCheck {
+export function checkSequentialNodes(history: ZookeeperHistory): Verdict {
   const promise = new PromiseCheck(
     "sequential-nodes",
     "Each sequential znode gets a greater number than its siblings before it.",
@@ -65,7 +66,7 @@ export function checkSequentialNodes(history: ZookeeperHistory): PromiseCheck {
     checkGrowing(siblings, promise);
     checkGrowingInTime(siblings, promise);
   }
-  return promise;
+  return promise.verdict("the numbers of sequential nodes are unique and increase", "sequential nodes");
 }
 
 function checkUnique(siblings: readonly Numbered[], promise: PromiseCheck): void {

@@ -2,6 +2,7 @@ import type { Zxid } from "../../../model/index.ts";
 import { blameFor, unknownBlame } from "../../blame.ts";
 import { eventName } from "../../event-names.ts";
 import { PromiseCheck } from "../../promise-check.ts";
+import type { Verdict } from "../../verdict.ts";
 import type { See } from "../history/show-steps.ts";
 import { isUnknownSession } from "../history/steps.ts";
 import { EventReference, type RecordedEvents } from "../../recorded-events.ts";
@@ -94,6 +95,10 @@ export class SessionEndCheck {
     for (const { session, seenAt } of expiries) this.#checkExpiry(session, seenAt, slackNs);
     for (const session of this.#expired)
       this.#checkExpiry(session, this.#ended.get(session) as number, slackNs);
+  }
+
+  verdict(): Verdict {
+    return this.promise.verdict("no operation succeeds after the end of its session", "ended sessions");
   }
 
   #checkExpiry(session: string, seenAt: number, slackNs: number): void {

@@ -2,6 +2,7 @@ import { countFrom } from "../../../model/sequential/znodes/index.ts";
 import { formatZxid } from "../../../model/zxid.ts";
 import { blameFor } from "../../blame.ts";
 import { PromiseCheck } from "../../promise-check.ts";
+import type { Verdict } from "../../verdict.ts";
 import type { See } from "../history/show-steps.ts";
 import { isUnknownSession, type Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
@@ -100,4 +101,8 @@ export class VersionOrderCheck {
     }
     seen.set(path, step);
   };
+
+  verdict(): Verdict {
+    return this.promise.verdict("the versions that a session sees never decrease", "pairs of answers");
+  }
 }

@@ -1,7 +1,6 @@
 import { formatZxid } from "../../../model/zxid.ts";
 import { unknownBlame } from "../../blame.ts";
 import type { PromiseCheck } from "../../promise-check.ts";
-import type { EventReference } from "../../recorded-events.ts";
 import type { See } from "../history/show-steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import type { WritesByZxid } from "../replay/writes-by-zxid.ts";
@@ -33,18 +32,14 @@ export function writeOrder(
     }
     const other = acknowledged.at(step.zxid);
     if (other !== undefined && other !== step) {
-      const completion = step.reply;
+      // Of two writes at one zxid, `acknowledged` has the one that was answered later.
       promise.broken({
         kind: "repeated-zxid",
         summary: `${nameOf(step)} and ${nameOf(other)} were both acknowledged at zxid ${formatZxid(step.zxid)}`,
-        at: later(completion, other.reply),
-        with: [step.invocation, other.invocation, completion, other.completion],
+        at: other.reply,
+        with: [step.invocation, other.invocation, step.reply],
         blame: unknownBlame,
       });
     }
   };
-}
-
-function later(a: EventReference, b: EventReference): EventReference {
-  return a.index > b.index ? a : b;
 }

@@ -185,10 +185,6 @@ export function listDifference(
   const listed = new Set(names);
   if (listed.size < names.length)
     return { path, kind: "children", expected: "each child once", found: names.join(" ") };
-  if (
-    own === undefined ? listed.size === 0 : own.size === listed.size && names.every((name) => own.has(name))
-  )
-    return undefined;
   for (const name of names) {
     if (own?.has(name) === true) continue;
     const child = childPath(path, name);

@@ -137,7 +137,7 @@ export class InferredWrites {
       this.#host.tree.containers.has(path) ||
       this.#host.tree.ttls.has(path) ||
       this.#mayBeOldContainer(path, node);
-    const before: TransactionPlace = { zxid: place.zxid - 0.25, exact: false, seenAt: place.seenAt };
+    const before = justBefore(place);
     for (const name of isCollected ? [...(node.children ?? [])] : [])
       if (!this.delete(childPath(path, name), before)) return false;
     return this.#take(
@@ -187,7 +187,7 @@ export class InferredWrites {
   }
 
   #take(path: string, options: readonly Option[]): boolean {
-    const ranked = options.length < 2 ? options : options.toSorted((a, b) => a.rank - b.rank);
+    const ranked = options.toSorted((a, b) => a.rank - b.rank);
     const option = ranked[this.#choices.choose(ranked.length, path)];
     option?.take();
     return option !== undefined;
@@ -242,7 +242,7 @@ export class InferredWrites {
     place: TransactionPlace,
   ): Option[] {
     if (candidate.requests.length < 2 || this.#depth >= depthMax) return [];
-    const before: TransactionPlace = { zxid: place.zxid - 0.25, exact: false, seenAt: place.seenAt };
+    const before = justBefore(place);
     const options: Option[] = [];
     for (const part of candidate.requests) {
       if (part.op !== "setData" || part.path === path) continue;
@@ -300,7 +300,7 @@ export class InferredWrites {
     path: string,
     place: TransactionPlace,
   ): Option[] {
-    const before: TransactionPlace = { zxid: place.zxid - 0.25, exact: false, seenAt: place.seenAt };
+    const before = justBefore(place);
     const needs: (() => boolean)[] = [];
     for (const part of candidate.requests) {
       const node = this.#host.tree.node(part.path);
@@ -444,4 +444,12 @@ export class InferredWrites {
     if (zxid === undefined || pending?.length !== 1) return place;
     return { ...place, zxid, exact: true, guessed: true };
   }
+}
+
+/**
+ * The place of a transaction that another inferred one needs. A fraction of a zxid says that only the order is known. Repairs
+ * use the half before a response, so a quarter before that still follows the previous zxid.
+ */
+function justBefore({ zxid, seenAt }: TransactionPlace): TransactionPlace {
+  return { zxid: zxid - 0.25, exact: false, seenAt };
 }

@@ -8,7 +8,6 @@ import {
 } from "../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../model/zxid.ts";
 import { firstAtLeast } from "../../ascending.ts";
-import type { See } from "../history/show-steps.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { eachSighting, type SeeStat } from "./implied-transactions.ts";
@@ -28,12 +27,6 @@ interface Lists {
   names: (readonly string[])[];
 }
 
-/** One of the nodes that existed at a path, and the greatest zxid at which it was seen. */
-interface Life {
-  readonly czxid: Zxid;
-  seenAt: Zxid;
-}
-
 /** A node in the replay for which a change is considered. */
 interface Present {
   readonly czxid: Zxid;
@@ -47,9 +40,8 @@ interface Present {
  */
 export class LaterEvidence {
   readonly #versions = new Map<string, Versions>();
-  /** The nodes that were seen at a path, in the order of their czxids. */
-  readonly #lives = new Map<string, Life[]>();
-
+  /** By path and czxid: the greatest zxid at which that node was seen. */
+  readonly #lives = new Map<string, Map<Zxid, Zxid>>();
   readonly #lists = new Map<string, Lists>();
   /** Paths that a client tried to delete. */
   readonly #deletedByClients: ReadonlySet<string>;
@@ -61,7 +53,7 @@ export class LaterEvidence {
 
   /** Keeps only what matters for the unanswered writes and the ends of sessions. */
   constructor(
-    { deletedPaths }: Pick<ZookeeperHistory, "deletedPaths">,
+    { answered, deletedPaths }: Pick<ZookeeperHistory, "answered" | "deletedPaths">,
     candidates: readonly UnansweredWrite[],
     sessions: SessionLives,
   ) {
@@ -73,28 +65,22 @@ export class LaterEvidence {
         else if (op === "delete") this.#deleted.add(path);
       }
     }
+    for (const step of answered) {
+      eachSighting(step, this.#seeStat);
+      this.#list(step);
+    }
+    for (const versions of this.#versions.values()) sortByMzxid(versions);
+    for (const lists of this.#lists.values()) sortByZxid(lists);
   }
-
-  /** Receives the answered steps. */
-  readonly see: See = (step) => {
-    eachSighting(step, this.#seeStat);
-    if (step.op === "getChildren" && step.outcome === "ok" && step.zxid > 0) this.#list(step);
-  };
 
   readonly #seeStat: SeeStat = (path, stat, { zxid }) => {
     if (stat.ephemeralOwner !== noOwner || this.#deleted.has(path)) this.#live(path, stat.czxid, zxid);
     if (!this.#written.has(path)) return;
     const last = this.#latest.get(path);
-    if (last === stat || (last?.mzxid === stat.mzxid && last.version === stat.version)) return;
+    if (last === stat) return;
     this.#latest.set(path, stat);
     this.#note(path, stat.mzxid, stat.czxid, stat.version);
   };
-
-  /** Call it after all steps have been seen. */
-  sort(): void {
-    for (const versions of this.#versions.values()) sortByMzxid(versions);
-    for (const lists of this.#lists.values()) sortByZxid(lists);
-  }
 
   /** True if another change of the data at `zxid` does not contradict the versions that are seen later. */
   mayChangeData(path: string, node: Present, zxid: Zxid): boolean {
@@ -109,9 +95,7 @@ export class LaterEvidence {
 
   /** True if the node may be gone from `zxid` on. */
   mayDelete(path: string, node: Present, zxid: Zxid): boolean {
-    const lives = this.#lives.get(path);
-    const life = lives?.[firstSince(lives, node.czxid)];
-    if (life?.czxid === node.czxid && life.seenAt >= zxid) return false;
+    if ((this.#lives.get(path)?.get(node.czxid) ?? 0) >= zxid) return false;
     return !isUnique(path) || this.#isListed(path, zxid) !== true;
   }
 
@@ -138,12 +122,11 @@ export class LaterEvidence {
     return lists?.names[firstAtLeast(lists.zxids, zxid)]?.includes(nodeName(path));
   }
 
-  #list(step: Step): void {
-    let lists = this.#lists.get(step.path);
-    if (lists === undefined) this.#lists.set(step.path, (lists = { zxids: [], names: [] }));
-    const { children } = step;
-    if (children === undefined) return;
-    lists.zxids.push(step.zxid);
+  #list({ path, zxid, children }: Step): void {
+    if (children === undefined || zxid <= 0) return;
+    let lists = this.#lists.get(path);
+    if (lists === undefined) this.#lists.set(path, (lists = { zxids: [], names: [] }));
+    lists.zxids.push(zxid);
     lists.names.push(children);
   }
 
@@ -156,32 +139,14 @@ export class LaterEvidence {
   }
 
   #live(path: string, czxid: Zxid, zxid: Zxid): void {
-    const lives = this.#lives.get(path);
-    if (lives === undefined) {
-      this.#lives.set(path, [{ czxid, seenAt: zxid }]);
-      return;
-    }
-    const at = firstSince(lives, czxid);
-    const life = lives[at];
-    if (life?.czxid !== czxid) lives.splice(at, 0, { czxid, seenAt: zxid });
-    else if (life.seenAt < zxid) life.seenAt = zxid;
+    const lives = this.#lives.get(path) ?? new Map<Zxid, Zxid>();
+    this.#lives.set(path, lives.set(czxid, Math.max(zxid, lives.get(czxid) ?? 0)));
   }
 }
 
 /** True for the name of a sequential node. It never occurs again while its parent exists. */
 function isUnique(path: string): boolean {
   return sequenceNumber(path) !== undefined;
-}
-
-/** The position of the first life that does not begin before `czxid`. It is usually the last one. */
-function firstSince(lives: readonly Life[], czxid: Zxid): number {
-  let [from, to] = [0, lives.length];
-  while (from < to) {
-    const middle = to === lives.length ? to - 1 : (from + to) >>> 1;
-    if ((lives[middle] as Life).czxid >= czxid) to = middle;
-    else from = middle + 1;
-  }
-  return from;
 }
 
 function sortByMzxid(versions: Versions): void {

@@ -5,6 +5,7 @@ import {
   type SubRequest,
   type TransactionBody,
   type WriteRequest,
+  type CreateMode,
 } from "../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../model/zxid.ts";
 import { headerOf, type InferenceHost, type TransactionPlace } from "./inference.ts";
@@ -42,7 +43,7 @@ function bodyOf(
   const parent = host.tree.node(parentPath(path));
   const number = sequenceNumber(path, request.path);
   if (parent === undefined || number === undefined) return undefined;
-  const mode = withoutSequence(request.mode);
+  const mode = request.mode.replace("-sequential", "") as CreateMode;
   const body = prepared(host, candidate, { ...request, path, mode }, zxid);
   if (body === undefined || !("parentCversion" in body)) return undefined;
   const last = countFrom(parent.creates, number) > 0 ? number : parent.creates;
@@ -67,10 +68,4 @@ function prepared(
   );
   if (body.type === "error") return undefined;
   return body.type === "multi" && body.transactions.some((part) => part.type === "error") ? undefined : body;
-}
-
-function withoutSequence(mode: Extract<SubRequest, { op: "create" }>["mode"]): typeof mode {
-  if (mode === "persistent-sequential") return "persistent";
-  if (mode === "ephemeral-sequential") return "ephemeral";
-  return mode === "persistent-sequential-ttl" ? "persistent-ttl" : mode;
 }

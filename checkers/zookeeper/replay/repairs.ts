@@ -103,12 +103,9 @@ export function adoptWrite(state: ReplayState, step: Step): void {
 }
 
 export function adoptRead(state: ReplayState, step: Step, { kind, path }: ReadDifference): void {
-  if (path !== step.path && kind === "missing") state.tree.observe(path, undefined, undefined);
-  else if (path !== step.path && kind === "extra") state.observe(path, unknownStat, undefined);
-  if (path !== step.path) return;
-  if (step.error === "NoNode") state.tree.observe(step.path, undefined, undefined);
-  if (step.error !== undefined || step.stat === undefined) return;
-  state.observe(step.path, step.stat, step.dataRead);
+  if (kind === "missing") state.tree.observe(path, undefined, undefined);
+  else if (path !== step.path) state.observe(path, unknownStat, undefined);
+  else if (step.stat !== undefined) state.observe(path, step.stat, step.dataRead);
 }
 
 /** Learns from an answer about a node of which only its existence was known. */

@@ -108,18 +108,15 @@ function inputOf(history: ZookeeperHistory): ReplayInput {
   const { answered, floor, positioned } = history;
   const acknowledged = new WritesByZxid(positioned);
   // Below the floor, any number of transactions may have happened between two reads.
-  const isLate = positioned.length > 0 && history.determined.some(({ zxid }) => zxid < floor);
-  const determined = isLate ? history.determined.filter(({ zxid }) => zxid >= floor) : history.determined;
-  const steps = determined.toSorted(inReplayOrder);
+  const steps = history.determined
+    .filter(({ zxid }) => zxid >= floor || positioned.length === 0)
+    .sort(inReplayOrder);
   const unanswered = new UnansweredWrites(history);
   const mentions = new ImpliedTransactions(acknowledged, floor);
   const lives = new SessionLives(history);
   let bounds: SequenceBounds | undefined;
   let facts: LaterEvidence | undefined;
-  const newFacts = (): LaterEvidence => new LaterEvidence(history, unanswered.candidates, lives);
-  if (unanswered.candidates.length > 0) facts = newFacts();
-  showSteps(answered, facts === undefined ? [mentions.see] : [mentions.see, facts.see]);
-  facts?.sort();
+  showSteps(answered, [mentions.see]);
   mentions.seeEvents(history.watches);
   const groups = mentions.groups();
   return {
@@ -135,12 +132,7 @@ function inputOf(history: ZookeeperHistory): ReplayInput {
       return (bounds ??= new SequenceBounds(history));
     },
     get facts() {
-      if (facts === undefined) {
-        facts = newFacts();
-        showSteps(answered, [facts.see]);
-        facts.sort();
-      }
-      return facts;
+      return (facts ??= new LaterEvidence(history, unanswered.candidates, lives));
     },
   };
 }

@@ -280,10 +280,6 @@ export class ReplayState implements TreeListener {
     this.trail.push(this.happened, { candidate, place });
     // This would break the order of its session's writes, so other explanations are tried first.
     if (place.exact && place.zxid >= candidate.below) this.disorder ??= candidate.requests[0]?.path;
-    for (const part of candidate.requests) {
-      if (part.op === "create" && /^ephemeral|^container|ttl$/.test(part.mode))
-        this.trail.add(this.#mortalParents, parentPath(part.path));
-    }
   }
 
   #noteEphemerals(session: string): void {
