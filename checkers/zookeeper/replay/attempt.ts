@@ -84,6 +84,8 @@ export interface ReplayOptions {
   readonly wants?: WantsChange;
   /** Start each attempt at the beginning of the history. Tests compare this with attempts that start at checkpoints. */
   readonly fromTheBeginning?: boolean;
+  /** After this many attempts, what is still unexplained is doubtful; 5000 by default. */
+  readonly attemptsMax?: number;
 }
 
 /** How far one attempt got, and what it found. */

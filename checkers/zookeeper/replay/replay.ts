@@ -21,7 +21,6 @@ export interface ReplayResult extends AttemptResult {
 
 /** The limit of steps that all attempts together replay. */
 const replayedMax = 20_000_000;
-const attemptsMax = 5000;
 
 /**
  * Replays a history by its zxids (see Replay). If several unanswered writes could explain the same observation, an attempt
@@ -31,7 +30,7 @@ const attemptsMax = 5000;
  */
 export function replayHistory(history: ZookeeperHistory, options: ReplayOptions = {}): ReplayResult {
   const input = inputOf(history);
-  const search = new Search(history, input, new Replay(input, options));
+  const search = new Search(history, input, options);
   const attempt = search.run();
   const { acknowledged, unanswered } = input;
   return { ...attempt, acknowledged, unanswered, attempts: search.attempts };
@@ -41,14 +40,16 @@ class Search {
   readonly #history: ZookeeperHistory;
   readonly #input: ReplayInput;
   readonly #replay: Replay;
+  readonly #attemptsMax: number;
   #components: RelatedPaths | undefined;
   #spent = 0;
   attempts = 0;
 
-  constructor(history: ZookeeperHistory, input: ReplayInput, replay: Replay) {
+  constructor(history: ZookeeperHistory, input: ReplayInput, options: ReplayOptions) {
     this.#history = history;
     this.#input = input;
-    this.#replay = replay;
+    this.#replay = new Replay(input, options);
+    this.#attemptsMax = options.attemptsMax ?? 5000;
   }
 
   run(): AttemptResult {
@@ -90,7 +91,7 @@ class Search {
   }
 
   get #isSpent(): boolean {
-    return this.#spent > replayedMax || this.attempts >= attemptsMax;
+    return this.#spent > replayedMax || this.attempts >= this.#attemptsMax;
   }
 
   #areRelated(a: string, b: string): boolean {

@@ -1,13 +1,16 @@
 import { checkAvailability } from "../../availability.ts";
 import { checkOrderOfReplies, checkZookeeper } from "../../check.ts";
+import { readEvents } from "../../history/read-events.ts";
 import { checkLiveSessions } from "../../live-sessions.ts";
 import { checkPartial } from "../../partial/check.ts";
+import { checkWrittenData } from "../../promises/unwritten-data.ts";
 import { checkReadOnlyMode } from "../../read-only-mode.ts";
 import { checkWireProtocol } from "../../wire-protocol.ts";
 import type { RuleJudge } from "./rule-tables.ts";
 
 const judges: Readonly<Record<string, RuleJudge>> = {
   replay: ({ events }, { fields }) => checkZookeeper(events, fields),
+  written: ({ events }) => [checkWrittenData(readEvents(events))],
   order: ({ events }) => checkOrderOfReplies(events),
   partial: ({ events, ensemble }, { plain, fields }) =>
     checkPartial(events, {

@@ -1,0 +1,61 @@
+import { expect, test } from "vitest";
+import { HistoryBuilder, InputError, missingPackets, sessionEventDraft } from "../../model/index.ts";
+import { checkPartial, checkZookeeper, judgesRequest, readEvents } from "./index.ts";
+
+const invoking = (process: number | string, f: string) => new HistoryBuilder().invoke(process, f, {}).events;
+
+test("an unknown request is bad input, because it may have written something", () => {
+  expect(() => checkZookeeper(invoking(0, "rename"))).toThrow(InputError);
+  expect(() => checkPartial(invoking(0, "rename"), { hasOneClock: true })).toThrow(
+    /^event 0: .*"rename".*getData/,
+  );
+});
+
+test.each(["getEphemerals", "getAllChildrenNumber", "getConfig", "multiRead", "checkWatches", "whoAmI"])(
+  "%s is counted, but not judged",
+  (f) => {
+    expect(readEvents(invoking(0, f))).toMatchObject({
+      steps: [],
+      others: new Map([[f, 1]]),
+      unknown: undefined,
+    });
+    expect([judgesRequest(f), judgesRequest("getData")]).toEqual([false, true]);
+  },
+);
+
+test("so is whatever a named process does", () => {
+  expect(readEvents(invoking("client-1", "acquire"))).toMatchObject({
+    others: new Map([["acquire", 1]]),
+    unknown: undefined,
+  });
+});
+
+test.each([
+  "BadArguments",
+  "BadVersion",
+  "InvalidACL",
+  "NoAuth",
+  "NoChildrenForEphemerals",
+  "NoNode",
+  "NodeExists",
+  "NotEmpty",
+  "QuotaExceeded",
+  "RuntimeInconsistency",
+])("a write that is refused with %s has its own transaction", (error) => {
+  const { events } = new HistoryBuilder()
+    .invoke(0, "delete", { path: "/a", version: -1 })
+    .fail(0, undefined, { error, zxid: 1 });
+  expect(readEvents(events).positioned).toHaveLength(1);
+});
+
+test("an operation without a completion is open", () => {
+  const [step] = readEvents(invoking(0, "closeSession")).open;
+  expect([step?.zxid, step?.completion, step?.path, step?.created]).toEqual([-1, undefined, "", ""]);
+});
+
+test("gaps in a capture are counted", () => {
+  const history = new HistoryBuilder();
+  for (const reason of [missingPackets, "closed", missingPackets])
+    history.add(sessionEventDraft({ f: "disconnect", session: "0x1", server: "s1", process: 0, reason }));
+  expect(checkPartial(history.events, { hasOneClock: true })[0]?.counts).toMatchObject({ gaps: 2 });
+});

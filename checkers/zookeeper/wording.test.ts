@@ -1,0 +1,108 @@
+import assert from "node:assert/strict";
+import { test } from "vitest";
+import { checkPartial, checkZookeeper } from "./index.ts";
+import { ScriptedHistory } from "./testing/scripts/scripted-history.ts";
+
+/*
+ * The sentences that are put together from several parts, as users read them. The tests of the rules assert only fields, so
+ * a change of wording fails only here.
+ */
+const table = [
+  [
+    "acknowledged-writes",
+    "c1 create /a x; c1 setData /a y; c2 getData /a -> without=2; c3 getData /a -> without=2",
+    "1 acknowledged write was lost: `y` to `/a`, acknowledged by s1 at 0.005 s, missing everywhere from 0.008 s on",
+  ],
+  [
+    "acknowledged-writes",
+    "c1 create /a x; wait 1000; c2 exists /a -> NoNode; c2 exists /a",
+    "1 acknowledged write was missing on s2: the creation of `/a` with `x`, acknowledged by s1 at 0.003 s, missing on s2 at 1.0 s",
+  ],
+  [
+    "acknowledged-writes",
+    "c1 create /a; c1 delete /a; c2 exists /a -> at=1 zxid=2; c3 exists /a -> at=1 zxid=2; c1 exists /a",
+    "1 acknowledged write is missing on s2 and s3: the deletion of `/a`, acknowledged by s1 at 0.005 s, missing on s2 and s3 from 0.008 s on",
+  ],
+  [
+    "acknowledged-writes",
+    "c1 create /a -> no=server; c1 multi setData /a, setData /a x, setData /a y, setData /a z; c2 exists /a -> NoNode no=server; c1 exists /a",
+    "5 acknowledged writes are missing on a server: the creation of `/a`, acknowledged at 0.003 s, missing on a server from 0.008 s on; also data to `/a`, `x` to `/a`, `y` to `/a` and 1 more",
+  ],
+  [
+    "acknowledged-writes",
+    "c1 create /b; c1 create /a -> lost; c1 setData /a; c2 exists /a -> NoNode; c3 exists /a -> NoNode; c2 exists /b -> NoNode",
+    "2 writes were lost: the creation of `/a`, sent at 0.004 s and seen at 0.007 s, missing everywhere from 0.010 s on; also data to `/a`; 1 more is missing on some servers",
+  ],
+  [
+    "reads-from-snapshot",
+    "c1 create /a x; c1 setData /a y; c2 getData /a -> without=2",
+    "getData /a (event 6) at zxid 1:2 answered mzxid 1:1; expected mzxid 1:2, given setData /a (event 3)",
+  ],
+  [
+    "reads-from-snapshot",
+    "c1 create /a x; c1 delete /a; c2 getData /a -> without=2",
+    'getData /a (event 6) at zxid 1:2 answered ok "x" in version 0; expected NoNode, given delete /a (event 3)',
+  ],
+  [
+    "reads-from-snapshot",
+    "c1 create /d; c2 getChildren /d -> stat=none children=ghost",
+    "getChildren /d (event 4) at zxid 1:1 answered /d/ghost among the children on /d/ghost; expected no /d/ghost",
+  ],
+  [
+    "writes-linearizable",
+    "c1 create /a; c1 delete /a; c2 delete /a -> without=2",
+    "delete /a (event 6) at zxid 1:3 answered ok; expected NoNode",
+  ],
+  [
+    "final-agreement",
+    "unseen c1 create /d; c2 getChildren /d final -> children=c,b,a; c3 getChildren /d final -> children=a,e,d",
+    "in the end s2 answers getChildren /d (event 1) and s3 answers getChildren /d (event 4): the second lacks b, c; has d, e besides",
+  ],
+  [
+    "final-agreement",
+    "c1 create /a x; c2 getData /a final; c3 getData /a final -> data=y",
+    'in the end s2 answers getData /a (event 4) and s3 answers getData /a (event 7): data "x" on the first, "y" on the second',
+  ],
+  [
+    "watches",
+    "c1 create /d; c2 addWatch /d persistent-recursive; c1 create /d/a; c2 exists /d",
+    "the recursive watch on /d, set by addWatch /d (event 4) at zxid 1:1, did not tell the change at zxid 1:2 of /d/a before event 9 showed it: NodeCreated is missing",
+  ],
+  [
+    "watches",
+    "c1 create /a; c2 gets NodeCreated /a",
+    "session 0x2 was told NodeCreated /a of zxid 1:1, for which it had no watch: it was never set, or has fired before, or had something else to tell first",
+  ],
+  [
+    "session-end",
+    "c1 opens; wait 500; c1 hears-expired",
+    "session 0x1 with a timeout of 4000 ms was expired 501 ms after it was opened",
+  ],
+  [
+    "staleness",
+    "c1 create /a; c1 delete /a; c2 exists /a -> at=1; c2 exists /",
+    "50.0 % of 2 plain reads are stale, at most by 2.0 ms",
+  ],
+  [
+    "synced-reads",
+    "c1 create /a; c1 delete /a; c2 sync+exists /a -> at=1; c2 sync+exists /a",
+    "1 of 2 reads after a sync are stale (class stale-sync, which ZooKeeper does not rule out); the first is event 6, which misses the write of event 3",
+  ],
+  [
+    "coverage",
+    "c1 create /a; unseen c1 create /b; c2 exists /b; c2 whoAmI",
+    "The history is partial: 2 answers of 2 servers, with 0 gaps. It has the requests of 50 % of the 2 transactions in its time. 1 operations are not judged. Only zxids order what different servers did.",
+  ],
+  [
+    "consistent-facts",
+    "c1 create /a; c1 setData /a x; c2 exists /a -> without=2",
+    "exists /a (event 6) at zxid 1:2 shows /a without a write at 1:2 (event 4)",
+  ],
+] as const;
+
+test.each(table)("%s: %s", (check, script, expected) => {
+  const { events } = new ScriptedHistory(script.split("; "));
+  const verdicts = [...checkZookeeper(events), ...checkPartial(events, { hasOneClock: false })];
+  const detail = verdicts.find(({ name }) => name === check)?.detail;
+  assert.equal(detail, expected);
+});
