@@ -125,7 +125,7 @@ test("refuses answers that do not have the form of their operation", () => {
   ];
   for (const [f, value, answer, message] of refused) {
     const { events } = new HistoryBuilder().invoke(0, f, value).ok(0, answer, { zxid: 1 });
-    expect(() => readEvents(events)).toThrow(`event 1 (ok ${f} of 0): ${message}`);
+    expect(() => readEvents(events)).toThrow(`event 1: ok ${f} of 0: ${message}`);
   }
 });
 
