@@ -10,9 +10,9 @@ function listedAfterThreeSeconds(list: readonly string[]): readonly Event[] {
 
 test("finds a list that lacks a member, and says how old it is", () => {
   expect(checkCurrentMembers(listedAfterThreeSeconds(["m"]), 5000).verdict).toBe("holds");
-  const { verdict, detail } = checkCurrentMembers(listedAfterThreeSeconds([]), 5000);
+  const { verdict, counts } = checkCurrentMembers(listedAfterThreeSeconds([]), 5000);
   expect(verdict).toBe("violated");
-  expect(detail).toContain("3.0 s out of date");
+  expect(counts).toMatchObject({ "ms out of date": 3000 });
 });
 
 test("does not expect a member whose lease may have expired", () => {

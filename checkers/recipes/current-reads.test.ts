@@ -10,9 +10,9 @@ test("finds a read of a value that was replaced, and says how old it is", () => 
   history.invoke("b", "read").ok("b", "2");
   expect(checkCurrentReads(history.events).verdict).toBe("holds");
   history.at(3e9).invoke("b", "read").ok("b", "1");
-  const { verdict, detail } = checkCurrentReads(history.events);
+  const { verdict, counts } = checkCurrentReads(history.events);
   expect(verdict).toBe("violated");
-  expect(detail).toContain('"1" was read 2.0 s after "2" had replaced it');
+  expect(counts).toMatchObject({ "ms out of date": 2000 });
 });
 
 test("an exchange that found another value, or whose outcome is unknown, replaces nothing", () => {

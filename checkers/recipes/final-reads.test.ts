@@ -5,6 +5,8 @@ import { linearizable } from "../linearizability/index.ts";
 import { checkAppendLists } from "./append-lists.ts";
 import { checkQueue } from "./collections.ts";
 import { checkQueueRemains, resolvedQueue } from "./queue-remains.ts";
+import { finalList } from "./testing/data-rules.ts";
+import { type Lines, call, ending, numbered } from "./testing/rows.ts";
 
 const path = "/list-0";
 const final = { path, final: true };
@@ -103,4 +105,26 @@ test("the final list shows what became of unanswered operations", () => {
   expect(order([b], "c")).toEqual(["holds", "violated"]);
   // Nobody has taken a, and b came out before it.
   expect(order([a], "b")).toEqual(["holds", "violated"]);
+});
+
+const [put, take] = [call("enqueue", "a"), call("dequeue", null, "a")];
+const [there, gone] = [finalList("/q", ["a-0000000000"]), finalList("/q", [])];
+
+// Each resolved event is shown by the index of its origin, and "!" marks an `ok`.
+test.for<readonly [string, string, ...Lines[]]>([
+  ["an enqueue whose element is left", "0 1!", ending("info", put), there],
+  ["one that is still open", "0 0!", ending("open", put), there],
+  ["one whose element came out", "0 2 3! 1!", ending("info", put), take, gone],
+  ["one whose element is nowhere", "", ending("info", put), gone],
+  ["both without a response", "0 2 3! 1!", ending("info", put), ending("info", take), gone],
+  ["both without a final list", "0 1 2 3", ending("info", put), ending("info", take)],
+  ["two dequeues of one element", "0 1! 2 3!", put, ending("info", take), ending("info", take), gone],
+  ["a dequeue whose element is left", "0 1!", put, ending("info", take), there],
+  ["one whose element another has got", "0 1! 4 5!", put, ending("info", take), take, gone],
+  ["one whose element was refused", "0 1", ending("fail", put), ending("info", take), gone],
+])("resolves %s", ([, expected, ...history]) => {
+  const resolved = resolvedQueue(numbered(history), "/q");
+  expect(
+    resolved.map(({ event, origin }) => `${origin.index}${event.type === "ok" ? "!" : ""}`).join(" "),
+  ).toBe(expected);
 });

@@ -34,10 +34,7 @@ describe("one holder", () => {
     const both = history([1, 0, "believes"], [2, 1, "believes"], [9, 1, "believes-no-more"]).events;
     const [verdict] = checkHolders(both);
     expect(verdict?.verdict).toBe("violated");
-    expect(verdict?.detail).toContain(
-      "c0 still had the role when c1 got it: both believed it for 7.0 s, with c0 awake",
-    );
-    expect(verdict?.detail).toContain("'python mine.py' does not notice that it has lost its session");
+    expect(verdict?.findings).toMatchObject([{ kind: "unaware-holder", timeNs: 2e9 }]);
   });
 
   test("a program cannot know while it is frozen, and gets some time after it wakes", () => {
@@ -49,7 +46,11 @@ describe("one holder", () => {
     ];
     const [verdict] = checkHolders(history(...frozen, [61, 0, "believes-no-more"]).events);
     expect(verdict?.verdict).toBe("holds");
-    expect(verdict?.detail).toContain("1 time both were awake, for 1000 ms at most");
+    expect(verdict?.counts).toMatchObject({ "brief overlaps while awake": 1, "overlaps while frozen": 0 });
+    expect(checkHolders(history(...frozen).events)[0]?.counts).toMatchObject({
+      "brief overlaps while awake": 0,
+      "overlaps while frozen": 1,
+    });
     expect(judge("one-holder", ...frozen, [66, 0, "believes-no-more"])).toBe("violated");
   });
 
@@ -58,9 +59,7 @@ describe("one holder", () => {
       history([1, 0, "believes"], [1.1, 1, "believes"], [1.2, 0, "believes-no-more"]).events,
     );
     expect(verdict?.verdict).toBe("violated");
-    expect(verdict?.detail).toContain(
-      "c0 still had the role when c1 got it; it had got the role 100 ms before, so its session of 2.0 s cannot have expired",
-    );
+    expect(verdict?.findings).toMatchObject([{ kind: "two-holders" }]);
   });
 
   test.each([

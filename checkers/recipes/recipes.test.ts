@@ -285,7 +285,10 @@ describe("queues, ids, barriers, membership", () => {
       .ok(0, ["x", 2]);
     const check = namedChecks.find(({ name }) => name === "recipe-queue")?.check;
     expect(check?.(events.slice(0, 6)).map(({ verdict }) => verdict)).toEqual(["holds", "holds"]);
-    expect(check?.(events)[0]?.detail).toMatch(/^key "x" of 2: 2 came out of the queue/);
+    expect(check?.(events)[0]).toMatchObject({
+      verdict: "violated",
+      findings: [{ kind: "dequeued-before-enqueue", events: [6, 7] }],
+    });
   });
 
   test("a recipe is judged alongside the ZooKeeper calls that it consists of", () => {
@@ -303,8 +306,7 @@ describe("queues, ids, barriers, membership", () => {
       membership: "join",
     };
     const { events } = new HistoryBuilder().invoke(0, calls[name] ?? "generate", 1).info(0);
-    for (const { verdict, detail } of check(events))
-      expect([verdict, detail]).toEqual(["unknown", "no operation was answered, so nothing was tested"]);
+    for (const { verdict } of check(events)) expect(verdict).toBe("unknown");
   });
 
   test("a refused element is not in a queue, and null does not count as a repeated id", () => {

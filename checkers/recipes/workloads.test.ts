@@ -92,12 +92,9 @@ describe("what sessions prove", () => {
       return [checkProgress(builder.at(30e9).add(settlingDraft("settled", hindrance)).events)];
     };
     expect(outcome(left(14_000), "progress")).toBe("violated");
-    expect(left(14_000)[0]?.detail).toBe(
-      "c0's dequeue has not ended after 16.0 s without a fault: it waits for an item",
-    );
     expect(outcome(left(16_000), "progress")).toBe("unknown");
     const [busy] = left(0, "the Docker host is too busy");
-    expect(busy).toMatchObject({ verdict: "unknown", detail: expect.stringContaining("the Docker host") });
+    expect(busy).toMatchObject({ verdict: "unknown", findings: [{ severity: "undecided" }] });
   });
 
   test("a departure that wakes two sessions is a herd", () => {

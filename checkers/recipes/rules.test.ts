@@ -1,0 +1,411 @@
+import type { RecipeKind } from "../../model/findings/recipe-kinds.ts";
+import { type Event, type Json, watchEventDraft } from "../../model/index.ts";
+import { candidatesPath, guardPath, settlingDraft } from "../../model/recipes/index.ts";
+import {
+  checkBarriers,
+  checkCurrentMembers,
+  checkExchangesBySearch,
+  checkFinalMembers,
+  checkGuardReaders,
+  checkGuardWriters,
+  checkHerd,
+  checkHolders,
+  checkLeadership,
+  checkMembership,
+  checkOwnEphemerals,
+  checkProgress,
+  checkSetBySearch,
+  checkWritesBySearch,
+} from "./index.ts";
+import { dataRules, finalData, finalList } from "./testing/data-rules.ts";
+import { type ElectionRecorder, election } from "./testing/histories.ts";
+import { type Lines, type RecipeRule, call, during, ending, testRules } from "./testing/rows.ts";
+
+/** What a program says at a second. Its session timeout is 4 s. */
+const says = (second: number, program: number, f: string, value: Json = null): Lines => [
+  { process: `program-${program}`, type: "info", f, value, time: second * 1e9 },
+];
+const started = says(0, 0, "program", { command: "x", sessionMs: 4000 });
+const holds = (second: number, program: number): Lines => says(second, program, "believes");
+const ends = (second: number, program = 0): Lines => says(second, program, "believes-no-more");
+const token = (number: number): Lines => says(0, 0, "believes", { token: number });
+
+/** Events 0 to 11 set up an election. Candidate 1 has the token 5, and candidate 2 has 6. */
+function elected(...steps: readonly ((recorder: ElectionRecorder) => unknown)[]): Lines {
+  const recorder = election();
+  for (const process of [1, 2]) recorder.create(process, `${candidatesPath}/n-`, "ephemeral-sequential");
+  for (const step of steps) step(recorder);
+  return recorder.builder.events;
+}
+type Move = Parameters<typeof elected>[0];
+const leads =
+  (process: number): Move =>
+  (r) =>
+    r.believe("lead", process, `n-000000000${process - 1}`, 4 + process);
+const resigns: Move = (r) => r.act(1, { op: "delete", path: `${candidatesPath}/n-0000000000`, version: -1 });
+const looks: Move = (r) => r.act(2, { op: "getData", path: guardPath });
+const writes =
+  (data: string, path = guardPath, version = -1): Move =>
+  (r) =>
+    r.act(1, { op: "setData", path, data, version });
+const locks =
+  (f: string): Move =>
+  (r) =>
+    r.builder.invoke("client-2", f, "l").ok("client-2", "l", { session: "0x3" });
+const lives: Move = (r) => r.create(2, "/alive");
+
+const woken = (
+  session: string,
+  path = "/l/n-0000000001",
+  type: "NodeDeleted" | "NodeCreated" = "NodeDeleted",
+): Lines => [watchEventDraft({ type, path, zxid: 7 }, { session, server: "s1", process: 1 })];
+const twice = (...event: [string, "NodeCreated"?]): Lines => [
+  ...woken("0x1", ...event),
+  ...woken("0x2", ...event),
+];
+const [enter, leave] = [call("enter", { barrier: "b", size: 2 }), call("leave", { barrier: "b", size: 2 })];
+const settling: Lines = [{ ...settlingDraft("settling"), time: 10e9 }];
+const settled = (hindrance?: string): Lines => [{ ...settlingDraft("settled", hindrance), time: 20e9 }];
+const waits = (second: number): Lines => ending("open", call("acquire", null, null, { time: second * 1e9 }));
+
+const [joins, leaves] = [call("join", "a"), call("leave", "a")];
+const members = (listed: Json, end?: Partial<Event>): Lines => call("members", null, listed, end);
+const other = { process: "client-1" };
+const caughtUp = (...listed: readonly string[]): Lines => call("catch-up", null, listed);
+const gone = says(10, 0, "gone", "a");
+
+const rules: Record<RecipeKind, RecipeRule> = {
+  ...dataRules,
+  "two-holders": [
+    checkHolders,
+    [
+      "before a session can expire",
+      "one-holder: two-holders 1,2,3",
+      started,
+      holds(9, 0),
+      holds(9.9, 1),
+      ends(10),
+    ],
+    ["after a quarter of its timeout", "ok 2,0", started, holds(9, 0), holds(10, 1), ends(11)],
+    ["in turn", "ok 2,0", started, holds(9, 0), ends(9), holds(9, 1), holds(9, 1)],
+    [
+      "it was cut off just before",
+      "ok 2,0",
+      started,
+      says(1, 0, "cut"),
+      says(5, 0, "mended"),
+      holds(9, 0),
+      holds(9, 1),
+    ],
+    [
+      "long before, or afterwards",
+      "one-holder: two-holders 3,4",
+      started,
+      says(1, 0, "cut"),
+      says(4, 0, "killed"),
+      holds(9, 0),
+      holds(9, 1),
+      says(10, 0, "cut"),
+    ],
+  ],
+  "unaware-holder": [
+    checkHolders,
+    [
+      "for more than two timeouts",
+      "one-holder: unaware-holder 1,2,3",
+      started,
+      holds(1, 0),
+      holds(3, 1),
+      ends(12),
+    ],
+    ["for two", "ok 2,0", started, holds(1, 0), holds(3, 1), ends(11, 1), ends(30)],
+    ["frozen to the end", "ok 2,0", started, holds(1, 0), holds(3, 1), says(4, 0, "frozen"), ends(30, 1)],
+    [
+      "frozen before",
+      "one-holder: unaware-holder 1,4",
+      started,
+      holds(1, 0),
+      says(1, 0, "frozen"),
+      says(20, 0, "awake"),
+      holds(20, 1),
+      ends(30, 1),
+    ],
+  ],
+  "repeated-token": [
+    checkHolders,
+    ["the same", "tokens-rise: repeated-token 0,1", token(1), token(1)],
+    ["another", "ok 1,2", token(1), token(2), says(0, 0, "other", { token: 1 })],
+  ],
+  "falling-token": [
+    checkHolders,
+    ["it asked later", "tokens-rise: falling-token 0,3", token(2), call("acquire"), token(1)],
+    ["it asked before", "ok 1,2", call("acquire").toSpliced(1, 0, ...token(2)), call("other"), token(1)],
+  ],
+  "overlapping-writers": [
+    (events) => checkGuardWriters(events, (path) => path === guardPath),
+    ["an older token", "guard-writers: overlapping-writers 12,13,14,15", elected(writes("6"), writes("5"))],
+    [
+      "refused, or elsewhere",
+      "ok 2",
+      elected(writes("6"), writes("6"), writes("5", guardPath, 9), writes("5", "/zabcheck")),
+    ],
+  ],
+  "write-under-read-lock": [
+    (events) => checkGuardReaders(events, () => guardPath),
+    [
+      "between two reads",
+      "guard-readers: write-under-read-lock 13,15,19",
+      elected(locks("acquire-read"), looks, writes("5"), looks, lives),
+    ],
+    [
+      "before and after the hold",
+      "ok 1",
+      elected(
+        looks,
+        writes("5"),
+        locks("acquire-read"),
+        looks,
+        looks,
+        locks("release-read"),
+        writes("6"),
+        looks,
+        lives,
+      ),
+    ],
+    ["one read", "ok 0", elected(locks("acquire-read"), looks, lives)],
+    ["under a write lock", "ok 0", elected(locks("acquire-write"), looks, writes("5"), looks, lives)],
+  ],
+  "leader-never-lowest": [
+    checkLeadership,
+    ["the second", "leader-was-lowest: leader-never-lowest 12", elected(leads(2))],
+    ["the first", "ok 2,1,0,1", elected(leads(1))],
+  ],
+  "leader-too-early": [
+    checkLeadership,
+    [
+      "before it has looked",
+      "leader-was-lowest: leader-too-early 10,11,14",
+      elected(resigns, leads(2), looks),
+    ],
+    ["afterwards", "ok 2,1,1,1", elected(resigns, looks, leads(2))],
+  ],
+  "malformed-tokens": [
+    checkLeadership,
+    ["other text", "fencing-tokens: malformed-tokens 13", elected(writes("x"))],
+    ["refused, or elsewhere", "ok 2,0,0,0", elected(writes("x", guardPath, 9), writes("x", "/zabcheck"))],
+  ],
+  "tokens-out-of-order": [
+    checkLeadership,
+    ["equal", "fencing-tokens: tokens-out-of-order 12,13", elected(writes("5 5"))],
+    ["rising", "ok 2,0,1,0", elected(writes("4 5"))],
+  ],
+  "token-without-leader": [
+    checkLeadership,
+    ["a waiting candidate", "fencing-tokens: token-without-leader 13", elected(writes("6"), looks)],
+    ["its turn has come", "ok 2,0,1,0", elected(resigns, writes("6"))],
+  ],
+  "guard-goes-back": [
+    checkLeadership,
+    [
+      "to the last leader",
+      "fencing-tokens: guard-goes-back 14,15,17",
+      elected(resigns, writes("6"), writes("5")),
+    ],
+    ["it stays", "ok 2,0,2,0", elected(writes("5"), writes("5"))],
+  ],
+  herd: [
+    (events) => checkHerd(events, (path) => path.startsWith("/l/")),
+    ["two sessions", "no-herd: herd 0,1", woken("0x1"), woken("0x2")],
+    ["one session", "ok 1", woken("0x1"), woken("0x1"), call("other")],
+    [
+      "other events",
+      "ok 0",
+      twice("/l/ready"),
+      twice("/m/n-0000000001"),
+      twice("/l/n-0000000001", "NodeCreated"),
+    ],
+  ],
+  "barrier-passed-early": [
+    checkBarriers,
+    ["it enters alone", "double-barrier: barrier-passed-early 0,1,2", enter, during(enter)],
+    ["together", "ok 2", during(enter, enter), during(leave, leave)],
+    ["beside one that was refused", "double-barrier: barrier-passed-early 2,3", ending("fail", enter), enter],
+    [
+      "beside another barrier",
+      "double-barrier: barrier-passed-early 1,2",
+      ending("open", call("enter", { barrier: "c" })),
+      enter,
+    ],
+    ["it gives up", "ok 0", call("enter", { size: 2 }, false)],
+    ["it leaves alone", "double-barrier: barrier-passed-early 4,5", during(enter, enter), leave],
+    ["the other one never got in", "ok 2", ending("open", enter), enter, leave],
+    [
+      "the other one is lost",
+      "ok 2",
+      during(enter, enter),
+      [{ process: "client-9", type: "info", f: "lost", value: null }],
+      leave,
+    ],
+    [
+      "a reused barrier of an unknown size",
+      "double-barrier: barrier-passed-early? 4,5",
+      during(call("enter"), call("enter")),
+      call("enter"),
+    ],
+  ],
+  "no-progress": [
+    checkProgress,
+    ["it ends too late", "progress: no-progress 0,2", during(call("acquire"), settling, settled())],
+    ["it ends in time", "ok 1", call("acquire"), settling, call("acquire"), settled()],
+    ["it has had half the time", "progress: no-progress 1,2", settling, waits(15), settled()],
+    ["it has had less", "progress: no-progress? 1,2", settling, waits(16), settled()],
+    ["a busy machine", "progress: no-progress? 0,2", waits(0), settling, settled("busy")],
+    ["a request", "ok 0", call("getData", null, null, { process: 1 }).slice(0, 1), settling, settled()],
+    ["the run was killed", "ok 0", waits(0), settling],
+  ],
+  "member-never-joined": [
+    checkMembership,
+    ["before its join", "membership: member-never-joined 0,1", members(["a"]), joins],
+    ["during it", "ok 1", during(members(["a"]), joins)],
+  ],
+  "absent-member-listed": [
+    checkMembership,
+    ["after its own leave", "membership: absent-member-listed 2,3,4,5", joins, leaves, members(["a"])],
+    ["to another session", "ok 1", joins, leaves, members(["a"], other)],
+    [
+      "to one that has written since",
+      "membership: absent-member-listed 2,3,6,7",
+      joins,
+      leaves,
+      call("join", "b", "b", other),
+      members(["a"], other),
+    ],
+  ],
+  "member-returns": [
+    checkMembership,
+    ["without a join", "membership: member-returns 4,5", joins, members([]), members(["a"])],
+    ["with one", "ok 2", joins, members([]), joins, members(["a"])],
+  ],
+  "stale-members": [
+    (events) => checkCurrentMembers(events, 5000),
+    ["within its lease", "current-members: stale-members 0,1,2,3", joins, members([], { time: 4e9 })],
+    ["after it", "ok 1", joins, members(["a"]), members([], { time: 5e9 })],
+    ["while it joins or leaves", "ok 0", during(members([]), joins), during(leaves, members([]))],
+    ["without a response", "ok 0", ending("info", joins), members([])],
+  ],
+  "missing-final-member": [
+    checkFinalMembers,
+    ["it stayed", "final-members: missing-final-member 1,3,4", joins, settling, caughtUp()],
+    ["it may have left", "ok 1", joins, ending("info", leaves), settling, caughtUp()],
+    ["it begins to leave later", "ok 1", joins, settling, during(leaves, caughtUp())],
+    ["it is gone later", "ok 1", joins, settling, gone, caughtUp(), ending("info", caughtUp())],
+    ["before the end", "ok 0", joins, caughtUp(), settling],
+    ["without an end", "ok 0", joins, caughtUp()],
+  ],
+  "surviving-member": [
+    checkFinalMembers,
+    [
+      "it was gone",
+      "final-members: surviving-member 0,4,5",
+      gone,
+      settling,
+      call("other", "a"),
+      caughtUp("a"),
+    ],
+    ["it goes only now", "ok 1", settling, gone, caughtUp("a")],
+  ],
+};
+
+const own = { session: "0x1" };
+const made = (path = "/s/a"): Lines => call("create", { path, data: "x" }, { path }, own);
+const refused = (f: string, error: string, more: Partial<Event> = own): Lines =>
+  ending("fail", call(f, { path: "/s/a" }), { error, zxid: 1, ...more });
+const deleted = call("delete", { path: "/s/a", version: -1 });
+const cas = (old: string, path = "/a"): Lines => call("cas", { path, old, new: "y" }, true);
+
+testRules(rules);
+
+// These checks have the kinds of ZooKeeper's own guarantees.
+testRules({
+  "own ephemerals": [
+    (events) => checkOwnEphemerals(events, "/s"),
+    [
+      "its session misses it",
+      "own-ephemerals-stay: missing-ephemeral 1,2,3",
+      made(),
+      refused("sync+exists", "NoNode"),
+    ],
+    [
+      "another session, or another error",
+      "ok 0,0",
+      made(),
+      refused("exists", "NoNode", {}),
+      refused("exists", "NoAuth"),
+      ending("open", made()),
+    ],
+    [
+      "it may not have been created",
+      "ok 0,0",
+      ending("info", made()),
+      refused("exists", "NoNode"),
+      refused("exists", "NoNode", {}),
+    ],
+    ["it is there at the end", "ephemerals-go: surviving-ephemeral 1,2,3", made(), finalList("/s", ["a"])],
+    [
+      "it is in other lists",
+      "ok 0,1",
+      finalList("/s", ["a"], false),
+      finalList("/t", ["a"]),
+      ending("info", finalList("/s", ["a"])),
+      finalList("/s", []),
+    ],
+  ],
+  "a set, by search": [
+    (events) => checkSetBySearch(events, "/s"),
+    [
+      "the final list lacks a child",
+      "set-by-search: not-linearizable 2,3,4,5",
+      call("other"),
+      made(),
+      finalList("/s", []),
+    ],
+    ["it has it", "ok 3", made(), refused("create", "NodeExists"), finalList("/s", ["a"])],
+    ["it was deleted", "ok 4", made(), deleted, refused("delete", "NoNode"), finalList("/s", [])],
+    [
+      "other requests",
+      "ok 1",
+      made(),
+      made("/t/a"),
+      refused("delete", "NoAuth"),
+      finalList("/s", [], false),
+      finalList("/t", []),
+      finalData("/s", ""),
+    ],
+  ],
+  "writes, by search": [
+    (events) => checkWritesBySearch(events, (path) => path === "/s/a"),
+    [
+      "a refusal is a response",
+      "writes-by-search: not-linearizable 0,1,2,3",
+      made(),
+      refused("delete", "NoNode"),
+    ],
+    ["a final read", "ok 2", made(), finalData("/s/a", "x")],
+    [
+      "other requests",
+      "ok 0",
+      made("/t"),
+      call("create"),
+      finalData("/s/a", "x", false),
+      finalList("/s/a", []),
+      ending("fail", made()),
+    ],
+  ],
+  "compare-and-set, by search": [
+    (events) => checkExchangesBySearch(events, "x"),
+    ["it fails on its own value", "cas-by-search: not-linearizable 0,1", ending("fail", cas("x"))],
+    ["two znodes", "ok 4", cas("x"), ending("fail", cas("x")), cas("x", "/b"), finalData("/a", "y")],
+    ["the final read lacks it", "cas-by-search: not-linearizable 0,1,2,3", cas("x"), finalData("/a", "x")],
+    ["other reads", "ok 0", finalData("/a", "z", false), finalList("/a", [])],
+  ],
+});

@@ -1,0 +1,65 @@
+import { describe, expect, test } from "vitest";
+import type { Event, Json } from "../../../model/index.ts";
+import type { Verdict } from "../../verdict.ts";
+
+/** Events without their indexes. One without a time comes 1 ns after the event before it. */
+export type Lines = readonly (Omit<Event, "index" | "time"> & { readonly time?: number })[];
+
+/** An operation and its end. Only the process and the time also apply to the invocation. */
+export function call(f: string, value: Json = null, result: Json = value, end: Partial<Event> = {}): Lines {
+  const { process = "client-0", time } = end;
+  return [
+    { process, type: "invoke", f, value, ...(time === undefined ? {} : { time }) },
+    { process, type: "ok", f, value: result, ...end },
+  ];
+}
+
+/** The same operation with another end. */
+export function ending(
+  type: "fail" | "info" | "open",
+  [invocation, completion]: Lines,
+  more: Partial<Event> = {},
+): Lines {
+  return type === "open"
+    ? [{ ...invocation!, process: "client-8" }]
+    : [invocation!, { ...completion!, type, ...more }];
+}
+
+/** The first operation lasts while all the others happen. */
+export function during(outer: Lines, ...inner: readonly Lines[]): Lines {
+  const [invocation, completion] = outer.map((event) => ({ ...event, process: "client-9" }));
+  return [invocation!, ...inner.flat(), completion!];
+}
+
+export function numbered(lines: readonly Lines[]): readonly Event[] {
+  let time = -1;
+  return lines.flat().map((event, index) => ({ ...event, index, time: (time = event.time ?? time + 1) }));
+}
+
+export type RecipeCheck = (events: readonly Event[]) => Verdict | readonly Verdict[];
+
+/**
+ * What is expected, and the history. Findings are written "check: kind events", with "?" if they are undecided. If there are none,
+ * it is the number of cases that each verdict has examined: "ok 1,0".
+ */
+export type RecipeRow = readonly [what: string, expected: string, ...history: readonly Lines[]];
+
+/** A check, the smallest history that breaks one rule, a neighbour that passes, and the rule's other edges. */
+export type RecipeRule = readonly [RecipeCheck, RecipeRow, RecipeRow, ...RecipeRow[]];
+
+export function testRules(rules: { readonly [name: string]: RecipeRule }): void {
+  describe.each(Object.entries(rules))("%s", (_, [check, ...rows]) => {
+    test.for(rows)("%s", ([, expected, ...history]) => {
+      const verdicts = [check(numbered(history))].flat();
+      const found = verdicts.flatMap(({ name, findings = [] }) =>
+        findings.map(
+          ({ kind, severity, events }) =>
+            `${name}: ${kind}${severity === "undecided" ? "?" : ""} ${events.join()}`,
+        ),
+      );
+      expect(found.join("; ") || `ok ${verdicts.map(({ coverage }) => coverage?.examined).join()}`).toBe(
+        expected,
+      );
+    });
+  });
+}
