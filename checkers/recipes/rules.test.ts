@@ -31,13 +31,13 @@ const ends = (second: number, program = 0): Lines => says(second, program, "beli
 const token = (number: number): Lines => says(0, 0, "believes", { token: number });
 
 /** Events 0 to 11 set up an election. Candidate 1 has the token 5, and candidate 2 has 6. */
-function elected(...steps: readonly ((recorder: ElectionRecorder) => unknown)[]): Lines {
+function elected(...steps: readonly Move[]): Lines {
   const recorder = election();
   for (const process of [1, 2]) recorder.create(process, `${candidatesPath}/n-`, "ephemeral-sequential");
   for (const step of steps) step(recorder);
   return recorder.builder.events;
 }
-type Move = Parameters<typeof elected>[0];
+type Move = (recorder: ElectionRecorder) => unknown;
 const leads =
   (process: number): Move =>
   (r) =>
