@@ -1,11 +1,13 @@
 import assert from "node:assert/strict";
 import { expect, test, vi } from "vitest";
-import { HistoryBuilder, casRegister } from "../../model/index.ts";
+import { HistoryBuilder, casRegister, counter, fifoQueue } from "../../model/index.ts";
 import { linearizable } from "./linearizable.ts";
+import { minimise } from "./minimise.ts";
 import { operationsOf, type TimedOperation } from "./operations.ts";
-import { upTo } from "./oracle.ts";
+import { upTo, Oracle } from "./oracle.ts";
 import { familyOf } from "./testing/families.ts";
 import { searchPlainly } from "./testing/plain-search.ts";
+import { confirmImpossible } from "./verify.ts";
 
 /** The figures add up the sizes of all explanations. After a deliberate change, copy the new ones. */
 const table = [
@@ -67,3 +69,53 @@ test.each(["auto", "search"] as const)(
     });
   },
 );
+
+test.each<[string, number[], number, number[], boolean]>([
+  ["the last operations that suffice", [], Infinity, [0, 13, 14], true],
+  ["those that the algorithm suspects", [0, 5, 6, 14], Infinity, [0, 6, 14], true],
+  ["others, if its suspects do not suffice", [5, 14], Infinity, [0, 13, 14], true],
+  ["all suspects, without time", [14, 0, 5], 0, [0, 5, 14], false],
+  ["all operations, without time and suspects", [], 0, [...Array(15).keys()], false],
+])(
+  "if the states in between are unknown, a violation is reduced to %s",
+  (_, involved, deadline, kept, isMinimal) => {
+    const oracle = new Oracle(casRegister(), deadline);
+    oracle.statesByLevel = () => undefined;
+    expect(minimise(operationsOf(staleRead().events), 14, involved, oracle)).toEqual({
+      kept,
+      isMinimal,
+      from: [null],
+      cut: -1,
+    });
+  },
+);
+
+/** Seven concurrent calls, and then one whose answer nothing explains. */
+function crowd(put: string, take: string): readonly TimedOperation[] {
+  const history = new HistoryBuilder();
+  for (let process = 0; process < 7; process++) history.invoke(process, put, 2 ** process);
+  for (let process = 0; process < 7; process++) history.ok(process);
+  return operationsOf(history.invoke(0, take).ok(0, -1).events);
+}
+
+test("if the search has no time, a specialised algorithm orders what comes before the violation", () => {
+  expect(
+    new Oracle(fifoQueue(), 0)
+      .longest(crowd("enqueue", "dequeue"), 7)
+      .map((order) => order.toSorted((a, b) => a - b)),
+  ).toEqual([[0, 1, 2, 3, 4, 5, 6]]);
+});
+
+test("the verifier remembers dead ends, and gives up after its steps", () => {
+  const outcomes = [100, 5000].map((steps) => confirmImpossible(crowd("add", "read"), counter(), steps));
+  expect(outcomes).toEqual(["undecided", "impossible"]);
+});
+
+test("the verifier finds an order wherever the plain search does", () => {
+  const { specification, histories } = familyOf("bag", 80, 6);
+  for (const operations of histories.map((events) => operationsOf(events)))
+    assert.equal(
+      confirmImpossible(operations, specification, Infinity) === "possible",
+      searchPlainly(operations, specification, Infinity).outcome === "holds",
+    );
+});

@@ -65,9 +65,7 @@ export function operationsOf(events: readonly Event[], locate: Locate = byIndex)
     operation.result = event.value;
     operation.return = at;
   }
-  const happened = operations.filter((operation) => operation !== undefined);
-  if (ranks !== undefined) happened.sort((a, b) => a.call - b.call);
-  return happened;
+  return operations.filter((operation) => operation !== undefined);
 }
 
 /** Marks a process that has no open operation. */

@@ -1,5 +1,12 @@
 import assert from "node:assert/strict";
 import { test } from "vitest";
+import {
+  HistoryBuilder,
+  casRegister,
+  withUnknownValue,
+  type Json,
+  type SequentialSpecification,
+} from "../../model/index.ts";
 import { ObjectCheck } from "./object-check.ts";
 import { operationsOf } from "./operations.ts";
 import { familyOf } from "./testing/families.ts";
@@ -26,6 +33,9 @@ const table = [
   ["repeated exchanges", 6, 400, 12, { holds: 6, configurations: 3799 }],
   ["counter", 4, 60, 45, { holds: 4, configurations: 680 }],
   ["any register", 6, 80, 20, { holds: 0, configurations: 980 }],
+  ["many exchanges", 3, 100, 40, { holds: 0, configurations: 272 }],
+  ["any register", 60, 14, 9, { holds: 8, configurations: 418 }],
+  ["kv", 10, 30, 9, { holds: 8, configurations: 358 }],
 ] as const;
 
 for (const [family, count, size, processes, expected] of table) {
@@ -42,3 +52,60 @@ for (const [family, count, size, processes, expected] of table) {
     assert.deepEqual(figures, expected);
   });
 }
+
+/** Four unanswered writes of each of five values, and reads that go through these values some times. */
+function rounds(count: number, f: "write" | "cas") {
+  const history = new HistoryBuilder();
+  let process = 1;
+  for (let value = 0; value < 5; value++)
+    for (let other = 1; other < 5; other++)
+      history.invoke(process++, f, f === "write" ? value : [(value + other) % 5, value]);
+  for (let read = 1; read <= 5 * count; read++) history.invoke(0, "read").ok(0, read % 5);
+  return history;
+}
+
+test.each([
+  ["write", 4, 0, { verdict: "holds", configurations: 21 }],
+  ["write", 5, 0, { verdict: "violated", configurations: 21 }],
+  ["cas", 1, 9, { verdict: "violated", configurations: 5855 }],
+  ["cas", 2, 0, { verdict: "holds", configurations: 64 }],
+] as const)("each unanswered %s is used once: %i rounds of reads, then %i", (f, count, last, expected) => {
+  const operations = operationsOf(rounds(count, f).invoke(0, "read").ok(0, last).events);
+  const { verdict, configurations } = new ObjectCheck(operations, casRegister(0), false).run({
+    deadline: Infinity,
+    bytesMax: 2 ** 24,
+  });
+  const figures = { verdict, configurations };
+  assert.deepEqual(figures, expected);
+});
+
+test("a search from an unknown value continues with the beginnings that it has not refuted", () => {
+  const operations = operationsOf(rounds(1, "cas").invoke(0, "read").ok(0, 9).events);
+  const check = new ObjectCheck(operations, withUnknownValue(casRegister()), false);
+  assert.equal(check.run({ deadline: 0, bytesMax: Infinity }).ranOut, "time");
+  assert.equal(check.run({ deadline: Infinity, bytesMax: 1 }).ranOut, "memory");
+  assert.equal(check.run({ deadline: Infinity, bytesMax: Infinity }).verdict, "violated");
+});
+
+test("an unanswered write is tried in later states, if the first one refuses it", () => {
+  const register = casRegister();
+  const guarded: SequentialSpecification<Json> = {
+    name: "guarded",
+    initial: null,
+    key: String,
+    effect: ({ f }) => (f === "write" ? "overwrites" : undefined),
+    step: (state, call) => (state === null && call.argument === 2 ? [] : register.step(state, call)),
+  };
+  const history = new HistoryBuilder()
+    .invoke(0, "write", 2)
+    .invoke(1, "cas", [null, 1])
+    .invoke(2, "read")
+    .ok(2, 2);
+  assert.equal(
+    new ObjectCheck(operationsOf(history.events), guarded, false).run({
+      deadline: Infinity,
+      bytesMax: Infinity,
+    }).verdict,
+    "holds",
+  );
+});

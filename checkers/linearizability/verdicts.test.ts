@@ -178,6 +178,21 @@ describe("limits", () => {
     });
   });
 
+  test("in parallel too, a violation ends the check, and memory is limited", async () => {
+    using _clock = hastyClock(150);
+    const counts = async (initial: number, options: LinearizabilityOptions) =>
+      (
+        await linearizableInParallel(
+          hard("a", "b", "c"),
+          specificationNamed("counter", initial),
+          { name: "counter", initial },
+          options,
+        )
+      ).counts;
+    expect(await counts(1, { independentKeys: true })).toMatchObject({ violated: 1, undecided: 3 });
+    expect(await counts(0, { ...keyed, memoryBytes: 1000 })).toMatchObject({ undecided: 3 });
+  });
+
   test("keys take turns until they are decided, or the time is up", () => {
     using _clock = hastyClock(150);
     expect(linearizable(hard("a", "b"), counter, keyed).counts).toMatchObject({ violated: 2 });
@@ -199,6 +214,45 @@ describe("limits", () => {
       expect(counts).toMatchObject({ violated: keys.length, undecided: 0 });
     },
   );
+});
+
+// The tests above assert only fields, so a change of wording fails only here.
+test.each<[readonly Row[], unknown]>([
+  [
+    [read(null)],
+    ["cas-register: 1 operation in one order each, found (distinct-values register) and verified"],
+  ],
+  [
+    [readKey("a", null)],
+    [
+      "cas-register: 1 operation on 1 independent key in one order each, found (distinct-values register) and verified",
+    ],
+  ],
+  [
+    [readKey("a", null), readKey("b", null)],
+    [
+      "cas-register: 2 operations on 2 independent keys in one order each, found (distinct-values register) and verified",
+    ],
+  ],
+  [
+    [write(1), read(null)],
+    [
+      "cas-register: no order explains 2 operations",
+      "read -> null (process 1, events 2-3) can't be explained together with write 1 (process 0, events 0-1), starting from null",
+    ],
+  ],
+  [
+    [readKey("a", 1), readKey("b", 1)],
+    [
+      'cas-register, 2 independent keys: key "a": no order explains 1 operation; also violated: key "b"',
+      "read -> 1 (process 0, events 0-1) can't be explained whatever else happened, starting from null",
+    ],
+  ],
+  [[write(1)], ["only write was answered, which is possible at any time, so nothing was tested"]],
+])("the wording of the verdict on %j", (rows, expected) => {
+  const { detail, violation } = judge(rows, { independentKeys: true, allKeys: true });
+  const sentences = violation === undefined ? [detail] : [detail, violation.summary];
+  expect(sentences).toEqual(expected);
 });
 
 describe("events", () => {

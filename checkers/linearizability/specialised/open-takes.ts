@@ -46,8 +46,6 @@ export type Arranged =
 export interface ContainerKind {
   readonly put: string;
   readonly take: string;
-  /** Whether the algorithm applies to the container; by default it does. */
-  canTell?(container: Container): boolean;
   arrange(
     values: readonly ValueLifetime[],
     empties: readonly number[],
@@ -55,8 +53,6 @@ export interface ContainerKind {
   ): Arranged;
   /** Deadlines that hold in every linearization. With `isLoose`, deadlines that hold in many. */
   deadlines(container: Container, operations: readonly TimedOperation[], isLoose: boolean): Deadlines;
-  /** The fallback if the necessary deadlines lead to no order. By default, the loose deadlines are tried. */
-  others?(loose: Deadlines, necessary: Deadlines): readonly Deadlines[];
 }
 
 /**
@@ -75,12 +71,23 @@ export function decideContainer(
   const container = contentsOf(operations, kind.put, kind.take);
   if (container === undefined) return undefined;
   if ("involved" in container) return { verdict: "violated", involved: container.involved };
-  if (kind.canTell?.(container) === false) return undefined;
+
   const arrange = (values: readonly ValueLifetime[]): Arranged =>
     kind.arrange(values, container.empties, operations);
   const asSeen = arrange(container.values);
   if (asSeen !== undefined && "order" in asSeen) return { verdict: "holds", ...asSeen };
   if (container.openTakes.length === 0) return asSeen && { verdict: "violated", ...asSeen };
+  // An open take that knows its answer does not own that value: an unanswered one may have taken it earlier.
+  const isOpen = (each: TimedOperation): boolean =>
+    each.f === kind.take && each.return === Infinity && each.result !== undefined;
+  if (operations.some(isOpen)) {
+    const relaxed = decideContainer(
+      kind,
+      operations.map((each) => (isOpen(each) ? { ...each, result: undefined } : each)),
+      initial,
+    );
+    return relaxed?.verdict === "violated" ? relaxed : undefined;
+  }
   const taken = arrange(container.values.filter(({ take }) => take !== undefined));
   if (taken !== undefined && "involved" in taken) return { verdict: "violated", ...taken };
   const necessary = kind.deadlines(container, operations, false);
@@ -88,13 +95,9 @@ export function decideContainer(
   if ("missed" in first) return { verdict: "violated", involved: calledBefore(first.missed, operations) };
   const found = arrange(first.values);
   if (found !== undefined && "order" in found) return { verdict: "holds", ...found };
-  const loose = kind.deadlines(container, operations, true);
-  for (const deadlines of kind.others?.(loose, necessary) ?? [loose]) {
-    const assignment = assign(container, operations, deadlines);
-    const other = "values" in assignment ? arrange(assignment.values) : undefined;
-    if (other !== undefined && "order" in other) return { verdict: "holds", ...other };
-  }
-  return undefined;
+  const loose = assign(container, operations, kind.deadlines(container, operations, true));
+  const other = "values" in loose ? arrange(loose.values) : undefined;
+  return other !== undefined && "order" in other ? { verdict: "holds", ...other } : undefined;
 }
 
 function calledBefore(rank: number, operations: readonly TimedOperation[]): number[] {

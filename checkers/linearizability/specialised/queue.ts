@@ -1,4 +1,5 @@
 import { partOfDrain } from "../../../model/sequential/data-types/index.ts";
+import { firstThat } from "../../ascending.ts";
 import type { TimedOperation } from "../operations.ts";
 import type { SpecialisedAlgorithm } from "./algorithm.ts";
 import { Cuts } from "./cuts.ts";
@@ -126,7 +127,7 @@ function arrange(values: readonly ValueLifetime[], cuts: readonly Cut[]): number
   const atCut: ValueLifetime[][] = cuts.map(() => []);
   for (const value of values) {
     // The first cut that the value need not follow. The value goes before that cut or, if it need not, at the cut itself.
-    const at = countBelow(cuts, Math.min(value.b, value.c));
+    const at = firstThat(cuts.length, (i) => cuts[i]!.at >= Math.min(value.b, value.c));
     const cut = cuts[at];
     if (cut !== undefined && cut.at >= value.c && cut.at < value.b)
       (atCut[at] as ValueLifetime[]).push(value);
@@ -142,17 +143,6 @@ function arrange(values: readonly ValueLifetime[], cuts: readonly Cut[]): number
     if (cut !== undefined) order.push(cut.empty);
   }
   return order;
-}
-
-function countBelow(cuts: readonly Cut[], rank: number): number {
-  let low = 0;
-  let high = cuts.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((cuts[middle] as Cut).at < rank) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }
 
 /** Orders the values so that each may be put and taken before all later ones. */

@@ -56,6 +56,11 @@ export class RegisterSearch {
     this.#waiting = new RegisterAgenda(this.#met, layout.levels);
   }
 
+  /** The number of configurations visited so far. */
+  get configurations(): number {
+    return this.#met.size;
+  }
+
   /** Undefined when it gave up. */
   run(): RegisterResult | undefined {
     const { levels, initial, returning } = this.#layout;

@@ -110,18 +110,6 @@ export class Remaining {
     return found;
   }
 
-  /** All remaining operations of one value that were called before a rank, in call order. */
-  left(value: string, before: number): readonly number[] {
-    const { items, first } = this.#groups.get(value) ?? { items: [], first: 0 };
-    const found: number[] = [];
-    for (let place = first; place < items.length; place++) {
-      const item = items[place] as number;
-      if (this.#callOf(item) > before) break;
-      if (this.#isDone[item] === 0) found.push(item);
-    }
-    return found;
-  }
-
   take(item: number): void {
     this.#isDone[item] = 1;
     this.#proceed(item);

@@ -59,11 +59,41 @@ function collection(functions: readonly string[], values: number): RandomType {
   };
 }
 
+/** A correct object, with the answers of two calls of `f` swapped. Unlike a replaced answer, that repeats no value. */
+function swapped(type: SimulatedType, f: string): HistoryFamily {
+  return {
+    specification: type.specification,
+    generate: (shape, draw) => {
+      const events = mismatchesFail(simulatedHistory(type, shape, 0, draw));
+      const answers = events.filter((event) => event.type === "ok" && event.f === f);
+      const at = draw(Math.max(1, answers.length - 1));
+      const [one, other] = answers.slice(at);
+      if (one === undefined || other === undefined) return events;
+      return events
+        .with(one.index, { ...one, value: other.value })
+        .with(other.index, { ...other, value: one.value });
+    },
+  };
+}
+
+/** Distinct values, and exchanges that often find the value that they expect. */
+const luckyExchanges: SimulatedType = {
+  ...simulatedTypes["register"]!,
+  invoke: (draw, fresh) => {
+    if (fresh % 2 === 0) return { f: "read", value: null };
+    return draw(3) === 0 ? { f: "write", value: fresh } : { f: "cas", value: [fresh - 2, fresh] };
+  },
+};
+
 const repeating = repeatingTypes(3);
 
 const families: Readonly<Record<string, HistoryFamily>> = {
   "distinct writes": nearlyRight(simulatedTypes["plain register"]!),
   "distinct exchanges": nearlyRight(simulatedTypes["register"]!),
+  "lucky exchanges": swapped(luckyExchanges, "read"),
+  "swapped queue": swapped(simulatedTypes["queue"]!, "dequeue"),
+  "swapped list": swapped(repeating["append-list"]!, "read"),
+  "many exchanges": anyAnswers(casRegister(0), chains(7)),
   "repeated writes": nearlyRight(working(3, false)),
   "repeated exchanges": nearlyRight(working(4, true)),
   "chains of exchanges": anyAnswers(casRegister(0), chains(4)),
