@@ -226,7 +226,7 @@ describe("a history that is read without its events", () => {
       [[second], `${file}:2: ok setData of process 0 completes nothing`],
       [
         [{ ...first, value: { path: "/a" } }],
-        `${file}:2: event 0 (invoke setData of 0): expected data to be text or null`,
+        `${file}:2: invoke setData of 0: expected data to be text or null`,
       ],
     ];
     for (const [events, message] of refused) {
