@@ -54,6 +54,7 @@ test("a symptom alone resembles the defects of its release, and changes nothing 
   const alone = verdictOn(fresh("violation"));
   const { resembles, ...rest } = await judged(alone);
   expect(rest).toStrictEqual(alone);
+  expect(attribute([alone], { isEmbedded: true })).toStrictEqual([alone]);
   expect(resembles?.map(({ issue }) => issue).toSorted()).toEqual([
     "ZOOKEEPER-2846",
     defect,

@@ -19,11 +19,13 @@ export function attribute(verdicts: readonly Verdict[], evidence: CauseEvidence 
   if (all.length === 0) return verdicts;
   const facts = new Facts(evidence);
   const causes = new Causes(all, facts);
+  const resembledBy = (finding: Finding): readonly KnownIssue[] =>
+    evidence.isEmbedded === true ? [] : causes.resembledBy(finding);
   return withConsequences(
     verdicts.map((verdict) => {
       if (verdict.findings === undefined) return verdict;
       const findings = verdict.findings.map((finding) => withCauses(finding, causes.of(finding)));
-      return concluded(verdict, findings, (finding) => causes.resembledBy(finding), facts.events);
+      return concluded(verdict, findings, resembledBy, facts.events);
     }),
   );
 }
@@ -98,8 +100,10 @@ class Causes {
       );
     }
     if (mechanism.echoes?.includes(finding.kind) !== true) return false;
-    const isSameWatch =
-      finding.path !== undefined && finding.path === symptom.path && finding.session === symptom.session;
-    return isSameWatch || finding.events.some((index) => symptom.events.includes(index));
+    if (finding.events.some((index) => symptom.events.includes(index))) return true;
+    // A watch is known by its session and path, and a write by its zxid.
+    return finding.path === undefined
+      ? finding.zxid !== undefined && finding.zxid === symptom.zxid
+      : finding.path === symptom.path && finding.session === symptom.session;
   }
 }

@@ -138,3 +138,8 @@ describe.each([
     expect(news).not.toEqual([]);
   });
 });
+
+test("records behind a torn one name the write that a quorum has lost", async () => {
+  const behind = found("records-behind-end", "s3", { zxids: "1:7" });
+  expect(await causeOfLast({ s3: { 10: logs.logFails } }, behind, lostByQuorum("1:7"))).toBe("torn-record");
+});

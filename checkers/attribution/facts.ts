@@ -14,6 +14,8 @@ export interface CauseEvidence {
   readonly disks?: readonly ServerDisk[] | undefined;
   /** The release of servers whose logs do not name it. */
   readonly release?: string | undefined;
+  /** True for zabcheck's embedded servers. They share no code with ZooKeeper, so nothing resembles its defects. */
+  readonly isEmbedded?: boolean | undefined;
   /** The observers that may learn from any follower, as with observer masters. */
   readonly relayed?: readonly ServerName[] | undefined;
 }

@@ -24,7 +24,7 @@ export interface DiagnosisOptions extends TransactionLogOptions {
   /** The release that the servers will run. By default each one's last, or else a guess from the disks. */
   readonly release?: string | undefined;
   /** For the servers of a run: what relates their logs to its history. */
-  readonly run?: Pick<CauseEvidence, "events" | "zeroMs" | "relayed"> | undefined;
+  readonly run?: Pick<CauseEvidence, "events" | "zeroMs" | "relayed" | "isEmbedded"> | undefined;
   /** The files that could matter and were not read, each with the reason. */
   readonly unread?: readonly string[];
 }

@@ -196,7 +196,7 @@ async function aDefect(flags: DemoFlags, progress: Progress, interruption: Abort
     lines:
       first === undefined
         ? marked("unknown", `the bug was not found in ${plural(manifest.operations, "operation")}`)
-        : marked("found", `as it should be: ${first.findings?.[0]?.summary ?? first.detail}`),
+        : marked("found", `as it should be: ${first.detail}`),
     details: manifest.verdicts,
     directory,
   };

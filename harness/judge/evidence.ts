@@ -181,8 +181,12 @@ export function causeEvidenceIn({
   cluster,
   build,
   logsZeroMs,
-}: RunManifest): Pick<CauseEvidence, "zeroMs" | "relayed"> {
+}: RunManifest): Pick<CauseEvidence, "zeroMs" | "relayed" | "isEmbedded"> {
   const hasObserverMasters = build?.settings["observerMasterPort"] !== undefined;
   const observers = cluster.servers.filter((each) => !cluster.voters.includes(each));
-  return { zeroMs: logsZeroMs, relayed: hasObserverMasters ? observers : [] };
+  return {
+    zeroMs: logsZeroMs,
+    relayed: hasObserverMasters ? observers : [],
+    isEmbedded: cluster.kind === "embedded",
+  };
 }

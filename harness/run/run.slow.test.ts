@@ -104,7 +104,7 @@ test("finds a seeded defect, prints it, and exits 1", async () => {
       "--verbose",
     ),
   ).toBe(1);
-  expect(stdout).toMatch(/^VIOLATED {2}writes-/m);
+  expect(stdout).toMatch(/^VIOLATED {2}acknowledged-writes[^]*writes-linearizable/m);
   expect(stdout).toMatch(/^again: {2}zabcheck run register .*--seed 1 .*--variant commit-without-quorum /m);
   const report = readFileSync(join(findRun("latest", results), "report.html"), "utf8");
   expect(report).toMatch(/Evidence:\n.*event \d+ at/);

@@ -235,7 +235,16 @@ const withoutOperations: { readonly [what: string]: Partial<Verdict> } = {
   "an event of a session": { violation: { summary: "It is wrong.", events: [expiry], earliest: expiry } },
   "a line in a server's log": { violation: { summary: "It is wrong.", events: [], time: 2.5e9 } },
   "a disk": {
-    evidence: { findings: [{ severity: "violation", text: "s2 lacks 1:250", zxid: "0x1000000fa" }] },
+    findings: [
+      {
+        kind: "hole-in-log",
+        severity: "violation",
+        blame: { all: ["s2"] },
+        zxid: 0x1_0000_00fa,
+        events: [],
+        summary: "s2 lacks 1:250",
+      },
+    ],
   },
 };
 
