@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { type ServerDisk, ensembleKinds } from "../../model/index.ts";
 import { readServerLines } from "../server-logs/index.ts";
+import { expectReadable } from "../testing/readable.ts";
 import { at } from "../transaction-logs/testing/judged-disks.ts";
 import { creation, digested, fieldsIn, s1, snap, txn, zx } from "../transaction-logs/testing/rows.ts";
 import {
@@ -33,7 +34,10 @@ async function diagnosed(servers: readonly Given[], options?: DiagnosisOptions):
       log: await readServerLines(lines, { server: name }),
     };
   });
-  return diagnose(await Promise.all(given), options);
+  const diagnosis = diagnose(await Promise.all(given), options);
+  expectReadable(diagnosis.checks);
+  expect([diagnosis.summary, ...diagnosis.remedies].join()).not.toContain("undefined");
+  return diagnosis;
 }
 
 const disk = s1([11]);
@@ -345,10 +349,10 @@ test("a hole gets its cause from the server's log", async () => {
 
 test.each<readonly [string, readonly Given[], readonly string[]]>([
   ["nothing-forgotten", [{ disk: s1([11, 13]), log: { 1: refuses("200000001") } }, { disk }], []],
-  ["nothing-missing", [{ disk: s1([11, 13]) }], ["x"]],
+  ["nothing-missing", [{ disk: s1([11, 13]) }], ["a.zip was not read"]],
   ["one-ensemble", [role("none"), role("standalone")], []],
   ["zxid-order", [{ disk: s1([11, 21, 12]) }, { disk: s1([at(11, "x")]) }], []],
-  ["files-read", [{ disk }], ["a.zip"]],
+  ["files-read", [{ disk }], ["a.zip was not read"]],
   ["logs-readable", [{ disk: s1([]) }], []],
 ])("the summary is that of the gravest check: %s", async (name, servers, unread) => {
   const { summary, checks } = await diagnosed(servers, { unread });
@@ -400,4 +404,25 @@ test.each([
   ["Zxid: 0x1", undefined],
 ])("reads the status %j", (text, status) => {
   expect(parseSavedStatus(text)).toStrictEqual(status);
+});
+
+test("only what was given is judged, and a log keeps its other errors", async () => {
+  const later = async (...servers: readonly Given[]): Promise<readonly string[]> =>
+    (await diagnosed(servers)).checks.slice(4).map(({ name, verdict }) => `${name} ${verdict}`);
+  expect(await later(role("leader"))).toEqual([]);
+  expect(await later(fails("Odd"))).toEqual(["server-logs unknown"]);
+});
+
+test("the summary has the number of transactions, or the error with which a server ended", async () => {
+  const sound = { disk: s1([11, 12, 13, 14, 15, 16, 17]) };
+  expect((await diagnosed([sound, sound])).summary).toMatch(/\b7\b/);
+  expect((await diagnosed([{ disk: s1([11, 19]) }])).summary).toMatch(/\b7\b/);
+  const { summary } = await diagnosed([
+    fails("Odd\n\tat org.apache.zookeeper.Peer.load(P:1)\n\tat org.apache.zookeeper.Peer.run(P:1)"),
+  ]);
+  expect(summary).toMatch(/^s1 .*Odd\.$/);
+});
+
+test("a server without a disk does not hide that another one lacks its myid", async () => {
+  expect((await diagnosed([{ disk }, { disk: { ...disk, id: 2 } }, {}])).overview[0]?.starts).toBe("no");
 });

@@ -15,6 +15,7 @@ import {
   checkOwnEphemerals,
   checkProgress,
   checkSetBySearch,
+  checkUniqueIds,
   checkWritesBySearch,
 } from "./index.ts";
 import { dataRules, finalData, finalList } from "./testing/data-rules.ts";
@@ -106,6 +107,24 @@ const rules: Record<RecipeKind, RecipeRule> = {
       holds(9, 0),
       holds(9, 1),
       says(10, 0, "cut"),
+    ],
+    [
+      "its link was mended long before",
+      "one-holder: two-holders 3,4",
+      started,
+      says(1, 0, "cut"),
+      says(2, 0, "mended"),
+      holds(9, 0),
+      holds(9, 1),
+    ],
+    [
+      "it was killed while it was frozen",
+      "one-holder: two-holders 3,4",
+      started,
+      says(1, 0, "frozen"),
+      says(2, 0, "killed"),
+      holds(9, 0),
+      holds(9, 1),
     ],
   ],
   "unaware-holder": [
@@ -236,6 +255,21 @@ const rules: Record<RecipeKind, RecipeRule> = {
       ending("open", call("enter", { barrier: "c" })),
       enter,
     ],
+    [
+      "one that is lost stands in only once",
+      "double-barrier: barrier-passed-early 5,6",
+      ending("open", enter),
+      enter,
+      leave,
+      leave,
+    ],
+    [
+      "after an open call of a named client",
+      "double-barrier: barrier-passed-early 3,4",
+      ending("open", enter),
+      enter,
+      enter,
+    ],
     ["it gives up", "ok 0", call("enter", { size: 2 }, false)],
     ["it leaves alone", "double-barrier: barrier-passed-early 4,5", during(enter, enter), leave],
     ["the other one never got in", "ok 2", ending("open", enter), enter, leave],
@@ -323,10 +357,54 @@ const refused = (f: string, error: string, more: Partial<Event> = own): Lines =>
 const deleted = call("delete", { path: "/s/a", version: -1 });
 const cas = (old: string, path = "/a"): Lines => call("cas", { path, old, new: "y" }, true);
 
+const removes =
+  (path: string): Move =>
+  (r) =>
+    r.act(0, { op: "delete", path, version: -1 });
+
+function born(prefix: string, number: number, zxid: number): Lines {
+  const request = { path: `${candidatesPath}/${prefix}`, data: "", mode: "ephemeral-sequential" };
+  return call(
+    "create",
+    request,
+    { ...request, path: `${request.path}000000000${number}` },
+    { process: 1, session: "0x1", zxid },
+  );
+}
+
 testRules(rules);
 
 // These checks have the kinds of ZooKeeper's own guarantees.
 testRules({
+  "the numbers of candidates": [
+    (events) => checkLeadership(events)[0]!,
+    ["a lower one", "one-lowest-candidate: falling-sequence-number 3", born("a-", 2, 5), born("b-", 1, 6)],
+    ["a greater one, answered first", "ok 2", born("b-", 2, 6), born("a-", 1, 5)],
+    [
+      "the same number",
+      "one-lowest-candidate: repeated-sequence-number 3",
+      born("a-", 1, 5),
+      born("b-", 1, 6),
+    ],
+    ["the same name", "one-lowest-candidate: falling-sequence-number 3", born("a-", 1, 5), born("a-", 1, 6)],
+    ["below another parent", "ok 1", born("a-", 2, 5), born("x/b-", 1, 6)],
+    [
+      "after the parent was created again",
+      "ok 3",
+      elected(
+        resigns,
+        removes(`${candidatesPath}/n-0000000001`),
+        removes(candidatesPath),
+        (r) => r.create(0, candidatesPath),
+        (r) => r.create(1, `${candidatesPath}/m-`, "ephemeral-sequential"),
+      ),
+    ],
+  ],
+  "ids that wrap": [
+    (events) => checkUniqueIds(events, { increasing: true, wraps: true })[1]!,
+    ["the same", "increasing-ids: falling-id 1,2,3", call("generate", 1), call("generate", 1)],
+    ["the least after the greatest", "ok 2", call("generate", 2 ** 31 - 1), call("generate", -(2 ** 31))],
+  ],
   "own ephemerals": [
     (events) => checkOwnEphemerals(events, "/s"),
     [
@@ -370,6 +448,7 @@ testRules({
       finalList("/s", []),
     ],
     ["it has it", "ok 3", made(), refused("create", "NodeExists"), finalList("/s", ["a"])],
+    ["it is created twice", "set-by-search: not-linearizable 0,1,2,3", made(), made()],
     ["it was deleted", "ok 4", made(), deleted, refused("delete", "NoNode"), finalList("/s", [])],
     [
       "other requests",

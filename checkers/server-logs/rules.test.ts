@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { LogFindingKind } from "../../model/index.ts";
+import { expectReadable } from "../testing/readable.ts";
 import { judgeServerLogs } from "./check.ts";
 import { type Cause, ordinaryCause } from "./ordinary.ts";
 import { type ReadServerLog, type ServerLogOptions, readServerLines } from "./read-server-log.ts";
@@ -148,7 +149,10 @@ const rules: { readonly [kind in LogFindingKind]: readonly [Row, Row, ...Row[]] 
 
 describe.each(Object.entries(rules))("%s", (_, rows) => {
   test.for(rows)("row %$ finds '%s'", async ([expected, ...entries]) => {
-    const { findings = [] } = judgeServerLogs([await read(entries)]);
+    const verdict = judgeServerLogs([await read(entries)]);
+    const { findings = [] } = verdict;
+    expectReadable([verdict]);
+    expect(verdict.evidence === undefined).toBe(findings.every(({ severity }) => severity === "warning"));
     expect(
       findings
         .map(({ kind, severity }) => (severity === "anomaly" ? kind : `${kind} ${severity}`))

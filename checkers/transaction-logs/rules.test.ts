@@ -121,6 +121,11 @@ const rules: { readonly [kind in DiskFindingKind]: readonly [Row, Row, ...Row[]]
       [s1([11], { end: behind(12), ...taken(12) })],
     ],
     ["records that it went past", "records-behind-end s1 1:2", [s1([11, 21], { end: behind(12) })]],
+    [
+      "records that others have",
+      "records-behind-end s1 1:2, hole-in-log s1 1:2",
+      [s1([11, 13], { end: behind(11, 12) }), s2([11, 12])],
+    ],
   ],
   "accepted-epoch-behind": [
     ["below the current one", "accepted-epoch-behind s1", [s1([11], { currentEpoch: 2, acceptedEpoch: 1 })]],
@@ -226,6 +231,11 @@ const rules: { readonly [kind in DiskFindingKind]: readonly [Row, Row, ...Row[]]
       [s1([11, 12, 21], taken(21)), s2([11, 21]), s3([11, 21])],
     ],
     ["before a SNAP", "", [s1([11, 12, 21], taken(20)), s2([11, 21]), s3([11, 21])]],
+    [
+      "beside a server that is behind",
+      "uncommitted-kept s1 1:2",
+      [s1([11, 12, 21], taken(21)), s2([11]), s3([11, 21])],
+    ],
   ],
   // The tree then also differs from that of the server whose log explains the digest.
   "digest-unexplained": [

@@ -108,6 +108,7 @@ export const dataRules: Record<Extract<RecipeKind, `${string}${About}${string}`>
     checkAppendLists,
     ["at the end", "list-nothing-lost: lost-list-element 0,1,2,3", a, finalData("/l", "")],
     ["while it is appended", "ok 1,1", during(a, finalData("/l", ""))],
+    ["it was never acknowledged", "ok 1,1", ending("info", a), ending("open", b), finalData("/l", "")],
     ["in other reads", "ok 1,0", a, list(), finalData("/l", "", false), finalData("/m", "x")],
   ],
   "lists-diverge": [
@@ -119,6 +120,13 @@ export const dataRules: Record<Extract<RecipeKind, `${string}${About}${string}`>
     checkAppendLists,
     ["behind a later append", "list-order: list-against-real-time 2,3,4,5", a, b, c, list("a", "c", "b")],
     ["an append without a response", "ok 1,0", ending("info", a), b, list("b", "a")],
+    [
+      "behind one that lasted longer",
+      "list-order: list-against-real-time 1,2,3,4",
+      during(a, b, c),
+      list("c", "a", "b"),
+    ],
+    ["an append that is still open", "ok 1,0", ending("open", a), b, list("b", "a"), call("read")],
   ],
   "accepted-forgery": [
     accounts,

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { Event, Json } from "../../../model/index.ts";
+import { expectReadable } from "../../testing/readable.ts";
 import type { Verdict } from "../../verdict.ts";
 
 /** Events without their indexes. One without a time comes 1 ns after the event before it. */
@@ -51,6 +52,7 @@ export function testRules(rules: { readonly [name: string]: RecipeRule }): void 
   describe.each(Object.entries(rules))("%s", (_, [check, ...rows]) => {
     test.for(rows)("%s", ([, expected, ...history]) => {
       const verdicts = [check(numbered(history))].flat();
+      expectReadable(verdicts);
       const found = verdicts.flatMap(({ name, findings = [] }) =>
         findings.map(
           ({ kind, severity, events }) =>

@@ -8,6 +8,7 @@ import {
   type Zxid,
   formatZxid,
 } from "../../../model/index.ts";
+import { expectReadable } from "../../testing/readable.ts";
 import { type TransactionLogOptions, checkTransactionLogs } from "../check.ts";
 import { at } from "./judged-disks.ts";
 import { type DiskOptions, disk, record, snapshot, zxidOf } from "./server-disks.ts";
@@ -69,5 +70,7 @@ export function findingsOn(
   disks: readonly ServerDisk[],
   options?: TransactionLogOptions,
 ): readonly Finding[] {
-  return checkTransactionLogs(disks, options).flatMap(({ findings = [] }) => findings);
+  const verdicts = checkTransactionLogs(disks, options);
+  expectReadable(verdicts);
+  return verdicts.flatMap(({ findings = [] }) => findings);
 }

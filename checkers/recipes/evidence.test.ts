@@ -1,0 +1,139 @@
+import { expect, test } from "vitest";
+import type { Json } from "../../model/index.ts";
+import { leadershipDraft, settlingDraft } from "../../model/recipes/index.ts";
+import {
+  checkExchangesBySearch,
+  checkLeadership,
+  checkProgress,
+  checkSetBySearch,
+  checkWritesBySearch,
+  namedChecks,
+} from "./index.ts";
+import { finalData, finalList } from "./testing/data-rules.ts";
+import { type Lines, type RecipeCheck, call, ending, numbered } from "./testing/rows.ts";
+
+/* What the verdicts on recipes hold besides the kinds of their findings. */
+
+const on = (server: string, lines: Lines): Lines => lines.map((line) => ({ ...line, server }));
+const made = call("create", { path: "/s/a", data: "x" }, { path: "/s/a" });
+const swapped = call("cas", { path: "/s/a", old: "x", new: "y" }, true);
+
+test.each<readonly [string, RecipeCheck, Lines, Lines]>([
+  ["a set", (events) => checkSetBySearch(events, "/s"), made, finalList("/s", [])],
+  [
+    "writes",
+    (events) => checkWritesBySearch(events, () => true),
+    made,
+    ending("fail", finalData("/s/a", ""), { zxid: 1, error: "NoNode" }),
+  ],
+  ["compare-and-set", (events) => checkExchangesBySearch(events, "x"), swapped, finalData("/s/a", "x")],
+])(
+  "the search over %s shows the history's own events, and blames servers only for a read",
+  (_, check, write, read) => {
+    const events = numbered([call("other"), on("s1", write), on("s1", read)]);
+    expect(check(events)).toMatchObject({
+      findings: [{ path: "/s/a", blame: { all: ["s1"] } }],
+      violation: { events: events.slice(2), earliest: { f: read[0]!.f } },
+    });
+    expect(check(numbered([on("s1", write), on("s1", write)]))).toMatchObject({
+      findings: [{ blame: { oneOf: [] } }],
+    });
+  },
+);
+
+/** "a+" begins to lead, and "a-" steps down. Word n has the time n ms. */
+test.each([
+  ["a+ a- b+ b-", 0, []],
+  ["a+ b+ b- a-", 2, [{ zombie: "a", by: "b", from: 1, until: 3, ms: 2 }]],
+  ["a+ b+ x- b-", 2, [{ zombie: "a", until: null, ms: 2 }]],
+  ["a+ b+", 0, [{ ms: 0 }]],
+  [
+    "a+ a- b+ c+ c- d+ d- b-",
+    4,
+    [
+      { zombie: "b", by: "c", ms: 4 },
+      { zombie: "b", by: "d", ms: 2 },
+    ],
+  ],
+])("the leaders %s overlap for at most %i ms", (words, longestMs, evidence) => {
+  const lines = words.split(" ").map(([candidate = "", sign], at) => {
+    const who = { process: 1, session: "0x1", candidate, token: 1 };
+    return {
+      ...leadershipDraft(sign === "+" ? { f: "lead", ...who } : { f: "step", ...who, reason: "resigned" }),
+      time: at * 1e6,
+    };
+  });
+  const counts = { zombies: evidence.length, "longest ms": longestMs };
+  expect(checkLeadership(numbered([lines])).at(-1)).toMatchObject({
+    name: "zombie-leaders",
+    verdict: "holds",
+    counts,
+    evidence,
+  });
+});
+
+const note = (process: string, f: string, value: Json): Lines => [{ process, type: "info", f, value }];
+const program = note("program-8", "program", { command: "MINE", sessionMs: 1 });
+const owned = (path: string, ephemeralOwner: string): Lines =>
+  call("exists", null, { path, stat: { ephemeralOwner } }, { process: 1 });
+const waiting = (f: string, value: Json = null): Lines => [
+  ...ending("open", call(f, value)),
+  settlingDraft("settling"),
+  { ...settlingDraft("settled"), time: 1e9 },
+];
+
+// The history's own words are in capitals.
+test.for<readonly [string, ...Lines[]]>([
+  ["c8", waiting("lead")],
+  ["c8 ITEM", waiting("dequeue", { waitsFor: "ITEM" })],
+  ["c8 MINE c8", program, waiting("lead")],
+  ["c8", program, note("program-1", "unanswered", "ASK"), waiting("acquire")],
+  ["c8 MINE ASK c8", program, note("program-8", "unanswered", "ASK"), waiting("acquire")],
+  [
+    "c8 AA c1 BB",
+    note("program-1", "session", "0x1"),
+    owned("/OLD", "0x1"),
+    waiting("lead"),
+    owned("/BB", "0x2"),
+    owned("/AA", "0x1"),
+    owned("/CC", "0x0"),
+    call("exists", { path: "/DD" }, undefined, { process: 1 }),
+  ],
+])("a client that waits forever is reported with %s", ([names, ...history]) => {
+  expect(
+    checkProgress(numbered(history))
+      .detail.match(/\b([A-Z]{2,}|c\d)\b/g)
+      ?.join(" "),
+  ).toBe(names);
+});
+
+test.each([
+  ["zookeeper", "getData", "watches"],
+  ["election", "getData", "zombie-leaders"],
+  ["lock", "acquire release", "mutual-exclusion"],
+  ["recipe-queue", "enqueue dequeue drain", "queue-order"],
+  ["barrier", "enter leave", "double-barrier"],
+  ["membership", "join leave members", "membership"],
+  ["ids", "generate", "unique-ids"],
+  ["increasing-ids", "generate", "increasing-ids"],
+])("--as %s judges %s, and gives the verdict %s", (name, functions, verdict) => {
+  const named = namedChecks.find((each) => each.name === name)!;
+  expect(functions.split(" ").filter((f) => !named.judges(f))).toEqual([]);
+  const found = named
+    .check(numbered([call("kill", null, null, { process: "nemesis" })]))
+    .find((each) => each.name === verdict);
+  expect(found?.verdict).toBe("holds");
+  expect(found?.counts ?? {}).not.toHaveProperty("calls of ZooKeeper not judged");
+});
+
+test("a key without operations to judge does not make the others vacuous", () => {
+  const ids = namedChecks.find(({ name }) => name === "ids")!;
+  const [verdict] = ids.check(
+    numbered([
+      call("generate", ["a", null]),
+      call("generate", ["b", null], ["b", 1]),
+      call("generate", ["c", null], ["c", 1]),
+    ]),
+  );
+  expect([verdict?.verdict, verdict?.vacuous, verdict?.coverage?.examined]).toEqual(["holds", undefined, 2]);
+});
