@@ -1,4 +1,4 @@
-import type { RecipeKind } from "../../model/findings/recipe-kinds.ts";
+import type { RecipeKind } from "../../model/findings/index.ts";
 import { type Event, type Json, watchEventDraft } from "../../model/index.ts";
 import { candidatesPath, guardPath, settlingDraft } from "../../model/recipes/index.ts";
 import {

@@ -1,4 +1,4 @@
-import type { RecipeKind } from "../../../model/findings/recipe-kinds.ts";
+import type { RecipeKind } from "../../../model/findings/index.ts";
 import type { Json } from "../../../model/index.ts";
 import {
   checkAccounts,

@@ -4,18 +4,18 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, describe, expect, test } from "vitest";
-import { type Verdict, attribute, readHistory, worst } from "../checkers/index.ts";
-import { type Event, type JsonObject, fieldsOf, shortId } from "../model/index.ts";
-import { readRunManifest, runFiles } from "../results/index.ts";
-import { findReproduction } from "./defects/reproductions.ts";
-import { symptomIn } from "./defects/symptom.ts";
-import { scheduleOfRun } from "./faults/schedule.ts";
-import { checksFor } from "./judge/check-table.ts";
-import { causeEvidenceIn, evidenceInRun, readLogsOfRun } from "./judge/evidence.ts";
-import { judgeRun } from "./judge/judge-run.ts";
-import { present } from "./judge/missing.ts";
-import { asNews } from "./nights/scheduler/job-result.ts";
-import { loadWorkload } from "./workloads/index.ts";
+import { type Verdict, attribute, readHistory, worst } from "../../checkers/index.ts";
+import { type Event, type JsonObject, fieldsOf, shortId } from "../../model/index.ts";
+import { readRunManifest, runFiles } from "../../results/index.ts";
+import { findReproduction } from "../defects/reproductions.ts";
+import { symptomIn } from "../defects/symptom.ts";
+import { scheduleOfRun } from "../faults/schedule.ts";
+import { checksFor } from "../judge/check-table.ts";
+import { causeEvidenceIn, evidenceInRun, readLogsOfRun } from "../judge/evidence.ts";
+import { judgeRun } from "../judge/judge-run.ts";
+import { present } from "../judge/missing.ts";
+import { asNews } from "./scheduler/job-result.ts";
+import { loadWorkload } from "../workloads/index.ts";
 
 /* Runs that `zabcheck reproduce` has recorded on stock servers, with the defect that explains all their findings. */
 const explained = {
@@ -34,7 +34,7 @@ function unpack(name: string): string {
   const directory = mkdtempSync(join(scratch, "run-"));
   execFileSync("tar", [
     "-xzf",
-    join(import.meta.dirname, "judge/testing/runs", `${name}.tar.gz`),
+    join(import.meta.dirname, "../judge/testing/runs", `${name}.tar.gz`),
     "-C",
     directory,
   ]);
