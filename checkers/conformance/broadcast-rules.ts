@@ -4,6 +4,8 @@ import type { Deviation } from "./deviation.ts";
 import { type LearnerConnection, endOf, linksOf } from "./links.ts";
 import { later, showZxid, zxidOf } from "./zxids.ts";
 
+type Problem = Pick<Deviation, "kind" | "text">;
+
 /**
  * Judges messages from position `from` on by the rules of the broadcast alone. They need no history of the servers, so they
  * still apply after the members have changed or a disk was replaced. Each learner acknowledges and commits in order, and a
@@ -23,7 +25,7 @@ export function checkBroadcast(
     { type, zxid: hex = "0" }: MessageEvent,
     link: LearnerConnection,
     epoch: number,
-  ): string | undefined => {
+  ): Problem | undefined => {
     const zxid = zxidOf(hex);
     const acknowledged = logged.get(epoch) ?? new Map<number, ZabZxid>();
     logged.set(epoch, acknowledged);
@@ -32,15 +34,19 @@ export function checkBroadcast(
     if (type === "ACK") {
       const newest = zxid[1] === 0 ? endOf(link) : zxid;
       if (later(newest, acknowledged.get(link.learner) ?? [0, 0])) acknowledged.set(link.learner, newest);
-      return zxid[1] === 0 ? undefined : link.order.acknowledged(zxid);
+      const text = zxid[1] === 0 ? undefined : link.order.acknowledged(zxid);
+      return text === undefined ? undefined : { kind: "ack-out-of-order", text };
     }
     if (type !== "COMMIT") return undefined;
+    const text = link.order.committed(zxid);
+    if (text !== undefined) return { kind: "commit-out-of-order", text };
     const followers = [...acknowledged.values()].filter((newest) => !later(zxid, newest)).length;
     const lacksQuorum = link.upToDate && zxid[0] === epoch && followers < followersMin;
-    return (
-      link.order.committed(zxid) ??
-      (lacksQuorum ? `commits ${showZxid(zxid)}, which no quorum has acknowledged` : undefined)
-    );
+    if (!lacksQuorum) return undefined;
+    return {
+      kind: "commit-without-quorum",
+      text: `commits ${showZxid(zxid)}, which no quorum has acknowledged`,
+    };
   };
   let judged = 0;
   const deviations: Deviation[] = [];
@@ -49,11 +55,15 @@ export function checkBroadcast(
     if (link?.epoch === undefined || event.action !== "pass") continue;
     // It commits a reconfiguration, by the quorums of two configurations.
     if (event.type === "COMMITANDACTIVATE") link.order.committed(zxidOf(event.zxid ?? "0"));
-    const text = problemOf(event, link, link.epoch);
-    if (at < from || !["PROPOSAL", "ACK", "COMMIT"].includes(event.type ?? "")) continue;
+    const problem = problemOf(event, link, link.epoch);
+    if (at < from || !isBroadcast(event)) continue;
     judged++;
-    if (text !== undefined)
-      deviations.push({ at, event, server: event.from, text, kind: "impossible-message" });
+    if (problem !== undefined) deviations.push({ at, event, server: event.from, ...problem });
   }
   return { judged, deviations };
+}
+
+/** True for the three messages of the broadcast, which name a transaction. */
+export function isBroadcast({ type }: MessageEvent): boolean {
+  return type === "PROPOSAL" || type === "ACK" || type === "COMMIT";
 }

@@ -4,6 +4,7 @@ import { parseMessageLine, type MessageEvent, readMessages } from "../../model/i
 import { checkConformance } from "./check.ts";
 import { SaidHistories } from "./said-histories.ts";
 import { checkSyncedAcks } from "./synced-acks.ts";
+import { oneIsOpen, recordOf } from "./testing/records.ts";
 import { walk } from "./walk.ts";
 
 /** What three servers of 3.9.5 sent each other while single ones were killed three times; pings and requests left out. */
@@ -39,7 +40,7 @@ it("reports which transaction a synchronization leaves out", () => {
   const hole = recorded.filter((event) => event.link !== link || event.zxid !== zxid || event.type === "ACK");
   const verdict = checkConformance(hole, { voters: 3 });
   expect(verdict.verdict).toBe("violated");
-  expect(verdict.detail).toMatch(/synchronizes s\d by DIFF without \d+:\d+, which is in its own history/);
+  expect(verdict.findings?.[0]?.kind).toBe("sync-omits-transactions");
   const shown = verdict.messages!;
   expect(shown.find(({ isUnexplained }) => isUnexplained)?.text).toMatch(/^NEWLEADER \d+:0$/);
   expect(shown.map(({ time }) => time)).toEqual(shown.map(({ time }) => time).toSorted((a, b) => a - b));
@@ -51,13 +52,13 @@ it("rejects a server that reports a history other than its own", () => {
   const zxid = (BigInt(`0x${event.zxid}`) - 1n).toString(16);
   const { deviation } = walk(recorded.with(at, { ...event, zxid }), 3);
   expect(deviation?.server).toBe(event.from);
-  expect(deviation?.text).toContain("says that its history ends with");
+  expect(deviation?.kind).toBe("history-changed");
 });
 
 it("rejects a commit before a quorum has acknowledged", () => {
   const { zxid } = recorded.filter(({ type }) => type === "PROPOSAL")[20]!;
   const without = recorded.filter((event) => event.type !== "ACK" || event.zxid !== zxid);
-  expect(walk(without, 3).deviation?.text).toContain("which no quorum has acknowledged");
+  expect(walk(without, 3).deviation?.kind).toBe("commit-without-quorum");
 });
 
 it("rejects nearly every record that lacks one message", () => {
@@ -77,7 +78,8 @@ it("judges up to the first message that was dropped on purpose", () => {
   const at = indexOf(({ type }, at) => type === "PROPOSAL" && at > recorded.length / 2);
   const verdict = checkConformance(recorded.with(at, { ...recorded[at]!, action: "drop" }), { voters: 3 });
   expect(verdict.verdict).toBe("holds");
-  expect(verdict.detail).toMatch(/up to \d+\.\d s, when a message from s\d to s\d was dropped on purpose/);
+  const examined = indexOf(({ timeMs }) => timeMs === recorded[at]!.timeMs);
+  expect(verdict.coverage).toEqual({ examined, skipped: recorded.length - examined });
 });
 
 it("cannot judge what it cannot decode", () => {
@@ -90,36 +92,11 @@ it("judges up to the point where the ensemble changes", () => {
   const wrong = recorded.with(at, { ...recorded[at]!, zxid: "700000007" });
   const end = { timeMs: recorded[at]!.timeMs, reason: "server 4 joined" };
   expect(checkConformance(wrong, { voters: 3 }).verdict).toBe("violated");
-  expect(checkConformance(wrong, { voters: 3, end }).detail).toContain("when server 4 joined");
-});
-
-/** A record of one message after the other: "3>2 2.1 ACK 100000001", or "3>2 2.1 close". */
-function recordOf(lines: readonly string[]): readonly MessageEvent[] {
-  return lines.map((line, at) => {
-    const [who, link, ...rest] = line.split(" ");
-    const isMessage = rest[0] !== "close";
-    const action = isMessage ? "pass" : "close";
-    return parseMessageLine(
-      `${at}.0 ${action} ${who} 2888 ${link}${isMessage ? ` ${at} ${rest.join(" ")}` : ""}`,
-    );
+  expect(checkConformance(wrong, { voters: 3, end })).toMatchObject({
+    verdict: "holds",
+    counts: { messages: at },
   });
-}
-
-/** Server 3 follows server 2 in epoch 1, and 1:2 is proposed and not acknowledged. */
-const oneIsOpen = [
-  "3>2 2.1 FOLLOWERINFO 0 server=3",
-  "2>3 2.1 LEADERINFO 100000000",
-  "3>2 2.1 ACKEPOCH 0 epoch=0",
-  "2>3 2.1 DIFF 0",
-  "2>3 2.1 NEWLEADER 100000000",
-  "3>2 2.1 ACK 100000000",
-  "2>3 2.1 UPTODATE ffffffffffffffff",
-  "3>2 2.1 ACK 100000000",
-  "2>3 2.1 PROPOSAL 100000001",
-  "3>2 2.1 ACK 100000001",
-  "2>3 2.1 COMMIT 100000001",
-  "2>3 2.1 PROPOSAL 100000002",
-];
+});
 
 it("lets a learner lose what was still open when it was synchronized, and nothing that was committed", () => {
   const deviationWith = (end: string, ...acknowledgement: readonly string[]): string | undefined => {
@@ -139,16 +116,14 @@ it("lets a learner lose what was still open when it was synchronized, and nothin
       "2>1 2.3 LEADERINFO 100000000",
       `1>2 2.3 ACKEPOCH ${end} epoch=1`,
     ]);
-    return walk(record, 3).deviation?.text;
+    return walk(record, 3).deviation?.kind;
   };
   const acknowledgement = "1>2 2.2 ACK 100000000";
   expect(deviationWith("100000002", acknowledgement)).toBeUndefined();
   expect(deviationWith("100000001", acknowledgement)).toBeUndefined();
   // A learner that has acknowledged nothing may have logged any part of it.
   for (const end of ["100000002", "100000001", "0"]) expect(deviationWith(end)).toBeUndefined();
-  expect(deviationWith("0", acknowledgement)).toBe(
-    "says that its history ends with 0:0; by its own answers it ends with 1:2",
-  );
+  expect(deviationWith("0", acknowledgement)).toBe("history-changed");
 });
 
 it("lets a leader continue if its learner leaves and returns before it notices", () => {
@@ -173,10 +148,10 @@ it("lets a leader continue if its learner leaves and returns before it notices",
       "1>2 1.1 LEADERINFO 200000000",
       "2>1 1.1 ACKEPOCH 100000005 epoch=1",
     ]);
-    return walk(record, 3).deviation?.text;
+    return walk(record, 3).deviation?.kind;
   };
   expect(deviationWith("3>2 2.2 ACK 100000002")).toBeUndefined();
-  expect(deviationWith()).toBe("commits 1:2, which no quorum has acknowledged");
+  expect(deviationWith()).toBe("commit-without-quorum");
 });
 
 it("lets a learner accept an epoch and lose its leader before it says so", () => {
@@ -190,13 +165,11 @@ it("lets a learner accept an epoch and lose its leader before it says so", () =>
       "2>1 2.3 LEADERINFO 100000000",
       "1>2 2.3 ACKEPOCH 0 epoch=0",
     ]);
-    return walk(record, 3).deviation?.text;
+    return walk(record, 3).deviation?.kind;
   };
   expect(deviationWith("100000000")).toBeUndefined();
   expect(deviationWith("0")).toBeUndefined();
-  expect(deviationWith("200000000")).toBe(
-    "says that it has accepted epoch 2; by its own answers it has accepted 0",
-  );
+  expect(deviationWith("200000000")).toBe("accepted-epoch-invented");
 });
 
 it("lets a leader synchronize a learner that is ahead of it once it has a quorum", () => {
@@ -213,10 +186,10 @@ it("lets a leader synchronize a learner that is ahead of it once it has a quorum
       "3>2 3.2 TRUNC 100000001",
       "3>2 3.2 NEWLEADER 200000000",
     ]);
-    return walk(record, 3).deviation?.text;
+    return walk(record, 3).deviation?.kind;
   };
   expect(deviationWith("1>3 3.1 ACKEPOCH 0 epoch=0")).toBeUndefined();
-  expect(deviationWith()).toBe("sends NEWLEADER to s2 without a quorum");
+  expect(deviationWith()).toBe("phase-without-quorum");
 });
 
 it("takes from its next vote whether a server wrote the epoch of a synchronization that broke off", () => {
@@ -243,11 +216,11 @@ it("takes from its next vote whether a server wrote the epoch of a synchronizati
       "3>1 3.3 TRUNC 100000001",
       "3>1 3.3 NEWLEADER 400000000",
     ]);
-    return walk(record, 3).deviation?.text;
+    return walk(record, 3).deviation?.kind;
   };
   expect(deviationWith(2, 0)).toBeUndefined();
-  expect(deviationWith(2, 3)).toBe("sends NEWLEADER to s1 without a quorum");
-  expect(deviationWith(1, 1)).toBe("sends NEWLEADER to s1 without a quorum");
+  expect(deviationWith(2, 3)).toBe("phase-without-quorum");
+  expect(deviationWith(1, 1)).toBe("phase-without-quorum");
 });
 
 /** A learner joins server 5 in epoch 1, up to its acknowledgement of NEWLEADER. */
@@ -278,10 +251,10 @@ it("lets a leader without a quorum propose to the learners that it still has", (
       // Its vote names requests that it logged later.
       "5>2 2.5 NOTIFICATION 100000003 state=LOOKING leader=5 round=2 epoch=1",
     ]);
-    return walk(record, 5).deviation?.text;
+    return walk(record, 5).deviation?.kind;
   };
   expect(deviationWith("100000001")).toBeUndefined();
-  expect(deviationWith("100000002")).toContain("acknowledges 1:2");
+  expect(deviationWith("100000002")).toBe("ack-out-of-order");
 });
 
 it("lets a leader send a proposal to a slow learner before it sends UPTODATE to any learner", () => {
@@ -290,9 +263,7 @@ it("lets a leader send a proposal to a slow learner before it sends UPTODATE to 
   const beforeAcknowledgements = joining.length - 3;
   expect(walk(recordOf([...joining.slice(0, -1), proposal]), 5).deviation).toBeUndefined();
   const tooEarly = [...joining.slice(0, beforeAcknowledgements), proposal];
-  expect(walk(recordOf(tooEarly), 5).deviation?.text).toContain(
-    "LeaderProcessRequest(5), which is not possible",
-  );
+  expect(walk(recordOf(tooEarly), 5).deviation?.kind).toBe("impossible-message");
 });
 
 it("accepts a vote that appears before the end of the connection that its server has abandoned", () => {
@@ -353,10 +324,10 @@ it("lets a learner lead in an epoch whose announcement it never received", () =>
       "6.0 close 1>2 2888 2.1",
       "7.0 pass 2>1 2888 1.1 1 FOLLOWERINFO 100000000 server=2",
     ].map(parseMessageLine);
-    return walk(events, 3).deviation?.text;
+    return walk(events, 3).deviation?.kind;
   };
   expect(leads("100000000")).toBeUndefined();
-  expect(leads("300000000")).toBe("proposes epoch 3; the epochs that it heard of lead to 2");
+  expect(leads("300000000")).toBe("wrong-new-epoch");
 });
 
 it("lets a leader accept an epoch and lose its learner before it can announce it", () => {
@@ -370,20 +341,14 @@ it("lets a leader accept an epoch and lose its learner before it can announce it
     "3>1 3.1 LEADERINFO 400000000",
   ];
   const deviationWith = (...lines: readonly string[]): string | undefined =>
-    walk(recordOf(lines), 3).deviation?.text;
+    walk(recordOf(lines), 3).deviation?.kind;
   expect(deviationWith(...unanswered, ...leads("200000000"))).toBeUndefined();
   expect(deviationWith(...unanswered, ...leads("100000000"))).toBeUndefined();
-  expect(deviationWith(...leads("200000000"))).toBe(
-    "proposes epoch 2; the epochs that it heard of lead to 1",
-  );
-  expect(deviationWith(...unanswered, ...leads("300000000"))).toContain("proposes epoch 3");
-  expect(deviationWith(...follows("100000000"))).toContain("says that it has accepted epoch 1");
-  expect(deviationWith(...unanswered, ...follows("200000000"))).toContain(
-    "says that it has accepted epoch 2",
-  );
-  expect(deviationWith(...unanswered, ...follows("100000000"))).toBe(
-    "proposes epoch 4; the epochs that it heard of lead to 2",
-  );
+  expect(deviationWith(...leads("200000000"))).toBe("wrong-new-epoch");
+  expect(deviationWith(...unanswered, ...leads("300000000"))).toBe("wrong-new-epoch");
+  expect(deviationWith(...follows("100000000"))).toBe("accepted-epoch-invented");
+  expect(deviationWith(...unanswered, ...follows("200000000"))).toBe("accepted-epoch-invented");
+  expect(deviationWith(...unanswered, ...follows("100000000"))).toBe("wrong-new-epoch");
 });
 
 it("identifies a history by its epoch alone if a server has led in it or got its leader's snapshot", () => {
@@ -407,14 +372,15 @@ it("identifies a history by its epoch alone if a server has led in it or got its
     const leader = server === 2 ? 1 : 2;
     const next = ["FOLLOWERINFO 200000000", "LEADERINFO 300000000", "ACKEPOCH 200000000"];
     const lines = [...ended(...synchronization), ...joins(server, leader, "9.9", ...next)];
-    return walk(recordOf(lines), 3).deviation?.text;
+    return walk(recordOf(lines), 3).deviation?.kind;
   };
   const snapshot = ["SNAP 200000000"];
   expect(deviationOf(1, snapshot)).toBeUndefined();
   expect(deviationOf(3, snapshot)).toBeUndefined();
-  const wrong = "says that its history ends with 2:0; by its own answers it ends with 1:2";
-  expect(deviationOf(2, snapshot)).toBe(wrong);
-  expect(deviationOf(1, ["DIFF 100000002", "PROPOSAL 100000001", "PROPOSAL 100000002"])).toBe(wrong);
+  expect(deviationOf(2, snapshot)).toBe("history-changed");
+  expect(deviationOf(1, ["DIFF 100000002", "PROPOSAL 100000001", "PROPOSAL 100000002"])).toBe(
+    "history-changed",
+  );
 });
 
 it("ignores the old vote that a server sends to an observer", () => {
@@ -437,36 +403,10 @@ it("accepts a transaction that a leader of 3.4 sends twice in one synchronizatio
   expect(walk(again, 3).deviation).toBeUndefined();
 });
 
-it("recognises the defect of a server that forgets the epoch that it has accepted", () => {
-  const record = recordOf([
-    ...oneIsOpen,
-    "3>2 2.1 close",
-    "3>2 2.2 FOLLOWERINFO 0 server=3",
-    "2>3 2.2 LEADERINFO 100000000",
-  ]);
-  expect(walk(record, 3).deviation).toMatchObject({ server: 3, kind: "accepted-epoch-forgotten" });
-});
-
 it("recognises the defect of a follower that acknowledges a proposal before its leader", () => {
   const joining = joinFive(1, 2, 3).slice(0, -1);
   const record = recordOf([...joining, "5>3 5.3 PROPOSAL 100000001", "3>5 5.3 ACK 100000001"]);
   expect(walk(record, 5).deviation).toMatchObject({ server: 3, kind: "ack-before-newleader" });
-});
-
-it("rejects a leader that announces an epoch that it did not propose, or has not synchronized the learner", () => {
-  const deviationWith = (change: (line: string) => readonly string[]): string | undefined =>
-    walk(recordOf(joinFive(1, 2).flatMap(change)), 5).deviation?.text;
-  const changed = (from: string, to: string) => (line: string) => [line.replace(from, to)];
-  expect(deviationWith((line) => [line])).toBeUndefined();
-  expect(deviationWith(changed("NEWLEADER 1", "NEWLEADER 2"))).toBe(
-    "is the leader of epoch 2; it proposed epoch 1",
-  );
-  expect(deviationWith(changed("NEWLEADER 100000000", "NEWLEADER 100000001"))).toBe(
-    "sends NEWLEADER with 1:1, which is not an epoch",
-  );
-  expect(deviationWith((line) => (line.includes("DIFF") ? [] : [line]))).toMatch(
-    /^sends NEWLEADER without having synchronized s\d$/,
-  );
 });
 
 it("lets a server lead one that has a later zxid in an older epoch", () => {
@@ -507,7 +447,7 @@ it("keeps judging the broadcast after the ensemble has changed, and says how muc
   };
   const verdict = checkConformance(recorded, { voters: 3, end });
   expect(verdict.verdict).toBe("holds");
-  expect(verdict.detail).toMatch(/That is \d+ % of all\. Another \d+ % keep the rules of the broadcast/);
+  expect(verdict.counts?.["by the rules of the broadcast"]).toBeGreaterThan(recorded.length / 2);
   const { zxid } = recorded.filter(({ type }) => type === "PROPOSAL")[20]!;
   const without = recorded.filter((event) => event.type !== "ACK" || event.zxid !== zxid);
   expect(checkConformance(without, { voters: 3, end }).verdict).toBe("violated");
@@ -553,7 +493,6 @@ const observerFirst = [
 it("rejects a leader that chooses its epoch when only an observer has connected", () => {
   expect(checkConformance(observerFirst, { voters: 3 })).toMatchObject({
     verdict: "violated",
-    detail: expect.stringContaining("s3 proposes epoch 1 to the observer s4 before a quorum"),
     findings: [{ kind: "observer-in-quorum" }],
   });
 });

@@ -1,8 +1,9 @@
-import { type Finding, type MessageEvent, serverName } from "../../model/index.ts";
+import { type Finding, type MessageEvent, makeZxid, serverName } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { checkBroadcast } from "./broadcast-rules.ts";
+import { checkBroadcast, isBroadcast } from "./broadcast-rules.ts";
 import { type Deviation, messagesAround } from "./deviation.ts";
 import { walk } from "./walk.ts";
+import { zxidOf } from "./zxids.ts";
 
 const name = "follows-zab";
 const meaning = "Every message between the servers is one that the model of Zab allows there.";
@@ -103,6 +104,7 @@ function asFinding({ kind, server, event, text }: Deviation, zeroMs: number): Fi
       ? { oneOf: [serverName(event.from), serverName(event.to)] }
       : { all: [serverName(server)] },
     timeNs: timeMs * 1e6,
+    ...(isBroadcast(event) && { zxid: makeZxid(...zxidOf(event.zxid ?? "0")) }),
     events: [],
     summary: `At ${(timeMs / 1000).toFixed(1)} s, ${serverName(server)} ${text}`,
   };

@@ -17,7 +17,7 @@ export interface Deviation {
 export class Impossible extends Error {
   readonly server: number;
   readonly kind: MessageFindingKind;
-  constructor(server: number, text: string, kind: MessageFindingKind = "impossible-message") {
+  constructor(server: number, text: string, kind: MessageFindingKind) {
     super(text);
     this.server = server;
     this.kind = kind;

@@ -94,7 +94,11 @@ class Walker {
     this.#lastSent.set(event.from, this.#at);
     const zxid = zxidOf(event.zxid ?? "0");
     if (namesEpoch.has(event.type) && zxid[1] !== 0) {
-      throw new Impossible(event.from, `sends ${event.type} with ${showZxid(zxid)}, which is not an epoch`);
+      throw new Impossible(
+        event.from,
+        `sends ${event.type} with ${showZxid(zxid)}, which is not an epoch`,
+        "malformed-epoch",
+      );
     }
     switch (event.type) {
       case "FOLLOWERINFO":
@@ -115,7 +119,7 @@ class Walker {
       case "ACK":
         return zxid[1] === 0 ? this.#acknowledgeLeader(link) : this.#acknowledge(link, zxid);
       case "COMMIT":
-        this.#refuse(link.leader, link.order.committed(zxid));
+        this.#refuse(link.leader, link.order.committed(zxid), "commit-out-of-order");
         if (link.upToDate) this.#commit(link, zxid);
         this.#toldToCommit.set(link.leader, zxid);
         return;
@@ -161,7 +165,7 @@ class Walker {
       throw new Impossible(
         j,
         `says that it has accepted epoch ${accepted}; by its own answers it has accepted ${known}`,
-        accepted < known ? "accepted-epoch-forgotten" : undefined,
+        accepted < known ? "accepted-epoch-forgotten" : "accepted-epoch-invented",
       );
     }
   }
@@ -180,7 +184,11 @@ class Walker {
     this.#deliver(i, j, "NEWEPOCH", "LeaderProcessCEPOCH", "CEPOCH");
     const proposed = this.#servers.state.acceptedEpoch[this.#servers.id(i)];
     if (proposed !== epoch) {
-      throw new Impossible(i, `proposes epoch ${epoch}; the epochs that it heard of lead to ${proposed}`);
+      throw new Impossible(
+        i,
+        `proposes epoch ${epoch}; the epochs that it heard of lead to ${proposed}`,
+        "wrong-new-epoch",
+      );
     }
   }
 
@@ -202,12 +210,17 @@ class Walker {
 
   #newLeader(link: LearnerConnection, epoch: number): void {
     if (epoch !== link.epoch) {
-      throw new Impossible(link.leader, `is the leader of epoch ${epoch}; it proposed epoch ${link.epoch}`);
+      throw new Impossible(
+        link.leader,
+        `is the leader of epoch ${epoch}; it proposed epoch ${link.epoch}`,
+        "wrong-leader-epoch",
+      );
     }
     if (link.sync.mode === undefined) {
       throw new Impossible(
         link.leader,
         `sends NEWLEADER without having synchronized ${serverName(link.learner)}`,
+        "newleader-before-sync",
       );
     }
     this.#reach(link.leader, this.#endAt(link));
@@ -235,7 +248,7 @@ class Walker {
     }
     this.#servers.process(j, i, () => this.#servers.state.zabState[this.#servers.id(j)] === "BROADCAST");
     if (this.#servers.state.zabState[this.#servers.id(j)] !== "BROADCAST") {
-      throw new Impossible(j, "acknowledges UPTODATE, which was not sent to it");
+      throw new Impossible(j, "acknowledges UPTODATE, which was not sent to it", "ack-before-uptodate");
     }
   }
 
@@ -275,8 +288,8 @@ class Walker {
     return sync.mode !== undefined && this.#servers.find(learner, leader, "ACKEPOCH");
   }
 
-  #refuse(server: number, wrong: string | undefined): void {
-    if (wrong !== undefined) throw new Impossible(server, wrong);
+  #refuse(server: number, wrong: string | undefined, kind: Deviation["kind"]): void {
+    if (wrong !== undefined) throw new Impossible(server, wrong, kind);
   }
 
   #acknowledge({ leader: i, learner: j, order, acknowledged }: LearnerConnection, zxid: ZabZxid): void {
@@ -284,12 +297,13 @@ class Walker {
       const text = `acknowledges ${showZxid(zxid)} before the new leader, which takes it for the acknowledgement of NEWLEADER`;
       throw new Impossible(j, text, "ack-before-newleader");
     }
-    this.#refuse(j, order.acknowledged(zxid));
+    this.#refuse(j, order.acknowledged(zxid), "ack-out-of-order");
     this.#servers.process(j, i, () => !later(zxid, this.#servers.last(j)));
     if (later(zxid, this.#servers.last(j))) {
       throw new Impossible(
         j,
         `acknowledges ${showZxid(zxid)}; its history ends with ${showZxid(this.#servers.last(j))}`,
+        "ack-out-of-order",
       );
     }
   }
@@ -301,7 +315,11 @@ class Walker {
     }
     if (later(zxid, committed())) this.#commitSynchronized(i, zxid);
     if (later(zxid, committed())) {
-      throw new Impossible(i, `commits ${showZxid(zxid)}, which no quorum has acknowledged`);
+      throw new Impossible(
+        i,
+        `commits ${showZxid(zxid)}, which no quorum has acknowledged`,
+        "commit-without-quorum",
+      );
     }
     if (this.#servers.state.lastCommitted[this.#servers.id(i)].index > rememberedMax) this.#servers.forget(i);
   }
@@ -462,7 +480,8 @@ class Walker {
           break;
       }
     }
-    if (!sent()) throw new Impossible(i, `sends ${wanted} to ${serverName(j)} without a quorum`);
+    if (!sent())
+      throw new Impossible(i, `sends ${wanted} to ${serverName(j)} without a quorum`, "phase-without-quorum");
   }
 
   #tolerate(name: string): void {

@@ -207,9 +207,9 @@ describe("other errors", () => {
   test("one that nothing explains is unknown, with its text and where it comes from", async () => {
     const [only] = await verdictsOn(exception("java.lang.IllegalStateException: impossible"));
     expect(only).toMatchObject({ name: "server-logs", verdict: "unknown" });
-    expect(only?.detail).toBe(
-      "s3 at 2026-12-18 03:51:29.023: java.lang.IllegalStateException: impossible at X.run.",
-    );
+    expect(only?.findings).toMatchObject([{ kind: "unknown-error", blame: { all: ["s3"] } }]);
+    for (const quoted of ["2026-12-18 03:51:29.023", "java.lang.IllegalStateException: impossible", "X.run"])
+      expect(only?.detail).toContain(quoted);
   });
 
   test.each([

@@ -68,6 +68,26 @@ const messageKinds = {
   "accepted-epoch-forgotten": "conduct",
   /** A leader counts an observer in its quorum. */
   "observer-in-quorum": "conduct",
+  /** A server names an accepted epoch that nobody proposed to it. */
+  "accepted-epoch-invented": "conduct",
+  /** A message that names an epoch has a counter in its zxid. */
+  "malformed-epoch": "conduct",
+  /** A leader proposes another epoch than the next after those of its quorum. */
+  "wrong-new-epoch": "conduct",
+  /** NEWLEADER names another epoch than the leader proposed. */
+  "wrong-leader-epoch": "conduct",
+  /** A leader sends NEWLEADER without DIFF, TRUNC or SNAP. */
+  "newleader-before-sync": "conduct",
+  /** A leader begins the next phase before a quorum has answered. */
+  "phase-without-quorum": "conduct",
+  /** A follower acknowledges an UPTODATE that was not sent to it. */
+  "ack-before-uptodate": "conduct",
+  /** A follower acknowledges something else than its next proposal. */
+  "ack-out-of-order": "conduct",
+  /** A leader commits something else than its next proposal. */
+  "commit-out-of-order": "conduct",
+  /** A leader commits a proposal that no quorum has acknowledged. */
+  "commit-without-quorum": "conduct",
   /** Any other message that the model of Zab does not allow. */
   "impossible-message": "conduct",
   /** A follower acknowledges a proposal that it has not synced to its disk. */
