@@ -139,8 +139,9 @@ async function takePicture(report: string | undefined, path: string): Promise<vo
       .filter({ visible: true })
       .first()
       .waitFor({ state: "hidden" });
-    // The servers' roles are read in the background, and the page gives no sign when they are drawn.
-    await page.waitForTimeout(8000);
+    // The servers' roles are read in the background.
+    await page.locator("[aria-busy=true]").first().waitFor({ state: "detached" });
+    await page.evaluate("new Promise((drawn) => requestAnimationFrame(() => requestIdleCallback(drawn)))");
     // A short page is cut off below its last card.
     const bottom =
       "Math.max(...[...document.querySelectorAll('main *')].map((each) => each.children.length === 0 ? each.getBoundingClientRect().bottom : 0))";

@@ -101,7 +101,7 @@ export function RunHistory({
   };
   return (
     <div class="run-panes">
-      <section id="timeline">
+      <section id="timeline" aria-busy={servers.isLoading}>
         <Controls scene={scene} grouping={grouping} filter={filter} search={search} />
         {read.problem === undefined ? null : (
           <Notice>The rest of the history cannot be read: {read.problem}</Notice>

@@ -22,13 +22,15 @@ export interface Servers {
   readonly messages: readonly Arrow[];
   /** Sentences about what could not be read. */
   readonly problems: readonly string[];
+  /** True until the files are read. */
+  readonly isLoading?: true;
 }
 
 const nothing: Servers = { bands: [], messages: [], problems: [] };
 
 /** Reads the servers' logs and the messages between them, if the run kept them. */
 export function useServers({ listing, manifest }: RunFiles, history: History): Servers {
-  const [servers, setServers] = useState(nothing);
+  const [servers, setServers] = useState<Servers>({ ...nothing, isLoading: true });
   useEffect(() => {
     let isOver = false;
     void readServers({ listing, manifest }, history).then((read) => isOver || setServers(read));
