@@ -58,3 +58,11 @@ test("a write whose effect a fuzzy snapshot already has is not judged, and the n
   const { mismatches } = replay(log, exchangesOf(history.events), serverTraits("3.9.6"));
   expect(mismatches).toMatchObject([{ kind: "wrong-write-result", path: "/3" }]);
 });
+
+test("the log restores an ACL that a fuzzy snapshot lacks", () => {
+  const { header, body } = creation(1);
+  const tree = new ZnodeTree();
+  tree.apply(header, { ...body, acl: [] } as typeof body);
+  tree.apply(header, body);
+  expect(tree.node("/1")?.acl).toEqual(openAcl);
+});

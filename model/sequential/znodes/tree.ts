@@ -280,8 +280,11 @@ export class ZnodeTree {
     const parentName = slash <= 0 ? "/" : path.slice(0, slash);
     const parent = this.#nodes.get(parentName);
     if (parent === undefined) return "NoNode";
-    if (this.#nodes.has(path)) {
-      // Only while a log is replayed over a fuzzy snapshot, which may hold the node already.
+    const existing = this.#nodes.get(path);
+    if (existing !== undefined) {
+      // Only while a log is replayed over a fuzzy snapshot, which may hold the node already. A snapshot begins with its
+      // table of ACLs, so it may lack the ACL of such a node (ZOOKEEPER-4846).
+      existing.acl = body.acl;
       if (body.parentCversion > parent.creates)
         this.#countCreate(parentName, parent, body.parentCversion, zxid);
       return "NodeExists";
