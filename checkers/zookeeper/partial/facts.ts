@@ -44,6 +44,12 @@ export interface SeenStat {
   readonly step: Step;
 }
 
+/** The zxids at which one znode may have held its path: from `from`, and before `to`. */
+export interface Lifetime {
+  readonly from: Zxid;
+  readonly to: Zxid;
+}
+
 /** All that is known about one path. Each list is in the order of the zxids. */
 export class PathFacts {
   /** Of the znode itself. */
@@ -54,6 +60,16 @@ export class PathFacts {
   /** The answers to getChildren. */
   readonly lists: Step[] = [];
   #undated: { readonly data: readonly KnownChange[]; readonly children: readonly KnownChange[] } | undefined;
+  /** The zxids of the creations and deletions. */
+  #turns: readonly Zxid[] | undefined;
+
+  /** The lifetime of the znode that a change is about. Call it when all facts are collected. */
+  lifetimeAt({ type, zxid, after }: KnownChange): Lifetime {
+    this.#turns ??= this.changes.filter((each) => each.type !== "data").map((each) => each.zxid);
+    const aliveAt = after ?? (type === "deleted" ? zxid - 1 : zxid);
+    const next = firstAtLeast(this.#turns, aliveAt + 1);
+    return { from: this.#turns[next - 1] ?? 0, to: this.#turns[next] ?? Infinity };
+  }
 
   /** The changes that answers show although no zxid is known for them. Call it when all facts are collected. */
   undated(kind: "data" | "children"): readonly KnownChange[] {
@@ -122,9 +138,13 @@ export class HistoryFacts {
   #loggedRange: readonly [Zxid, Zxid] = [Infinity, -Infinity];
 
   /** `logged` are committed transactions from a server's log. */
-  constructor({ answered, watches, events }: ZookeeperHistory, logged: readonly Transaction[]) {
+  constructor({ answered, open, watches, events }: ZookeeperHistory, logged: readonly Transaction[]) {
     for (const transaction of logged) this.#logged(transaction);
     for (const step of answered) if (step.zxid > 0 && !isServersOwn(step.path)) this.#answered(step);
+    for (const step of open) {
+      const request = step.op === "setACL" ? step.writeRequest : undefined;
+      if (request?.op === "setACL") this.#noteAcl(step.zxid, step.path, false, request.acl);
+    }
     for (const { type, path, zxid, index } of watches) {
       const change = changeOf[type];
       if (change !== undefined && zxid > 0)
@@ -154,7 +174,7 @@ export class HistoryFacts {
     return this.#openlyCreated.has(`${zxid} ${path}`);
   }
 
-  /** True if a known transaction sets its ACL. */
+  /** True if a known transaction or an unanswered request restricts who may read it. */
   hasNewAcl(path: string): boolean {
     return this.#withNewAcl.has(path);
   }

@@ -1,6 +1,7 @@
 import { type Zxid, formatZxid } from "../../../model/zxid.ts";
 import { firstThat } from "../../ascending.ts";
 import { eventName } from "../../event-names.ts";
+import { groupBy } from "../../group-by.ts";
 import { PromiseCheck } from "../../promise-check.ts";
 import { EventReference } from "../../recorded-events.ts";
 import { inOrderOfEvents } from "../history/moments.ts";
@@ -9,7 +10,7 @@ import type { OtherAnswer, WatchStep, ZookeeperHistory } from "../history/zookee
 import { nameOf } from "../promises/describe.ts";
 import { eventOf, isSet, pathsUpwards, watchesOf } from "../watches/watch-kinds.ts";
 import { describeChange } from "./contradictions.ts";
-import { type HistoryFacts, type KnownChange, PathFacts, changeAfter } from "./facts.ts";
+import { type HistoryFacts, type KnownChange, type Lifetime, PathFacts, changeAfter } from "./facts.ts";
 
 /** A known change that a watch has to report. */
 interface Owed {
@@ -215,7 +216,7 @@ class KnownWatches {
     ];
     const [change] = changes.filter((each) => each !== undefined).sort((a, b) => a.zxid - b.zxid);
     if (change === undefined || change.zxid <= step.zxid) return;
-    if (this.#mayBeHidden(step, path, step.readsTree && step.outcome === "ok"))
+    if (this.#mayBeHidden(step, path, facts.lifetimeAt(change)))
       return this.#promise.notJudged("an ACL may hide them");
     own.owed.set(key, { step, path, change });
     own.firstOwed = Math.min(own.firstOwed, change.zxid);
@@ -235,32 +236,46 @@ class KnownWatches {
         ...facts.undated("data"),
         ...(isRecursive ? [] : [...facts.childChanges, ...facts.undated("children")]),
       ].filter(({ after, zxid }) => (after === undefined ? zxid > step.zxid : after >= step.zxid));
-      if (later.length === 0 || !this.#mayBeHidden(step, path, false))
-        return [
-          ...new Map(later.map((change) => [`${change.zxid} ${change.type}`, change])).values(),
-        ].flatMap((change) =>
-          Array.from({ length: Math.max(1, change.times ?? 1) }, () => ({ step, path, change })),
-        );
-      this.#promise.notJudged("an ACL may hide them", later.length);
-      return [];
+      const distinct = new Map(later.map((change) => [`${change.zxid} ${change.type}`, change]));
+      const byZnode = groupBy([...distinct.values()], (change) => facts.lifetimeAt(change).from);
+      const visible = [...byZnode.values()].flatMap((changes) => {
+        if (!this.#mayBeHidden(step, path, facts.lifetimeAt(changes[0]!))) return changes;
+        this.#promise.notJudged("an ACL may hide them", changes.length);
+        return [];
+      });
+      return visible.flatMap((change) =>
+        Array.from({ length: Math.max(1, change.times ?? 1) }, () => ({ step, path, change })),
+      );
     });
     return { owed: owed.sort((a, b) => a.change.zxid - b.change.zxid), next: 0 };
   }
 
-  /** A server sends an event only to a client that may read the znode. Somebody outside the history may have set its ACL. */
-  #mayBeHidden({ session, zxid }: Step, path: string, hasRead: boolean): boolean {
-    const { sightings = [], changes = [] } = this.#facts.byPath.get(path) ?? {};
-    const from = firstThat(sightings.length, (at) => sightings[at]!.step.zxid > zxid);
-    if ((sightings[from]?.stat.aversion ?? 0) > 0 || this.#facts.hasNewAcl(path)) return true;
-    if (hasRead) return false;
-    const isReadLater = sightings.some(
-      ({ step }, at) => at >= from && step.session === session && step.op === "getData",
-    );
-    const isCreatedOpenly = changes.some(
-      ({ type, zxid: at }) => type === "created" && this.#facts.isOpenlyCreated(path, at),
-    );
-    return !isReadLater && (!isCreatedOpenly || this.#history.unreadable.has(path));
+  /**
+   * A server sends an event only to a client that may read the znode. Somebody outside the history may have set its ACL.
+   * Another znode at the same path says nothing about it, and neither does a read with other credentials.
+   */
+  #mayBeHidden(watch: Step, path: string, { from, to }: Lifetime): boolean {
+    const { sightings } = this.#facts.byPath.get(path)!;
+    const firstFrom = (zxid: Zxid): number =>
+      firstThat(sightings.length, (at) => sightings[at]!.step.zxid >= zxid);
+    const first = firstFrom(Math.max(from, watch.zxid + 1));
+    if ((sightings[first]?.stat.aversion ?? 0) > 0 || this.#facts.hasNewAcl(path)) return true;
+    if (watch.readsTree && watch.outcome === "ok") return false;
+    if (this.#facts.isOpenlyCreated(path, from) && !this.#history.unreadable.has(path)) return false;
+    return !sightings
+      .slice(first, firstFrom(to))
+      .some(({ step }) => step.op === "getData" && isSameReader(step, watch));
   }
+}
+
+/** True if the read comes from the session of the watch, with no credentials that the watch lacked. */
+function isSameReader(read: Step, watch: Step): boolean {
+  return (
+    read.session === watch.session &&
+    read.identities.every(({ scheme, id }) =>
+      watch.identities.some((had) => had.scheme === scheme && had.id === id),
+    )
+  );
 }
 
 /** Looks for the event of a change, and takes it out of `left`, which has the events that no earlier change has taken. */
