@@ -29,3 +29,18 @@ test("a fault of the server or of a majority is an excuse", () => {
   expect(verdictOn(["s1"], [1, 20])).toBe("vacuous");
   expect(verdictOn(["s2", "s3"], [1, 20])).toBe("vacuous");
 });
+
+test("a fault that was skipped is no excuse", () => {
+  const fault = { family: "pause", id: 0 };
+  const history = new HistoryBuilder()
+    .add(faultEventDraft({ ...fault, action: "apply", fault: { kind: "pause", servers: ["s1"] } }))
+    .add(faultEventDraft({ ...fault, action: "skipped" }));
+  for (const second of [1, 20])
+    history
+      .at(second * 1e9)
+      .invoke(0, "setData")
+      .ok(0, null, { server: "s1" });
+  expect(
+    checkAvailability(history.events, { voters, boundMs: 15_000, untilNs: 30e9 }).findings,
+  ).toMatchObject([{ kind: "unavailable" }]);
+});

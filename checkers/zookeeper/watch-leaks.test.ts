@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { assertWellFormed } from "./testing/scripts/test-rules.ts";
 import { checkWatchLeaks, leakedSessions } from "./watch-leaks.ts";
 
 /** From a server of 3.5.3 with Netty (ZOOKEEPER-3131). A session without paths has no watches left. */
@@ -38,4 +39,10 @@ test("counts the servers that it skipped, and is vacuous without any", () => {
     counts: { "not judged": 2 },
   });
   expect(checkWatchLeaks([], ["s1"])).toMatchObject({ verdict: "holds", vacuous: true });
+});
+
+test.each(["", wchc])("the verdict is well formed", (watches) => {
+  const verdict = checkWatchLeaks([{ server: "s3", cons: asking, wchc: watches }]);
+  assertWellFormed(verdict);
+  expect(verdict.counts).toBeUndefined();
 });

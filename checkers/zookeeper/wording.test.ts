@@ -98,6 +98,78 @@ const table = [
     "c1 create /a; c1 setData /a x; c2 exists /a -> without=2",
     "exists /a (event 6) at zxid 1:2 shows /a without a write at 1:2 (event 4)",
   ],
+  ["acknowledged-writes", "c1 exists /a", "no write was acknowledged"],
+  [
+    "acknowledged-writes",
+    "c1 multi create /a, setData /a x, setData /a y, setData /a data=null; c2 exists /a -> NoNode; c2 exists /a",
+    "4 acknowledged writes were missing on s2: the creation of `/a`, acknowledged by s1 at 0.003 s, missing on s2 at 0.006 s; also `x` to `/a`, `y` to `/a`, data to `/a`",
+  ],
+  [
+    "acknowledged-writes",
+    "c1 create /a; c1 setData /a x; c2 setData /a y -> without=2",
+    "1 acknowledged write was lost: `x` to `/a`, acknowledged by s1 at 0.005 s, missing everywhere from 0.008 s on",
+  ],
+  [
+    "reads-from-snapshot",
+    "c1 create /a; c1 delete /a; c2 exists /a -> without=2",
+    "exists /a (event 6) at zxid 1:2 answered ok in version 0; expected NoNode, given delete /a (event 3)",
+  ],
+  [
+    "reads-from-snapshot",
+    "c1 create /a; c2 exists /a -> stat.version=1; c3 exists /a",
+    "exists /a (event 4) at zxid 1:1 answered version 1; expected version 0, given create /a (event 1) (and 1 more)",
+  ],
+  [
+    "writes-linearizable",
+    "c1 create /a -> stat.aversion=1",
+    "create /a (event 1) at zxid 1:1 answered aversion 1; expected aversion 0",
+  ],
+  [
+    "sequential-nodes",
+    "c1 create /a persistent-sequential; c1 create /b persistent-sequential -> path=/b0000000000",
+    "create /a (event 1) and create /b (event 3) were both given the number 0",
+  ],
+  [
+    "sequential-nodes",
+    "c1 create /a persistent-sequential -> path=/a2147483647; c1 create /b persistent-sequential -> path=/b2147483647",
+    "create /a (event 1) and create /b (event 3) were both given the number 2147483647, at which releases from 3.6.0 on stop counting",
+  ],
+  [
+    "session-order",
+    "c1 create /a; c1 create /b; c1 exists /a -> at=1",
+    "session 0x1 was at zxid 1:2 with create /b (event 3); exists /a (event 5) was answered at 1:1",
+  ],
+  [
+    "session-order",
+    "c1 create /a; c1 exists /a; c1 exists /a -> no=session",
+    "a session never sees older data than before: 1 pairs of replies; 1 pairs of replies could not be judged: the history does not record their sessions and zxids",
+  ],
+  [
+    "watches",
+    "c1 create /a; c2 getData /a watch; c1 delete /a; c2 exists /a",
+    "the data watch on /a, set by getData /a (event 4) at zxid 1:1, did not tell the change at zxid 1:2 before event 9 showed it: NodeDeleted is missing",
+  ],
+  [
+    "watches",
+    "c1 create /a; c2 gets NodeCreated /a zxid=none",
+    "session 0x2 was told NodeCreated /a without a zxid, for which it had no watch: it was never set, or has fired before, or had something else to tell first",
+  ],
+  ["synced-reads", "c1 create /a", "no read followed a sync"],
+  [
+    "synced-reads",
+    "c1 create /a; c1 sync+exists /a",
+    "each of 1 reads after a sync shows every write acknowledged before the sync began",
+  ],
+  [
+    "synced-reads",
+    "c1 create /a; c1 delete /a; c2 sync+exists /a -> at=1; c3 sync+exists /a -> at=1",
+    "sync+exists /a (event 6) on s2 misses delete /a (event 3), although both are of epoch 1; so does a read on s3, and only one of them can lead (and 1 more)",
+  ],
+  [
+    "coverage",
+    "c1 create /a",
+    "The history is partial: 1 answers of 1 server, with 0 gaps. It has the requests of 100 % of the 1 transactions in its time. Only zxids order what different servers did.",
+  ],
 ] as const;
 
 test.each(table)("%s: %s", (check, script, expected) => {

@@ -41,7 +41,7 @@ export const judgeByLog: RuleJudge = ({ events, ensemble }, { plain, fields }) =
 };
 
 /** A disk with these transactions, of which the first few are only in a snapshot. */
-export function diskWith(log: readonly Transaction[], purged: number = 0): ServerDisk {
+function diskWith(log: readonly Transaction[], purged: number = 0): ServerDisk {
   const tree = new ZnodeTree({ digests: true });
   const records = log.map((transaction) => {
     tree.apply(transaction.header, transaction.body);

@@ -117,6 +117,14 @@ for (const [family, count, size, processes, expected] of registers) {
 }
 
 const beginnings = [
+  ["distinct queue", 7, { "distinct-values queue": 133, "queue by dequeues": 17 }],
+  ["swapped queue", 8, { "distinct-values queue": 149, "queue by dequeues": 1 }],
+  [
+    "any register",
+    5,
+    { "register by completions": 73, "distinct-values register": 25, "values from nowhere": 30 },
+  ],
+
   ["swapped queue", 10, { "distinct-values queue": 145, "queue by dequeues": 5 }],
   ["any queue", 6, { "queue by dequeues": 94, "distinct-values queue": 56 }],
   ["lucky exchanges", 10, { "distinct-values register": 150 }],
@@ -127,13 +135,14 @@ const beginnings = [
 
 for (const [family, size, expected] of beginnings) {
   const { specification, histories } = familyOf(family, 150, size);
-  test(`in the beginning of a history, open operations have their answers, but need not happen: ${family}`, () => {
+  test(`in the beginning of a history, open operations have their answers, but need not happen: ${family}, ${size}`, () => {
     const figures: Record<string, number> = {};
     for (const events of histories) {
       const operations = upTo(operationsOf(events), 1.25 * size);
       const { algorithm, decision } = decideSpecialised(specification, operations) ?? {};
-      if (algorithm === undefined) continue;
-      assert.equal(decision?.verdict, searchPlainly(operations, specification, Infinity).outcome);
+      if (algorithm === undefined || decision === undefined) continue;
+      assert.equal(decision.verdict, searchPlainly(operations, specification, Infinity).outcome);
+
       figures[algorithm.name] = (figures[algorithm.name] ?? 0) + 1;
     }
     assert.deepEqual(figures, expected);

@@ -25,7 +25,7 @@ export function checkResumedSessions({ steps, sessions, events }: ZookeeperHisto
       if (what.f === "connect" && what.lastZxidSeen > 0)
         seen.set(`${what.session} ${what.server}`, { zxid: what.lastZxidSeen, index });
     }
-    const before = seen.size > 0 && step.zxid > 0 ? seen.get(`${step.session} ${step.server}`) : undefined;
+    const before = step.zxid > 0 ? seen.get(`${step.session} ${step.server}`) : undefined;
     if (before === undefined) continue;
     seen.delete(`${step.session} ${step.server}`);
     promise.checked();

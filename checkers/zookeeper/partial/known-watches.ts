@@ -164,7 +164,7 @@ class KnownWatches {
         own.standing.set(watched, this.#standing(step, watched, kind === "recursive"));
       else if (isOneShot) this.#owe(own, step, kind, watched);
     }
-    if (wanted.length > 0) this.#ask(step, -1);
+    this.#ask(step, -1);
     if (zxid > 0) own.received.clear();
   }
 
@@ -216,6 +216,8 @@ class KnownWatches {
     ];
     const [change] = changes.filter((each) => each !== undefined).sort((a, b) => a.zxid - b.zxid);
     if (change === undefined || change.zxid <= step.zxid) return;
+    // The event may have overtaken this response.
+    if (own.received.get(`${eventOf[change.type]} ${path}`)?.includes(change.zxid) === true) return;
     if (this.#mayBeHidden(step, path, facts.lifetimeAt(change)))
       return this.#promise.notJudged("an ACL may hide them");
     own.owed.set(key, { step, path, change });
@@ -289,7 +291,9 @@ function hasReceived(
   if (!left.has(key)) left.set(key, [...(received.get(key) ?? [])]);
   const zxids = left.get(key)!;
   const at = zxids.findIndex((zxid) => zxid === change.zxid || zxid <= 0);
-  return at >= 0 && zxids.splice(at, 1).length > 0;
+  if (at === -1) return false;
+  zxids.splice(at, 1);
+  return true;
 }
 
 function kindsEndedBy(type: string): readonly string[] {

@@ -54,12 +54,11 @@ export function checkSequentialNodes(history: ZookeeperHistory): Verdict {
   history.steps.forEach((step) => {
     if (step.outcome !== "ok") return;
     if (step.createsSequential) created(step, step.path, step.created);
-    else if (step.op === "multi")
-      step.results?.forEach((result, i) => {
-        const request = step.operations[i];
-        if (result.op === "create" && request?.op === "create" && isSequential(request.mode))
-          created(step, request.path, result.path);
-      });
+    step.results?.forEach((result, i) => {
+      const request = step.operations[i];
+      if (result.op === "create" && request?.op === "create" && isSequential(request.mode))
+        created(step, request.path, result.path);
+    });
   });
   for (const siblings of byParent.values()) {
     checkUnique(siblings, promise);

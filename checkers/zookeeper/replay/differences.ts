@@ -61,7 +61,7 @@ export function differenceOf(
   if (request.op === "multi") return multiDifference(step, request.operations, body);
   if (request.op === "reconfig" || request.op === "closeSession") return undefined;
   const predicted = body.type === "error" ? body.error : undefined;
-  const created = step.op === "create" && step.outcome === "ok" ? step.created : undefined;
+  const created = step.created || undefined;
   const answered = created === undefined ? {} : { created };
   const shared = { request, path: request.path, predicted, actual: step.error, ...answered };
   if (predicted !== step.error)

@@ -74,7 +74,9 @@ export function repairRead(
   const data = step.dataRead;
   if (kind === "missing") return unseen.delete(path, place);
   if (kind === "extra") {
-    if (own !== undefined && own.czxid < floor) {
+    // An older node does not come back after an acknowledged write has deleted it.
+    const isDeleted = !state.isOlder(path) && state.witnessOf(path) === -1;
+    if (own !== undefined && own.czxid < floor && !isDeleted) {
       state.observe(path, own, data);
       state.noteWitness(path, step.completedAt);
       return true;

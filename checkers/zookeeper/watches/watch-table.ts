@@ -24,7 +24,7 @@ export class Registration {
     this.step = step;
     this.zxid = zxid;
     this.changes = changes;
-    this.next = changes.length === 0 ? 0 : firstAfter(changes, zxid);
+    this.next = firstAfter(changes, zxid);
   }
 
   /** The zxid of the next change that it has to report; Infinity if none is known. */

@@ -147,9 +147,8 @@ class ConnectionsWithZxids {
 
   constructor({ watches, sessions, open, steps }: ZookeeperHistory) {
     for (const { index, session, zxid } of watches) if (zxid > 0) note(this.#told, session, index);
-    for (const { index, what } of sessions)
-      if (this.#told.has(what.session)) note(this.#partings, what.session, index);
-    const lost = open.filter(({ session, isAnswered }) => !isAnswered && this.#told.has(session));
+    for (const { index, what } of sessions) note(this.#partings, what.session, index);
+    const lost = open.filter(({ isAnswered }) => !isAnswered);
     for (const { session, invokedAt } of nextRequests(lost, steps)) note(this.#partings, session, invokedAt);
     for (const partings of this.#partings.values()) partings.sort((a, b) => a - b);
   }
@@ -166,8 +165,7 @@ function nextRequests(lost: readonly Step[], steps: readonly Step[]): readonly S
   const inOrder = lost.toSorted((a, b) => a.completedAt - b.completedAt);
   const waiting = new Set<string>();
   let next = 0;
-  for (let at = 0; at < steps.length && (next < lost.length || waiting.size > 0); at++) {
-    const step = steps[at] as Step;
+  for (const step of steps) {
     for (; (inOrder[next]?.completedAt ?? Infinity) < step.invokedAt; next++)
       waiting.add((inOrder[next] as Step).session);
     if (waiting.delete(step.session)) found.push(step);
