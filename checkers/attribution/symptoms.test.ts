@@ -5,6 +5,7 @@ import {
   type TransactionBody,
   faultEventDraft,
   parseZxid,
+  sessionEventDraft,
 } from "../../model/index.ts";
 import { disk, record } from "../transaction-logs/testing/server-disks.ts";
 import { attribute } from "./index.ts";
@@ -225,30 +226,28 @@ table("a vote between NEWLEADER and UPTODATE", [
   ["it logged nothing", "new", voted({ 2: "0 txns have been persisted" }), onFollower("4:10")],
 ]);
 
-/** A write of a session on s3 got no response, and the leader logged this for it. */
-function unanswered(body: TransactionBody): Scene {
-  const logged = record(parseZxid("1:1"), { body, session: "0x1", cxid: 4 });
-  const request = { process: 1, f: "setData", value: null };
-  return {
-    disks: [disk("s1", [logged])],
-    history: {
-      5: { ...request, type: "invoke" },
-      7: { ...request, type: "info", session: "0x1", xid: 4, server: "s3" },
-    },
-  };
+/** s3 skipped a request of a session, and answered the next at `zxid`. The leader logged `body` for request 4 as 1:2. */
+function unanswered(body: TransactionBody, zxid = "1:2", skippedXid = 4): Scene {
+  const logged = record(parseZxid("1:2"), { body, session: "0x1", cxid: 4 });
+  const breach = { kind: "skipped", skippedXid, answeredXid: 5, zxid: parseZxid(zxid) } as const;
+  const end = { session: "0x1", process: 1, server: "s3", reason: "x", breach };
+  return { disks: [disk("s1", [logged])], history: { 6: sessionEventDraft({ f: "disconnect", ...end }) } };
 }
-const moved = unanswered({ type: "error", error: "SessionMoved" });
+const refusal = { type: "error", error: "SessionMoved" } as const;
+const moved = unanswered(refusal);
 const skipped = (at: number, on = "s3", session = "0x1"): Finding =>
   found("skipped-response", on, { at, session });
 
 table("a skipped response", [
   ["the leader refused the request because the session had moved", "skipped-answer", moved, skipped(6)],
   [
-    "the leader refused it for another reason, as with mutant m04",
+    "the leader refused it for another reason",
     "new",
     unanswered({ type: "error", error: "BadVersion" }),
     skipped(6),
   ],
+  ["the session moved only afterwards, as with mutant m04", "new", unanswered(refusal, "1:1"), skipped(6)],
+  ["the leader refused another request", "new", unanswered(refusal, "1:2", 3), skipped(6)],
   ["on an earlier connection", "new", moved, skipped(4)],
   ["on a later connection", "new", moved, skipped(8)],
   ["on another server", "new", moved, skipped(6, "s1")],

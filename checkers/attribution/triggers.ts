@@ -1,7 +1,7 @@
 import { type TriggerKind, serverDefects } from "../../model/defects/index.ts";
 import { type Finding, blamedServers } from "../../model/findings/index.ts";
-import type { ServerName } from "../../model/index.ts";
-import { refusalIn } from "../../model/sequential/znodes/index.ts";
+import type { ServerName, Zxid } from "../../model/index.ts";
+import { parseSessionEvent, refusalIn } from "../../model/sequential/znodes/index.ts";
 import type { ReadServerLog, ZxidRange } from "../server-logs/index.ts";
 import type { Facts } from "./facts.ts";
 
@@ -88,18 +88,25 @@ export function isWithin({ zxid, lastZxid = zxid }: Finding, range: ZxidRange | 
   return range === undefined || zxid === undefined || (range.after < zxid && lastZxid! <= range.to);
 }
 
-/** A leader logs an error for a write that comes from another server than the session's owner. That write gets no response. */
+/**
+ * A leader logs an error for a write that comes from another server than the session's owner. That write gets no response.
+ * The server must have applied that error before it skipped the response. A client moves its session after any breach, so a
+ * later refusal is an effect, and not the cause.
+ */
 function movedSessions({ disks, events }: Facts): readonly MetTrigger[] {
-  const refused = new Set<string>();
+  const refusedAt = new Map<string, Zxid>();
   for (const { records } of disks.flatMap(({ logs }) => logs))
     for (const { header, body } of records.map(({ transaction }) => transaction)) {
-      if (refusalIn(body)?.error === "SessionMoved") refused.add(`${header.session} ${header.cxid}`);
+      if (refusalIn(body)?.error === "SessionMoved")
+        refusedAt.set(`${header.session} ${header.cxid}`, header.zxid);
     }
-  const invokedNs = new Map<string | number, number>();
-  return events.flatMap(({ type, process, time, session, xid, server }) => {
-    if (type === "invoke") invokedNs.set(process, time);
-    if (type !== "info" || server === undefined || !refused.has(`${session} ${xid}`)) return [];
-    return { kind: "session-moved", server, session, timeNs: invokedNs.get(process) ?? time, untilNs: time };
+  if (refusedAt.size === 0) return [];
+  return events.flatMap((event) => {
+    const said = parseSessionEvent(event);
+    if (said?.f !== "disconnect" || said.breach?.kind !== "skipped") return [];
+    const { server, session, breach } = said;
+    if ((refusedAt.get(`${session} ${breach.skippedXid}`) ?? Infinity) > breach.zxid) return [];
+    return { kind: "session-moved", server, session, timeNs: event.time, untilNs: event.time };
   });
 }
 

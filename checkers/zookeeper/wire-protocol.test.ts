@@ -14,7 +14,7 @@ function findingsOn(end: { readonly reason: string; readonly breach?: ProtocolBr
 
 test("a skipped response comes with both requests", () => {
   expect(
-    findingsOn({ reason: "x", breach: { kind: "skipped", skippedXid: 1, answeredXid: 3 } }),
+    findingsOn({ reason: "x", breach: { kind: "skipped", skippedXid: 1, answeredXid: 3, zxid: 1 } }),
   ).toMatchObject([{ kind: "skipped-response", blame: { all: ["s1"] }, session: "0x1", events: [3, 4, 6] }]);
 });
 

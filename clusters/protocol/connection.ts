@@ -15,7 +15,7 @@ import { ProtocolError, UnexpectedXid } from "./errors.ts";
 import type { FrameReader } from "./frames.ts";
 import { JuteReader } from "./jute-reader.ts";
 import { JuteWriter } from "./jute-writer.ts";
-import { type ConnectResponse, readReplyHeader, readWatchEvent } from "./records.ts";
+import { type ConnectResponse, type ReplyHeader, readReplyHeader, readWatchEvent } from "./records.ts";
 import { readAnswer } from "./replies.ts";
 import { RequestQueue } from "./request-queue.ts";
 import { fixedXid, requestType, unsupported, writeRequest } from "./requests.ts";
@@ -241,7 +241,7 @@ export class ServerConnection implements ClusterClient {
     }
     if (header.xid === specialXid.ping) return;
     const queue = header.xid === specialXid.auth ? this.#openAuth : this.#open;
-    const open = matching(queue, header.xid);
+    const open = matching(queue, header);
     // The request stays in the queue until its answer has been read. If that fails, it still needs an outcome.
     const answer = readAnswer(reader, open.request, open.type, header);
     queue.shift();
@@ -340,17 +340,17 @@ export class ServerConnection implements ClusterClient {
 }
 
 /** Replies come in the order of their requests. */
-function matching(queue: RequestQueue<OpenRequest>, xid: number): OpenRequest {
+function matching(queue: RequestQueue<OpenRequest>, { xid, zxid }: ReplyHeader): OpenRequest {
   const first = queue.first();
   if (first === undefined) {
     throw new ProtocolError(`xid: expected an event or a ping, as no request is open, found ${xid}`);
   }
-  if (first.xid !== xid) throw new UnexpectedXid(first.xid, xid);
+  if (first.xid !== xid) throw new UnexpectedXid(first.xid, xid, zxid);
   return first;
 }
 
 function breachOf(error: ProtocolError, unanswered: readonly OpenRequest[]): ProtocolBreach {
   return error instanceof UnexpectedXid && unanswered.some(({ xid }) => xid === error.found)
-    ? { kind: "skipped", skippedXid: error.expected, answeredXid: error.found }
+    ? { kind: "skipped", skippedXid: error.expected, answeredXid: error.found, zxid: error.zxid }
     : { kind: "malformed" };
 }

@@ -15,11 +15,14 @@ export class ProtocolError extends Error {
 export class UnexpectedXid extends ProtocolError {
   readonly expected: number;
   readonly found: number;
+  /** Of the reply. */
+  readonly zxid: number;
 
-  constructor(expected: number, found: number) {
+  constructor(expected: number, found: number, zxid: number) {
     super(`xid: expected ${expected}, the oldest open request's, found ${found}`);
     this.expected = expected;
     this.found = found;
+    this.zxid = zxid;
   }
 }
 

@@ -29,7 +29,7 @@ export const triggerKinds = [
   "sync-interrupted",
   /** Its term ended, and it entered an election without a restart. */
   "term-ended",
-  /** The leader refused a request of one of its connections, because the session had moved. */
+  /** It applied the leader's refusal of a request from one of its connections, whose session had moved. */
   "session-moved",
   "power-cut",
   "restart",

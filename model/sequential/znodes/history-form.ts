@@ -112,7 +112,13 @@ export function watchEventDraft(
 
 /** How a server broke the protocol: it answered an open request before an earlier one, or sent anything else that is wrong. */
 export type ProtocolBreach =
-  | { readonly kind: "skipped"; readonly skippedXid: number; readonly answeredXid: number }
+  | {
+      readonly kind: "skipped";
+      readonly skippedXid: number;
+      readonly answeredXid: number;
+      /** Of the response that came too early; -1 if unknown. */
+      readonly zxid: number;
+    }
   | { readonly kind: "malformed" };
 
 export type SessionEvent =
@@ -209,7 +215,8 @@ function breachIn(event: Event, { breach, reason }: JsonObject): { readonly brea
   if (fields["kind"] !== "skipped") return { breach: { kind: "malformed" } };
   const skippedXid = integer(event, fields, "skippedXid");
   const answeredXid = integer(event, fields, "answeredXid");
-  return { breach: { kind: "skipped", skippedXid, answeredXid } };
+  const zxid = typeof fields["zxid"] === "number" ? fields["zxid"] : -1;
+  return { breach: { kind: "skipped", skippedXid, answeredXid, zxid } };
 }
 
 export function isFinalRead(invocation: Event): boolean {
