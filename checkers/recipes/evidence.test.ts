@@ -10,15 +10,15 @@ import {
   namedChecks,
 } from "./index.ts";
 import { finalData, finalList } from "./testing/data-rules.ts";
-import { type Lines, type RecipeCheck, call, ending, numbered } from "./testing/rows.ts";
+import { type RecipeScript, type RecipeCheck, call, ending, numbered } from "./testing/rows.ts";
 
 /* What the verdicts on recipes hold besides the kinds of their findings. */
 
-const on = (server: string, lines: Lines): Lines => lines.map((line) => ({ ...line, server }));
+const on = (server: string, lines: RecipeScript): RecipeScript => lines.map((line) => ({ ...line, server }));
 const made = call("create", { path: "/s/a", data: "x" }, { path: "/s/a" });
 const swapped = call("cas", { path: "/s/a", old: "x", new: "y" }, true);
 
-test.each<readonly [string, RecipeCheck, Lines, Lines]>([
+test.each<readonly [string, RecipeCheck, RecipeScript, RecipeScript]>([
   ["a set", (events) => checkSetBySearch(events, "/s"), made, finalList("/s", [])],
   [
     "writes",
@@ -72,18 +72,18 @@ test.each([
   });
 });
 
-const note = (process: string, f: string, value: Json): Lines => [{ process, type: "info", f, value }];
+const note = (process: string, f: string, value: Json): RecipeScript => [{ process, type: "info", f, value }];
 const program = note("program-8", "program", { command: "MINE", sessionMs: 1 });
-const owned = (path: string, ephemeralOwner: string): Lines =>
+const owned = (path: string, ephemeralOwner: string): RecipeScript =>
   call("exists", null, { path, stat: { ephemeralOwner } }, { process: 1 });
-const waiting = (f: string, value: Json = null): Lines => [
+const waiting = (f: string, value: Json = null): RecipeScript => [
   ...ending("open", call(f, value)),
   settlingDraft("settling"),
   { ...settlingDraft("settled"), time: 1e9 },
 ];
 
 // The history's own words are in capitals.
-test.for<readonly [string, ...Lines[]]>([
+test.for<readonly [string, ...RecipeScript[]]>([
   ["c8", waiting("lead")],
   ["c8 ITEM", waiting("dequeue", { waitsFor: "ITEM" })],
   ["c8 MINE c8", program, waiting("lead")],

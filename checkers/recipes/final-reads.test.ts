@@ -6,7 +6,7 @@ import { checkAppendLists } from "./append-lists.ts";
 import { checkQueue } from "./collections.ts";
 import { checkQueueRemains, resolvedQueue } from "./queue-remains.ts";
 import { finalList } from "./testing/data-rules.ts";
-import { type Lines, call, ending, numbered } from "./testing/rows.ts";
+import { type RecipeScript, call, ending, numbered } from "./testing/rows.ts";
 
 const path = "/list-0";
 const final = { path, final: true };
@@ -111,7 +111,7 @@ const [put, take] = [call("enqueue", "a"), call("dequeue", null, "a")];
 const [there, gone] = [finalList("/q", ["a-0000000000"]), finalList("/q", [])];
 
 // Each resolved event is shown by the index of its origin, and "!" marks an `ok`.
-test.for<readonly [string, string, ...Lines[]]>([
+test.for<readonly [string, string, ...RecipeScript[]]>([
   ["an enqueue whose element is left", "0 1!", ending("info", put), there],
   ["one that is still open", "0 0!", ending("open", put), there],
   ["one whose element came out", "0 2 3! 1!", ending("info", put), take, gone],

@@ -20,19 +20,19 @@ import {
 } from "./index.ts";
 import { dataRules, finalData, finalList } from "./testing/data-rules.ts";
 import { type ElectionRecorder, election } from "./testing/histories.ts";
-import { type Lines, type RecipeRule, call, during, ending, testRules } from "./testing/rows.ts";
+import { type RecipeScript, type RecipeRule, call, during, ending, testRules } from "./testing/rows.ts";
 
 /** What a program says at a second. Its session timeout is 4 s. */
-const says = (second: number, program: number, f: string, value: Json = null): Lines => [
+const says = (second: number, program: number, f: string, value: Json = null): RecipeScript => [
   { process: `program-${program}`, type: "info", f, value, time: second * 1e9 },
 ];
 const started = says(0, 0, "program", { command: "x", sessionMs: 4000 });
-const holds = (second: number, program: number): Lines => says(second, program, "believes");
-const ends = (second: number, program = 0): Lines => says(second, program, "believes-no-more");
-const token = (number: number): Lines => says(0, 0, "believes", { token: number });
+const holds = (second: number, program: number): RecipeScript => says(second, program, "believes");
+const ends = (second: number, program = 0): RecipeScript => says(second, program, "believes-no-more");
+const token = (number: number): RecipeScript => says(0, 0, "believes", { token: number });
 
 /** Events 0 to 11 set up an election. Candidate 1 has the token 5, and candidate 2 has 6. */
-function elected(...steps: readonly Move[]): Lines {
+function elected(...steps: readonly Move[]): RecipeScript {
   const recorder = election();
   for (const process of [1, 2]) recorder.create(process, `${candidatesPath}/n-`, "ephemeral-sequential");
   for (const step of steps) step(recorder);
@@ -59,20 +59,20 @@ const woken = (
   session: string,
   path = "/l/n-0000000001",
   type: "NodeDeleted" | "NodeCreated" = "NodeDeleted",
-): Lines => [watchEventDraft({ type, path, zxid: 7 }, { session, server: "s1", process: 1 })];
-const twice = (...event: [string, "NodeCreated"?]): Lines => [
+): RecipeScript => [watchEventDraft({ type, path, zxid: 7 }, { session, server: "s1", process: 1 })];
+const twice = (...event: [string, "NodeCreated"?]): RecipeScript => [
   ...woken("0x1", ...event),
   ...woken("0x2", ...event),
 ];
 const [enter, leave] = [call("enter", { barrier: "b", size: 2 }), call("leave", { barrier: "b", size: 2 })];
-const settling: Lines = [{ ...settlingDraft("settling"), time: 10e9 }];
-const settled = (hindrance?: string): Lines => [{ ...settlingDraft("settled", hindrance), time: 20e9 }];
-const waits = (second: number): Lines => ending("open", call("acquire", null, null, { time: second * 1e9 }));
+const settling: RecipeScript = [{ ...settlingDraft("settling"), time: 10e9 }];
+const settled = (hindrance?: string): RecipeScript => [{ ...settlingDraft("settled", hindrance), time: 20e9 }];
+const waits = (second: number): RecipeScript => ending("open", call("acquire", null, null, { time: second * 1e9 }));
 
 const [joins, leaves] = [call("join", "a"), call("leave", "a")];
-const members = (listed: Json, end?: Partial<Event>): Lines => call("members", null, listed, end);
+const members = (listed: Json, end?: Partial<Event>): RecipeScript => call("members", null, listed, end);
 const other = { process: "client-1" };
-const caughtUp = (...listed: readonly string[]): Lines => call("catch-up", null, listed);
+const caughtUp = (...listed: readonly string[]): RecipeScript => call("catch-up", null, listed);
 const gone = says(10, 0, "gone", "a");
 
 const rules: Record<RecipeKind, RecipeRule> = {
@@ -351,18 +351,18 @@ const rules: Record<RecipeKind, RecipeRule> = {
 };
 
 const own = { session: "0x1" };
-const made = (path = "/s/a"): Lines => call("create", { path, data: "x" }, { path }, own);
-const refused = (f: string, error: string, more: Partial<Event> = own): Lines =>
+const made = (path = "/s/a"): RecipeScript => call("create", { path, data: "x" }, { path }, own);
+const refused = (f: string, error: string, more: Partial<Event> = own): RecipeScript =>
   ending("fail", call(f, { path: "/s/a" }), { error, zxid: 1, ...more });
 const deleted = call("delete", { path: "/s/a", version: -1 });
-const cas = (old: string, path = "/a"): Lines => call("cas", { path, old, new: "y" }, true);
+const cas = (old: string, path = "/a"): RecipeScript => call("cas", { path, old, new: "y" }, true);
 
 const removes =
   (path: string): Move =>
   (r) =>
     r.act(0, { op: "delete", path, version: -1 });
 
-function born(prefix: string, number: number, zxid: number): Lines {
+function born(prefix: string, number: number, zxid: number): RecipeScript {
   const request = { path: `${candidatesPath}/${prefix}`, data: "", mode: "ephemeral-sequential" };
   return call(
     "create",

@@ -9,32 +9,32 @@ import {
   checkQueueRemains,
   checkUniqueIds,
 } from "../index.ts";
-import { type Lines, type RecipeCheck, type RecipeRule, call, during, ending } from "./rows.ts";
+import { type RecipeScript, type RecipeCheck, type RecipeRule, call, during, ending } from "./rows.ts";
 
 /** A final read of a znode's data, or of its children. */
-export const finalData = (path: string, data: string, final = true): Lines =>
+export const finalData = (path: string, data: string, final = true): RecipeScript =>
   call("sync+getData", { path, final }, { path, data });
-export const finalList = (path: string, children: readonly string[], final = true): Lines =>
+export const finalList = (path: string, children: readonly string[], final = true): RecipeScript =>
   call("sync+getChildren", { path, final }, { path, children });
 
 const elements: RecipeCheck = (events) => checkQueue(events)[0]!;
 const remains: RecipeCheck = (events) => checkQueueRemains(events, "/q");
 const put = call("enqueue", "a");
-const take = (element: Json = "a"): Lines => call("dequeue", null, element);
+const take = (element: Json = "a"): RecipeScript => call("dequeue", null, element);
 const [left, empty] = [finalList("/q", ["a-0000000001"]), finalList("/q", [])];
 
-const id = (value: Json): Lines => call("generate", null, value);
-const append = (element: string): Lines => call("append", { list: "/l", element });
-const list = (...seen: readonly string[]): Lines => call("read", { list: "/l" }, { elements: seen });
+const id = (value: Json): RecipeScript => call("generate", null, value);
+const append = (element: string): RecipeScript => call("append", { list: "/l", element });
+const list = (...seen: readonly string[]): RecipeScript => call("read", { list: "/l" }, { elements: seen });
 const [a, b, c] = [append("a"), append("b"), append("c")];
 
 const accounts: RecipeCheck = (events) => checkAccounts(events, { prefix: "/a", initial: 10 });
-const audit = (...balances: readonly number[]): Lines => call("audit", null, { balances });
+const audit = (...balances: readonly number[]): RecipeScript => call("audit", null, { balances });
 const transfer = call("transfer", { from: "/a1", to: "/a2", amount: 3 });
 
-const write = (number: number): Lines => call("write", number);
-const seen = (version: number, number: number, f = "read"): Lines => call(f, null, { version, number });
-const read = (value: Json): Lines => call("read", null, value);
+const write = (number: number): RecipeScript => call("write", number);
+const seen = (version: number, number: number, f = "read"): RecipeScript => call(f, null, { version, number });
+const read = (value: Json): RecipeScript => call("read", null, value);
 
 type About = "queue" | "-id" | "list-" | "lists-" | "forgery" | "sum" | "balance" | "configuration" | "value";
 

@@ -4,10 +4,10 @@ import { expectReadable } from "../../testing/readable.ts";
 import type { Verdict } from "../../verdict.ts";
 
 /** Events without their indexes. One without a time comes 1 ns after the event before it. */
-export type Lines = readonly (Omit<Event, "index" | "time"> & { readonly time?: number })[];
+export type RecipeScript = readonly (Omit<Event, "index" | "time"> & { readonly time?: number })[];
 
 /** An operation and its end. Only the process and the time also apply to the invocation. */
-export function call(f: string, value: Json = null, result: Json = value, end: Partial<Event> = {}): Lines {
+export function call(f: string, value: Json = null, result: Json = value, end: Partial<Event> = {}): RecipeScript {
   const { process = "client-0", time } = end;
   return [
     { process, type: "invoke", f, value, ...(time === undefined ? {} : { time }) },
@@ -18,21 +18,21 @@ export function call(f: string, value: Json = null, result: Json = value, end: P
 /** The same operation with another end. */
 export function ending(
   type: "fail" | "info" | "open",
-  [invocation, completion]: Lines,
+  [invocation, completion]: RecipeScript,
   more: Partial<Event> = {},
-): Lines {
+): RecipeScript {
   return type === "open"
     ? [{ ...invocation!, process: "client-8" }]
     : [invocation!, { ...completion!, type, ...more }];
 }
 
 /** The first operation lasts while all the others happen. */
-export function during(outer: Lines, ...inner: readonly Lines[]): Lines {
+export function during(outer: RecipeScript, ...inner: readonly RecipeScript[]): RecipeScript {
   const [invocation, completion] = outer.map((event) => ({ ...event, process: "client-9" }));
   return [invocation!, ...inner.flat(), completion!];
 }
 
-export function numbered(lines: readonly Lines[]): readonly Event[] {
+export function numbered(lines: readonly RecipeScript[]): readonly Event[] {
   let time = -1;
   return lines.flat().map((event, index) => ({ ...event, index, time: (time = event.time ?? time + 1) }));
 }
@@ -43,7 +43,7 @@ export type RecipeCheck = (events: readonly Event[]) => Verdict | readonly Verdi
  * What is expected, and the history. Findings are written "check: kind events", with "?" if they are undecided. If there are none,
  * it is the number of cases that each verdict has examined: "ok 1,0".
  */
-export type RecipeRow = readonly [what: string, expected: string, ...history: readonly Lines[]];
+export type RecipeRow = readonly [what: string, expected: string, ...history: readonly RecipeScript[]];
 
 /** A check, the smallest history that breaks one rule, a neighbour that passes, and the rule's other edges. */
 export type RecipeRule = readonly [RecipeCheck, RecipeRow, RecipeRow, ...RecipeRow[]];
