@@ -1,6 +1,7 @@
 import { type KnownIssue, asIssue, isFixedIn } from "../../model/defects/index.ts";
 import { type Finding, blamedServers } from "../../model/findings/index.ts";
 import { isPossibleIn } from "../known-issues.ts";
+import { ListedEvents } from "../recorded-events.ts";
 import { preventsStart } from "../server-logs/signatures.ts";
 import type { Verdict } from "../verdict.ts";
 import { concluded } from "./conclude.ts";
@@ -35,6 +36,9 @@ function withCauses(given: Finding, causes: readonly string[]): Finding {
   return causes.length === 0 ? finding : { ...finding, causes: [...new Set(causes)] };
 }
 
+/** How far a line of a server's log and its effect on a client may be apart. */
+const sameMomentNs = 1e9;
+
 /** The known defects that a run has met. */
 class Causes {
   readonly #facts: Facts;
@@ -56,13 +60,7 @@ class Causes {
     if (kind === "user-pattern")
       return causes.filter((id) => isPossibleIn(this.#facts.releases(blamedServers(blame)), id));
     const direct = this.#asSymptom(finding);
-    const found =
-      direct.length > 0 || severity === "warning"
-        ? direct
-        : [
-            ...this.#sightings.filter((sighting) => this.#isEcho(finding, sighting)),
-            ...this.#damage.filter((damage) => damage.explains(finding)),
-          ];
+    const found = direct.length > 0 || severity === "warning" ? direct : this.#asConsequence(finding);
     return found.map(({ defect }) => defect.id);
   }
 
@@ -87,6 +85,35 @@ class Causes {
   /** What is legal needs no cause, unless it shows a defect by itself. */
   #asSymptom(finding: Finding): readonly Sighting[] {
     return sightings(finding, finding.severity === "warning" ? [] : this.#triggers, this.#facts);
+  }
+
+  #asConsequence(finding: Finding): readonly (Sighting | WrongData)[] {
+    const echoed = this.#sightings.filter((sighting) => this.#isEcho(finding, sighting));
+    if (this.#damage.length === 0) return echoed;
+    const origins = [finding, ...this.#laterResponses(finding), ...this.#failedCommits(finding)];
+    return [...echoed, ...this.#damage.filter((damage) => origins.some((each) => damage.explains(each)))];
+  }
+
+  /** If responses contradict each other, the later one may be the wrong one. */
+  #laterResponses(finding: Finding): readonly Finding[] {
+    const { blame, events, timeNs = Infinity } = finding;
+    if (!("oneOf" in blame)) return [];
+    const recorded = new ListedEvents(this.#facts.events);
+    return events.flatMap((index) => {
+      const { time = 0, server = "" } = recorded.at(index) ?? {};
+      const isSuspect = time > timeNs && blame.oneOf.includes(server);
+      return isSuspect ? { ...finding, blame: { all: [server] }, timeNs: time } : [];
+    });
+  }
+
+  /** A server sends no response for a write that fails on its own tree, and continues with the next request. */
+  #failedCommits(finding: Finding): readonly Finding[] {
+    const { kind, blame, timeNs = Infinity } = finding;
+    if (kind !== "skipped-response") return [];
+    return this.#triggers
+      .filter((each) => each.kind === "commit-failed" && blamedServers(blame).includes(each.server))
+      .filter((each) => Math.abs(timeNs - each.timeNs) <= sameMomentNs)
+      .map((each) => ({ ...finding, kind: "commit-failed", timeNs: each.timeNs }));
   }
 
   /** True if another check has reported the same incident in its own way. */

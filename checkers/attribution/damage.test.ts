@@ -22,8 +22,31 @@ const read = (on: string, at = 20): Finding => found("wrong-read", on, { at });
 const led = { s3: { 15: looks, 16: leads } };
 const emptied = { history: { 12: repaired("s3") } };
 const lostByQuorum = (zxids: string): Finding => found("write-not-on-quorum", "s1 and s3", { zxids });
+const answers = (server: string, at: number): Scene => ({
+  history: { [at]: { process: 1, type: "ok", f: "getData", value: null, server } },
+});
+const contradicted = (on: string): Finding => found("missing-znode", on, { at: 5, events: [0] });
+const noStat =
+  "Unexpected\njava.lang.NullPointerException\n\tat org.apache.zookeeper.proto.Create2Response.serialize(X.java:1)";
+const skipped = (on: string, at: number): Finding => found("skipped-response", on, { at });
 
 test.for<readonly [string, string, Scene, ...Finding[]]>([
+  ["s3 later contradicts an early read", "4882", answers("s3", 20), contradicted("s1 or s3")],
+  ["s3 contradicts it before its disk fails", "new", answers("s3", 9), contradicted("s1 or s3")],
+  ["s1 contradicts it", "new", answers("s1", 20), contradicted("s1 or s3")],
+  ["s3 is only a witness", "new", answers("s3", 20), contradicted("s1 or s2")],
+  ["the early read is certainly wrong", "new", answers("s3", 20), contradicted("s3")],
+  ["s3 skips the response to a write that fails", "4882", { s3: { 20: noStat } }, skipped("s3", 21)],
+  ["s3 skips a later response", "new", { s3: { 20: noStat } }, skipped("s3", 22)],
+  ["s3 skips a response when its disk fails", "new", {}, skipped("s3", 10)],
+  ["s3 skips a response when a write fails on s1", "new", { s1: { 20: noStat } }, skipped("s3", 20)],
+  ["s1 skips the response to a write that fails", "new", { s1: { 20: noStat } }, skipped("s1", 20)],
+  [
+    "s3 sends garbage when a write fails",
+    "new",
+    { s3: { 20: noStat } },
+    found("malformed-response", "s3", { at: 20 }),
+  ],
   ["a wrong read of s3", "4882", {}, read("s3", 10)],
   ["a wrong read of s3 before", "new", {}, read("s3", 9)],
   ["a wrong read of s1", "new", {}, read("s1")],

@@ -66,8 +66,11 @@ const twice = (...event: [string, "NodeCreated"?]): RecipeScript => [
 ];
 const [enter, leave] = [call("enter", { barrier: "b", size: 2 }), call("leave", { barrier: "b", size: 2 })];
 const settling: RecipeScript = [{ ...settlingDraft("settling"), time: 10e9 }];
-const settled = (hindrance?: string): RecipeScript => [{ ...settlingDraft("settled", hindrance), time: 20e9 }];
-const waits = (second: number): RecipeScript => ending("open", call("acquire", null, null, { time: second * 1e9 }));
+const settled = (hindrance?: string): RecipeScript => [
+  { ...settlingDraft("settled", hindrance), time: 20e9 },
+];
+const waits = (second: number): RecipeScript =>
+  ending("open", call("acquire", null, null, { time: second * 1e9 }));
 
 const [joins, leaves] = [call("join", "a"), call("leave", "a")];
 const members = (listed: Json, end?: Partial<Event>): RecipeScript => call("members", null, listed, end);

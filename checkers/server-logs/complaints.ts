@@ -50,7 +50,7 @@ const otherDigest =
   /\bDigests are not matching\b.*\b(?:Value|Last value):(\d+)|^First digest mismatch on txn: -?\d+,-?\d+,(\d+),/;
 
 /** A committed write failed on the server's own tree, so the answer has no Stat to serialize. */
-const answerWithoutStat =
+export const answerWithoutStat: RegExp =
   /^java\.lang\.NullPointerException\b.* at (Create2|SetData|SetACL)Response\.serialize\b/;
 const unapplied: Kind = {
   kind: "commit-failed",

@@ -1,4 +1,5 @@
 import { type TriggerKind, epochOf, makeZxid } from "../../model/index.ts";
+import { answerWithoutStat } from "./complaints.ts";
 import { type LogEntry, textOfException } from "./log-entries.ts";
 import { ordinaryCause } from "./ordinary.ts";
 import type { ServerEvent, ZxidRange } from "./server-events.ts";
@@ -42,6 +43,7 @@ export class TermTriggers {
     for (const text of exceptions.map(textOfException)) {
       if (ordinaryCause(text) === "disk") this.#takeDiskError(text, timeMs);
       if (text.includes("Learner.syncWithLeader")) this.#takeInterruption(timeMs);
+      if (answerWithoutStat.test(text)) this.#all.push({ kind: "commit-failed", timeMs });
     }
     if (/^Using \S+\.WatchManagerOptimized as watch manager/.test(message))
       this.#all.push({ kind: "optimized-watch-manager", timeMs });

@@ -33,7 +33,8 @@ const audit = (...balances: readonly number[]): RecipeScript => call("audit", nu
 const transfer = call("transfer", { from: "/a1", to: "/a2", amount: 3 });
 
 const write = (number: number): RecipeScript => call("write", number);
-const seen = (version: number, number: number, f = "read"): RecipeScript => call(f, null, { version, number });
+const seen = (version: number, number: number, f = "read"): RecipeScript =>
+  call(f, null, { version, number });
 const read = (value: Json): RecipeScript => call("read", null, value);
 
 type About = "queue" | "-id" | "list-" | "lists-" | "forgery" | "sum" | "balance" | "configuration" | "value";

@@ -7,7 +7,12 @@ import type { Verdict } from "../../verdict.ts";
 export type RecipeScript = readonly (Omit<Event, "index" | "time"> & { readonly time?: number })[];
 
 /** An operation and its end. Only the process and the time also apply to the invocation. */
-export function call(f: string, value: Json = null, result: Json = value, end: Partial<Event> = {}): RecipeScript {
+export function call(
+  f: string,
+  value: Json = null,
+  result: Json = value,
+  end: Partial<Event> = {},
+): RecipeScript {
   const { process = "client-0", time } = end;
   return [
     { process, type: "invoke", f, value, ...(time === undefined ? {} : { time }) },
