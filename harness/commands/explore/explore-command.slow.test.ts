@@ -207,7 +207,9 @@ test("of a long path, the story has the steps that matter, and --verbose has all
   const { text } = await zabcheck(...words);
   const stepsIn = (output: string): readonly string[] => output.match(/^ *[\d-]+(?=\. )/gm) ?? [];
   expect(text.trimEnd().split("\n").length).toBeLessThanOrEqual(18);
-  expect(text).toContain(`${stepsIn(text).length} of 18 steps; --verbose shows all`);
+  const ranges = stepsIn(text).map((head) => head.split("-").map(Number));
+  const shown = ranges.reduce((sum, [first = 0, last = first]) => sum + last - first + 1, 0);
+  expect(text).toContain(`${shown} of 18 steps; --verbose shows all`);
   expect(text).toMatch(
     /a client writes 1:2.*is killed.*without adding that to its DIFF cache.*DIFF leaves out 1:2.* 18\. /s,
   );
