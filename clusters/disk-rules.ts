@@ -44,3 +44,15 @@ export function refuseDiskFault(
   if (2 * hit.size < voters.length || faults.length === 1) return undefined;
   return "disks of half of the voters would have failed before any was well again";
 }
+
+/**
+ * The reason why a fault must keep off a server's disk; undefined if it need not. The repair after a disk fault looks for lost
+ * records. It would blame the server for a log that we have damaged on purpose, so the two never share a disk.
+ */
+export function refuseSharedDisk(fault: Fault, unfinished: readonly Fault[]): string | undefined {
+  const rivals = unfinished.filter(
+    ({ kind }) => destroying.includes(kind) && [kind, fault.kind].includes("damage"),
+  );
+  const shared = rivals.flatMap(serversOf).find((server) => serversOf(fault).includes(server));
+  return shared === undefined ? undefined : `another fault still has the disk of ${shared}`;
+}

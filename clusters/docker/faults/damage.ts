@@ -1,5 +1,5 @@
 import { OperationError } from "../../../model/index.ts";
-import { refuseDamage, refuseDamageOf } from "../../disk-rules.ts";
+import { refuseDamage, refuseDamageOf, refuseSharedDisk } from "../../disk-rules.ts";
 import type { LogDamage } from "../../../model/fault.ts";
 import type { ServerName } from "../../../model/server-names.ts";
 import { bufferSource, readLog } from "../../protocol/index.ts";
@@ -17,7 +17,10 @@ export const damage: FaultEntry = {
 
   async refuse(fault, ensemble) {
     if (fault.kind !== "damage") return undefined;
-    return refuseDamage(fault, ensemble.voters, ensemble.inForce(), await ensemble.roles());
+    return (
+      refuseDamage(fault, ensemble.voters, ensemble.inForce(), await ensemble.roles()) ??
+      refuseSharedDisk(fault, ensemble.unfinished())
+    );
   },
 
   async strike(fault, ensemble) {

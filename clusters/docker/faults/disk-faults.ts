@@ -1,4 +1,4 @@
-import { refuseDiskFault } from "../../disk-rules.ts";
+import { refuseDiskFault, refuseSharedDisk } from "../../disk-rules.ts";
 import type { Fault } from "../../../model/fault.ts";
 import { toolText } from "../data-files.ts";
 import { diskHost, makeDisk } from "../disks.ts";
@@ -41,7 +41,9 @@ export const slowDisk: FaultEntry = {
 };
 
 function refuse(fault: Fault, { voters, unfinished }: DockerEnsemble): Promise<string | undefined> {
-  return Promise.resolve(refuseDiskFault(fault, voters, unfinished()));
+  return Promise.resolve(
+    refuseDiskFault(fault, voters, unfinished()) ?? refuseSharedDisk(fault, unfinished()),
+  );
 }
 
 /** Makes a small disk, cuts its power and mounts it again. */
