@@ -162,6 +162,7 @@ function neverEnded({ error }: RunManifest): Missing {
 function recordedMessages({ directory, manifest, events }: StoredRun): AvailableEvidence["messages"] {
   const { cluster, spec, messagesZeroMs: zeroMs } = manifest;
   if (zeroMs === undefined) return undefined;
+  const emptied = (manifest.repairs ?? []).filter(({ isEmptied }) => isEmptied).map(({ server }) => server);
   const path = join(directory, runFiles.messages);
   if (!existsSync(path))
     return new Missing(`The run recorded the servers' messages, but ${runFiles.messages} is gone.`);
@@ -170,6 +171,7 @@ function recordedMessages({ directory, manifest, events }: StoredRun): Available
     path,
     disks: join(directory, runFiles.disks),
     events,
+    emptied,
     voters: cluster.voters.length,
     firstId,
     zeroMs,

@@ -111,3 +111,19 @@ test("votes name servers by their myid", () => {
   expect(judgeMessages({ ...input, path: high, firstId: 201 })).toEqual([usual]);
   expect(judgeMessages({ ...input, path: high })).not.toEqual([usual]);
 });
+
+test("a server may forget its epoch only if a repair has emptied its disk", () => {
+  const forgetful = join(folder, "forgetful.log");
+  const lines = [
+    "1.0 pass 3>2 2888 2.1 1 FOLLOWERINFO 0 server=3",
+    "2.0 pass 2>3 2888 2.1 1 LEADERINFO 100000000",
+    "3.0 pass 3>2 2888 2.1 2 ACKEPOCH 0 epoch=0",
+    "4.0 close 3>2 2888 2.1",
+    "5.0 pass 3>2 2888 2.2 1 FOLLOWERINFO 0 server=3",
+    "6.0 pass 2>3 2888 2.2 1 LEADERINFO 100000000",
+  ];
+  writeFileSync(forgetful, `${lines.join("\n")}\n`);
+  const after = (server: string) => judgeMessages({ ...input, path: forgetful, emptied: [server] });
+  expect(after("s3")).toMatchObject([{ verdict: "holds", coverage: { examined: 4, skipped: 2 } }]);
+  expect(after("s2")).toMatchObject([{ findings: [{ kind: "accepted-epoch-forgotten" }] }]);
+});

@@ -24,6 +24,8 @@ export interface MessageInput {
   readonly disks?: string;
   /** The history of the run, with its faults. */
   readonly events: readonly Event[];
+  /** The servers that a repair has given an empty disk. */
+  readonly emptied?: readonly string[];
   readonly voters: number;
   /** The myid of s1; 1 by default. */
   readonly firstId?: number;
@@ -33,10 +35,14 @@ export interface MessageInput {
 
 /** Judges whether the servers followed Zab. */
 export function judgeMessages(input: MessageInput): readonly Verdict[] {
-  const { path, disks, events, voters, firstId = 1, zeroMs } = input;
-  const end = endOfModel(events, zeroMs);
+  const { path, disks, events, emptied = [], voters, firstId = 1, zeroMs } = input;
   try {
     const messages = readMessageRecord(path).map((message) => byPosition(message, firstId));
+    const ends = [
+      ...endsByFaults(events, zeroMs),
+      ...emptied.flatMap((server) => emptyReturn(server, messages)),
+    ];
+    const [end] = ends.toSorted((one, other) => one.timeMs - other.timeMs);
     return [
       checkConformance(messages, { voters, zeroMs, ...(end === undefined ? {} : { end }) }),
       ...(disks !== undefined && existsSync(disks)
@@ -76,7 +82,22 @@ const beyondModel: { readonly [kind in Fault["kind"]]?: string } = {
 /** A server that a disk fault left with a known defect may be given an empty disk. */
 const repaired = "a server was repaired after a fault of its disk";
 
-function endOfModel(events: readonly Event[], zeroMs: number): RecordEnd | undefined {
+/**
+ * The first message of a server after its disk was emptied: it has accepted an epoch before, and now votes with nothing. The
+ * history lacks a repair that no timed fault follows, such as one in the final healing.
+ */
+function emptyReturn(server: string, messages: readonly MessageEvent[]): readonly RecordEnd[] {
+  const position = positionOf(server);
+  const own = messages.filter(({ from }) => from === position);
+  const hasEpoch = own.findIndex(({ type }) => type === "ACKEPOCH" || type === "LEADERINFO");
+  const empty = own.find(
+    ({ type, zxid, details }, at) =>
+      at > hasEpoch && zxid === "0" && (type === "FOLLOWERINFO" || details?.["state"] === "LOOKING"),
+  );
+  return empty === undefined ? [] : [{ timeMs: empty.timeMs, reason: `${server} was given an empty disk` }];
+}
+
+function endsByFaults(events: readonly Event[], zeroMs: number): readonly RecordEnd[] {
   const undone = new Map<number, number>();
   /** By server: the last fault that could harm its disk. */
   const harmed = new Map<string, number>();
@@ -95,5 +116,5 @@ function endOfModel(events: readonly Event[], zeroMs: number): RecordEnd | undef
     const begins = [id, harmed.get(repair?.server ?? "") ?? id].map((each) => undone.get(each) ?? timeMs);
     ends.push({ timeMs: Math.min(...begins), reason: repaired });
   }
-  return ends.toSorted((one, other) => one.timeMs - other.timeMs)[0];
+  return ends;
 }
