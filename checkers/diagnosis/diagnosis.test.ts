@@ -426,3 +426,35 @@ test("the summary has the number of transactions, or the error with which a serv
 test("a server without a disk does not hide that another one lacks its myid", async () => {
   expect((await diagnosed([{ disk }, { disk: { ...disk, id: 2 } }, {}])).overview[0]?.starts).toBe("no");
 });
+
+test("the timeline tells a failure from a stop, and counts a repeated error", async () => {
+  const textOf = async (...lines: readonly string[]): Promise<string | undefined> =>
+    (await diagnosed([{ log: Object.fromEntries(lines.entries()) }])).timeline.at(-1)?.text;
+  const error = "x\njava.lang.Error";
+  expect(await textOf(dies)).toMatch(/error/);
+  expect(await textOf("Exiting normally")).toMatch(/stop/);
+  expect(await textOf(error)).toMatch(/^\D+java.lang.Error$/);
+  expect(await textOf(error, error)).toMatch(/\b2\b/);
+  expect(await textOf("LOOKING")).toBe("looks for a leader");
+});
+
+test("znodes with other data come before those with only another Stat", async () => {
+  const pathsOf = async (...disks: readonly ServerDisk[]): Promise<string> => {
+    const { differences } = await diagnosed([...disks.map((each) => ({ disk: each })), role("none")]);
+    return differences.map((line) => line.split(" ")[0]).join(" ");
+  };
+  const made = [txn(11, creation("/a")), txn(12, creation("/b"))];
+  const sets = (digits: number, path: string, data: string) =>
+    txn(digits, { type: "setData", path, data, version: 1 });
+  const touched = [...made, sets(13, "/a", "")];
+  expect(await pathsOf(s1(made, withTree), s1(touched, withTree))).toBe("/a");
+  expect(await pathsOf(s1(made, withTree), s1([...touched, sets(14, "/b", "x")], withTree))).toBe("/b 1");
+  // The newest server's snapshot cannot be read.
+  expect(await pathsOf(s1(made, withTree), s1(touched))).toBe("");
+});
+
+test("the summary counts missing transactions only if there are some", async () => {
+  expect((await diagnosed([{ disk: s1([11, 13]) }])).summary).toMatch(/^1 transaction /);
+  expect((await diagnosed([{ disk: s1([11, 14]) }])).summary).toMatch(/^2 transactions /);
+  expect((await diagnosed([role("leader")])).summary).not.toMatch(/\d/);
+});

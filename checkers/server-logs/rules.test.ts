@@ -368,3 +368,48 @@ test("so do the notes of an embedded server", async () => {
     events: [{ kind: "leads", timeMs: 10_000, epoch: 12 }, { kind: "follows", epoch: 13 }, { kind: "TRUNC" }],
   });
 });
+
+test("a verdict has the numbers of errors, and lists routine causes before those of faults", async () => {
+  const numbersIn = async (...entries: readonly string[]): Promise<readonly string[] | undefined> =>
+    judgeServerLogs([await read(entries)], { zeroMs: 500 }).detail.match(/\b\d[\d.]*\b|disk|connections/g) ??
+    [];
+  expect(await numbersIn("x", hole)).toEqual(["1.5"]);
+  expect(await numbersIn("x", hole, hole, hole)).toEqual(["3", "1.5"]);
+  expect(await numbersIn("!a", "!b", "!c", "!d", "!e")).toEqual(["0.5", "1.5", "2.5", "2"]);
+  expect((await numbersIn(diskFull, diskFull, closedAt("X.run")))?.slice(-4)).toEqual([
+    "connections",
+    "1",
+    "disk",
+    "2",
+  ]);
+});
+
+const syncs = (zxid: string): string =>
+  `Synchronizing with Learner sid: 12 maxCommittedLog=0x20 peerLastZxid=0x${zxid}`;
+const fromFiles = "Use txnlog and committedLog for peer sid: 12";
+const cutOff = closedAt("Learner.syncWithLeader");
+const starts = "Starting quorum peer";
+
+test.for<readonly [string, ...string[]]>([
+  ["", starts, "LOOKING"],
+  ["", starts, "Have quorum of supporters, sids: []; starting up"],
+  [
+    "restart crash-before-epoch crash-after-diff",
+    diff,
+    starts,
+    "Have quorum of supporters, sids: []; starting up",
+  ],
+  ["restart crash-before-epoch", trunc, starts],
+  ["restart", trunc, "Peer state changed: following - broadcast", starts],
+  ["sync-interrupted", diff, `path /${joined}`, "path /Peer state changed: following - broadcast", cutOff],
+  ["", diff, closedAt("X.run")],
+  ["snap diff-across-snapshot", snap, syncs("f"), fromFiles],
+  ["snap", snap, syncs("10"), fromFiles],
+  ["snap", snap, `path /${syncs("f")}`, fromFiles],
+  ["snap", snap, syncs("f"), `path /${fromFiles}`],
+  ["snap", snap, syncs("f"), fromFiles, "x", "Detected gap between end of txnlog"],
+  ["snap diff-across-snapshot", snap, syncs("f"), fromFiles, "path /Detected gap between"],
+  ["", `path /${snap}`, syncs("f"), fromFiles],
+])("a log has the triggers '%s'", async ([kinds, ...entries]) => {
+  expect((await read(entries)).triggers?.map(({ kind }) => kind).join(" ")).toBe(kinds);
+});
