@@ -97,10 +97,10 @@ class Causes {
   /** If responses contradict each other, the later one may be the wrong one. */
   #laterResponses(finding: Finding): readonly Finding[] {
     const { blame, events, timeNs = Infinity } = finding;
-    if (!("oneOf" in blame)) return [];
+    if (!("oneOf" in blame) || this.#facts.events.length === 0) return [];
     const recorded = new ListedEvents(this.#facts.events);
     return events.flatMap((index) => {
-      const { time = 0, server = "" } = recorded.at(index) ?? {};
+      const { time, server = "" } = recorded.at(index);
       const isSuspect = time > timeNs && blame.oneOf.includes(server);
       return isSuspect ? { ...finding, blame: { all: [server] }, timeNs: time } : [];
     });
