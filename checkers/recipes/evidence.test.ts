@@ -2,8 +2,12 @@ import { expect, test } from "vitest";
 import type { Json } from "../../model/index.ts";
 import { leadershipDraft, settlingDraft } from "../../model/recipes/index.ts";
 import {
+  checkAccounts,
+  checkAppendLists,
+  checkConfiguration,
   checkExchangesBySearch,
   checkLeadership,
+  checkOwnEphemerals,
   checkProgress,
   checkSetBySearch,
   checkWritesBySearch,
@@ -46,6 +50,22 @@ test.each([
   ["a+ a- b+ b-", 0, []],
   ["a+ b+ b- a-", 2, [{ zombie: "a", by: "b", from: 1, until: 3, ms: 2 }]],
   ["a+ b+ x- b-", 2, [{ zombie: "a", until: null, ms: 2 }]],
+  [
+    "a+ b+ b- c+ x- x- c- a-",
+    6,
+    [
+      { by: "b", ms: 6 },
+      { by: "c", ms: 4 },
+    ],
+  ],
+  [
+    "a+ b+ b- c+ x- x- c-",
+    3,
+    [
+      { by: "b", ms: 1 },
+      { by: "c", ms: 3 },
+    ],
+  ],
   ["a+ b+", 0, [{ ms: 0 }]],
   [
     "a+ a- b+ c+ c- d+ d- b-",
@@ -99,6 +119,13 @@ test.for<readonly [string, ...RecipeScript[]]>([
     owned("/CC", "0x0"),
     call("exists", { path: "/DD" }, undefined, { process: 1 }),
   ],
+  [
+    "c8 AA",
+    waiting("lead"),
+    owned("/AA", "0x1"),
+    ending("info", owned("/BB", "0x1")),
+    note("program-1", "other", "0x1"),
+  ],
 ])("a client that waits forever is reported with %s", ([names, ...history]) => {
   expect(
     checkProgress(numbered(history))
@@ -136,4 +163,67 @@ test("a key without operations to judge does not make the others vacuous", () =>
     ]),
   );
   expect([verdict?.verdict, verdict?.vacuous, verdict?.coverage?.examined]).toEqual(["holds", undefined, 2]);
+});
+
+test("a client that waits forever is reported with a few znodes, and the number of the others", () => {
+  const detailWith = (count: number): string => {
+    const znodes = Array.from({ length: count }, (_, at) => owned(`/N${at}`, "0x1"));
+    return checkProgress(numbered([waiting("lead"), ...znodes])).detail;
+  };
+  const shown = detailWith(50).match(/N\d+/g)!.length;
+  expect(detailWith(50)).toContain(` ${50 - shown} `);
+  expect(detailWith(shown)).toMatch(/0x1\)$/);
+  expect(detailWith(0)).not.toContain("znodes");
+});
+
+test.each([
+  [["a"], ["b", "a"]],
+  [["b", "a"], ["a"]],
+])("the lists %j and %j diverge at the later one, and either server may be wrong", (first, second) => {
+  const appends = ["a", "b"].map((element) => ending("info", call("append", { list: "/l", element })));
+  const read = (elements: readonly string[]): RecipeScript => call("read", { list: "/l" }, { elements });
+  const events = numbered([...appends, on("s1", read(first)), on("s2", read(second))]);
+  expect(checkAppendLists(events)[0]!.findings).toMatchObject([
+    { kind: "lists-diverge", timeNs: 7, blame: { oneOf: ["s1", "s2"] } },
+  ]);
+});
+
+test("the search over compare-and-set quotes the values, and keeps overlapping events in order", () => {
+  const [invocation, completion] = call("cas", { path: "/a", old: "OLD", new: "NEW" }, true);
+  const other = [invocation!, completion!].map((event) => ({ ...event, process: "client-1" }));
+  const { findings, violation } = checkExchangesBySearch(
+    numbered([[invocation!], other, [completion!]]),
+    "OLD",
+  );
+  expect(findings).toMatchObject([{ events: [0, 1, 2, 3] }]);
+  expect(violation?.summary).toMatch(/OLD.*NEW.*OLD/);
+});
+
+test("a key may have an operation without an answer", () => {
+  const ids = namedChecks.find(({ name }) => name === "ids")!;
+  const calls = [
+    ending("open", call("generate", ["a", null])),
+    ...["a", "a"].map((key) => call("generate", [key, null], [key, 1])),
+  ];
+  expect(ids.check(numbered(calls))[0]!.findings).toMatchObject([{ kind: "repeated-id" }]);
+});
+
+test("a wrong balance comes with what is due", () => {
+  const transfer = call("transfer", { from: "/a", to: "/b", amount: 3 });
+  const numbersAfter = (lines: RecipeScript): unknown =>
+    checkAccounts(numbered([lines, finalData("/a", "1")]), { prefix: "/", initial: 10 })
+      .flatMap(({ findings = [] }) => findings)[0]
+      ?.summary.match(/\d+/g);
+  expect([numbersAfter(transfer), numbersAfter(ending("info", transfer))]).toEqual([
+    ["1", "7"],
+    ["1", "7", "10"],
+  ]);
+});
+
+test("a surviving ephemeral has its path, and two configurations blame either server", () => {
+  const [, gone] = checkOwnEphemerals(numbered([call("other"), made, finalList("/s", ["a"])]), "/s");
+  expect(gone?.findings).toMatchObject([{ path: "/s/a" }]);
+  const reads = [2, 1].map((number) => on(`s${number}`, call("read", null, { version: 0, number })));
+  const [order] = checkConfiguration(numbered([call("write", 1), call("write", 2), ...reads]));
+  expect(order?.findings).toMatchObject([{ timeNs: 5, blame: { oneOf: ["s1", "s2"] } }]);
 });

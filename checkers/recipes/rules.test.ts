@@ -194,6 +194,16 @@ const rules: Record<RecipeKind, RecipeRule> = {
         lives,
       ),
     ],
+    [
+      "a read and a write",
+      "ok 0",
+      elected(
+        locks("acquire-read"),
+        looks,
+        (r) => r.act(2, { op: "setData", path: guardPath, data: "", version: -1 }),
+        lives,
+      ),
+    ],
     ["one read", "ok 0", elected(locks("acquire-read"), looks, lives)],
     ["under a write lock", "ok 0", elected(locks("acquire-write"), looks, writes("5"), looks, lives)],
   ],
@@ -201,6 +211,11 @@ const rules: Record<RecipeKind, RecipeRule> = {
     checkLeadership,
     ["the second", "leader-was-lowest: leader-never-lowest 12", elected(leads(2))],
     ["the first", "ok 2,1,0,1", elected(leads(1))],
+    [
+      "a write does not remove the first",
+      "leader-was-lowest: leader-never-lowest 14",
+      elected(writes("x", `${candidatesPath}/n-0000000000`), leads(2)),
+    ],
   ],
   "leader-too-early": [
     checkLeadership,
@@ -219,6 +234,7 @@ const rules: Record<RecipeKind, RecipeRule> = {
   "tokens-out-of-order": [
     checkLeadership,
     ["equal", "fencing-tokens: tokens-out-of-order 12,13", elected(writes("5 5"))],
+    ["none", "ok 2,0,1,0", elected(writes(""))],
     ["rising", "ok 2,0,1,0", elected(writes("4 5"))],
   ],
   "token-without-leader": [
@@ -234,6 +250,17 @@ const rules: Record<RecipeKind, RecipeRule> = {
       elected(resigns, writes("6"), writes("5")),
     ],
     ["it stays", "ok 2,0,2,0", elected(writes("5"), writes("5"))],
+    [
+      "a stale read",
+      "ok 2,0,3,0",
+      elected(writes("5"), resigns, writes("6")),
+      call(
+        "getData",
+        { path: guardPath },
+        { path: guardPath, data: "5" },
+        { process: 7, session: "0x8", zxid: 7 },
+      ),
+    ],
   ],
   herd: [
     (events) => checkHerd(events, (path) => path.startsWith("/l/")),
@@ -298,6 +325,7 @@ const rules: Record<RecipeKind, RecipeRule> = {
     ["it has had less", "progress: no-progress? 1,2", settling, waits(16), settled()],
     ["a busy machine", "progress: no-progress? 0,2", waits(0), settling, settled("busy")],
     ["a request", "ok 0", call("getData", null, null, { process: 1 }).slice(0, 1), settling, settled()],
+    ["an excerpt of its end", "ok 0", waits(0), settled()],
     ["the run was killed", "ok 0", waits(0), settling],
   ],
   "member-never-joined": [
@@ -334,6 +362,7 @@ const rules: Record<RecipeKind, RecipeRule> = {
     checkFinalMembers,
     ["it stayed", "final-members: missing-final-member 1,3,4", joins, settling, caughtUp()],
     ["it may have left", "ok 1", joins, ending("info", leaves), settling, caughtUp()],
+    ["it may never have joined", "ok 1", ending("info", joins), settling, caughtUp()],
     ["it begins to leave later", "ok 1", joins, settling, during(leaves, caughtUp())],
     ["it is gone later", "ok 1", joins, settling, gone, caughtUp(), ending("info", caughtUp())],
     ["before the end", "ok 0", joins, caughtUp(), settling],
@@ -390,6 +419,16 @@ testRules({
       born("b-", 1, 6),
     ],
     ["the same name", "one-lowest-candidate: falling-sequence-number 3", born("a-", 1, 5), born("a-", 1, 6)],
+    [
+      "where the history first shows it",
+      "one-lowest-candidate: falling-sequence-number 3",
+      born("a-", 2, 5),
+      born("b-", 1, 6),
+      ...[1, 2, 3].map((zxid) => born("x/c-", zxid, zxid)),
+      born("d-", 3, 7),
+    ],
+    ["one that was refused", "ok 1", born("a-", 2, 5), ending("fail", born("b-", 1, 6), { error: "NoAuth" })],
+    ["a znode without a number", "ok 2", elected((r) => r.create(0, `${candidatesPath}/plain`))],
     ["below another parent", "ok 1", born("a-", 2, 5), born("x/b-", 1, 6)],
     [
       "after the parent was created again",
@@ -451,6 +490,14 @@ testRules({
       finalList("/s", []),
     ],
     ["it has it", "ok 3", made(), refused("create", "NodeExists"), finalList("/s", ["a"])],
+    ["two children", "ok 4", made(), made("/s/b"), finalList("/s", ["a", "b"])],
+    ["a refusal is a response", "set-by-search: not-linearizable 0,1", refused("create", "NodeExists")],
+    [
+      "an error without a zxid is none",
+      "ok 0",
+      ending("fail", made(), { error: "NodeExists" }),
+      call("create"),
+    ],
     ["it is created twice", "set-by-search: not-linearizable 0,1,2,3", made(), made()],
     ["it was deleted", "ok 4", made(), deleted, refused("delete", "NoNode"), finalList("/s", [])],
     [
@@ -472,6 +519,7 @@ testRules({
       made(),
       refused("delete", "NoNode"),
     ],
+    ["a response with a zxid", "ok 2", ending("info", made(), { zxid: 1 }), finalData("/s/a", "x")],
     ["a final read", "ok 2", made(), finalData("/s/a", "x")],
     [
       "other requests",

@@ -63,6 +63,15 @@ test.for<readonly [check: string, quoted: string, ...disks: ServerDisk[]]>([
     s1([12], created("7")),
     s2([12], created(`8 ${"x".repeat(200)} 9`)),
   ],
+  [
+    "digests",
+    "s2 s1 1:1 /a 7 1:1 s1 8 1:1 s2",
+    s1([txn(11, creation("/a", "7"))], { snapshots: [] }),
+    s2([], created("8")),
+  ],
+  ["digests", "s2 s1 1:1", s1([txn(11, creation("/a", "7")), 12], { snapshots: [] }), s2([], created("8"))],
+  ["digests", "s2 s1 1:1 /a 1:1 s1 s2", s1([], created("7")), s2([], { snapshots: [snap(11, [])] })],
+  ["digests", "s2 s1 1:1 /a 1:1 s2 s1", s1([], { snapshots: [snap(11, [])] }), s2([], created("7"))],
 ])("%s quotes %s", ([check, quoted, ...disks]) => {
   const options = check === "acknowledged-on-disk" ? { history: request(12) } : {};
   const { detail } = checkTransactionLogs(disks, options).find(({ name }) => name === check)!;

@@ -48,6 +48,8 @@ const b = txn(12, creation("/b"));
 const noted = (value: string, version = 2) => ({ ...at(11), digest: { version, value } });
 const endsWith = (value: string) =>
   only({ ...snapshot(zx(11)), digest: { zxid: zx(11), version: 2, value } });
+const { readTree: _readTree, ...unreadable } = snap(11, [otherA]);
+const inVersion = (version: number) => txn(12, { type: "setData", path: "/a", data: "", version });
 const session = txn(11, { type: "createSession", timeoutMs: 1 });
 const refusal = txn(11, { type: "error", error: "BadVersion" });
 const failed = request(11, { type: "fail", error: "BadVersion" });
@@ -183,6 +185,11 @@ const rules: { readonly [kind in DiskFindingKind]: readonly [Row, Row, ...Row[]]
     ["that nobody logged", "hole-in-log s1 1:2-1:3", [s1([11, 14])]],
     ["with a snapshot in it", "", [s1([11, 14], taken(13))]],
     ["with a snapshot in its middle", "hole-in-log s1 1:3", [s1([11, 14], taken(12))]],
+    [
+      "with an invalid snapshot in it",
+      "ignored-file s1 1:3 (warning), hole-in-log s1 1:2-1:3",
+      [s1([11, 14], only({ ...snapshot(zx(13)), invalid: "" }))],
+    ],
     ["with a snapshot after it", "hole-in-log s1 1:2-1:3", [s1([11, 14], taken(14))]],
     ["whose snapshot a purge may have deleted", "", [s1([11, 13, 14, 15], taken(13, 14, 15))]],
     ["after the oldest of three snapshots", "hole-in-log s1 1:2", [s1([13, 14], taken(11, 13, 14))]],
@@ -265,6 +272,27 @@ const rules: { readonly [kind in DiskFindingKind]: readonly [Row, Row, ...Row[]]
       [s1([noted("0x1"), digested(b)], none)],
     ],
     ["only the first one", "digest-unexplained s1 1:1 (warning)", [s1([noted("0x1"), digested(a, b)], none)]],
+    ["none, without a snapshot", "", [s1([digested(a), digested(a, b)], none)]],
+    [
+      "the first after an empty snapshot",
+      "digest-unexplained s1 1:1 (warning)",
+      [s1([noted("0x1"), digested(b)], withTrees())],
+    ],
+    [
+      "of records that come again",
+      "logged-twice s1 1:1-1:2 (anomaly)",
+      [s1([digested(a), digested(a, b), digested(a), digested(a, b)], none)],
+    ],
+    [
+      "beside a log that ends before it",
+      "digest-unexplained s1 1:2 (warning)",
+      [s1([digested(a), digested(b)], none), s2([digested(a)], none)],
+    ],
+    [
+      "beside a log without that digest",
+      "digest-unexplained s1 1:2 (warning)",
+      [s1([digested(a), digested(b)], none), s2([digested(a), b], none)],
+    ],
     ["of another version", "", [s1([noted("0x1", 1)], none)]],
     [
       "while a fuzzy snapshot settles",
@@ -303,6 +331,7 @@ const rules: { readonly [kind in DiskFindingKind]: readonly [Row, Row, ...Row[]]
   "digests-differ": [
     ["in two logs", "digests-differ s1|s2 1:1", [s1([noted("0x1")]), s2([noted("0x2")])]],
     ["equal ones", "", [s1([noted("0x1")]), s2([noted("0x01")])]],
+    ["before a log without digests", "", [s1([noted("0x1")]), s2([11])]],
     ["of different versions", "", [s1([noted("0x1")]), s2([noted("0x2", 1)])]],
     [
       "beside a log without digests",
@@ -318,6 +347,18 @@ const rules: { readonly [kind in DiskFindingKind]: readonly [Row, Row, ...Row[]]
       [s1([12], only(snap(11, [a]))), s2([12], only(snap(11, [otherA])))],
     ],
     ["equal ones", "", [s1([12], only(snap(11, [a]))), s2([12], only(snap(11, [a])))]],
+    ["one is too large to read", "", [s1([12], only(snap(11, [a]))), s2([12], only(unreadable))]],
+    ["the other one is", "", [s1([12], only(unreadable)), s2([12], only(snap(11, [a])))]],
+    [
+      "from that of the first server",
+      "snapshots-differ s1|s2 1:1, snapshots-differ s1|s3 1:1",
+      [s1([12], only(snap(11, [a]))), s2([12], only(snap(11, [otherA]))), s3([12], only(snap(11, [otherA])))],
+    ],
+    [
+      "in a version",
+      "snapshots-differ s1|s2 1:2",
+      [s1([13], only(snap(12, [a, inVersion(1)]))), s2([13], only(snap(12, [a, inVersion(2)])))],
+    ],
     ["one is fuzzy", "", [s1([12], only(snap(11, [a]))), s2([12], only(snap(11, [a, 12])))]],
     [
       "in the last write of a znode",
@@ -335,6 +376,7 @@ const rules: { readonly [kind in DiskFindingKind]: readonly [Row, Row, ...Row[]]
     ["on two", "", [s1([11, 12]), s2([11, 12]), s3([11])], request(12)],
     ["in a snapshot of the second", "", [s1([11, 12]), s2([], taken(12)), s3([11])], request(12)],
     ["before a snapshot that lacks it", "write-not-on-quorum s1 1:2", [s1([11, 21], taken(21))], request(12)],
+    ["on no disk, without snapshots", "write-not-on-quorum s1 1:2", [s1([11], none)], request(12)],
     ["a read", "", [s1([11])], request(12, { f: "getData" })],
     ["a write without a response", "", [s1([11])], request(12, { type: "info" })],
   ],
@@ -358,6 +400,25 @@ const rules: { readonly [kind in DiskFindingKind]: readonly [Row, Row, ...Row[]]
     ["its own", "", [s1([11])], request(11, { session: "0X01" })],
     ["data that are not text", "", [s1([{ ...at(11, "x"), binary: true }])], request(11)],
     ["another session", "write-replaced s1 1:1", [s1([11])], request(11, { session: "mine" })],
+    [
+      "a session that only contains a number",
+      "write-replaced s1 1:1",
+      [s1([11])],
+      request(11, { session: "0x1 0x1" }),
+    ],
+    [
+      "on the later servers",
+      "write-replaced s1+s2+s3 1:1",
+      [s1([], taken(11)), s2([at(11, "x")]), s3([at(11, "x")])],
+      request(11),
+    ],
+    [
+      "only on a server that got a snapshot",
+      "conflicting-transactions s1|s2 1:1 (warning)",
+      [s1([at(11, "x")], taken(20)), s2([11])],
+      request(11),
+    ],
+    ["a request without fields", "", [s1([11])], request(11, { value: null })],
     ["another request", "write-replaced s1 1:1", [s1([11])], request(11, { xid: 1 })],
     ["another kind", "write-replaced s1 1:1", [s1([session])], request(11)],
     ["a refusal", "write-replaced s1 1:1", [s1([refusal])], request(11)],

@@ -264,3 +264,41 @@ test("a hole that a repair has found is an anomaly, and a refusal is left to the
   expect(verdict?.findings?.map(fieldsIn)).toEqual(["hole-in-log s1 1:2-1:3 (anomaly)"]);
   expect(checkRepairs([refusal])).toEqual([]);
 });
+
+test("a violation is not hidden by a write that cannot be found, and the verdict counts the others", () => {
+  const history = [
+    ...without("xid", without("zxid", request(11))),
+    ...request(12, { value: null }),
+    ...request(13),
+  ].map((event, index) => ({ ...event, index, time: index }));
+  const verdict = byName([s1([11])], { history })["acknowledged-on-disk"]!;
+  expect(verdict).toMatchObject({ verdict: "violated", coverage: { examined: 2, skipped: 1 } });
+  expect(verdict.findings?.map((each) => "path" in each)).toEqual([false, true]);
+  expect(verdict.detail.slice(verdict.violation?.summary.length)).toMatch(/\b1\b/);
+});
+
+test("an id without a configuration, and an empty log beside a full one, leave a server a voter", () => {
+  const disks = [
+    { ...s1([11]), id: 1 },
+    { ...s2([11]), logs: [...s2([]).logs, ...s2([11]).logs] },
+    s3([11, 12]),
+  ];
+  expect(findingsOn(disks, { history: request(12) }).map(fieldsIn)).toEqual([
+    "write-not-on-quorum s1+s2 1:2",
+  ]);
+});
+
+test("a transaction that may be in an unread file does not count as missing", () => {
+  const disks = [s1([11, 12]), s2([11, 12]), s3([11, 21], { snapshots: [] })];
+  expect(byName(disks)).toMatchObject({
+    "nothing-missing": { verdict: "unknown", counts: { missing: 0 } },
+    "logs-readable": { coverage: { skipped: 0 } },
+  });
+});
+
+test("a finding has no empty fields, and a violated check is not vacuous", () => {
+  const verdicts = byName([s1([11, txn(11, creation("/a"))], { currentEpoch: 2, acceptedEpoch: 1 })]);
+  const findings = Object.values(verdicts).flatMap((verdict) => verdict.findings ?? []);
+  expect(findings).toStrictEqual(JSON.parse(JSON.stringify(findings)));
+  expect(verdicts["same-transaction"]).not.toHaveProperty("vacuous");
+});

@@ -63,6 +63,8 @@ export const dataRules: Record<Extract<RecipeKind, `${string}${About}${string}`>
       ending("info", call("other", "a")),
       empty,
     ],
+    ["a dequeue that failed", "queue-remains: lost-queue-element 1,4,5", put, ending("fail", take()), empty],
+    ["a final read of the data", "ok 0,0", put, finalData("/q", "")],
     ["it was never acknowledged", "ok 0,1", ending("info", put), empty],
     [
       "other lists lack it",
@@ -195,6 +197,8 @@ export const dataRules: Record<Extract<RecipeKind, `${string}${About}${string}`>
       seen(0, 1),
       seen(0, 2),
     ],
+    ["the same twice", "ok 2,0", write(1), seen(0, 1), seen(0, 1)],
+    ["another operation", "configuration-order: unwritten-data 3", call("other", 1), seen(0, 1)],
     ["a later write", "configuration-order: unwritten-data 3,4", call("other", 1), seen(0, 1), write(1)],
     [
       "no configurations",
@@ -215,6 +219,18 @@ export const dataRules: Record<Extract<RecipeKind, `${string}${About}${string}`>
     checkCurrentReads,
     ["the initial value", "current-reads: replaced-value 0,1,4,5", write(1), write(2), read(null)],
     ["during the write", "ok 1", during(write(1), read(null))],
+    [
+      "that of a cas",
+      "current-reads: replaced-value 2,3,4,5",
+      call("cas", [null, 1], true),
+      write(2),
+      read(1),
+    ],
+    [
+      "by the faster of two writes",
+      "current-reads: replaced-value 1,2,3,4",
+      during(write(1), write(2), read(null)),
+    ],
     ["after a cas", "current-reads: replaced-value 2,3,4,5", write(1), call("cas", [1, 2]), read(1), read(2)],
     [
       "after a cas that failed",

@@ -68,5 +68,10 @@ export function testRules(rules: { readonly [name: string]: RecipeRule }): void 
         expected,
       );
     });
+
+    test.for(rows)("%s: a run that is killed at any moment can be judged", ([, , ...history]) => {
+      const events = numbered(history);
+      for (const end of events.keys()) expectReadable([check(events.slice(0, end))].flat());
+    });
   });
 }
