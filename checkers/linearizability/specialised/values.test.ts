@@ -1,0 +1,42 @@
+import { expect, test } from "vitest";
+import { HistoryBuilder } from "../../../model/index.ts";
+import { operationsOf } from "../operations.ts";
+import { type Contents, contentsOf } from "./values.ts";
+
+/** "put:1" and "take:1" come one after the other. "take:1?" knows its answer, but is still open; "take" has no answer. */
+function contentsIn(words: string): Contents {
+  const history = new HistoryBuilder();
+  const calls = words.split(" ");
+  for (const [process, word] of calls.entries()) {
+    const [f = "", text] = word.replace("?", "").split(":");
+    const value = JSON.parse(text ?? "null") as number | null;
+    history.invoke(process, f, f === "put" ? value : null);
+    if (text !== undefined) history.ok(process, value);
+  }
+  const operations = operationsOf(history.events).map((each, at) =>
+    calls[at]!.endsWith("?") ? { ...each, return: Infinity } : each,
+  );
+  return contentsOf(operations, "put", "take");
+}
+
+const nothing = { values: [], empties: [], openTakes: [] };
+
+test.each<readonly [string, Contents]>([
+  ["put:1 take:1", { ...nothing, values: [{ value: 1, put: 0, take: 1, a: 0, b: 1, c: 2, d: 3 }] }],
+  ["put:1? take:1", { ...nothing, values: [{ value: 1, put: 0, take: 1, a: 0, b: 3, c: 2, d: 3 }] }],
+  ["take:1? put:1", { ...nothing, values: [{ value: 1, put: 1, take: 0, a: 2, b: 3, c: 2, d: Infinity }] }],
+  ["put:1? take:1? take:2?", nothing],
+  ["take:null take:null? take", { values: [], empties: [0], openTakes: [2] }],
+  ["take:1", { involved: [0] }],
+  ["take:1 put:1", { involved: [1, 0] }],
+  ["take:1 take:1", { involved: [0, 1] }],
+  ["put:2 put:1 take:1 take:1", { involved: [1, 2, 3] }],
+  ["put:1 take:1 take:1 put:1", undefined],
+  ["put:1 take:1? take:1", undefined],
+  ["put:1 take:1 take:1?", undefined],
+  ["put:1 put:1", undefined],
+  ["put:null", undefined],
+  ["peek:1", undefined],
+])("the contents of %s", (words, contents) => {
+  expect(contentsIn(words)).toEqual(contents);
+});
