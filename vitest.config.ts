@@ -32,16 +32,21 @@ class SlowFirst extends BaseSequencer {
 const rooms = "{model,checkers,clusters,results,harness}";
 const slow = "**/*.{slow,docker}.test.ts";
 
-const config: ViteUserConfigFnObject = defineConfig(({ mode }) => ({
+/** A project loads this file again without the mode, so it cannot inherit the plugin. */
+const project = (mode: string) => ({
+  extends: true as const,
   plugins: mode === "built" ? [builtFiles("dist")] : [],
+});
+
+const config: ViteUserConfigFnObject = defineConfig(({ mode }) => ({
   test: {
     projects: [
       // `npm test`: they need nothing but Node.
-      { extends: true, test: { name: "fast", include: [`${rooms}/**/*.test.ts`], exclude: [slow] } },
+      { ...project(mode), test: { name: "fast", include: [`${rooms}/**/*.test.ts`], exclude: [slow] } },
       // `npm run test:all` adds those that take long, or need Docker, a browser, Java or Redis.
       // Three files share the processors, so the limit only has to catch a hang.
       {
-        extends: true,
+        ...project(mode),
         test: { name: "slow", include: [`${rooms}/${slow}`], testTimeout: 400_000, hookTimeout: 400_000 },
       },
     ],

@@ -10,6 +10,12 @@ export interface ThreadOrder {
   readonly terminal: { readonly isTTY: boolean; readonly columns: number };
 }
 
+/** What the thread prints. Its last message is its exit code. */
+export interface ThreadOutput {
+  readonly stream: "stdout" | "stderr";
+  readonly text: string | Uint8Array;
+}
+
 /** How long a function of the model may still run after the exploration should have ended. */
 const patienceMs = 2000;
 const lookMs = 100;
@@ -44,7 +50,10 @@ export async function exploreInThread(words: readonly string[]): Promise<number>
               new InputError(`${words[0]}: ${call.name} does not return`, "look for an endless loop in it"),
             );
           }, lookMs);
-          thread.once("message", resolve);
+          thread.on("message", (message: ThreadOutput | number) => {
+            if (typeof message === "number") resolve(message);
+            else process[message.stream].write(message.text);
+          });
           thread.once("error", (error: NodeJS.ErrnoException) => reject(reasonOf(error)));
           thread.once("exit", () =>
             reject(
