@@ -26,6 +26,14 @@ const answers = (server: string, at: number): Scene => ({
   history: { [at]: { process: 1, type: "ok", f: "getData", value: null, server } },
 });
 const contradicted = (on: string): Finding => found("missing-znode", on, { at: 5, events: [0] });
+const wrongWrite = found("wrong-write-result", "", { at: 20, events: [0] });
+const holdsAfter = (server: string, session: string): Scene => ({
+  history: {
+    15: { process: 1, type: "ok", f: "getChildren", value: null, server, session },
+    20: { process: "client-1", type: "ok", f: "acquire", value: null, session: "0x1" },
+  },
+});
+const secondHolder = (at: number): Finding => found("two-holders", "", { at, events: [1] });
 const noStat =
   "Unexpected\njava.lang.NullPointerException\n\tat org.apache.zookeeper.proto.Create2Response.serialize(X.java:1)";
 const skipped = (on: string, at: number): Finding => found("skipped-response", on, { at });
@@ -57,7 +65,14 @@ test.for<readonly [string, string, Scene, ...Finding[]]>([
   ["s1 or s2 is wrong", "new", {}, read("s1 or s2")],
   ["s1 and s3 are wrong", "new", {}, read("s1 and s3")],
   ["a write is lost everywhere", "new", {}, found("lost-write", "")],
-  ["some server is wrong", "4882", {}, read("")],
+  ["some server is wrong", "new", answers("s3", 20), read("")],
+  ["a write through s3 has a wrong result", "4882", answers("s3", 10), wrongWrite],
+  ["a write through s1 has a wrong result", "new", answers("s1", 20), wrongWrite],
+  ["s3 answered that write before its disk failed", "new", answers("s3", 9), wrongWrite],
+  ["a second holder has read from s3", "4882", holdsAfter("s3", "0x1"), secondHolder(20)],
+  ["a second holder reads from s3 later", "new", holdsAfter("s3", "0x1"), secondHolder(14)],
+  ["a second holder has read from s1", "new", holdsAfter("s1", "0x1"), secondHolder(20)],
+  ["only another session has read from s3", "new", holdsAfter("s3", "0x2"), secondHolder(20)],
   ["s1, after s3 has led", "4882", led, read("s1", 15)],
   ["s1, before s3 leads", "new", led, read("s1", 14)],
   ["s1, after s3 only looked for a leader", "new", { s3: { 15: looks } }, read("s1")],
@@ -69,7 +84,12 @@ test.for<readonly [string, string, Scene, ...Finding[]]>([
   ["s1, if a quorum has lost another one", "new", {}, lostByQuorum("1:9"), read("s1")],
   ["s3, until it gets an empty disk", "4882", emptied, read("s3", 12)],
   ["s3, after it got an empty disk", "new", emptied, read("s3")],
-  ["some server, after that", "new", emptied, read("")],
+  [
+    "some server, after that",
+    "new",
+    { history: { ...emptied.history, ...answers("s3", 20).history } },
+    { ...wrongWrite, events: [1] },
+  ],
   ["s1, if s3 leads only after that", "new", { ...led, ...emptied }, read("s1")],
   ["s3, if it kept its disk", "4882", { history: { 12: repaired("s3", false) } }, read("s3")],
   ["s3, if it got an empty disk before the error", "4882", { history: { 9: repaired("s3") } }, read("s3")],

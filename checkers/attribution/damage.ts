@@ -1,7 +1,8 @@
 import type { ServerDefect } from "../../model/defects/index.ts";
 import { type Finding, findingKinds } from "../../model/findings/index.ts";
-import type { ServerName } from "../../model/index.ts";
+import type { Event, ServerName } from "../../model/index.ts";
 import { groupBy } from "../group-by.ts";
+import { ListedEvents } from "../recorded-events.ts";
 import type { Facts } from "./facts.ts";
 import type { Sighting } from "./symptoms.ts";
 import { touchedZnodes } from "./touched-znodes.ts";
@@ -29,6 +30,9 @@ export class WrongData {
   readonly #spreadNs: number;
   /** The symptoms that name the transactions. If there are none, it may be any. */
   readonly #located: readonly Finding[];
+  readonly #events: ListedEvents;
+  /** For each client of a recipe: when a server with the wrong data first answered it. */
+  readonly #misledNs: ReadonlyMap<Event["process"], number>;
   readonly #isTouched: (path: string) => boolean;
 
   constructor(
@@ -47,6 +51,8 @@ export class WrongData {
     this.#untilNs = new Map(
       [...servers, ...facts.relayed].map((each) => [each, facts.nextEmptied(each, timeNs)]),
     );
+    this.#events = new ListedEvents(facts.events);
+    this.#misledNs = this.#findMisled(facts.events);
     this.#located = symptoms.filter(({ kind, zxid }) => locating.has(kind) && zxid !== undefined);
     this.#isTouched = this.#located.length === 0 ? () => true : touchedZnodes(this.#located, facts.events);
     const terms = servers.map((each) => {
@@ -77,7 +83,34 @@ export class WrongData {
     if (quorumLosses.has(kind)) return false;
     const isReached = (server: ServerName): boolean => timeNs <= (this.#untilNs.get(server) ?? -Infinity);
     if ("all" in blame) return blame.all.every(isReached);
-    return (blame.oneOf.length > 0 ? blame.oneOf : [...this.#untilNs.keys()]).some(isReached);
+    return blame.oneOf.length > 0 ? blame.oneOf.some(isReached) : this.#wasSeenIn(finding);
+  }
+
+  /** For a finding that names no server: true if one of its events, or a client in them, got the wrong data. */
+  #wasSeenIn({ events, timeNs = Infinity }: Finding): boolean {
+    return events.some((index) => {
+      const event = this.#events.at(index);
+      return this.#isFromDamaged(event) || (this.#misledNs.get(event.process) ?? Infinity) < timeNs;
+    });
+  }
+
+  #isFromDamaged({ type, server = "", time }: Event): boolean {
+    return type !== "invoke" && this.#fromNs <= time && time <= (this.#untilNs.get(server) ?? -Infinity);
+  }
+
+  /** The operations of a recipe, such as holding a lock, name only their session. */
+  #findMisled(events: readonly Event[]): ReadonlyMap<Event["process"], number> {
+    const responses = groupBy(
+      events.filter((event) => event.session !== undefined && this.#isFromDamaged(event)),
+      ({ session }) => session,
+    );
+    const misled = new Map<Event["process"], number>();
+    for (const { process, type, session, server } of events) {
+      const first = responses.get(session)?.[0];
+      if (type === "ok" && server === undefined && first !== undefined && !misled.has(process))
+        misled.set(process, first.time);
+    }
+    return misled;
   }
 }
 
