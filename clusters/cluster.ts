@@ -141,6 +141,8 @@ export interface Cluster {
   hasReached?(server: ServerName, breakpoint: Breakpoint): Promise<boolean>;
   /** Whether the fault that holds this thread has found it. Absent if the servers have no threads. */
   hasHeld?(server: ServerName, thread: string): Promise<boolean>;
+  /** How many writes and syncs of its log `disk-error` and `slow-disk` have hit so far. Absent without such faults. */
+  diskFaultHits?(server: ServerName): Promise<number>;
   /** Starts every server and waits until a quorum serves. */
   start(): Promise<void>;
   connect(options: ConnectOptions): Promise<ConnectResult>;

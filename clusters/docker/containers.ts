@@ -153,6 +153,11 @@ export function traceOptions(
     Cmd: [script, "trace", ...words],
     User: "0",
     Labels: { ...plan.labels, "zabcheck.role": "trace", "zabcheck.server": plan.name },
-    HostConfig: { NetworkMode: "none", PidMode: `container:${containerNames(plan).server}`, ...traceHost },
+    HostConfig: {
+      NetworkMode: "none",
+      PidMode: `container:${containerNames(plan).server}`,
+      Mounts: [mountOf(plan, "logs")],
+      ...traceHost,
+    },
   };
 }

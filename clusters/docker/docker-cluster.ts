@@ -43,6 +43,7 @@ import { FaultControl } from "./fault-control.ts";
 import { hindranceIn } from "./faults/hindrance.ts";
 import {
   entries,
+  diskFaultHits,
   hasHeld,
   hasReached,
   type DockerEnsemble,
@@ -219,6 +220,10 @@ export class DockerCluster implements Cluster {
 
   letPass([from, to]: Link): void {
     this.#interposer?.step(this.#member(from).plan.number, this.#member(to).plan.number);
+  }
+
+  diskFaultHits(server: ServerName): Promise<number> {
+    return diskFaultHits(this.#member(server));
   }
 
   hasHeld(server: ServerName, thread: string): Promise<boolean> {

@@ -68,6 +68,8 @@ export class DockerServer {
   #table: string;
   /** The containers that trace it. */
   readonly #tracers: Set<string> = new Set();
+  /** The traces that had found their thread when they ended. A kill ends them before their fault does. */
+  readonly #traced: Set<string> = new Set();
   /** The files with which it was created, by path without a leading slash. */
   #files: Readonly<Record<string, string | Buffer>> = {};
   /** True if a fault has killed it or it has not started yet; false if it exited by itself. */
@@ -275,6 +277,7 @@ export class DockerServer {
    */
   async trace(name: string, words: readonly string[]): Promise<void> {
     this.#tracers.add(name);
+    this.#traced.delete(name);
     await this.diskWatch?.end();
     try {
       const options = traceOptions(this.plan, name, toolText("trace-thread.sh"), words);
@@ -290,8 +293,9 @@ export class DockerServer {
     }
   }
 
-  /** Whether the trace with this name has found its thread. Ask before `endTrace`. */
+  /** Whether the trace with this name has found its thread. */
   async hasTraced(name: string): Promise<boolean> {
+    if (!this.#tracers.has(name)) return this.#traced.has(name);
     try {
       return /^traced$/m.test(await logOf(this.#engine.getContainer(name)));
     } catch (error) {
@@ -319,6 +323,7 @@ export class DockerServer {
         .getContainer(name)
         .stop({ t: 2 })
         .catch(() => undefined);
+      if (await this.hasTraced(name).catch(() => false)) this.#traced.add(name);
       await removeContainer(this.#engine, name);
       this.#tracers.delete(name);
     });

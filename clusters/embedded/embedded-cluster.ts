@@ -120,6 +120,10 @@ export class EmbeddedCluster implements Cluster {
     }
   }
 
+  diskFaultHits(server: ServerName): Promise<number> {
+    return Promise.resolve(this.#server(server).diskFaultHits);
+  }
+
   /** Nothing outside of the simulation can hinder it. */
   hindrance(): Promise<undefined> {
     return Promise.resolve(undefined);

@@ -89,6 +89,8 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
   #halfTicks = 0;
   /** With `ack-before-log` and `unsynced-log`: the number of transactions that are really on disk. */
   #onDisk = 0;
+  /** How many syncs a fault has failed or delayed. */
+  diskFaultHits = 0;
   #conditions: ServerConditions = goodConditions;
   /** The server's monotonic clock showed `ns` at `sinceNs`, and has run at its rate since then. */
   #local = { ns: 0, sinceNs: 0 };
@@ -211,8 +213,13 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
    * returns to the election in the same process, and continues its log after the hole (ZOOKEEPER-4882).
    */
   fsync(done: () => void): void {
-    const fire = (): void => (this.#conditions.disk === "well" ? done() : this.crash("disk"));
+    const fire = (): void => {
+      if (this.#conditions.disk === "well") return done();
+      this.diskFaultHits++;
+      this.crash("disk");
+    };
     const slowNs = this.#conditions.slowDiskMs * 1e6;
+    if (slowNs > 0) this.diskFaultHits++;
     this.#ensemble.clock.schedule(this.#fsyncTime() + slowNs, this.host, { fire });
   }
 

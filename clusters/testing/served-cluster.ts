@@ -6,7 +6,13 @@ import type { ServedCluster } from "../serving/index.ts";
 export function overTheWire(cluster: ServedCluster): Cluster {
   const { kind, version, servers, voters, spares, clock, repairs } = cluster;
   return {
-    ...{ kind, version, servers, voters, spares, clock, repairs },
+    kind,
+    version,
+    servers,
+    voters,
+    spares,
+    clock,
+    repairs,
     supports: (fault) => cluster.supports(fault),
     prepare: (kinds) => cluster.prepare(kinds),
     watchMessages: (see) => cluster.watchMessages(see),
@@ -15,6 +21,7 @@ export function overTheWire(cluster: ServedCluster): Cluster {
     awaitQuorum: (timeoutMs) => cluster.awaitQuorum(timeoutMs),
     hindrance: () => cluster.hindrance(),
     apply: (fault) => cluster.apply(fault),
+    diskFaultHits: (server) => cluster.diskFaultHits(server),
     heal: () => cluster.heal(),
     collect: (directory) => cluster.collect(directory),
     stop: () => cluster.stop(),

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { type Fault, type FaultEvent, OperationError, serversOf } from "../../model/index.ts";
 import { performIn } from "../testing/trial.ts";
 import { FaultRunner } from "./fault-runner.ts";
@@ -38,6 +38,17 @@ test.each([
   }
 });
 
+test("a drawn fault of a dead server's disk does not count", async () => {
+  const results = mkdtempSync(join(tmpdir(), "zabcheck-faults-"));
+  onTestFinished(() => rmSync(results, { recursive: true }));
+  const schedule = [
+    { startMs: 1_000, holdMs: 3_000, ...killAll },
+    { startMs: 2_000, holdMs: 1_000, ...slow },
+  ];
+  const { manifest } = await performIn(results, "register", { time: "6s", rate: 50, schedule });
+  expect(manifest.evidence?.faults.map(({ outcome }) => outcome)).toEqual(["applied", "unfired"]);
+});
+
 test("in whichever order the cluster answers, a fault is recorded before it is applied, and is undone once", async () => {
   const fates = fc.array(fc.constantFrom("works", "cannot be applied", "cannot be undone"), {
     minLength: 1,
@@ -54,7 +65,11 @@ test("in whichever order the cluster answers, a fault is recorded before it is a
         if (fails) throw new OperationError("docker", "it failed", "");
       };
       const cluster = {
-        ...{ servers, voters: servers, spares: [], repairs: [], clock: { now: () => turns * 1e9 } },
+        servers,
+        voters: servers,
+        spares: [],
+        repairs: [],
+        clock: { now: () => turns * 1e9 },
         roles: () => turn().then(() => new Map()),
         async apply(fault: Fault) {
           const id = servers.indexOf(serversOf(fault)[0]!);

@@ -46,6 +46,7 @@ interface Part {
   readonly entry: Entry;
   readonly id: number;
   readonly handle: AppliedFault;
+  readonly trigger: Trigger | undefined;
 }
 
 /** What a schedule can do with the clients of a run. */
@@ -123,9 +124,14 @@ export class FaultRunner {
   async #conclude(id: number): Promise<void> {
     const error = await this.#triggers.get(id)?.conclude();
     this.#triggers.delete(id);
+    this.#noteUnfired(stepFamily, id, error);
+  }
+
+  /** Records that an applied fault had no effect, if there is such a reason. */
+  #noteUnfired(family: string, id: number, error: string | undefined): void {
     if (error === undefined) return;
     this.#applied--;
-    this.#record({ family: stepFamily, id, action: "unfired", error });
+    this.#record({ family, id, action: "unfired", error });
   }
 
   /** Takes the steps of the schedule one after the other. Steps after a failed one are not reached. */
@@ -189,10 +195,12 @@ export class FaultRunner {
       this.#record({ family: entry.family, id, action: "skipped", plan: entry.plan, error: "no target" });
       return;
     }
+    const trigger = watchTrigger(resolved.fault, this.#context.cluster, this.#seen);
     const handle = await this.#begin(entry, id, resolved);
     if (handle === undefined) return;
     this.#applied++;
     await this.#sleepUntil(this.#context.cluster.clock.now() + entry.holdMs * 1e6);
+    this.#noteUnfired(entry.family, id, await trigger?.conclude());
     await this.#undo(entry, id, handle);
   }
 
@@ -228,6 +236,8 @@ export class FaultRunner {
     const { clock } = this.#context.cluster;
     const untilNs = clock.now() + busyFactor * entry.holdMs * 1e6;
     const begun = new Map<number, Part>();
+    /** For each part that waits for something: why it has not fired, or undefined. */
+    const misses: (string | undefined)[] = [];
     const script: Script = new Script({
       run: this.#context,
       seen: this.#seen,
@@ -238,17 +248,19 @@ export class FaultRunner {
           entry: { family: fault.kind, plan: { step: text } },
           id: this.#nextPart++,
         };
+        const trigger = watchTrigger(fault, this.#context.cluster, this.#seen);
         const handle = await this.#begin(part.entry, part.id, { fault, leader: undefined });
         if (handle === undefined) return false;
         if (begun.size === 0) {
           this.#applied++;
           this.#record({ family: entry.family, id, action: "applied" });
         }
-        begun.set(step, { ...part, handle });
+        begun.set(step, { ...part, handle, trigger });
         return true;
       },
       undo: async (step) => {
         const part = begun.get(step);
+        if (part?.trigger !== undefined) misses.push(await part.trigger.conclude());
         if (part !== undefined) await this.#undo(part.entry, part.id, part.handle);
       },
       isOver: () => clock.now() >= untilNs,
@@ -258,8 +270,10 @@ export class FaultRunner {
     const error = (await script.run(steps))?.reason ?? "none of its faults could be applied";
     await script.heal();
     if (begun.size === 0)
-      this.#record({ family: entry.family, id, action: "skipped", plan: entry.plan, error });
-    else this.#record({ family: entry.family, id, action: "undone" });
+      return this.#record({ family: entry.family, id, action: "skipped", plan: entry.plan, error });
+    // Its kills alone do not show that it has met the moment at which it aims.
+    if (!misses.includes(undefined)) this.#noteUnfired(entry.family, id, misses[0]);
+    this.#record({ family: entry.family, id, action: "undone" });
   }
 
   /** Applies a fault, with events before and after it; undefined if it could not be applied. */

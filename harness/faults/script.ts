@@ -335,8 +335,8 @@ export class Script {
     const { cluster } = this.#context.run;
     assert(cluster instanceof ServedCluster, "an ensemble that serves programs");
     const hit = cluster.clients().filter(({ session }) => wanted === "all" || session === wanted);
-    if (hit.length === 0 && wanted !== "all")
-      throw new OperationError("step", `no client with session ${wanted} is connected`, "");
+    const whose = wanted === "all" ? "" : ` with session ${wanted}`;
+    if (hit.length === 0) throw new OperationError("step", `no client${whose} is connected`, "");
     for (const client of hit) {
       if (what === "disconnect") client.disconnect();
       else if (what === "lose-reply") client.loseNextReply();

@@ -4,7 +4,7 @@ import { type Fault, OperationError, type ServerName, placeOf, serverName } from
 import type { SeenMessages } from "./seen-messages.ts";
 import { isSelected } from "./step.ts";
 
-/** What a fault waits for before it does anything: a thread, or a message. */
+/** What a fault waits for before it does anything: a thread, a message, or a write to the log. */
 export interface Trigger {
   readonly fault: Fault;
   /** Stops watching. Resolves to the reason why the fault has not fired; undefined if it has. Call it before the undo. */
@@ -12,8 +12,9 @@ export interface Trigger {
 }
 
 /** Begins to watch a fault that is about to be applied; undefined for one that acts at once. */
-export function watchTrigger(fault: Fault, cluster: Cluster, seen: SeenMessages): Trigger | undefined {
-  if (fault.kind === "hold") return watchMessages(fault, cluster, seen);
+export function watchTrigger(fault: Fault, cluster: Cluster, seen?: SeenMessages): Trigger | undefined {
+  if (fault.kind === "hold" && seen !== undefined) return watchMessages(fault, cluster, seen);
+  if (fault.kind === "disk-error" || fault.kind === "slow-disk") return watchLogs(fault, cluster);
   if (fault.kind === "breakpoint")
     return askServers(
       fault,
@@ -29,8 +30,17 @@ export function watchTrigger(fault: Fault, cluster: Cluster, seen: SeenMessages)
   return undefined;
 }
 
+function watchLogs(fault: FaultOf<"disk-error" | "slow-disk">, cluster: Cluster): Trigger {
+  const hits = async (server: ServerName): Promise<number> => (await cluster.diskFaultHits?.(server)) ?? 0;
+  // Without the first count, no later one proves anything.
+  const before = new Map(fault.servers.map((server) => [server, hits(server).catch(() => Infinity)]));
+  const hasFired = async (server: ServerName): Promise<boolean> =>
+    (await hits(server)) > (await before.get(server)!);
+  return askServers(fault, hasFired, "nothing was logged");
+}
+
 function askServers(
-  fault: FaultOf<"breakpoint"> | FaultOf<"hold-thread">,
+  fault: Extract<Fault, { readonly servers: readonly ServerName[] }>,
   hasFired: (server: ServerName) => Promise<boolean> | undefined,
   otherwise: string,
 ): Trigger {

@@ -217,7 +217,9 @@ async function record(
       await saveWatchLists(context, directory.file("servers"));
     const { stoppedAt } = faults;
     directory.update({
-      ...{ recovery, stoppedNs: context.stoppedNs, repairs: cluster.repairs },
+      recovery,
+      stoppedNs: context.stoppedNs,
+      repairs: cluster.repairs,
       ...(stoppedAt === undefined ? {} : { stoppedAt: formatStep(stoppedAt) }),
     });
   } catch (error) {

@@ -109,7 +109,11 @@ test.each([
   [["hold PROPOSAL from A to L", "wait 500ms"], "unfired", "unknown"],
   [["hold PROPOSAL from A to L", "wait 500ms", "release all"], "unfired", "unknown"],
   [["hold PROPOSAL from A to L", "kill B", "wait 500ms"], "unfired", "holds"],
-])("in %j the hold is %s, and the run's verdict is %s", async (steps, outcome, verdict) => {
+  [["slow-disk A by 50ms", "wait 500ms"], "applied", "holds"],
+  [["disk-error A", "wait 500ms"], "applied", "holds"],
+  [["slow-disk A by 50ms", "kill A", "wait 500ms"], "unfired", "unknown"],
+  [["disk-error A", "kill A", "wait 500ms"], "unfired", "unknown"],
+])("in %j the first step is %s, and the run's verdict is %s", async (steps, outcome, verdict) => {
   const { manifest } = await runSteps([...steps, "end"]);
   expect([manifest.evidence?.faults[0]?.outcome, manifest.outcome]).toEqual([outcome, verdict]);
 });

@@ -14,6 +14,7 @@ const steps = [
   ["hold thread CommitProcessor of B", "applied"],
   ["drop SNAP from L to A", "unfired"],
   ["cut at COMMIT from L to A", "applied"],
+  ["slow-disk L by 50ms", "applied"],
 ] as const;
 
 test.skipIf(docker.reason !== undefined)(
@@ -29,10 +30,16 @@ test.skipIf(docker.reason !== undefined)(
       "wait for break",
       "wait for answer 1",
       "continue",
+      "kill B",
+      "disk-error B",
       "end",
     ];
     const { manifest } = await performIn(results, "register", { cluster: "docker", time: "3m", schedule });
-    expect(manifest.evidence?.faults.map(({ label, outcome }) => [label, outcome])).toEqual(steps);
+    expect(manifest.evidence?.faults.map(({ label, outcome }) => [label, outcome])).toEqual([
+      ...steps,
+      ["kill B", "applied"],
+      ["disk-error B", "unfired"],
+    ]);
     expect(manifest.verdicts.find(({ name }) => name === "tested")).toMatchObject({
       verdict: "unknown",
       detail: expect.stringContaining("no thread reached Learner.thereIsNoSuchMethod"),

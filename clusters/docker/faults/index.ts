@@ -18,6 +18,7 @@ import { rollingRestart, upgrade } from "./rolling.ts";
 import { delay, slowLinks } from "./slow-links.ts";
 
 export type { DockerEnsemble, FaultEntry, Mechanism, TrialEnvironment, Preparation } from "./effect.ts";
+export { diskFaultHits } from "./log-writes.ts";
 export { hasHeld } from "./hold-thread.ts";
 export { breakpointRules, hasReached } from "./breakpoint.ts";
 export { falseClockEnvironment, falseClockFiles, falseClockLibrary, falseClockUser } from "./clock.ts";

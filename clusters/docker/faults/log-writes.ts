@@ -42,6 +42,11 @@ export const logWrites: Mechanism = {
   },
 };
 
+/** How many system calls have failed or were delayed. trace-thread.sh lists each as soon as it begins. */
+export async function diskFaultHits(member: DockerServer): Promise<number> {
+  return Number((await member.side.run(`cat /logs/.injected-calls 2>/dev/null | grep -c '('`)).output);
+}
+
 /** The thread that writes the log. */
 const logThread = "SyncThread";
 

@@ -11,6 +11,9 @@
 name=$1
 calls=$2
 shift 2
+# The list of calls proves that a fault of the disk has hit something.
+list=/logs/.injected-calls
+[ "$calls" != all ] || list=/dev/null
 for injection; do
   shift
   set -- "$@" -e "$injection"
@@ -52,7 +55,7 @@ while :; do
   if [ -n "$thread" ]; then
     # Word splitting is intended. The names of ZooKeeper's logs contain no spaces.
     # shellcheck disable=SC2086
-    strace -qq -o /dev/null -e "trace=$calls" $paths "$@" $whom &
+    strace -qq -A -o $list -s 0 -e signal=none -e "trace=$calls" $paths "$@" $whom &
     child=$!
     while untraced "$status" && kill -0 $child 2>/dev/null; do sleep 0.01; done
     untraced "$status" || say traced
