@@ -1,5 +1,6 @@
-import type { Event, Json, Blame, Finding, FindingKind, Zxid } from "../model/index.ts";
+import type { Event, Json, Blame, Finding, Zxid } from "../model/index.ts";
 import { blameAll } from "./blame.ts";
+import { type Doubt, describeDoubt, describeBriefly, type RuleReport } from "./sentences/index.ts";
 import type { Verdict, Violation } from "./verdict.ts";
 import { EventReference } from "./recorded-events.ts";
 
@@ -7,9 +8,7 @@ import { EventReference } from "./recorded-events.ts";
 export type EventOrReference = Event | EventReference;
 
 /** An observation that breaks a promise. */
-export interface BrokenPromise {
-  readonly kind: FindingKind;
-  readonly summary: string;
+export type BrokenPromise = RuleReport & {
   /** The event that cannot be explained. Absent if no event of the history shows the violation. */
   readonly at?: EventOrReference | undefined;
   /** The other events that prove it. */
@@ -23,8 +22,8 @@ export interface BrokenPromise {
   /** By default, the session of `at`. */
   readonly session?: string;
   /** The reason why there may be an explanation after all. With it, the finding is undecided. */
-  readonly doubt?: string | undefined;
-}
+  readonly doubt?: Doubt | undefined;
+};
 
 /** Collects the observations that break one promise, and makes the verdict. */
 export class PromiseCheck {
@@ -103,16 +102,17 @@ type Conclusion = Pick<Verdict, "verdict" | "detail" | "vacuous" | "violation">;
 /** What the first of some observations means for the promise; undefined if there are none. */
 function conclusionFrom([first, ...others]: readonly BrokenPromise[]): Conclusion | undefined {
   if (first === undefined) return undefined;
-  const detail = others.length === 0 ? first.summary : `${first.summary} (and ${others.length} more)`;
+  const summary = describeBriefly(first);
+  const detail = others.length === 0 ? summary : `${summary} (and ${others.length} more)`;
   return first.doubt === undefined
     ? { verdict: "violated", detail, violation: toViolation(first) }
-    : { verdict: "unknown", detail: `${detail}; ${first.doubt}` };
+    : { verdict: "unknown", detail: `${detail}; ${describeDoubt(first.doubt)}` };
 }
 
 /** An observation as a finding. The unexplained event supplies the fields that the observation leaves out. */
 export function toFinding(observation: BrokenPromise): Finding {
   const at = observation.at && eventOf(observation.at);
-  const { kind, summary, doubt, path = "", zxid = at?.zxid ?? 0, session = at?.session } = observation;
+  const { kind, details, doubt, path = "", zxid = at?.zxid ?? 0, session = at?.session } = observation;
   return {
     kind,
     severity: doubt === undefined ? "violation" : "undecided",
@@ -122,15 +122,19 @@ export function toFinding(observation: BrokenPromise): Finding {
     ...(path === "" ? {} : { path }),
     ...(session === undefined ? {} : { session }),
     events: involved(observation).map(({ index }) => index),
-    summary: doubt === undefined ? summary : `${summary}; ${doubt}`,
+    details: doubt === undefined ? details : { ...details, doubt },
   };
 }
 
 /** An observation with its events, as reports show it. */
 export function toViolation(observation: BrokenPromise): Violation {
-  const { summary, at } = observation;
-  const events = involved(observation).map(eventOf);
-  return at === undefined ? { summary, events } : { summary, events, earliest: eventOf(at) };
+  const { at } = observation;
+  const violation = {
+    summary: describeBriefly(observation),
+    isInDetail: true,
+    events: involved(observation).map(eventOf),
+  };
+  return at === undefined ? violation : { ...violation, earliest: eventOf(at) };
 }
 
 function eventOf(witness: EventOrReference): Event {

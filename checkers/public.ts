@@ -5,6 +5,7 @@
  */
 export type { Finding } from "../model/index.ts";
 export type { Outcome, Verdict, Violation } from "./verdict.ts";
+export { describeFinding } from "./sentences/index.ts";
 
 // Models.
 export {

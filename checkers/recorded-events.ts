@@ -1,6 +1,6 @@
 import type { Event } from "../model/index.ts";
 import { firstThat } from "./ascending.ts";
-import { eventName } from "./event-names.ts";
+import { eventName, type EventPlace, placeOfEvent } from "./event-names.ts";
 
 /** A history's events by index. They may be in memory or in a file. */
 export interface RecordedEvents {
@@ -23,6 +23,10 @@ export class EventReference {
   /** "event 3" or "line 4". */
   get name(): string {
     return eventName(this.read());
+  }
+
+  get place(): EventPlace {
+    return placeOfEvent(this.read());
   }
 
   read(): Event {

@@ -1,5 +1,6 @@
 import { type Severity, diskKinds } from "../model/findings/index.ts";
 import type { Event, Finding, Json, KnownIssue } from "../model/index.ts";
+import { storedFinding } from "./sentences/index.ts";
 
 /**
  * Neither `unknown` nor `known-defect` is a pass. `unknown` says what was not tested or not decided. `known-defect` says
@@ -50,6 +51,8 @@ export interface CheckCoverage {
 export interface Violation {
   /** What cannot be explained, and why, in one or two sentences. */
   readonly summary: string;
+  /** True if the verdict's `detail` begins with the summary, so that printing both would repeat it. */
+  readonly isInDetail?: boolean;
   /** The events involved, by their index in the history, in order. Empty if the subject is not a history. */
   readonly events: readonly Event[];
   /** The earliest event that cannot be explained. */
@@ -86,6 +89,18 @@ export const outcomeOfSeverity: { readonly [severity in Severity]: Outcome } = {
   warning: "holds",
 };
 
+/** The fields of a violated verdict that one sentence explains, without events. */
+export function violatedWith(summary: string): Pick<Verdict, "verdict" | "detail" | "violation"> {
+  return { verdict: "violated", detail: summary, violation: { summary, isInDetail: true, events: [] } };
+}
+
+/** A verdict with another `detail`, which does not begin with the summary of its violation. */
+export function withDetail(verdict: Verdict, detail: string): Verdict {
+  const { violation } = verdict;
+  if (violation === undefined) return { ...verdict, detail };
+  return { ...verdict, detail, violation: { ...violation, isInDetail: false } };
+}
+
 /** The violations that the servers' disks show without a history; empty if the verdict is about something else. */
 export function diskViolationsOf(verdict: Verdict | undefined): readonly Finding[] {
   return (verdict?.findings ?? []).filter(
@@ -108,7 +123,7 @@ export function storedVerdict(verdict: Verdict): Verdict {
     seen.set(key, before + 1);
     return before < alikeMax;
   });
-  return { ...plain, findings };
+  return { ...plain, findings: findings.map(storedFinding) };
 }
 
 /** A verdict without a checker's additional fields, and with few events. */
@@ -163,6 +178,7 @@ function bounded(violation: Violation): Violation {
   return {
     ...violation,
     summary: `${summary} (${kept.length} of ${events.length} events are shown)`,
+    isInDetail: false,
     events: kept,
   };
 }

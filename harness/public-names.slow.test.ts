@@ -21,8 +21,8 @@ const publicNames: { readonly [entry: string]: { readonly values: string; readon
       PerPair PerServer RecordedHistory SequentialSpecification Server Value`,
   },
   checkers: {
-    values: `attribute checkTransactionLogs checkZookeeper explore judgeServerLogs judgeZookeeper linearizable readHistory
-      readServerLog readZookeeperFile`,
+    values: `attribute checkTransactionLogs checkZookeeper describeFinding explore judgeServerLogs judgeZookeeper
+      linearizable readHistory readServerLog readZookeeperFile`,
     types: `Counterexample ExplorationOptions ExplorationResult FileHistory CauseEvidence Finding LinearizabilityOptions
       LinearizabilityVerdict Outcome TransactionLogOptions Verdict Violation ZookeeperOptions`,
   },

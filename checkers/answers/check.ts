@@ -2,6 +2,7 @@ import { type Event, isAnswer } from "../../model/history/index.ts";
 import type { ServerTraits } from "../../model/sequential/znodes/index.ts";
 import type { ServerDisk } from "../../model/server-disk.ts";
 import { PromiseCheck } from "../promise-check.ts";
+import { asKind } from "../sentences/index.ts";
 import { committedLog } from "../transaction-logs/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { findUnwrittenData, readEvents } from "../zookeeper/index.ts";
@@ -85,7 +86,7 @@ export function checkAnswers({ events, disks, traits, foreign }: AnswersInput): 
     for (const [reason, count] of skipped[subject]) promise.notJudged(reason, count);
     for (const mismatch of certain.filter((each) => each.subject === subject)) {
       const path = subject === "answers" ? unwritten.get(mismatch.key) : undefined;
-      promise.broken(path === undefined ? mismatch : { ...mismatch, kind: "unwritten-data", path });
+      promise.broken(path === undefined ? mismatch : { ...asKind("unwritten-data", mismatch), path });
     }
     return promise.verdict(held, unit);
   });

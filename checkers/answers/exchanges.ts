@@ -13,8 +13,9 @@ import {
   type TransactionBody,
 } from "../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../model/zxid.ts";
-import { eventName } from "../event-names.ts";
 import { groupBy } from "../group-by.ts";
+import { placeOfEvent } from "../event-names.ts";
+import type { OperationReference } from "../sentences/index.ts";
 
 /** One session's connection to one server. */
 export interface Conversation {
@@ -100,9 +101,13 @@ function requestOf({ f, value }: Event): ClientRequest {
   return { ...fieldsOf(value), op: isSynced(f) ? f.slice(f.indexOf("+") + 1) : f } as ClientRequest;
 }
 
-/** "setData /a (event 17)". */
-export function nameOf({ request, invocation }: Exchange): string {
-  return `${request.op}${"path" in request ? ` ${request.path}` : ""} (${eventName(invocation)})`;
+/** An exchange as the details of a finding name it. */
+export function referTo({
+  request,
+  invocation,
+  completion: { server = "", zxid = 0 },
+}: Exchange): OperationReference {
+  return { f: request.op, path: pathOf(request) ?? "", ...placeOfEvent(invocation), server, zxid };
 }
 
 /** The znode of a request or a transaction, if it has exactly one. */

@@ -1,5 +1,4 @@
 import { type Event, isAnswer } from "../../model/history/index.ts";
-import type { GuaranteeKind } from "../../model/index.ts";
 import { fieldsOf } from "../../model/json.ts";
 import {
   type ClientRequest,
@@ -13,16 +12,17 @@ import {
   parseWatchEvent,
 } from "../../model/sequential/znodes/index.ts";
 import type { LoggedTransaction } from "../../model/server-disk.ts";
-import { type Zxid, counterOf, formatZxid } from "../../model/zxid.ts";
+import { type Zxid, counterOf } from "../../model/zxid.ts";
 import { unknownBlame } from "../blame.ts";
 import { groupBy } from "../group-by.ts";
 import type { BrokenPromise } from "../promise-check.ts";
+import { noticeOf, type ValueDifference, type ReportWithout, completed } from "../sentences/index.ts";
 import type { CommittedLog } from "../transaction-logs/index.ts";
 import { differenceOf } from "./difference.ts";
 import {
   type Conversation,
   type Exchange,
-  nameOf,
+  referTo,
   superuser,
   writesByHeader,
   isNamed,
@@ -31,16 +31,19 @@ import {
 } from "./exchanges.ts";
 import { type ForeignClients, RestrictedPaths, circumstantialErrors, comparable } from "./foreign-clients.ts";
 import { Quotas } from "./quotas.ts";
-import { TransactionJudge, sessionErrors, type WrongTransaction } from "./transactions.ts";
+import { TransactionJudge, sessionErrors } from "./transactions.ts";
 
 export type Subject = "transactions" | "answers" | "watch-events";
 
 /** Something that the model does differently. */
-export interface Mismatch extends BrokenPromise {
+export type Mismatch = BrokenPromise & {
   readonly subject: Subject;
   /** Equal for the same transaction or answer in every replay. */
   readonly key: number;
-}
+};
+
+/** What is wrong with a response, apart from which one it is. */
+type WrongResponse = ReportWithout<"answered">;
 
 export interface Replayed {
   readonly mismatches: readonly Mismatch[];
@@ -127,12 +130,11 @@ class LogReplay implements Replayed {
       );
     else if (judgement !== undefined) this.judged.transactions++;
     if (this.#isExact && typeof judgement === "object") {
-      const cause = exchange === undefined ? body.type : nameOf(exchange);
+      const cause = exchange === undefined ? body.type : referTo(exchange);
       this.mismatches.push({
         subject: "transactions",
         key: header.zxid,
-        summary: `For ${cause}, the leader logged ${formatZxid(header.zxid)} with ${judgement.wrong}`,
-        kind: judgement.kind,
+        ...completed("logged", { cause, zxid: header.zxid }, judgement),
         at: exchange?.completion,
         with: [exchange?.invocation],
         blame: unknownBlame,
@@ -159,8 +161,7 @@ class LogReplay implements Replayed {
         this.mismatches.push({
           subject: "answers",
           key: completion.index,
-          summary: `${completion.server} answered ${nameOf(exchange)} at ${formatZxid(completion.zxid ?? 0)} with ${deviation.wrong}`,
-          kind: deviation.kind,
+          ...completed("answered", referTo(exchange), deviation),
           at: completion,
           with: [invocation],
           path: pathOf(exchange.request),
@@ -177,7 +178,7 @@ class LogReplay implements Replayed {
   }
 
   /** The model imitates some defects of old releases, so that it can judge what follows. They are findings all the same. */
-  #quirkOf({ request, completion, conversation }: Exchange): WrongTransaction | undefined {
+  #quirkOf({ request, completion, conversation }: Exchange): WrongResponse | undefined {
     const { eventsNeedRead, watchModesCoexist } = this.#traits.features;
     if (completion.type !== "ok") return undefined;
     if (
@@ -185,32 +186,26 @@ class LogReplay implements Replayed {
       !eventsNeedRead &&
       this.#server.answer({ op: "getData", path: request.path }, conversation).error === "NoAuth"
     )
-      return {
-        wrong: "a Stat, although the client may not read the znode",
-        kind: "exists-without-permission",
-      };
+      return { kind: "exists-without-permission", details: {} };
     if (
       request.op === "removeWatches" &&
       request.kind !== "any" &&
       !watchModesCoexist &&
       this.#server.hasPersistentWatch(request.path, conversation)
     )
-      return {
-        wrong: `"ok" for the kind "${request.kind}", although its watch was persistent`,
-        kind: "half-removed-watch",
-      };
+      return { kind: "half-removed-watch", details: { removed: request.kind } };
     return undefined;
   }
 
   /** The rule that a wrong result breaks. */
-  #kindOf({ request, completion }: Exchange): GuaranteeKind {
+  #kindOf({ request, completion }: Exchange): "foreign-watch" | "wrong-write-result" | "wrong-read" {
     const { persistentWatches, watchModesCoexist } = this.#traits.features;
     if (request.op === "checkWatches" && completion.type === "ok" && persistentWatches && !watchModesCoexist)
       return "foreign-watch";
     return isWrite(request) ? "wrong-write-result" : "wrong-read";
   }
 
-  #deviationOf(exchange: Exchange): WrongTransaction | undefined {
+  #deviationOf(exchange: Exchange): WrongResponse | undefined {
     const { request, completion, conversation } = exchange;
     const { zxid = 0, error = "ok" } = completion;
     if (sessionErrors.has(error)) return undefined;
@@ -224,7 +219,7 @@ class LogReplay implements Replayed {
       return undefined;
     }
     if (counterOf(zxid) > 0 && zxid !== this.#server.tree.lastProcessedZxid)
-      return { kind: "uncommitted-zxid", wrong: "a zxid that the ensemble has not committed" };
+      return { kind: "uncommitted-zxid", details: {} };
     if (completion.f === "ping") return undefined;
     if (/^(check|remove)Watches$/.test(request.op) && !conversation.isWhole) return undefined;
     const [written, applied] = this.#applied ?? [];
@@ -235,17 +230,15 @@ class LogReplay implements Replayed {
         : undefined;
     // `acknowledged-on-disk` finds a successful write that the log lacks.
     if (expected === undefined)
-      return error === "ok"
-        ? undefined
-        : { kind: "unlogged-refusal", wrong: `${error}, which is not in the log` };
+      return error === "ok" ? undefined : { kind: "unlogged-refusal", details: { error } };
     return this.#compareResult(exchange, expected);
   }
 
-  #compareResult(exchange: Exchange, expected: ZnodeAnswer): WrongTransaction | undefined {
+  #compareResult(exchange: Exchange, expected: ZnodeAnswer): WrongResponse | undefined {
     const { request, completion } = exchange;
     const found = { ...fieldsOf(completion.value), outcome: completion.error ?? "ok" };
-    const deviation = (wrong: string | undefined): WrongTransaction | undefined =>
-      wrong === undefined ? undefined : { kind: this.#kindOf(exchange), wrong };
+    const deviation = (difference: ValueDifference | undefined): WrongResponse | undefined =>
+      difference && { kind: this.#kindOf(exchange), details: { difference } };
     // Servers write below /zookeeper without a transaction.
     if ("path" in request && request.path.startsWith("/zookeeper"))
       return deviation(this.#differenceOfCounters(exchange));
@@ -262,11 +255,14 @@ class LogReplay implements Replayed {
     const wrong = differenceOf(promised, withoutAddresses(found));
     if (wrong === undefined || request.op !== "multi") return deviation(wrong);
     return (
-      deviation(differenceOf(withStatsOf(promised, found), found)) ?? { kind: "multi-without-stat", wrong }
+      deviation(differenceOf(withStatsOf(promised, found), found)) ?? {
+        kind: "multi-without-stat",
+        details: { difference: wrong },
+      }
     );
   }
 
-  #differenceOfCounters({ request, completion }: Exchange): string | undefined {
+  #differenceOfCounters({ request, completion }: Exchange): ValueDifference | undefined {
     const isCounted =
       request.op === "getData" && completion.type === "ok" && this.#traits.quotas !== "ignored";
     const data = isCounted ? this.#quotas.countersOf(request.path) : undefined;
@@ -304,14 +300,21 @@ class LogReplay implements Replayed {
         due.filter(({ event }) => event.type !== "NodeDeleted"),
         events.filter(({ f }) => f !== "NodeDeleted"),
       ) === undefined;
+    const { missed, sent } = difference;
+    const kind = missed === undefined ? "unexpected-watch-event" : "missed-watch-event";
     this.mismatches.push({
       subject: "watch-events",
       key: completion.index,
-      summary: `Before it answered ${nameOf(exchange)}, ${completion.server} ${difference.wrong}`,
-      kind: isAboutDeletions ? "wrong-child-watch" : difference.kind,
+      kind: isAboutDeletions ? "wrong-child-watch" : kind,
+      details: {
+        case: "events-differ",
+        before: referTo(exchange),
+        missed: missed && noticeOf(missed),
+        sent: sent && noticeOf(sent),
+      },
       at: completion,
-      with: [difference.event],
-      path: difference.path,
+      with: [sent?.event],
+      path: (missed ?? sent)?.path,
     });
   }
 
@@ -325,7 +328,9 @@ class LogReplay implements Replayed {
 function differenceOfEvents(
   due: Conversation["due"],
   events: readonly Event[],
-): (WrongTransaction & { readonly path: string; readonly event: Event | undefined }) | undefined {
+):
+  | { readonly missed?: WatchEvent; readonly sent: (WatchEvent & { readonly event: Event }) | undefined }
+  | undefined {
   const left = events.map((event) => ({ ...parseWatchEvent(event)!, event }));
   for (const group of groupBy(due, ({ cause }) => String(cause)).values()) {
     const sent = left.splice(0, group.length);
@@ -333,24 +338,12 @@ function differenceOfEvents(
       const at = sent.findIndex(
         ({ type, path, zxid }) => type === event.type && path === event.path && zxid === event.zxid,
       );
-      if (at === -1)
-        return {
-          kind: "missed-watch-event",
-          wrong: `did not send ${describeEvent(event)}${sent[0] === undefined ? "" : `; it sent ${describeEvent(sent[0])} in its place`}`,
-          path: event.path,
-          event: sent[0]?.event,
-        };
+      if (at === -1) return { missed: event, sent: sent[0] };
       sent.splice(at, 1);
     }
   }
   const [surplus] = left;
-  if (surplus === undefined) return undefined;
-  const wrong = `sent ${describeEvent(surplus)}, which no watch explains`;
-  return { kind: "unexpected-watch-event", wrong, path: surplus.path, event: surplus.event };
-}
-
-function describeEvent({ type, path, zxid }: WatchEvent): string {
-  return `${type} ${path}${zxid < 0 ? "" : ` of ${formatZxid(zxid)}`}`;
+  return surplus && { sent: surplus };
 }
 
 function withoutAddresses(result: object): object {

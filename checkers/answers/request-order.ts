@@ -1,12 +1,12 @@
 import { type Event, isAnswer } from "../../model/history/index.ts";
 import { isWrite, sessionsProcess, refusalIn } from "../../model/sequential/znodes/index.ts";
-import { type Zxid, formatZxid } from "../../model/zxid.ts";
+import type { Zxid } from "../../model/zxid.ts";
 import { blameAll } from "../blame.ts";
 import { groupBy } from "../group-by.ts";
 import { PromiseCheck } from "../promise-check.ts";
 import type { CommittedLog } from "../transaction-logs/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { type Exchange, nameOf, writesByHeader, pathOf } from "./exchanges.ts";
+import { type Exchange, referTo, writesByHeader, pathOf } from "./exchanges.ts";
 
 /**
  * Checks that the writes of each session take effect in the order in which it sent them, and at most once. That includes
@@ -37,7 +37,7 @@ export function checkRequestOrder(
     const lateKind = hasReturned(exchange, zxid, events) ? "late-write-after-return" : "late-write";
     promise.broken({
       kind: exchange === after ? "repeated-write" : lateKind,
-      summary: `${nameOf(exchange)} took effect at ${formatZxid(zxid)}, ${exchange === after ? "for the second time" : `after ${nameOf(after)}, which its session sent later`}`,
+      details: { write: referTo(exchange), zxid, after: referTo(after) },
       at: after.completion,
       with: [exchange.invocation, exchange.completion, after.invocation],
       blame: blameAll([exchange.completion.server]),

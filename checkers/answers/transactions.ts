@@ -1,5 +1,4 @@
 import { isAnswer } from "../../model/history/index.ts";
-import type { GuaranteeKind } from "../../model/index.ts";
 import {
   type AuthId,
   RequestPreparation,
@@ -16,16 +15,14 @@ import {
   refusalIn,
   createsEphemeral,
 } from "../../model/sequential/znodes/index.ts";
+import type { ValueDifference, DetailsOf, ReportWithout } from "../sentences/index.ts";
 import { differenceOf } from "./difference.ts";
 import { type Exchange, superuser } from "./exchanges.ts";
 import { type ForeignClients, circumstantialErrors, comparable } from "./foreign-clients.ts";
 import { Quotas } from "./quotas.ts";
 
-/** A broken rule, and a phrase that says what the server did. */
-export interface WrongTransaction {
-  readonly kind: GuaranteeKind;
-  readonly wrong: string;
-}
+/** What is wrong with a transaction. The replay adds which one it is. */
+type WrongTransaction = ReportWithout<"logged">;
 
 /** What is wrong with a logged transaction; "undecided" if the leader may have seen an older state. */
 export type TransactionFit = WrongTransaction | "right" | "undecided";
@@ -92,18 +89,18 @@ export class TransactionJudge {
       (refusal?.error === "SessionExpired" || refusal?.error === "UnknownSession")
     )
       return {
-        wrong: `${refusal.error}, because its server had not made the local session global`,
+        details: { error: refusal.error },
         kind: "session-not-upgraded",
       };
     if (request.op === "reconfig" || request.op === "closeSession" || sessionErrors.has(refusal?.error))
       return undefined;
     // With local sessions, a leader cannot tell a closed session of a follower from a local one.
     if (refusal === undefined && this.#closed.has(header.session) && !this.#traits.localSessions)
-      return { kind: "success-after-session-end", wrong: "a change, although its session had ended" };
+      return { kind: "success-after-session-end", details: { case: "logged-after-session-end" } };
     const parts = request.op === "multi" ? request.operations : [request];
     const quota = this.#quota(parts, refusal);
     if (quota !== undefined) return quota;
-    const differenceFor = (identities: readonly AuthId[]): string | undefined => {
+    const differenceFor = (identities: readonly AuthId[]): ValueDifference | undefined => {
       const sent = request.op === "check" ? ({ op: "multi", operations: [request] } as const) : request;
       return differenceOf(
         shown(this.#preparation.prepare(header, sent, identities)),
@@ -124,7 +121,7 @@ export class TransactionJudge {
       (refusal?.error === "NoAuth" || differenceFor([...exchange.identities, ...superuser]) === undefined)
     )
       return "undecided";
-    return { kind: "wrong-transaction", wrong: difference };
+    return { kind: "wrong-transaction", details: { difference } };
   }
 
   #quota(
@@ -135,9 +132,7 @@ export class TransactionJudge {
       this.#traits.quotas === "enforced" && part.op !== "setACL" ? this.#quotas.refuses(part) : "never",
     );
     if (refusal === undefined)
-      return refusals.includes("always")
-        ? { kind: "ignored-quota", wrong: "a change; expected QuotaExceeded" }
-        : undefined;
+      return refusals.includes("always") ? { kind: "ignored-quota", details: {} } : undefined;
     if (refusal.error !== "QuotaExceeded" || refusals[refusal.at] === "never") return undefined;
     return refusals[refusal.at] === "always" ? "right" : "undecided";
   }
@@ -145,22 +140,22 @@ export class TransactionJudge {
   /** `ContainerManager` chooses its candidates earlier, so a TTL is counted from the znode's creation. */
   #collection({ timeMs }: TransactionHeader, path: string): TransactionFit {
     const node = this.#tree.node(path);
-    const wrong = (why: string): TransactionFit => ({
+    const wrong = (why: DetailsOf<"wrong-collection">["why"]): TransactionFit => ({
       kind: "wrong-collection",
-      wrong: `the deletion of ${path}, which ${why}`,
+      details: { path, why },
     });
-    if (node === undefined) return wrong("does not exist");
-    if ((node.children?.size ?? 0) > 0) return wrong("has children");
+    if (node === undefined) return wrong("absent");
+    if ((node.children?.size ?? 0) > 0) return wrong("parent");
     if (this.#tree.containers.has(path))
-      return node.creates > 0 || this.#foreign !== undefined ? "right" : wrong("never had a child");
-    if (!this.#tree.ttls.has(path)) return wrong("is neither a container nor has a TTL");
+      return node.creates > 0 || this.#foreign !== undefined ? "right" : wrong("unused");
+    if (!this.#tree.ttls.has(path)) return wrong("persistent");
     const [ageMs, ttlMs] = [timeMs - Math.min(node.ctime, node.mtime), ttlOf(node.ephemeralOwner)];
-    return ageMs >= ttlMs ? "right" : wrong(`is ${ageMs} ms old and has a TTL of ${ttlMs} ms`);
+    return ageMs >= ttlMs ? "right" : wrong({ ageMs, ttlMs });
   }
 }
 
-function judged(difference: string | undefined): TransactionFit {
-  return difference === undefined ? "right" : { kind: "wrong-transaction", wrong: difference };
+function judged(difference: ValueDifference | undefined): TransactionFit {
+  return difference === undefined ? "right" : { kind: "wrong-transaction", details: { difference } };
 }
 
 /** A transaction with its outcome first, so that a difference in it is reported before those that follow from it. */

@@ -1,6 +1,7 @@
 import { type KnownIssue, asIssue, serverDefect } from "../../model/defects/index.ts";
 import type { Event, Finding } from "../../model/index.ts";
 import { ListedEvents } from "../recorded-events.ts";
+import { describeFinding } from "../sentences/index.ts";
 import { type Verdict, type Violation, outcomeOfSeverity } from "../verdict.ts";
 
 /**
@@ -42,10 +43,10 @@ export function concluded(
 }
 
 /** A cause may also be a name in the user's own tracker. */
-function describeCauses({ causes = [], summary }: Finding): readonly KnownIssue[] {
-  return causes.map((issue) => {
+function describeCauses(finding: Finding): readonly KnownIssue[] {
+  return (finding.causes ?? []).map((issue) => {
     const defect = serverDefect(issue);
-    return defect === undefined ? { issue, summary, fixedIn: [] } : asIssue(defect);
+    return defect === undefined ? { issue, summary: describeFinding(finding), fixedIn: [] } : asIssue(defect);
   });
 }
 
@@ -55,13 +56,15 @@ function distinct(issues: readonly KnownIssue[]): readonly KnownIssue[] {
 
 function listed([first, ...others]: readonly Finding[], explained: number): string {
   const more = others.length === 0 ? "" : ` (and ${others.length} more)`;
-  return `${first!.summary}${more}${explained === 0 ? "" : `; known defects explain another ${explained}`}`;
+  return `${describeFinding(first!)}${more}${explained === 0 ? "" : `; known defects explain another ${explained}`}`;
 }
 
-function asViolation({ summary, events: indexes, timeNs }: Finding, history: readonly Event[]): Violation {
+function asViolation(finding: Finding, history: readonly Event[]): Violation {
+  const { events: indexes, timeNs } = finding;
   const recorded = new ListedEvents(history);
   const events = history.length === 0 ? [] : indexes.map((index) => recorded.at(index));
   const earliest = events.findLast(({ time }) => time === timeNs) ?? events.at(-1);
-  if (earliest !== undefined) return { summary, events, earliest };
-  return timeNs === undefined ? { summary, events } : { summary, events, time: timeNs };
+  const violation = { summary: describeFinding(finding), isInDetail: true, events };
+  if (earliest !== undefined) return { ...violation, earliest };
+  return timeNs === undefined ? violation : { ...violation, time: timeNs };
 }

@@ -1,10 +1,8 @@
 import type { MessageEvent } from "../../model/quorum/index.ts";
 import type { ZabZxid } from "../../model/zab/index.ts";
-import type { Deviation } from "./deviation.ts";
+import type { Deviation, WrongMessage } from "./deviation.ts";
 import { type LearnerConnection, endOf, linksOf } from "./links.ts";
-import { later, showZxid, zxidOf } from "./zxids.ts";
-
-type Problem = Pick<Deviation, "kind" | "text">;
+import { later, zxidOf } from "./zxids.ts";
 
 /**
  * Judges messages from position `from` on by the rules of the broadcast alone. They need no history of the servers, so they
@@ -25,7 +23,7 @@ export function checkBroadcast(
     { type, zxid: hex = "0" }: MessageEvent,
     link: LearnerConnection,
     epoch: number,
-  ): Problem | undefined => {
+  ): WrongMessage | undefined => {
     const zxid = zxidOf(hex);
     const acknowledged = logged.get(epoch) ?? new Map<number, ZabZxid>();
     logged.set(epoch, acknowledged);
@@ -34,19 +32,14 @@ export function checkBroadcast(
     if (type === "ACK") {
       const newest = zxid[1] === 0 ? endOf(link) : zxid;
       if (later(newest, acknowledged.get(link.learner) ?? [0, 0])) acknowledged.set(link.learner, newest);
-      const text = zxid[1] === 0 ? undefined : link.order.acknowledged(zxid);
-      return text === undefined ? undefined : { kind: "ack-out-of-order", text };
+      return zxid[1] === 0 ? undefined : link.order.acknowledged(zxid);
     }
     if (type !== "COMMIT") return undefined;
-    const text = link.order.committed(zxid);
-    if (text !== undefined) return { kind: "commit-out-of-order", text };
+    const wrong = link.order.committed(zxid);
+    if (wrong !== undefined) return wrong;
     const followers = [...acknowledged.values()].filter((newest) => !later(zxid, newest)).length;
     const lacksQuorum = link.upToDate && zxid[0] === epoch && followers < followersMin;
-    if (!lacksQuorum) return undefined;
-    return {
-      kind: "commit-without-quorum",
-      text: `commits ${showZxid(zxid)}, which no quorum has acknowledged`,
-    };
+    return lacksQuorum ? { kind: "commit-without-quorum", details: { zxid } } : undefined;
   };
   let judged = 0;
   const deviations: Deviation[] = [];
@@ -58,7 +51,7 @@ export function checkBroadcast(
     const problem = problemOf(event, link, link.epoch);
     if (at < from || !isBroadcast(event)) continue;
     judged++;
-    if (problem !== undefined) deviations.push({ at, event, server: event.from, ...problem });
+    if (problem !== undefined) deviations.push({ at, event, server: event.from, wrong: problem });
   }
   return { judged, deviations };
 }

@@ -1,5 +1,6 @@
 import { type Finding, type MessageEvent, makeZxid, serverName } from "../../model/index.ts";
-import type { Verdict } from "../verdict.ts";
+import { describeFinding, completed } from "../sentences/index.ts";
+import { type Verdict, violatedWith } from "../verdict.ts";
 import { checkBroadcast, isBroadcast } from "./broadcast-rules.ts";
 import { type Deviation, messagesAround } from "./deviation.ts";
 import { walk } from "./walk.ts";
@@ -59,13 +60,10 @@ export function checkConformance(events: readonly MessageEvent[], options: Confo
   const [deviation] = deviations;
   if (deviation !== undefined) {
     const findings = deviations.map((each) => asFinding(each, zeroMs));
-    const { summary } = findings[0]!;
     return {
       name,
-      verdict: "violated",
+      ...violatedWith(describeFinding(findings[0]!)),
       meaning,
-      detail: summary,
-      violation: { summary, events: [] },
       findings,
       coverage,
       counts,
@@ -93,12 +91,13 @@ export function checkConformance(events: readonly MessageEvent[], options: Confo
 }
 
 /** A server that deviates from the protocol has not broken a guarantee for its clients yet. */
-function asFinding({ kind, server, event, text }: Deviation, zeroMs: number): Finding {
+function asFinding({ server, event, wrong }: Deviation, zeroMs: number): Finding {
+  const { kind } = wrong;
   // What a synchronization must contain follows from the histories of both servers, and either may have changed.
   const isAboutBoth = kind === "sync-omits-transactions" || kind === "sync-keeps-transactions";
   const timeMs = event.timeMs - zeroMs;
   return {
-    kind,
+    ...completed("sender", { server, timeMs }, wrong),
     severity: "anomaly",
     blame: isAboutBoth
       ? { oneOf: [serverName(event.from), serverName(event.to)] }
@@ -106,7 +105,6 @@ function asFinding({ kind, server, event, text }: Deviation, zeroMs: number): Fi
     timeNs: timeMs * 1e6,
     ...(isBroadcast(event) && { zxid: makeZxid(...zxidOf(event.zxid ?? "0")) }),
     events: [],
-    summary: `At ${(timeMs / 1000).toFixed(1)} s, ${serverName(server)} ${text}`,
   };
 }
 

@@ -1,4 +1,5 @@
-import { type MessageEvent, type MessageFindingKind, serverName } from "../../model/index.ts";
+import { type MessageEvent, serverName } from "../../model/index.ts";
+import type { ReportWithout } from "../sentences/index.ts";
 import type { ServerMessage } from "../verdict.ts";
 import { showZxid, zxidOf } from "./zxids.ts";
 
@@ -8,19 +9,20 @@ export interface Deviation {
   readonly at: number;
   readonly event: MessageEvent;
   readonly server: number;
-  /** What the server did, and what the protocol allows. */
-  readonly text: string;
-  readonly kind: MessageFindingKind;
+  readonly wrong: WrongMessage;
 }
+
+/** What is wrong with a message, apart from who sent it and when. */
+export type WrongMessage = ReportWithout<"sender">;
 
 /** A server did what the model does not allow. */
 export class Impossible extends Error {
   readonly server: number;
-  readonly kind: MessageFindingKind;
-  constructor(server: number, text: string, kind: MessageFindingKind) {
-    super(text);
+  readonly wrong: WrongMessage;
+  constructor(server: number, wrong: WrongMessage) {
+    super(wrong.kind);
     this.server = server;
-    this.kind = kind;
+    this.wrong = wrong;
   }
 }
 

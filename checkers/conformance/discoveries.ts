@@ -1,4 +1,4 @@
-import { type MessageEvent, serverName } from "../../model/index.ts";
+import type { MessageEvent } from "../../model/index.ts";
 import { Impossible } from "./deviation.ts";
 import type { LearnerConnection } from "./links.ts";
 import { zxidOf } from "./zxids.ts";
@@ -30,10 +30,6 @@ export class Discoveries {
         (each.epoch === undefined ? each.begin > before.at : each.epoch === epoch),
     );
     if (new Set(heard.map(({ learner }) => learner)).size + 1 < this.#quorum)
-      throw new Impossible(
-        leader,
-        `proposes epoch ${epoch} to the observer ${serverName(to)} before a quorum of voters has connected`,
-        "observer-in-quorum",
-      );
+      throw new Impossible(leader, { kind: "observer-in-quorum", details: { epoch, observer: to } });
   }
 }

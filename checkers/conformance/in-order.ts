@@ -1,5 +1,6 @@
 import type { ZabZxid } from "../../model/zab/index.ts";
-import { same, showZxid } from "./zxids.ts";
+import type { WrongMessage } from "./deviation.ts";
+import { same } from "./zxids.ts";
 
 /**
  * The order of one learner's stream. A follower exits if a COMMIT does not name its first pending transaction
@@ -18,11 +19,10 @@ export class InOrder {
   }
 
   /** What is wrong with a COMMIT of this transaction; undefined if nothing is. */
-  committed(zxid: ZabZxid): string | undefined {
+  committed(zxid: ZabZxid): WrongMessage | undefined {
     const first = this.#uncommitted.shift();
     if (first !== undefined && same(first, zxid)) return undefined;
-    const waiting = first === undefined ? "nothing waits" : `${showZxid(first)} is the first that waits`;
-    return `commits ${showZxid(zxid)}, where ${waiting}`;
+    return { kind: "commit-out-of-order", details: { zxid, first } };
   }
 
   /** True if the learner has not acknowledged this transaction individually. */
@@ -31,14 +31,11 @@ export class InOrder {
   }
 
   /** What is wrong with an ACK of this transaction; undefined if nothing is. */
-  acknowledged(zxid: ZabZxid): string | undefined {
+  acknowledged(zxid: ZabZxid): WrongMessage | undefined {
     const at = this.#unacknowledged.findIndex((each) => same(each, zxid));
     // The release determines which transactions of its synchronization a learner acknowledges.
     const isNext = at === 0 || (at > 0 && !this.#hasAcknowledged);
-    if (!isNext) {
-      const next = this.#unacknowledged[0];
-      return `acknowledges ${showZxid(zxid)}, where ${next === undefined ? "nothing" : showZxid(next)} is next`;
-    }
+    if (!isNext) return { kind: "ack-out-of-order", details: { zxid, next: this.#unacknowledged[0] } };
     this.#unacknowledged.splice(0, at + 1);
     this.#hasAcknowledged = true;
     return undefined;

@@ -124,11 +124,7 @@ export class ModelServers {
   /** Takes a step that has to be possible. The parameters are the action's, the acting server first. */
   must(server: number, name: string, ...parameters: readonly number[]): void {
     if (this.takes(name, ...parameters)) return;
-    throw new Impossible(
-      server,
-      `does ${name}(${parameters.join(", ")}), which is not possible here`,
-      "impossible-message",
-    );
+    throw new Impossible(server, { kind: "impossible-message", details: { action: name, parameters } });
   }
 
   /** Takes a step if it is possible. */

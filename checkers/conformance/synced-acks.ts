@@ -2,9 +2,10 @@ import type { Finding } from "../../model/findings/index.ts";
 import { makeZxid } from "../../model/zxid.ts";
 import { serverName } from "../../model/server-names.ts";
 import type { MessageEvent } from "../../model/quorum/index.ts";
-import type { Verdict } from "../verdict.ts";
+import { describeFinding, type DetailsOf } from "../sentences/index.ts";
+import { type Verdict, violatedWith } from "../verdict.ts";
 import { messagesAround } from "./deviation.ts";
-import { showZxid, zxidOf } from "./zxids.ts";
+import { zxidOf } from "./zxids.ts";
 
 /** Something that a server did to its disk, as `--disk-events` records it. */
 export interface RecordedDiskEvent {
@@ -55,12 +56,10 @@ export function checkSyncedAcks(
       detail: `Each of ${acks.length} acknowledgements came after the sync of its transaction.${rest}`,
       ...(acks.length === 0 ? { vacuous: true } : {}),
     };
-  const summary = `${named.findings[0]!.summary} (${early.length} of ${acks.length} acknowledgements)`;
+  const summary = `${describeFinding(named.findings[0]!)} (${early.length} of ${acks.length} acknowledgements)`;
   return {
     ...named,
-    verdict: "violated",
-    detail: summary,
-    violation: { summary, events: [] },
+    ...violatedWith(summary),
     messages: messagesAround(sorted, first, zeroMs),
   };
 }
@@ -73,7 +72,10 @@ function asFinding({ from, zxid = "0", timeMs }: MessageEvent, zeroMs: number): 
     timeNs: (timeMs - zeroMs) * 1e6,
     zxid: makeZxid(...zxidOf(zxid)),
     events: [],
-    summary: `At ${((timeMs - zeroMs) / 1000).toFixed(1)} s, ${serverName(from)} acknowledges ${showZxid(zxidOf(zxid))}, which it has not synced`,
+    details: {
+      sender: { server: from, timeMs: timeMs - zeroMs },
+      zxid: zxidOf(zxid),
+    } satisfies DetailsOf<"unsynced-ack">,
   };
 }
 

@@ -1,9 +1,8 @@
-import { serverName } from "../../model/server-names.ts";
 import type { ZabZxid } from "../../model/zab/index.ts";
 import { Impossible } from "./deviation.ts";
 import type { LearnerConnection } from "./links.ts";
 import type { ModelServers } from "./model-servers.ts";
-import { later, same, showZxid } from "./zxids.ts";
+import { later, same } from "./zxids.ts";
 
 /** Throws Impossible if the learner, whose history ended with `last`, does not get its leader's history. */
 export function refuseWrongSync(servers: ModelServers, link: LearnerConnection, last: ZabZxid): void {
@@ -13,26 +12,23 @@ export function refuseWrongSync(servers: ModelServers, link: LearnerConnection, 
   const kept = mode === "TRUNC" ? servers.lastBefore(i, zxid) : last;
   const wanted = servers.historyFrom(i, kept);
   if (wanted === undefined) {
-    throw new Impossible(
-      i,
-      `leaves ${showZxid(kept)} in the history of ${serverName(j)} by ${mode}; its own history lacks it`,
-      "sync-keeps-transactions",
-    );
+    throw new Impossible(i, {
+      kind: "sync-keeps-transactions",
+      details: { zxid: kept, learner: j, mode: mode! },
+    });
   }
   const given = proposals.filter((each) => later(each, kept));
   const lacking = wanted.find((each, at) => given[at] === undefined || !same(each, given[at]));
   if (lacking !== undefined) {
-    throw new Impossible(
-      i,
-      `synchronizes ${serverName(j)} by ${mode} without ${showZxid(lacking)}, which is in its own history`,
-      "sync-omits-transactions",
-    );
+    throw new Impossible(i, {
+      kind: "sync-omits-transactions",
+      details: { zxid: lacking, learner: j, mode: mode! },
+    });
   }
   if (given.length > wanted.length) {
-    throw new Impossible(
-      i,
-      `gives ${showZxid(given[wanted.length]!)} to ${serverName(j)}; its own history lacks it`,
-      "sync-keeps-transactions",
-    );
+    throw new Impossible(i, {
+      kind: "sync-keeps-transactions",
+      details: { case: "gives-unknown", zxid: given[wanted.length]!, learner: j },
+    });
   }
 }

@@ -1,6 +1,6 @@
-import { type MessageEvent, serverName } from "../../model/index.ts";
+import type { MessageEvent } from "../../model/index.ts";
 import type { ZabZxid } from "../../model/zab/index.ts";
-import { type Deviation, Impossible } from "./deviation.ts";
+import { type Deviation, Impossible, type WrongMessage } from "./deviation.ts";
 import { Discoveries } from "./discoveries.ts";
 import { endOf, type LearnerConnection, linksOf } from "./links.ts";
 import { ModelServers } from "./model-servers.ts";
@@ -8,7 +8,7 @@ import { RecordedMoments } from "./recorded-moments.ts";
 import { SaidHistories } from "./said-histories.ts";
 import { refuseWrongSync } from "./synchronization.ts";
 import { UnheardEpochs } from "./unheard-epochs.ts";
-import { later, same, showZxid, zxidOf } from "./zxids.ts";
+import { later, same, zxidOf } from "./zxids.ts";
 
 export interface WalkResult {
   readonly steps: number;
@@ -73,7 +73,7 @@ class Walker {
         this.#follow(event);
       } catch (error) {
         if (!(error instanceof Impossible)) throw error;
-        deviation = { at, event, server: error.server, text: error.message, kind: error.kind };
+        deviation = { at, event, server: error.server, wrong: error.wrong };
         break;
       }
     }
@@ -94,11 +94,7 @@ class Walker {
     this.#lastSent.set(event.from, this.#at);
     const zxid = zxidOf(event.zxid ?? "0");
     if (namesEpoch.has(event.type) && zxid[1] !== 0) {
-      throw new Impossible(
-        event.from,
-        `sends ${event.type} with ${showZxid(zxid)}, which is not an epoch`,
-        "malformed-epoch",
-      );
+      throw new Impossible(event.from, { kind: "malformed-epoch", details: { type: event.type!, zxid } });
     }
     switch (event.type) {
       case "FOLLOWERINFO":
@@ -119,7 +115,7 @@ class Walker {
       case "ACK":
         return zxid[1] === 0 ? this.#acknowledgeLeader(link) : this.#acknowledge(link, zxid);
       case "COMMIT":
-        this.#refuse(link.leader, link.order.committed(zxid), "commit-out-of-order");
+        this.#refuse(link.leader, link.order.committed(zxid));
         if (link.upToDate) this.#commit(link, zxid);
         this.#toldToCommit.set(link.leader, zxid);
         return;
@@ -162,11 +158,8 @@ class Walker {
     this.#latest.set(j, link);
     const known = this.#servers.state.acceptedEpoch[this.#servers.id(j)];
     if (known !== accepted) {
-      throw new Impossible(
-        j,
-        `says that it has accepted epoch ${accepted}; by its own answers it has accepted ${known}`,
-        accepted < known ? "accepted-epoch-forgotten" : "accepted-epoch-invented",
-      );
+      const kind = accepted < known ? "accepted-epoch-forgotten" : "accepted-epoch-invented";
+      throw new Impossible(j, { kind, details: { accepted, known } });
     }
   }
 
@@ -184,11 +177,7 @@ class Walker {
     this.#deliver(i, j, "NEWEPOCH", "LeaderProcessCEPOCH", "CEPOCH");
     const proposed = this.#servers.state.acceptedEpoch[this.#servers.id(i)];
     if (proposed !== epoch) {
-      throw new Impossible(
-        i,
-        `proposes epoch ${epoch}; the epochs that it heard of lead to ${proposed}`,
-        "wrong-new-epoch",
-      );
+      throw new Impossible(i, { kind: "wrong-new-epoch", details: { epoch: epoch!, expected: proposed } });
     }
   }
 
@@ -198,11 +187,7 @@ class Walker {
     const known = this.#servers.last(j);
     const isEpochAlone = this.#record.hasBegun(j, zxid, this.#at);
     if (!same(known, isEpochAlone ? this.#servers.lastBefore(j, zxid) : zxid)) {
-      throw new Impossible(
-        j,
-        `says that its history ends with ${showZxid(zxid)}; by its own answers it ends with ${showZxid(known)}`,
-        "history-changed",
-      );
+      throw new Impossible(j, { kind: "history-changed", details: { zxid, known } });
     }
   }
 
@@ -210,18 +195,16 @@ class Walker {
 
   #newLeader(link: LearnerConnection, epoch: number): void {
     if (epoch !== link.epoch) {
-      throw new Impossible(
-        link.leader,
-        `is the leader of epoch ${epoch}; it proposed epoch ${link.epoch}`,
-        "wrong-leader-epoch",
-      );
+      throw new Impossible(link.leader, {
+        kind: "wrong-leader-epoch",
+        details: { epoch, proposed: link.epoch! },
+      });
     }
     if (link.sync.mode === undefined) {
-      throw new Impossible(
-        link.leader,
-        `sends NEWLEADER without having synchronized ${serverName(link.learner)}`,
-        "newleader-before-sync",
-      );
+      throw new Impossible(link.leader, {
+        kind: "newleader-before-sync",
+        details: { learner: link.learner },
+      });
     }
     this.#reach(link.leader, this.#endAt(link));
     this.#synchronize(link);
@@ -248,7 +231,7 @@ class Walker {
     }
     this.#servers.process(j, i, () => this.#servers.state.zabState[this.#servers.id(j)] === "BROADCAST");
     if (this.#servers.state.zabState[this.#servers.id(j)] !== "BROADCAST") {
-      throw new Impossible(j, "acknowledges UPTODATE, which was not sent to it", "ack-before-uptodate");
+      throw new Impossible(j, { kind: "ack-before-uptodate", details: {} });
     }
   }
 
@@ -264,11 +247,10 @@ class Walker {
     if (later(zxid, this.#servers.last(i)) && zxid[0] === this.#servers.epochOf(i)) this.#serveUntold(i);
     while (later(zxid, this.#servers.last(i))) {
       if (zxid[0] !== this.#servers.epochOf(i)) {
-        throw new Impossible(
-          i,
-          `names ${showZxid(zxid)}; its own history ends with ${showZxid(this.#servers.last(i))}`,
-          "sync-keeps-transactions",
-        );
+        throw new Impossible(i, {
+          kind: "sync-keeps-transactions",
+          details: { case: "names-unknown", zxid, last: this.#servers.last(i) },
+        });
       }
       for (const link of this.#learnersOf(i)) {
         if (this.#waitsFor(link) && same(this.#endAt(link), this.#servers.last(i))) this.#synchronize(link);
@@ -288,23 +270,19 @@ class Walker {
     return sync.mode !== undefined && this.#servers.find(learner, leader, "ACKEPOCH");
   }
 
-  #refuse(server: number, wrong: string | undefined, kind: Deviation["kind"]): void {
-    if (wrong !== undefined) throw new Impossible(server, wrong, kind);
+  #refuse(server: number, wrong: WrongMessage | undefined): void {
+    if (wrong !== undefined) throw new Impossible(server, wrong);
   }
 
   #acknowledge({ leader: i, learner: j, order, acknowledged }: LearnerConnection, zxid: ZabZxid): void {
-    if (!acknowledged) {
-      const text = `acknowledges ${showZxid(zxid)} before the new leader, which takes it for the acknowledgement of NEWLEADER`;
-      throw new Impossible(j, text, "ack-before-newleader");
-    }
-    this.#refuse(j, order.acknowledged(zxid), "ack-out-of-order");
+    if (!acknowledged) throw new Impossible(j, { kind: "ack-before-newleader", details: { zxid } });
+    this.#refuse(j, order.acknowledged(zxid));
     this.#servers.process(j, i, () => !later(zxid, this.#servers.last(j)));
     if (later(zxid, this.#servers.last(j))) {
-      throw new Impossible(
-        j,
-        `acknowledges ${showZxid(zxid)}; its history ends with ${showZxid(this.#servers.last(j))}`,
-        "ack-out-of-order",
-      );
+      throw new Impossible(j, {
+        kind: "ack-out-of-order",
+        details: { case: "acknowledges-unknown", zxid, last: this.#servers.last(j) },
+      });
     }
   }
 
@@ -315,11 +293,7 @@ class Walker {
     }
     if (later(zxid, committed())) this.#commitSynchronized(i, zxid);
     if (later(zxid, committed())) {
-      throw new Impossible(
-        i,
-        `commits ${showZxid(zxid)}, which no quorum has acknowledged`,
-        "commit-without-quorum",
-      );
+      throw new Impossible(i, { kind: "commit-without-quorum", details: { zxid } });
     }
     if (this.#servers.state.lastCommitted[this.#servers.id(i)].index > rememberedMax) this.#servers.forget(i);
   }
@@ -441,11 +415,10 @@ class Walker {
       ({ zxid, ackSid }) => !later(zxid, told) && ackSid.without(id).size < this.#quorum,
     );
     if (committed !== undefined) {
-      throw new Impossible(
-        s,
-        `has lost ${showZxid(committed.zxid)}, which was committed by its own acknowledgement`,
-        "history-changed",
-      );
+      throw new Impossible(s, {
+        kind: "history-changed",
+        details: { case: "lost-commit", zxid: committed.zxid },
+      });
     }
     this.#tolerate("a leader had not logged its last proposals when it ended");
     this.#servers.cut(s, said);
@@ -481,7 +454,7 @@ class Walker {
       }
     }
     if (!sent())
-      throw new Impossible(i, `sends ${wanted} to ${serverName(j)} without a quorum`, "phase-without-quorum");
+      throw new Impossible(i, { kind: "phase-without-quorum", details: { type: wanted, learner: j } });
   }
 
   #tolerate(name: string): void {

@@ -1,5 +1,6 @@
 import { defaultRelease, hexZxid } from "../../model/index.ts";
 import { type CauseEvidence, attribute } from "../attribution/index.ts";
+import { reasonOf } from "../sentences/index.ts";
 import {
   type ReadServerLog,
   type ServerEvent,
@@ -16,7 +17,7 @@ import { type Verdict, storedVerdict, worst } from "../verdict.ts";
 import { checkNothingForgotten, differingZnodes, treeAtStart } from "./loss.ts";
 import { checkOneEnsemble, checkServes, checkStarts, remediesFor, roleOf } from "./members.ts";
 import { type ExaminedServer, type GivenServer, newestOnDisk } from "./server.ts";
-import { predictStart, reasonOf } from "./start.ts";
+import { predictStart } from "./start.ts";
 
 export { type GivenServer, type SavedStatus, parseSavedStatus } from "./server.ts";
 

@@ -1,4 +1,5 @@
 import { type ServerDisk, ZnodeTree, type Zxid, formatLoggedZxid } from "../../model/index.ts";
+import { describeClaim, describeTreeDifference } from "../sentences/index.ts";
 import { treeDifferences } from "../transaction-logs/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { namesOf } from "../names-of.ts";
@@ -20,12 +21,10 @@ export function checkNothingForgotten(
   const claims = servers.flatMap((server) => {
     const { refused, appliedBeforeStart = 0 } = server.log?.facts ?? {};
     return [
-      ...(refused === undefined
-        ? []
-        : [{ zxid: refused.seen, text: `${server.name} refused a client that had seen` }]),
+      ...(refused === undefined ? [] : [{ zxid: refused.seen, server: server.name, isClients: true }]),
       ...(appliedBeforeStart === 0
         ? []
-        : [{ zxid: appliedBeforeStart, text: `before its last start, ${server.name} had applied` }]),
+        : [{ zxid: appliedBeforeStart, server: server.name, isClients: false }]),
     ];
   });
   const [worst] = claims.filter(({ zxid }) => zxid > newest).sort((a, b) => b.zxid - a.zxid);
@@ -36,11 +35,7 @@ export function checkNothingForgotten(
       ? []
       : [
           {
-            ...problem(
-              "transactions-forgotten",
-              [],
-              `Transactions were lost: ${worst.text} ${formatLoggedZxid(worst.zxid)}, and no server has more than ${formatLoggedZxid(newest)}`,
-            ),
+            ...problem([], { kind: "transactions-forgotten", details: { claim: worst, newest } }),
             zxid: worst.zxid,
           },
         ],
@@ -58,7 +53,7 @@ export function checkNothingForgotten(
     ...rest,
     findings: findings.map((each) => ({ ...each, severity: "undecided" })),
     verdict: "unknown",
-    detail: `${worst.text} ${formatLoggedZxid(worst.zxid)}, and what was given ends at ${formatLoggedZxid(newest)}; another server may have the rest`,
+    detail: `${describeClaim(worst)}, and what was given ends at ${formatLoggedZxid(newest)}; another server may have the rest`,
   };
 }
 
@@ -97,7 +92,9 @@ export function differingZnodes(
         ? []
         : [...treeDifferences({ name: newest.name, tree: tree! }, { name: server.name, tree: own })];
     const plain = all.filter(({ field }) => field === "missing" || field === "data");
-    const shown = (plain.length > 0 ? plain : all).slice(0, shownMax).map(({ text }) => text);
+    const shown = (plain.length > 0 ? plain : all)
+      .slice(0, shownMax)
+      .map((each) => describeTreeDifference(each));
     return all.length > shown.length
       ? [...shown, `${all.length - shown.length} more znodes differ between ${namesOf([newest, server])}`]
       : shown;

@@ -1,26 +1,16 @@
-import type { Finding, FindingKind } from "../../model/index.ts";
+import type { Finding } from "../../model/index.ts";
 import { groupBy } from "../group-by.ts";
+import { describeFinding, type RuleReport, type ReportWithout, completed } from "../sentences/index.ts";
 import { parseConfiguration } from "../transaction-logs/index.ts";
-import type { CheckCoverage, Verdict } from "../verdict.ts";
-import { namesOf } from "../names-of.ts";
+import { type CheckCoverage, type Verdict, violatedWith } from "../verdict.ts";
+import { namesOf, names } from "../names-of.ts";
 import { refusalKinds } from "./refusals.ts";
 import type { ExaminedServer } from "./server.ts";
-import { reasonOf } from "./start.ts";
 
 /** A violation for which one of these servers is to blame. */
-export function problem(
-  kind: FindingKind,
-  servers: readonly { readonly name: string }[],
-  summary: string,
-): Finding {
-  const names = servers.map(({ name }) => name);
-  return {
-    kind,
-    severity: "violation",
-    blame: names.length === 1 ? { all: names } : { oneOf: names },
-    events: [],
-    summary,
-  };
+export function problem(servers: readonly { readonly name: string }[], report: RuleReport): Finding {
+  const blame = servers.length === 1 ? { all: names(servers) } : { oneOf: names(servers) };
+  return { ...report, severity: "violation", blame, events: [] };
 }
 
 /** A verdict that is violated if there are any findings, and vacuous if nothing could be examined. */
@@ -32,9 +22,7 @@ export function verdictOnProblems(
   held: string,
 ): Verdict {
   const common = { name, meaning, findings, coverage };
-  const summary = findings.map((each) => each.summary).join("; ");
-  if (findings.length > 0)
-    return { ...common, verdict: "violated", detail: summary, violation: { summary, events: [] } };
+  if (findings.length > 0) return { ...common, ...violatedWith(findings.map(describeFinding).join("; ")) };
   return coverage.examined === 0
     ? { ...common, verdict: "holds", vacuous: true, detail: "nothing that was given shows it" }
     : { ...common, verdict: "holds", detail: held };
@@ -47,9 +35,10 @@ function share(examined: number, servers: readonly ExaminedServer[]): CheckCover
 
 export function checkStarts(servers: readonly ExaminedServer[]): Verdict {
   const problems = servers.flatMap(({ name, start, release }) => {
-    return start?.starts === "no"
-      ? [problem("cannot-start", [{ name }], `${name} will not start on ${release}: ${reasonOf(start)}`)]
-      : [];
+    if (start?.starts !== "no") return [];
+    const { kind: refusal, file, offset, reason } = start;
+    const details = { server: name, release, refusal, file, offset, reason };
+    return [problem([{ name }], { kind: "cannot-start", details })];
   });
   const starting = servers.filter(({ start }) => start?.starts === "yes");
   return verdictOnProblems(
@@ -66,29 +55,27 @@ const joining = { failuresMax: 3, msMax: 300_000 };
 
 export function checkServes(servers: readonly ExaminedServer[]): Verdict {
   const problems = servers.flatMap(({ name, log, status }) => {
-    const idle = (what: string): readonly Finding[] => [
-      problem("not-serving", [{ name }], `${name} ${what}`),
+    const found = (report: ReportWithout<"server">): readonly Finding[] => [
+      problem([{ name }], completed("server", name, report)),
     ];
-    if (status?.role === "none") return idle("says that it does not serve");
+    if (status?.role === "none") return found({ kind: "not-serving", details: {} });
     if (log?.facts === undefined || status?.role !== undefined) return [];
     const {
       last: { state, reason, sinceMs },
       failedJoins,
       lastTimeMs = 0,
     } = log.facts;
-    const why = reason === undefined ? "" : `: ${reason.replace(/ at \w+\.[\w$<>]+(, [\w$.<>]+)*/, "")}`;
     const forMs = lastTimeMs - (sinceMs ?? lastTimeMs);
-    if (state === "has failed")
-      return [problem("server-down", [{ name }], `${name} ended with an error${why}`)];
+    if (state === "has failed") return found({ kind: "server-down", details: { reason } });
     if (state === "joins" && failedJoins > joining.failuresMax)
-      return idle(`does not serve, and has failed ${failedJoins} times to join a leader${why}`);
+      return found({ kind: "not-serving", details: { case: "cannot-join", failedJoins, reason } });
     // Before 3.6, an idle follower logs nothing that shows that it serves.
     const isLooking =
       log.events.findLast(
         ({ kind }) => kind === "looks for a leader" || kind === "DIFF" || kind === "SNAP" || kind === "TRUNC",
       )?.kind === "looks for a leader";
     return state === "joins" && isLooking && forMs > joining.msMax
-      ? idle(`has been without a leader for ${Math.round(forMs / 60_000)} minutes${why}`)
+      ? found({ kind: "not-serving", details: { case: "without-leader", forMs, reason } })
       : [];
   });
   const serving = servers.filter(({ log, status }) =>
@@ -170,21 +157,21 @@ export function checkOneEnsemble(servers: readonly ExaminedServer[]): Verdict {
     ),
   ];
   const problems = [
-    ...equal.map(([id, own]) => problem("duplicate-id", own, `${namesOf(own)} have the same id, ${id}`)),
+    ...equal.map(([id, own]) => problem(own, { kind: "duplicate-id", details: { servers: names(own), id } })),
     ...(servers.length > 1
-      ? alone.map((each) =>
-          problem("standalone-server", [each], `${each.name} runs standalone, apart from the others`),
-        )
+      ? alone.map((each) => problem([each], { kind: "standalone-server", details: { server: each.name } }))
       : []),
     ...(leaders.length > 1 && isTogether
-      ? [problem("split-brain", leaders, `${namesOf(leaders)} each lead`)]
+      ? [problem(leaders, { kind: "split-brain", details: { servers: names(leaders) } })]
       : []),
     ...(byVoters.length > 1
       ? [
           problem(
-            "configurations-differ",
             byVoters.flatMap(([, own]) => own),
-            `the configurations differ: ${byVoters.map(([key, own]) => `the voters of ${namesOf(own)} are ${key}`).join(", and ")}`,
+            {
+              kind: "configurations-differ",
+              details: { groups: byVoters.map(([voters, own]) => ({ servers: names(own), voters })) },
+            },
           ),
         ]
       : []),

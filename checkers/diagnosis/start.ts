@@ -32,13 +32,6 @@ export interface StartConditions {
 
 type Problem = Exclude<StartOutlook, { starts: "yes" }>;
 
-/** The reason, after the file and the byte if they are known. */
-export function reasonOf(problem: Problem): string {
-  if (problem.starts === "unknown" || problem.file === undefined) return problem.reason;
-  const { file, offset, reason } = problem;
-  return `${fileName(file)}${offset === undefined ? "" : `, byte ${offset}`}: ${reason}`;
-}
-
 /** Follows QuorumPeerConfig.setupMyId, FileTxnSnapLog.restore and QuorumPeer.start. O(records). */
 export function predictStart(disk: ServerDisk, conditions: StartConditions): StartOutlook {
   const { release, needsId } = conditions;

@@ -1,14 +1,15 @@
 import type { SequentialSpecification } from "../../model/index.ts";
-import { eventNames } from "../event-names.ts";
+import type { DetailsOf, NamedCall } from "../sentences/index.ts";
 import { minimise } from "./minimise.ts";
 import type { ObjectCheck, ObjectFinding } from "./object-check.ts";
 import type { TimedOperation } from "./operations.ts";
 import { Oracle, startingAt, upTo } from "./oracle.ts";
 import { confirmImpossible } from "./verify.ts";
+import { placeOfEvent } from "../event-names.ts";
 
 /** Why a history of one object is not linearizable. */
 export interface Explanation {
-  readonly summary: string;
+  readonly details: DetailsOf<"not-linearizable">;
   /** The operation with the earliest completion up to which the history can't be explained. */
   readonly earliest: TimedOperation;
   /** False if the search for an earlier one timed out. */
@@ -60,7 +61,11 @@ export function explain<State>(check: ObjectCheck<State>, finding: ObjectFinding
   );
   const orders = oracle.longest(before, earliest);
   return {
-    summary: summaryOf(at, minimal, states, specification),
+    details: {
+      earliest: callOf(at, specification),
+      others: minimal.filter((other) => other !== at).map((other) => callOf(other, specification)),
+      states,
+    },
     earliest: at,
     isEarliest,
     concurrent: operations.filter(
@@ -160,29 +165,12 @@ function linearizationOf<State>(
   return { order, state: states.map(describe).join(" or ") };
 }
 
-const shownMax = 8;
-
-function summaryOf<State>(
-  earliest: TimedOperation,
-  minimal: readonly TimedOperation[],
-  states: readonly string[],
-  specification: SequentialSpecification<State>,
-): string {
-  const others = minimal.filter((operation) => operation !== earliest);
-  const shown = others.slice(-shownMax).map((operation) => nameOf(operation, specification));
-  const more = others.length > shownMax ? ` and ${String(others.length - shownMax)} more` : "";
-  const beside = others.length === 0 ? "whatever else happened" : `together with ${shown.join("; ")}${more}`;
-  const from =
-    states.length === 0
-      ? ""
-      : `, starting from ${states.slice(0, shownMax).join(" or ")}${states.length > shownMax ? " or others" : ""}`;
-  return `${nameOf(earliest, specification)} can't be explained ${beside}${from}`;
-}
-
-/** An operation in a few words, with the events of the history that it consists of. */
-function nameOf<State>(operation: TimedOperation, specification: SequentialSpecification<State>): string {
-  const words =
-    specification.describeCall?.(operation) ??
-    `${operation.f} ${JSON.stringify(operation.argument)} -> ${operation.result === undefined ? "?" : JSON.stringify(operation.result)}`;
-  return `${words} (process ${String(operation.process)}, ${eventNames(operation.invocation, operation.completion)})`;
+function callOf<State>(operation: TimedOperation, specification: SequentialSpecification<State>): NamedCall {
+  const { f, argument, result, process, invocation, completion } = operation;
+  return {
+    call: specification.describeCall?.(operation) ?? { f, argument, result },
+    process,
+    invocation: placeOfEvent(invocation),
+    completion: completion && placeOfEvent(completion),
+  };
 }

@@ -2,6 +2,7 @@ import { InputError } from "../../model/errors.ts";
 import type { Event, Json, SequentialSpecification, Finding } from "../../model/index.ts";
 import { blameOneOf } from "../blame.ts";
 import { toFinding } from "../promise-check.ts";
+import { describeFinding } from "../sentences/index.ts";
 import { worst, type Outcome, type Verdict, type Violation } from "../verdict.ts";
 import { explain, type Explanation } from "./explanation.ts";
 import { splitByIndependentKey } from "./independent.ts";
@@ -348,7 +349,7 @@ function evidenceOf(object: ObjectVerdict): Json {
       ? {}
       : {
           explanation: {
-            summary: explanation.summary,
+            summary: describeFinding({ kind: "not-linearizable", details: explanation.details }),
             earliest: explanation.earliest.invocation.index,
             isEarliest: explanation.isEarliest,
             concurrent: indexes(explanation.concurrent),
@@ -367,11 +368,11 @@ function operationsIn(objects: readonly ObjectVerdict[]): number {
 }
 
 function findingOf(broken: ObjectVerdict): Finding {
-  const { summary, events, earliest } = violationOf(broken);
+  const { events, earliest } = violationOf(broken);
   const servers = events.filter(({ type }) => type !== "invoke").map(({ server }) => server);
   return toFinding({
     kind: "not-linearizable",
-    summary,
+    details: broken.explanation!.details,
     at: earliest,
     with: events,
     blame: blameOneOf(servers),
@@ -381,7 +382,7 @@ function findingOf(broken: ObjectVerdict): Finding {
 function violationOf(broken: ObjectVerdict): Violation {
   const explanation = broken.explanation as Explanation;
   return {
-    summary: explanation.summary,
+    summary: describeFinding({ kind: "not-linearizable", details: explanation.details }),
     // The parts of a drain share their events.
     events: [
       ...new Set(

@@ -150,7 +150,7 @@ function verdictOf(
     const example = examples.find((each) => each.promise === promise && each.kind === "violation");
     const why = example?.violation === undefined ? "" : `; one of them: ${example.violation.summary}`;
     const summary = `${number(violated)} of ${histories} break ${name}${why}`;
-    const violation = { events: [], ...example?.violation, summary };
+    const violation = { events: [], ...example?.violation, summary, isInDetail: false };
     return { name, verdict: "violated", detail: `broken within ${bounds}`, violation, counts };
   }
   if (unknown > 0) {

@@ -40,7 +40,7 @@ export function checkAccounts(events: readonly Event[], { prefix, initial }: Acc
       if (completion.type === "ok")
         refused.broken({
           kind: "accepted-forgery",
-          summary: "a multi with a check that fails was answered with ok",
+          details: {},
           at: completion,
           with: [invocation],
           blame: unknownBlame,
@@ -56,10 +56,9 @@ export function checkAccounts(events: readonly Event[], { prefix, initial }: Acc
     const { least, most } = begin(path);
     const balance = Number(field(completion, "data"));
     if (balance >= least && balance <= most) continue;
-    const due = least === most ? `${least}` : `${least} to ${most}`;
     final.broken({
       kind: "wrong-final-balance",
-      summary: `${path} holds ${balance} in the end, and ${due} is due`,
+      details: { path, balance, least, most },
       at: completion,
       with: [invocation],
       blame: unknownBlame,
@@ -86,7 +85,7 @@ function checkAudit(completion: Event, invocation: Event, initial: number, audit
   if (sum !== due)
     audits.broken({
       kind: "wrong-sum",
-      summary: `the balances ${balances.join(", ")} are ${sum}, not ${due}`,
+      details: { balances, sum, due },
       at: completion,
       with: [invocation],
       blame: unknownBlame,
@@ -94,7 +93,7 @@ function checkAudit(completion: Event, invocation: Event, initial: number, audit
   if (balances.some((balance) => balance < 0))
     audits.broken({
       kind: "negative-balance",
-      summary: `a balance of ${balances.join(", ")} is negative`,
+      details: { balances },
       at: completion,
       with: [invocation],
       blame: unknownBlame,

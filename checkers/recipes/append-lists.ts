@@ -66,7 +66,7 @@ function checkElements(
     if (seen.has(element))
       order.broken({
         kind: "repeated-list-element",
-        summary: `${element} is in ${list} twice`,
+        details: { element, list },
         at: completion,
         with: [invocation],
         blame: unknownBlame,
@@ -77,7 +77,7 @@ function checkElements(
     if (append === undefined || append.invocation.index > completion.index)
       order.broken({
         kind: "unwritten-data",
-        summary: `${element} is in ${list}, and nobody had appended it`,
+        details: { case: "unappended-element", element, list },
         at: completion,
         with: [invocation],
         path: list,
@@ -86,7 +86,7 @@ function checkElements(
       const others = [append.invocation, append.completion, invocation];
       order.broken({
         kind: "refused-list-element",
-        summary: `${element} is in ${list}, and was refused`,
+        details: { element, list },
         at: completion,
         with: others,
         path: list,
@@ -108,7 +108,7 @@ function checkKept(
     const others = [append.invocation, append.completion, invocation];
     kept.broken({
       kind: "lost-list-element",
-      summary: `${element} was appended to ${list}, and is not there in the end`,
+      details: { element, list },
       at: completion,
       with: others,
       blame: unknownBlame,
@@ -124,10 +124,9 @@ function checkPrefixes(byLength: readonly Sight[], order: PromiseCheck): void {
     const at = sight.elements.findIndex((element, k) => element !== longer.elements[k]);
     if (at === -1) continue;
     const [one, other] = sight.completion.index < longer.completion.index ? [sight, longer] : [longer, sight];
-    const what = `of ${sight.list}, element ${at} is seen as ${one.elements[at]} and as ${other.elements[at]}`;
     order.broken({
       kind: "lists-diverge",
-      summary: what,
+      details: { list: sight.list, position: at, one: one.elements[at]!, other: other.elements[at]! },
       at: other.completion,
       with: [one.invocation, one.completion, other.invocation],
       blame: blameOneOf([one.completion.server, other.completion.server]),
@@ -150,10 +149,9 @@ function checkRealTime(
     const { completion, invocation } = append;
     if (latest !== undefined && completion !== undefined && isAnswered(completion)) {
       if (completion.index < latest.invocation.index) {
-        const what = `${element} stands in ${list} behind ${field(latest, "element")}, which was begun later`;
         order.broken({
           kind: "list-against-real-time",
-          summary: what,
+          details: { element, list, behind: field(latest, "element") },
           at: latest.completion ?? latest.invocation,
           with: [invocation, completion, latest.invocation],
           blame: unknownBlame,

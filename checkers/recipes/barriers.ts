@@ -1,13 +1,13 @@
 import { type Event, isRefusal, type Json, type Operation, pairOperations } from "../../model/index.ts";
-import { nameOfProcess } from "../../model/history/index.ts";
 import { unknownBlame } from "../blame.ts";
-import { eventName } from "../event-names.ts";
 import { MinHeap } from "../min-heap.ts";
+import type { Doubt } from "../sentences/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../promise-check.ts";
 import { groupBy } from "../group-by.ts";
 import { lossesOf } from "./losses.ts";
 import { signsOfLife } from "./signs-of-life.ts";
+import { placeOfEvent } from "../event-names.ts";
 
 /** The number of late participants' events that a violation shows. */
 const lateShown = 20;
@@ -97,13 +97,19 @@ function deal(
       for (const other of absent) excused.add(other);
       continue;
     }
-    const what = `${nameOfProcess(operation.process)} is through ${key} at ${eventName(operation.completion!)}`;
     const late = operations.slice(begun, begun + lateShown).map(({ invocation }) => invocation);
-    const text = `${what}, when ${there} of ${size} had begun`;
-    const mayBeBack = operations.some((other) => isFollowedBy(other, operation)) ? comesBack : undefined;
+    const mayBeBack = operations.some((other) => isFollowedBy(other, operation))
+      ? "unanswered-arrival"
+      : undefined;
     promise.broken({
       kind: "barrier-passed-early",
-      summary: text,
+      details: {
+        process: operation.process,
+        barrier: key,
+        passed: placeOfEvent(operation.completion!),
+        there,
+        size,
+      },
       at: operation.completion as Event,
       with: [operation.invocation, ...late],
       blame: unknownBlame,
@@ -112,8 +118,6 @@ function deal(
     return;
   }
 }
-
-const comesBack = "its client may have been there before, in an operation that was not answered";
 
 /** As in Jepsen, a client whose operation was not answered continues under another process number. */
 function isFollowedBy({ process, completion, invocation }: Operation, next: Operation): boolean {
@@ -135,7 +139,7 @@ function nameOf(value: Json): string {
 interface Size {
   readonly size: number;
   /** Why the real size may differ. */
-  readonly doubt: string | undefined;
+  readonly doubt: Doubt | undefined;
 }
 
 /**
@@ -152,6 +156,6 @@ function sizeOf(operations: readonly Operation[]): Size {
   }
   if (named !== Infinity) return { size: named, doubt: undefined };
   const isUsedAgain = processes.size < operations.length;
-  const doubt = isUsedAgain ? "the barrier was reused, and no size is given" : undefined;
+  const doubt = isUsedAgain ? "reused-barrier" : undefined;
   return { size: processes.size, doubt };
 }

@@ -2,7 +2,7 @@ import type { Event } from "../../model/index.ts";
 import { combinedFindings } from "../combined-findings.ts";
 import { groupBy } from "../group-by.ts";
 import { operationsOf, splitByIndependentKey } from "../linearizability/index.ts";
-import { byWeight, type Verdict } from "../verdict.ts";
+import { byWeight, type Verdict, withDetail } from "../verdict.ts";
 
 /**
  * Judges each of Jepsen's independent keys separately, if all values have one. For each property, the worst verdict counts
@@ -15,10 +15,9 @@ export function judgeByKey(
   const histories = historiesByKey(events);
   if (histories === undefined) return check(events);
   const verdicts = [...histories].flatMap(([key, history]) =>
-    check(history).map((verdict) => ({
-      ...verdict,
-      detail: `key ${key} of ${histories.size}: ${verdict.detail}`,
-    })),
+    check(history).map((verdict) =>
+      withDetail(verdict, `key ${key} of ${histories.size}: ${verdict.detail}`),
+    ),
   );
   return [...groupBy(verdicts, ({ name }) => name).values()].map((parts) => {
     const worst = parts.reduce((one, other) => (weightOf(one) <= weightOf(other) ? one : other));

@@ -96,7 +96,7 @@ function byIndex(history: readonly Event[]): readonly Event[] {
 /** Replaces the events that were made for a checker by the history's own: `history[i]` is the origin of event `i`. */
 export function withOriginals(verdict: Verdict, history: readonly Event[]): Verdict {
   if (verdict.violation === undefined) return verdict;
-  const { events, earliest, summary } = verdict.violation;
+  const { events, earliest } = verdict.violation;
   const original = (event: Event): Event => history[event.index] ?? event;
   return {
     ...verdict,
@@ -105,7 +105,7 @@ export function withOriginals(verdict: Verdict, history: readonly Event[]): Verd
       return { ...finding, events: [...indexes].sort((a, b) => a - b) };
     }),
     violation: {
-      summary,
+      ...verdict.violation,
       events: events.map(original),
       ...(earliest === undefined ? {} : { earliest: original(earliest) }),
     },

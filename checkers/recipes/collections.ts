@@ -8,10 +8,10 @@ import {
 } from "../../model/index.ts";
 import { fifoQueue } from "../../model/sequential/index.ts";
 import { unknownBlame } from "../blame.ts";
-import { eventName } from "../event-names.ts";
 import { linearizableOperations, operationsOf, type TimedOperation } from "../linearizability/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../promise-check.ts";
+import { placeOfEvent } from "../event-names.ts";
 
 const queueFunctions: ReadonlySet<string> = new Set(["enqueue", "dequeue", "drain"]);
 
@@ -76,10 +76,9 @@ function checkElement({ name, put, taken }: Element, promise: PromiseCheck): voi
     const source = put[at];
     if (source !== undefined && source.call < operation.return) continue;
     const before = taken[at - 1];
-    const what = before === undefined ? "and had not been put in" : "more often than it had been put in";
     promise.broken({
       kind: before === undefined ? "dequeued-before-enqueue" : "repeated-dequeue",
-      summary: `${name} came out of the queue ${what}`,
+      details: { element: name },
       at: operation.completion as Event,
       with: [operation.invocation, before?.invocation, before?.completion],
       blame: unknownBlame,
@@ -100,10 +99,9 @@ function checkLost(
   for (const { name, put, taken } of elements.values()) {
     const lost = put.filter((operation) => operation.return < empty.call)[taken.length];
     if (lost === undefined) continue;
-    const what = `${name} was put in (${eventName(lost.completion!)}) and never came out`;
     promise.broken({
       kind: "lost-queue-element",
-      summary: `${what}, and the queue was found empty`,
+      details: { case: "queue-found-empty", element: name, put: placeOfEvent(lost.completion!) },
       at: empty.completion as Event,
       with: [lost.completion, empty.invocation],
       blame: unknownBlame,
@@ -138,7 +136,7 @@ export function checkUniqueIds(events: readonly Event[], options: UniqueIdsOptio
     if (other !== undefined) {
       unique.broken({
         kind: "repeated-id",
-        summary: `${id} was given twice`,
+        details: { id },
         at: completion,
         with: [operation.invocation, other.invocation, other.completion],
         blame: unknownBlame,
@@ -171,7 +169,7 @@ function checkIncreasing(operations: readonly Operation[], promise: PromiseCheck
     const other = greatest.operation.completion;
     promise.broken({
       kind: "falling-id",
-      summary: `${number} was given after ${greatest.number}`,
+      details: { id: String(number), earlier: String(greatest.number) },
       at: operation.completion as Event,
       with: [operation.invocation, other],
       blame: unknownBlame,

@@ -45,7 +45,7 @@ export function checkConfiguration(events: readonly Event[]): Verdict[] {
     if (version >= 0 && (source === undefined || source.index > event.index))
       order.broken({
         kind: "unwritten-data",
-        summary: `${number} was read, and had not been written`,
+        details: { case: "unwritten-configuration", number },
         at: event,
         with: [source],
       });
@@ -58,10 +58,9 @@ export function checkConfiguration(events: readonly Event[]): Verdict[] {
       (one.version === next.version ? one.number === next.number : one.number <= next.number)
     )
       continue;
-    const what = `version ${one.version} is ${one.number}, and version ${next.version} is ${next.number}`;
     order.broken({
       kind: "configuration-out-of-order",
-      summary: what,
+      details: { versions: [one.version, next.version], numbers: [one.number, next.number] },
       at: next.event,
       with: [one.event],
       blame: blameOneOf([one.event.server, next.event.server]),
@@ -73,7 +72,7 @@ export function checkConfiguration(events: readonly Event[]): Verdict[] {
     if (missed !== undefined)
       last.broken({
         kind: "stale-configuration",
-        summary: `${number} is the last that was read, after ${String(missed.value)} was written`,
+        details: { read: number, written: Number(missed.value) },
         at: event,
         with: [missed],
       });

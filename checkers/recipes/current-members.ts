@@ -1,4 +1,4 @@
-import { type Event, type Json, type Operation, pairOperations, nameOfProcess } from "../../model/index.ts";
+import { type Event, type Json, type Operation, pairOperations } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../promise-check.ts";
 import { withOldestAnswer } from "./current-reads.ts";
@@ -29,10 +29,9 @@ export function checkCurrentMembers(events: readonly Event[], leaseMs: number): 
       promise.checked();
       if ((event.value as readonly Json[]).includes(member)) continue;
       oldestNs = Math.max(oldestNs, operation.invocation.time - joined.time);
-      const what = `${JSON.stringify(member)} had joined, and is missing from the list that ${nameOfProcess(event.process)} got`;
       promise.broken({
         kind: "stale-members",
-        summary: what,
+        details: { member, reader: event.process },
         at: event,
         with: [join.invocation, joined, operation.invocation],
       });

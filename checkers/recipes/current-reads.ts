@@ -1,3 +1,4 @@
+import { shortSeconds } from "../sentences/index.ts";
 import { completionOf } from "./member.ts";
 import { type Event, type Operation, pairOperations } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
@@ -23,10 +24,9 @@ export function checkCurrentReads(events: readonly Event[]): Verdict {
     const staleNs = read.invocation.time - completionOf(by).time;
     if (completionOf(by).index > read.invocation.index) continue;
     longestNs = Math.max(longestNs, staleNs);
-    const what = `${valueOf(read)} was read ${seconds(staleNs)} after ${valueOf(by)} had replaced it`;
     promise.broken({
       kind: "replaced-value",
-      summary: what,
+      details: { value: valueOf(read), by: valueOf(by), staleNs },
       at: completionOf(read),
       with: [by.invocation, by.completion, read.invocation],
     });
@@ -40,7 +40,7 @@ export function withOldestAnswer(verdict: Verdict, staleNs: number): Verdict {
   if (verdict.verdict === "holds") return verdict;
   return {
     ...verdict,
-    detail: `${verdict.detail}; the oldest answer was ${seconds(staleNs)} out of date`,
+    detail: `${verdict.detail}; the oldest answer was ${shortSeconds(staleNs)} out of date`,
     counts: { ...verdict.counts, "ms out of date": Math.round(staleNs / 1e6) },
   };
 }
@@ -78,8 +78,4 @@ function replacements(
 function valueOf({ f, invocation, completion }: Operation): string {
   const { value } = f === "read" ? (completion as Event) : invocation;
   return JSON.stringify(f === "cas" ? (value as readonly unknown[])[1] : value);
-}
-
-function seconds(ns: number): string {
-  return `${(ns / 1e9).toFixed(ns < 1e8 ? 3 : 1)} s`;
 }

@@ -1,5 +1,6 @@
 import { type Event, type Json, pairOperations } from "../../model/index.ts";
 import { hindranceOf, isSettling } from "../../model/recipes/index.ts";
+import { hindered } from "../sentences/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../promise-check.ts";
 
@@ -50,13 +51,12 @@ export function checkFinalMembers(events: readonly Event[]): Verdict {
     const listed = new Set((value as readonly Json[]).map(String));
     for (const [member, { belongs, event: since }] of before) {
       if (moved.has(member) || belongs === listed.has(member)) continue;
-      const what = belongs ? "belongs to the group, and is not listed" : "is gone for good, and is listed";
       promise.broken({
         kind: belongs ? "missing-final-member" : "surviving-member",
-        summary: `${member} ${what} in the end`,
+        details: { member },
         at: event,
         with: [since, invocation],
-        doubt: hindrance,
+        doubt: hindered(hindrance),
       });
     }
   }

@@ -2,7 +2,7 @@ import type { Event } from "../../model/index.ts";
 import { unknownBlame } from "../blame.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../promise-check.ts";
-import { nameOf } from "../zookeeper/promises/describe.ts";
+import { referTo } from "../zookeeper/promises/describe.ts";
 import { readEvents } from "../zookeeper/history/read-events.ts";
 import type { Step } from "../zookeeper/history/steps.ts";
 import { certainHolds } from "./locks.ts";
@@ -37,7 +37,7 @@ export function checkGuardWriters(events: readonly Event[], isGuard: (path: stri
     }
     promise.broken({
       kind: "overlapping-writers",
-      summary: `${nameOf(step)} is by token ${token}, after a write by token ${before.token}: both had the lock`,
+      details: { write: referTo(step), token, earlier: before.token },
       at: step.completion ?? step.invocation,
       with: [step.invocation, before.step.invocation, before.step.completion],
       blame: unknownBlame,
@@ -77,10 +77,9 @@ export function checkGuardReaders(
     const { version } = first.stat;
     const other = within.find(({ stat }) => stat?.version !== version);
     if (other?.completion === undefined) continue;
-    const what = `${nameOf(other)} shows version ${other.stat?.version}, and before, under the same lock, ${version}`;
     promise.broken({
       kind: "write-under-read-lock",
-      summary: what,
+      details: { read: referTo(other), version: other.stat!.version, earlier: version },
       at: other.completion,
       with: [from, first.completion],
       blame: unknownBlame,

@@ -22,7 +22,7 @@ export function checkHerd(events: readonly Event[], counts: (path: string) => bo
     } else if (before.session !== session) {
       promise.broken({
         kind: "herd",
-        summary: `the departure of ${path} woke two sessions, ${before.session} and ${session}`,
+        details: { path, sessions: [before.session, session] },
         at: event,
         with: [before.first],
         blame: blameOneOf([before.first.server, event.server]),

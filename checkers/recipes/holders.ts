@@ -1,5 +1,5 @@
 import { clientOfProgram, programOf, type ProgramEvent } from "../../model/recipes/index.ts";
-import { type Event, type Json, nameOfProcess } from "../../model/index.ts";
+import type { Event, Json } from "../../model/index.ts";
 import { unknownBlame } from "../blame.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../promise-check.ts";
@@ -36,7 +36,6 @@ export function checkHolders(events: readonly Event[]): Verdict[] {
   const { command = "the program", sessionMs = 0, system } = programOf(events) ?? {};
   const frozen = spansOf(events, "frozen", "awake");
   const cut = spansOf(events, "cut", "mended");
-  const who = system ?? `'${command}'`;
   const endNs = events.at(-1)?.time ?? 0;
   const promise = new PromiseCheck(
     "one-holder",
@@ -52,28 +51,22 @@ export function checkHolders(events: readonly Event[]): Verdict[] {
       if (program === by.program) continue;
       const span = { from: by.begin.time, to: Math.min(end?.time ?? endNs, by.end?.time ?? endNs) };
       const awakeMs = awakeFor(span, frozen.get(program) ?? []) / 1e6;
-      const had = `${nameOfProcess(program)} still had the role when ${nameOfProcess(by.program)} got it`;
+      const overlap = { older: program, newer: by.program, command, system };
       const hindered = [...(frozen.get(program) ?? []), ...(cut.get(program) ?? [])];
       if (isTooSoon(begin.time, by.begin.time, sessionMs * 1e6, hindered)) {
         const afterMs = Math.round((by.begin.time - begin.time) / 1e6);
-        const why = `it had got the role ${afterMs} ms before, so its session of ${seconds(sessionMs)} cannot have expired`;
         promise.broken({
           kind: "two-holders",
-          summary: `${had}; ${why}. ${who} lets in two at a time`,
+          details: { case: "role-within-session", overlap, afterMs, sessionMs },
           at: by.begin,
           with: [begin, end],
           blame: unknownBlame,
         });
       } else if (awakeMs > graceTimeouts * sessionMs) {
-        const until = end === undefined && by.end === undefined ? " and to the end" : "";
-        const how = `both believed it for ${seconds(awakeMs)}${until}, with ${nameOfProcess(program)} awake; its session timeout is ${seconds(sessionMs)}`;
-        const hint =
-          system === undefined
-            ? `${who} does not notice that it has lost its session, or ignores it`
-            : `${who} has confirmed both, again and again`;
+        const isEndless = end === undefined && by.end === undefined;
         promise.broken({
           kind: "unaware-holder",
-          summary: `${had}: ${how}. ${hint}`,
+          details: { overlap, awakeMs, sessionMs, isEndless },
           at: by.begin,
           with: [begin, end],
           blame: unknownBlame,
@@ -135,7 +128,7 @@ function checkTokens(events: readonly Event[]): Verdict {
     if (same !== undefined)
       promise.broken({
         kind: "repeated-token",
-        summary: `${nameOfProcess(process)} and ${nameOfProcess(same.process)} have the token ${token}`,
+        details: { process, other: same.process, token },
         at: event,
         with: [same],
         blame: unknownBlame,
@@ -143,7 +136,7 @@ function checkTokens(events: readonly Event[]): Verdict {
     else if (token < floor)
       promise.broken({
         kind: "falling-token",
-        summary: `${nameOfProcess(process)} has the token ${token}, and asked after ${floor} was given`,
+        details: { process, token, floor },
         at: event,
         with: [seen.get(floor)],
         blame: unknownBlame,
@@ -209,8 +202,4 @@ function awakeFor({ from, to }: Span, frozen: readonly Span[]): number {
     0,
   );
   return Math.max(0, to - from - asleep);
-}
-
-function seconds(ms: number): string {
-  return `${(ms / 1000).toFixed(1)} s`;
 }

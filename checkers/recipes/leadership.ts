@@ -1,4 +1,3 @@
-import { formatZxid } from "../../model/index.ts";
 import { type Event, type Json, nodeName, parentPath, sequenceNumber, type Zxid } from "../../model/index.ts";
 import {
   candidatesPath,
@@ -14,7 +13,7 @@ import type { Verdict } from "../verdict.ts";
 import { readEvents } from "../zookeeper/history/read-events.ts";
 import type { Step } from "../zookeeper/history/steps.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
-import { nameOf } from "../zookeeper/promises/describe.ts";
+import { referTo } from "../zookeeper/promises/describe.ts";
 import { replayHistory } from "../zookeeper/replay/replay.ts";
 import { candidaciesBelow, type Candidacy, numbersThatFall, type Reign, reignsOf } from "./candidates.ts";
 
@@ -64,12 +63,9 @@ export function checkLeadership(events: readonly Event[], options: LeadershipOpt
     const seen = firsts[firstAtLeast(zxids, candidate.createdAt)] ?? events.at(-1);
     const [number, path] = [candidate.sequence, candidate.path];
     const same = number === earlier.sequence && path !== earlier.path;
-    const what = same
-      ? `${path} and ${earlier.path} have the same number: both can be the lowest`
-      : `${path} was created after ${earlier.path}, and its number is not greater`;
     lowest.broken({
       kind: same ? "repeated-sequence-number" : "falling-sequence-number",
-      summary: what,
+      details: { case: same ? "equal-candidates" : "falling-candidates", path, earlier: earlier.path },
       at: seen as Event,
       blame: unknownBlame,
       path,
@@ -151,20 +147,19 @@ function checkBeliefs(
     promise.checked();
     const reign = byPath.get(`${candidate} ${token}`);
     const newest = seen.before(session, begin.index);
-    const who = `session ${session} believes that it leads with ${candidate} (token ${formatZxid(token)})`;
+    const claim = { session, candidate, token };
     if (reign === undefined)
       promise.broken({
         kind: "leader-never-lowest",
-        summary: `${who}, which never was the lowest candidate`,
+        details: { claim },
         at: begin,
         blame: unknownBlame,
         path: candidate,
       });
     else if (newest !== undefined && newest.zxid < reign.from) {
-      const why = `it has seen zxid ${formatZxid(newest.zxid)}, and is the lowest from ${formatZxid(reign.from)} on`;
       promise.broken({
         kind: "leader-too-early",
-        summary: `${who}; ${why}`,
+        details: { claim, seen: newest.zxid, lowestFrom: reign.from },
         at: begin,
         with: [newest.invocation, newest.completion],
         blame: unknownBlame,
@@ -216,7 +211,7 @@ function checkTokens(history: ZookeeperHistory, guard: string, reigns: readonly 
     if (tokens === undefined) {
       promise.broken({
         kind: "malformed-tokens",
-        summary: `${nameOf(step)} holds ${JSON.stringify(data)}, which is not a list of tokens`,
+        details: { operation: referTo(step), data },
         at: completion,
         blame: blameFor(step),
         path: guard,
@@ -227,7 +222,7 @@ function checkTokens(history: ZookeeperHistory, guard: string, reigns: readonly 
     if (falls !== undefined) {
       promise.broken({
         kind: "tokens-out-of-order",
-        summary: `${nameOf(step)}: token ${formatZxid(falls)} was accepted after a later one`,
+        details: { operation: referTo(step), token: falls },
         at: completion,
         with: [step.invocation],
         blame: unknownBlame,
@@ -239,17 +234,16 @@ function checkTokens(history: ZookeeperHistory, guard: string, reigns: readonly 
     if (step.op === "setData" && !reignByToken.has(last)) {
       promise.broken({
         kind: "token-without-leader",
-        summary: `${nameOf(step)}: token ${formatZxid(last)} is of no candidate that was the lowest`,
+        details: { write: referTo(step), token: last },
         at: completion,
         blame: unknownBlame,
         path: guard,
       });
     }
     if (newest !== undefined && last < newest.token) {
-      const what = `${nameOf(step)} at ${formatZxid(step.zxid)} ends in token ${formatZxid(last)}`;
       promise.broken({
         kind: "guard-goes-back",
-        summary: `${what}, after ${formatZxid(newest.token)} had been accepted`,
+        details: { operation: referTo(step), token: last, earlier: newest.token },
         at: completion,
         with: [newest.step.invocation, newest.step.completion],
         blame: unknownBlame,

@@ -8,17 +8,16 @@ import {
   type RecordedCall,
   valuesNameIn,
   type ValuesName,
-  unclearValues,
   withPlainRefusals,
 } from "../../model/index.ts";
-import { nameOfProcess } from "../../model/history/index.ts";
 import { unknownBlame } from "../blame.ts";
-import { eventName } from "../event-names.ts";
+import type { Doubt } from "../sentences/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../promise-check.ts";
 import { groupBy } from "../group-by.ts";
 import { lossAfter, type Losses, lossesOf } from "./losses.ts";
 import { signsOfLife } from "./signs-of-life.ts";
+import { placeOfEvent } from "../event-names.ts";
 
 export interface LockCheckOptions {
   /** Whether the history begins in the middle, so that few of its values are seen. */
@@ -73,11 +72,10 @@ export function checkLocks(
   );
   const believed = holdsOf(operations, events);
   const certain = whileAlive(believed, events);
-  const note = valuesName === "owner" ? "; the values name the owners, as each belongs to one process" : "";
-  const doubt = valuesName !== "lock" && mayNameLocks(calls, isExcerpt) ? unclearValues : undefined;
+  const doubt = valuesName !== "lock" && mayNameLocks(calls, isExcerpt) ? "unclear-values" : undefined;
   for (const holds of groupBy(certain, ({ lock }) => lock).values()) {
     const doubted = holds.filter(isDoubted).map((hold) => ({ ...hold, until: Infinity, end: undefined }));
-    sweep(holds.map(uncontested), doubted, promise, { note, doubt });
+    sweep(holds.map(uncontested), doubted, promise, { valuesName, doubt });
   }
   const kept = new Set(certain);
   const doubtful = believed.filter((hold) => !kept.has(hold)).length;
@@ -177,11 +175,15 @@ function checkFences(operations: readonly LockOperation[]): readonly Verdict[] {
       const order = greatest === undefined ? 1 : compareFences(operation, greatest);
       if (order > 0 || greatest === undefined || (order === 0 && operation.owner === greatest.owner))
         continue;
-      const what = `${nameOfProcess(operation.process)} was given the token ${operation.fence}`;
-      const before = `after ${nameOfProcess(greatest.process)} was given ${greatest.fence}`;
       promise.broken({
         kind: "falling-token",
-        summary: `${what} ${before}`,
+        details: {
+          case: "falling-fence",
+          process: operation.process,
+          token: operation.fence!,
+          other: greatest.process,
+          earlier: greatest.fence!,
+        },
         at: operation.completion as Event,
         with: [operation.invocation, greatest.completion],
         blame: unknownBlame,
@@ -257,7 +259,7 @@ function sweep(
   holds: readonly Hold[],
   doubted: readonly Hold[],
   promise: PromiseCheck,
-  { note, doubt }: { readonly note: string; readonly doubt: string | undefined },
+  { valuesName, doubt }: { readonly valuesName: ValuesName; readonly doubt: Doubt | undefined },
 ): void {
   const [certain, possible] = [new Holders(), new Holders()];
   const waiting = doubted.toSorted((a, b) => b.from.index - a.from.index);
@@ -268,18 +270,21 @@ function sweep(
       possible.add(waiting.at(-1) as Hold);
     const other = holder ?? possible.excluding(hold);
     if (other !== undefined) {
-      const name = hold.lock === "null" ? "the lock" : `the lock ${hold.lock}`;
-      const what = `${nameOfProcess(hold.process)} was given ${name} (${eventName(hold.from)})`;
-      const since = `while ${nameOfProcess(other.process)} held it since ${eventName(other.from)}`;
-      const unsure = "it had released it before, though not as often as acquired";
       const evidence = [other.from, other.released, other.end];
       promise.broken({
         kind: "two-holders",
-        summary: `${what} ${since}${note}`,
+        details: {
+          lock: hold.lock,
+          process: hold.process,
+          given: placeOfEvent(hold.from),
+          holder: other.process,
+          since: placeOfEvent(other.from),
+          valuesName,
+        },
         at: hold.from,
         with: evidence,
         blame: unknownBlame,
-        doubt: holder === undefined ? unsure : doubt,
+        doubt: holder === undefined ? "partly-released" : doubt,
       });
     }
     certain.add(hold);

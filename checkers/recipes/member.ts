@@ -1,5 +1,6 @@
 import type { Event, Operation, Zxid } from "../../model/index.ts";
 import { firstAtLeast } from "../ascending.ts";
+import type { DetailsOf } from "../sentences/index.ts";
 
 /** The states that a list of members may show. */
 export interface Shown {
@@ -14,7 +15,7 @@ export interface Shown {
 /** Why a list cannot contain a member: it left, or joined, at the wrong time. */
 export interface Absence {
   readonly operation: Operation;
-  readonly why: string;
+  readonly why: DetailsOf<"absent-member-listed">["why"];
 }
 
 interface InOrder {
@@ -97,8 +98,7 @@ export class Member {
   absentFrom(shown: Shown, ownLeave: Operation | undefined): Absence | undefined {
     const done = this.#doneBy(shown.until);
     for (const leave of [ownLeave, this.#inOrder.leaves.latestBefore(shown.since)]) {
-      if (leave !== undefined && done < leave.invocation.index)
-        return { operation: leave, why: "had left before" };
+      if (leave !== undefined && done < leave.invocation.index) return { operation: leave, why: "left" };
     }
     return shown.zxid > 0 && this.#withoutZxid > shown.until ? this.#absentAt(shown.zxid) : undefined;
   }
@@ -107,10 +107,10 @@ export class Member {
   #absentAt(zxid: Zxid): Absence | undefined {
     const { leaves, joins, joined } = this.#inOrder;
     const join = joins[firstAtLeast(joined, zxid + 1) - 1];
-    if (join === undefined) return joins[0] && { operation: joins[0], why: "joined at a later zxid" };
+    if (join === undefined) return joins[0] && { operation: joins[0], why: "joined-by-zxid" };
     const leave = leaves.latestUpTo(zxid);
     if (leave === undefined || zxidOf(leave) < zxidOf(join)) return undefined;
-    return { operation: leave, why: "had left at a zxid before" };
+    return { operation: leave, why: "left-by-zxid" };
   }
 
   get #inOrder(): InOrder {

@@ -1,15 +1,9 @@
-import {
-  type Event,
-  EventError,
-  type Json,
-  type Operation,
-  pairOperations,
-  type RecipeKind,
-} from "../../model/index.ts";
-import { eventName } from "../event-names.ts";
+import { type Event, EventError, type Json, type Operation, pairOperations } from "../../model/index.ts";
+import type { RuleReport } from "../sentences/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../promise-check.ts";
 import { completionOf, Member, MissingMembers } from "./member.ts";
+import { placeOfEvent } from "../event-names.ts";
 
 /**
  * Group membership: `join m`, `leave m`, `members` -> list. Lists may be stale, and a member may disappear with its session
@@ -106,11 +100,7 @@ class MembershipCheck {
     for (const name of listed) {
       const member = this.#members.get(name);
       if (member === undefined || member.begun(until) === 0)
-        this.#broken(
-          "member-never-joined",
-          `${name} is listed as a member and had not begun to join`,
-          operation,
-        );
+        this.#broken({ kind: "member-never-joined", details: { member: name } }, operation);
       else since = Math.max(since, member.firstBegun);
     }
     const shown = { since, until, zxid: operation.completion?.zxid ?? 0 };
@@ -121,14 +111,10 @@ class MembershipCheck {
       const absence = member.absentFrom(shown, isInTurn ? session.leaves.get(name) : undefined);
       if (absence !== undefined) {
         const { invocation, completion } = absence.operation;
-        const what = `${name} is listed as a member and ${absence.why} (${eventName(completion ?? invocation)})`;
-        this.#broken("absent-member-listed", what, operation, [invocation, completion]);
+        const details = { member: name, why: absence.why, shownBy: placeOfEvent(completion ?? invocation) };
+        this.#broken({ kind: "absent-member-listed", details }, operation, [invocation, completion]);
       } else if (isInTurn && isBack(session, name, member, until))
-        this.#broken(
-          "member-returns",
-          `${name} is listed as a member again, and had not begun to join again`,
-          operation,
-        );
+        this.#broken({ kind: "member-returns", details: { member: name } }, operation);
     }
     session.since = Math.max(session.since, since);
     if (!isInTurn) return;
@@ -137,12 +123,11 @@ class MembershipCheck {
   }
 
   #broken(
-    kind: RecipeKind,
-    what: string,
+    report: RuleReport,
     { invocation, completion }: Operation,
     others: readonly (Event | undefined)[] = [],
   ): void {
-    this.#promise.broken({ kind, summary: what, at: completion as Event, with: [invocation, ...others] });
+    this.#promise.broken({ ...report, at: completion as Event, with: [invocation, ...others] });
   }
 
   #sessionOf({ process, completion }: Operation): Session {

@@ -1,5 +1,6 @@
 import { type Event, isFinalRead, type Json, pairOperations } from "../../model/index.ts";
 import { hindranceOf } from "../../model/recipes/index.ts";
+import { hindered } from "../sentences/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../promise-check.ts";
 
@@ -30,10 +31,9 @@ export function checkOwnEphemerals(events: readonly Event[], parent: string): Ve
       if (!isOwn || deleted.has(path)) continue;
       if (completion.type === "ok") stay.checked();
       else if (completion.error === "NoNode") {
-        const what = `session ${String(own.session)} made ${path}, and does not find it at ${completion.server ?? "a server"}`;
         stay.broken({
           kind: "missing-ephemeral",
-          summary: what,
+          details: { session: String(own.session), path, server: completion.server },
           at: completion,
           with: [own, invocation],
           path,
@@ -45,14 +45,13 @@ export function checkOwnEphemerals(events: readonly Event[], parent: string): Ve
     go.checked();
     for (const child of (fields(completion)["children"] ?? []) as readonly string[]) {
       const own = made.get(`${parent}/${child}`);
-      const what = `${child} is there in the end, and its session is over`;
       go.broken({
         kind: "surviving-ephemeral",
-        summary: what,
+        details: { name: child },
         at: completion,
         with: [own, invocation],
         path: `${parent}/${child}`,
-        doubt: hindrance,
+        doubt: hindered(hindrance),
       });
     }
   }

@@ -2,6 +2,7 @@ import { type Event, pairOperations, fieldsOf, noOwner, nodeName, nameOfProcess 
 import { clientOfProgram, programOf, hindranceOf, isSettling } from "../../model/recipes/index.ts";
 import { unknownBlame } from "../blame.ts";
 import { PromiseCheck } from "../promise-check.ts";
+import { hindered, type OwedAnswer, type OwnedZnode } from "../sentences/index.ts";
 import type { Verdict } from "../verdict.ts";
 
 /**
@@ -25,53 +26,47 @@ export function checkProgress(events: readonly Event[]): Verdict {
     promise.checked();
     if (completion !== undefined && completion.index < end.index) continue;
     const waitedNs = end.time - Math.max(begin.time, invocation.time);
-    const late = 2 * waitedNs < allNs ? "its client was still busy when the time was up" : undefined;
-    const what = `${nameOfProcess(process)}'s ${f} has not ended after ${(waitedNs / 1e9).toFixed(1)} s without a fault`;
+    const late = 2 * waitedNs < allNs ? "still-busy" : undefined;
     const { waitsFor } = fieldsOf(invocation.value);
-    const why =
-      typeof waitsFor === "string" ? `: it waits for ${waitsFor}` : whatProgramOwes(events, process, f);
+    const awaited = typeof waitsFor === "string" ? waitsFor : whatProgramOwes(events, process, f);
     promise.broken({
       kind: "no-progress",
-      summary: what + why + znodes,
+      details: { process, f, waitedNs, awaited, znodes },
       at: end,
       with: [invocation],
       blame: unknownBlame,
-      doubt: hindrance ?? late,
+      doubt: hindered(hindrance) ?? late,
     });
   }
   return promise.verdict(what, "operations");
 }
 
-/** What a client waits for, in the terms of the contract with programs; empty for our own clients. */
-function whatProgramOwes(events: readonly Event[], client: string, operation: string): string {
+/** What a client waits for, in the terms of the contract with programs; undefined for our own clients. */
+function whatProgramOwes(
+  events: readonly Event[],
+  client: string,
+  operation: string,
+): OwedAnswer | undefined {
   const program = programOf(events);
-  if (program === undefined) return "";
+  if (program === undefined) return undefined;
   const open = events.findLast(({ process, f }) => f === "unanswered" && clientOfProgram(process) === client);
-  if (open === undefined && operation !== "lead") return "";
-  const what =
-    open === undefined ? "has joined, and never says that it leads" : `does not answer ${String(open.value)}`;
-  return `: '${program.command}' ${what} (see ${nameOfProcess(client)}.txt)`;
+  if (open === undefined && operation !== "lead") return undefined;
+  return { command: program.command, request: open && String(open.value) };
 }
 
-const znodesShown = 8;
-
-/** A sentence with the ephemeral znodes that the final reads show, and their owners; empty if there are none. */
-function ephemeralsAfter(events: readonly Event[], end: Event): string {
+/** The ephemeral znodes that the final reads show, and their owners. */
+function ephemeralsAfter(events: readonly Event[], end: Event): readonly OwnedZnode[] {
   const clients = new Map(
     events.flatMap(({ f, process, value }) =>
       f === "session" ? [[value, nameOfProcess(process)] as const] : [],
     ),
   );
-  const owners = new Map<string, string>();
+  const owners = new Map<string, OwnedZnode>();
   for (const { type, value } of events.filter(({ index }) => index > end.index)) {
     const { path, stat } = fieldsOf(value);
     const owner = fieldsOf(stat)["ephemeralOwner"];
     if (type === "ok" && typeof path === "string" && typeof owner === "string" && owner !== noOwner)
-      owners.set(path, `${clients.has(owner) ? `${clients.get(owner)}, ` : ""}session ${owner}`);
+      owners.set(path, { name: nodeName(path), session: owner, client: clients.get(owner) });
   }
-  const lines = [...owners].map(([path, owner]) => `${nodeName(path)} (${owner})`).toSorted();
-  const more = lines.length > znodesShown ? `, and ${lines.length - znodesShown} more` : "";
-  return lines.length === 0
-    ? ""
-    : `. Ephemeral znodes at the end: ${lines.slice(0, znodesShown).join(", ")}${more}`;
+  return [...owners.values()];
 }

@@ -33,7 +33,7 @@ export function checkQueueRemains(events: readonly Event[], path: string): Verdi
       if (left.has(element) || out.has(element) || doubtful.has(element)) continue;
       promise.broken({
         kind: "lost-queue-element",
-        summary: `${element} was put in, and is neither out nor left`,
+        details: { element },
         at: completion,
         with: [event, invocation],
         path,
@@ -44,7 +44,7 @@ export function checkQueueRemains(events: readonly Event[], path: string): Verdi
       if (event !== undefined)
         promise.broken({
           kind: "surviving-queue-element",
-          summary: `${element} came out, and is still there`,
+          details: { element },
           at: completion,
           with: [event, invocation],
           path,
@@ -52,7 +52,7 @@ export function checkQueueRemains(events: readonly Event[], path: string): Verdi
       if (!put.has(element))
         promise.broken({
           kind: "unexpected-queue-element",
-          summary: `${element} is left, and nobody put it in`,
+          details: { element },
           at: completion,
           with: [invocation],
           path,

@@ -1,4 +1,5 @@
 import { type Event, type Finding, plural, severities } from "../../model/index.ts";
+import { describeFinding, type DetailsOf } from "../sentences/index.ts";
 import { type Verdict, outcomeOfSeverity } from "../verdict.ts";
 import type { Complaint } from "./complaints.ts";
 import { logClock } from "./log-clock.ts";
@@ -23,28 +24,15 @@ const named = {
 /** The number of errors that a sentence quotes. */
 const quotedMax = 3;
 
-type Symptom = Pick<Complaint, "kind" | "severity" | "summary">;
+type Symptom = Pick<Complaint, "kind" | "severity" | "quote">;
 
 /** Symptoms that two entries show together, although neither is an error. */
 const symptomEvents: ReadonlyMap<ServerEventKind, Symptom> = new Map([
   [
     "keeps truncated transactions in its snapshot",
-    {
-      kind: "snapshot-survives-truncation",
-      severity: "anomaly",
-      summary:
-        "Its leader had it truncate its log, and it continued with a snapshot that holds the truncated transactions.",
-    },
+    { kind: "snapshot-survives-truncation", severity: "anomaly" },
   ],
-  [
-    "serves before it has caught up",
-    {
-      kind: "serves-too-early",
-      severity: "warning",
-      summary:
-        "It began to serve before it had applied all of its synchronization, and so refused a client that had seen more.",
-    },
-  ],
+  ["serves before it has caught up", { kind: "serves-too-early", severity: "warning" }],
 ]);
 
 /** Judges what servers have logged. It reports symptoms; `attribute` says which known defects have caused them. */
@@ -68,7 +56,7 @@ export function judgeServerLogs(logs: readonly ReadServerLog[], context: ServerL
     const detail = `${plural(logs.length, "server")} logged no error without an explanation${describeOrdinary(counts)}${unread}`;
     return { ...named, verdict: "holds", detail, findings, coverage, counts };
   }
-  const quoted = errors.slice(0, quotedMax).map(({ summary }) => summary);
+  const quoted = errors.slice(0, quotedMax).map(describeFinding);
   const detail =
     quoted.join(" ") + (errors.length > quotedMax ? ` (and ${errors.length - quotedMax} more)` : "");
   const verdict = outcomeOfSeverity[first.severity];
@@ -82,7 +70,9 @@ export function judgeServerLogs(logs: readonly ReadServerLog[], context: ServerL
     detail,
     findings,
     coverage,
-    ...(verdict === "violated" ? { violation: { summary: detail, events: [], ...time } } : {}),
+    ...(verdict === "violated"
+      ? { violation: { summary: detail, isInDetail: true, events: [], ...time } }
+      : {}),
     counts: { ...counts, unexplained: evidence.reduce((sum, { count }) => sum + count, 0) },
     evidence,
   };
@@ -97,7 +87,7 @@ function findingsIn(log: ReadServerLog, { events = [], zeroMs }: ServerLogContex
       .slice(0, 1)
       .map(({ timeMs }) => ({ ...symptom, timeMs, count: shown.length, issue: undefined }));
   });
-  return [...log.complaints, ...ofEvents].map(({ kind, severity, summary, issue, count, timeMs }) => {
+  return [...log.complaints, ...ofEvents].map(({ kind, severity, quote, issue, count, timeMs }) => {
     const timeNs = clock(server, timeMs);
     return {
       kind,
@@ -106,25 +96,9 @@ function findingsIn(log: ReadServerLog, { events = [], zeroMs }: ServerLogContex
       ...(timeNs === undefined ? {} : { timeNs }),
       events: [],
       ...(issue === undefined ? {} : { causes: [issue] }),
-      summary: `${describePlace(server, count, timeMs, zeroMs)}: ${summary}`,
+      details: { server, count, timeMs, zeroMs, quote } satisfies DetailsOf<typeof kind>,
     };
   });
-}
-
-/** "s2, 3 times, first at 12.3 s". */
-function describePlace(
-  server: string,
-  count: number,
-  timeMs: number | undefined,
-  zeroMs: number | undefined,
-): string {
-  const often = count === 1 ? server : `${server}, ${count} times`;
-  if (timeMs === undefined) return often;
-  const time =
-    zeroMs === undefined
-      ? new Date(timeMs).toISOString().replace("T", " ").replace("Z", "")
-      : `${((timeMs - zeroMs) / 1000).toFixed(1)} s`;
-  return `${often}${count === 1 ? "" : ", first"} at ${time}`;
 }
 
 function countOrdinary(logs: readonly ReadServerLog[]): { readonly [cause: string]: number } {

@@ -1,4 +1,5 @@
 import type { LogFindingKind, Severity } from "../../model/index.ts";
+import { complaintsMax } from "../sentences/index.ts";
 import { textOfException, type LogEntry } from "./log-entries.ts";
 import { everyday, ordinaryCause, type Cause } from "./ordinary.ts";
 import type { LogPattern } from "./patterns.ts";
@@ -10,8 +11,8 @@ export interface Complaint {
   readonly severity: Severity;
   /** The defect that a user's pattern names. */
   readonly issue?: string | undefined;
-  /** What the server did, in one sentence. For an error without a description, the error's text. */
-  readonly summary: string;
+  /** What to show if the kind says too little: the line, or the text of the user's pattern. */
+  readonly quote?: string;
   /** The first of them as the server wrote it, on one line. */
   readonly text: string;
   readonly count: number;
@@ -22,18 +23,12 @@ export interface Complaint {
 /** Whether a fault explains an error with this cause at that time, in ms on the log's clock. */
 export type Explains = (cause: Cause, timeMs: number | undefined) => boolean;
 
-/** The number of distinct complaints that are kept for a server. */
-const complaintsMax = 100;
 const textCharactersMax = 300;
 /** A process logs why it exits just before it logs that it exits. An exception may come in between. */
 const reasonLinesMax = 60;
 
-type Kind = Pick<Complaint, "kind" | "severity" | "issue" | "summary">;
-const unlisted: Kind = {
-  kind: "unknown-error",
-  severity: "undecided",
-  summary: `It logged more than ${complaintsMax} kinds of errors.`,
-};
+type Kind = Pick<Complaint, "kind" | "severity" | "issue" | "quote">;
+const unlisted: Kind = { kind: "unknown-error", severity: "undecided" };
 
 const severityOfVerdict = { violated: "violation", "known-defect": "anomaly", unknown: "undecided" } as const;
 
@@ -52,11 +47,7 @@ const otherDigest =
 /** A committed write failed on the server's own tree, so the answer has no Stat to serialize. */
 export const answerWithoutStat: RegExp =
   /^java\.lang\.NullPointerException\b.* at (Create2|SetData|SetACL)Response\.serialize\b/;
-const unapplied: Kind = {
-  kind: "commit-failed",
-  severity: "undecided",
-  summary: "Its data differ from the leader's, so a committed write failed with a NullPointerException.",
-};
+const unapplied: Kind = { kind: "commit-failed", severity: "undecided" };
 
 /** How long after a snapshot a server applies what the leader did while it was sending, and how much that can be. */
 const fuzzyMs = 5000;
@@ -143,7 +134,7 @@ export class Complaints {
     const key = `${found.pattern.source} ${found.summary === undefined ? withoutNumbers(text) : ""}`;
     this.#add(
       key,
-      { kind: "user-pattern", severity: severityOfVerdict[verdict], issue, summary },
+      { kind: "user-pattern", severity: severityOfVerdict[verdict], issue, quote: summary },
       text,
       entry,
     );
@@ -154,14 +145,9 @@ export class Complaints {
     const found = signatures.find(({ pattern }) => pattern.test(text));
     if (found === undefined) return false;
     this.#reasonLine = entry.line;
-    const { kind, severity, summary, followsDiskErrors = false } = found;
+    const { kind, severity, followsDiskErrors = false } = found;
     if (followsDiskErrors && this.#ordinary.has("disk")) return true;
-    this.#add(
-      preventsStart(kind) ? `${kind} ${this.#elections}` : kind,
-      { kind, severity, summary },
-      text,
-      entry,
-    );
+    this.#add(preventsStart(kind) ? `${kind} ${this.#elections}` : kind, { kind, severity }, text, entry);
     return true;
   }
 
@@ -172,8 +158,8 @@ export class Complaints {
       return this.#count(cause);
     if (this.#hasOtherTree && answerWithoutStat.test(text))
       return this.#add(unapplied.kind, unapplied, text, entry);
-    const summary = `${shortened(text)}.`;
-    this.#add(withoutNumbers(text), { kind: "unknown-error", severity: "undecided", summary }, text, entry);
+    const quote = shortened(text);
+    this.#add(withoutNumbers(text), { kind: "unknown-error", severity: "undecided", quote }, text, entry);
   }
 
   #count(cause: Cause): void {

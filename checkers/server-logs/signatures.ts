@@ -1,7 +1,7 @@
 import { type LogSignature, serverDefects } from "../../model/defects/index.ts";
 
 /** A line that shows a symptom. */
-export interface Signature extends LogSignature {
+export interface Signature extends Omit<LogSignature, "summary"> {
   /** "undecided" if only the disks can confirm what the server suspects. */
   readonly severity: "anomaly" | "undecided";
   /** True if it is also an ordinary consequence of a disk that was full or failed. */
@@ -16,13 +16,11 @@ export const signatures: readonly Signature[] = [
     kind: "digest-mismatch",
     severity: "undecided",
     pattern: /\bDigests are not matching\b|^First digest mismatch on txn/,
-    summary: "Its data differ from what the leader had when it logged the same transaction.",
   },
   {
     kind: "zxid-order-warning",
     severity: "undecided",
     pattern: /^\d+\(high?estZxid\) > \d+\(next log\)|^Current zxid \d+ is <= \d+ for\b/,
-    summary: "It logged transactions twice or out of order.",
     followsDiskErrors: true,
   },
 ];

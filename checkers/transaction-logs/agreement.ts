@@ -1,11 +1,12 @@
-import { type Zxid, epochOf, formatZxid } from "../../model/index.ts";
+import { type Zxid, epochOf } from "../../model/index.ts";
 import { firstAtLeast } from "../ascending.ts";
-import { namesOf } from "../names-of.ts";
+import type { RangeExample, DetailsOf } from "../sentences/index.ts";
 import { type LoggedEnsemble, type ZxidHolders, loggedAnywhere } from "./ensemble.ts";
-import { at, describeTransaction, type DiskFinding, zxidRange, placeOf } from "./findings.ts";
+import { at, type DiskFinding, referToRecord } from "./findings.ts";
 import { TransactionRanges } from "./ranges.ts";
 import { absence, reached, type ServerLog } from "./server-log.ts";
 import { counterGaps } from "./single-server.ts";
+import { names } from "../names-of.ts";
 
 /** Compares the servers' logs, transaction by transaction. */
 export function agreement(ensemble: LoggedEnsemble): DiskFinding[] {
@@ -45,19 +46,20 @@ function sameTransaction({ zxid, holders, entries }: ZxidHolders, ensemble: Logg
   const legal = differing(firm).length === 0;
   const [one, other] = differing(legal ? logged : firm);
   if (one === undefined || other === undefined) return [];
-  const [oneText, otherText] = [one, other].map(({ entry }) => describeTransaction(entry.record));
-  const text =
-    `${formatZxid(zxid)} is ${oneText} on ${one.server.name} (${placeOf(one.entry)}), and ` +
-    `${oneText === otherText ? "with other content " : ""}${otherText} on ${other.server.name} (${placeOf(other.entry)})` +
-    (legal ? "; a snapshot took its place" : "");
-  const found = at(
-    "conflicting-transactions",
-    legal ? "warning" : "violation",
-    other.server.name,
-    other.entry,
-    text,
-  );
-  return [{ ...found, or: one.server.name }];
+  return [
+    {
+      kind: "conflicting-transactions",
+      severity: legal ? "warning" : "violation",
+      ...at(other.server.name, other.entry),
+      or: one.server.name,
+      details: {
+        servers: [one.server.name, other.server.name],
+        one: referToRecord(one.entry),
+        other: referToRecord(other.entry),
+        isReplaced: legal,
+      },
+    },
+  ];
 }
 
 /**
@@ -79,36 +81,37 @@ function missingOrKept(
   const firm = holders.filter((server) => isFirm(server, zxid, ensemble));
   const byQuorum = firm.filter((server) => voters.has(server)).length >= quorum;
   const hasLater = (server: ServerLog): boolean => (server.lastOfEpoch.get(epoch) ?? 0) > zxid;
-  const loggers = namesOf(holders);
+  const loggers = names(holders);
   const [example] = entries;
   if (example === undefined) return;
-  const missing = (server: ServerLog, why: string, severity: DiskFinding["severity"] = "violation"): void =>
+  const missing = (
+    server: ServerLog,
+    why: DetailsOf<"hole-in-log">["why"],
+    severity: DiskFinding["severity"] = "violation",
+  ): void =>
     ranges.add({
-      kind: hasLater(server) ? "hole-in-log" : "epoch-end-missing",
+      report: {
+        kind: hasLater(server) ? "hole-in-log" : "epoch-end-missing",
+        details: { server: server.name, loggers, why },
+      },
       severity,
       server: server.name,
-      witnesses: holders.map(({ name }) => name),
+      witnesses: loggers,
       zxid,
       example,
-      text: (range) => `${server.name} lacks ${range}, ${why}`,
-      fate: fateOf(server, zxid),
+      behindEnd: behindEndOf(server, zxid),
     });
   for (const server of undecided) {
     if (!byQuorum && !hasLater(server)) continue;
-    const where = server.hasDataFolder
-      ? "a log file that could not be read"
-      : "a snapshot that was not given";
-    missing(server, `which ${loggers} logged: it may be in ${where}`, "undecided");
+    missing(server, server.hasDataFolder ? "unread-log" : "no-snapshots", "undecided");
   }
   if (byQuorum) {
-    for (const server of lost) missing(server, `which ${loggers} logged, a quorum`);
+    for (const server of lost) missing(server, "quorum");
     return;
   }
   const skipped = lost.filter(hasLater);
   if (skipped.length > 0) {
-    for (const server of skipped) {
-      missing(server, `which ${loggers} logged, though it has later ones of epoch ${epoch}`);
-    }
+    for (const server of skipped) missing(server, "skipped");
     return;
   }
   const keepers = firm.filter((server) => epochOf(server.last) > epoch);
@@ -119,35 +122,28 @@ function missingOrKept(
   const perhaps = [...firm, ...hidden].filter((server) => voters.has(server)).length;
   if (perhaps >= quorum && lost.length < quorum) {
     const unseen = hidden.filter((server) => !holders.includes(server));
-    const why =
-      unseen.length === 0
-        ? `which ${loggers} logged`
-        : `which ${loggers} logged and kept; snapshots hide whether ${namesOf(unseen)} had it, too`;
-    for (const server of lost) missing(server, why);
+    for (const server of lost) missing(server, { hidden: names(unseen) });
     return;
   }
   for (const server of keepers) {
-    const others = namesOf(lost);
     ranges.add({
-      kind: "uncommitted-kept",
+      report: { kind: "uncommitted-kept", details: { server: server.name, others: names(lost) } },
       severity: "violation",
       server: server.name,
       zxid,
       example: server.byZxid.get(zxid) ?? example,
-      text: (range) =>
-        `${server.name} keeps ${range}, which no quorum logged and ${others} went past in a later epoch`,
-      witnesses: lost.map(({ name }) => name),
+      witnesses: names(lost),
     });
   }
 }
 
 /** Where the missing transaction might have been. */
-function fateOf(server: ServerLog, zxid: Zxid): string {
+function behindEndOf(server: ServerLog, zxid: Zxid): RangeExample["behindEnd"] {
   for (const file of server.disk.logs) {
     const behind = file.end.behind?.records.find(({ transaction }) => transaction.header.zxid === zxid);
-    if (behind !== undefined) return `; it is behind the end of ${file.path}, at byte ${behind.offset}`;
+    if (behind !== undefined) return { file: file.path, offset: behind.offset };
   }
-  return "";
+  return undefined;
 }
 
 /** Transactions of a leader that nobody logged, though a server logged later ones of the same leader. */
@@ -160,9 +156,9 @@ function skippedByAll({ servers, logged }: LoggedEnsemble): DiskFinding[] {
         // Transactions that other servers logged are already reported as missing on this one.
         if (nextLogged === zxid || absence(server, zxid) !== "lost") continue;
         const to = Math.min(next, nextLogged) - 1;
-        const text = `${server.name} lacks ${zxidRange(zxid, to)}, which nobody logged, though it has ${formatZxid(next)} of the same epoch`;
+        const details = { case: "skipped-by-all", server: server.name, range: [zxid, to], next } as const;
         const found = { kind: "hole-in-log", severity: "violation", server: server.name } as const;
-        findings.push({ ...found, zxid, to, count: to - zxid + 1, text });
+        findings.push({ ...found, zxid, to, count: to - zxid + 1, details });
         zxid = to;
       }
     }
@@ -193,13 +189,14 @@ function prefixesAgree(
       const last = shared.get(having)?.get(without) ?? 0;
       if (zxid <= from || zxid > last || !isFirm(having, zxid, ensemble)) continue;
       ranges.add({
-        kind: "prefixes-differ",
+        report: {
+          kind: "prefixes-differ",
+          details: { having: having.name, without: without.name, shared: last },
+        },
         severity: "violation",
         server: without.name,
         or: having.name,
         zxid,
-        text: (range) =>
-          `${having.name} and ${without.name} both have ${formatZxid(last)}, but only ${having.name} has ${range} before it`,
       });
     }
   }

@@ -5,10 +5,15 @@ import {
   type LoggedTransaction,
   type TransactionBody,
   type Zxid,
-  formatZxid,
   type Severity,
   severities,
 } from "../../model/index.ts";
+import {
+  type RecordReference,
+  describeExample,
+  describeBriefly,
+  type RuleReport,
+} from "../sentences/index.ts";
 import { type CheckCoverage, type Verdict, outcomeOfSeverity } from "../verdict.ts";
 
 /** The properties in the order in which they are reported, each with its promise. */
@@ -58,16 +63,13 @@ export const checkOfKind: { readonly [kind in DiskFindingKind]: LogCheck } = {
 };
 
 /** Something on a disk that is wrong, or worth knowing. */
-export interface DiskFinding {
+export type DiskFinding = RuleReport & {
   readonly kind: DiskFindingKind;
   readonly severity: Severity;
   readonly server: string;
   /** If two disks differ, and either may be the wrong one: the other server. */
   readonly or?: string | undefined;
   readonly witnesses?: readonly string[] | undefined;
-  readonly text: string;
-  /** One of the transactions that it is about, as a clause. */
-  readonly example?: string;
   readonly zxid?: Zxid;
   /** If the finding covers several transactions: the last one. */
   readonly to?: Zxid;
@@ -75,7 +77,7 @@ export interface DiskFinding {
   readonly count?: number;
   readonly file?: string;
   readonly offset?: number;
-}
+};
 
 /** A record with the file that contains it. */
 export interface LoggedRecord {
@@ -84,49 +86,33 @@ export interface LoggedRecord {
   readonly file: LogFile;
 }
 
-/** "1:3", or "1:3 to 1:7". */
-export function zxidRange(from: Zxid, to: Zxid): string {
-  return from === to ? formatZxid(from) : `${formatZxid(from)} to ${formatZxid(to)}`;
-}
-
-/** "log.100000001 at byte 338" needs no path: a server's logs have different names. */
-export function placeOf(entry: LoggedRecord): string {
-  return `${fileName(entry.file.path)} at byte ${entry.record.offset}`;
-}
-
-export function fileName(path: string): string {
-  return path.slice(path.lastIndexOf("/") + 1);
-}
-
-/** "setData /a by request 2 of session 0x1000012ab340000". */
-export function describeTransaction(record: LoggedTransaction): string {
+/** A record of a log as the details of a finding name it. */
+export function referToRecord({ record, file }: Pick<LoggedRecord, "record" | "file">): RecordReference {
   const { header, body } = record.transaction;
-  return `${describeBody(body)} by request ${header.cxid} of session ${header.session}`;
-}
-
-function describeBody(body: TransactionBody): string {
-  if (body.type === "multi") return `multi of ${body.transactions.length}`;
-  if (body.type === "error") return `error ${body.error}`;
-  return "path" in body ? `${body.type} ${body.path}` : body.type;
-}
-
-/** A finding at a record. */
-export function at(
-  kind: DiskFindingKind,
-  severity: DiskFinding["severity"],
-  server: string,
-  entry: LoggedRecord,
-  text: string,
-): DiskFinding {
+  const { zxid, session, cxid } = header;
   return {
-    kind,
-    severity,
-    server,
-    text,
-    zxid: entry.zxid,
-    file: entry.file.path,
-    offset: entry.record.offset,
+    zxid,
+    type: body.type,
+    subject: subjectOf(body),
+    session,
+    cxid,
+    file: file.path,
+    offset: record.offset,
   };
+}
+
+function subjectOf(body: TransactionBody): RecordReference["subject"] {
+  if (body.type === "multi") return body.transactions.length;
+  if (body.type === "error") return body.error;
+  return "path" in body ? body.path : undefined;
+}
+
+/** The fields of a finding that is about one record. */
+export function at(
+  server: string,
+  { zxid, file, record }: LoggedRecord,
+): Pick<DiskFinding, "server" | "zxid" | "file" | "offset"> {
+  return { server, zxid, file: file.path, offset: record.offset };
 }
 
 /** How many findings a verdict's sentence lists. */
@@ -152,7 +138,7 @@ export function verdictOf(name: LogCheck, all: readonly DiskFinding[], compared:
   const warnings = of("warning");
   const found = outcome === "holds" ? [] : of(worst);
   const summary = outcome === "holds" ? held : listed(found, shownMax);
-  const example = found[0]?.example === undefined ? "" : `; ${found[0].example}`;
+  const example = describeExample(found[0]?.details ?? {});
   const warned = warnings.length === 0 ? "" : `; warning: ${listed(warnings, 1)}`;
   return {
     name,
@@ -162,21 +148,18 @@ export function verdictOf(name: LogCheck, all: readonly DiskFinding[], compared:
     ...(isVacuous && outcome === "holds" ? { vacuous: true } : {}),
     findings: severities.flatMap(of).map(asFinding),
     coverage,
-    ...(outcome === "violated" ? { violation: { summary, events: [] } } : {}),
+    ...(outcome === "violated" ? { violation: { summary, events: [], isInDetail: true } } : {}),
     counts: { ...counts, violations: of("violation").length, warnings: warnings.length },
   };
 }
 
 function listed(findings: readonly DiskFinding[], max: number): string {
   const more = findings.length > max ? ` (and ${findings.length - max} more)` : "";
-  return `${findings
-    .slice(0, max)
-    .map(({ text }) => text)
-    .join("; ")}${more}`;
+  return `${findings.slice(0, max).map(describeBriefly).join("; ")}${more}`;
 }
 
 function asFinding(finding: DiskFinding): Finding {
-  const { kind, severity, server, or = server, witnesses, text, example, zxid, to, file, offset } = finding;
+  const { kind, severity, server, or = server, witnesses, details, zxid, to, file, offset } = finding;
   return {
     kind,
     severity,
@@ -187,6 +170,6 @@ function asFinding(finding: DiskFinding): Finding {
     ...(file === undefined ? {} : { file }),
     ...(offset === undefined ? {} : { offset }),
     events: [],
-    summary: example === undefined ? text : `${text}; ${example}`,
+    details,
   };
 }

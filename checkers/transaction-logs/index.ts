@@ -3,7 +3,7 @@ export { checkTransactionLogs, type TransactionLogOptions } from "./check.ts";
 export { committedLog, unbrokenLog, type CommittedLog } from "./committed.ts";
 
 export { configuredVoters, parseConfiguration } from "./ensemble.ts";
-export { fileName } from "./findings.ts";
+export { fileName } from "../sentences/index.ts";
 export { runsOf, type LogRuns } from "./skimmed.ts";
 export { treeDifferences } from "./tree-difference.ts";
 export { checkRepairs } from "./repairs.ts";

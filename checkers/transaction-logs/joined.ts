@@ -1,5 +1,4 @@
 import {
-  type DiskFindingKind,
   type Event,
   type Finding,
   fieldsOf,
@@ -10,24 +9,18 @@ import {
   type Operation,
   pairOperations,
   type Zxid,
-  formatZxid,
   hexZxid,
   counterOf,
   refusalIn,
 } from "../../model/index.ts";
+import { describeFinding, type RuleReport } from "../sentences/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { namesOf } from "../names-of.ts";
 import type { LoggedEnsemble } from "./ensemble.ts";
-import {
-  type Compared,
-  describeTransaction,
-  type LogCheck,
-  logChecks,
-  type LoggedRecord,
-} from "./findings.ts";
+import { type Compared, type LogCheck, logChecks, type LoggedRecord, referToRecord } from "./findings.ts";
 import { absence, reached, type ServerLog } from "./server-log.ts";
 import type { RebuiltTree } from "./trees.ts";
 import { whereGone } from "./written-effects.ts";
+import { names } from "../names-of.ts";
 
 /** The operations that are logged when they succeed. A lone check travels as a multi of one, which is logged as such. */
 const writes: ReadonlySet<string> = new Set([
@@ -48,14 +41,12 @@ interface JoinedWrite {
   readonly entry: LoggedRecord | undefined;
 }
 
-interface Broken {
-  readonly kind: DiskFindingKind;
+type Broken = RuleReport & {
   readonly zxid: Zxid;
-  readonly summary: string;
   readonly operation: Operation;
   /** For a lost write: the servers that lack it. */
   readonly missingOn?: readonly ServerLog[];
-}
+};
 
 /**
  * Joins a client history with the logs. An acknowledged write must be logged on a quorum, as the transaction in its answer.
@@ -163,7 +154,6 @@ function acknowledged(
 ): Verdict {
   const broken: Broken[] = [];
   const counts = { acknowledged: 0, logged: 0, inSnapshotsOnly: 0, withoutZxid: 0 };
-  const of = `a quorum is ${quorum} of ${Math.max(voters.size, quorum)}`;
   for (const { operation, zxid, entry } of joined) {
     if (operation.completion?.type !== "ok") continue;
     counts.acknowledged += 1;
@@ -171,7 +161,7 @@ function acknowledged(
       counts.withoutZxid += 1;
       continue;
     }
-    const what = `${operation.f} of event ${operation.completion.index}, acknowledged as ${formatZxid(zxid)},`;
+    const write = { f: operation.f, index: operation.completion.index, zxid };
     const having = servers.filter((server) => holdsZxid(server, zxid));
     const skipping = servers.filter((server) => absence(server, zxid) === "lost");
     const gone = trees.flatMap(({ server, tree }) =>
@@ -185,14 +175,13 @@ function acknowledged(
     if (entry !== undefined) counts.logged += 1;
     else if (having.length > 0) counts.inSnapshotsOnly += 1;
     if (having.filter((server) => voters.has(server)).length < quorum) {
-      const where = having.length === 0 ? "no server" : namesOf(having);
       const missingOn = [...voters].filter((server) => !having.includes(server));
       broken.push({
         kind: "write-not-on-quorum",
         zxid,
         operation,
         missingOn,
-        summary: `${what} is on ${where}; ${of}`,
+        details: { write, servers: names(having), quorum, voters: Math.max(voters.size, quorum) },
       });
     } else if (skipping.length > 0) {
       broken.push({
@@ -200,20 +189,19 @@ function acknowledged(
         zxid,
         operation,
         missingOn: skipping,
-        summary: `${what} was skipped by ${namesOf(skipping)}`,
+        details: { write, servers: names(skipping) },
       });
     } else if (gone[0] !== undefined) {
       const missingOn = gone.map(({ server }) => server);
-      const summary = `${what} is gone from the znodes of ${namesOf(missingOn)}: ${gone[0].where}`;
-      broken.push({ kind: "write-without-effect", zxid, operation, missingOn, summary });
+      const details = { write, servers: names(missingOn), gone: gone[0].where };
+      broken.push({ kind: "write-without-effect", zxid, operation, missingOn, details });
     } else if (entry !== undefined && !isAnswerOf(operation, entry)) {
-      const found = describeTransaction(entry.record);
       broken.push({
         kind: "write-replaced",
         zxid,
         operation,
         missingOn: having,
-        summary: `${what} is ${found} in the log ${entry.file.path} at byte ${entry.record.offset}`,
+        details: { write, record: referToRecord(entry) },
       });
     }
   }
@@ -250,10 +238,13 @@ function failed(joined: readonly JoinedWrite[]): Verdict {
     if (entry === undefined) continue;
     counts.logged += 1;
     if (refusalIn(entry.record.transaction.body) !== undefined) continue;
-    const summary =
-      `${operation.f} of event ${completion.index} was answered ${completion.error ?? "with an error"}, yet logged as ` +
-      `${formatZxid(entry.zxid)} (${describeTransaction(entry.record)}; ${entry.file.path} at byte ${entry.record.offset})`;
-    broken.push({ kind: "failed-write-logged", zxid: entry.zxid, operation, summary });
+    const details = {
+      f: operation.f,
+      index: completion.index,
+      error: completion.error,
+      record: referToRecord(entry),
+    };
+    broken.push({ kind: "failed-write-logged", zxid: entry.zxid, operation, details });
   }
   const held = `none of ${counts.failed} writes that a server refused has an effect in a log`;
   return verdict("failed-writes", broken, {
@@ -326,9 +317,10 @@ function verdict(name: LogCheck, broken: readonly Broken[], { held, coverage, co
   return {
     ...common,
     verdict: "violated",
-    detail: `${first.summary}${more}`,
+    detail: `${describeFinding(first)}${more}`,
     violation: {
-      summary: first.summary,
+      summary: describeFinding(first),
+      isInDetail: true,
       events: completion === undefined ? [invocation] : [invocation, completion],
       earliest,
     },
@@ -336,7 +328,7 @@ function verdict(name: LogCheck, broken: readonly Broken[], { held, coverage, co
   };
 }
 
-function asFinding({ kind, zxid, summary, operation, missingOn }: Broken): Finding {
+function asFinding({ kind, zxid, details, operation, missingOn }: Broken): Finding {
   const { invocation, completion = invocation } = operation;
   const { path } = fieldsOf(completion.value);
   return {
@@ -346,6 +338,6 @@ function asFinding({ kind, zxid, summary, operation, missingOn }: Broken): Findi
     zxid,
     ...(typeof path === "string" ? { path } : {}),
     events: [invocation.index, completion.index],
-    summary,
+    details,
   };
 }

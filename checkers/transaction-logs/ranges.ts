@@ -1,15 +1,16 @@
 import type { Zxid } from "../../model/index.ts";
-import { describeTransaction, type DiskFinding, zxidRange, type LoggedRecord, placeOf } from "./findings.ts";
+import { type RangeExample, type ReportWithout, completed, withRemarks } from "../sentences/index.ts";
+import { type DiskFinding, type LoggedRecord, referToRecord } from "./findings.ts";
 
 /** Something that is wrong with one transaction on one server. */
-export interface Lapse extends Pick<DiskFinding, "kind" | "severity" | "server" | "or" | "witnesses"> {
+export interface Lapse extends Pick<DiskFinding, "severity" | "server" | "or" | "witnesses"> {
   readonly zxid: Zxid;
   /** A record of the transaction, from any server. */
   readonly example?: LoggedRecord;
-  /** Describes the problem for a range of zxids. */
-  readonly text: (range: string) => string;
-  /** Further facts about this transaction; begins with a semicolon. */
-  readonly fate?: string;
+  /** What to report about the range that begins with it. */
+  readonly report: ReportWithout<"range"> & Pick<DiskFinding, "kind">;
+  /** Where the server has it behind the end of a log. */
+  readonly behindEnd?: RangeExample["behindEnd"];
 }
 
 interface Range {
@@ -32,7 +33,7 @@ export class TransactionRanges {
   }
 
   add(lapse: Lapse): void {
-    const key = [lapse.kind, lapse.severity, lapse.server, lapse.or, lapse.witnesses].join(" ");
+    const key = [lapse.report.kind, lapse.severity, lapse.server, lapse.or, lapse.witnesses].join(" ");
     const open = this.#newest.get(key);
     if (open !== undefined && open.at === this.#at - 1) {
       open.to = lapse.zxid;
@@ -46,14 +47,12 @@ export class TransactionRanges {
   }
 
   findings(): DiskFinding[] {
-    return this.#ranges.map(({ first, to, count }) => {
-      const { text, example, fate = "", ...fields } = first;
-      const found = { ...fields, text: text(zxidRange(first.zxid, to)), to, count };
+    return this.#ranges.map(({ first, to, count }): DiskFinding => {
+      const { report, example, behindEnd, ...fields } = first;
+      const found = { ...fields, ...completed("range", [first.zxid, to], report), to, count };
       if (example === undefined) return found;
-      const which = count === 1 ? "it is" : `the first of these ${count} is`;
       return {
-        ...found,
-        example: `${which} ${describeTransaction(example.record)} (${placeOf(example)})${fate}`,
+        ...withRemarks(found, { example: { record: referToRecord(example), count, behindEnd } }),
         file: example.file.path,
         offset: example.record.offset,
       };

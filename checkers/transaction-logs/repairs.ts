@@ -1,5 +1,6 @@
 import type { Finding, Repair } from "../../model/index.ts";
-import type { Verdict } from "../verdict.ts";
+import { describeFinding, type RuleReport } from "../sentences/index.ts";
+import { type Verdict, violatedWith } from "../verdict.ts";
 
 /**
  * Reports the holes that a run found in transaction logs when it repaired a server. That disk is gone by the end of the run. A
@@ -10,19 +11,17 @@ export function checkRepairs(repairs: readonly Repair[]): readonly Verdict[] {
     const { server, kind, summary, isEmptied: _, ...lost } = repair;
     if (kind === "refusal") return [];
     const blame = { all: [server] };
-    return [{ kind, severity: "anomaly", blame, ...lost, events: [], summary: `${server}: ${summary}` }];
+    const report: RuleReport = { kind, details: { case: "repaired", server, text: summary } };
+    return [{ ...report, severity: "anomaly", blame, ...lost, events: [] }];
   });
   if (findings.length === 0) return [];
-  const summary = findings.map((each) => each.summary).join(" ");
   return [
     {
       name: "repairs",
       meaning: "A server can continue with its own transaction log after a fault.",
-      verdict: "violated",
-      detail: summary,
+      ...violatedWith(findings.map(describeFinding).join(" ")),
       findings,
       coverage: { examined: repairs.length, skipped: 0 },
-      violation: { summary, events: [] },
     },
   ];
 }

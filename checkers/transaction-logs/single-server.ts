@@ -1,13 +1,5 @@
-import { type LogFile, type Zxid, counterOf, epochOf, formatZxid, plural } from "../../model/index.ts";
-import {
-  at,
-  describeTransaction,
-  fileName,
-  type DiskFinding,
-  zxidRange,
-  type LoggedRecord,
-  placeOf,
-} from "./findings.ts";
+import { type LogFile, type Zxid, counterOf, epochOf } from "../../model/index.ts";
+import { at, type DiskFinding, type LoggedRecord, referToRecord } from "./findings.ts";
 import { absence, reached, type ServerLog } from "./server-log.ts";
 
 // Checks that need the disk of one server only.
@@ -23,13 +15,17 @@ export function readability(server: ServerLog): DiskFinding[] {
   for (const { path, zxid, invalid, unread } of disk.snapshots) {
     const reason = invalid ?? unread;
     if (reason === undefined) continue;
-    const what = invalid === undefined ? "could not be read" : "is not valid, and left out";
-    const text = `${name}: ${fileName(path)} ${what}: ${reason}`;
-    findings.push({ kind, severity: "warning", server: name, file: path, zxid, text });
+    const details = {
+      server: name,
+      file: path,
+      why: invalid === undefined ? "unread" : "invalid",
+      reason,
+    } as const;
+    findings.push({ kind, severity: "warning", server: name, file: path, zxid, details });
   }
   for (const { path, reason } of disk.strange ?? []) {
-    const text = `${name}: ${fileName(path)} is left out: ${reason}`;
-    findings.push({ kind, severity: "warning", server: name, file: path, text });
+    const details = { server: name, file: path, why: "strange", reason } as const;
+    findings.push({ kind, severity: "warning", server: name, file: path, details });
   }
   return findings;
 }
@@ -37,30 +33,14 @@ export function readability(server: ServerLog): DiskFinding[] {
 function endOf(server: ServerLog, file: LogFile, next: LogFile | undefined): DiskFinding[] {
   const { end } = file;
   if (end.kind === "clean") return [];
-  const found = {
-    kind: `${end.kind}-log`,
-    server: server.name,
-    file: file.path,
-    offset: end.offset,
-  } as const;
-  const place = `${server.name}: ${fileName(file.path)}`;
-  if (end.kind === "unread") {
-    const text = `${place} could not be read: ${end.reason}`;
-    return [{ ...found, severity: "undecided", text }];
-  }
-  if (end.kind === "torn") {
-    if (end.offset === 0) {
-      const text = `${place} has no whole header, as after a full disk or a power cut: ${end.reason}; some releases do not start until it is deleted`;
-      return [{ ...found, severity: "warning", text }];
-    }
-    const text = `${place} ends in a torn record at byte ${end.offset}: ${end.reason}`;
-    return [{ ...found, severity: "warning", text }];
-  }
-  const text = `${place} is damaged at byte ${end.offset}: ${end.reason}`;
+  const place = { server: server.name, file: file.path, offset: end.offset };
+  const details = { ...place, reason: end.reason };
+  if (end.kind === "unread") return [{ kind: "unread-log", severity: "undecided", ...place, details }];
+  if (end.kind === "torn") return [{ kind: "torn-log", severity: "warning", ...place, details }];
   // A server starts reading at the log file that holds the transactions after its newest snapshot.
-  const needed = (next?.firstZxid ?? Infinity) > (server.snapshots.at(-1)?.zxid ?? 0);
-  if (!needed) return [{ ...found, severity: "warning", text: `${text}; a snapshot covers it` }];
-  return [{ ...found, severity: "violation", text: `${text}; the server refuses to start from it` }];
+  const isNeeded = (next?.firstZxid ?? Infinity) > (server.snapshots.at(-1)?.zxid ?? 0);
+  const severity = isNeeded ? "violation" : "warning";
+  return [{ kind: "damaged-log", severity, ...place, details: { ...details, isNeeded } }];
 }
 
 function behindTheEnd(server: ServerLog, file: LogFile): DiskFinding[] {
@@ -70,19 +50,14 @@ function behindTheEnd(server: ServerLog, file: LogFile): DiskFinding[] {
   const isLost = (zxid: Zxid): boolean =>
     !server.byZxid.has(zxid) && (zxid > reached(server) || absence(server, zxid) === "lost");
   const first = records.find(({ transaction }) => isLost(transaction.header.zxid));
-  const count = `${more ? "at least " : ""}${records.length} whole record${records.length === 1 ? "" : "s"}`;
-  const found = { kind: "records-behind-end", server: server.name, file: file.path } as const;
-  const place = `${server.name}: ${fileName(file.path)} has ${count} behind its end at byte ${offset}`;
-  if (first === undefined) {
-    const text = `${place}, none of which is lost: it logged them again, or a snapshot has them`;
-    return [{ ...found, severity: "warning", offset, text }];
-  }
+  const place = { server: server.name, file: file.path, offset };
+  const lost = first && referToRecord({ record: first, file });
+  const details = { ...place, count: records.length, hasMore: more, lost };
+  const found = { kind: "records-behind-end", ...place, details } as const;
+  if (first === undefined) return [{ ...found, severity: "warning" }];
   const { zxid } = first.transaction.header;
   const to = Math.max(...records.map(({ transaction }) => transaction.header.zxid));
-  const text =
-    `${place}, which the server will never read again: ` +
-    `the first lost is ${formatZxid(zxid)} at byte ${first.offset} (${describeTransaction(first)})`;
-  return [{ ...found, severity: "violation", zxid, to, offset: first.offset, text }];
+  return [{ ...found, severity: "violation", zxid, to, offset: first.offset }];
 }
 
 /** acceptedEpoch >= currentEpoch >= the epoch of everything logged (Zab: FollowerInfo, NEWLEADER; QuorumPeer.loadDataBase). */
@@ -92,13 +67,13 @@ export function epochs(server: ServerLog): DiskFinding[] {
   const { currentEpoch: current, acceptedEpoch: accepted } = disk;
   const found = { severity: "violation", server: name } as const;
   if (current !== undefined && accepted !== undefined && accepted.epoch < current.epoch) {
-    const text = `${name}: acceptedEpoch is ${accepted.epoch}, below currentEpoch, which is ${current.epoch}; the server refuses to start`;
-    findings.push({ ...found, kind: "accepted-epoch-behind", file: accepted.path, text });
+    const details = { server: name, accepted: accepted.epoch, current: current.epoch };
+    findings.push({ ...found, kind: "accepted-epoch-behind", file: accepted.path, details });
   }
   const zxid = reached(server);
   if (current !== undefined && epochOf(zxid) > (disk.unfinishedEpoch ?? current).epoch) {
-    const text = `${name}: currentEpoch is ${current.epoch}, below that of its newest transaction, ${formatZxid(zxid)}; the server refuses to start`;
-    findings.push({ ...found, kind: "current-epoch-behind", file: current.path, zxid, text });
+    const details = { server: name, current: current.epoch, zxid };
+    findings.push({ ...found, kind: "current-epoch-behind", file: current.path, zxid, details });
   }
   return findings;
 }
@@ -125,18 +100,15 @@ export function order(server: ServerLog, replaced: Zxid): DiskFinding[] {
       highest = entry;
       continue;
     }
-    const label = `${name} logged ${formatZxid(entry.zxid)}`;
+    const record = referToRecord(entry);
     if (first === entry) {
-      const text =
-        `${label} (${describeTransaction(entry.record)}; ${placeOf(entry)}) behind ${formatZxid(highest.zxid)} ` +
-        `(${placeOf(highest)})${epochOf(entry.zxid) < epochOf(highest.zxid) ? ", of a later epoch" : ""}`;
-      findings.push(at("logged-out-of-order", "violation", name, entry, text));
+      const details = { server: name, record, behind: referToRecord(highest) };
+      findings.push({ kind: "logged-out-of-order", severity: "violation", ...at(name, entry), details });
     } else {
-      const legal = entry.zxid <= replaced;
-      const text =
-        `${label} twice with different content: ${describeTransaction(first.record)} (${placeOf(first)}) and ` +
-        `${describeTransaction(entry.record)} (${placeOf(entry)})${legal ? "; a snapshot took their place" : ""}`;
-      findings.push(at("zxid-logged-differently", legal ? "warning" : "violation", name, entry, text));
+      const isReplaced = entry.zxid <= replaced;
+      const severity = isReplaced ? "warning" : "violation";
+      const details = { server: name, first: referToRecord(first), record, isReplaced };
+      findings.push({ kind: "zxid-logged-differently", severity, ...at(name, entry), details });
     }
   }
   return [...findings, ...loggedAgain(server, again)];
@@ -148,17 +120,18 @@ function loggedAgain(server: ServerLog, again: readonly LoggedRecord[]): DiskFin
   if (first === undefined) return [];
   const last = again.at(-1) as LoggedRecord;
   const original = server.byZxid.get(first.zxid) as LoggedRecord;
-  const range = zxidRange(first.zxid, last.zxid);
-  const places = `(${placeOf(original)} and ${placeOf(first)})`;
   const before = server.entries[server.entries.indexOf(first) - 1];
-  if (before === undefined || before.zxid <= first.zxid) {
-    const text = `${server.name} logged ${range} twice, with the same content ${places}`;
-    return [{ ...at("logged-twice", "warning", server.name, first, text), to: last.zxid }];
-  }
-  const text =
-    `${server.name} went back in its log, and logged ${plural(again.length, "transaction")} a second time, ${range} ` +
-    `${places}: had it stopped in the middle it would have gone back to older data`;
-  return [{ ...at("logged-twice", "anomaly", server.name, first, text), to: last.zxid }];
+  const wentBack = before !== undefined && before.zxid > first.zxid;
+  const severity = wentBack ? "anomaly" : "warning";
+  const details = {
+    server: server.name,
+    original: referToRecord(original),
+    copy: referToRecord(first),
+    to: last.zxid,
+    count: again.length,
+    wentBack,
+  };
+  return [{ kind: "logged-twice", severity, ...at(server.name, first), to: last.zxid, details }];
 }
 
 /**

@@ -5,10 +5,9 @@ import {
   type ZxidRun,
   counterOf,
   epochOf,
-  formatZxid,
   runLengthMax,
 } from "../../model/index.ts";
-import { type DiskFinding, fileName, zxidRange } from "./findings.ts";
+import type { DiskFinding } from "./findings.ts";
 
 /** A log as the zxids in it. */
 export type LogRuns = Omit<SkimmedLog, "runs"> & { readonly runs: readonly Omit<ZxidRun, "sum">[] };
@@ -48,14 +47,20 @@ export function checkSkimmedLogs(disks: readonly ServerDisk[]): readonly DiskFin
 function damageIn({ name, skimmed = [] }: ServerDisk): readonly DiskFinding[] {
   return skimmed.flatMap(({ path, end }) => {
     if (end.kind === "clean") return [];
-    const text = `${name}: ${fileName(path)} ${end.kind === "unread" ? "could not be read" : `is ${end.kind} at byte ${end.offset}`}: ${end.reason}`;
     return [
       {
         kind: `${end.kind}-log` as const,
         severity: end.kind === "unread" ? "undecided" : "warning",
         server: name,
         file: path,
-        text,
+        details: {
+          case: "skimmed-end",
+          server: name,
+          file: path,
+          end: end.kind,
+          offset: end.offset,
+          reason: end.reason,
+        },
       },
     ];
   });
@@ -75,7 +80,6 @@ function holesIn(disk: ServerDisk): readonly DiskFinding[] {
       snapshots.some(({ zxid }) => expected <= zxid && zxid < from) ||
       from <= (snapshots[0]?.zxid ?? Infinity);
     if (from > expected && !isCovered) {
-      const text = `${name} lacks ${zxidRange(expected, from - 1)}, though it has ${formatZxid(from)} of the same epoch`;
       findings.push({
         kind: "hole-in-log",
         severity: "violation",
@@ -83,7 +87,7 @@ function holesIn(disk: ServerDisk): readonly DiskFinding[] {
         zxid: expected,
         to: from - 1,
         count: from - expected,
-        text,
+        details: { case: "skimmed-hole", server: name, range: [expected, from - 1], next: from },
       });
     }
     highest = Math.max(highest, to);
@@ -110,7 +114,6 @@ function differingBlocks(disks: readonly ServerDisk[]): readonly DiskFinding[] {
       if (count !== runLengthMax - (counterOf(start) === 0 ? 1 : 0)) return [];
       const other = first.get(start) ?? { name, sum };
       first.set(start, other);
-      const text = `${name} and ${other.name} logged different transactions among ${zxidRange(start, start + runLengthMax - 1)}`;
       return other.sum === sum
         ? []
         : [
@@ -120,7 +123,11 @@ function differingBlocks(disks: readonly ServerDisk[]): readonly DiskFinding[] {
               server: name,
               or: other.name,
               zxid: start,
-              text,
+              details: {
+                case: "blocks-differ",
+                servers: [name, other.name],
+                range: [start, start + runLengthMax - 1],
+              },
             },
           ];
     });

@@ -1,13 +1,5 @@
-import { statOf, type Stat, type Znode, type ZnodeTree, formatZxid } from "../../model/index.ts";
-
-/** Where two trees differ. */
-export interface TreeDifference {
-  readonly path: string;
-  /** "missing" if only one of the trees has the node. */
-  readonly field: "missing" | "data" | keyof Stat;
-  /** "/a has the data "x" (written by 1:3) on s1, and "y" on s2". */
-  readonly text: string;
-}
+import { statOf, type Stat, type Znode, type ZnodeTree } from "../../model/index.ts";
+import type { TreeDifference } from "../sentences/index.ts";
 
 interface NamedTree {
   readonly name: string;
@@ -22,6 +14,7 @@ export function plainestDifference(one: NamedTree, other: NamedTree): TreeDiffer
 
 /** Yields each znode that differs between two trees, ordered by path, except those below /zookeeper. */
 export function* treeDifferences(one: NamedTree, other: NamedTree): Generator<TreeDifference> {
+  const on = [one.name, other.name] as const;
   const paths = new Set([...one.tree.entries(), ...other.tree.entries()].map(([path]) => path));
   for (const path of [...paths].sort()) {
     if (path.startsWith("/zookeeper/")) continue;
@@ -29,25 +22,14 @@ export function* treeDifferences(one: NamedTree, other: NamedTree): Generator<Tr
     if (a === undefined || b === undefined) {
       const [having, without] = b === undefined ? [one, other] : [other, one];
       const node = (a ?? b) as Znode;
-      const text = `${path} (created by ${formatZxid(node.czxid)}) is on ${having.name}, and not on ${without.name}`;
-      yield { path, field: "missing", text };
+      yield { path, field: "missing", on: [having.name, without.name], created: node.czxid };
     } else if (a.data !== b.data) {
-      const text = `${path} has the data ${shown(a)} on ${one.name}, and ${shown(b)} on ${other.name}`;
-      yield { path, field: "data", text };
+      yield { path, field: "data", on, values: [a.data, b.data], written: [a.mzxid, b.mzxid] };
     } else {
       const [left, right] = [statOf(a), statOf(b)];
       const field = (Object.keys(left) as (keyof Stat)[]).find((key) => left[key] !== right[key]);
       if (field === undefined) continue;
-      const text = `${path} has ${field} ${left[field]} on ${one.name}, and ${right[field]} on ${other.name}`;
-      yield { path, field, text };
+      yield { path, field, on, values: [left[field], right[field]] };
     }
   }
-}
-
-const shownMax = 40;
-
-function shown(node: Readonly<Znode>): string {
-  const text = JSON.stringify(node.data);
-  const cut = text.length > shownMax ? `${text.slice(0, shownMax)}…` : text;
-  return `${cut} (written by ${formatZxid(node.mzxid)})`;
 }

@@ -6,17 +6,9 @@ import {
   type Zxid,
   counterOf,
   epochOf,
-  formatZxid,
 } from "../../model/index.ts";
 import type { LoggedEnsemble } from "./ensemble.ts";
-import {
-  at,
-  describeTransaction,
-  fileName,
-  type DiskFinding,
-  type LoggedRecord,
-  placeOf,
-} from "./findings.ts";
+import { at, type DiskFinding, type LoggedRecord, referToRecord } from "./findings.ts";
 import { reached, type ServerLog } from "./server-log.ts";
 import { plainestDifference, treeDifferences } from "./tree-difference.ts";
 
@@ -181,41 +173,17 @@ function unexplainedDigest({ server, mismatch }: RebuiltTree, trees: readonly Re
       (other.mismatch?.zxid ?? Infinity) > zxid &&
       other.server.byZxid.get(zxid)?.record.digest?.value === record.digest?.value,
   );
-  const text =
-    `${server.name}: the digest that the leader logged with ${formatZxid(zxid)} (${describeTransaction(record)}; ` +
-    `${placeOf(mismatch)}) is not that of the znodes that this server's log builds`;
-  return witness === undefined
-    ? [
-        at(
-          "digest-unexplained",
-          "warning",
-          server.name,
-          mismatch,
-          `${text}; no other server's log explains it either`,
-        ),
-      ]
-    : [
-        at(
-          "digest-unexplained",
-          "violation",
-          server.name,
-          mismatch,
-          `${text}; ${witness.server.name}'s log explains it`,
-        ),
-      ];
+  const severity = witness === undefined ? "warning" : "violation";
+  const details = { server: server.name, record: referToRecord(mismatch), witness: witness?.server.name };
+  return [{ kind: "digest-unexplained", severity, ...at(server.name, mismatch), details }];
 }
 
 /** A server starts from its newest snapshot, so it serves any error in that snapshot after the next restart. */
 function differingSnapshot({ server, tree, differing }: RebuiltTree): DiskFinding[] {
   if (differing === undefined || tree === undefined) return [];
   const { path, zxid } = differing.snapshot;
-  const file = fileName(path);
-  const difference = plainestDifference(
-    { name: `the tree of ${file}`, tree: differing.tree },
-    { name: "that of the log", tree },
-  );
+  const difference = plainestDifference({ name: "snapshot", tree: differing.tree }, { name: "log", tree });
   if (difference === undefined) return [];
-  const text = `${server.name}: ${file} does not hold the znodes that the log builds: ${difference.text}`;
   return [
     {
       kind: "snapshot-differs-from-log",
@@ -223,7 +191,7 @@ function differingSnapshot({ server, tree, differing }: RebuiltTree): DiskFindin
       server: server.name,
       file: path,
       zxid,
-      text,
+      details: { server: server.name, file: path, difference },
     },
   ];
 }
@@ -240,7 +208,6 @@ function differingTrees(trees: readonly RebuiltTree[], zxid: Zxid): DiskFinding[
     const difference = [most, other].every((each) => reached(each.server) === zxid)
       ? plainestDifference(namedTree(most), namedTree(other))
       : undefined;
-    const text = `${other.server.name} and ${most.server.name} have different znodes behind ${formatZxid(zxid)}${difference === undefined ? "" : `: ${difference.text}`}`;
     return [
       {
         kind: "trees-differ",
@@ -248,7 +215,7 @@ function differingTrees(trees: readonly RebuiltTree[], zxid: Zxid): DiskFinding[
         server: other.server.name,
         or: most.server.name,
         zxid,
-        text,
+        details: { servers: [other.server.name, most.server.name], zxid, difference },
       },
     ];
   });
@@ -275,10 +242,7 @@ function differingNotes(servers: readonly ServerLog[]): DiskFinding[] {
     const expected = other?.record.digest;
     if (other === undefined || expected === undefined || expected === digest) return;
     if (expected.version !== digest.version || BigInt(expected.value) === BigInt(digest.value)) return;
-    const otherName = others.find(({ byZxid }) => byZxid.get(zxid) === other)?.name;
-    const text =
-      `${formatZxid(zxid)} leaves the tree with digest ${expected.value} on ${otherName} (${placeOf(other)}), ` +
-      `and ${digest.value} on ${server.name} (${fileName(path)})`;
+    const otherName = others.find(({ byZxid }) => byZxid.get(zxid) === other)!.name;
     findings.push({
       kind: "digests-differ",
       severity: "violation",
@@ -286,7 +250,12 @@ function differingNotes(servers: readonly ServerLog[]): DiskFinding[] {
       or: otherName,
       zxid,
       file: path,
-      text,
+      details: {
+        servers: [otherName, server.name],
+        digests: [expected.value, digest.value],
+        record: referToRecord(other),
+        file: path,
+      },
     });
   };
   for (const [index, server] of servers.entries()) {
@@ -325,7 +294,6 @@ function differingSnapshots(servers: readonly ServerLog[]): DiskFinding[] {
         ({ field }) => field === "data" || field === "mzxid" || field === "version" || field === "czxid",
       );
       if (difference === undefined) continue;
-      const text = `${fileName(path)} of ${server.name} and of ${other.server.name} differ: ${difference.text}`;
       findings.push({
         kind: "snapshots-differ",
         severity: "violation",
@@ -333,7 +301,7 @@ function differingSnapshots(servers: readonly ServerLog[]): DiskFinding[] {
         or: other.server.name,
         file: path,
         zxid,
-        text,
+        details: { servers: [server.name, other.server.name], file: path, difference },
       });
     }
   }

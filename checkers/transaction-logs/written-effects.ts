@@ -1,11 +1,5 @@
-import {
-  type Json,
-  type Operation,
-  type TransactionBody,
-  type ZnodeTree,
-  type Zxid,
-  formatZxid,
-} from "../../model/index.ts";
+import type { Json, Operation, TransactionBody, ZnodeTree, Zxid } from "../../model/index.ts";
+import type { MissingEffect } from "../sentences/index.ts";
 
 /** A change that stays visible in the zxids of a znode or of its parent, whatever happens later. */
 interface Effect {
@@ -22,7 +16,7 @@ export function whereGone(
   body: TransactionBody | undefined,
   zxid: Zxid,
   tree: ZnodeTree,
-): string[] {
+): MissingEffect[] {
   const effects = body === undefined ? effectsAskedFor(operation) : effectsOf(body);
   return effects.flatMap((effect) => goneFrom(tree, effect, zxid) ?? []);
 }
@@ -55,15 +49,15 @@ function effectsAskedFor({ f, invocation }: Operation): Effect[] {
   return f === "create" || f === "setData" || f === "delete" ? [{ kind: f, path }] : [];
 }
 
-function goneFrom(tree: ZnodeTree, { kind, path }: Effect, zxid: Zxid): string | undefined {
+function goneFrom(tree: ZnodeTree, { kind, path }: Effect, zxid: Zxid): MissingEffect | undefined {
   const node = tree.node(path);
   if (node !== undefined) {
     // If the node was created again, that happened later.
     if (node.czxid > zxid) return undefined;
-    if (kind === "delete") return `${path}, created by ${formatZxid(node.czxid)}, is still there`;
+    if (kind === "delete") return { path, created: node.czxid };
     const written = kind === "create" ? node.czxid : node.mzxid;
     if (written >= zxid) return undefined;
-    return `${path} was last written by ${formatZxid(node.mzxid)}`;
+    return { path, written: node.mzxid };
   }
   // The deletion of the node left its zxid on the parent, or on the nearest ancestor that still exists.
   let parent = path;
@@ -71,5 +65,5 @@ function goneFrom(tree: ZnodeTree, { kind, path }: Effect, zxid: Zxid): string |
   while (parent !== "" && tree.node(parent) === undefined);
   const changed = tree.node(parent === "" ? "/" : parent)?.pzxid ?? Infinity;
   if (changed >= zxid) return undefined;
-  return `${path} is not there, and the children of ${parent === "" ? "/" : parent} were last changed by ${formatZxid(changed)}`;
+  return { path, ancestor: parent === "" ? "/" : parent, changed };
 }

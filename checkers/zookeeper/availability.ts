@@ -42,7 +42,7 @@ export function checkAvailability(
     if (waitedMs > boundMs)
       promise.broken({
         kind: "unavailable",
-        summary: `${server} answered no write for ${waitedMs} ms, although it and a majority had no fault; elections take at most ${boundMs} ms`,
+        details: { server, waitedMs, boundMs },
         at: now,
         with: [last],
         blame: unknownBlame,

@@ -59,11 +59,15 @@ export function checkLiveSessions(events: readonly Event[]): Verdict {
     while (to < answered.length && answered[to]!.invocation.index < event.index) to++;
     const heard = heardOf(said.session, answered.slice(from, to), timeoutNs);
     if (heard === undefined) continue;
-    const ms = (ns: number): string => `${Math.round(ns / nsPerMs)} ms`;
     const { invocation, completion } = heard[0];
     promise.broken({
       kind: "live-session-expired",
-      summary: `session ${said.session} with a timeout of ${ms(timeoutNs)} was expired ${ms(event.time - invocation.time)} after a request that ${completion.server} answered, although that server reached its leader and no fault was in force`,
+      details: {
+        session: said.session,
+        timeoutNs,
+        afterNs: event.time - invocation.time,
+        server: completion.server!,
+      },
       at: event,
       with: heard.map((each) => each.completion),
       blame: unknownBlame,

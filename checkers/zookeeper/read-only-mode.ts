@@ -23,7 +23,7 @@ export function checkReadOnlyMode(events: readonly Event[]): readonly Verdict[] 
       for (const each of earlier)
         promise.broken({
           kind: "leaderless-session",
-          summary: `${each.server} had no leader, and accepted the global session ${session}`,
+          details: { server: each.server, session },
           at: each.event,
         });
       suspects.delete(session);

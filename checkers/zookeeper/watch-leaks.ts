@@ -1,6 +1,7 @@
 import type { ServerName } from "../../model/index.ts";
 import { toFinding } from "../promise-check.ts";
-import type { Verdict } from "../verdict.ts";
+import { describeFinding } from "../sentences/index.ts";
+import { type Verdict, violatedWith } from "../verdict.ts";
 
 /** What a server answers to two four-letter words when no client is connecting. */
 export interface WatchLists {
@@ -25,11 +26,9 @@ export function leakedSessions({ cons, wchc }: WatchLists): readonly string[] {
  */
 export function checkWatchLeaks(lists: readonly WatchLists[], skipped: readonly ServerName[] = []): Verdict {
   const leaks = lists.flatMap((each) => {
-    const [first, ...others] = leakedSessions(each);
-    if (first === undefined) return [];
-    const more = others.length === 0 ? "" : ` and ${others.length} more`;
-    const summary = `${each.server} keeps the watches of ended connections: session ${first}${more}`;
-    return [toFinding({ kind: "leaked-watches", summary, blame: { all: [each.server] } })];
+    const details = { server: each.server, sessions: leakedSessions(each) };
+    if (details.sessions.length === 0) return [];
+    return [toFinding({ kind: "leaked-watches", details, blame: { all: [each.server] } })];
   });
   const named = {
     name: "watch-leaks",
@@ -37,9 +36,7 @@ export function checkWatchLeaks(lists: readonly WatchLists[], skipped: readonly 
     findings: leaks,
     coverage: { examined: lists.length, skipped: skipped.length },
   };
-  const summary = leaks.map((each) => each.summary).join("; ");
-  if (leaks.length > 0)
-    return { ...named, verdict: "violated", detail: summary, violation: { summary, events: [] } };
+  if (leaks.length > 0) return { ...named, ...violatedWith(leaks.map(describeFinding).join("; ")) };
   const reason = "A server is skipped if it does not answer, or has TLS or the optimized watch manager.";
   if (lists.length === 0)
     return { ...named, verdict: "holds", vacuous: true, detail: `No server's watches were read. ${reason}` };

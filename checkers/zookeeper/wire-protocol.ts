@@ -22,12 +22,12 @@ export function checkWireProtocol(events: readonly Event[]): Verdict {
       );
       promise.broken({
         kind: "skipped-response",
-        summary: `${server} answered ${answered?.f ?? "a request"} (xid ${answeredXid}) before ${skipped?.f ?? "another"} (xid ${skippedXid}), which the same session had sent first`,
+        details: { server, answered: answered?.f, answeredXid, skipped: skipped?.f, skippedXid },
         at: event,
         with: [skipped, answered],
       });
     } else if (breach !== undefined)
-      promise.broken({ kind: "malformed-response", summary: reason, at: event });
+      promise.broken({ kind: "malformed-response", details: { reason }, at: event });
   }
   return promise.verdict("replies come in order and can be decoded", "connections");
 }

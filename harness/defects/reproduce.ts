@@ -251,7 +251,7 @@ export function judgeResult(
     verdict,
     detail,
     counts: { runs, shown },
-    ...(verdict === "violated" ? { violation: { summary: detail, events: [] } } : {}),
+    ...(verdict === "violated" ? { violation: { summary: detail, isInDetail: true, events: [] } } : {}),
   };
 }
 

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Verdict } from "../../checkers/index.ts";
+import { describeFinding } from "../../checkers/sentences/index.ts";
 import {
   type Finding,
   type FindingSign,
@@ -38,11 +39,13 @@ function signIn({ directory, verdicts }: JudgedRun, id: string, sign: Sign): str
       ({ counts = {} }) => sign.counts.reduce((sum, each) => sum + (counts[each] ?? 0), 0) >= sign.atLeast,
     )?.detail;
   const findings = verdicts.flatMap((verdict) => verdict.findings ?? []);
-  if ("finds" in sign) return findings.find((finding) => fits(finding, sign))?.summary;
-  const mildest = severities.indexOf(sign.causes);
-  return findings.find(
-    ({ severity, causes = [] }) => causes.includes(id) && severities.indexOf(severity) <= mildest,
-  )?.summary;
+  const found = findings.find((finding) =>
+    "finds" in sign
+      ? fits(finding, sign)
+      : finding.causes?.includes(id) === true &&
+        severities.indexOf(finding.severity) <= severities.indexOf(sign.causes),
+  );
+  return found && describeFinding(found);
 }
 
 function fits({ kind, severity, blame, path, zxid = 0 }: Finding, sign: FindingSign): boolean {

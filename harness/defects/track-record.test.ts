@@ -61,7 +61,7 @@ test("a run counts only if it has every sign of the defect", () => {
     zxid: 5,
     path: "/a",
     events: [],
-    summary: "A",
+    details: { case: "other", text: "A" },
   };
   const mild: Finding = { ...finding, kind: "logged-twice", severity: "anomaly", causes: ["kept-ack"] };
   const verdicts: readonly Verdict[] = [

@@ -2,9 +2,8 @@ import { execFileSync } from "node:child_process";
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
 import { afterAll, describe, expect, test } from "vitest";
-import { type Verdict, attribute, readHistory, worst } from "../../checkers/index.ts";
+import { type Verdict, attribute, readHistory, storedVerdict, worst } from "../../checkers/index.ts";
 import { type Event, type JsonObject, fieldsOf, shortId } from "../../model/index.ts";
 import { readRunManifest, runFiles } from "../../results/index.ts";
 import { findReproduction } from "../defects/reproductions.ts";
@@ -16,6 +15,7 @@ import { judgeRun } from "../judge/judge-run.ts";
 import { present } from "../judge/missing.ts";
 import { asNews } from "./scheduler/job-result.ts";
 import { loadWorkload } from "../workloads/index.ts";
+import fc from "fast-check";
 
 /* Runs that `zabcheck reproduce` has recorded on stock servers, with the defect that explains all their findings. */
 const explained = {
@@ -48,7 +48,15 @@ async function eventsIn(directory: string): Promise<readonly Event[]> {
 const nightlyOutcome = (verdicts: readonly Verdict[]): string =>
   worst(asNews(verdicts).map(({ verdict }) => verdict));
 
-const sentences: ReadonlySet<string> = new Set(["summary", "detail", "meaning", "because", "text", "reason"]);
+const sentences: ReadonlySet<string> = new Set([
+  "summary",
+  "detail",
+  "meaning",
+  "because",
+  "text",
+  "reason",
+  "quote",
+]);
 
 function withoutSentences<Value>(value: Value): Value {
   const text = JSON.stringify(value, function (this: { type?: string }, key, field: unknown) {
@@ -73,7 +81,12 @@ async function decisions(name: string, directory: string, change: typeof without
   const evidence = evidenceInRun(run, await loadWorkload(manifest.spec.workload), logs);
   const found = await Promise.all(checksFor(evidence).map(async (check) => check.run(events)));
   const causes = { ...causeEvidenceIn(manifest), events, logs, disks: present(evidence.disks)?.disks };
-  const verdicts = change(attribute(change(found.flat()), causes));
+  const checked = found.flat();
+  // The verdict on the recovery comes from the manifest.
+  const fresh = checked.filter((verdict) => verdict.name !== "recovery");
+  expect(fresh.flatMap(({ findings = [] }) => findings).filter((each) => "summary" in each)).toEqual([]);
+  // Findings get their sentences when they are stored, and nights and reproductions read them in that form.
+  const verdicts = change(attribute(change(checked), causes).map(storedVerdict));
   const { defect, reproduction } = findReproduction(name);
   return {
     verdicts: withoutSentences(verdicts),

@@ -1,4 +1,5 @@
 import type { Verdict } from "../../checkers/index.ts";
+import { describeFinding, type RuleReport } from "../../checkers/sentences/index.ts";
 import type { Cluster } from "../../clusters/index.ts";
 import { firstFinalProcess } from "../../model/history/index.ts";
 import { type Finding, plural, OperationError, isAnswer } from "../../model/index.ts";
@@ -61,20 +62,24 @@ export async function recover(
       const detail = `The ensemble did not recover, and the servers cannot be blamed: ${error.message}`;
       return { ...named, verdict: "unknown", detail, counts };
     }
-    const what =
-      error.code === "server-died" ? "A server is down" : `Not every server serves ${duration(recoveryMs)}`;
-    const summary = `${what} after every fault was undone: ${error.message} (${error.hint})`;
+    const isDown = error.code === "server-died";
+    const report: RuleReport = {
+      kind: isDown ? "server-down" : "not-serving",
+      details: {
+        case: "no-recovery",
+        isDown,
+        waited: duration(recoveryMs),
+        error: error.message,
+        hint: error.hint,
+      },
+    };
+    const summary = describeFinding(report);
     return {
       ...named,
       verdict: "violated",
       detail: summary,
-      findings: await notServing(
-        cluster,
-        error.code === "server-died" ? "server-down" : "not-serving",
-        summary,
-        healedNs,
-      ),
-      violation: { summary, events: [], time: healedNs },
+      findings: await notServing(cluster, report, healedNs),
+      violation: { summary, isInDetail: true, events: [], time: healedNs },
       counts,
     };
   }
@@ -110,16 +115,11 @@ export async function recover(
 }
 
 /** One finding for each server that does not serve. If all claim to serve, they do not agree on one leader. */
-async function notServing(
-  cluster: Cluster,
-  kind: Finding["kind"],
-  summary: string,
-  timeNs: number,
-): Promise<readonly Finding[]> {
+async function notServing(cluster: Cluster, report: RuleReport, timeNs: number): Promise<readonly Finding[]> {
   const roles = await cluster.roles();
   const silent = cluster.servers.filter((server) => roles.get(server) === "none");
   const blames = silent.length === 0 ? [{ oneOf: [] }] : silent.map((server) => ({ all: [server] }));
-  return blames.map((blame) => ({ kind, severity: "violation", blame, timeNs, events: [], summary }));
+  return blames.map((blame) => ({ ...report, severity: "violation", blame, timeNs, events: [] }));
 }
 
 /** Undoes the remaining faults. Returns the reason if that fails. */

@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
+import { storedVerdict } from "../../checkers/verdict.ts";
 import { thisOwner, type Cluster } from "../../clusters/index.ts";
 import { plural, messageOf } from "../../model/index.ts";
 import {
@@ -212,7 +213,7 @@ async function record(
       clearInterval(telling);
     }
     progress.stage("healing, and reading from every server");
-    const recovery = await recover(request, context, faults, settles);
+    const recovery = storedVerdict(await recover(request, context, faults, settles));
     if (cluster.kind === "docker" && recovery.verdict === "holds")
       await saveWatchLists(context, directory.file("servers"));
     const { stoppedAt } = faults;

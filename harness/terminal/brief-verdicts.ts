@@ -101,9 +101,9 @@ function byReason(verdicts: readonly Verdict[], shownMax: number): readonly stri
 }
 
 function violationLines({ name, detail, meaning, violation }: Verdict): readonly string[] {
-  const summary = violation?.summary ?? "";
+  const text = violation === undefined || violation.isInDetail === true ? detail : violation.summary;
   return [
-    ...marked(verdictMarks.violated, `${name}  ${detail.startsWith(summary) ? detail : summary}`, 7),
+    ...marked(verdictMarks.violated, `${name}  ${text}`, 7),
     ...(meaning === undefined ? [] : marked("", `expected: ${meaning}`, 2)),
   ];
 }

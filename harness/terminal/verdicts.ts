@@ -45,19 +45,12 @@ function verdictLines(
   ];
   const messages = messageLines(verdict.messages ?? []);
   if (verdict.violation === undefined) return [first, ...notes, ...messages];
-  const { summary, events, earliest } = verdict.violation;
+  const { summary, isInDetail = false, events, earliest } = verdict.violation;
   const shown = events
     .slice(-8)
     .map((event) => `        ${event.index === earliest?.index ? ">" : " "} ${formatEvent(event)}`);
   const more = events.length > 8 ? [`          and ${events.length - 8} events before them`] : [];
-  return [
-    first,
-    ...(verdict.detail.startsWith(summary) ? [] : [`          ${summary}`]),
-    ...notes,
-    ...shown,
-    ...more,
-    ...messages,
-  ];
+  return [first, ...(isInDetail ? [] : [`          ${summary}`]), ...notes, ...shown, ...more, ...messages];
 }
 
 /** The unexplained message and the last ones before it. */

@@ -5,6 +5,8 @@ import {
   checkWritesBySearch,
   plainVerdict,
 } from "../../checkers/index.ts";
+import { storedFinding } from "../../checkers/sentences/index.ts";
+import { violatedWith } from "../../checkers/verdict.ts";
 import { InputError, isRecord, type Event, type Finding } from "../../model/index.ts";
 import { programOf } from "../../model/recipes/index.ts";
 import { findingSchema } from "../../results/index.ts";
@@ -52,7 +54,7 @@ export async function runCheck(check: Check, history: readonly Event[]): Promise
     isRecord(value) &&
     typeof value["name"] === "string" &&
     typeof value["detail"] === "string" &&
-    findingSchema.array().optional().safeParse(value["findings"]).success &&
+    hasValidFindings(value) &&
     byWeight.some((outcome) => outcome === value["verdict"]);
   if (verdicts.length === 0 || !verdicts.every(isVerdict))
     throw new InputError(
@@ -63,7 +65,7 @@ export async function runCheck(check: Check, history: readonly Event[]): Promise
   return verdicts.map(plainVerdict).map((verdict) =>
     verdict.verdict === "violated"
       ? {
-          violation: { summary: verdict.detail, events: [] },
+          ...violatedWith(verdict.detail),
           findings: [otherFinding(verdict)],
           ...verdict,
         }
@@ -71,7 +73,17 @@ export async function runCheck(check: Check, history: readonly Event[]): Promise
   );
 }
 
+/** A finding needs its own `summary`, or details from which one can be made. */
+function hasValidFindings(verdict: object): boolean {
+  const { findings = [] } = verdict as Verdict;
+  try {
+    return findings.every((finding) => findingSchema.safeParse(storedFinding(finding)).success);
+  } catch {
+    return false;
+  }
+}
+
 function otherFinding({ detail, violation }: Verdict): Finding {
   const events = violation?.events.map(({ index }) => index) ?? [];
-  return { kind: "other", severity: "violation", blame: { oneOf: [] }, events, summary: detail };
+  return { kind: "other", severity: "violation", blame: { oneOf: [] }, events, details: { text: detail } };
 }

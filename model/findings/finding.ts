@@ -30,7 +30,7 @@ export type Severity = (typeof severities)[number];
 /** The servers at fault: each of `all`, or at least one of `oneOf`. An empty `oneOf` means that the check cannot tell. */
 export type Blame = { readonly all: readonly ServerName[] } | { readonly oneOf: readonly ServerName[] };
 
-/** One thing that a check has found. Code decides by its fields, and never reads `summary`. */
+/** One thing that a check has found. `describeFinding` makes a sentence from its `kind` and `details`. */
 export interface Finding {
   readonly kind: FindingKind;
   readonly severity: Severity;
@@ -54,6 +54,16 @@ export interface Finding {
   readonly events: readonly number[];
   /** The known defects that explain it, by their ids. There are several if they share trigger and symptom. */
   readonly causes?: readonly string[];
+  /** The values that the rule has compared; `checkers/sentences` has their types. Old manifests lack them. */
+  readonly details?: FindingDetails;
+}
+
+/** A JSON object. Fields that are undefined are left out when it is stored. */
+export type FindingDetails = { readonly [name: string]: Detail | undefined };
+type Detail = null | boolean | number | string | readonly Detail[] | FindingDetails;
+
+/** A finding in a manifest or in `--json`. Long lists and texts in its details are cut. */
+export interface StoredFinding extends Finding {
   /** One sentence for people. */
   readonly summary: string;
 }

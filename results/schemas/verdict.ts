@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { Outcome, Verdict, Observation } from "../../checkers/index.ts";
 import { severities } from "../../model/findings/index.ts";
-import type { Event, Finding, FindingKind } from "../../model/index.ts";
+import type { Event, FindingKind, StoredFinding } from "../../model/index.ts";
 
 /** Verdicts in `--json`, manifests and reports. */
 
@@ -20,7 +20,7 @@ const eventSchema: z.ZodType<Event> = z.looseObject({
 
 const servers = z.array(z.string()).readonly();
 
-export const findingSchema: z.ZodType<Finding> = z.object({
+export const findingSchema: z.ZodType<StoredFinding> = z.object({
   kind: z
     .string()
     .describe("the rule that it breaks (model/findings); kinds may be added") as z.ZodType<FindingKind>,
@@ -38,6 +38,10 @@ export const findingSchema: z.ZodType<Finding> = z.object({
   session: z.string().exactOptional(),
   events: z.array(z.int()).readonly().describe("indexes in the history"),
   causes: z.array(z.string()).readonly().exactOptional().describe("the known defects that explain it"),
+  details: z
+    .record(z.string(), z.json())
+    .exactOptional()
+    .describe("the values that the rule has compared, by kind; long lists and texts are cut"),
   summary: z.string().describe("for people; its wording may change"),
 });
 
@@ -68,6 +72,10 @@ export const verdictSchema: z.ZodType<Verdict> = z.object({
   violation: z
     .object({
       summary: z.string(),
+      isInDetail: z
+        .boolean()
+        .exactOptional()
+        .describe("true if the verdict's detail begins with the summary"),
       events: z.array(eventSchema),
       earliest: eventSchema.exactOptional(),
       time: z

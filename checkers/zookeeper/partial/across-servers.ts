@@ -1,11 +1,11 @@
-import { type Zxid, formatZxid } from "../../../model/zxid.ts";
+import type { Zxid } from "../../../model/zxid.ts";
 import { unknownBlame } from "../../blame.ts";
 import { PromiseCheck } from "../../promise-check.ts";
 import { EventReference } from "../../recorded-events.ts";
 import type { Verdict } from "../../verdict.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
-import { nameOf } from "../promises/describe.ts";
+import { referTo } from "../promises/describe.ts";
 
 /** A handshake names the newest zxid that its client has seen, on whichever server. No answer after it may be older. O(n). */
 export function checkResumedSessions({ steps, sessions, events }: ZookeeperHistory): PromiseCheck {
@@ -32,7 +32,7 @@ export function checkResumedSessions({ steps, sessions, events }: ZookeeperHisto
     if (step.zxid < before.zxid)
       promise.broken({
         kind: "stale-after-move",
-        summary: `${step.server} answered ${nameOf(step)} at ${formatZxid(step.zxid)}, although the client had seen ${formatZxid(before.zxid)}`,
+        details: { case: "behind-handshake", operation: referTo(step), seen: before.zxid },
         at: step.reply,
         with: [new EventReference(events, before.index)],
       });
@@ -64,7 +64,7 @@ export function checkWritesAcrossClocks(
     if (step.zxid <= newest.zxid)
       promise.broken({
         kind: newest.isWrite ? "write-against-real-time" : "write-behind-read",
-        summary: `${nameOf(step)} got zxid ${formatZxid(step.zxid)}, not above ${formatZxid(newest.zxid)} of ${nameOf(newest)}, which was answered before it began`,
+        details: { case: "write-across-clocks", write: referTo(step), earlier: referTo(newest) },
         at: step.reply,
         with: [newest.reply, step.invocation],
         blame: unknownBlame,

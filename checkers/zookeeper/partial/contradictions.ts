@@ -1,13 +1,14 @@
-import type { Blame, GuaranteeKind } from "../../../model/index.ts";
+import type { Blame } from "../../../model/index.ts";
 import { countFrom, nodeName, parentPath } from "../../../model/sequential/znodes/index.ts";
-import { type Zxid, formatZxid } from "../../../model/zxid.ts";
+import type { Zxid } from "../../../model/zxid.ts";
 import { firstThat } from "../../ascending.ts";
 import { blameFor } from "../../blame.ts";
 import { PromiseCheck } from "../../promise-check.ts";
 import { EventReference } from "../../recorded-events.ts";
+import type { RuleReport, ChangeReference } from "../../sentences/index.ts";
 import { responseIn } from "../history/operation-kinds.ts";
 import { Step } from "../history/steps.ts";
-import { nameOf } from "../promises/describe.ts";
+import { referTo } from "../promises/describe.ts";
 import {
   HistoryFacts,
   type KnownChange,
@@ -17,15 +18,9 @@ import {
   changeAfter,
 } from "./facts.ts";
 
-/** Names a change: "its deletion at 1:7 (event 12)". */
-export function describeChange({ type, after, zxid, shownBy }: KnownChange): string {
-  const what = {
-    created: "its creation",
-    deleted: "its deletion",
-    data: "a write",
-    children: "a change of its children",
-  };
-  return `${what[type]} ${after === undefined ? "at" : `between ${formatZxid(after)} and`} ${formatZxid(zxid)} (${shownBy?.name ?? "in the log"})`;
+/** A change as the details of a finding name it. */
+export function referToChange({ type, after, zxid, shownBy }: KnownChange): ChangeReference {
+  return { type, after, zxid, shownBy: shownBy?.place };
 }
 
 /** Finds facts about znodes that cannot all be true, whatever the transactions outside the history did. O(n log n). */
@@ -62,7 +57,7 @@ function checkChanges(
     if (change.shownBy !== undefined && facts.rulesOut(change))
       promise.broken({
         kind: "change-not-made",
-        summary: `${path} shows ${describeChange(change)}, but that transaction did something else`,
+        details: { path, change: referToChange(change) },
         at: change.shownBy,
         blame: blameShown(change.shownBy),
         path,
@@ -81,10 +76,10 @@ function checkSightings(
   let before: SeenStat | undefined;
   for (const sighting of sightings) {
     const { stat, step } = sighting;
-    const report = (kind: GuaranteeKind, what: string, other: EventReference | undefined): void =>
+    const seen = () => ({ operation: referTo(step), path });
+    const report = (what: RuleReport, other: EventReference | undefined): void =>
       promise.broken({
-        kind,
-        summary: `${nameOf(step)} at zxid ${formatZxid(step.zxid)} shows ${path} ${what}`,
+        ...what,
         at: step.reply,
         with: [step.invocation, other],
         blame: blameShown(step.reply, other),
@@ -99,7 +94,10 @@ function checkSightings(
     ].find((change) => change !== undefined && change.zxid <= upTo);
     if (missed !== undefined) {
       const kind = missed === facts.endOfOwner(stat) ? "surviving-ephemeral" : "stat-lacks-change";
-      report(kind, `without ${describeChange(missed)}`, missed.shownBy);
+      report(
+        { kind, details: { case: "stat-lacks-change", seen: seen(), change: referToChange(missed) } },
+        missed.shownBy,
+      );
       continue;
     }
     if (step.op === "multi") continue;
@@ -110,8 +108,10 @@ function checkSightings(
       step.version !== -2
     )
       report(
-        "wrong-write-result",
-        `in version ${stat.version}, although it replaced version ${step.version}`,
+        {
+          kind: "wrong-write-result",
+          details: { case: "version-skipped", seen: seen(), version: stat.version, replaced: step.version },
+        },
         undefined,
       );
     if (before?.stat.czxid === stat.czxid) {
@@ -119,14 +119,19 @@ function checkSightings(
       const [old, data] = [dataOf(before.step), dataOf(step)];
       if (isSame ? gap !== 0 : gap <= 0)
         report(
-          "wrong-version",
-          `in version ${stat.version}, after ${nameOf(before.step)} showed version ${before.stat.version}`,
+          {
+            kind: "wrong-version",
+            details: {
+              seen: seen(),
+              earlier: referTo(before.step),
+              versions: [before.stat.version, stat.version],
+            },
+          },
           before.step.reply,
         );
       else if (isSame && old !== undefined && data !== undefined && old !== data)
         report(
-          "data-differ",
-          `with other data than ${nameOf(before.step)}, in the same version`,
+          { kind: "data-differ", details: { seen: seen(), earlier: referTo(before.step) } },
           before.step.reply,
         );
     }
@@ -148,8 +153,7 @@ function checkPresences(
   const parent = facts.byPath.get(parentPath(path));
   const inLists = listedAfterChanges(nodeName(path), changes, parent?.lists ?? []);
   const all = [...presences, ...inLists].sort((a, b) => a.zxid - b.zxid);
-  const word = ({ exists, zxid, shownBy }: Presence): string =>
-    `${exists ? "exists" : "is missing"} at ${formatZxid(zxid)} (${shownBy?.name ?? "in the log"})`;
+  const plain = ({ exists, zxid, shownBy }: Presence) => ({ exists, zxid, shownBy: shownBy?.place });
   let before: Presence | undefined;
   for (const now of all) {
     const next = firstFrom(sightings, now.zxid + 1);
@@ -157,7 +161,7 @@ function checkPresences(
     if (!now.exists && isAlive)
       promise.broken({
         kind: "missing-znode",
-        summary: `${path} ${word(now)}, although ${nameOf(next.step)} shows that it has existed since ${formatZxid(next.stat.czxid)}`,
+        details: { path, now: plain(now), later: referTo(next.step), created: next.stat.czxid },
         at: now.shownBy ?? next.step.reply,
         with: [next.step.reply],
         blame: blameShown(now.shownBy, next.step.reply),
@@ -168,7 +172,7 @@ function checkPresences(
       if (event !== undefined)
         promise.broken({
           kind: "unexplained-presence",
-          summary: `${path} ${word(before)} and ${word(now)}, although nothing created or deleted it in between`,
+          details: { path, before: plain(before), now: plain(now) },
           at: event,
           with: [before.shownBy],
           blame: blameShown(event, before.shownBy),
@@ -224,7 +228,7 @@ function checkLists(path: string, { lists }: PathFacts, promise: PromiseCheck): 
     if (names.size !== step.children?.length || step.children.some((name) => !names.has(name)))
       promise.broken({
         kind: "children-differ",
-        summary: `${nameOf(step)} and ${nameOf(before)} list different children of ${path}, although none was created or deleted in between`,
+        details: { path, later: referTo(step), earlier: referTo(before) },
         at: step.reply,
         with: [before.reply],
         blame: blameFor(step, before),

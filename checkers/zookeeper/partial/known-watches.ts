@@ -1,16 +1,16 @@
-import { type Zxid, formatZxid } from "../../../model/zxid.ts";
+import type { Zxid } from "../../../model/zxid.ts";
 import { firstThat } from "../../ascending.ts";
-import { eventName } from "../../event-names.ts";
 import { groupBy } from "../../group-by.ts";
 import { PromiseCheck } from "../../promise-check.ts";
 import { EventReference } from "../../recorded-events.ts";
 import { inOrderOfEvents } from "../history/moments.ts";
 import type { Step } from "../history/steps.ts";
 import type { OtherAnswer, WatchStep, ZookeeperHistory } from "../history/zookeeper-history.ts";
-import { nameOf } from "../promises/describe.ts";
+import { referTo } from "../promises/describe.ts";
 import { eventOf, isSet, pathsUpwards, watchesOf } from "../watches/watch-kinds.ts";
-import { describeChange } from "./contradictions.ts";
+import { referToChange } from "./contradictions.ts";
 import { type HistoryFacts, type KnownChange, type Lifetime, PathFacts, changeAfter } from "./facts.ts";
+import { placeOfEvent } from "../../event-names.ts";
 
 /** A known change that a watch has to report. */
 interface Owed {
@@ -129,7 +129,7 @@ class KnownWatches {
     if (own.isWhole && keys.length > 0 && !isExplained)
       this.#promise.broken({
         kind: "unexpected-watch-event",
-        summary: `${eventName(this.#history.events.at(index))} reports ${type} ${path} to a connection without such a watch`,
+        details: { case: "unwatched-event", event: placeOfEvent(this.#history.events.at(index)), type, path },
         at: new EventReference(this.#history.events, index),
         path,
       });
@@ -173,7 +173,13 @@ class KnownWatches {
     const report = ({ step: setting, path, change }: Owed): void =>
       this.#promise.broken({
         kind: "missed-watch-event",
-        summary: `the watch that ${nameOf(setting)} set did not report for ${path} ${describeChange(change)} before ${f} was answered at ${formatZxid(zxid)} (${eventName(this.#history.events.at(index))})`,
+        details: {
+          case: "unreported-change",
+          setBy: referTo(setting),
+          path,
+          change: referToChange(change),
+          response: { f, zxid, ...placeOfEvent(this.#history.events.at(index)) },
+        },
         at: new EventReference(this.#history.events, index),
         with: [setting.reply, change.shownBy],
         path,

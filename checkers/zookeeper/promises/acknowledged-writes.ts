@@ -4,14 +4,12 @@ import { hexZxid } from "../../../model/zxid.ts";
 import { blameAll, blameOneOf, unknownBlame } from "../../blame.ts";
 import { type BrokenPromise, toFinding, toViolation } from "../../promise-check.ts";
 import { EventReference } from "../../recorded-events.ts";
+import { type Loss, describeLosses, describeWrite } from "../../sentences/index.ts";
 import type { Verdict } from "../../verdict.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
-import type { KnownWrite } from "../replay/known-writes.ts";
 import type { LostWrite } from "./lost-writes.ts";
 
-/** The number of lost writes in the sentence. The evidence lists more of them. */
-const namedMax = 3;
 const evidenceMax = 1000;
 
 /** Every acknowledged write is visible in all later answers. */
@@ -33,9 +31,10 @@ export function acknowledgedWrites(history: ZookeeperHistory, lost: readonly Los
     const detail = `no answer lacks an acknowledged write: ${plural(writes, "write")}`;
     return { ...named, verdict: "holds", detail, counts };
   }
-  const detail = sentence(first, lost, everywhere, history);
+  const others = (everywhere.length > 0 ? everywhere : lost).slice(1).map((each) => lossOf(each, history));
+  const detail = describeLosses(lossOf(first, history), others, lost.length - others.length - 1);
   const evidence: Json = lost.slice(0, evidenceMax).map((each) => ({
-    write: whatOf(each.write),
+    write: describeWrite(each.write),
     zxid: each.write.exact ? hexZxid(each.write.zxid) : null,
     events: [each.write.step.invokedAt, each.write.knownAt],
     missingFrom: each.first.completedAt,
@@ -52,42 +51,19 @@ export function acknowledgedWrites(history: ZookeeperHistory, lost: readonly Los
   };
 }
 
-/** "1 acknowledged write was lost: `x` to `/a`, acknowledged by s2 at 25.4 s, missing everywhere from 26.5 s on" */
-function sentence(
-  first: LostWrite,
-  lost: readonly LostWrite[],
-  everywhere: readonly LostWrite[],
-  history: ZookeeperHistory,
-): string {
-  const some = everywhere.length > 0 ? everywhere : lost;
-  const isAcknowledged = some.every(({ write }) => write.step.isAnswered);
-  const count = `${some.length} ${isAcknowledged ? "acknowledged write" : "write"}${some.length === 1 ? "" : "s"}`;
-  const isHealed = first.missing.size === 0 && !first.isReplaced;
-  const were = some.length === 1 ? "was" : "were";
-  const are = some.length === 1 ? "is" : "are";
-  const where = everywhere.length > 0 ? "everywhere" : placeOf(first);
-  const fate = everywhere.length > 0 ? `${were} lost` : `${isHealed ? were : are} missing ${where}`;
-  const seconds = (index: number): string => {
-    const time = history.events.timeAt(index) / 1e9;
-    return `${time.toFixed(time < 1 ? 3 : 1)} s`;
+function lossOf(lost: LostWrite, history: ZookeeperHistory): Loss {
+  const { write, first, missing, isReplaced } = lost;
+  const servers = missing.size === 0 ? [first.server] : [...missing.keys()];
+  return {
+    write: { kind: write.kind, path: write.path, data: write.data },
+    server: write.step.server,
+    isAcknowledged: write.step.isAnswered,
+    sentNs: history.events.timeAt(write.step.invokedAt),
+    knownNs: history.events.timeAt(write.knownAt),
+    missingNs: history.events.timeAt(sinceOf(lost).completedAt),
+    missingOn: isEverywhere(lost, history) ? "all" : servers.filter((server) => server !== ""),
+    isHealed: missing.size === 0 && !isReplaced,
   };
-  const { write } = first;
-  const server = write.step.server === "" ? "" : ` by ${write.step.server}`;
-  const known = write.step.isAnswered
-    ? `acknowledged${server} at ${seconds(write.knownAt)}`
-    : `sent at ${seconds(write.step.invokedAt)} and seen at ${seconds(write.knownAt)}`;
-  const others = some.filter((each) => each !== first).map((each) => whatOf(each.write));
-  const named = others.slice(0, namedMax).join(", ");
-  const more = others.length > namedMax ? ` and ${others.length - namedMax} more` : "";
-  const rest = others.length === 0 ? "" : `; also ${named}${more}`;
-  const partly = lost.length - some.length;
-  const elsewhere =
-    partly === 0 ? "" : `; ${partly} more ${partly === 1 ? "is" : "are"} missing on some servers`;
-  const since = sinceOf(first);
-  return (
-    `${count} ${fate}: ${whatOf(write)}, ${known}, ` +
-    `missing ${where} ${isHealed ? "at" : "from"} ${seconds(since.completedAt)}${isHealed ? "" : " on"}${rest}${elsewhere}`
-  );
 }
 
 /**
@@ -100,23 +76,10 @@ function isEverywhere({ missing, showing, isReplaced }: LostWrite, history: Zook
   return missing.size > 1 || history.steps.every(({ server }) => server === "" || missing.has(server));
 }
 
-function placeOf({ first, missing }: LostWrite): string {
-  const servers = missing.size === 0 ? [first.server] : [...missing.keys()];
-  const known = servers.filter((server) => server !== "");
-  return known.length === 0 ? "on a server" : `on ${known.join(" and ")}`;
-}
-
 /** The first answer from which the write is missing everywhere. */
 function sinceOf({ first, missing }: LostWrite): Step {
   const [since] = [...missing.values()].toSorted((a, b) => a.completedAt - b.completedAt);
   return since ?? first;
-}
-
-function whatOf({ kind, path, data }: KnownWrite): string {
-  if (kind === "delete") return `the deletion of \`${path}\``;
-  const written = data !== null && data !== "" && data.length <= 60 ? `\`${data}\`` : "data";
-  if (kind === "setData") return `${written} to \`${path}\``;
-  return written === "data" ? `the creation of \`${path}\`` : `the creation of \`${path}\` with ${written}`;
 }
 
 /** Its events are the write, the answer that acknowledges it, and the first answer of each server that lacks it. */
@@ -126,7 +89,7 @@ function observationOf(lost: LostWrite, history: ZookeeperHistory): BrokenPromis
   const known = new EventReference(history.events, write.knownAt);
   const answers = [first, ...missing.values()].flatMap((step) => [step.invocation, step.reply]);
   const common = {
-    summary: sentence(lost, [lost], isGone ? [lost] : [], history),
+    details: lossOf(lost, history),
     at: first.reply,
     with: [write.step.invocation, write.step.completion, known, ...answers],
     path: write.path,

@@ -1,11 +1,11 @@
-import { type Zxid, formatZxid } from "../../../model/zxid.ts";
+import type { Zxid } from "../../../model/zxid.ts";
 import { firstAtLeast } from "../../ascending.ts";
 import { blameAll, unknownBlame } from "../../blame.ts";
 import { PromiseCheck } from "../../promise-check.ts";
 import type { See } from "../history/show-steps.ts";
 import { isUnknownSession, type Step } from "../history/steps.ts";
 import type { UnansweredWrite } from "../replay/unanswered-writes.ts";
-import { nameOf } from "./describe.ts";
+import { referTo } from "./describe.ts";
 
 /** An unanswered write that took effect, with its zxid. */
 export interface Happened {
@@ -39,10 +39,9 @@ export class ClientOrderCheck {
     const before = this.#last.get(step.session);
     if (before !== undefined) this.promise.checked();
     if (before !== undefined && before.zxid >= step.zxid) {
-      const what = `session ${step.session} sent ${nameOf(before)} before ${nameOf(step)}`;
       this.promise.broken({
         kind: "reordered-writes",
-        summary: `${what}, and got zxid ${formatZxid(before.zxid)} before ${formatZxid(step.zxid)}`,
+        details: { session: step.session, first: referTo(before), second: referTo(step) },
         at: step.reply,
         with: [before.invocation, before.completion, step.invocation],
         blame: unknownBlame,
@@ -61,10 +60,15 @@ export class ClientOrderCheck {
       if (own === undefined) byOwner.set(session, (own = new OwnWrites(this.#bySession.get(session) ?? [])));
       const early = own.overtaken(invokedAt, zxid);
       if (early === undefined) continue;
-      const what = `${nameOf(candidate.step)} was sent before ${nameOf(early)} by session ${session}`;
       this.promise.broken({
         kind: "late-write",
-        summary: `${what} and took effect at ${formatZxid(zxid)}, after it (${formatZxid(early.zxid)})`,
+        details: {
+          case: "overtaken-write",
+          session,
+          write: referTo(candidate.step),
+          zxid,
+          by: referTo(early),
+        },
         at: early.reply,
         with: [candidate.step.invocation, early.invocation],
         blame: blameAll([candidate.step.server]),

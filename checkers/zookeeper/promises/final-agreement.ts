@@ -1,10 +1,10 @@
 import type { Stat } from "../../../model/index.ts";
 import { blameFor } from "../../blame.ts";
+import type { Divergence } from "../../sentences/index.ts";
 import type { Verdict } from "../../verdict.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
-import { showField } from "../replay/differences.ts";
-import { listed, nameOf } from "./describe.ts";
+import { referTo } from "./describe.ts";
 import { PromiseCheck } from "../../promise-check.ts";
 
 /**
@@ -34,7 +34,7 @@ export function checkFinalReads(history: ZookeeperHistory): Verdict {
       if (difference === undefined) continue;
       promise.broken({
         kind: "replicas-diverge",
-        summary: `in the end ${first.server} answers ${nameOf(first)} and ${other.server} answers ${nameOf(other)}: ${difference}`,
+        details: { first: referTo(first), second: referTo(other), difference },
         at: other.reply,
         with: [first.invocation, first.completion, other.invocation],
         blame: blameFor(other, first),
@@ -48,38 +48,26 @@ export function checkFinalReads(history: ZookeeperHistory): Verdict {
 /** The fields of a Stat that have to agree. The counts of children are left out, because sessions may still end. */
 const fields = ["czxid", "mzxid", "version", "aversion", "ctime", "mtime"] as const;
 
-/** Describes how the second answer differs from the first; undefined if they agree. */
-function differenceOf(first: Step, other: Step): string | undefined {
-  if (first.error !== other.error)
-    return `${first.error ?? "a node"} on the first, ${other.error ?? "a node"} on the second`;
+/** How the second answer differs from the first; undefined if they agree. */
+function differenceOf(first: Step, other: Step): Divergence | undefined {
+  if (first.error !== other.error) return { errors: [first.error ?? null, other.error ?? null] };
   const children = listDifference(first.children ?? [], other.children ?? []);
-  if (children !== undefined) return `the second ${children}`;
+  if (children !== undefined) return children;
   const [one, two] = [first.dataRead ?? null, other.dataRead ?? null];
-  if (one !== two) return `data ${brief(one)} on the first, ${brief(two)} on the second`;
+  if (one !== two) return { data: [one, two] };
   return statDifference(first.stat, other.stat);
 }
 
-/** "lacks 3, 7; has 9 besides" */
-function listDifference(first: readonly string[], other: readonly string[]): string | undefined {
+function listDifference(first: readonly string[], other: readonly string[]): Divergence | undefined {
   const [expected, found] = [new Set(first), new Set(other)];
   const lacks = first.filter((name) => !found.has(name)).toSorted();
   const besides = other.filter((name) => !expected.has(name)).toSorted();
-  const parts = [
-    lacks.length === 0 ? "" : `lacks ${listed(lacks)}`,
-    besides.length === 0 ? "" : `has ${listed(besides)} besides`,
-  ].filter((part) => part !== "");
-  return parts.length === 0 ? undefined : parts.join("; ");
+  return lacks.length + besides.length === 0 ? undefined : { lacks, besides };
 }
 
-function statDifference(first: Stat | undefined, other: Stat | undefined): string | undefined {
-  if (first === undefined || other === undefined) return first === other ? undefined : "only one has a Stat";
+function statDifference(first: Stat | undefined, other: Stat | undefined): Divergence | undefined {
+  if (first === undefined || other === undefined) return first === other ? undefined : { lacksStat: true };
   const differing = fields.filter((field) => first[field] !== other[field]);
   if (differing.length === 0) return undefined;
-  const shown = (stat: Stat): string => differing.map((field) => showField(field, stat[field])).join(", ");
-  return `${shown(first)} on the first; ${shown(other)} on the second`;
-}
-
-function brief(data: string | null): string {
-  const text = JSON.stringify(data);
-  return text.length <= 120 ? text : `${text.slice(0, 120)}...`;
+  return { stats: differing.map((field) => ({ field, values: [first[field], other[field]] })) };
 }

@@ -1,11 +1,10 @@
-import { formatZxid } from "../../../model/zxid.ts";
 import { unknownBlame } from "../../blame.ts";
 import { PromiseCheck } from "../../promise-check.ts";
 import type { Verdict } from "../../verdict.ts";
 import type { See } from "../history/show-steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { eachSighting, type SeeStat } from "../replay/implied-transactions.ts";
-import { nameOf } from "./describe.ts";
+import { referTo } from "./describe.ts";
 
 /**
  * Nothing is read before it is written: no reply shows a zxid above its own, and no write gets a zxid that a reply
@@ -24,11 +23,9 @@ export class FutureCheck {
     const see: SeeStat = (path, { czxid, mzxid, pzxid }, step) => {
       promise.checked();
       if (mzxid <= step.zxid && pzxid <= step.zxid && czxid <= step.zxid) return;
-      const what = `${nameOf(step)} was answered at zxid ${formatZxid(step.zxid)}`;
-      const shown = `${what} and shows zxid ${formatZxid(Math.max(czxid, mzxid, pzxid))} on ${path}`;
       promise.broken({
         kind: "stat-from-the-future",
-        summary: shown,
+        details: { operation: referTo(step), path, shown: Math.max(czxid, mzxid, pzxid) },
         at: step.reply,
         with: [step.invocation],
         path,
@@ -41,10 +38,9 @@ export class FutureCheck {
         const reader = newestBefore(step.invokedAt);
         promise.checked();
         if (reader !== undefined && reader.zxid >= step.zxid) {
-          const what = `${nameOf(reader)} was answered at zxid ${formatZxid(reader.zxid)} before ${nameOf(step)} began`;
           promise.broken({
             kind: "write-behind-read",
-            summary: `${what}, which got zxid ${formatZxid(step.zxid)}`,
+            details: { read: referTo(reader), write: referTo(step) },
             at: step.reply,
             with: [reader.invocation, reader.completion, step.invocation],
             blame: unknownBlame,

@@ -1,7 +1,8 @@
-import { type Zxid, formatZxid } from "../../../model/zxid.ts";
+import type { Zxid } from "../../../model/zxid.ts";
 import { blameOneOf, unknownBlame } from "../../blame.ts";
 import type { BrokenPromise, PromiseCheck } from "../../promise-check.ts";
 import { EventReference } from "../../recorded-events.ts";
+import { asKind } from "../../sentences/index.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { type Contradiction, isPredictable, isServersOwn } from "../replay/attempt.ts";
@@ -10,7 +11,7 @@ import type { KnownWrites } from "../replay/known-writes.ts";
 import type { ReplayResult } from "../replay/replay.ts";
 import { SuspectServers } from "../replay/suspects.ts";
 import type { WritesByZxid } from "../replay/writes-by-zxid.ts";
-import { nameOf } from "./describe.ts";
+import { referTo } from "./describe.ts";
 import { describeUnwritten, findUnwrittenData, type UnwrittenData } from "./unwritten-data.ts";
 
 /** Reports everything that the replay could not explain. */
@@ -27,16 +28,15 @@ export function reportReplay(
   const unwritten = new Map(findUnwrittenData(history).map((each) => [keyOf(each), each]));
   const suspects = new SuspectServers();
   for (const found of contradictions) {
-    const { kind, step, path, witness, isDoubtful } = found;
+    const { step, path, witness, isDoubtful } = found;
     const contradiction = { ...found, because: found.because ?? lastWriteOf(found, known, history) };
     const witnesses = witness === -1 ? [] : [history.events.at(witness).server];
     const observation: BrokenPromise = unwritten.delete(keyOf(found))
-      ? { ...evidenceOf(contradiction), kind: "unwritten-data" }
+      ? asKind("unwritten-data", evidenceOf(contradiction))
       : {
           ...evidenceOf(contradiction),
-          kind,
           blame: step.isWrite ? unknownBlame : blameOneOf([step.server, ...witnesses, ...suspects.of(path)]),
-          doubt: isDoubtful ? doubtAfter(attempts) : undefined,
+          doubt: isDoubtful ? { attempts } : undefined,
         };
     for (const promise of promisesOf(contradiction, promises, shown)) promise.broken(observation);
     suspects.add(found);
@@ -48,12 +48,12 @@ export function reportReplay(
     const at = new EventReference(history.events, seenAt);
     promises.reads.broken({
       kind: "unrequested-change",
-      summary: `${at.name} shows that at zxid ${formatZxid(zxid)} ${path} was ${changeNames[type]}, which nobody asked for`,
+      details: { shownBy: at.place, zxid, path, type },
       at,
       blame: blameOneOf([at.read().server, ...suspects.of(path)]),
       path,
       zxid,
-      doubt: isDoubtful ? doubtAfter(attempts) : undefined,
+      doubt: isDoubtful ? { attempts } : undefined,
     });
   }
 }
@@ -91,13 +91,6 @@ function lastWriteOf(
   const closing = closings.find(({ session, outcome }) => session === ephemeralOwner && outcome === "ok");
   return closing !== undefined && closing.zxid > (last?.zxid ?? 0) ? closing : last;
 }
-
-const changeNames = {
-  created: "created",
-  deleted: "deleted",
-  data: "given other data",
-  children: "given other children",
-} as const;
 
 /** The promises that the replay judges. */
 export interface TreePromises {
@@ -138,15 +131,11 @@ function promisesOf(
   return broken;
 }
 
-function doubtAfter(attempts: number): string {
-  return `none of ${attempts} ways of working in unanswered writes explains it, others were left untried`;
-}
-
-function evidenceOf({ step, path, expected, found, because }: Contradiction): Omit<BrokenPromise, "kind"> {
-  const at = path === step.path ? "" : ` on ${path}`;
-  const why = because === undefined || because === step ? "" : `, given ${nameOf(because)}`;
+function evidenceOf({ kind, step, path, expected, found, because }: Contradiction): BrokenPromise {
+  const given = because === undefined || because === step ? undefined : referTo(because);
   return {
-    summary: `${nameOf(step)} at zxid ${formatZxid(step.zxid)} answered ${found}${at}; expected ${expected}${why}`,
+    kind,
+    details: { case: "contradiction", operation: referTo(step), path, expected, found, given },
     at: step.reply,
     with: [step.invocation, because?.invocation, because?.completion],
     path,

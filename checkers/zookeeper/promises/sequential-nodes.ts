@@ -5,13 +5,12 @@ import {
   parentPath,
   sequenceNumber,
 } from "../../../model/sequential/znodes/index.ts";
-import { formatZxid } from "../../../model/zxid.ts";
 import { unknownBlame } from "../../blame.ts";
 import { PromiseCheck } from "../../promise-check.ts";
 import type { Verdict } from "../../verdict.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
-import { nameOf } from "./describe.ts";
+import { referTo } from "./describe.ts";
 
 /** A sequential node with its number. */
 interface Numbered {
@@ -39,7 +38,7 @@ export function checkSequentialNodes(history: ZookeeperHistory): Verdict {
     if (number === undefined) {
       promise.broken({
         kind: "missing-sequence-number",
-        summary: `${nameOf(step)} was answered ${path}, not its path with a number`,
+        details: { create: referTo(step), path },
         at: step.reply,
         with: [step.invocation],
         blame: unknownBlame,
@@ -76,11 +75,9 @@ function checkUnique(siblings: readonly Numbered[], promise: PromiseCheck): void
       first.set(number, step);
       continue;
     }
-    const why = number === countMax ? ", at which releases from 3.6.0 on stop counting" : "";
-    const what = `${nameOf(other)} and ${nameOf(step)} were both given the number ${number}${why}`;
     promise.broken({
       kind: "repeated-sequence-number",
-      summary: what,
+      details: { first: referTo(other), second: referTo(step), number, isAtLimit: number === countMax },
       at: step.reply,
       with: [other.invocation, other.completion, step.invocation],
       blame: unknownBlame,
@@ -95,10 +92,9 @@ function checkGrowing(siblings: readonly Numbered[], promise: PromiseCheck): voi
     const before = known[i - 1];
     if (before === undefined || countFrom(before.number, number) >= 0 || before.step.zxid === step.zxid)
       return;
-    const what = `${nameOf(before.step)} was given ${before.number} at zxid ${formatZxid(before.step.zxid)}`;
     promise.broken({
       kind: "falling-sequence-number",
-      summary: `${what}, ${nameOf(step)} ${number} at the later ${formatZxid(step.zxid)}`,
+      details: { first: referTo(before.step), second: referTo(step), numbers: [before.number, number] },
       at: step.reply,
       with: [before.step.invocation, before.step.completion, step.invocation],
       blame: unknownBlame,
@@ -120,10 +116,14 @@ function checkGrowingInTime(siblings: readonly Numbered[], promise: PromiseCheck
     if (greatest === undefined || countFrom(greatest.number, number) >= 0) continue;
     // `checkGrowing` reports the pairs whose zxids show the same order.
     if (greatest.step.zxid > 0 && greatest.step.zxid < step.zxid) continue;
-    const what = `${nameOf(greatest.step)} had been given ${greatest.number} before ${nameOf(step)} began`;
     promise.broken({
       kind: "falling-sequence-number",
-      summary: `${what}, which was given ${number}`,
+      details: {
+        case: "number-against-real-time",
+        first: referTo(greatest.step),
+        second: referTo(step),
+        numbers: [greatest.number, number],
+      },
       at: step.reply,
       with: [greatest.step.invocation, greatest.step.completion, step.invocation],
       blame: unknownBlame,

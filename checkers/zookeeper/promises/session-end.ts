@@ -1,13 +1,13 @@
 import type { Zxid } from "../../../model/index.ts";
 import { blameFor, unknownBlame } from "../../blame.ts";
-import { eventName } from "../../event-names.ts";
 import { PromiseCheck } from "../../promise-check.ts";
 import type { Verdict } from "../../verdict.ts";
 import type { See } from "../history/show-steps.ts";
 import { isUnknownSession } from "../history/steps.ts";
 import { EventReference, type RecordedEvents } from "../../recorded-events.ts";
-import { nameOf } from "./describe.ts";
+import { referTo } from "./describe.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
+import { placeOfEvent } from "../../event-names.ts";
 
 /** A session that ended by itself, according to the replay. */
 export interface Expiry {
@@ -78,10 +78,9 @@ export class SessionEndCheck {
     if (step.outcome !== "ok") return;
     const end = this.#ended.get(step.session);
     if (end === undefined || step.invokedAt < end) return;
-    const what = `session ${step.session} was over at ${eventName(this.#events.at(end))}`;
     this.promise.broken({
       kind: "success-after-session-end",
-      summary: `${what}, and ${nameOf(step)} succeeded`,
+      details: { session: step.session, end: placeOfEvent(this.#events.at(end)), operation: referTo(step) },
       at: step.reply,
       with: [new EventReference(this.#events, end), step.invocation],
       blame: blameFor(step),
@@ -107,11 +106,9 @@ export class SessionEndCheck {
     if (last === undefined) return;
     const ns = this.#events.timeAt(seenAt) - this.#events.timeAt(last.index);
     if (ns + slackNs >= last.timeoutMs * 1e6) return;
-    const ms = (ns / 1e6).toFixed(0);
-    const what = `session ${session} with a timeout of ${last.timeoutMs} ms`;
     this.promise.broken({
       kind: "early-expiry",
-      summary: `${what} was expired ${ms} ms after it was opened`,
+      details: { session, timeoutMs: last.timeoutMs, afterMs: ns / 1e6 },
       at: new EventReference(this.#events, seenAt),
       with: [new EventReference(this.#events, last.index)],
       blame: unknownBlame,

@@ -1,12 +1,11 @@
 import { countFrom } from "../../../model/sequential/znodes/index.ts";
-import { formatZxid } from "../../../model/zxid.ts";
 import { blameFor } from "../../blame.ts";
 import { PromiseCheck } from "../../promise-check.ts";
 import type { Verdict } from "../../verdict.ts";
 import type { See } from "../history/show-steps.ts";
 import { isUnknownSession, type Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
-import { nameOf } from "./describe.ts";
+import { referTo } from "./describe.ts";
 
 /**
  * A session never sees older data than before: the zxids of its replies never decrease, and each of its writes has a
@@ -37,11 +36,9 @@ export class SessionOrderCheck {
       promise.checked();
       const back = step.hasPosition ? step.zxid <= last.zxid : step.zxid < last.zxid;
       if (back) {
-        const where = moved ? `, having moved from ${last.server} to ${step.server}` : "";
-        const what = `session ${step.session} was at zxid ${formatZxid(last.zxid)} with ${nameOf(last)}`;
         promise.broken({
           kind: moved ? "stale-after-move" : "session-goes-back",
-          summary: `${what}; ${nameOf(step)} was answered at ${formatZxid(step.zxid)}${where}`,
+          details: { session: step.session, earlier: referTo(last), later: referTo(step) },
           at: step.reply,
           with: [last.invocation, last.completion, step.invocation],
           blame: blameFor(step),
@@ -90,7 +87,12 @@ export class VersionOrderCheck {
       if (countFrom(version, stat.version) < 0) {
         this.promise.broken({
           kind: "version-goes-back",
-          summary: `session ${session} saw version ${version} of ${path} with ${nameOf(last)}, then version ${stat.version} with ${nameOf(step)}`,
+          details: {
+            session,
+            earlier: referTo(last),
+            later: referTo(step),
+            versions: [version, stat.version],
+          },
           at: step.reply,
           with: [last.invocation, last.completion, step.invocation],
           blame: blameFor(step, last),

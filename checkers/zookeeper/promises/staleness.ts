@@ -2,11 +2,11 @@ import { plural } from "../../../model/plural.ts";
 import { firstAtLeast } from "../../ascending.ts";
 import { PromiseCheck } from "../../promise-check.ts";
 import type { RecordedEvents } from "../../recorded-events.ts";
-import type { Verdict } from "../../verdict.ts";
+import { type Verdict, withDetail } from "../../verdict.ts";
 import type { NewestReplies } from "../history/newest-replies.ts";
 import type { See } from "../history/show-steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
-import { nameOf } from "./describe.ts";
+import { referTo } from "./describe.ts";
 
 export interface StalenessOptions {
   /** The staleness in ms above which a read is a violation. By default, staleness is only reported. */
@@ -49,7 +49,7 @@ export class StalenessCheck {
     if (isStale && ms > this.#boundMs)
       this.#promise.broken({
         kind: "stale-read",
-        summary: `${nameOf(step)} misses ${nameOf(missed)}, acknowledged ${ms.toFixed(1)} ms before it began; the bound is ${this.#boundMs} ms`,
+        details: { read: referTo(step), missed: referTo(missed), ageMs: ms, boundMs: this.#boundMs },
         at: step.reply,
         with: [missed.reply, step.invocation],
       });
@@ -71,6 +71,9 @@ export class StalenessCheck {
     for (const percent of percentiles) counts[`p${percent} ms`] = at(percent);
     const share = ((100 * stale) / ages.length).toFixed(1);
     const told = `${share} % of ${plural(ages.length, "plain read")} are stale, at most by ${at(100).toFixed(1)} ms`;
-    return { ...verdict, detail: verdict.verdict === "holds" ? told : `${told}: above the bound`, counts };
+    return {
+      ...withDetail(verdict, verdict.verdict === "holds" ? told : `${told}: above the bound`),
+      counts,
+    };
   }
 }

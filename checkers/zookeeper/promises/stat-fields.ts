@@ -1,10 +1,11 @@
 import { byteLength, noOwner } from "../../../model/sequential/znodes/index.ts";
 import type { Stat } from "../../../model/history/index.ts";
 import { blameOneOf } from "../../blame.ts";
+import type { StatMisfit, DetailsOf } from "../../sentences/index.ts";
 import type { See } from "../history/show-steps.ts";
 import type { Step } from "../history/steps.ts";
 import { eachSighting } from "../replay/implied-transactions.ts";
-import { nameOf } from "./describe.ts";
+import { referTo } from "./describe.ts";
 import type { PromiseCheck } from "../../promise-check.ts";
 
 /**
@@ -35,7 +36,7 @@ export class StatFieldsCheck {
     if (wrong !== undefined)
       promise.broken({
         kind: "inconsistent-stat",
-        summary: `${nameOf(step)} shows ${wrong} of ${path}`,
+        details: { operation: referTo(step), path, wrong },
         at: step.reply,
         with: [step.invocation],
         path,
@@ -45,7 +46,7 @@ export class StatFieldsCheck {
     if (times !== undefined)
       promise.broken({
         kind: "times-differ",
-        summary: `${nameOf(step)} shows ${times} of ${path}`,
+        details: { operation: referTo(step), path, times },
         at: step.reply,
         with: [step.invocation, last.step.invocation, last.step.completion],
         blame: blameOneOf([step.server, last.step.server]),
@@ -55,30 +56,27 @@ export class StatFieldsCheck {
 }
 
 /** `cversion` counts creates and deletes, so it is even if and only if `numChildren` is even. */
-function inItself({ cversion, numChildren, ephemeralOwner }: Stat): string | undefined {
-  if (((cversion + numChildren) & 1) !== 0)
-    return `cversion ${cversion} and numChildren ${numChildren}, which no node can have together,`;
-  if (ephemeralOwner !== noOwner && numChildren !== 0)
-    return `numChildren ${numChildren}, though it is ephemeral,`;
+function inItself({ cversion, numChildren, ephemeralOwner }: Stat): StatMisfit | undefined {
+  if (((cversion + numChildren) & 1) !== 0) return { cversion, numChildren };
+  if (ephemeralOwner !== noOwner && numChildren !== 0) return { ephemeralOwner, numChildren };
   return undefined;
 }
 
 /** The data and children in an answer must fit its Stat. */
-function inAnswer({ dataLength, numChildren }: Stat, { dataRead, children }: Step): string | undefined {
+function inAnswer({ dataLength, numChildren }: Stat, { dataRead, children }: Step): StatMisfit | undefined {
   // U+FFFD stands for bytes that are not valid UTF-8.
   const isText = dataRead !== undefined && dataRead?.includes("\ufffd") !== true;
-  if (isText && byteLength(dataRead) !== dataLength)
-    return `dataLength ${dataLength} with ${byteLength(dataRead)} bytes`;
+  if (isText && byteLength(dataRead) !== dataLength) return { dataLength, bytes: byteLength(dataRead) };
   if (children !== undefined && children.length !== numChildren)
-    return `numChildren ${numChildren} with a list of ${children.length} children`;
+    return { numChildren, listed: children.length };
   return undefined;
 }
 
 /** The leader's clock determines the time of a transaction, which is part of it. */
-function timesDiffer(stat: Stat, last: Stat): string | undefined {
+function timesDiffer(stat: Stat, last: Stat): DetailsOf<"times-differ">["times"] | undefined {
   if (stat.czxid === last.czxid && stat.ctime !== last.ctime)
-    return `ctime ${stat.ctime} after ctime ${last.ctime} of the same transaction`;
+    return { field: "ctime", now: stat.ctime, before: last.ctime };
   if (stat.mzxid === last.mzxid && stat.mtime !== last.mtime)
-    return `mtime ${stat.mtime} after mtime ${last.mtime} of the same transaction`;
+    return { field: "mtime", now: stat.mtime, before: last.mtime };
   return undefined;
 }

@@ -6,7 +6,7 @@ import { PromiseCheck, toFinding } from "../../promise-check.ts";
 import type { Verdict } from "../../verdict.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
-import { nameOf } from "./describe.ts";
+import { referTo } from "./describe.ts";
 
 /**
  * Judges reads after a sync that miss writes acknowledged before the sync began. Sync does not ask a quorum, so a server
@@ -60,7 +60,7 @@ function checkEpoch(stale: readonly StaleRead[], promise: PromiseCheck): void {
     if (other === undefined) return;
     promise.broken({
       kind: "stale-sync-in-epoch",
-      summary: `${nameOf(step)} on ${step.server} misses ${nameOf(missed)}, although both are of epoch ${epochOf(step.zxid)}; so does a read on ${other.server}, and only one of them can lead`,
+      details: { read: referTo(step), missed: referTo(missed), otherServer: other.server },
       at: step.reply,
       with: [missed.reply, step.invocation, other.reply],
       blame: blameFor(step, other),
@@ -69,10 +69,9 @@ function checkEpoch(stale: readonly StaleRead[], promise: PromiseCheck): void {
 }
 
 function warningAbout({ step, missed }: StaleRead): Finding {
-  const summary = `${nameOf(step)} misses ${nameOf(missed)}, which a later leader had acknowledged`;
   const finding = toFinding({
     kind: "stale-sync",
-    summary,
+    details: { read: referTo(step), missed: referTo(missed) },
     at: step.reply,
     with: [missed.reply, step.invocation],
   });

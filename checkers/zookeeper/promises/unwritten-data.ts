@@ -10,7 +10,7 @@ import type { Verdict } from "../../verdict.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { requestsOf } from "../replay/unanswered-writes.ts";
-import { nameOf } from "./describe.ts";
+import { referTo } from "./describe.ts";
 
 /** A read that shows what no client tried to write. */
 export interface UnwrittenData {
@@ -64,13 +64,9 @@ export function checkWrittenData(history: ZookeeperHistory): Verdict {
 }
 
 export function describeUnwritten({ step, path }: UnwrittenData): BrokenPromise {
-  const what =
-    path === step.path
-      ? `${JSON.stringify(step.dataRead)} in a version for which no client sent it`
-      : `${path}, which no client tried to create`;
   return {
     kind: "unwritten-data",
-    summary: `${nameOf(step)} shows ${what}`,
+    details: { read: referTo(step), path, data: step.dataRead },
     at: step.reply,
     with: [step.invocation],
     path,

@@ -1,10 +1,9 @@
-import { formatZxid } from "../../../model/zxid.ts";
 import { unknownBlame } from "../../blame.ts";
 import type { PromiseCheck } from "../../promise-check.ts";
 import type { See } from "../history/show-steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import type { WritesByZxid } from "../replay/writes-by-zxid.ts";
-import { nameOf } from "./describe.ts";
+import { referTo } from "./describe.ts";
 
 /**
  * Writes take effect in real-time order: a write that began after another was acknowledged has a greater zxid, and no
@@ -22,9 +21,7 @@ export function writeOrder(
     if (before !== undefined && before.zxid >= step.zxid) {
       promise.broken({
         kind: "write-against-real-time",
-        summary:
-          `${nameOf(step)} got zxid ${formatZxid(step.zxid)}, not above ${formatZxid(before.zxid)} of ${nameOf(before)}, ` +
-          "which was acknowledged before it began",
+        details: { write: referTo(step), earlier: referTo(before) },
         at: step.reply,
         with: [before.invocation, before.completion, step.invocation],
         blame: unknownBlame,
@@ -35,7 +32,7 @@ export function writeOrder(
       // Of two writes at one zxid, `acknowledged` has the one that was answered later.
       promise.broken({
         kind: "repeated-zxid",
-        summary: `${nameOf(step)} and ${nameOf(other)} were both acknowledged at zxid ${formatZxid(step.zxid)}`,
+        details: { write: referTo(step), other: referTo(other) },
         at: other.reply,
         with: [step.invocation, other.invocation, step.reply],
         blame: unknownBlame,

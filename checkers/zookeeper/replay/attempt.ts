@@ -12,12 +12,13 @@ import {
   refusalIn,
 } from "../../../model/sequential/znodes/index.ts";
 import type { Zxid } from "../../../model/zxid.ts";
+import type { ResponsePart } from "../../sentences/index.ts";
 import { anybody, isUnknownSession, type Step } from "../history/steps.ts";
 import { Choices } from "./choices.ts";
 import {
   childrenDifference,
   countsDifference,
-  describe,
+  responseOf,
   differenceOf,
   listDifference,
   nodeDifference,
@@ -47,8 +48,8 @@ export interface Contradiction {
   readonly kind: GuaranteeKind;
   readonly step: Step;
   readonly path: string;
-  readonly expected: string;
-  readonly found: string;
+  readonly expected: ResponsePart;
+  readonly found: ResponsePart;
   /** The write whose effect is missing or should not be visible, if known. */
   readonly because: Step | undefined;
   /** True if the answer and the tree may disagree on whether the node exists. */
@@ -357,7 +358,7 @@ export class Replay {
   /** Reports a write that succeeded although its session had ended, and does not apply it. */
   #refusedAsOver(step: Step): boolean {
     if (step.outcome !== "ok" || !this.#state.unseen.isOver(step.session)) return false;
-    this.#contradict(step, step.path, "SessionExpired, as the session is over", "ok", step.session);
+    this.#contradict(step, step.path, { isSessionOver: true }, { outcome: "ok" }, step.session);
     adoptWrite(this.#state, step);
     return true;
   }
@@ -382,9 +383,10 @@ export class Replay {
     const node = this.#state.tree.node(path);
     if (error !== undefined) {
       if (error !== "NoNode" || node === undefined) return undefined;
-      return { path, kind: "missing", expected: `a node in version ${node.version}`, found: "NoNode" };
+      return { path, kind: "missing", expected: { nodeVersion: node.version }, found: { outcome: "NoNode" } };
     }
-    if (node === undefined) return { path, kind: "extra", expected: "NoNode", found: describe(step) };
+    if (node === undefined)
+      return { path, kind: "extra", expected: { outcome: "NoNode" }, found: responseOf(step) };
     // The permissions that exists and getACL need depend on the release.
     if (
       step.op !== "exists" &&
@@ -392,7 +394,7 @@ export class Replay {
       !isPermitted(node.acl, permission.read, step.identities) &&
       !hasDoubtfulAcl(this.#state, this.#input.unanswered, path)
     ) {
-      return { path, kind: "acl", expected: "NoAuth", found: "ok" };
+      return { path, kind: "acl", expected: { outcome: "NoAuth" }, found: { outcome: "ok" } };
     }
     const fits = stat === undefined || showsNode(node, stat);
     const difference = fits ? undefined : this.#nodeDifference(path, node, stat);
@@ -400,7 +402,7 @@ export class Replay {
     const data = step.dataRead;
     if (data !== undefined && node.data === unknownData) this.#state.tree.observe(path, statOf(node), data);
     else if (data !== undefined && data !== node.data)
-      return { path, kind: "data", expected: JSON.stringify(node.data), found: JSON.stringify(data) };
+      return { path, kind: "data", expected: { data: node.data }, found: { data } };
     return this.#compareChildren(step, path, stat);
   }
 
@@ -488,7 +490,7 @@ export class Replay {
   }
 
   /** `ended` is the step's own session, if that is over. */
-  #contradict(step: Step, path: string, expected: string, found: string, ended?: string): void {
+  #contradict(step: Step, path: string, expected: ResponsePart, found: ResponsePart, ended?: string): void {
     const node = this.#state.tree.node(path);
     const gone = node === undefined ? this.#state.goneWith(path) : undefined;
     const owner =

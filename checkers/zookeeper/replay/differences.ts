@@ -9,7 +9,7 @@ import {
   type WriteRequest,
   type Znode,
 } from "../../../model/sequential/znodes/index.ts";
-import { formatZxid } from "../../../model/zxid.ts";
+import type { ResponsePart } from "../../sentences/index.ts";
 import type { Step } from "../history/steps.ts";
 
 /** How the answer to a write differs from the transaction that the replay prepares. */
@@ -22,16 +22,16 @@ export interface Difference {
   readonly version?: number;
   /** The path that a create returned. */
   readonly created?: string;
-  readonly expected: string;
-  readonly found: string;
+  readonly expected: ResponsePart;
+  readonly found: ResponsePart;
 }
 
 /** How the answer to a read differs from the tree. */
 export interface ReadDifference {
   readonly path: string;
   readonly kind: "missing" | "extra" | "node" | "data" | "children" | "acl";
-  readonly expected: string;
-  readonly found: string;
+  readonly expected: ResponsePart;
+  readonly found: ResponsePart;
 }
 
 /** The Stat of a node of which only its existence is known. */
@@ -65,18 +65,13 @@ export function differenceOf(
   const answered = created === undefined ? {} : { created };
   const shared = { request, path: request.path, predicted, actual: step.error, ...answered };
   if (predicted !== step.error)
-    return { ...shared, expected: predicted ?? "ok", found: step.error ?? describe(step) };
+    return { ...shared, expected: { outcome: predicted ?? "ok" }, found: responseOf(step) };
   if (predicted !== undefined) return undefined;
   if ("parentCversion" in body && created !== undefined && created !== body.path)
-    return { ...shared, expected: body.path, found: created };
+    return { ...shared, expected: { created: body.path }, found: { created } };
   const { stat } = step;
   if (body.type === "setData" && stat !== undefined && stat.version !== body.version) {
-    return {
-      ...shared,
-      version: stat.version,
-      expected: `version ${body.version}`,
-      found: `version ${stat.version}`,
-    };
+    return { ...shared, version: stat.version, ...inField("version", body.version, stat.version) };
   }
   return undefined;
 }
@@ -98,23 +93,28 @@ function multiDifference(
       results === undefined && step.error !== undefined && predicted !== undefined ? step.error : answered;
     const created = result?.op === "create" ? { created: result.path } : {};
     const shared = { request, path: request.path, predicted, actual: culprit, ...created };
-    const name = `${request.op} ${request.path} in the multi`;
+    const inMulti = (expected: ResponsePart, found: ResponsePart): Difference => ({
+      ...shared,
+      expected: { op: request.op, path: request.path, result: expected },
+      found,
+    });
     if (predicted !== culprit) {
-      return { ...shared, expected: `${name}: ${predicted ?? "ok"}`, found: culprit ?? "ok" };
+      return inMulti({ outcome: predicted ?? "ok" }, { outcome: culprit ?? "ok" });
     }
     if (predicted !== undefined) return undefined;
     if (result?.op === "create" && sub !== undefined && "path" in sub && sub.path !== result.path) {
-      return { ...shared, expected: `${name}: ${sub.path}`, found: result.path };
+      return inMulti({ created: sub.path }, { created: result.path });
     }
     if (result?.op === "setData" && sub?.type === "setData" && sub.version !== result.stat.version) {
       const { version } = result.stat;
-      return { ...shared, version, expected: `${name}: version ${sub.version}`, found: `version ${version}` };
+      const { expected, found } = inField("version", sub.version, version);
+      return { ...inMulti(expected, found), version };
     }
   }
   return undefined;
 }
 
-export type Told = { readonly expected: string; readonly found: string };
+export type Told = { readonly expected: ResponsePart; readonly found: ResponsePart };
 
 /** True if the node agrees with a Stat, apart from its children. This is the common case, and it needs no new Stat. */
 export function showsNode(node: Readonly<Znode>, seen: Stat): boolean {
@@ -157,11 +157,12 @@ export function countsDifference(node: Readonly<Znode>, seen: Stat): Told | unde
   const { numChildren, cversion } = seen;
   const count = node.children?.size ?? 0;
   if (numChildren > count)
-    return { expected: `numChildren ${count} at most`, found: `numChildren ${numChildren}` };
+    return {
+      expected: { field: "numChildren", value: count, isBound: true },
+      found: { field: "numChildren", value: numChildren },
+    };
   const expected = cversionOf(node.creates, numChildren);
-  return expected === cversion
-    ? undefined
-    : { expected: `cversion ${expected}`, found: `cversion ${cversion}` };
+  return expected === cversion ? undefined : inField("cversion", expected, cversion);
 }
 
 function fieldDifference(own: Stat, seen: Stat, fields: readonly (keyof Stat)[]): Told | undefined {
@@ -169,7 +170,7 @@ function fieldDifference(own: Stat, seen: Stat, fields: readonly (keyof Stat)[])
     if (own[field] === seen[field]) continue;
     // A write that was inserted without its zxid has none to compare.
     if (typeof own[field] === "number" && !Number.isInteger(own[field])) continue;
-    return { expected: showField(field, own[field]), found: showField(field, seen[field]) };
+    return inField(field, own[field], seen[field]);
   }
   return undefined;
 }
@@ -184,16 +185,26 @@ export function listDifference(
   if (own !== undefined && listsInOrder(own, names)) return undefined;
   const listed = new Set(names);
   if (listed.size < names.length)
-    return { path, kind: "children", expected: "each child once", found: names.join(" ") };
+    return { path, kind: "children", expected: { children: "distinct" }, found: { children: names } };
   for (const name of names) {
     if (own?.has(name) === true) continue;
     const child = childPath(path, name);
-    return { path: child, kind: "extra", expected: `no ${child}`, found: `${child} among the children` };
+    return {
+      path: child,
+      kind: "extra",
+      expected: { child, isListed: false },
+      found: { child, isListed: true },
+    };
   }
   for (const name of own ?? []) {
     if (listed.has(name)) continue;
     const child = childPath(path, name);
-    return { path: child, kind: "missing", expected: `${child} among the children`, found: `no ${child}` };
+    return {
+      path: child,
+      kind: "missing",
+      expected: { child, isListed: true },
+      found: { child, isListed: false },
+    };
   }
   return undefined;
 }
@@ -206,14 +217,12 @@ function listsInOrder(children: ReadonlySet<string>, names: readonly string[]): 
   return true;
 }
 
-/** "mzxid 1:3". */
-export function showField(field: keyof Stat, value: number | string): string {
-  const isZxid = field.endsWith("zxid") && typeof value === "number" && value >= 2 ** 32;
-  return `${field} ${isZxid ? formatZxid(value) : value}`;
+function inField(field: keyof Stat, expected: number | string, found: number | string): Told {
+  return { expected: { field, value: expected }, found: { field, value: found } };
 }
 
-export function describe(step: Step): string {
-  const { stat } = step;
-  const data = step.op === "getData" ? ` ${JSON.stringify(step.data ?? null)}` : "";
-  return `ok${data}${stat === undefined ? "" : ` in version ${stat.version}`}`;
+/** The outcome of an operation, with the data and the version that it shows. */
+export function responseOf({ op, error, data = null, stat }: Step): ResponsePart {
+  if (error !== undefined) return { outcome: error };
+  return { outcome: "ok", data: op === "getData" ? data : undefined, version: stat?.version };
 }

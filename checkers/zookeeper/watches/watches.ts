@@ -1,6 +1,7 @@
 import { firstAtLeast } from "../../ascending.ts";
-import { nameOf } from "../promises/describe.ts";
 import { PromiseCheck } from "../../promise-check.ts";
+import type { Doubt } from "../../sentences/index.ts";
+import { referTo } from "../promises/describe.ts";
 import { isUnknownSession, type Step } from "../history/steps.ts";
 import type { SessionStep, WatchStep, ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { SuspectServers } from "../replay/suspects.ts";
@@ -132,11 +133,10 @@ class WatchCheck {
 }
 
 /** The reason why it is not certain which connection has which watches; undefined if it is. */
-function doubtOf({ watching, open }: ZookeeperHistory): string | undefined {
+function doubtOf({ watching, open }: ZookeeperHistory): Doubt | undefined {
   const isUnknown = ({ session }: Step): boolean => isUnknownSession(session);
   const unknown = watching.find(isUnknown) ?? open.find(isUnknown);
-  if (unknown === undefined) return undefined;
-  return `the history does not record the session of ${nameOf(unknown)}, which may have changed what is watched`;
+  return unknown && { withoutSession: referTo(unknown) };
 }
 
 /** The connections that deliver events with zxids. */

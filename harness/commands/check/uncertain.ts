@@ -21,8 +21,8 @@ export function doubted(verdict: Verdict): Verdict {
 export function unsure(verdict: Verdict, why: string): Verdict {
   if (verdict.verdict !== "violated") return verdict;
   const { violation, ...rest } = verdict;
-  const summary = violation?.summary ?? "";
-  const found = verdict.detail.startsWith(summary) ? verdict.detail : `${verdict.detail}: ${summary}`;
+  const isSaid = violation === undefined || violation.isInDetail === true;
+  const found = isSaid ? verdict.detail : `${verdict.detail}: ${violation.summary}`;
   const findings = (verdict.findings ?? []).map((each) =>
     each.severity === "violation" ? { ...each, severity: "undecided" as const } : each,
   );

@@ -59,7 +59,7 @@ export async function replayCommand(
 }
 
 function violationOf({ outcome, detail }: TraceReplay): object {
-  return outcome === "broken" ? { violation: { summary: detail, events: [] } } : {};
+  return outcome === "broken" ? { violation: { summary: detail, isInDetail: true, events: [] } } : {};
 }
 
 async function definitionOf(trace: Trace, path: string): Promise<ModelDefinition> {

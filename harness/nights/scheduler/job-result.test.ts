@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import type { Verdict } from "../../../checkers/index.ts";
-import { type Finding, asIssue, serverDefect } from "../../../model/index.ts";
+import { type StoredFinding, asIssue, serverDefect } from "../../../model/index.ts";
 import { RunDirectory, type ReproductionManifest } from "../../../results/index.ts";
 import { nightFiles } from "../../../results/nights/index.ts";
 import { jobsOf } from "../plan/jobs-of-plan.ts";
@@ -56,14 +56,14 @@ test("a failing reproduction reports what it means for the harness, not what it 
 });
 
 const issue = asIssue(serverDefect("ZOOKEEPER-4394")!);
-const fresh: Finding = {
+const fresh: StoredFinding = {
   kind: "wrong-read",
   severity: "violation",
   blame: { all: ["s1"] },
   events: [],
   summary: "",
 };
-const known: Finding = { ...fresh, causes: [issue.issue] };
+const known: StoredFinding = { ...fresh, causes: [issue.issue] };
 const reads: Verdict = { name: "reads", verdict: "violated", detail: "" };
 const explained: Verdict = { ...reads, findings: [known], causedBy: issue.issue, issues: [issue] };
 

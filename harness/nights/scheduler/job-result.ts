@@ -1,6 +1,7 @@
 import { closeSync, existsSync, fstatSync, openSync, readdirSync, readSync, statSync } from "node:fs";
 import { join, relative } from "node:path";
 import { worst, type Outcome, type Verdict } from "../../../checkers/index.ts";
+import { describeFinding } from "../../../checkers/sentences/index.ts";
 import { encodeHeader } from "../../../model/index.ts";
 import { readManifest, runFiles, type Manifest } from "../../../results/index.ts";
 import { nightFiles, type FailedProperty, type JobResult } from "../../../results/nights/index.ts";
@@ -138,12 +139,16 @@ export function asNews(verdicts: readonly Verdict[]): readonly Verdict[] {
   const renamed = verdicts.flatMap((verdict): readonly Verdict[] => {
     const { name, causedBy, findings = [] } = verdict;
     if (verdict.verdict === "holds") return [verdict];
-    const defects = findings.flatMap(({ causes = [], summary }) =>
-      causes.slice(0, 1).map((id): Verdict => ({ name: id, verdict: "known-defect", detail: summary })),
+    const defects = findings.flatMap((finding) =>
+      (finding.causes ?? [])
+        .slice(0, 1)
+        .map((id): Verdict => ({ name: id, verdict: "known-defect", detail: describeFinding(finding) })),
     );
     if (causedBy === undefined || defects.length === 0) return [verdict, ...defects];
     const open = findings.find(({ severity, causes }) => severity === "undecided" && causes === undefined);
-    return open === undefined ? defects : [...defects, { name, verdict: "unknown", detail: open.summary }];
+    return open === undefined
+      ? defects
+      : [...defects, { name, verdict: "unknown", detail: describeFinding(open) }];
   });
   return renamed.filter(
     (verdict) =>

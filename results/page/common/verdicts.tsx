@@ -1,4 +1,5 @@
 import type { ComponentChild } from "preact";
+import { describeFinding } from "../../../checkers/sentences/index.ts";
 import type { KnownIssue } from "../../../model/defects/index.ts";
 import { describeEachOnce } from "../../../checkers/known-issues.ts";
 import { groupByCause } from "../../../checkers/same-cause.ts";
@@ -106,10 +107,10 @@ function More({
         <details>
           <summary>the findings, with their causes</summary>
           <ul>
-            {findings.map(({ kind, summary, causes }, index) => (
+            {findings.map((finding, index) => (
               <li key={index}>
                 <Data
-                  text={`${kind}, ${causes?.join(" or ") ?? "no known cause"}: ${summary}`}
+                  text={`${finding.kind}, ${finding.causes?.join(" or ") ?? "no known cause"}: ${describeFinding(finding)}`}
                   max={600}
                   isSentence
                 />

@@ -1,5 +1,6 @@
 import type { ComponentChild } from "preact";
 import { describeIssue } from "../../../../checkers/known-issues.ts";
+import { describeFinding } from "../../../../checkers/sentences/index.ts";
 import { diskViolationsOf, type Verdict } from "../../../../checkers/verdict.ts";
 import type { Event } from "../../../../model/history/index.ts";
 import { formatZxid } from "../../../../model/zxid.ts";
@@ -87,9 +88,9 @@ export function Evidence({
         ))}
         {diskViolationsOf(verdict)
           .slice(0, findingsMax)
-          .map(({ summary: text }, index) => (
+          .map((finding, index) => (
             <li key={`finding ${index}`} class="message">
-              <Data text={text} max={600} isSentence />
+              <Data text={describeFinding(finding)} max={600} isSentence />
             </li>
           ))}
       </ol>

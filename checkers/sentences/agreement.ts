@@ -1,0 +1,145 @@
+import { type Zxid, type Stat, formatZxid, epochOf, inWords } from "../../model/index.ts";
+import {
+  type Sentences,
+  type Pair,
+  type RecordReference,
+  describeRecord,
+  placeOf,
+  fileName,
+  zxidRange,
+} from "./words.ts";
+
+type MissingRange = {
+  server: string;
+  range: Pair<Zxid>;
+  loggers: readonly string[];
+  why: "quorum" | "skipped" | "unread-log" | "no-snapshots" | { hidden: readonly string[] };
+};
+
+/** A znode in which the two trees of `on` differ. If it is missing, the second one lacks it. */
+export type TreeDifference =
+  | { path: string; field: "missing"; on: Pair<string>; created: Zxid }
+  | { path: string; field: "data"; on: Pair<string>; values: Pair<string | null>; written: Pair<Zxid> }
+  | { path: string; field: keyof Stat; on: Pair<string>; values: Pair<number | string> };
+
+/** The zxid in a tree that shows that a later write has had no effect. */
+export type MissingEffect =
+  | { path: string; created: Zxid }
+  | { path: string; written: Zxid }
+  | { path: string; ancestor: string; changed: Zxid };
+
+/** A write, by the index of its response. */
+type AnsweredWrite = { f: string; index: number; zxid: Zxid };
+
+/** The details of findings about disks that disagree with each other, or with a history. */
+export interface AgreementDetails {
+  "blocks-differ": { servers: readonly string[]; range: Pair<Zxid> };
+  "conflicting-transactions": {
+    servers: Pair<string>;
+    one: RecordReference;
+    other: RecordReference;
+    isReplaced: boolean;
+  };
+  "hole-in-log": MissingRange;
+  "epoch-end-missing": MissingRange;
+  "skipped-by-all": { server: string; range: Pair<Zxid>; next: Zxid };
+  "uncommitted-kept": { server: string; range: Pair<Zxid>; others: readonly string[] };
+  "prefixes-differ": { having: string; without: string; shared: Zxid; range: Pair<Zxid> };
+  "digest-unexplained": { server: string; record: RecordReference; witness?: string | undefined };
+  "snapshot-differs-from-log": { server: string; file: string; difference: TreeDifference };
+  "trees-differ": { servers: readonly string[]; zxid: Zxid; difference?: TreeDifference | undefined };
+  "digests-differ": { servers: Pair<string>; digests: Pair<string>; record: RecordReference; file: string };
+  "snapshots-differ": { servers: Pair<string>; file: string; difference: TreeDifference };
+  "write-not-on-quorum": { write: AnsweredWrite; servers: readonly string[]; quorum: number; voters: number };
+  "write-skipped": { write: AnsweredWrite; servers: readonly string[] };
+  "write-without-effect": { write: AnsweredWrite; servers: readonly string[]; gone: MissingEffect };
+  "write-replaced": { write: AnsweredWrite; record: RecordReference };
+  "failed-write-logged": { f: string; index: number; error?: string | undefined; record: RecordReference };
+}
+
+/** Their sentences. */
+export const agreementSentences: Sentences<AgreementDetails> = {
+  "blocks-differ": ({ servers, range }) =>
+    `${inWords(servers)} logged different transactions among ${zxidRange(range)}`,
+  "conflicting-transactions": ({ servers, one, other, isReplaced }) =>
+    `${formatZxid(one.zxid)} is ${describeRecord(one)} on ${servers[0]} (${placeOf(one)}), and ` +
+    (describeRecord(one) === describeRecord(other) ? "with other content " : "") +
+    `${describeRecord(other)} on ${servers[1]} (${placeOf(other)})` +
+    (isReplaced ? "; a snapshot took its place" : ""),
+  "hole-in-log": missingRange,
+  "epoch-end-missing": missingRange,
+  "skipped-by-all": ({ server, range, next }) =>
+    `${server} lacks ${zxidRange(range)}, which nobody logged, though it has ${formatZxid(next)} of the same epoch`,
+  "uncommitted-kept": ({ server, range, others }) =>
+    `${server} keeps ${zxidRange(range)}, which no quorum logged and ${inWords(others)} went past in a later epoch`,
+  "prefixes-differ": ({ having, without, shared, range }) =>
+    `${having} and ${without} both have ${formatZxid(shared)}, but only ${having} has ${zxidRange(range)} before it`,
+  "digest-unexplained": ({ server, record, witness }) =>
+    `${server}: the digest that the leader logged with ${formatZxid(record.zxid)} (${describeRecord(record)}; ` +
+    `${placeOf(record)}) is not that of the znodes that this server's log builds; ` +
+    (witness === undefined ? "no other server's log explains it either" : `${witness}'s log explains it`),
+  "snapshot-differs-from-log": ({ server, file, difference }) => {
+    const on = difference.on.map((name) =>
+      name === "log" ? "that of the log" : `the tree of ${fileName(file)}`,
+    );
+    const how = describeTreeDifference(difference, on);
+    return `${server}: ${fileName(file)} does not hold the znodes that the log builds: ${how}`;
+  },
+  "trees-differ": ({ servers, zxid, difference }) =>
+    `${inWords(servers)} have different znodes behind ${formatZxid(zxid)}` +
+    (difference === undefined ? "" : `: ${describeTreeDifference(difference)}`),
+  "digests-differ": ({ servers, digests, record, file }) =>
+    `${formatZxid(record.zxid)} leaves the tree with digest ${digests[0]} on ${servers[0]} (${placeOf(record)}), ` +
+    `and ${digests[1]} on ${servers[1]} (${fileName(file)})`,
+  "snapshots-differ": ({ servers, file, difference }) =>
+    `${fileName(file)} of ${servers[0]} and of ${servers[1]} differ: ${describeTreeDifference(difference)}`,
+  "write-not-on-quorum": ({ write, servers, quorum, voters }) =>
+    `${acknowledged(write)} is on ${servers.length === 0 ? "no server" : inWords(servers)}; ` +
+    `a quorum is ${quorum} of ${voters}`,
+  "write-skipped": ({ write, servers }) => `${acknowledged(write)} was skipped by ${inWords(servers)}`,
+  "write-without-effect": ({ write, servers, gone }) =>
+    `${acknowledged(write)} is gone from the znodes of ${inWords(servers)}: ${showEffect(gone)}`,
+  "write-replaced": ({ write, record }) =>
+    `${acknowledged(write)} is ${describeRecord(record)} in the log ${record.file} at byte ${record.offset}`,
+  "failed-write-logged": ({ f, index, error, record }) =>
+    `${f} of event ${index} was answered ${error ?? "with an error"}, yet logged as ` +
+    `${formatZxid(record.zxid)} (${describeRecord(record)}; ${record.file} at byte ${record.offset})`,
+};
+
+function missingRange({ server, range, loggers, why }: MissingRange): string {
+  const lacks = `${server} lacks ${zxidRange(range)}, which ${inWords(loggers)} logged`;
+  if (why === "quorum") return `${lacks}, a quorum`;
+  if (why === "skipped") return `${lacks}, though it has later ones of epoch ${epochOf(range[0])}`;
+  if (why === "unread-log") return `${lacks}: it may be in a log file that could not be read`;
+  if (why === "no-snapshots") return `${lacks}: it may be in a snapshot that was not given`;
+  if (why.hidden.length === 0) return lacks;
+  return `${lacks} and kept; snapshots hide whether ${inWords(why.hidden)} had it, too`;
+}
+
+const shownMax = 40;
+
+/** "/a has version 1 on s1, and 2 on s2". `on` replaces the names of the trees. */
+export function describeTreeDifference(how: TreeDifference, on: readonly string[] = how.on): string {
+  const { path, field } = how;
+  if (field === "missing")
+    return `${path} (created by ${formatZxid(how.created)}) is on ${on[0]}, and not on ${on[1]}`;
+  if (field !== "data")
+    return `${path} has ${field} ${how.values[0]} on ${on[0]}, and ${how.values[1]} on ${on[1]}`;
+  const shown = (side: 0 | 1): string => {
+    const text = JSON.stringify(how.values[side]);
+    const cut = text.length > shownMax ? `${text.slice(0, shownMax)}…` : text;
+    return `${cut} (written by ${formatZxid(how.written[side])}) on ${on[side]}`;
+  };
+  return `${path} has the data ${shown(0)}, and ${shown(1)}`;
+}
+
+function acknowledged({ f, index, zxid }: AnsweredWrite): string {
+  return `${f} of event ${index}, acknowledged as ${formatZxid(zxid)},`;
+}
+
+function showEffect(gone: MissingEffect): string {
+  const { path } = gone;
+  if ("created" in gone) return `${path}, created by ${formatZxid(gone.created)}, is still there`;
+  if ("written" in gone) return `${path} was last written by ${formatZxid(gone.written)}`;
+  return `${path} is not there, and the children of ${gone.ancestor} were last changed by ${formatZxid(gone.changed)}`;
+}

@@ -1,0 +1,87 @@
+import { type Json, nameOfProcess } from "../../model/index.ts";
+import { type EventPlace, eventName } from "../event-names.ts";
+import { type Sentences, type Pair, shortSeconds } from "./words.ts";
+
+/** The details of findings about queues, ids, groups, lists, accounts and registers. */
+export interface CollectionDetails {
+  "accepted-forgery": Record<never, never>;
+  "wrong-final-balance": { path: string; balance: number; least: number; most: number };
+  "wrong-sum": { balances: readonly number[]; sum: number; due: number };
+  "negative-balance": { balances: readonly number[] };
+  "repeated-list-element": { element: string; list: string };
+  "unappended-element": { element: string; list: string };
+  "refused-list-element": { element: string; list: string };
+  "lost-list-element": { element: string; list: string };
+  "lists-diverge": { list: string; position: number; one: string; other: string };
+  "list-against-real-time": { element: string; list: string; behind: string };
+  "dequeued-before-enqueue": { element: string };
+  "repeated-dequeue": { element: string };
+  "queue-found-empty": { element: string; put: EventPlace };
+  "repeated-id": { id: string };
+  "falling-id": { id: string; earlier: string };
+  "lost-queue-element": { element: string };
+  "surviving-queue-element": { element: string };
+  "unexpected-queue-element": { element: string };
+  "unwritten-configuration": { number: number };
+  "configuration-out-of-order": { versions: Pair<number>; numbers: Pair<number> };
+  "stale-configuration": { read: number; written: number };
+  "replaced-value": { value: string; by: string; staleNs: number };
+  "stale-members": { member: Json; reader: number | string };
+  "missing-final-member": { member: string };
+  "surviving-member": { member: string };
+  "member-never-joined": { member: string };
+  "absent-member-listed": {
+    member: string;
+    why: "left" | "left-by-zxid" | "joined-by-zxid";
+    shownBy: EventPlace;
+  };
+  "member-returns": { member: string };
+}
+
+/** Their sentences. */
+export const collectionSentences: Sentences<CollectionDetails> = {
+  "accepted-forgery": () => "a multi with a check that fails was answered with ok",
+  "wrong-final-balance": ({ path, balance, least, most }) =>
+    `${path} holds ${balance} in the end, and ${least === most ? least : `${least} to ${most}`} is due`,
+  "wrong-sum": ({ balances, sum, due }) => `the balances ${balances.join(", ")} are ${sum}, not ${due}`,
+  "negative-balance": ({ balances }) => `a balance of ${balances.join(", ")} is negative`,
+  "repeated-list-element": ({ element, list }) => `${element} is in ${list} twice`,
+  "unappended-element": ({ element, list }) => `${element} is in ${list}, and nobody had appended it`,
+  "refused-list-element": ({ element, list }) => `${element} is in ${list}, and was refused`,
+  "lost-list-element": ({ element, list }) =>
+    `${element} was appended to ${list}, and is not there in the end`,
+  "lists-diverge": ({ list, position, one, other }) =>
+    `of ${list}, element ${position} is seen as ${one} and as ${other}`,
+  "list-against-real-time": ({ element, list, behind }) =>
+    `${element} stands in ${list} behind ${behind}, which was begun later`,
+  "dequeued-before-enqueue": ({ element }) => `${element} came out of the queue and had not been put in`,
+  "repeated-dequeue": ({ element }) => `${element} came out of the queue more often than it had been put in`,
+  "queue-found-empty": ({ element, put }) =>
+    `${element} was put in (${eventName(put)}) and never came out, and the queue was found empty`,
+  "repeated-id": ({ id }) => `${id} was given twice`,
+  "falling-id": ({ id, earlier }) => `${id} was given after ${earlier}`,
+  "lost-queue-element": ({ element }) => `${element} was put in, and is neither out nor left`,
+  "surviving-queue-element": ({ element }) => `${element} came out, and is still there`,
+  "unexpected-queue-element": ({ element }) => `${element} is left, and nobody put it in`,
+  "unwritten-configuration": ({ number }) => `${number} was read, and had not been written`,
+  "configuration-out-of-order": ({ versions, numbers }) =>
+    `version ${versions[0]} is ${numbers[0]}, and version ${versions[1]} is ${numbers[1]}`,
+  "stale-configuration": ({ read, written }) =>
+    `${read} is the last that was read, after ${written} was written`,
+  "replaced-value": ({ value, by, staleNs }) =>
+    `${value} was read ${shortSeconds(staleNs)} after ${by} had replaced it`,
+  "stale-members": ({ member, reader }) =>
+    `${JSON.stringify(member)} had joined, and is missing from the list that ${nameOfProcess(reader)} got`,
+  "missing-final-member": ({ member }) => `${member} belongs to the group, and is not listed in the end`,
+  "surviving-member": ({ member }) => `${member} is gone for good, and is listed in the end`,
+  "member-never-joined": ({ member }) => `${member} is listed as a member and had not begun to join`,
+  "absent-member-listed": ({ member, why, shownBy }) =>
+    `${member} is listed as a member and ${absences[why]} (${eventName(shownBy)})`,
+  "member-returns": ({ member }) => `${member} is listed as a member again, and had not begun to join again`,
+};
+
+const absences = {
+  left: "had left before",
+  "left-by-zxid": "had left at a zxid before",
+  "joined-by-zxid": "joined at a later zxid",
+};

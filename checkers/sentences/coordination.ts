@@ -1,0 +1,146 @@
+import { type Zxid, type ValuesName, formatZxid, nameOfProcess } from "../../model/index.ts";
+import { type EventPlace, eventName } from "../event-names.ts";
+import { type Sentences, type Pair, type OperationReference, nameOf, seconds } from "./words.ts";
+
+/** Two programs that had one role. */
+type Overlap = {
+  older: number | string;
+  newer: number | string;
+  command: string;
+  system?: string | undefined;
+};
+
+/** A client's belief that it leads. */
+type Claim = { session: string; candidate: string; token: Zxid };
+
+/** What a program has not answered. Without a request, it has not said that it leads. */
+export type OwedAnswer = { command: string; request?: string | undefined };
+
+/** An ephemeral znode and its owner. */
+export type OwnedZnode = { name: string; session: string; client?: string | undefined };
+
+/** The details of findings about locks, elections and barriers. */
+export interface CoordinationDetails {
+  "barrier-passed-early": {
+    process: number | string;
+    barrier: string;
+    passed: EventPlace;
+    there: number;
+    size: number;
+  };
+  "overlapping-writers": { write: OperationReference; token: number; earlier: number };
+  "write-under-read-lock": { read: OperationReference; version: number; earlier: number };
+  herd: { path: string; sessions: Pair<string> };
+  "role-within-session": { overlap: Overlap; afterMs: number; sessionMs: number };
+  "unaware-holder": { overlap: Overlap; awakeMs: number; sessionMs: number; isEndless: boolean };
+  "repeated-token": { process: number | string; other: number | string; token: number };
+  "falling-token": { process: number | string; token: number; floor: number };
+  "equal-candidates": { path: string; earlier: string };
+  "falling-candidates": { path: string; earlier: string };
+  "leader-never-lowest": { claim: Claim };
+  "leader-too-early": { claim: Claim; seen: Zxid; lowestFrom: Zxid };
+  "malformed-tokens": { operation: OperationReference; data: string };
+  "tokens-out-of-order": { operation: OperationReference; token: Zxid };
+  "token-without-leader": { write: OperationReference; token: Zxid };
+  "guard-goes-back": { operation: OperationReference; token: Zxid; earlier: Zxid };
+  "falling-fence": {
+    process: number | string;
+    token: number | string;
+    other: number | string;
+    earlier: number | string;
+  };
+  "two-holders": {
+    lock: string;
+    process: number | string;
+    given: EventPlace;
+    holder: number | string;
+    since: EventPlace;
+    valuesName: ValuesName;
+  };
+  "no-progress": {
+    process: string;
+    f: string;
+    waitedNs: number;
+    awaited?: string | OwedAnswer | undefined;
+    znodes: readonly OwnedZnode[];
+  };
+}
+
+/** Their sentences. */
+export const coordinationSentences: Sentences<CoordinationDetails> = {
+  "barrier-passed-early": ({ process, barrier, passed, there, size }) =>
+    `${nameOfProcess(process)} is through ${barrier} at ${eventName(passed)}, when ${there} of ${size} had begun`,
+  "overlapping-writers": ({ write, token, earlier }) =>
+    `${nameOf(write)} is by token ${token}, after a write by token ${earlier}: both had the lock`,
+  "write-under-read-lock": ({ read, version, earlier }) =>
+    `${nameOf(read)} shows version ${version}, and before, under the same lock, ${earlier}`,
+  herd: ({ path, sessions }) => `the departure of ${path} woke two sessions, ${sessions.join(" and ")}`,
+  "role-within-session": ({ overlap, afterMs, sessionMs }) =>
+    `${hadRole(overlap)}; it had got the role ${afterMs} ms before, so its session of ${seconds(sessionMs)} ` +
+    `cannot have expired. ${overlap.system ?? `'${overlap.command}'`} lets in two at a time`,
+  "unaware-holder": ({ overlap, awakeMs, sessionMs, isEndless }) => {
+    const { older, command, system } = overlap;
+    const how = `${seconds(awakeMs)}${isEndless ? " and to the end" : ""}, with ${nameOfProcess(older)} awake`;
+    const hint =
+      system === undefined
+        ? `'${command}' does not notice that it has lost its session, or ignores it`
+        : `${system} has confirmed both, again and again`;
+    return `${hadRole(overlap)}: both believed it for ${how}; its session timeout is ${seconds(sessionMs)}. ${hint}`;
+  },
+  "repeated-token": ({ process, other, token }) =>
+    `${nameOfProcess(process)} and ${nameOfProcess(other)} have the token ${token}`,
+  "falling-token": ({ process, token, floor }) =>
+    `${nameOfProcess(process)} has the token ${token}, and asked after ${floor} was given`,
+  "equal-candidates": ({ path, earlier }) =>
+    `${path} and ${earlier} have the same number: both can be the lowest`,
+  "falling-candidates": ({ path, earlier }) =>
+    `${path} was created after ${earlier}, and its number is not greater`,
+  "leader-never-lowest": ({ claim }) => `${believes(claim)}, which never was the lowest candidate`,
+  "leader-too-early": ({ claim, seen, lowestFrom }) =>
+    `${believes(claim)}; it has seen zxid ${formatZxid(seen)}, and is the lowest from ${formatZxid(lowestFrom)} on`,
+  "malformed-tokens": ({ operation, data }) =>
+    `${nameOf(operation)} holds ${JSON.stringify(data)}, which is not a list of tokens`,
+  "tokens-out-of-order": ({ operation, token }) =>
+    `${nameOf(operation)}: token ${formatZxid(token)} was accepted after a later one`,
+  "token-without-leader": ({ write, token }) =>
+    `${nameOf(write)}: token ${formatZxid(token)} is of no candidate that was the lowest`,
+  "guard-goes-back": ({ operation, token, earlier }) =>
+    `${nameOf(operation)} at ${formatZxid(operation.zxid)} ends in token ${formatZxid(token)}, ` +
+    `after ${formatZxid(earlier)} had been accepted`,
+  "falling-fence": ({ process, token, other, earlier }) =>
+    `${nameOfProcess(process)} was given the token ${token} after ${nameOfProcess(other)} was given ${earlier}`,
+  "two-holders": ({ lock, process, given, holder, since, valuesName }) =>
+    `${nameOfProcess(process)} was given the lock${lock === "null" ? "" : ` ${lock}`} (${eventName(given)}) ` +
+    `while ${nameOfProcess(holder)} held it since ${eventName(since)}` +
+    (valuesName === "owner" ? "; the values name the owners, as each belongs to one process" : ""),
+  "no-progress": ({ process, f, waitedNs, awaited, znodes }) =>
+    `${nameOfProcess(process)}'s ${f} has not ended after ${seconds(waitedNs / 1e6)} without a fault` +
+    (awaited === undefined ? "" : `: ${waitsFor(process, awaited)}`) +
+    (znodes.length === 0 ? "" : `. Ephemeral znodes at the end: ${withOwners(znodes)}`),
+};
+
+function hadRole({ older, newer }: Overlap): string {
+  return `${nameOfProcess(older)} still had the role when ${nameOfProcess(newer)} got it`;
+}
+
+function believes({ session, candidate, token }: Claim): string {
+  return `session ${session} believes that it leads with ${candidate} (token ${formatZxid(token)})`;
+}
+
+function waitsFor(client: string, awaited: string | OwedAnswer): string {
+  if (typeof awaited === "string") return `it waits for ${awaited}`;
+  const { command, request } = awaited;
+  const what =
+    request === undefined ? "has joined, and never says that it leads" : `does not answer ${request}`;
+  return `'${command}' ${what} (see ${nameOfProcess(client)}.txt)`;
+}
+
+const znodesShown = 8;
+
+function withOwners(znodes: readonly OwnedZnode[]): string {
+  const lines = znodes.map(
+    ({ name, session, client }) => `${name} (${client === undefined ? "" : `${client}, `}session ${session})`,
+  );
+  const more = lines.length > znodesShown ? `, and ${lines.length - znodesShown} more` : "";
+  return lines.toSorted().slice(0, znodesShown).join(", ") + more;
+}

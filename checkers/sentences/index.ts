@@ -1,0 +1,20 @@
+export { describeTreeDifference, type MissingEffect, type TreeDifference } from "./agreement.ts";
+export { type ValueDifference } from "./answers.ts";
+export { type OwedAnswer, type OwnedZnode } from "./coordination.ts";
+export { describeBriefly, describeFinding, storedFinding } from "./describe.ts";
+export { type ChangeReference } from "./facts.ts";
+export { type Divergence, type ResponsePart, type StatMisfit } from "./reads.ts";
+export { describeDoubt, describeExample, hindered, type Doubt, type RangeExample } from "./remarks.ts";
+export {
+  asKind,
+  completed,
+  type DetailsOf,
+  type KindWith,
+  type ReportWithout,
+  type RuleReport,
+  withRemarks,
+} from "./report.ts";
+export { complaintsMax, describeClaim, reasonOf } from "./servers.ts";
+export { type WrongNotice } from "./watches.ts";
+export { fileName, noticeOf, shortSeconds, type OperationReference, type RecordReference } from "./words.ts";
+export { describeLosses, describeWrite, type Loss, type NamedCall } from "./writes.ts";

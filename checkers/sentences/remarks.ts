@@ -1,0 +1,58 @@
+import { type FindingDetails, unclearValues } from "../../model/index.ts";
+import { type RecordReference, describeRecord, placeOf, type OperationReference, nameOf } from "./words.ts";
+
+/** Details that a finding of any kind can have. They are told after its sentence. */
+export type Remarks = { doubt?: Doubt; example?: RangeExample };
+
+type PlainDoubt =
+  | "unanswered-arrival"
+  | "reused-barrier"
+  | "unclear-values"
+  | "partly-released"
+  | "still-busy";
+
+/** Why a finding may have an explanation after all. A hindrance is quoted from the history. */
+export type Doubt =
+  | PlainDoubt
+  | { attempts: number }
+  | { hindrance: string }
+  | { withoutSession: OperationReference };
+
+/** The first of `count` transactions in a row, and where the blamed server has it behind the end of a log. */
+export type RangeExample = {
+  record: RecordReference;
+  count: number;
+  behindEnd: { file: string; offset: number } | undefined;
+};
+
+const doubts: { readonly [doubt in PlainDoubt]: string } = {
+  "unanswered-arrival": "its client may have been there before, in an operation that was not answered",
+  "reused-barrier": "the barrier was reused, and no size is given",
+  "unclear-values": unclearValues,
+  "partly-released": "it had released it before, though not as often as acquired",
+  "still-busy": "its client was still busy when the time was up",
+};
+
+/** The doubt that follows from what has hindered a run, if anything has. */
+export function hindered(hindrance: string | undefined): Doubt | undefined {
+  return hindrance === undefined ? undefined : { hindrance };
+}
+
+/** A doubt as a clause. */
+export function describeDoubt(doubt: Doubt): string {
+  if (typeof doubt === "string") return doubts[doubt];
+  if ("hindrance" in doubt) return doubt.hindrance;
+  if ("withoutSession" in doubt)
+    return `the history does not record the session of ${nameOf(doubt.withoutSession)}, which may have changed what is watched`;
+  return `none of ${doubt.attempts} ways of working in unanswered writes explains it, others were left untried`;
+}
+
+/** "; it is setData /a ...", or nothing if the details have no example. */
+export function describeExample(details: FindingDetails): string {
+  const { example } = details as Remarks;
+  if (example === undefined) return "";
+  const { record, count, behindEnd } = example;
+  const which = count === 1 ? "it is" : `the first of these ${count} is`;
+  const fate = behindEnd && `; it is behind the end of ${behindEnd.file}, at byte ${behindEnd.offset}`;
+  return `; ${which} ${describeRecord(record)} (${placeOf(record)})${fate ?? ""}`;
+}

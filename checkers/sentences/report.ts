@@ -1,0 +1,87 @@
+import type { FindingKind, Finding } from "../../model/index.ts";
+import type { AgreementDetails } from "./agreement.ts";
+import type { AnswerDetails } from "./answers.ts";
+import type { CollectionDetails } from "./collections.ts";
+import type { CoordinationDetails } from "./coordination.ts";
+import type { DiskDetails } from "./disks.ts";
+import type { FactDetails } from "./facts.ts";
+import type { MessageDetails } from "./messages.ts";
+import type { ReadDetails } from "./reads.ts";
+import type { Remarks } from "./remarks.ts";
+import type { ServerDetails } from "./servers.ts";
+import type { SessionDetails } from "./sessions.ts";
+import type { WatchDetails } from "./watches.ts";
+import type { WriteDetails } from "./writes.ts";
+
+/** The details of every sentence, by the name of its kind or its case. */
+export type AllDetails = WriteDetails &
+  ReadDetails &
+  SessionDetails &
+  WatchDetails &
+  FactDetails &
+  AnswerDetails &
+  CoordinationDetails &
+  CollectionDetails &
+  DiskDetails &
+  AgreementDetails &
+  MessageDetails &
+  ServerDetails & { other: { text: string } };
+
+type Name = keyof AllDetails;
+
+/** The details of one kind or case. */
+export type DetailsOf<Of extends Name> = Readonly<AllDetails[Of]>;
+
+/** The kinds whose sentences take exactly these details. */
+export type KindWith<Details> = {
+  [kind in FindingKind]: [Details, AllDetails[kind]] extends [AllDetails[kind], Details] ? kind : never;
+}[FindingKind];
+
+type ByKind<Names extends Name, Later extends string> = Names extends FindingKind
+  ? {
+      readonly kind: KindWith<AllDetails[Names]>;
+      readonly details: Omit<DetailsOf<Names>, Later> & { readonly case?: never };
+    }
+  : never;
+type ByCase<Names extends Name, Later extends string> = Names extends Name
+  ? Omit<DetailsOf<Names>, Later> & { readonly case: Names }
+  : never;
+type Reports<Names extends Name, Later extends string> =
+  | ByKind<Names, Later>
+  | { readonly kind: FindingKind; readonly details: ByCase<Names, Later> };
+
+/** What a rule reports: a kind with its details. `details.case` can choose another sentence. */
+export type RuleReport = Reports<FindingKind | Name, never>;
+
+type Having<Field extends string> = {
+  [name in Name]: Field extends keyof AllDetails[name] ? name : never;
+}[Name];
+
+/** A report that lacks one detail, because only the rule's caller knows it. */
+export type ReportWithout<Field extends string> = Reports<Having<Field>, Field>;
+
+/** Adds the detail that a report lacks. */
+export function completed<Field extends string, Kind extends FindingKind>(
+  field: Field,
+  value: Extract<AllDetails[Name], Record<Field, unknown>>[Field],
+  { kind, details }: NoInfer<ReportWithout<Field>> & { readonly kind: Kind; readonly details: object },
+): RuleReport & { readonly kind: Kind } {
+  const all: object = { [field]: value, ...details };
+  return { kind, details: all } as RuleReport & { readonly kind: Kind };
+}
+
+/** Adds details that any kind can have. */
+export function withRemarks<Found extends Pick<Finding, "kind" | "details">>(
+  report: Found,
+  remarks: Remarks,
+): Found {
+  return { ...report, details: { ...report.details, ...remarks } };
+}
+
+/** Gives a report a more exact kind, and keeps its sentence. */
+export function asKind<Found extends Pick<Finding, "kind" | "details">>(
+  kind: FindingKind,
+  report: Found,
+): Found {
+  return { ...report, kind, details: { case: report.kind, ...report.details } };
+}

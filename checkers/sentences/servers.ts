@@ -1,0 +1,126 @@
+import {
+  type Zxid,
+  type LogFindingKind,
+  serverDefects,
+  formatLoggedZxid,
+  inWords,
+} from "../../model/index.ts";
+import { type Sentences, fileName } from "./words.ts";
+
+/** Equal lines of a log. `quote` is the first one, or the text of a user's pattern. */
+type LogLines = {
+  server: string;
+  count: number;
+  timeMs?: number | undefined;
+  zeroMs?: number | undefined;
+  quote?: string | undefined;
+};
+
+/** What keeps a server from starting, and where it is on the disk. */
+type StartProblem = { file?: string | undefined; offset?: number | undefined; reason: string };
+
+/** A zxid in a server's log: one that a client had seen, or its own. */
+type ZxidClaim = { server: string; zxid: Zxid; isClients: boolean };
+
+/** The details of findings about what servers log, and the state of an ensemble. */
+export interface ServerDetails extends Record<LogFindingKind, LogLines> {
+  "cannot-start": { server: string; release: string; refusal: string } & StartProblem;
+  "server-down": { server: string; reason?: string | undefined };
+  "not-serving": { server: string };
+  "cannot-join": { server: string; failedJoins: number; reason?: string | undefined };
+  "without-leader": { server: string; forMs: number; reason?: string | undefined };
+  "duplicate-id": { servers: readonly string[]; id: string };
+  "standalone-server": { server: string };
+  "split-brain": { servers: readonly string[] };
+  "configurations-differ": { groups: readonly { servers: readonly string[]; voters: string }[] };
+  "transactions-forgotten": { claim: ZxidClaim; newest: Zxid };
+  "no-recovery": { isDown: boolean; waited: string; error: string; hint: string };
+}
+
+/** Their sentences. */
+export const serverSentences: Sentences<ServerDetails> = {
+  "unknown-error": (lines) =>
+    `${describePlace(lines)}: ${lines.quote ?? `It logged more than ${complaintsMax} kinds of errors`}.`,
+  "user-pattern": (lines) => `${describePlace(lines)}: ${lines.quote}`,
+  "digest-mismatch": logs("Its data differ from what the leader had when it logged the same transaction."),
+  "zxid-order-warning": logs("It logged transactions twice or out of order."),
+  "snapshot-survives-truncation": logs(
+    "Its leader had it truncate its log, and it continued with a snapshot that holds the truncated transactions.",
+  ),
+  "serves-too-early": logs(
+    "It began to serve before it had applied all of its synchronization, and so refused a client that had seen more.",
+  ),
+  "commit-failed": logs(
+    "Its data differ from the leader's, so a committed write failed with a NullPointerException.",
+  ),
+  "refuses-current-epoch": asRecorded("refuses-current-epoch"),
+  "refuses-accepted-epoch": asRecorded("refuses-accepted-epoch"),
+  "refuses-without-snapshot": asRecorded("refuses-without-snapshot"),
+  "refuses-empty-log": asRecorded("refuses-empty-log"),
+  "unreadable-check": asRecorded("unreadable-check"),
+  "commit-without-proposal": asRecorded("commit-without-proposal"),
+  "unexpected-ack": asRecorded("unexpected-ack"),
+  "log-thread-outlives-term": asRecorded("log-thread-outlives-term"),
+  "acl-missing": asRecorded("acl-missing"),
+  "refuses-hole": asRecorded("refuses-hole"),
+  "cannot-start": (details) => `${details.server} will not start on ${details.release}: ${reasonOf(details)}`,
+  "server-down": ({ server, reason }) => `${server} ended with an error${quoted(reason)}`,
+  "not-serving": ({ server }) => `${server} says that it does not serve`,
+  "cannot-join": ({ server, failedJoins, reason }) =>
+    `${server} does not serve, and has failed ${failedJoins} times to join a leader${quoted(reason)}`,
+  "without-leader": ({ server, forMs, reason }) =>
+    `${server} has been without a leader for ${Math.round(forMs / 60_000)} minutes${quoted(reason)}`,
+  "duplicate-id": ({ servers, id }) => `${inWords(servers)} have the same id, ${id}`,
+  "standalone-server": ({ server }) => `${server} runs standalone, apart from the others`,
+  "split-brain": ({ servers }) => `${inWords(servers)} each lead`,
+  "configurations-differ": ({ groups }) =>
+    "the configurations differ: " +
+    groups.map(({ servers, voters }) => `the voters of ${inWords(servers)} are ${voters}`).join(", and "),
+  "transactions-forgotten": ({ claim, newest }) =>
+    `Transactions were lost: ${describeClaim(claim)}, and no server has more than ${formatLoggedZxid(newest)}`,
+  "no-recovery": ({ isDown, waited, error, hint }) =>
+    `${isDown ? "A server is down" : `Not every server serves ${waited}`} after every fault was undone: ${error} (${hint})`,
+};
+
+/** The number of distinct complaints that are kept for a server. */
+export const complaintsMax = 100;
+
+/** The record of a known defect says what the lines of its own patterns mean. */
+function asRecorded(kind: LogFindingKind): (lines: LogLines) => string {
+  const signatures = serverDefects.flatMap(({ logPatterns = [] }) => logPatterns);
+  return logs(signatures.find((each) => each.kind === kind)!.summary);
+}
+
+function logs(sentence: string): (lines: LogLines) => string {
+  return (lines) => `${describePlace(lines)}: ${sentence}`;
+}
+
+/** "s2, 3 times, first at 12.3 s". */
+function describePlace({ server, count, timeMs, zeroMs }: LogLines): string {
+  const often = count === 1 ? server : `${server}, ${count} times`;
+  if (timeMs === undefined) return often;
+  const time =
+    zeroMs === undefined
+      ? new Date(timeMs).toISOString().replace("T", " ").replace("Z", "")
+      : `${((timeMs - zeroMs) / 1000).toFixed(1)} s`;
+  return `${often}${count === 1 ? "" : ", first"} at ${time}`;
+}
+
+/** An error from a server's log, without the methods that it came from. */
+function quoted(reason: string | undefined): string {
+  return reason === undefined ? "" : `: ${reason.replace(/ at \w+\.[\w$<>]+(, [\w$.<>]+)*/, "")}`;
+}
+
+/** The reason, after the file and the byte if they are known. */
+export function reasonOf({ file, offset, reason }: StartProblem): string {
+  if (file === undefined) return reason;
+  return `${fileName(file)}${offset === undefined ? "" : `, byte ${offset}`}: ${reason}`;
+}
+
+/** "s1 refused a client that had seen 1:5". */
+export function describeClaim({ server, zxid, isClients }: ZxidClaim): string {
+  const who = isClients
+    ? `${server} refused a client that had seen`
+    : `before its last start, ${server} had applied`;
+  return `${who} ${formatLoggedZxid(zxid)}`;
+}

@@ -1,0 +1,151 @@
+import { type Zxid, type Json, formatZxid, plural } from "../../model/index.ts";
+import { type EventPlace, eventNames } from "../event-names.ts";
+import { type Sentences, type Pair, type OperationReference, nameOf, firstOf } from "./words.ts";
+
+type LateWrite = { write: OperationReference; zxid: Zxid; after: OperationReference };
+
+/** A write that responses lack. It is healed if each server has shown it again. */
+export type Loss = {
+  write: { kind: string; path: string; data: string | null };
+  server: string;
+  isAcknowledged: boolean;
+  sentNs: number;
+  knownNs: number;
+  missingNs: number;
+  missingOn: "all" | readonly string[];
+  isHealed: boolean;
+};
+
+/** An operation on any data type. A specification may have its own notation for calls. */
+export type NamedCall = {
+  call: string | { f: string; argument: Json; result: Json | undefined };
+  process: number | string;
+  invocation: EventPlace;
+  completion?: EventPlace | undefined;
+};
+
+/** The details of findings about the order and the durability of writes. */
+export interface WriteDetails {
+  "write-across-clocks": { write: OperationReference; earlier: OperationReference };
+  "write-against-real-time": { write: OperationReference; earlier: OperationReference };
+  "repeated-zxid": { write: OperationReference; other: OperationReference };
+  "reordered-writes": { session: string; first: OperationReference; second: OperationReference };
+  "overtaken-write": { session: string; write: OperationReference; zxid: Zxid; by: OperationReference };
+  "late-write": LateWrite;
+  "late-write-after-return": LateWrite;
+  "repeated-write": LateWrite;
+  "missing-sequence-number": { create: OperationReference; path: string };
+  "repeated-sequence-number": {
+    first: OperationReference;
+    second: OperationReference;
+    number: number;
+    isAtLimit: boolean;
+  };
+  "falling-sequence-number": { first: OperationReference; second: OperationReference; numbers: Pair<number> };
+  "number-against-real-time": {
+    first: OperationReference;
+    second: OperationReference;
+    numbers: Pair<number>;
+  };
+  "lost-write": Loss;
+  "missing-write": Loss;
+  "lost-observed-write": Loss;
+  "not-linearizable": { earliest: NamedCall; others: readonly NamedCall[]; states: readonly string[] };
+  "write-behind-read": { read: OperationReference; write: OperationReference };
+}
+
+/** Their sentences. */
+export const writeSentences: Sentences<WriteDetails> = {
+  "write-across-clocks": ({ write, earlier }) =>
+    `${notAbove(write, earlier)}, which was answered before it began`,
+  "write-against-real-time": ({ write, earlier }) =>
+    `${notAbove(write, earlier)}, which was acknowledged before it began`,
+  "repeated-zxid": ({ write, other }) =>
+    `${nameOf(write)} and ${nameOf(other)} were both acknowledged at zxid ${formatZxid(write.zxid)}`,
+  "reordered-writes": ({ session, first, second }) =>
+    `session ${session} sent ${nameOf(first)} before ${nameOf(second)}, ` +
+    `and got zxid ${formatZxid(first.zxid)} before ${formatZxid(second.zxid)}`,
+  "overtaken-write": ({ session, write, zxid, by }) =>
+    `${nameOf(write)} was sent before ${nameOf(by)} by session ${session} ` +
+    `and took effect at ${formatZxid(zxid)}, after it (${formatZxid(by.zxid)})`,
+  "late-write": lateWrite,
+  "late-write-after-return": lateWrite,
+  "repeated-write": ({ write, zxid }) =>
+    `${nameOf(write)} took effect at ${formatZxid(zxid)}, for the second time`,
+  "missing-sequence-number": ({ create, path }) =>
+    `${nameOf(create)} was answered ${path}, not its path with a number`,
+  "repeated-sequence-number": ({ first, second, number, isAtLimit }) =>
+    `${nameOf(first)} and ${nameOf(second)} were both given the number ${number}` +
+    (isAtLimit ? ", at which releases from 3.6.0 on stop counting" : ""),
+  "falling-sequence-number": ({ first, second, numbers }) =>
+    `${nameOf(first)} was given ${numbers[0]} at zxid ${formatZxid(first.zxid)}, ` +
+    `${nameOf(second)} ${numbers[1]} at the later ${formatZxid(second.zxid)}`,
+  "number-against-real-time": ({ first, second, numbers }) =>
+    `${nameOf(first)} had been given ${numbers[0]} before ${nameOf(second)} began, which was given ${numbers[1]}`,
+  "lost-write": describeLosses,
+  "missing-write": describeLosses,
+  "lost-observed-write": describeLosses,
+  "not-linearizable": ({ earliest, others, states }) => {
+    const shown = others.slice(-shownMax).map(nameOfCall);
+    const more = others.length > shownMax ? ` and ${String(others.length - shownMax)} more` : "";
+    const beside =
+      others.length === 0 ? "whatever else happened" : `together with ${shown.join("; ")}${more}`;
+    const from =
+      states.length === 0
+        ? ""
+        : `, starting from ${states.slice(0, shownMax).join(" or ")}${states.length > shownMax ? " or others" : ""}`;
+    return `${nameOfCall(earliest)} can't be explained ${beside}${from}`;
+  },
+  "write-behind-read": ({ read, write }) =>
+    `${nameOf(read)} was answered at zxid ${formatZxid(read.zxid)} before ${nameOf(write)} began, ` +
+    `which got zxid ${formatZxid(write.zxid)}`,
+};
+
+function notAbove(write: OperationReference, earlier: OperationReference): string {
+  return `${nameOf(write)} got zxid ${formatZxid(write.zxid)}, not above ${formatZxid(earlier.zxid)} of ${nameOf(earlier)}`;
+}
+
+function lateWrite({ write, zxid, after }: LateWrite): string {
+  return `${nameOf(write)} took effect at ${formatZxid(zxid)}, after ${nameOf(after)}, which its session sent later`;
+}
+
+/** The number of lost writes in the sentence. The evidence lists more of them. */
+const namedMax = 3;
+
+/** One loss in full, and the names of those like it. `partly` counts further ones on only some servers. */
+export function describeLosses(first: Loss, others: readonly Loss[] = [], partly: number = 0): string {
+  const { write, server, missingOn, isHealed } = first;
+  const all = [first, ...others];
+  const count = plural(all.length, all.every((each) => each.isAcknowledged) ? "acknowledged write" : "write");
+  const [were, are] = all.length === 1 ? ["was", "is"] : ["were", "are"];
+  const where = missingOn === "all" ? "everywhere" : `on ${missingOn.join(" and ") || "a server"}`;
+  const fate = missingOn === "all" ? `${were} lost` : `${isHealed ? were : are} missing ${where}`;
+  const time = (ns: number): string => `${(ns / 1e9).toFixed(ns < 1e9 ? 3 : 1)} s`;
+  const known = first.isAcknowledged
+    ? `acknowledged${server === "" ? "" : ` by ${server}`} at ${time(first.knownNs)}`
+    : `sent at ${time(first.sentNs)} and seen at ${time(first.knownNs)}`;
+  const when = isHealed ? `at ${time(first.missingNs)}` : `from ${time(first.missingNs)} on`;
+  const names = others.map((each) => describeWrite(each.write));
+  const rest = others.length === 0 ? "" : `; also ${firstOf(names, namedMax)}`;
+  const elsewhere =
+    partly === 0 ? "" : `; ${partly} more ${partly === 1 ? "is" : "are"} missing on some servers`;
+  return `${count} ${fate}: ${describeWrite(write)}, ${known}, missing ${where} ${when}${rest}${elsewhere}`;
+}
+
+/** "the creation of `/a` with `x`". */
+export function describeWrite({ kind, path, data }: Loss["write"]): string {
+  if (kind === "delete") return `the deletion of \`${path}\``;
+  const written = data !== null && data !== "" && data.length <= 60 ? `\`${data}\`` : "data";
+  if (kind === "setData") return `${written} to \`${path}\``;
+  return written === "data" ? `the creation of \`${path}\`` : `the creation of \`${path}\` with ${written}`;
+}
+
+const shownMax = 8;
+
+function nameOfCall({ call, process, invocation, completion }: NamedCall): string {
+  const words =
+    typeof call === "string"
+      ? call
+      : `${call.f} ${JSON.stringify(call.argument)} -> ${JSON.stringify(call.result) ?? "?"}`;
+  return `${words} (process ${process}, ${eventNames(invocation, completion)})`;
+}
