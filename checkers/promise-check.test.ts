@@ -23,7 +23,7 @@ function verdictAfter(act: (promise: PromiseCheck) => void) {
   return promise.verdict("what", "unit");
 }
 
-const wrong = { kind: "wrong-read", summary: "x" } as const;
+const wrong = { kind: "other", details: { text: "x" } } as const;
 
 test.each([
   [0, 0, { verdict: "holds", vacuous: true, counts: { checked: 0, violations: 0 } }],
@@ -60,13 +60,18 @@ test("the unexplained event gives a finding its server, time, zxid and session",
       events: [1, 2, 3],
     },
   ]);
-  expect(violation).toEqual({ summary: "x", earliest: response(2), events: [1, 2, 3].map(response) });
+  expect(violation).toEqual({
+    summary: "x",
+    isInDetail: true,
+    earliest: response(2),
+    events: [1, 2, 3].map(response),
+  });
 });
 
 test("without an event, it has none of them", () => {
   const { findings, violation } = verdictAfter((promise) => promise.broken(wrong));
   expect(findings).toStrictEqual([{ ...wrong, severity: "violation", blame: { oneOf: [] }, events: [] }]);
-  expect(violation).toStrictEqual({ summary: "x", events: [] });
+  expect(violation).toStrictEqual({ summary: "x", isInDetail: true, events: [] });
 });
 
 test("a check can give these fields itself", () => {
@@ -77,7 +82,7 @@ test("a check can give these fields itself", () => {
 });
 
 test("a doubt leaves a finding undecided, and hides no later violation", () => {
-  const doubtful = { ...wrong, at: response(1), doubt: "why" };
+  const doubtful = { ...wrong, at: response(1), doubt: "still-busy" } as const;
   expect(verdictAfter((promise) => promise.broken(doubtful)).verdict).toBe("unknown");
   const verdict = verdictAfter((promise) => {
     for (const each of [wrong, { ...wrong, at: response(2) }, doubtful]) promise.broken(each);

@@ -12,19 +12,20 @@ test.each<readonly [string, object, object]>([
 });
 
 test.each([
-  ["a nested value", { stat: { version: 3 } }, { stat: { version: 4 } }, ["stat.version", "3", "4"]],
-  ["a zxid", { mzxid: 2 ** 32 + 1 }, { mzxid: null }, ["mzxid", "1:1", "null"]],
-  ["a missing field", { stat: {} }, {}, ["stat"]],
-  ["a missing list", { children: [] }, { children: null }, ["children", "null"]],
-  ["the order of another list", { results: [7, 8] }, { results: [8, 7] }, ["results.0"]],
-  ["a longer list", { results: [7] }, { results: [7, 8] }, ["results", "1", "2"]],
-  ["a missing child", { children: ["a", "b"] }, { children: ["a"] }, ['"b"']],
-  ["a surplus child", { children: ["a"] }, { children: ["a", "b"] }, ['"b"']],
-  ["a child twice", { children: ["a"] }, { children: ["a", "a"] }, ["children"]],
+  [
+    "a nested value",
+    { stat: { version: 3 } },
+    { stat: { version: 4 } },
+    { place: "stat.version", expected: 3, found: 4 },
+  ],
+  ["a zxid", { mzxid: 2 ** 32 + 1 }, { mzxid: null }, { place: "mzxid", found: null }],
+  ["a missing field", { stat: {} }, {}, { place: "stat", found: undefined }],
+  ["a missing list", { children: [] }, { children: null }, { place: "children", found: null }],
+  ["the order of another list", { results: [7, 8] }, { results: [8, 7] }, { place: "results.0" }],
+  ["a longer list", { results: [7] }, { results: [7, 8] }, { length: 2, expectedLength: 1 }],
+  ["a missing child", { children: ["a", "b"] }, { children: ["a"] }, { missing: '"b"' }],
+  ["a surplus child", { children: ["a"] }, { children: ["a", "b"] }, { extra: '"b"' }],
+  ["a child twice", { children: ["a"] }, { children: ["a", "a"] }, { hasDuplicate: true }],
 ])("a difference names its place and values: %s", (_, expected, found, named) => {
-  expect(differenceOf(expected, found)?.split(/[ ,;]/)).toEqual(expect.arrayContaining(named));
-});
-
-test("long data are cut", () => {
-  expect(differenceOf({ data: "" }, { data: "x".repeat(1000) })).toMatch(/"x{119}…/);
+  expect(differenceOf(expected, found)).toMatchObject(named);
 });

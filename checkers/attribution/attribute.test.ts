@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { Finding, Severity } from "../../model/index.ts";
+import { describeFinding } from "../sentences/index.ts";
 import { type Verdict, storedVerdict } from "../verdict.ts";
 import { attribute } from "./index.ts";
 import { type Scene, evidenceOf, found, logs, verdictOn } from "./testing/scene.ts";
@@ -33,7 +34,10 @@ test("a verdict that is partly explained shows the first new finding", async () 
   const messages = [{ time: 1, from: "s1", to: "s2", text: "ACK" }];
   const shown = (fields: Parameters<typeof found>[2]): Promise<Verdict> =>
     judged({
-      ...verdictOn(known("violation"), found("wrong-read", "s1", { summary: "A", ...fields })),
+      ...verdictOn(
+        known("violation"),
+        found("wrong-read", "s1", { details: { case: "other", text: "A" }, ...fields }),
+      ),
       messages,
     });
   const verdict = await shown({ at: 20, events: [0, 1, 2] });
@@ -43,8 +47,13 @@ test("a verdict that is partly explained shows the first new finding", async () 
   });
   expect(verdict).not.toHaveProperty("messages");
   expect((await shown({ events: [0, 1, 2] })).violation?.earliest?.index).toBe(2);
-  expect((await shown({ at: 20 })).violation).toEqual({ summary: "A", events: [], time: 20e9 });
-  expect((await shown({})).violation).toStrictEqual({ summary: "A", events: [] });
+  expect((await shown({ at: 20 })).violation).toEqual({
+    summary: "A",
+    isInDetail: true,
+    events: [],
+    time: 20e9,
+  });
+  expect((await shown({})).violation).toStrictEqual({ summary: "A", isInDetail: true, events: [] });
   expect(await judged({ ...verdictOn(fresh("anomaly"), known("anomaly")), messages })).toMatchObject({
     messages,
   });
@@ -71,9 +80,13 @@ test("a fixed defect with its trigger is resembled, and one that came later is n
 });
 
 test("a name in the user's tracker is described by its finding", async () => {
-  const finding = found("user-pattern", "s1", { severity: "anomaly", causes: ["OPS-7"], summary: "Slow." });
+  const finding = found("user-pattern", "s1", {
+    severity: "anomaly",
+    causes: ["OPS-7"],
+    details: { server: "s1", count: 1, quote: "Slow." },
+  });
   expect((await judged(verdictOn(finding))).issues).toEqual([
-    { issue: "OPS-7", summary: "Slow.", fixedIn: [] },
+    { issue: "OPS-7", summary: describeFinding(finding), fixedIn: [] },
   ]);
 });
 
@@ -88,7 +101,7 @@ test("a stored verdict keeps a new finding behind a thousand explained ones", as
     await judged(verdictOn(known("violation"), ...many, fresh("violation"))),
   );
   expect(findings).toHaveLength(21);
-  expect(findings.at(-1)).toEqual(fresh("violation"));
+  expect(findings.at(-1)).toMatchObject(fresh("violation"));
 });
 
 describe("a verdict follows from another one", () => {

@@ -52,13 +52,13 @@ it("rejects a server that reports a history other than its own", () => {
   const zxid = (BigInt(`0x${event.zxid}`) - 1n).toString(16);
   const { deviation } = walk(recorded.with(at, { ...event, zxid }), 3);
   expect(deviation?.server).toBe(event.from);
-  expect(deviation?.kind).toBe("history-changed");
+  expect(deviation?.wrong.kind).toBe("history-changed");
 });
 
 it("rejects a commit before a quorum has acknowledged", () => {
   const { zxid } = recorded.filter(({ type }) => type === "PROPOSAL")[20]!;
   const without = recorded.filter((event) => event.type !== "ACK" || event.zxid !== zxid);
-  expect(walk(without, 3).deviation?.kind).toBe("commit-without-quorum");
+  expect(walk(without, 3).deviation?.wrong.kind).toBe("commit-without-quorum");
 });
 
 it("rejects nearly every record that lacks one message", () => {
@@ -116,7 +116,7 @@ it("lets a learner lose what was still open when it was synchronized, and nothin
       "2>1 2.3 LEADERINFO 100000000",
       `1>2 2.3 ACKEPOCH ${end} epoch=1`,
     ]);
-    return walk(record, 3).deviation?.kind;
+    return walk(record, 3).deviation?.wrong.kind;
   };
   const acknowledgement = "1>2 2.2 ACK 100000000";
   expect(deviationWith("100000002", acknowledgement)).toBeUndefined();
@@ -148,7 +148,7 @@ it("lets a leader continue if its learner leaves and returns before it notices",
       "1>2 1.1 LEADERINFO 200000000",
       "2>1 1.1 ACKEPOCH 100000005 epoch=1",
     ]);
-    return walk(record, 3).deviation?.kind;
+    return walk(record, 3).deviation?.wrong.kind;
   };
   expect(deviationWith("3>2 2.2 ACK 100000002")).toBeUndefined();
   expect(deviationWith()).toBe("commit-without-quorum");
@@ -165,7 +165,7 @@ it("lets a learner accept an epoch and lose its leader before it says so", () =>
       "2>1 2.3 LEADERINFO 100000000",
       "1>2 2.3 ACKEPOCH 0 epoch=0",
     ]);
-    return walk(record, 3).deviation?.kind;
+    return walk(record, 3).deviation?.wrong.kind;
   };
   expect(deviationWith("100000000")).toBeUndefined();
   expect(deviationWith("0")).toBeUndefined();
@@ -186,7 +186,7 @@ it("lets a leader synchronize a learner that is ahead of it once it has a quorum
       "3>2 3.2 TRUNC 100000001",
       "3>2 3.2 NEWLEADER 200000000",
     ]);
-    return walk(record, 3).deviation?.kind;
+    return walk(record, 3).deviation?.wrong.kind;
   };
   expect(deviationWith("1>3 3.1 ACKEPOCH 0 epoch=0")).toBeUndefined();
   expect(deviationWith()).toBe("phase-without-quorum");
@@ -216,7 +216,7 @@ it("takes from its next vote whether a server wrote the epoch of a synchronizati
       "3>1 3.3 TRUNC 100000001",
       "3>1 3.3 NEWLEADER 400000000",
     ]);
-    return walk(record, 3).deviation?.kind;
+    return walk(record, 3).deviation?.wrong.kind;
   };
   expect(deviationWith(2, 0)).toBeUndefined();
   expect(deviationWith(2, 3)).toBe("phase-without-quorum");
@@ -251,7 +251,7 @@ it("lets a leader without a quorum propose to the learners that it still has", (
       // Its vote names requests that it logged later.
       "5>2 2.5 NOTIFICATION 100000003 state=LOOKING leader=5 round=2 epoch=1",
     ]);
-    return walk(record, 5).deviation?.kind;
+    return walk(record, 5).deviation?.wrong.kind;
   };
   expect(deviationWith("100000001")).toBeUndefined();
   expect(deviationWith("100000002")).toBe("ack-out-of-order");
@@ -263,7 +263,7 @@ it("lets a leader send a proposal to a slow learner before it sends UPTODATE to 
   const beforeAcknowledgements = joining.length - 3;
   expect(walk(recordOf([...joining.slice(0, -1), proposal]), 5).deviation).toBeUndefined();
   const tooEarly = [...joining.slice(0, beforeAcknowledgements), proposal];
-  expect(walk(recordOf(tooEarly), 5).deviation?.kind).toBe("impossible-message");
+  expect(walk(recordOf(tooEarly), 5).deviation?.wrong.kind).toBe("impossible-message");
 });
 
 it("accepts a vote that appears before the end of the connection that its server has abandoned", () => {
@@ -324,7 +324,7 @@ it("lets a learner lead in an epoch whose announcement it never received", () =>
       "6.0 close 1>2 2888 2.1",
       "7.0 pass 2>1 2888 1.1 1 FOLLOWERINFO 100000000 server=2",
     ].map(parseMessageLine);
-    return walk(events, 3).deviation?.kind;
+    return walk(events, 3).deviation?.wrong.kind;
   };
   expect(leads("100000000")).toBeUndefined();
   expect(leads("300000000")).toBe("wrong-new-epoch");
@@ -341,7 +341,7 @@ it("lets a leader accept an epoch and lose its learner before it can announce it
     "3>1 3.1 LEADERINFO 400000000",
   ];
   const deviationWith = (...lines: readonly string[]): string | undefined =>
-    walk(recordOf(lines), 3).deviation?.kind;
+    walk(recordOf(lines), 3).deviation?.wrong.kind;
   expect(deviationWith(...unanswered, ...leads("200000000"))).toBeUndefined();
   expect(deviationWith(...unanswered, ...leads("100000000"))).toBeUndefined();
   expect(deviationWith(...leads("200000000"))).toBe("wrong-new-epoch");
@@ -372,7 +372,7 @@ it("identifies a history by its epoch alone if a server has led in it or got its
     const leader = server === 2 ? 1 : 2;
     const next = ["FOLLOWERINFO 200000000", "LEADERINFO 300000000", "ACKEPOCH 200000000"];
     const lines = [...ended(...synchronization), ...joins(server, leader, "9.9", ...next)];
-    return walk(recordOf(lines), 3).deviation?.kind;
+    return walk(recordOf(lines), 3).deviation?.wrong.kind;
   };
   const snapshot = ["SNAP 200000000"];
   expect(deviationOf(1, snapshot)).toBeUndefined();
@@ -406,7 +406,7 @@ it("accepts a transaction that a leader of 3.4 sends twice in one synchronizatio
 it("recognises the defect of a follower that acknowledges a proposal before its leader", () => {
   const joining = joinFive(1, 2, 3).slice(0, -1);
   const record = recordOf([...joining, "5>3 5.3 PROPOSAL 100000001", "3>5 5.3 ACK 100000001"]);
-  expect(walk(record, 5).deviation).toMatchObject({ server: 3, kind: "ack-before-newleader" });
+  expect(walk(record, 5).deviation).toMatchObject({ server: 3, wrong: { kind: "ack-before-newleader" } });
 });
 
 it("lets a server lead one that has a later zxid in an older epoch", () => {

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { Finding, MessageFindingKind } from "../../model/index.ts";
+import { expectDetails, type RowFindings } from "../testing/details.ts";
 import { type ConformanceOptions, checkConformance } from "./check.ts";
 import { oneIsOpen, recordOf } from "./testing/records.ts";
 
@@ -157,4 +158,12 @@ describe.each(["ack-out-of-order", "commit-out-of-order", "commit-without-quorum
 test("a finding has the time and the zxid of its message", () => {
   const { findings } = checkConformance(recordOf([...oneIsOpen, "2>3 2.1 COMMIT 100000002"]), { voters: 3 });
   expect(findings).toMatchObject([{ timeNs: oneIsOpen.length * 1e6, zxid: 0x1_0000_0002 }]);
+});
+
+test("the findings of all rows have their details", async () => {
+  const rows = Object.entries(rules).map(([kind, { after, breaks }]): RowFindings => [
+    kind,
+    checkConformance(recordOf([...after, ...breaks]), { voters: 3 }).findings!,
+  ]);
+  await expectDetails("rules", rows);
 });

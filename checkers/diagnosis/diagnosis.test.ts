@@ -1,52 +1,19 @@
 import { describe, expect, test } from "vitest";
 import { type ServerDisk, ensembleKinds } from "../../model/index.ts";
-import { readServerLines } from "../server-logs/index.ts";
-import { expectReadable } from "../testing/readable.ts";
+import { expectDetails, type RowFindings } from "../testing/details.ts";
 import { at } from "../transaction-logs/testing/judged-disks.ts";
 import { creation, digested, fieldsIn, s1, snap, txn, zx } from "../transaction-logs/testing/rows.ts";
-import {
-  type Diagnosis,
-  type DiagnosisOptions,
-  type SavedStatus,
-  diagnose,
-  parseSavedStatus,
-} from "./index.ts";
+import { parseSavedStatus } from "./index.ts";
 import { refusalKinds } from "./refusals.ts";
-
-/** What is given of a server. Its log is by the second. */
-interface Given {
-  readonly disk?: ServerDisk;
-  readonly log?: { readonly [second: number]: string };
-  readonly status?: SavedStatus;
-}
-
-/** The servers are s1, s2 and so on. */
-async function diagnosed(servers: readonly Given[], options?: DiagnosisOptions): Promise<Diagnosis> {
-  const given = servers.map(async ({ disk, log = {}, status }, index) => {
-    const name = `s${index + 1}`;
-    const lines = Object.entries(log).flatMap(([second, text]) =>
-      `${new Date(1000 * Number(second)).toISOString()} INFO X - ${text}`.split("\n"),
-    );
-    return {
-      name,
-      status,
-      disk: disk && { ...disk, name },
-      log: await readServerLines(lines, { server: name }),
-    };
-  });
-  const diagnosis = diagnose(await Promise.all(given), options);
-  expectReadable(diagnosis.checks);
-  expect([diagnosis.summary, ...diagnosis.remedies].join()).not.toContain("undefined");
-  return diagnosis;
-}
+import { type Given, diagnosed, dies, fails, role } from "./testing/diagnosed.ts";
 
 const disk = s1([11]);
 const serves = "Peer state changed: following - broadcast";
 const leads = "Peer state changed: leading - broadcast";
-const dies = "exiting abnormally";
+
 const cannotJoin = "Exception when following the leader";
 const refuses = (seen: string): string => `client as it has seen zxid 0x${seen} our last zxid is 0x100000001`;
-const role = (name: string): Given => ({ status: { role: name } });
+
 const voters = (ids: string, version = 0): string =>
   `${ids.replaceAll(/\d/g, "server.$&=host\n")}version=${version}`;
 const configured = (ids: string, version = 0): Given => ({ status: { configuration: voters(ids, version) } });
@@ -308,8 +275,6 @@ test.each<readonly [string, object, readonly Given[]]>([
   expect((await diagnosed(servers)).overview[0]).toMatchObject(expected);
 });
 
-const fails = (why: string): Given => ({ log: { 1: `${dies}\njava.io.IOException: ${why}` } });
-
 test.each<readonly [keyof typeof refusalKinds, Given]>([
   ["hole", { disk: s1([11, 13]) }],
   ["no-snapshot", fails("No snapshot found, but there are log entries")],
@@ -413,29 +378,8 @@ test("only what was given is judged, and a log keeps its other errors", async ()
   expect(await later(fails("Odd"))).toEqual(["server-logs unknown"]);
 });
 
-test("the summary has the number of transactions, or the error with which a server ended", async () => {
-  const sound = { disk: s1([11, 12, 13, 14, 15, 16, 17]) };
-  expect((await diagnosed([sound, sound])).summary).toMatch(/\b7\b/);
-  expect((await diagnosed([{ disk: s1([11, 19]) }])).summary).toMatch(/\b7\b/);
-  const { summary } = await diagnosed([
-    fails("Odd\n\tat org.apache.zookeeper.Peer.load(P:1)\n\tat org.apache.zookeeper.Peer.run(P:1)"),
-  ]);
-  expect(summary).toMatch(/^s1 .*Odd\.$/);
-});
-
 test("a server without a disk does not hide that another one lacks its myid", async () => {
   expect((await diagnosed([{ disk }, { disk: { ...disk, id: 2 } }, {}])).overview[0]?.starts).toBe("no");
-});
-
-test("the timeline tells a failure from a stop, and counts a repeated error", async () => {
-  const textOf = async (...lines: readonly string[]): Promise<string | undefined> =>
-    (await diagnosed([{ log: Object.fromEntries(lines.entries()) }])).timeline.at(-1)?.text;
-  const error = "x\njava.lang.Error";
-  expect(await textOf(dies)).toMatch(/error/);
-  expect(await textOf("Exiting normally")).toMatch(/stop/);
-  expect(await textOf(error)).toMatch(/^\D+java.lang.Error$/);
-  expect(await textOf(error, error)).toMatch(/\b2\b/);
-  expect(await textOf("LOOKING")).toBe("looks for a leader");
 });
 
 test("znodes with other data come before those with only another Stat", async () => {
@@ -453,8 +397,12 @@ test("znodes with other data come before those with only another Stat", async ()
   expect(await pathsOf(s1(made, withTree), s1(touched))).toBe("");
 });
 
-test("the summary counts missing transactions only if there are some", async () => {
-  expect((await diagnosed([{ disk: s1([11, 13]) }])).summary).toMatch(/^1 transaction /);
-  expect((await diagnosed([{ disk: s1([11, 14]) }])).summary).toMatch(/^2 transactions /);
-  expect((await diagnosed([role("leader")])).summary).not.toMatch(/\d/);
+test("the findings of all rows have their details", async () => {
+  const rows = Object.values(rules)
+    .flat()
+    .map(async ([what, , ...servers]): Promise<RowFindings> => {
+      const { checks } = await diagnosed(servers);
+      return [what, checks.flatMap(({ findings = [] }) => findings)];
+    });
+  await expectDetails("rules", await Promise.all(rows));
 });

@@ -1,32 +1,11 @@
 import { describe, expect, test, vi } from "vitest";
-import { HistoryBuilder, InputError, type Json, casRegister, specificationNamed } from "../../model/index.ts";
+import { InputError, specificationNamed } from "../../model/index.ts";
 import { assertWellFormed } from "../zookeeper/testing/scripts/test-rules.ts";
 import { splitByIndependentKey } from "./independent.ts";
 import { type LinearizabilityOptions, linearizable } from "./linearizable.ts";
 import { operationsOf } from "./operations.ts";
 import { linearizableInParallel } from "./parallel.ts";
-
-type Row = readonly [f: string, argument: Json, result?: Json];
-
-/** Calls one after the other, the first through s1, and so on. One without a result is not answered. */
-function calls(...rows: readonly Row[]): HistoryBuilder {
-  const history = new HistoryBuilder();
-  for (const [at, [f, argument, result]] of rows.entries()) {
-    history.invoke(at, f, argument);
-    if (result !== undefined) history.ok(at, result, { server: `s${at + 1}` });
-  }
-  return history;
-}
-
-const write = (value: Json): Row => ["write", value, value];
-const read = (value: Json): Row => ["read", null, value];
-const readKey = (key: Json, value: Json): Row => ["read", [key, null], [key, value]];
-
-function judge(rows: readonly Row[], options?: LinearizabilityOptions) {
-  const verdict = linearizable(calls(...rows).events, casRegister(), options);
-  assertWellFormed(verdict);
-  return verdict;
-}
+import { type Row, calls, judge, read, readKey, write } from "./testing/calls.ts";
 
 test("not-linearizable: one of the servers in the smallest counterexample is to blame", () => {
   expect(judge([read(null), write(1), read(1)]).findings).toEqual([]);
@@ -38,6 +17,11 @@ test("not-linearizable: one of the servers in the smallest counterexample is to 
       severity: "violation",
       blame: { oneOf: ["s2", "s3"] },
       timeNs: 5,
+      details: {
+        earliest: { process: 2, invocation: { index: 4 }, completion: { index: 5 } },
+        others: [{ call: "write 1", process: 1 }],
+        states: ["null"],
+      },
       events: [2, 3, 4, 5],
     },
   ]);
@@ -214,45 +198,6 @@ describe("limits", () => {
       expect(counts).toMatchObject({ violated: keys.length, undecided: 0 });
     },
   );
-});
-
-// The tests above assert only fields, so a change of wording fails only here.
-test.each<[readonly Row[], unknown]>([
-  [
-    [read(null)],
-    ["cas-register: 1 operation in one order each, found (distinct-values register) and verified"],
-  ],
-  [
-    [readKey("a", null)],
-    [
-      "cas-register: 1 operation on 1 independent key in one order each, found (distinct-values register) and verified",
-    ],
-  ],
-  [
-    [readKey("a", null), readKey("b", null)],
-    [
-      "cas-register: 2 operations on 2 independent keys in one order each, found (distinct-values register) and verified",
-    ],
-  ],
-  [
-    [write(1), read(null)],
-    [
-      "cas-register: no order explains 2 operations",
-      "read -> null (process 1, events 2-3) can't be explained together with write 1 (process 0, events 0-1), starting from null",
-    ],
-  ],
-  [
-    [readKey("a", 1), readKey("b", 1)],
-    [
-      'cas-register, 2 independent keys: key "a": no order explains 1 operation; also violated: key "b"',
-      "read -> 1 (process 0, events 0-1) can't be explained whatever else happened, starting from null",
-    ],
-  ],
-  [[write(1)], ["only write was answered, which is possible at any time, so nothing was tested"]],
-])("the wording of the verdict on %j", (rows, expected) => {
-  const { detail, violation } = judge(rows, { independentKeys: true, allKeys: true });
-  const sentences = violation === undefined ? [detail] : [detail, violation.summary];
-  expect(sentences).toEqual(expected);
 });
 
 describe("events", () => {

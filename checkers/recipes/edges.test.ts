@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Event, Json } from "../../model/index.ts";
-import { checkBarriers, checkHolders, checkLocks, checkMembership } from "./index.ts";
+import { checkBarriers, checkLocks, checkMembership } from "./index.ts";
 import { type RecipeScript, call, during, ending, numbered, testRules } from "./testing/rows.ts";
 
 /* The rules of locks, barriers and groups where sessions, zxids and overlapping calls decide. */
@@ -37,7 +37,7 @@ const lists = (members: string, zxid = 0): RecipeScript =>
 const absent = (events: string): string => `membership: absent-member-listed ${events}`;
 const twoHolders = (events: string): string => `mutual-exclusion: two-holders ${events}`;
 
-testRules({
+testRules("edges", {
   "mutual exclusion": [
     checkLocks,
     ["two writers", twoHolders("1,3,4"), lock("acquire", 1), lock("acquire", 2), lock("release", 1)],
@@ -270,22 +270,4 @@ test("a hold that outlasts its session's last sign of life is counted", () => {
     checkLocks(numbered(history))[0]!.counts?.["held beyond the last sign of life"];
   expect(countIn(lock("acquire", 1, one), lives("0x1"), lock("acquire", 2))).toBe(1);
   expect(countIn(lock("acquire", 1, one), lock("release", 1), lives("0x1"))).toBeUndefined();
-});
-
-/** Words are "second program event". The numbers in a verdict are data, and its wording is free. */
-test.for<readonly [string, readonly number[], readonly string[]]>([
-  ["in turn", [2], ["1 0 believes", "2 0 killed", "3 1 believes"]],
-  ["while one is frozen", [2, 1], ["1 0 believes", "2 0 frozen", "5 1 believes", "6 1 killed"]],
-  ["briefly", [3, 2, 2000], ["1 0 believes", "3 1 believes", "5 1 killed", "6 2 believes", "7 2 killed"]],
-  ["too soon", [250, 4], ["1 0 believes", "1.25 1 believes"]],
-  ["for long", [17, 4], ["1 0 believes", "3 1 believes", "20 1 killed", "21 2 believes", "22 0 killed"]],
-])("programs that hold a role %s are reported with %j", ([, numbers, words]) => {
-  const lines = ["0 0 program", ...words].map((word) => {
-    const [second, program, f = ""] = word.split(" ");
-    const value = { command: "MINE", sessionMs: 4000 };
-    return { process: `program-${program}`, type: "info", f, value, time: Number(second) * 1e9 } as const;
-  });
-  const { verdict, detail } = checkHolders(numbered([lines]))[0]!;
-  expect(detail.match(/\b\d[\d.]*/g)?.map(Number)).toEqual(numbers);
-  expect(detail.includes("MINE")).toBe(verdict === "violated");
 });

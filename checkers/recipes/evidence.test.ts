@@ -102,15 +102,24 @@ const waiting = (f: string, value: Json = null): RecipeScript => [
   { ...settlingDraft("settled"), time: 1e9 },
 ];
 
-// The history's own words are in capitals.
-test.for<readonly [string, ...RecipeScript[]]>([
-  ["c8", waiting("lead")],
-  ["c8 ITEM", waiting("dequeue", { waitsFor: "ITEM" })],
-  ["c8 MINE c8", program, waiting("lead")],
-  ["c8", program, note("program-1", "unanswered", "ASK"), waiting("acquire")],
-  ["c8 MINE ASK c8", program, note("program-8", "unanswered", "ASK"), waiting("acquire")],
+test.for<readonly [object, ...RecipeScript[]]>([
+  [{}, waiting("lead")],
+  [{ f: "dequeue", awaited: "ITEM" }, waiting("dequeue", { waitsFor: "ITEM" })],
+  [{ awaited: { command: "MINE" } }, program, waiting("lead")],
+  [{ f: "acquire" }, program, note("program-1", "unanswered", "ASK"), waiting("acquire")],
   [
-    "c8 AA c1 BB",
+    { f: "acquire", awaited: { command: "MINE", request: "ASK" } },
+    program,
+    note("program-8", "unanswered", "ASK"),
+    waiting("acquire"),
+  ],
+  [
+    {
+      znodes: [
+        { name: "BB", session: "0x2" },
+        { name: "AA", session: "0x1", client: "c1" },
+      ],
+    },
     note("program-1", "session", "0x1"),
     owned("/OLD", "0x1"),
     waiting("lead"),
@@ -120,18 +129,15 @@ test.for<readonly [string, ...RecipeScript[]]>([
     call("exists", { path: "/DD" }, undefined, { process: 1 }),
   ],
   [
-    "c8 AA",
+    { znodes: [{ name: "AA", session: "0x1" }] },
     waiting("lead"),
     owned("/AA", "0x1"),
     ending("info", owned("/BB", "0x1")),
     note("program-1", "other", "0x1"),
   ],
-])("a client that waits forever is reported with %s", ([names, ...history]) => {
-  expect(
-    checkProgress(numbered(history))
-      .detail.match(/\b([A-Z]{2,}|c\d)\b/g)
-      ?.join(" "),
-  ).toBe(names);
+])("a client that waits forever is reported with %j", ([details, ...history]) => {
+  const usual = { process: "client-8", f: "lead", waitedNs: expect.any(Number), znodes: [] };
+  expect(checkProgress(numbered(history)).findings?.[0]?.details).toEqual({ ...usual, ...details });
 });
 
 test.each([
@@ -165,17 +171,6 @@ test("a key without operations to judge does not make the others vacuous", () =>
   expect([verdict?.verdict, verdict?.vacuous, verdict?.coverage?.examined]).toEqual(["holds", undefined, 2]);
 });
 
-test("a client that waits forever is reported with a few znodes, and the number of the others", () => {
-  const detailWith = (count: number): string => {
-    const znodes = Array.from({ length: count }, (_, at) => owned(`/N${at}`, "0x1"));
-    return checkProgress(numbered([waiting("lead"), ...znodes])).detail;
-  };
-  const shown = detailWith(50).match(/N\d+/g)!.length;
-  expect(detailWith(50)).toContain(` ${50 - shown} `);
-  expect(detailWith(shown)).toMatch(/0x1\)$/);
-  expect(detailWith(0)).not.toContain("znodes");
-});
-
 test.each([
   [["a"], ["b", "a"]],
   [["b", "a"], ["a"]],
@@ -191,12 +186,12 @@ test.each([
 test("the search over compare-and-set quotes the values, and keeps overlapping events in order", () => {
   const [invocation, completion] = call("cas", { path: "/a", old: "OLD", new: "NEW" }, true);
   const other = [invocation!, completion!].map((event) => ({ ...event, process: "client-1" }));
-  const { findings, violation } = checkExchangesBySearch(
-    numbered([[invocation!], other, [completion!]]),
-    "OLD",
-  );
+  const { findings } = checkExchangesBySearch(numbered([[invocation!], other, [completion!]]), "OLD");
   expect(findings).toMatchObject([{ events: [0, 1, 2, 3] }]);
-  expect(violation?.summary).toMatch(/OLD.*NEW.*OLD/);
+  expect(findings?.[0]?.details).toMatchObject({
+    earliest: { call: expect.stringMatching(/OLD.*NEW/) },
+    states: ['"OLD"'],
+  });
 });
 
 test("a key may have an operation without an answer", () => {
@@ -211,12 +206,12 @@ test("a key may have an operation without an answer", () => {
 test("a wrong balance comes with what is due", () => {
   const transfer = call("transfer", { from: "/a", to: "/b", amount: 3 });
   const numbersAfter = (lines: RecipeScript): unknown =>
-    checkAccounts(numbered([lines, finalData("/a", "1")]), { prefix: "/", initial: 10 })
-      .flatMap(({ findings = [] }) => findings)[0]
-      ?.summary.match(/\d+/g);
+    checkAccounts(numbered([lines, finalData("/a", "1")]), { prefix: "/", initial: 10 }).flatMap(
+      ({ findings = [] }) => findings,
+    )[0]?.details;
   expect([numbersAfter(transfer), numbersAfter(ending("info", transfer))]).toEqual([
-    ["1", "7"],
-    ["1", "7", "10"],
+    { path: "/a", balance: 1, least: 7, most: 7 },
+    { path: "/a", balance: 1, least: 7, most: 10 },
   ]);
 });
 

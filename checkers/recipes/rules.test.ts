@@ -404,10 +404,10 @@ function born(prefix: string, number: number, zxid: number): RecipeScript {
   );
 }
 
-testRules(rules);
+testRules("rules", rules);
 
 // These checks have the kinds of ZooKeeper's own guarantees.
-testRules({
+testRules("further-rules", {
   "the numbers of candidates": [
     (events) => checkLeadership(events)[0]!,
     ["a lower one", "one-lowest-candidate: falling-sequence-number 3", born("a-", 2, 5), born("b-", 1, 6)],

@@ -208,8 +208,8 @@ describe("other errors", () => {
     const [only] = await verdictsOn(exception("java.lang.IllegalStateException: impossible"));
     expect(only).toMatchObject({ name: "server-logs", verdict: "unknown" });
     expect(only?.findings).toMatchObject([{ kind: "unknown-error", blame: { all: ["s3"] } }]);
-    for (const quoted of ["2026-12-18 03:51:29.023", "java.lang.IllegalStateException: impossible", "X.run"])
-      expect(only?.detail).toContain(quoted);
+    for (const quoted of ["java.lang.IllegalStateException: impossible", "X.run"])
+      expect(only?.findings?.[0]?.details?.["quote"]).toContain(quoted);
   });
 
   test.each([
@@ -294,7 +294,7 @@ java.lang.IllegalStateException: torn
 	at java.base/java.lang.Thread.run(Thread.java:840)
 `;
     const [only] = await verdictsOn(log);
-    expect(only?.detail).toContain("java.lang.IllegalStateException: torn");
+    expect(only?.findings?.[0]?.details?.["quote"]).toContain("java.lang.IllegalStateException: torn");
   });
 
   test("without a log the verdict is unknown", () => {
@@ -325,7 +325,9 @@ describe("a user's patterns", () => {
     expect(only).toMatchObject({
       name: "server-logs",
       verdict: "violated",
-      violation: { summary: "s3 at 2026-12-18 03:51:29.023: A slow disk." },
+      findings: [
+        { details: { server: "s3", timeMs: Date.parse("2026-12-18T03:51:29.023Z"), quote: "A slow disk." } },
+      ],
     });
   });
 

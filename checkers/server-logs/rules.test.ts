@@ -1,32 +1,13 @@
 import { describe, expect, test } from "vitest";
 import type { LogFindingKind } from "../../model/index.ts";
+import { expectDetails, type RowFindings } from "../testing/details.ts";
 import { expectReadable } from "../testing/readable.ts";
 import { judgeServerLogs } from "./check.ts";
 import { type Cause, ordinaryCause } from "./ordinary.ts";
-import { type ReadServerLog, type ServerLogOptions, readServerLines } from "./read-server-log.ts";
+import { readServerLines } from "./read-server-log.ts";
+import { closedAt, diskFull, hole, read, thrown } from "./testing/entries.ts";
 
-/** Entry n has the time n s. One that begins with "!" is an error. */
-async function read(
-  entries: readonly string[],
-  options: Partial<ServerLogOptions> = {},
-): Promise<ReadServerLog> {
-  const lines = entries.flatMap((text, at) =>
-    `${new Date(1000 * (at + 1)).toISOString()} ${text.startsWith("!") ? "ERROR" : "INFO"} X - ${text.replace(/^!/, "")}`.split(
-      "\n",
-    ),
-  );
-  const patterns = [
-    { pattern: /forbidden/, verdict: "violated" },
-    { pattern: /odd/, verdict: "unknown", summary: "Odd." },
-  ] as const;
-  return (await readServerLines(lines, { server: "s1", patterns, ...options }))!;
-}
-
-const thrown = (what: string, frame = "X.run"): string =>
-  `x\njava.${what}\n\tat org.apache.zookeeper.${frame}(X.java:1)`;
 const nullAt = (frame: string): string => thrown("lang.NullPointerException", frame);
-const closedAt = (frame: string): string => thrown("net.SocketException", frame);
-const diskFull = thrown("io.IOException: No space left on device");
 const differs = (zxid: number): string => `Digests are not matching. Value:${zxid}`;
 const snap = "Getting a snapshot from leader 0x10";
 const diff = "Getting a diff from the leader 0x10";
@@ -34,7 +15,6 @@ const trunc = "Truncating log to get in sync with the leader 0x10";
 const refuses = (own: string, seen = "20"): string =>
   `Refusing session request as it has seen zxid 0x${seen} our last zxid is 0x${own}`;
 const exits = "!Exiting JVM with code 13";
-const hole = "!Committed proposal cached out of order";
 const idle = (count: number): readonly string[] => Array.from({ length: count }, () => "x");
 
 /** The findings, each with its severity unless it is an anomaly, and the entries. */
@@ -369,21 +349,6 @@ test("so do the notes of an embedded server", async () => {
   });
 });
 
-test("a verdict has the numbers of errors, and lists routine causes before those of faults", async () => {
-  const numbersIn = async (...entries: readonly string[]): Promise<readonly string[] | undefined> =>
-    judgeServerLogs([await read(entries)], { zeroMs: 500 }).detail.match(/\b\d[\d.]*\b|disk|connections/g) ??
-    [];
-  expect(await numbersIn("x", hole)).toEqual(["1.5"]);
-  expect(await numbersIn("x", hole, hole, hole)).toEqual(["3", "1.5"]);
-  expect(await numbersIn("!a", "!b", "!c", "!d", "!e")).toEqual(["0.5", "1.5", "2.5", "2"]);
-  expect((await numbersIn(diskFull, diskFull, closedAt("X.run")))?.slice(-4)).toEqual([
-    "connections",
-    "1",
-    "disk",
-    "2",
-  ]);
-});
-
 const syncs = (zxid: string): string =>
   `Synchronizing with Learner sid: 12 maxCommittedLog=0x20 peerLastZxid=0x${zxid}`;
 const fromFiles = "Use txnlog and committedLog for peer sid: 12";
@@ -412,4 +377,14 @@ test.for<readonly [string, ...string[]]>([
   ["", `path /${snap}`, syncs("f"), fromFiles],
 ])("a log has the triggers '%s'", async ([kinds, ...entries]) => {
   expect((await read(entries)).triggers?.map(({ kind }) => kind).join(" ")).toBe(kinds);
+});
+
+test("the findings of all rows have their details", async () => {
+  const rows = Object.values(rules)
+    .flat()
+    .map(async ([expected, ...entries]): Promise<RowFindings> => [
+      expected,
+      judgeServerLogs([await read(entries)]).findings!,
+    ]);
+  await expectDetails("rules", await Promise.all(rows));
 });

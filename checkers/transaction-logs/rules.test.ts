@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { DiskFindingKind, Event, LogEnd, ServerDisk, SnapshotFile } from "../../model/index.ts";
+import { expectDetails, type RowFindings } from "../testing/details.ts";
 import { at } from "./testing/judged-disks.ts";
 import {
   type ShortLog,
@@ -451,4 +452,11 @@ describe.each(Object.entries(rules))("%s", (kind, rows) => {
         .join(", "),
     ).toBe(expected);
   });
+});
+
+test("the findings of all rows have their details", async () => {
+  const rows = Object.values(rules)
+    .flat()
+    .map(([what, , disks, history]): RowFindings => [what, findingsOn(disks, history && { history })]);
+  await expectDetails("rules", rows);
 });

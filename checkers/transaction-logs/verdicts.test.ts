@@ -125,7 +125,7 @@ test("a finding names its file, its byte, and the servers that prove it", () => 
     severity: "violation",
     blame: { all: ["s3"] },
     events: [],
-    summary: expect.any(String),
+    details: expect.any(Object),
   };
   expect(missing.findings).toStrictEqual([
     {
@@ -274,7 +274,7 @@ test("a violation is not hidden by a write that cannot be found, and the verdict
   const verdict = byName([s1([11])], { history })["acknowledged-on-disk"]!;
   expect(verdict).toMatchObject({ verdict: "violated", coverage: { examined: 2, skipped: 1 } });
   expect(verdict.findings?.map((each) => "path" in each)).toEqual([false, true]);
-  expect(verdict.detail.slice(verdict.violation?.summary.length)).toMatch(/\b1\b/);
+  expect(verdict.counts).toMatchObject({ violations: 2 });
 });
 
 test("an id without a configuration, and an empty log beside a full one, leave a server a voter", () => {

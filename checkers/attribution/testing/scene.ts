@@ -7,6 +7,7 @@ import {
   faultEventDraft,
   parseZxid,
 } from "../../../model/index.ts";
+import { describeFinding } from "../../sentences/index.ts";
 import { readServerLines } from "../../server-logs/index.ts";
 import { type Verdict, outcomeOfSeverity } from "../../verdict.ts";
 import { type CauseEvidence, attribute } from "../index.ts";
@@ -104,14 +105,15 @@ export function found(
     ...(zxid === undefined ? {} : { zxid }),
     ...(lastZxid === undefined ? {} : { lastZxid }),
     events: [],
-    summary: `${kind} on ${on}`,
+    details: { case: "other", text: `${kind} on ${on}` },
     ...fields,
   };
 }
 
 /** A verdict as a check makes it. The worst finding comes first. */
 export function verdictOn(...findings: readonly [Finding, ...Finding[]]): Verdict {
-  const [{ kind, severity, summary }] = findings;
+  const [{ kind, severity }] = findings;
+  const summary = describeFinding(findings[0]);
   const verdict = outcomeOfSeverity[severity];
   const violation = verdict === "violated" ? { violation: { summary, events: [] } } : {};
   return { name: kind, verdict, detail: summary, findings, ...violation };

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { Event, Json } from "../../../model/index.ts";
+import { expectDetails, type RowFindings } from "../../testing/details.ts";
 import { expectReadable } from "../../testing/readable.ts";
 import type { Verdict } from "../../verdict.ts";
 
@@ -53,7 +54,18 @@ export type RecipeRow = readonly [what: string, expected: string, ...history: re
 /** A check, the smallest history that breaks one rule, a neighbour that passes, and the rule's other edges. */
 export type RecipeRule = readonly [RecipeCheck, RecipeRow, RecipeRow, ...RecipeRow[]];
 
-export function testRules(rules: { readonly [name: string]: RecipeRule }): void {
+/** Makes tests of each row. `table` names the file with the details of their findings. */
+export function testRules(table: string, rules: { readonly [name: string]: RecipeRule }): void {
+  test(`the findings of the ${table} have their details`, async () => {
+    const found = Object.values(rules).flatMap(([check, ...rows]) =>
+      rows.map(([what, , ...history]): RowFindings => [
+        what,
+        [check(numbered(history))].flat().flatMap(({ findings = [] }) => findings),
+      ]),
+    );
+    await expectDetails(table, found);
+  });
+
   describe.each(Object.entries(rules))("%s", (_, [check, ...rows]) => {
     test.for(rows)("%s", ([, expected, ...history]) => {
       const verdicts = [check(numbered(history))].flat();

@@ -52,7 +52,9 @@ if (sample.length === 0) throw new Error("no mutants: expected paths below check
 console.log(`${sample.length} of ${mutants.length} mutants in ${sources.length} files`);
 build(sample);
 
-await tryInRounds(folders.flatMap(testsIn), values.quick ? [10, 100] : [10, 100, 500, Infinity]);
+// The checkers put their verdicts together, and the tests of that wording stand beside the sentences.
+const tests = [...new Set([...folders, "checkers/sentences"])].flatMap(testsIn);
+await tryInRounds(tests, values.quick ? [10, 100] : [10, 100, 500, Infinity]);
 const journal = new MutationJournal();
 for (const { id, file } of values.quick ? [] : sample) {
   const reaching = journal.reachedOnce.get(id);

@@ -25,7 +25,7 @@ export function readRules(folder: string): readonly RuleRow[] {
 }
 
 /** Options before the first row apply to all rows. */
-function parseRules(table: string): readonly RuleRow[] {
+export function parseRules(table: string): readonly RuleRow[] {
   const [head = "", ...rows] = table.split(/^== /m);
   const after = (mark: string, text: string): readonly string[] =>
     [...text.matchAll(new RegExp(`^${mark} (.*)$`, "gm"))].map(([, rest]) => rest!);

@@ -1,7 +1,18 @@
 import assert from "node:assert/strict";
+import { readFileSync, readdirSync } from "node:fs";
+import { basename, join } from "node:path";
 import { test } from "vitest";
+import { describeFinding } from "../../../sentences/index.ts";
+import { expectDetails, type RowFindings } from "../../../testing/details.ts";
 import type { Verdict } from "../../../verdict.ts";
-import { type RuleJudge, findingLines, historyFrom, readRules, verdictLine } from "./rule-tables.ts";
+import {
+  type RuleJudge,
+  findingLines,
+  historyFrom,
+  parseRules,
+  readRules,
+  verdictLine,
+} from "./rule-tables.ts";
 
 /** Makes a test of each row of the tables in a folder. */
 export function testRules(folder: string, judge: RuleJudge): void {
@@ -20,6 +31,15 @@ export function testRules(folder: string, judge: RuleJudge): void {
       if (legal !== undefined) assert.deepEqual(findingLines(judge(legal, options), legal), []);
     });
   }
+  test.for(readdirSync(folder))("the findings of %s have their details", async (file) => {
+    const rows = parseRules(readFileSync(join(folder, file), "utf8"))
+      .filter(({ findings }) => findings.length > 0)
+      .map(({ name, options, steps }): RowFindings => [
+        name,
+        judge(historyFrom(steps, options), options).flatMap(({ findings }) => findings!),
+      ]);
+    await expectDetails(basename(file, ".txt"), rows);
+  });
 }
 
 /** Asserts what holds for every verdict, whatever its wording. */
@@ -36,9 +56,9 @@ export function assertWellFormed({
   assert.match(verdict, isViolated ? /^violated$/ : /^(holds|unknown)$/);
   assert.equal(violation !== undefined, isViolated);
   assert.ok(coverage!.examined >= 0 && coverage!.skipped >= 0);
-  const summaries = [...findings!, ...(violation === undefined ? [] : [violation])].map(
-    ({ summary }) => summary,
-  );
+  if (violation !== undefined)
+    assert.equal(violation.isInDetail === true, detail.startsWith(violation.summary));
+  const summaries = [...findings!.map(describeFinding), violation?.summary ?? detail];
   // A value that is missing from a sentence leaves one of these traces.
   for (const text of [name, meaning, detail, ...summaries])
     assert.doesNotMatch(text!, /^$|undefined|NaN|\[object|^ | $| [ ,;]/);

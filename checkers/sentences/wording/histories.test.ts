@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "vitest";
-import { checkPartial, checkZookeeper } from "./index.ts";
-import { ScriptedHistory } from "./testing/scripts/scripted-history.ts";
+import { checkPartial, checkZookeeper } from "../../zookeeper/index.ts";
+import { ScriptedHistory } from "../../zookeeper/testing/scripts/scripted-history.ts";
 
 /*
  * The sentences that are put together from several parts, as users read them. The tests of the rules assert only fields, so
