@@ -36,5 +36,9 @@ test("it has no time if a fault changed the servers' clocks", async () => {
   const value = { id: 0, action: "apply", plan: {}, fault };
   const history = new HistoryBuilder();
   history.add({ process: "faults", type: "info", f: "clock", value });
-  expect(await violationWith(history.events)).toEqual({ summary: expect.any(String), events: [] });
+  expect(await violationWith(history.events)).toEqual({
+    summary: expect.any(String),
+    isInDetail: true,
+    events: [],
+  });
 });

@@ -2,6 +2,7 @@ import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { beforeAll, expect } from "vitest";
+import type { StoredFinding } from "../../../model/findings/index.ts";
 import type { Verdict } from "../../../checkers/index.ts";
 import { type Event, HistoryBuilder } from "../../../model/history/index.ts";
 import { renderRun } from "../../site/index.ts";
@@ -243,7 +244,7 @@ const withoutOperations: { readonly [what: string]: Partial<Verdict> } = {
         zxid: 0x1_0000_00fa,
         events: [],
         summary: "s2 lacks 1:250",
-      },
+      } as StoredFinding,
     ],
   },
 };
