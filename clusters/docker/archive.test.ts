@@ -33,7 +33,7 @@ test("reads only the requested files into memory, by their full names", async ()
   ]);
 });
 
-test("leaves out links, devices and paths outside of the folder", async () => {
+test("leaves out links, and keeps every name inside the folder", async () => {
   const inner = join(folder, "inner");
   const archive = pack();
   archive.entry({ name: "../outside" }, "x");
@@ -43,8 +43,8 @@ test("leaves out links, devices and paths outside of the folder", async () => {
   archive.entry({ name: "hard", type: "link", linkname: "/etc/passwd" });
   archive.entry({ name: "data/log.1" }, "kept");
   archive.finalize();
-  expect(await extractFiles(Readable.from(archive), inner)).toBe(1);
-  expect(readdirSync(inner)).toEqual(["data"]);
+  expect(await extractFiles(Readable.from(archive), inner)).toBe(4);
+  expect(readdirSync(inner)).toEqual(["absolute", "data", "outside"]);
   expect(readdirSync(folder)).toEqual(["inner"]);
   expect(existsSync("/absolute")).toBe(false);
 });
@@ -54,6 +54,15 @@ test("a path is safe only below the folder", () => {
   expect(safePath("./a/../b")).toBe("b");
   for (const name of ["..", "../x", "a/../../x", "/x", ".", "a/..", "..\\x", "a\0b"])
     expect(safePath(name)).toBeUndefined();
+});
+
+test.each([
+  [{ bytes: 50_000, entries: 9 }, "free space"],
+  [{ bytes: 1e9, entries: 1 }, "too many entries"],
+])("stops before the file that exceeds %j", async (limits, reason) => {
+  const archive = Readable.from([await archiveOf({ small: "x", large: "x".repeat(100_000) })]);
+  await expect(extractFiles(archive, folder, { ...limits, skipped: [] })).rejects.toThrow(reason);
+  expect(readdirSync(folder)).toEqual(["small"]);
 });
 
 test("a torn archive is an error", async () => {

@@ -1,6 +1,8 @@
-import { createWriteStream, mkdirSync } from "node:fs";
+import { createReadStream, createWriteStream, mkdirSync, statfsSync } from "node:fs";
 import { dirname, join, posix } from "node:path";
+import { pipeline as chain } from "node:stream";
 import { pipeline } from "node:stream/promises";
+import { createGunzip } from "node:zlib";
 import { extract, pack } from "tar-stream";
 
 /** The user and group of the official image. */
@@ -19,27 +21,62 @@ export async function archiveOf(files: Readonly<Record<string, string | Buffer>>
   return Buffer.concat(chunks);
 }
 
+/** What archives may still unpack. Several of them can share one. */
+export interface UnpackingBudget {
+  bytes: number;
+  entries: number;
+  /** Receives the names of links, pipes and devices. */
+  readonly skipped: string[];
+}
+
+/** Creates the folder, and allows half of the free space there. No ratio would do: logs are mostly zeros. */
+export function unpackingBudget(folder: string): UnpackingBudget {
+  mkdirSync(folder, { recursive: true });
+  const { bavail, bsize } = statfsSync(folder);
+  return { bytes: Math.min(8 * 2 ** 30, (bavail * bsize) / 2), entries: 50_000, skipped: [] };
+}
+
+/** An empty file or folder takes space too. */
+const blockBytes = 4096;
+
 /**
- * Writes the regular files of an archive below `folder` and returns their number. The names come from a server, so
- * links, devices and paths outside of the folder are left out.
+ * Writes the regular files of an archive below `folder`, whatever their names are, and returns their number.
+ * Throws RangeError before a file that exceeds the budget.
  */
-export async function extractFiles(archive: NodeJS.ReadableStream, folder: string): Promise<number> {
+export async function extractFiles(
+  archive: NodeJS.ReadableStream,
+  folder: string,
+  budget: UnpackingBudget = unpackingBudget(folder),
+): Promise<number> {
   const reader = extract();
   let files = 0;
-  reader.on("entry", (header, stream, next) => {
-    const inside = safePath(header.name);
-    if (header.type !== "file" || inside === undefined) {
-      stream.on("end", next);
-      stream.resume();
-      return;
+  const write = async (): Promise<void> => {
+    for await (const entry of reader) {
+      const { name, type, size = 0 } = entry.header;
+      const inside = posix.resolve("/", name.replaceAll("\\", "/"));
+      budget.bytes -= Math.max(0, size) + blockBytes * inside.split("/").length;
+      if (--budget.entries < 0) throw new RangeError("it has too many entries");
+      if (!(budget.bytes >= 0)) throw new RangeError("it needs more than half of the free space, or 8 GiB");
+      if (type === "file" && inside !== "/") {
+        files += 1;
+        mkdirSync(dirname(join(folder, inside)), { recursive: true });
+        await pipeline(entry, createWriteStream(join(folder, inside)));
+      } else {
+        if (type !== "directory") budget.skipped.push(name);
+        entry.resume();
+      }
     }
-    files += 1;
-    const path = join(folder, inside);
-    mkdirSync(dirname(path), { recursive: true });
-    pipeline(stream, createWriteStream(path)).then(() => next(), next);
-  });
-  await pipeline(archive, reader);
+  };
+  // A refusal also breaks the input, whose error says less.
+  for (const result of await Promise.allSettled([write(), pipeline(archive, reader)]))
+    if (result.status === "rejected") throw result.reason;
   return files;
+}
+
+/** Like `extractFiles`, for a .tar, .tar.gz or .tgz file. */
+export function extractTarball(path: string, folder: string, budget?: UnpackingBudget): Promise<number> {
+  const file = createReadStream(path);
+  return extractFiles(path.endsWith("gz") ? chain(file, createGunzip(), () => {}) : file, folder, budget);
 }
 
 /** The size limit for a file that is kept in memory. */

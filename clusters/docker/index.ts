@@ -1,4 +1,4 @@
-export { extractFiles } from "./archive.ts";
+export { extractFiles, extractTarball, unpackingBudget } from "./archive.ts";
 export { packagePath } from "./data-files.ts";
 export { createDockerCluster, type DockerCluster } from "./docker-cluster.ts";
 export { connectEngine } from "./engine.ts";

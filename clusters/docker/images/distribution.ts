@@ -1,19 +1,9 @@
 import { createHash } from "node:crypto";
-import {
-  copyFileSync,
-  createReadStream,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  statSync,
-  existsSync,
-} from "node:fs";
+import { copyFileSync, mkdirSync, readdirSync, readFileSync, statSync, existsSync } from "node:fs";
 import { basename, join } from "node:path";
-import { PassThrough, pipeline } from "node:stream";
-import { createGunzip } from "node:zlib";
 import { InputError, messageOf } from "../../../model/errors.ts";
 import type { ProgressListener } from "../../host-tools/tool.ts";
-import { extractFiles } from "../archive.ts";
+import { extractTarball } from "../archive.ts";
 import type { Engine } from "../engine.ts";
 import { makeScratch, removeScratch } from "../scratch.ts";
 import { releaseOfJars } from "./class-path.ts";
@@ -52,12 +42,8 @@ export async function imageOfDistribution(
 
 async function unpack(tarball: string, folder: string): Promise<string> {
   try {
-    const unzip = /\.(gz|tgz)$/.test(tarball) ? createGunzip() : new PassThrough();
-    mkdirSync(folder);
-    await extractFiles(
-      pipeline(createReadStream(tarball), unzip, () => {}),
-      folder,
-    );
+    if (!statSync(tarball).isFile()) throw new Error("it is not a regular file");
+    await extractTarball(tarball, folder);
     return folder;
   } catch (error) {
     throw new InputError(`${tarball}: is not a tarball: ${messageOf(error)}`, hint, error);

@@ -1,4 +1,4 @@
-import { readdirSync, statSync } from "node:fs";
+import { readdirSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { InputError, messageOf } from "../../../model/index.ts";
 
@@ -43,11 +43,11 @@ export function placeOfServer(folder: string): string {
     .join("/");
 }
 
-/** The depth of the search for files. It also stops at cycles of links. */
+/** The depth of the search for files. */
 const depthMax = 10;
 
 /** Every entry below a directory but the folders, in order. A folder with the name of a disk's file counts. Throws InputError. */
-export function filesBelow(directory: string, depth: number = depthMax): readonly string[] {
+export function filesBelow(directory: string, above: readonly string[] = []): readonly string[] {
   let names: readonly string[];
   try {
     names = readdirSync(directory).sort();
@@ -58,10 +58,18 @@ export function filesBelow(directory: string, depth: number = depthMax): readonl
       error,
     );
   }
+  const real = realpathSync(directory);
+  // A link leads back to a folder above.
+  if (above.includes(real)) return [];
   return names.flatMap((name) => {
     const path = resolve(directory, name);
-    if (isDiskFile(path) || statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return [path];
-    return depth > 1 ? filesBelow(path, depth - 1) : [];
+    const found = statSync(path, { throwIfNoEntry: false });
+    const isRead = isDiskFile(path) || name === "myid" || configurationName.test(name);
+    // A pipe or a device may never end.
+    if (isRead && found !== undefined && !found.isFile() && !found.isDirectory())
+      throw new InputError(`${path}: is not a regular file`, "remove it, or copy the real file there");
+    if (isDiskFile(path) || found?.isDirectory() !== true) return [path];
+    return above.length + 1 < depthMax ? filesBelow(path, [...above, real]) : [];
   });
 }
 

@@ -93,6 +93,7 @@ async function diagnoseCommand(
   const run = paths.length === 1 && isRun(only, asked.results) ? findRun(only, asked.results) : undefined;
   const given = run === undefined ? paths : [join(run, runFiles.servers)];
   const flags = run === undefined ? asked : { history: join(run, runFiles.history), ...asked };
+  const manifest = manifestOfRun(given);
   const progress = await makeProgress(flags);
   const scratch = mkdtempSync(join(tmpdir(), "zabcheck-diagnose-"));
   try {
@@ -118,7 +119,6 @@ async function diagnoseCommand(
         `--voters ${unknown}: no server has this name`,
         `the servers are ${servers.join(", ")}`,
       );
-    const manifest = manifestOfRun(given);
     const voters = flags.voters ?? manifest?.cluster.voters;
     progress.stage("comparing the servers");
     const diagnosis = diagnose(files.servers, {

@@ -1,8 +1,5 @@
-import { createReadStream, createWriteStream, mkdirSync, statSync } from "node:fs";
+import { mkdirSync, statSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
-import { pipeline } from "node:stream/promises";
-import { createGunzip } from "node:zlib";
-import { extract } from "tar-stream";
 import {
   type GivenServer,
   type ReadServerLog,
@@ -17,10 +14,12 @@ import {
 import {
   configurationName,
   distinctNames,
+  extractTarball,
   filesBelow,
   isDiskFile,
   placeOfServer,
   readServerDisks,
+  unpackingBudget,
 } from "../../../clusters/index.ts";
 import { InputError, messageOf } from "../../../model/index.ts";
 import type { Progress } from "../../terminal/progress.ts";
@@ -54,8 +53,8 @@ export async function gather(paths: readonly string[], options: GatheringOptions
     .map((path) => resolve(path));
   const roots = paths.filter((path) => !named.includes(resolve(path)));
   const found = [...new Set([...named, ...roots.flatMap((root) => filesBelow(root))])];
-  for (const archive of found.filter(isArchive))
-    roots.push(await unpack(archive, join(scratch, basename(archive).replace(archiveName, ""))));
+  const { folders, skipped } = await unpack(found.filter(isArchive), scratch);
+  roots.push(...folders);
   const all = [...new Set([...found.filter((path) => !isArchive(path)), ...filesBelow(scratch)])];
   const isOfDisk = (path: string): boolean => isDiskFile(path) || basename(path) === "myid";
   const loose = named.find(isOfDisk);
@@ -113,7 +112,10 @@ export async function gather(paths: readonly string[], options: GatheringOptions
       log: log && { ...log, server: names[at]! },
     })),
     files: new Map(servers.all.map(({ files }, at) => [names[at]!, files.map(shown)])),
-    unread: unread.map((each) => ({ ...each, file: shown(each.file) })),
+    unread: [
+      ...unread.map((each) => ({ ...each, file: shown(each.file) })),
+      ...skipped.map((file) => ({ file, reason: notRegular, couldMatter: isDiskFile(file) })),
+    ],
   };
 }
 
@@ -162,6 +164,7 @@ function placeOfText(path: string): string {
     : `${folder}/${stem}`;
 }
 
+const notRegular = "it is not a regular file";
 const beginningCharacters = 1 << 18;
 
 /** Reads logs and saved answers into `servers`, and returns the other files. */
@@ -180,6 +183,7 @@ async function readTexts(
       /\.(log|out)\b/.test(basename(path)) &&
       !/\b(gc|audit|messages|disks|app)\b|\.jsonl$/.test(basename(path).replaceAll("_", "-"));
     try {
+      if (!statSync(path).isFile()) throw new Error(notRegular);
       const { sources, beginning } = await sourcesIn(path);
       const status = sources.size === 0 ? parseSavedStatus(beginning) : undefined;
       for (const [source, timeMs] of sources) {
@@ -250,32 +254,26 @@ async function* linesOf(path: string): AsyncGenerator<string> {
 }
 
 const archiveName = /\.(tar|tar\.gz|tgz)$/;
-const isArchive = (path: string): boolean => archiveName.test(path);
+const isArchive = (path: string): boolean =>
+  archiveName.test(path) && statSync(path, { throwIfNoEntry: false })?.isFile() === true;
 
-/** Unpacks the regular files of an archive, and returns their folder. Throws InputError. */
-async function unpack(archive: string, folder: string): Promise<string> {
-  const entries = extract();
-  try {
+/** Unpacks the regular files of each archive into a folder, and names the others. Throws InputError. */
+async function unpack(
+  archives: readonly string[],
+  scratch: string,
+): Promise<{ readonly folders: readonly string[]; readonly skipped: readonly string[] }> {
+  const budget = unpackingBudget(scratch);
+  const folders: string[] = [];
+  for (const archive of archives) {
+    // Without its ending, "...tar" would name the folder above.
+    const name = basename(archive).replace(archiveName, "");
+    const folder = join(scratch, /^\.*$/.test(name) ? "archive" : name);
     mkdirSync(folder, { recursive: true });
-    const feeding = archive.endsWith("gz")
-      ? pipeline(createReadStream(archive), createGunzip(), entries)
-      : pipeline(createReadStream(archive), entries);
-    const writing = async (): Promise<void> => {
-      for await (const entry of entries) {
-        // A name cannot leave the folder.
-        const path = join(folder, resolve("/", entry.header.name));
-        if (entry.header.type === "file") mkdirSync(dirname(path), { recursive: true });
-        if (entry.header.type === "file") await pipeline(entry, createWriteStream(path));
-        else entry.resume();
-      }
-    };
-    await Promise.all([feeding, writing()]);
-    return folder;
-  } catch (error) {
-    throw new InputError(
-      `${archive}: cannot be unpacked: ${messageOf(error)}`,
-      "copy it again, or unpack it yourself",
-      error,
-    );
+    folders.push(folder);
+    await extractTarball(archive, folder, budget).catch((error: unknown) => {
+      const hint = "copy it again, or unpack it yourself";
+      throw new InputError(`${archive}: cannot be unpacked: ${messageOf(error)}`, hint, error);
+    });
   }
+  return { folders, skipped: budget.skipped };
 }
