@@ -85,7 +85,8 @@ export function exchangesOf(events: readonly Event[], isForeign: boolean = false
     // A server answers addAuth at once, outside the order of the other requests.
     if (request.op === "addAuth") {
       const identity = type === "ok" ? authenticate(request.scheme, request.auth) : undefined;
-      if (identity !== undefined) current.identities = [...identities, identity];
+      if (identity !== undefined)
+        current.identities = [...identities, { ...identity, id: request.id ?? identity.id }];
       continue;
     }
     if (isForeign && (event.zxid ?? 0) <= 0) continue;

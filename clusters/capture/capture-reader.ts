@@ -12,7 +12,7 @@ export interface CapturedEvent {
   readonly event: EventDraft;
 }
 
-export interface CaptureOptions extends Pick<RecordingOptions, "disguise" | "processes"> {
+export interface CaptureOptions extends Pick<RecordingOptions, "disguise" | "disguiseName" | "processes"> {
   /** Names the capture in messages. */
   readonly file: string;
   /** Present if the history has several captures. */

@@ -25,6 +25,10 @@ import {
 } from "../protocol/records.ts";
 import { readAnswer } from "../protocol/replies.ts";
 import { readRequest } from "../protocol/requests.ts";
+import { type Disguise, disguisedAuth, disguisedEntry, disguisedPath, newDisguise } from "./disguise.ts";
+
+/** The fields of requests and results that list paths or names. `data` is such a list in setWatches. */
+const pathLists = ["children", "ephemerals", "data", "exists", "persistent", "persistentRecursive"];
 
 /** Where the events of all connections go, and what these connections know of each other. */
 export class Recording {
@@ -32,6 +36,8 @@ export class Recording {
   readonly passwords: Map<string, string> = new Map();
   /** The sessions that have created an ephemeral znode. Such a session is not local to one server. */
   readonly globalSessions: Set<string> = new Set();
+  /** Replaces credentials, in the same way for all connections. */
+  readonly disguiseId: Disguise = newDisguise();
   readonly options: RecordingOptions;
   readonly #free: number[] = [];
   #processes = 0;
@@ -55,8 +61,10 @@ export interface RecordingOptions {
   /** Appends an event to the history. */
   readonly record: (event: EventDraft) => void;
   /** Replaces the data of a znode. By default they are kept. */
-  readonly disguise?: ((data: string) => string) | undefined;
-  /** True for the embedded ensemble, whose history keeps credentials and whose sessions are never local. */
+  readonly disguise?: Disguise | undefined;
+  /** Replaces the name of a znode. By default it is kept. */
+  readonly disguiseName?: Disguise | undefined;
+  /** True for the embedded ensemble, whose history shows who may do what, and whose sessions are never local. */
   readonly isEmbedded?: boolean;
   /** The numbers of the processes, if other recordings write to the same history. */
   readonly processes?: { readonly first: number; readonly step: number };
@@ -176,9 +184,7 @@ export class Dialogue {
     if (frame.length >= 8 && frame.readInt32BE(4) === sasl) return;
     const { xid, type, request: sent } = readRequest(new JuteReader(frame));
     if (sent === undefined) return;
-    const request = this.#disguised(
-      sent.op === "addAuth" && this.#recording.options.isEmbedded !== true ? { ...sent, auth: "" } : sent,
-    );
+    const request = this.#disguised(sent);
     const process = this.#recording.takeProcess();
     this.#isOpen = true;
     this.#inFlight.push({ xid, type, request, process });
@@ -192,7 +198,7 @@ export class Dialogue {
     if (this.#handshake !== undefined) return this.#greeted(this.#handshake, readConnectResponse(reader));
     const header = readReplyHeader(reader);
     if (header.xid === specialXid.event) {
-      const event = readWatchEvent(reader, header.zxid);
+      const event = this.#disguised(readWatchEvent(reader, header.zxid));
       this.#isOpen = true;
       return this.#recording.options.record(
         watchEventDraft(event, { session: this.#session, server: this.#server, process: 0 }),
@@ -266,22 +272,27 @@ export class Dialogue {
     if (outcome.outcome === "answered") this.#recording.releaseProcess(process);
   }
 
-  /** A request or a result without the data of its znodes, and without the hashes of passwords. */
+  /** A request, a result or a watch event without credentials, and with the disguises of the options. */
   #disguised<Part extends object>(part: Part): Part {
-    const { disguise = String, isEmbedded } = this.#recording.options;
-    if (isEmbedded === true) return part;
-    const { data, acl, operations, reads } = part as {
-      data?: unknown;
-      acl?: readonly Acl[];
-      operations?: readonly object[];
-      reads?: readonly object[];
+    const { disguiseId, options } = this.#recording;
+    const { disguise = String, disguiseName, isEmbedded = false } = options;
+    const path = (text: string): string => (disguiseName ? disguisedPath(text, disguiseName) : text);
+    const change = (name: string, value: unknown): unknown => {
+      if (typeof value === "string") {
+        if (name === "auth") return isEmbedded ? disguisedAuth(value, disguiseId) : "";
+        if (name === "data") return disguise(value);
+        return name === "path" || name === "prefix" ? path(value) : value;
+      }
+      if (!Array.isArray(value)) return value;
+      if (pathLists.includes(name)) return value.map(path);
+      if (["operations", "results", "reads"].includes(name))
+        return value.map((each: object) => this.#disguised(each));
+      if (name !== "acl") return value;
+      const acl = value.map((entry: Acl) => disguisedEntry(entry, disguiseId));
+      return isEmbedded ? acl : maskedAcl(acl);
     };
-    return {
-      ...part,
-      ...(typeof data === "string" ? { data: disguise(data) } : {}),
-      ...(acl === undefined ? {} : { acl: maskedAcl(acl) }),
-      ...(operations === undefined ? {} : { operations: operations.map((each) => this.#disguised(each)) }),
-      ...(reads === undefined ? {} : { reads: reads.map((each) => this.#disguised(each)) }),
-    };
+    const copy = { ...part } as Record<string, unknown>;
+    for (const name of Object.keys(copy)) copy[name] = change(name, copy[name]);
+    return copy as Part;
   }
 }

@@ -1,5 +1,6 @@
 import { spawn } from "node:child_process";
-import { OperationError } from "../../model/index.ts";
+import { createInterface } from "node:readline";
+import { OperationError, redact } from "../../model/index.ts";
 import type { AppliedFault } from "../cluster.ts";
 
 /** How long the command may take. */
@@ -30,12 +31,14 @@ export class FaultCommand {
   }
 
   async #call(word: "apply" | "undo"): Promise<void> {
-    // Its standard output would be mixed with the verdicts.
     const child = spawn("sh", ["-c", `${this.#command} ${word}`], {
-      stdio: ["ignore", 2, 2],
+      stdio: ["ignore", "pipe", "pipe"],
       timeout: timeoutMs,
     });
-    const code = await new Promise((resolve) => child.on("error", resolve).on("close", resolve));
+    // Its standard output would be mixed with the verdicts.
+    for (const output of [child.stdout, child.stderr])
+      createInterface(output).on("line", (line) => process.stderr.write(`${redact(line)}\n`));
+    const code = await new Promise((resolve) => child.on("error", resolve).on("exit", resolve));
     if (code !== 0)
       throw new OperationError(
         "fault",

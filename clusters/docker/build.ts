@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { basename, isAbsolute } from "node:path";
 import { InputError } from "../../model/errors.ts";
+import { learnSecrets } from "../../model/secrets.ts";
 import type { ServerBuild } from "../cluster.ts";
 import { bytemanFlag } from "./byteman.ts";
 import { type Settings, ensembleSettings, jvmFlagsWith } from "./configuration.ts";
@@ -46,9 +47,9 @@ export function buildOf(
   inForce: Settings,
   imageIds: readonly string[],
 ): ServerBuild {
-  const settings = Object.entries(inForce).map(
-    ([name, value]) => [name, /password|secret/i.test(name) ? "(left out)" : String(value)] as const,
-  );
+  // An image has settings of its own, which no option has shown.
+  learnSecrets([inForce, jvmFlags]);
+  const settings = Object.entries(inForce).map(([name, value]) => [name, String(value)] as const);
   const name = distribution === undefined ? (image?.toString() ?? null) : basename(distribution);
   return { name, imageIds, settings: Object.fromEntries(settings), jvmFlags: jvmFlagsWith(jvmFlags) };
 }

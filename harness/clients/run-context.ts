@@ -1,5 +1,5 @@
 import type { Cluster } from "../../clusters/cluster.ts";
-import { type ServerTraits, ensembleTraits } from "../../model/index.ts";
+import { type ServerTraits, ensembleTraits, redactData } from "../../model/index.ts";
 import { Random } from "../../model/random.ts";
 import { settlingDraft } from "../../model/recipes/index.ts";
 import type { HistoryRecorder, Recorded } from "../../results/index.ts";
@@ -115,7 +115,9 @@ export class RunContext {
   /** Appends an event with the current time. After `close` it does nothing, so an operation in flight stays open. */
   record(event: Omit<Recorded, "time">): void {
     if (this.#isClosed) return;
-    this.recorder.append({ time: this.now(), ...event });
+    // Notes and failures of programs and faults quote commands. Checks need the other events as they are.
+    const mayQuote = typeof event.process === "string" && (event.type === "info" || event.type === "fail");
+    this.recorder.append({ time: this.now(), ...(mayQuote ? redactData(event) : event) });
     if (typeof event.process !== "number" && this.options.hasPrograms !== true) return;
     if (event.type === "invoke") this.#operations++;
   }

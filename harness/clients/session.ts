@@ -12,6 +12,7 @@ import {
   OperationError,
   createsEphemeral,
   type ProtocolBreach,
+  withoutPasswords,
 } from "../../model/index.ts";
 import type { Random } from "../../model/random.ts";
 import { ClientWatches } from "./client-watches.ts";
@@ -207,9 +208,10 @@ export class Session {
     const process = this.#processes[lane]!;
     const { client } = connection;
     const where = { server: client.server, session: client.credentials.session };
-    this.#context.record({ ...znodeInvocation(process, request, options), ...where });
+    const shown = withoutPasswords(request);
+    this.#context.record({ ...znodeInvocation(process, shown, options), ...where });
     const outcome = settled(await send(client, request, options));
-    const completion = znodeCompletion(process, request, outcome, where, options);
+    const completion = znodeCompletion(process, shown, outcome, where, options);
     this.#context.record(completion);
     if (outcome.outcome === "unknown") {
       this.#renew(lane);

@@ -115,7 +115,8 @@ function noteIdentities(steps: readonly Step[], sessions: readonly SessionStep[]
     step.identities = known;
     if (step.op !== "addAuth" || step.outcome !== "ok") continue;
     const identity = authenticate(String(step.request["scheme"]), String(step.request["auth"]));
-    if (identity !== undefined) identities.set(step.session, [...known, identity]);
+    if (identity === undefined) continue;
+    identities.set(step.session, [...known, { ...identity, id: String(step.request["id"] ?? identity.id) }]);
   }
 }
 

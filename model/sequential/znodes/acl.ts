@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import type { Acl, AuthId } from "./operations.ts";
+import type { Acl, AuthId, ClientRequest, SubRequest } from "./operations.ts";
 
 export const permission = { read: 1, write: 2, create: 4, delete: 8, admin: 16 } as const;
 
@@ -60,6 +60,21 @@ export function maskedAcl(acl: readonly Acl[]): readonly Acl[] {
   return acl.map((entry) =>
     entry.scheme === "digest" ? { ...entry, id: entry.id.replace(/:.*/g, ":x") } : entry,
   );
+}
+
+/** A request as a workload's history has it. Digest ids stay, because checks compare them with the disks. */
+export function withoutPasswords<Request extends ClientRequest | SubRequest>(request: Request): Request {
+  if (request.op === "addAuth")
+    return request.scheme === "digest"
+      ? { ...request, auth: "", id: digestIdentity(request.auth).id }
+      : { ...request, auth: "" };
+  if (request.op === "multi") return { ...request, operations: request.operations.map(withoutPasswords) };
+  if (!("acl" in request) || request.acl?.some(({ scheme }) => scheme === "auth") !== true) return request;
+  // A server ignores the id of this scheme, yet people write "user:password" there.
+  return {
+    ...request,
+    acl: request.acl.map((each) => (each.scheme === "auth" ? { ...each, id: "" } : each)),
+  };
 }
 
 function sameAcl(a: readonly Acl[], b: readonly Acl[]): boolean {

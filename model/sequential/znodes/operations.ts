@@ -69,7 +69,8 @@ export type ZnodeRequest =
       readonly persistent: readonly string[];
       readonly persistentRecursive: readonly string[];
     }
-  | { readonly op: "addAuth"; readonly scheme: string; readonly auth: string }
+  /** A history may have `id`, the identity that `auth` gave, in place of the password. */
+  | { readonly op: "addAuth"; readonly scheme: string; readonly auth: string; readonly id?: string }
   | {
       readonly op: "reconfig";
       readonly joining: string | null;

@@ -1,0 +1,43 @@
+import { hash, randomBytes } from "node:crypto";
+import { type Acl, digestIdentity } from "../../model/sequential/znodes/index.ts";
+
+/** Replaces a text by its hash. The empty text stays. */
+export type Disguise = (text: string) => string;
+
+/** With a new key each time, nobody can guess a short secret from its hash. */
+export function newDisguise(): Disguise {
+  const key = randomBytes(16).toString("hex");
+  return (text) => (text === "" ? "" : `#${hash("sha256", key + text, "base64url").slice(0, 16)}`);
+}
+
+/** A made-up "user:password". It opens the disguised ACLs whose originals the real one opens. */
+export function disguisedAuth(auth: string, disguise: Disguise): string {
+  return loginOf(digestIdentity(auth).id, disguise);
+}
+
+/** The user is hashed too, because a token without a colon counts as a user's name. */
+function loginOf(id: string, disguise: Disguise): string {
+  return `${disguise(id.split(":")[0]!)}:${disguise(id)}`;
+}
+
+/** An entry without its secret. Only ids that cannot hold one stay, and an invalid id stays invalid. */
+export function disguisedEntry(entry: Acl, disguise: Disguise): Acl {
+  const { scheme, id } = entry;
+  if (/^(?:world:anyone|ip:[\d./]*)$/.test(`${scheme}:${id}`)) return entry;
+  // A server shows this form to a client without the permission ADMIN.
+  if (/^[^:]*:x$/.test(id)) return { ...entry, id: `${disguise(id.slice(0, -2))}:x` };
+  const isDigest = scheme === "digest" && /^[^:]*:[^:]+:*$/.test(id);
+  return { ...entry, id: isDigest ? digestIdentity(loginOf(id, disguise)).id : disguise(id) };
+}
+
+const ownName = /^(?:\.{0,2}|zookeeper(?:_stats|_limits)?|quota|config)$/;
+
+/** Hashes each name in a path. Checks need ZooKeeper's own names, and the numbers that a server appends. */
+export function disguisedPath(path: string, disguise: Disguise): string {
+  return path.replaceAll(/[^/]+/g, (name) => {
+    const end = name.search(/(?:\d{10}|-\d{9}|-){0,16}$/);
+    const stem = name.slice(0, end);
+    // The last character keeps a hash from ending like a sequence number.
+    return ownName.test(stem) ? name : `${disguise(stem)}#${name.slice(end)}`;
+  });
+}

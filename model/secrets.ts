@@ -1,0 +1,75 @@
+/** Stands for a secret in everything that zabcheck stores or prints. It needs no quotes in a shell. */
+export const redactionMark = "REDACTED";
+
+const sureWord = "(?:password|passwd|passphrase|secret|superDigest|(?:api|access|private)[-_.]?key)";
+const sureName = String.raw`${sureWord}[\w.-]{0,40}(?<!path|file|location)`;
+/** Models and locks have tokens too, so these names count only with a value of some length. */
+const likelyName = "(?:token|credential|(?<![a-z])(?:auth|pass|pwd))";
+const likelyValue = String.raw`(?=["']?[^\s"'{[]{6})`;
+const inQuotes = String.raw`(?:\\.|[^"\\\n]){1,8192}`;
+const bareWord = String.raw`(?:\\.|[^\s"'\\]){1,8192}(?<![;,)])`;
+/** A quote before a comma or a bracket ends a text in JSON, which must stay valid. */
+const word = String.raw`(?:"(?![,:}\]])${inQuotes}"|'(?:(?!"[,}\]])[^'\n]){1,8192}'|${bareWord})`;
+
+/** What stands before a secret, and the secret. Lengths are bounded, because strangers write some texts. */
+const forms: readonly RegExp[] = [
+  [`${sureName}(?:=| = | set to )|${sureWord}: |${likelyName}=${likelyValue}`, word],
+  [String.raw`(?<![\w-])--?[\w.-]{0,40}(?:${sureName} +|${likelyName} +${likelyValue})(?![-<])`, word],
+  [`(?:${sureName}|"auth|token)": ?"|"scheme":"auth","id":"`, inQuotes],
+  [String.raw`\bBearer |Authorization: \w+ |(?:\b(?:auth|digest)[:= ]| -u | --user )[a-z][\w.-]*:`, word],
+  // The user and password of a URL, and of an address whose scheme is missing or malformed.
+  ["://(?!/)", String.raw`[^\s"]{1,512}(?=@)`],
+  [String.raw`(?<![^\s"'=])[\w./-]{0,64}:(?!//)`, String.raw`[^\s"]{1,512}(?=@(?!sha256:)(?:[a-z[]|\d+\.))`],
+  // The hash in a digest id has no salt, so it gives a weak password away.
+  [":", "[a-z0-9+/]{27}=(?![\\w=])"],
+].map(([before, secret]) => new RegExp(`(${before})(?!${redactionMark})(${secret})`, "gi"));
+
+const secretSetting = new RegExp(String.raw`^[\w.-]*(?:${sureName}=.|${likelyName}=${likelyValue})`, "i");
+const shellVariable = /^"?\$\{?[A-Z_][A-Z_\d]*\}?"?$/;
+/** To replace "zookeeper" or "2181" everywhere would damage the logs that checks read. */
+const ordinary = /^(?:.{0,5}|[A-Z]?[a-z]{1,11}|ZooKeeper|\d+)$/;
+
+/** The secrets that this process was given, the longest first. */
+let known: readonly string[] = [];
+
+/** The text without the secrets that their surroundings reveal, and without those of `learnSecrets`. */
+export function redact(text: string): string {
+  const hide = (all: string, before: string, secret: string): string =>
+    shellVariable.test(secret) ? all : before + redactionMark;
+  const rest = known.reduce((left, secret) => left.replaceAll(secret, redactionMark), text);
+  return forms.reduce((left, form) => left.replace(form, hide), rest);
+}
+
+/** A copy of JSON data with each text redacted, and without the values whose keys name a secret. */
+export function redactData<Data extends object>(data: Data): Data {
+  const text = JSON.stringify(data, (name, value: unknown) => {
+    if (isSecret(name, value)) return redactionMark;
+    return typeof value === "string" ? redact(value) : value;
+  });
+  return JSON.parse(text) as Data;
+}
+
+/** Notes the secrets in options, so that `redact` also finds them where a program prints them bare. */
+export function learnSecrets(value: unknown, name: string = ""): void {
+  if (isSecret(name, value)) learn(String(value));
+  else if (typeof value === "object" && value !== null)
+    for (const [key, each] of Object.entries(value)) learnSecrets(each, key);
+  else if (typeof value === "string") {
+    // The value of a setting may have spaces. A name in capitals is a variable before a command.
+    const [, setting = "", rest] = /^([\w.-]+)=(.+)$/.exec(value) ?? [];
+    if (/[a-z]/.test(setting) && isSecret(setting, rest)) learn(rest!);
+    for (const form of forms)
+      for (const [, , secret] of value.matchAll(form)) learn(secret!.replace(/^(["'])(.*)\1$/, "$2"));
+  }
+}
+
+function isSecret(name: string, value: unknown): boolean {
+  if (typeof value === "number") return secretSetting.test(`${name}=0`);
+  return typeof value === "string" && secretSetting.test(`${name}=${value}`);
+}
+
+function learn(secret: string): void {
+  if (ordinary.test(secret) || shellVariable.test(secret) || known.includes(secret)) return;
+  const escaped = JSON.stringify(secret).slice(1, -1);
+  known = [...new Set([...known, secret, escaped])].toSorted((a, b) => b.length - a.length);
+}
