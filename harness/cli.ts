@@ -1,10 +1,11 @@
 #!/usr/bin/env node
+import { redact } from "../model/secrets.ts";
 import { exitCodes } from "./terminal/exit-codes.ts";
 
 // By default, Node exits with code 1 on an uncaught error. Here, that code means a violation.
 process.on("uncaughtException", (error: unknown) => {
   process.stderr.write(
-    `zabcheck: internal error, please report it: ${error instanceof Error ? error.stack : String(error)}\n`,
+    `zabcheck: internal error, please report it: ${redact(String(error instanceof Error ? error.stack : error))}\n`,
   );
   process.exit(exitCodes.internal);
 });

@@ -56,7 +56,11 @@ test("a user's workload holds, and its check finds its bug, again in `check` and
     code: 0,
     stdout: expect.stringMatching(/holds +nothing-lost/),
   });
-  for (const words of [`${run} --variant any-version`, "check latest", "replay latest"])
+  for (const words of [
+    `${run} --variant any-version`,
+    "check latest --workload ./counter.ts",
+    "replay latest --yes",
+  ])
     expect(await zabcheck(words)).toMatchObject({
       code: 1,
       stdout: expect.stringMatching(/VIOLATED +nothing-lost/),

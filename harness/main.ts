@@ -1,5 +1,6 @@
 import { Command } from "commander";
 import { InputError } from "../model/errors.ts";
+import { learnSecrets } from "../model/secrets.ts";
 import { throwsWrongUsage } from "./terminal/command-line.ts";
 import { hintOfNames } from "./terminal/names.ts";
 import { exitCodeOfCommand } from "./terminal/run-command.ts";
@@ -100,6 +101,7 @@ const names = Object.values(commands).flatMap((rows) => rows.map(([name]) => nam
 
 /** Runs the command line and resolves to the exit code. */
 export function main(argv: readonly string[]): Promise<number> {
+  learnSecrets([argv, process.env["DOCKER_HOST"]]);
   return exitCodeOfCommand(() => run(argv));
 }
 

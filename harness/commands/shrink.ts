@@ -3,7 +3,8 @@ import { worst } from "../../checkers/index.ts";
 import { InputError } from "../../model/index.ts";
 import { type RunManifest, findRun, readRunManifest, renderRun } from "../../results/index.ts";
 import { scheduleOfRun } from "../faults/schedule.ts";
-import { specOfRun } from "../run/parse-spec.ts";
+import type { RunOptions } from "../run/spec.ts";
+import { specOfRun, secretOptions } from "../run/stored-spec.ts";
 import { shrinkByDeltaDebugging } from "../shrink/by-delta-debugging.ts";
 import { type Candidate, effective, heldMs, sizeOf } from "../shrink/candidate.ts";
 import { type Found, Trials, failures } from "../shrink/trials.ts";
@@ -16,11 +17,13 @@ import {
   resultsOption,
   print,
 } from "../terminal/command-line.ts";
+import { consentHelp } from "../terminal/consent.ts";
 import { withInterruption } from "../terminal/interruption.ts";
 import { hintOfNames } from "../terminal/names.ts";
 import { type Progress, makeProgress } from "../terminal/progress.ts";
 import { commandOf, fileLine, shortPath } from "../terminal/story.ts";
 import { briefVerdictLines } from "../terminal/brief-verdicts.ts";
+import { addRunFlags } from "./run/flags.ts";
 
 /** The options of `zabcheck shrink`. */
 interface ShrinkFlags {
@@ -28,11 +31,13 @@ interface ShrinkFlags {
   readonly repeat?: number;
   readonly time: number;
   readonly results: string;
+  readonly yes?: boolean;
   readonly json?: boolean;
 }
 
 /** `zabcheck shrink RUN`: looks for a smaller run that still fails. */
 export function defineShrink(command: Command): void {
+  const supplied = addRunFlags(command, secretOptions);
   command
     .argument("<run>", "latest, or the directory of a run that failed")
     .option("--property <name>", "the verdict or known defect that must occur again (default: the first one)")
@@ -43,12 +48,13 @@ export function defineShrink(command: Command): void {
       integerBetween(1, 100),
     )
     .addOption(resultsOption())
+    .option("--yes", consentHelp)
     .option("--json", "print one JSON object")
     .addHelpText(
       "after",
       "\nThe smallest failing run is kept like any other run. Ctrl-C keeps the smallest one so far.",
     )
-    .action(shrinkCommand);
+    .action((name: string, flags: ShrinkFlags) => shrinkCommand(name, flags, supplied()));
 }
 
 /** How often a candidate runs on real servers before it counts as passing. */
@@ -62,10 +68,10 @@ type Ending = "nothing smaller fails" | "the time is up" | "ended early" | "it d
  * keeps the smallest. The exit code is 1 or 3 if a run failed, and 2 if the original run did not fail again. Throws
  * InputError for a run that does not exist, did not fail, or cannot be repeated.
  */
-async function shrinkCommand(name: string, flags: ShrinkFlags): Promise<void> {
+async function shrinkCommand(name: string, flags: ShrinkFlags, supplied: RunOptions): Promise<void> {
   const directory = findRun(name, flags.results);
   const manifest = readRunManifest(directory);
-  const of = specOfRun(manifest, directory);
+  const of = await specOfRun(manifest, directory, { ...supplied, yes: flags.yes });
   const original = effective({
     durationMs: of.time,
     clients: of.clients,

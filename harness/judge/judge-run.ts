@@ -20,6 +20,7 @@ import {
   runFiles,
 } from "../../results/index.ts";
 import { scheduleOfRun } from "../faults/schedule.ts";
+import { isModule } from "../terminal/names.ts";
 import { type Progress, noProgress } from "../terminal/progress.ts";
 import { loadWorkload } from "../workloads/index.ts";
 import type { Check, Workload } from "../workloads/workload.ts";
@@ -52,8 +53,8 @@ export interface RunJudgement {
 export interface JudgingOptions {
   /** The events of its history. */
   readonly events?: readonly Event[];
-  /** Its workload. A program may pass one that no file exports. */
-  readonly workload?: Workload;
+  /** Its workload. Only a built-in one is found by the name in the manifest. */
+  readonly workload?: Workload | undefined;
   readonly progress?: Progress;
   /** Receives the decoded disks with the run's verdicts. */
   readonly onDisks?: (disks: readonly ServerDisk[], verdicts: readonly Verdict[]) => void;
@@ -100,7 +101,7 @@ export async function judgeRun(directory: string, options: JudgingOptions = {}):
   };
 }
 
-const notRunAgain = "the workload's own checks did not run again, and keep the verdicts of the run";
+const notRunAgain = "the workload's own checks did not run again";
 
 /** Stores the verdicts in the run's manifest. A run that never reached its end counts as interrupted from now on. */
 export function saveJudgement(directory: RunDirectory, judgement: RunJudgement): void {
@@ -125,6 +126,8 @@ async function findWorkload(
   { spec }: RunManifest,
   given: Workload | undefined,
 ): Promise<{ readonly workload?: Workload; readonly problem?: string }> {
+  if (given === undefined && isModule(spec.workload))
+    return { problem: `the run names the module ${spec.workload}; if you trust it, give it with --workload` };
   try {
     return { workload: given ?? (await loadWorkload(spec.workload)) };
   } catch (error) {
@@ -177,15 +180,19 @@ function checkTested(run: StoredRun, evidence: AvailableEvidence, byCheck: Verdi
   });
 }
 
-/** The verdicts of checks that cannot run again. Dropping them could turn a violated run into one that holds. */
+/** Stands for the checks that cannot run again. Their failures stay, but a stored pass proves nothing. */
 function keptVerdicts(
-  { verdicts, outcome }: RunManifest,
+  { verdicts }: RunManifest,
   now: readonly Verdict[],
   problem: string,
 ): readonly Verdict[] {
-  if (outcome === null)
-    return [{ name: "workload", verdict: "unknown", detail: `Its own checks never ran: ${problem}` }];
-  return verdicts.filter(({ name }) => now.every((each) => each.name !== name));
+  const missing: Verdict = {
+    name: "workload",
+    verdict: "unknown",
+    detail: `Its own checks did not run: ${problem}`,
+  };
+  const judged = new Set([missing, ...now].map(({ name }) => name));
+  return [missing, ...verdicts.filter(({ name, verdict }) => verdict !== "holds" && !judged.has(name))];
 }
 
 /** The requests of programs are not visible, so their operations count instead. */

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { type ServerDisk, type Transaction, counterOf, hexZxid } from "../../model/index.ts";
+import { type ServerDisk, type Transaction, counterOf, hexZxid, redact } from "../../model/index.ts";
 import { writeAtomically } from "../../results/index.ts";
 
 /** A browser replays them all when the reader opens the tree. */
@@ -7,7 +7,7 @@ const transactionsMax = 100_000;
 
 /** Writes each server's `log.jsonl`, from which the page builds the tree. */
 export function writeReadableLogs(folder: string, disks: readonly ServerDisk[]): void {
-  for (const [path, text] of readableLogs(disks)) writeAtomically(join(folder, path), text);
+  for (const [path, text] of readableLogs(disks)) writeAtomically(join(folder, path), redact(text));
 }
 
 /** The path and the text of each `log.jsonl`. */

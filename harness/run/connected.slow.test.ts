@@ -86,6 +86,6 @@ test("a program gets a path in the run's own folder", async () => {
 
 test("an ensemble on other machines is not touched without confirmation", async () => {
   const { code, text } = await run("--connect", "192.0.2.1:2181");
-  expect(text).toMatch(/^zabcheck: --connect: 192.0.2.1:2181 is on another machine \(.*--yes\)\n$/);
+  expect(text).toMatch(/^zabcheck: --connect: 192.0.2.1:2181 is on another machine, .* \(.*--yes\)\n$/);
   expect(code).toBe(64);
 });

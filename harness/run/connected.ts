@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
-import { createInterface } from "node:readline/promises";
 import { z } from "zod";
 import type { ConnectedOptions, Endpoint } from "../../clusters/index.ts";
-import { InputError } from "../../model/index.ts";
+import { InputError, learnSecrets } from "../../model/index.ts";
 import { fields, firstIssue, readJsonFile } from "../input/json-file.ts";
+import { requireConsent } from "../terminal/consent.ts";
 
 const serversMax = 9;
 const expected = `expected HOST:PORT,HOST:PORT,..., for ${serversMax} servers at most`;
@@ -43,6 +43,7 @@ const expectedFile =
 export function readCredentials(path: string): Pick<ConnectedOptions, "digest" | "sasl" | "tls"> {
   const parsed = credentials.safeParse(readJsonFile(path, expectedFile));
   if (!parsed.success) throw new InputError(`${path}: ${firstIssue(parsed.error)}`, expectedFile);
+  learnSecrets(parsed.data);
   const { tls, ...logins } = parsed.data;
   const read = (file: string | undefined, name: string): object => {
     if (file === undefined) return {};
@@ -72,14 +73,7 @@ export async function askBefore(endpoints: readonly Endpoint[]): Promise<void> {
   const far = endpoints.find(({ host }) => !isLoopback(host));
   if (far === undefined) return;
   const what = `${far.host}:${far.port} is on another machine`;
-  const hint = "if it may be loaded and written to, add --yes";
-  if (!process.stdin.isTTY) throw new InputError(`--connect: ${what}`, hint);
-  const terminal = createInterface(process.stdin, process.stderr);
-  const answer = await terminal.question(
-    `${what}. May zabcheck write to /zabcheck-runs there, and load it? (yes/no) `,
-  );
-  terminal.close();
-  if (!/^y(?:es)?$/i.test(answer.trim())) throw new InputError("nothing was done", hint);
+  await requireConsent(`--connect: ${what}, and zabcheck would load it and write to /zabcheck-runs`, []);
 }
 
 function isLoopback(host: string): boolean {

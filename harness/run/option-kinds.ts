@@ -16,6 +16,10 @@ export interface RunOption<Value, Written = NonNullable<Value>> {
   /** The name of its value in `--help`; absent for a switch. */
   readonly placeholder?: string;
   readonly help: string;
+  /** No value names code, a file or an address, so a stored run may set it without the user's consent. */
+  readonly isHarmless?: true;
+  /** `replay` and `shrink` have its flag, so that the user can supply what was redacted. */
+  readonly mayHoldSecret?: true;
   /** The kinds of cluster to which it applies; all by default. */
   readonly clusters?: readonly Cluster["kind"][];
   readonly default?: Written | DerivedDefault<Written>;

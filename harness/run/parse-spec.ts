@@ -1,7 +1,6 @@
-import { join } from "node:path";
 import type { Cluster } from "../../clusters/index.ts";
-import { InputError, isRecord, locatingErrors } from "../../model/index.ts";
-import { type RunManifest, runFiles } from "../../results/index.ts";
+import { InputError, isRecord, learnSecrets, redactionMark } from "../../model/index.ts";
+import type { RunManifest } from "../../results/index.ts";
 import { chooseFaults } from "../faults/choose-faults.ts";
 import { fields, firstIssue } from "../input/json-file.ts";
 import { flagOf } from "../terminal/command-line.ts";
@@ -39,6 +38,8 @@ export function parseRunSpec(
   const parsed = givenSchema.safeParse(options);
   if (!parsed.success)
     throw new InputError(firstIssue(parsed.error), "the options are those of zabcheck run --help");
+  learnSecrets(parsed.data);
+  refuseRedacted(parsed.data);
   const spec: { [name: string]: unknown } = { ...parsed.data, workload };
   const kind = clusterKindOf(spec);
   for (const [name, option] of runOptions) {
@@ -128,16 +129,16 @@ export function formatRunSpec(spec: RunSpec): RunManifest["spec"] {
   return { workload: spec.workload, ...Object.fromEntries(written) };
 }
 
-/** The spec of a stored run. Throws InputError if its manifest does not hold a valid one. */
-export function specOfRun({ spec: { workload, ...options } }: RunManifest, directory: string): RunSpec {
-  if (options["faults"] === undefined)
+/** Throws InputError if options come from a manifest or a printed command, and still lack a secret. */
+export function refuseRedacted(options: { readonly [name: string]: unknown }): void {
+  const flags = runOptions
+    .filter(([name]) => JSON.stringify(options[name] ?? null).includes(redactionMark))
+    .map(([name]) => `${flagOfOption(name)} ${JSON.stringify(options[name])}`);
+  if (flags.length > 0)
     throw new InputError(
-      `${directory}: its manifest does not contain the options of the run`,
-      "start a new run",
+      `a secret was redacted in ${flags.join(" and ")}`,
+      `give the option with the real value in place of ${redactionMark}`,
     );
-  return locatingErrors(`${join(directory, runFiles.manifest)}: spec`, () =>
-    parseRunSpec(workload, options, String),
-  );
 }
 
 /** The flag of an option. `options` is a plural as a key, but each flag sets one. */
@@ -147,9 +148,15 @@ export function flagOfOption(name: RunOptionName): string {
 
 /** The arguments of the command that repeats a run, without the option for the results. */
 export function wordsOfRun(spec: RunSpec): readonly string[] {
+  return ["run", spec.workload, ...flagsOfRun(spec)];
+}
+
+/** The flags that set these options as the run has them; by default, all options. */
+export function flagsOfRun(spec: RunSpec, only?: readonly RunOptionName[]): readonly string[] {
   const written = formatRunSpec(spec);
-  const words = runOptions.flatMap(([name, { default: usual, placeholder }]) => {
+  return runOptions.flatMap(([name, { default: usual, placeholder }]) => {
     const [flag, value] = [flagOfOption(name), written[name]];
+    if (only?.includes(name) === false) return [];
     // Switches and observers are left out while they have their default.
     if (value === undefined || (value === usual && placeholder === undefined)) return [];
     if (name === "observers" && value === 0 && !spec.vary) return [];
@@ -159,5 +166,4 @@ export function wordsOfRun(spec: RunSpec): readonly string[] {
     if (Array.isArray(value) && placeholder !== "file") return value.map((each) => `${flag}=${String(each)}`);
     return [flag, typeof value === "object" ? JSON.stringify(value) : String(value)];
   });
-  return ["run", spec.workload, ...words];
 }

@@ -1,8 +1,8 @@
-import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { storedVerdict } from "../../checkers/verdict.ts";
-import { thisOwner, type Cluster } from "../../clusters/index.ts";
-import { plural, messageOf } from "../../model/index.ts";
+import { filesBelow, thisOwner, type Cluster } from "../../clusters/index.ts";
+import { plural, messageOf, redact, redactData } from "../../model/index.ts";
 import {
   HistoryRecorder,
   RunDirectory,
@@ -84,7 +84,7 @@ export async function performRun(
       const servers = pictureOfLogs(disks, events, verdicts);
       const logs: LogPictures =
         model === undefined ? { servers } : { servers, model: withRealNames(model, cluster.servers, events) };
-      writeAtomically(directory.file("logs"), JSON.stringify(logs));
+      writeAtomically(directory.file("logs"), JSON.stringify(redactData(logs)));
     };
     saveJudgement(directory, await judgeRun(directory.path, { events, workload, progress, onDisks }));
     if (report) {
@@ -105,7 +105,7 @@ const commandCharactersMax = 400;
 function repeatingCommand(spec: RunSpec, { path, manifest: { origin } }: RunDirectory): string | null {
   if (!workloadNames.includes(spec.workload) && !isModule(spec.workload) && spec.app === undefined)
     return null;
-  const command = ["zabcheck", ...wordsOfRun(spec)].map(quoted).join(" ");
+  const command = ["zabcheck", ...wordsOfRun(spec).map(redact)].map(quoted).join(" ");
   const isReplaced =
     origin?.kind === "replay" || origin?.kind === "shrink" || command.length > commandCharactersMax;
   return isReplaced ? `zabcheck replay ${quoted(path)}` : command;
@@ -305,8 +305,11 @@ async function collect(cluster: Cluster, directory: RunDirectory): Promise<void>
     mkdirSync(folder, { recursive: true });
     await cluster.collect(folder);
   } catch (error) {
-    writeFileSync(`${folder}-missing.txt`, `${messageOf(error)}\n`);
+    writeFileSync(`${folder}-missing.txt`, `${redact(messageOf(error))}\n`);
   }
+  // Servers log their settings. Their disks must stay as they are.
+  for (const path of existsSync(folder) ? filesBelow(folder) : [])
+    if (/\.(?:log|out)\b[\d.-]*$/.test(path)) writeAtomically(path, redact(readFileSync(path, "utf8")));
 }
 
 function manifestOf({ spec, workload, cluster, schedule, requestedFaults }: PreparedRun): RunManifest {

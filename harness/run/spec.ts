@@ -48,6 +48,7 @@ export class RunOptionTable {
     ...text("list"),
     group: "Faults",
     help: "comma-separated faults (see zabcheck docker faults), all, disks, no-disks, aimed (at moments of the protocol), or none",
+    isHarmless: true,
     default: {
       described: "none; command with --fault-command; lose-reply with --subject",
       derive({ faultCommand, subject, schedule }, kind) {
@@ -61,29 +62,34 @@ export class RunOptionTable {
     ...listOrFile(readSchedule, formatSchedule),
     group: "Faults",
     help: "take the faults and steps of this schedule, or of this run, instead (docs/schedules.md)",
+    isHarmless: true,
   };
   readonly time: RunOption<number, string> = {
     ...timeSpan,
     group: "Faults",
     help: "duration of the workload, such as 30s or 5m",
+    isHarmless: true,
     default: "60s",
   };
   readonly seed: RunOption<number> = {
     ...whole(0, 2 ** 32 - 1),
     group: "Faults",
     help: "seed of all random choices",
+    isHarmless: true,
     default: { described: "a random one, printed", derive: () => randomBytes(4).readUInt32BE() },
   };
   readonly variant: RunOption<string | undefined> = {
     ...text("name"),
     group: "Faults",
     help: "seed this bug into the workload's clients or into the embedded servers, for the checks to find",
+    isHarmless: true,
   };
 
   readonly clients: RunOption<number> = {
     ...whole(1, 1000),
     group: "Clients",
     help: "number of clients",
+    isHarmless: true,
     // Each copy of a program needs memory.
     default: {
       described: "10; 3 programs",
@@ -95,6 +101,7 @@ export class RunOptionTable {
     ...whole(0, 1_000_000),
     group: "Clients",
     help: "operations per second of all clients together; 0 for as many as possible",
+    isHarmless: true,
     // In virtual time, each operation costs real time. Real servers should be kept busy, unless others use them too.
     default: {
       described: "1000 embedded, 2000 in Docker, 100 with --connect; less with --faults aimed",
@@ -108,23 +115,28 @@ export class RunOptionTable {
     ...timeSpan,
     group: "Clients",
     help: "session timeout that clients request",
+    isHarmless: true,
     default: "2s",
   };
   readonly options: RunOption<Assignments<string>, Assignments<string | number | boolean>> = {
     ...assignments,
     group: "Clients",
     help: "an option of the workload; may be repeated",
+    mayHoldSecret: true,
+    isHarmless: true,
     default: {},
   };
   readonly subject: RunOption<string | undefined> = {
     ...text("command"),
     group: "Clients",
     help: "clients are copies of this program, such as 'python my_election.py' (docs/programs.md)",
+    mayHoldSecret: true,
   };
   readonly app: RunOption<string | undefined> = {
     ...text("command"),
     group: "Clients",
     help: "instead of a workload: any application that connects to $ZABCHECK_SERVERS (docs/captures.md)",
+    mayHoldSecret: true,
     clusters: ["embedded", "docker"],
   };
   readonly subjectImage: RunOption<string | undefined> = {
@@ -137,6 +149,7 @@ export class RunOptionTable {
     ...word("cluster", ["embedded", "docker"]),
     group: "Servers",
     help: "embedded or docker",
+    isHarmless: true,
     clusters: started,
     default: {
       described: "embedded",
@@ -147,6 +160,7 @@ export class RunOptionTable {
     ...onOrOff,
     group: "Servers",
     help: "let the seed also draw the size of the ensemble and its settings, such as snapCount or Netty",
+    isHarmless: true,
     clusters: zookeeperInDocker,
     default: false,
   };
@@ -154,6 +168,7 @@ export class RunOptionTable {
     ...whole(1, 9),
     group: "Servers",
     help: "number of servers with a vote",
+    isHarmless: true,
     clusters: started,
     default: { described: "3", derive: ({ vary, seed }) => (vary === true ? drawEnsemble(seed).servers : 3) },
   };
@@ -161,6 +176,7 @@ export class RunOptionTable {
     ...whole(0, 9),
     group: "Servers",
     help: "number of observers",
+    isHarmless: true,
     clusters: ["embedded", "docker"],
     default: {
       described: "0",
@@ -173,6 +189,7 @@ export class RunOptionTable {
     ...whole(1, 236),
     group: "Servers",
     help: "the myid of s1; the others count on from it",
+    isHarmless: true,
     clusters: zookeeperInDocker,
   };
   readonly release: RunOption<string | undefined> = {
@@ -187,6 +204,7 @@ export class RunOptionTable {
     ),
     group: "Servers",
     help: `the ZooKeeper release; with ${previousRelease}+${defaultRelease}, the servers take these in turn`,
+    isHarmless: true,
     clusters: zookeeperInDocker,
     default: {
       described: `${defaultRelease}; ${previousRelease} before an upgrade`,
@@ -199,9 +217,10 @@ export class RunOptionTable {
     },
   };
   readonly upgradeTo: RunOption<string | undefined> = {
-    ...text("version"),
+    ...text("version", z.string().regex(/^[\w.-]+$/, "expected one release")),
     group: "Servers",
     help: "the release that the fault 'upgrade' installs",
+    isHarmless: true,
     clusters: zookeeperInDocker,
     default: {
       described: defaultRelease,
@@ -224,18 +243,21 @@ export class RunOptionTable {
     ...listOrFile(readConfiguration, (lines) => lines),
     group: "Servers",
     help: "your zoo.cfg, instead of settings with short times",
+    mayHoldSecret: true,
     clusters: zookeeperInDocker,
   };
   readonly set: RunOption<Assignments<string> | undefined, Assignments<string | number | boolean>> = {
     ...assignments,
     group: "Servers",
     help: "a setting of zoo.cfg; may be repeated",
+    mayHoldSecret: true,
     clusters: zookeeperInDocker,
   };
   readonly jvm: RunOption<readonly string[] | undefined> = {
     ...repeated("flag"),
     group: "Servers",
     help: "a flag for the servers' JVM, such as --jvm=-Xmx512m; may be repeated",
+    mayHoldSecret: true,
     clusters: zookeeperInDocker,
   };
   readonly mutant: RunOption<string | undefined> = {
@@ -254,6 +276,7 @@ export class RunOptionTable {
     ...text("name"),
     group: "Servers",
     help: "test a system other than ZooKeeper: etcd, redis, consul or eureka (docs/systems.md)",
+    isHarmless: true,
     clusters: ["system"],
   };
 
@@ -272,6 +295,7 @@ export class RunOptionTable {
     ...text("command"),
     group: "Your own ensemble",
     help: "a command of yours that breaks something, and repairs it",
+    mayHoldSecret: true,
     clusters: connected,
   };
   readonly yes: RunOption<boolean> = {
@@ -288,18 +312,21 @@ export class RunOptionTable {
     ...listOrFile(readLogPatterns, (patterns) => patterns),
     group: "Evidence",
     help: "additional patterns for the servers' logs, as JSON (see zabcheck diagnose --help)",
+    isHarmless: true,
     clusters: zookeeperInDocker,
   };
   readonly messages: RunOption<boolean> = {
     ...onOrOff,
     group: "Evidence",
     help: "do not record and judge the messages between real servers",
+    isHarmless: true,
     default: true,
   };
   readonly diskEvents: RunOption<boolean> = {
     ...onOrOff,
     group: "Evidence",
     help: "record each transaction, sync and epoch that a server writes (slower)",
+    isHarmless: true,
     clusters: zookeeperInDocker,
     default: false,
   };

@@ -10,8 +10,9 @@ import { scheduleOfRun } from "../faults/schedule.ts";
 import { catchPrinted, expectSameWhenChecked } from "../testing/printed.ts";
 import { performIn } from "../testing/trial.ts";
 import { workloadNames } from "../workloads/index.ts";
-import { parseRunSpec, specOfRun } from "./parse-spec.ts";
+import { parseRunSpec } from "./parse-spec.ts";
 import type { RunResult } from "./run.ts";
+import { specOfRun } from "./stored-spec.ts";
 
 catchPrinted();
 
@@ -46,7 +47,7 @@ describe.each(sampled(workloadNames, (name) => ["register", "leader-election", "
         expect(warnings).toEqual([]);
         expect(events.length).toBeGreaterThan(100);
         expect(readRunManifest(directory)).toEqual(manifest);
-        expect(specOfRun(manifest, directory)).toMatchObject({ workload: name, seed, time: 25_000 });
+        expect(await specOfRun(manifest, directory)).toMatchObject({ workload: name, seed, time: 25_000 });
         expect(parseRunSpec(name, { schedule: directory }).schedule).toEqual(
           scheduleOfRun(manifest, directory),
         );

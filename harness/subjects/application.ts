@@ -1,8 +1,9 @@
 import { createWriteStream, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { createInterface } from "node:readline";
 import { setTimeout as delay } from "node:timers/promises";
 import { Dialogue, Recording } from "../../clusters/index.ts";
-import { OperationError } from "../../model/index.ts";
+import { OperationError, redact } from "../../model/index.ts";
 import type { RunContext } from "../clients/run-context.ts";
 import { type Body, startBody } from "./body.ts";
 import { ClientNetwork } from "./client-network.ts";
@@ -49,7 +50,8 @@ export class Application {
     const environment = { ZABCHECK_SERVERS: this.#network.addresses, ZABCHECK_FOLDER: dirname(this.#log) };
     const body = (this.#body = await startBody({ command: this.#command, environment }));
     const log = createWriteStream(this.#log).on("error", () => undefined);
-    for (const output of [body.stdout, body.stderr]) output.pipe(log, { end: false });
+    for (const output of [body.stdout, body.stderr])
+      createInterface(output).on("line", (line) => log.write(`${redact(line)}\n`));
     void body.ended.then((how) => {
       log.end(() => (this.#ending = how));
       if (!this.#isOver)

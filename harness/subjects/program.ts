@@ -1,5 +1,6 @@
 import { appendFileSync } from "node:fs";
-import { OperationError, type Json } from "../../model/index.ts";
+import { createInterface } from "node:readline";
+import { OperationError, type Json, redact } from "../../model/index.ts";
 import { type Body, type BodyOptions, startBody } from "./body.ts";
 import {
   expectedLine,
@@ -53,10 +54,14 @@ export class SubjectProgram {
     body.stdin.on("error", () => {});
     body.stdout.setEncoding("utf8").on("data", (text: string) => this.#read(text));
     body.stderr.setEncoding("utf8").on("data", (text: string) => {
-      this.#complaints = (this.#complaints + text).slice(-shownMax);
+      this.#complaints = redact(this.#complaints + text).slice(-shownMax);
       this.#logged += text.length;
-      if (this.#logged <= transcriptMebibytesMax * 2 ** 20) return this.#note(text);
+      if (this.#logged <= transcriptMebibytesMax * 2 ** 20) return;
       this.#fail(`it logged more than ${transcriptMebibytesMax} MiB${this.#lastWords()}`, "let it log less");
+    });
+    // A secret may arrive in two pieces, so only whole lines are stored.
+    createInterface(body.stderr).on("line", (line) => {
+      if (this.#logged <= transcriptMebibytesMax * 2 ** 20) this.#note(`${line}\n`);
     });
     this.#ended = body.ended.then((how) =>
       this.#fail(`it ended with ${how}${this.#lastWords()}`, "start it by hand to see why", true),
@@ -131,7 +136,7 @@ export class SubjectProgram {
 
   #note(text: string): void {
     try {
-      appendFileSync(this.#options.transcript, text);
+      appendFileSync(this.#options.transcript, redact(text));
     } catch (error) {
       this.#fail(`its output cannot be stored: ${String(error)}`, "free some disk space");
     }

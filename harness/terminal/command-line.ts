@@ -1,6 +1,7 @@
 import { InvalidArgumentError, Option, type Command } from "commander";
 import type { Outcome } from "../../checkers/index.ts";
 import { InputError } from "../../model/errors.ts";
+import { redact, redactData } from "../../model/secrets.ts";
 import { coloured } from "./colour.ts";
 import { exitCodeOf } from "./exit-codes.ts";
 import { hintOfNames } from "./names.ts";
@@ -122,17 +123,22 @@ function unknownName(what: string, name: string, names: readonly string[]): stri
 /** Writes an error to standard error as one readable line, whatever the message contains. */
 export function complain(message: string, hint: string): void {
   const line = (text: string): string => text.replaceAll(/\s*[\r\n]+\s*/g, " ").trim();
-  process.stderr.write(`zabcheck: ${line(message)}${hint === "" ? "" : ` (${line(hint)})`}\n`);
+  printNote(`zabcheck: ${line(message)}${hint === "" ? "" : ` (${line(hint)})`}`);
+}
+
+/** Writes a line to standard error. Like all output, it is redacted. */
+export function printNote(line: string): void {
+  process.stderr.write(`${redact(line)}\n`);
 }
 
 /** Writes a line of results to standard output. */
 export function print(line: string): void {
-  process.stdout.write(`${coloured(line, process.stdout)}\n`);
+  process.stdout.write(`${coloured(redact(line), process.stdout)}\n`);
 }
 
 /** Writes the object of `--json` to standard output. */
 export function printJson(output: object): void {
-  process.stdout.write(`${JSON.stringify(output)}\n`);
+  process.stdout.write(`${JSON.stringify(redactData(output))}\n`);
 }
 
 /** Sets the exit code. Each command calls it once, with its verdict. */

@@ -1,3 +1,4 @@
+import { redact } from "../../model/secrets.ts";
 import { duration } from "../../results/text/index.ts";
 
 /** Shows the current stage, its progress and the remaining time on standard error. */
@@ -24,7 +25,7 @@ export async function makeProgress({ quiet }: { readonly quiet?: boolean } = {})
   const stream = process.stderr;
   if (quiet === true) return noProgress;
   if (stream.isTTY && process.env["TERM"] !== "dumb") return barProgress(stream);
-  return plainProgress((line) => stream.write(`${line}\n`), Date.now);
+  return plainProgress((line) => stream.write(`${redact(line)}\n`), Date.now);
 }
 
 /** Exported for tests, which pass their own clock and output. */
@@ -100,7 +101,7 @@ async function barProgress(stream: NodeJS.WriteStream): Promise<Progress> {
     },
     note(text) {
       stop();
-      stream.write(`${text}\n`);
+      stream.write(`${redact(text)}\n`);
     },
     done: stop,
   };

@@ -1,6 +1,6 @@
 import { CommanderError } from "commander";
 import { InputError, OperationError } from "../../model/errors.ts";
-import { complain } from "./command-line.ts";
+import { complain, printNote } from "./command-line.ts";
 import { exitCodes } from "./exit-codes.ts";
 
 /**
@@ -22,7 +22,7 @@ function report(error: unknown): number {
   if (error instanceof CommanderError && error.exitCode === 0) return exitCodes.holds;
   if (error instanceof InputError) {
     complain(error.message, error.hint);
-    for (const line of error.details) process.stderr.write(`${line}\n`);
+    for (const line of error.details) printNote(line);
     return exitCodes.usage;
   }
   if (error instanceof OperationError) {
@@ -34,6 +34,6 @@ function report(error: unknown): number {
     return exitCodes.internal;
   }
   const stack = error instanceof Error ? (error.stack ?? error.message) : String(error);
-  process.stderr.write(`zabcheck: internal error, please report it: ${stack}\n`);
+  printNote(`zabcheck: internal error, please report it: ${stack}`);
   return exitCodes.internal;
 }

@@ -4,7 +4,7 @@ import type { Trace } from "../../checkers/exploration/index.ts";
 import { worst } from "../../checkers/verdict.ts";
 import { InputError } from "../../model/index.ts";
 import type { Manifest, ExplorationManifest } from "../store/manifest.ts";
-import { RunDirectory, writeAtomically } from "../store/run-directory.ts";
+import { RunDirectory, writeAtomically, refuseSpecialFiles } from "../store/run-directory.ts";
 import { manifestOf } from "./exploration-log.ts";
 import type { KeptExploration } from "./kept-exploration.ts";
 
@@ -60,6 +60,7 @@ export function isExploration(directory: string): boolean {
 export function explorationTrace(directory: string): string | undefined {
   if (!isExploration(directory)) return undefined;
   const trace = join(directory, files.trace);
+  refuseSpecialFiles(trace);
   if (existsSync(trace)) return trace;
   throw new InputError(
     `${directory}: the exploration found no counterexample`,
@@ -70,6 +71,7 @@ export function explorationTrace(directory: string): string | undefined {
 /** Reads a stored exploration. Throws InputError if it cannot be read. */
 export function readExploration(directory: string): KeptExploration {
   const source = join(directory, files.exploration);
+  refuseSpecialFiles(source);
   try {
     return JSON.parse(readFileSync(source, "utf8")) as KeptExploration;
   } catch (error) {

@@ -6,7 +6,7 @@ import { progressFile } from "../exploration/exploration-log.ts";
 import { nightFiles } from "../nights/night-directory.ts";
 import type { Entry, EntryState } from "../page/common/data.ts";
 import { type Manifest, titleOf } from "../store/manifest.ts";
-import { readManifest, runFiles } from "../store/run-directory.ts";
+import { readManifest, runFiles, refuseSpecialFiles } from "../store/run-directory.ts";
 import { explorationHeadline, headlineOf } from "../text/headline.ts";
 import { describeNight, type IsAlive } from "./night-entry.ts";
 
@@ -30,6 +30,7 @@ export function describeEntry(directory: string, id: string, isAlive: IsAlive): 
     ? (["night", nightFiles.night, describeNight] as const)
     : (["run", runFiles.manifest, describeRun] as const);
   try {
+    for (const name of headFiles.flat()) refuseSpecialFiles(join(directory, name));
     return describe(directory, id, isAlive);
   } catch (error) {
     return unreadable(id, kind, problemOf(kind, join(directory, head), error));
@@ -145,6 +146,7 @@ function unreadable(id: string, kind: Entry["kind"], problem: string): Entry {
 /** The reason why an entry cannot be read. For another format version, it says which zabcheck can read it. */
 function problemOf(kind: string, head: string, error: unknown): string {
   try {
+    refuseSpecialFiles(head);
     const { formatVersion, zabcheck } = JSON.parse(readFileSync(head, "utf8")) as {
       readonly formatVersion?: unknown;
       readonly zabcheck?: unknown;

@@ -6,6 +6,7 @@ import type { Observation } from "../../checkers/observations/index.ts";
 import { chunksOf } from "../../checkers/readers/index.ts";
 import { worst, type Verdict } from "../../checkers/verdict.ts";
 import { type Event, encodeEvent, encodeHeader } from "../../model/history/index.ts";
+import { redact, redactData } from "../../model/secrets.ts";
 import { columnFile, encodeColumns } from "../columns/column-file.ts";
 import { HistoryIntake } from "../columns/history-intake.ts";
 import { defectMarkdown } from "../defects/markdown.ts";
@@ -85,9 +86,9 @@ export interface CheckedHistory {
 
 /** The page about a history that was judged without a run, as one self-contained file. */
 export function renderHistory(checked: CheckedHistory): string {
-  const { title, notes, verdicts, events, observations, tables, files = {} } = checked;
+  const { events, files = {}, ...told } = checked;
+  const { title, notes, verdicts, observations, tables, headline = headlineOf(verdicts) } = redactData(told);
   const id = "history";
-  const headline = checked.headline ?? headlineOf(verdicts);
   const entry: Entry = {
     id,
     kind: "run",
@@ -100,12 +101,12 @@ export function renderHistory(checked: CheckedHistory): string {
   };
   const facts: CheckedFile = { verdicts, notes, observations, tables };
   const history = Buffer.concat(
-    [encodeHeader(), ...events.map(encodeEvent)].map((line) => Buffer.from(line)),
+    [encodeHeader(), ...events.map(encodeEvent)].map((line) => Buffer.from(redact(line))),
   );
   const contents = {
     [runFiles.manifest]: Buffer.from(JSON.stringify(facts)),
     [runFiles.history]: history,
-    ...Object.fromEntries(Object.entries(files).map(([path, text]) => [path, Buffer.from(text)])),
+    ...Object.fromEntries(Object.entries(files).map(([path, text]) => [path, Buffer.from(redact(text))])),
     ...(history.length >= largeHistoryBytes ? { [columnFile]: columnsOf([history]) } : {}),
   };
   const packed = Object.entries(contents).map(([path, bytes]) => ({

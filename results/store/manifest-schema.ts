@@ -30,20 +30,28 @@ const base = {
 
 const count = z.int().nonnegative();
 const names = z.array(z.string());
+/** A server's name is also that of its folder. */
+const servers = z.array(
+  z.string().refine((name) => !/[/\\]|^\.\.$/.test(name), "expected a name, not a path"),
+);
+/** On the command line, a text in place of these lists names a file. */
+const list = z.array(z.json()).exactOptional();
 
 export const manifestSchema: z.ZodType<Manifest> = z.discriminatedUnion("kind", [
   z.object({
     kind: z.literal("run"),
     ...base,
     seed: count,
-    spec: z.object({ workload: z.string() }).catchall(z.json()),
+    spec: z
+      .object({ workload: z.string(), schedule: list, config: list, logPatterns: list })
+      .catchall(z.json()),
     durationMs: z.number(),
     clients: count,
     cluster: z.object({
       kind: z.enum(["embedded", "docker", "connected", "system"]),
       version: z.string(),
-      servers: names,
-      voters: names,
+      servers,
+      voters: servers,
     }),
     build: z
       .object({

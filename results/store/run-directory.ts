@@ -10,7 +10,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { InputError, type Json } from "../../model/index.ts";
+import { InputError, type Json, redactData } from "../../model/index.ts";
 import { makeNew, pointTo, stampOf, unwritable } from "./folders.ts";
 import { manifestSchema } from "./manifest-schema.ts";
 import type { Manifest, RunManifest } from "./manifest.ts";
@@ -112,7 +112,7 @@ export class RunDirectory<Kind extends Manifest = RunManifest> {
   }
 
   #write(): void {
-    writeAtomically(this.file("manifest"), `${JSON.stringify(this.#manifest, null, 2)}\n`);
+    writeAtomically(this.file("manifest"), `${JSON.stringify(redactData(this.#manifest), null, 2)}\n`);
   }
 }
 
@@ -120,6 +120,8 @@ export class RunDirectory<Kind extends Manifest = RunManifest> {
 export function writeAtomically(path: string, content: string | Uint8Array): void {
   const draft = `${path}.${process.pid}.tmp`;
   try {
+    // A received folder may have a link with this name.
+    rmSync(draft, { force: true });
     writeFileSync(draft, content, { flush: true });
     renameSync(draft, path);
   } catch (error) {
@@ -128,10 +130,20 @@ export function writeAtomically(path: string, content: string | Uint8Array): voi
   }
 }
 
+/** Throws InputError for a link, a pipe or a device at or below a path. It may lead anywhere, or not end. */
+export function refuseSpecialFiles(path: string): void {
+  const found = lstatSync(path, { throwIfNoEntry: false });
+  if (found === undefined || found.isFile()) return;
+  if (!found.isDirectory())
+    throw new InputError(`${path}: is not a regular file`, "zabcheck stores no such thing; remove it");
+  for (const name of readdirSync(path)) refuseSpecialFiles(join(path, name));
+}
+
 /** Reads a run's manifest. Throws InputError if the directory has none or if it is not valid. */
 export function readManifest(directory: string): Manifest {
   const path = join(directory, runFiles.manifest);
   const hint = "give the directory of a run, such as zabcheck-results/register/latest, or 'latest'";
+  if (existsSync(path)) refuseSpecialFiles(path);
   let text: string;
   try {
     text = readFileSync(path, "utf8");
@@ -156,6 +168,7 @@ export function readManifest(directory: string): Manifest {
 /** Like `readManifest`. Also throws InputError if the directory holds an exploration or a reproduction. */
 export function readRunManifest(directory: string): RunManifest {
   const manifest = readManifest(directory);
+  for (const name of Object.values(runFiles)) refuseSpecialFiles(join(directory, name));
   if (manifest.kind === "run") return manifest;
   const hint =
     manifest.command === null

@@ -1,9 +1,14 @@
-import { hash, randomBytes } from "node:crypto";
 import { closeSync, mkdtempSync, openSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { unpackedChunksOf } from "../../../checkers/index.ts";
-import { CaptureReader, type CapturedEvent, type SeenBytes } from "../../../clusters/index.ts";
+import {
+  CaptureReader,
+  type CapturedEvent,
+  type Disguise,
+  type SeenBytes,
+  newDisguise,
+} from "../../../clusters/index.ts";
 import { InputError, OperationError, encodeEvent, encodeHeader } from "../../../model/index.ts";
 import type { FileOutcome } from "./file-outcome.ts";
 import type { CheckFlags } from "./flags.ts";
@@ -21,10 +26,11 @@ export async function checkCaptures(
     throw new InputError(`--as ${flags.as}: a capture is judged by ZooKeeper's promises`, "leave --as out");
   const began = performance.now();
   const disguise = flags.keepData === true ? undefined : newDisguise();
+  const disguiseName = flags.hashPaths === true ? newDisguise() : undefined;
   const folder = mkdtempSync(join(tmpdir(), "zabcheck-capture-"));
   const path = flags.history ?? join(folder, "history.jsonl");
   try {
-    const warnings = await writeHistory(path, [...new Set(files)], disguise);
+    const warnings = await writeHistory(path, [...new Set(files)], disguise, disguiseName);
     const seconds = (performance.now() - began) / 1000;
     const file = files.join(", ");
     const outcome = await check(path, {
@@ -47,24 +53,20 @@ export async function checkCaptures(
   }
 }
 
-/** With a new key each time, nobody can guess a short secret from its hash. */
-function newDisguise(): (data: string) => string {
-  const key = randomBytes(16).toString("hex");
-  return (data) => (data === "" ? "" : `#${hash("sha256", key + data, "base64url").slice(0, 16)}`);
-}
-
 const textCharactersMax = 1 << 20;
 
 /** Merges the events of the captures by their times. Returns the warnings about the captures. */
 async function writeHistory(
   path: string,
   files: readonly string[],
-  disguise: ((data: string) => string) | undefined,
+  disguise: Disguise | undefined,
+  disguiseName: Disguise | undefined,
 ): Promise<readonly string[]> {
   const warnings: string[] = [];
   const shared: SeenBytes | undefined = files.length === 1 ? undefined : new Map();
   const sources = files.map((file, first) => {
-    const reader = new CaptureReader({ file, disguise, shared, processes: { first, step: files.length } });
+    const processes = { first, step: files.length };
+    const reader = new CaptureReader({ file, disguise, disguiseName, shared, processes });
     return { batches: batchesOf(file, reader, warnings), waiting: [] as CapturedEvent[] };
   });
   const partial = `${path}.partial`;

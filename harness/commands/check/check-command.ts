@@ -77,7 +77,7 @@ async function pathOf(name: string, results: string): Promise<string> {
 /** Throws InputError for an option that only captures have. */
 async function capturesAmong(
   files: readonly string[],
-  { format, history, keepData }: CheckFlags,
+  { format, history, keepData, given }: CheckFlags,
 ): Promise<readonly string[]> {
   const captures: string[] = [];
   for (const file of files)
@@ -87,6 +87,7 @@ async function capturesAmong(
       `${history === undefined ? "--keep-data" : "--history"} is for packet captures`,
       "leave it out",
     );
+  if (captures.length === 0) given.refuse(["--hash-paths"], "a history or a run");
   return captures;
 }
 
@@ -100,6 +101,7 @@ async function checkFile(file: string, flags: CheckFlags): Promise<FileOutcome> 
     ["manifest.json", "servers"].every((name) => existsSync(join(file, name)));
   if (isRun && flags.as === undefined && flags.initial === undefined)
     return (await import("./check-run.ts")).checkRun(file, flags);
+  flags.given.refuse(["--workload"], "a history", "use --as");
   if (flags.save === true)
     throw new InputError(
       `--save: ${file} is not judged as a run`,

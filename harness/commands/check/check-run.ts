@@ -3,6 +3,7 @@ import { livenessOf, ownerSchema } from "../../../clusters/index.ts";
 import { InputError } from "../../../model/index.ts";
 import { RunDirectory, renderRun } from "../../../results/index.ts";
 import { judgeRun, saveJudgement } from "../../judge/judge-run.ts";
+import { loadWorkload } from "../../workloads/index.ts";
 import type { FileOutcome } from "./file-outcome.ts";
 import { type CheckFlags, searchOptions } from "./flags.ts";
 import { writeHistoryPage } from "./history-page.ts";
@@ -19,10 +20,11 @@ export async function checkRun(directory: string, flags: CheckFlags): Promise<Fi
     livenessOf(writer) === "alive"
   )
     throw new InputError(`${directory}: the run is still going on`, "wait for its end, or leave --save out");
+  const workload = flags.workload === undefined ? undefined : await loadWorkload(flags.workload);
   const began = performance.now();
   const history = await readHistory(run.file("history"), "zabcheck");
   const start = performance.now();
-  const judgement = await judgeRun(directory, { events: history.events });
+  const judgement = await judgeRun(directory, { events: history.events, workload });
   const { outcome: verdict, verdicts: checks, operations } = judgement;
   const warnings = [...history.warnings, ...judgement.warnings];
   const [readSeconds, seconds] = [(start - began) / 1000, (performance.now() - start) / 1000];

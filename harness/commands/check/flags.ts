@@ -6,6 +6,7 @@ import type { Verbosity } from "../../terminal/story.ts";
 export interface CheckFlags extends Verbosity {
   readonly given: GivenOptions;
   readonly as?: string;
+  readonly workload?: string;
   readonly format: string;
   readonly initial?: string;
   readonly time: number;
@@ -20,6 +21,7 @@ export interface CheckFlags extends Verbosity {
   readonly logs?: readonly string[];
   readonly history?: string;
   readonly keepData?: boolean;
+  readonly hashPaths?: boolean;
   /** In ms. */
   readonly clockError?: number;
   /** For a history that was made from captures: what has replaced its data, and its name in a report. */

@@ -34,6 +34,8 @@ export function judgeWithFacts(
   { steps, events = [], hasOneClock }: PartialHistory,
   { logs, clockError, disguise }: Pick<CheckFlags, "logs" | "clockError" | "disguise">,
 ): HistoryJudgement {
+  if (logs !== undefined && events.some(({ value }) => /\/#[\w-]{16}#/.test(JSON.stringify(value))))
+    throw new InputError("--logs: hashed paths do not match a log", "check the capture without --hash-paths");
   const disks = logs === undefined ? undefined : readServerDisks(logs);
   const logged = disks && loggedBeside(steps, disks, logs!.join(", "));
   const verdicts: readonly Verdict[] = [

@@ -38,6 +38,11 @@ export async function judge(history: FileHistory, flags: CheckFlags): Promise<Hi
       "set it with --as, for example --as cas-register",
     );
   }
+  if (flags.as === undefined && isModule(name))
+    throw new InputError(
+      `${history.file}: its run names the module ${name}`,
+      "if you trust that code, give it with --as",
+    );
   const check = await checkNamed(name, history.events);
   if (check === undefined) {
     const { judgeObject } = await import("./judge-object.ts");

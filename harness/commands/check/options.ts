@@ -32,6 +32,7 @@ export function defineCheck(command: Command): void {
       "histories or packet captures, may be compressed with gzip, or a run: its directory, or latest; - is the standard input",
     )
     .option("--as <type>", "the type of the history: one of the types below")
+    .option("--workload <module>", "for a run of your own workload: its file, which zabcheck executes")
     .option(
       "--format <format>",
       `${formats.slice(0, -1).join(", ")} or ${formats.at(-1)}`,
@@ -60,6 +61,7 @@ export function defineCheck(command: Command): void {
     )
     .option("--history <file>", "write the history that captures show")
     .option("--keep-data", "do not replace the data of captured znodes by hashes")
+    .option("--hash-paths", "also replace the names of captured znodes by hashes")
     .option(
       "--independent-keys",
       "each value is [key value], as with jepsen.independent (default: if the history shows it)",

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { fieldsOf, type Json } from "../../../model/json.ts";
 
@@ -8,8 +8,8 @@ import { fieldsOf, type Json } from "../../../model/json.ts";
  */
 export function workloadOfRun(directory: string): string | undefined {
   const path = join(directory, "manifest.json");
-  if (!existsSync(path)) return undefined;
   try {
+    if (!statSync(path).isFile()) return undefined;
     const { format, kind = "run", scenario, spec } = fieldsOf(JSON.parse(readFileSync(path, "utf8")) as Json);
     const workload = fieldsOf(spec)["workload"] ?? scenario;
     return format === "zabcheck-run" && kind === "run" && typeof workload === "string" ? workload : undefined;

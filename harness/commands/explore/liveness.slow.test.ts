@@ -44,7 +44,8 @@ test("a loop is shown with what is watched, in a trace that can be replayed, and
   const { stdout } = await zabcheck("explore", "./printer.js", "--symmetry", "--processors", "2", ...words);
   expect(stdout).toMatch(/5 states, .*; judged without symmetry, on 8 states/);
   expect(stdout).toMatch(/ {5}the next steps repeat forever:\n {2}2\. Ask\(c\d\)\n {7}now\.client\[c1\] = "/);
-  const replayed = await zabcheck("replay", "trace.json");
+  expect((await zabcheck("replay", "trace.json")).code).toBe(64);
+  const replayed = await zabcheck("replay", "trace.json", "--yes");
   expect(replayed.stdout).toContain("WhoWaitsPrints(c1) is broken after 4 steps");
   const kept = /report: (.*report\.html)/.exec(stdout)?.[1] ?? "";
   expect(readFileSync(resolve(folder, kept), "utf8")).toContain("back to the state after step 1");

@@ -111,7 +111,7 @@ test("random walks are written as traces that can be replayed", async () => {
     expect.arrayContaining(["test-1.json", "test-2.json", "test-3.itf.json"]),
   );
   for (const file of ["walk.json", "test-3.json"]) {
-    const replayed = await zabcheck("replay", file);
+    const replayed = await zabcheck("replay", file, "--yes");
     expect(replayed.stdout, replayed.stderr).toMatch(
       /all \d+ steps are possible, and lead to the same states/,
     );

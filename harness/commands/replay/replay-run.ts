@@ -3,9 +3,10 @@ import { worst, type Outcome, type Verdict } from "../../../checkers/index.ts";
 import { runFiles, type RunManifest, readRunManifest } from "../../../results/index.ts";
 import { scheduleOfRun } from "../../faults/schedule.ts";
 import { runOutputOf } from "../../run/library.ts";
-import { specOfRun } from "../../run/parse-spec.ts";
 import { prepareRun } from "../../run/prepare.ts";
 import { type RunResult, performRun } from "../../run/run.ts";
+import type { RunOptions } from "../../run/spec.ts";
+import { specOfRun } from "../../run/stored-spec.ts";
 import { exitWith, printJson } from "../../terminal/command-line.ts";
 import { withInterruption } from "../../terminal/interruption.ts";
 import type { KnownDefects } from "../../terminal/known-defects.ts";
@@ -19,6 +20,7 @@ export interface ReplayFlags extends Verbosity {
   readonly results: string;
   readonly changes?: boolean;
   readonly knownDefects?: KnownDefects;
+  readonly yes?: boolean;
   readonly json?: boolean;
 }
 
@@ -37,11 +39,12 @@ export interface Repetition {
  * history, byte for byte. If it does not, the outcome is `unknown` at best. For real servers, only the verdicts are
  * compared. Throws InputError for runs that cannot be repeated, and the errors of `run`.
  */
-export async function replayRun(directory: string, flags: ReplayFlags): Promise<void> {
+export async function replayRun(directory: string, flags: ReplayFlags, supplied: RunOptions): Promise<void> {
   const { results, json, knownDefects } = flags;
   const before = readRunManifest(directory);
+  const spec = await specOfRun(before, directory, { ...supplied, yes: flags.yes });
   const progress = await makeProgress(flags);
-  const prepared = await prepareRun(specOfRun(before, directory), progress, {
+  const prepared = await prepareRun(spec, progress, {
     schedule: scheduleOfRun(before, directory),
   });
   const origin = { kind: "replay", of: directory } as const;

@@ -13,6 +13,7 @@ import { InputError, type ModelDefinition } from "../../../model/index.ts";
 import { models } from "../../../model/registry.ts";
 import { exitWith, print, printJson } from "../../terminal/command-line.ts";
 import { readJsonFile } from "../../input/json-file.ts";
+import { requireConsent } from "../../terminal/consent.ts";
 import { named } from "../../terminal/named.ts";
 import { loadModule } from "../explore/load-model.ts";
 
@@ -26,10 +27,10 @@ type BuildArguments = Parameters<ModelDefinition["build"]>;
  */
 export async function replayCommand(
   path: string,
-  { json, changes }: { readonly json?: boolean; readonly changes?: boolean },
+  { json, changes, yes }: { readonly yes?: boolean; readonly json?: boolean; readonly changes?: boolean },
 ): Promise<void> {
   const trace = asTrace(readJsonFile(path, expected), path);
-  const definition = await definitionOf(trace, path);
+  const definition = await definitionOf(trace, path, yes);
   // If the model records histories, their promises are also properties.
   const judging = {
     ...definition,
@@ -62,10 +63,11 @@ function violationOf({ outcome, detail }: TraceReplay): object {
   return outcome === "broken" ? { violation: { summary: detail, isInDetail: true, events: [] } } : {};
 }
 
-async function definitionOf(trace: Trace, path: string): Promise<ModelDefinition> {
+async function definitionOf(trace: Trace, path: string, yes?: boolean): Promise<ModelDefinition> {
   if (trace.module === null) return named("model", trace.model, models);
-  if (!trace.module.startsWith("file:"))
+  if (!trace.module.startsWith("file:///"))
     throw new InputError(`${path}: names the module ${trace.module}`, "expected a file of this machine");
   const file = fileURLToPath(trace.module);
+  await requireConsent(`${path} names what zabcheck would execute`, [`the module ${file}`], yes);
   return (await loadModule(file, trace.model)).definition;
 }

@@ -1,13 +1,18 @@
 import type { Command } from "commander";
 import { explorationTrace, findRun, isRun } from "../../../results/index.ts";
+import { flagOfOption } from "../../run/parse-spec.ts";
+import { secretOptions } from "../../run/stored-spec.ts";
 import { resultsOption } from "../../terminal/command-line.ts";
+import { consentHelp } from "../../terminal/consent.ts";
 import { GivenOptions } from "../../terminal/given-options.ts";
 import { knownDefectsOption } from "../../terminal/known-defects.ts";
 import { addVerbosity } from "../../terminal/story.ts";
+import { addRunFlags } from "../run/flags.ts";
 import type { ReplayFlags } from "./replay-run.ts";
 
 /** `zabcheck replay RUN|TRACE`: repeats a run with its seed and schedule, or a counterexample step by step. */
 export function defineReplay(command: Command): void {
+  const supplied = addRunFlags(command, secretOptions);
   command
     .argument("<run|trace>", "latest, the directory of a run, or a file of zabcheck explore --trace FILE")
     .addOption(resultsOption())
@@ -16,13 +21,15 @@ export function defineReplay(command: Command): void {
       "show what each step of a counterexample changes, even if the model describes its steps",
     )
     .addOption(knownDefectsOption())
+    .option("--yes", consentHelp)
     .option("--json", "print one JSON object");
   addVerbosity(command)
     .addHelpText(
       "after",
       `
 A run on the embedded ensemble must give the same history again, byte for byte; otherwise the exit code is 2.
-Real servers never have the same timing. For them, the schedule is repeated and the verdicts are compared.`,
+Real servers never have the same timing. For them, the schedule is repeated and the verdicts are compared.
+The options of a run, such as --set, supply the secrets that its manifest lacks.`,
     )
     .action(async (what: string, flags: ReplayFlags) => {
       const given = new GivenOptions(command);
@@ -31,9 +38,9 @@ Real servers never have the same timing. For them, the schedule is repeated and 
       if (directory !== undefined && trace === undefined) {
         given.refuse(["--changes"], "a run");
         const { replayRun } = await import("./replay-run.ts");
-        return replayRun(directory, flags);
+        return replayRun(directory, flags, supplied());
       }
-      given.refuse(["--known-defects", "--quiet"], "a counterexample");
+      given.refuse(["--known-defects", "--quiet", ...secretOptions.map(flagOfOption)], "a counterexample");
       const { replayCommand } = await import("./replay-trace.ts");
       return replayCommand(trace ?? what, flags);
     });

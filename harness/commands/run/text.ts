@@ -18,6 +18,7 @@ import {
   namesWithin,
 } from "../../terminal/brief-verdicts.ts";
 import { type KnownDefects, counted } from "../../terminal/known-defects.ts";
+import { isModule } from "../../terminal/names.ts";
 import { duration } from "../../terminal/progress.ts";
 import { commandLines, commandOf, fileLine, shortPath, type Story, wrap } from "../../terminal/story.ts";
 import { allVerdictLines, observationLines } from "../../terminal/verdicts.ts";
@@ -82,6 +83,7 @@ export function runStory({ manifest, directory }: RunResult): Story {
   const { verdicts, observations, seed, status, evidence, command, cluster } = manifest;
   const outcome = worst(verdicts.map(({ verdict }) => verdict));
   const folder = shortPath(directory);
+  const module = isModule(manifest.spec.workload) ? ["--workload", shortPath(manifest.spec.workload)] : [];
   const canShrink = (outcome === "violated" || outcome === "known-defect") && cluster.kind !== "connected";
   // What the workload is about comes first.
   const isOfRun = ({ name }: Verdict): number => Number(name === "tested" || name === "recovery");
@@ -110,7 +112,9 @@ export function runStory({ manifest, directory }: RunResult): Story {
     about: `${titleOf(manifest)}, seed ${seed}${status === "interrupted" ? "; ended early" : ""}`,
     next: [
       fileLine("report", `${directory}/report.html`),
-      ...commandLines(canShrink ? commandOf("shrink", folder) : commandOf("check", folder, "--verbose")),
+      ...commandLines(
+        canShrink ? commandOf("shrink", folder) : commandOf("check", folder, ...module, "--verbose"),
+      ),
     ],
   };
 }

@@ -1,3 +1,4 @@
+import { redact } from "../../../model/secrets.ts";
 import type { JobResult } from "../../../results/nights/index.ts";
 import { duration } from "../../terminal/progress.ts";
 import type { Verbosity } from "../../terminal/story.ts";
@@ -18,7 +19,7 @@ export async function makeDisplay(total: number, already: number, { quiet }: Ver
   const stream = process.stderr;
   if (quiet === true) return plainDisplay(total, already, () => {});
   if (stream.isTTY && process.env["TERM"] !== "dumb") return barDisplay(total, already, stream);
-  return plainDisplay(total, already, (line) => stream.write(`${line}\n`));
+  return plainDisplay(total, already, (line) => stream.write(`${redact(line)}\n`));
 }
 
 function plainDisplay(total: number, already: number, write: (line: string) => void): Display {
@@ -80,7 +81,7 @@ async function barDisplay(total: number, already: number, stream: NodeJS.WriteSt
   const timer = setInterval(draw, frameMs);
   timer.unref();
   const log = (line: string): void => {
-    bars.log(`${line}\n`);
+    bars.log(`${redact(line)}\n`);
     draw();
   };
   return {

@@ -1,10 +1,11 @@
 import type { FailureGroup, JobResult } from "../../../results/nights/index.ts";
-import { specOfRun } from "../../run/parse-spec.ts";
+import { flagsOfRun } from "../../run/parse-spec.ts";
 import { type RunSpec, clusterKindOf } from "../../run/spec.ts";
+import { secretOptions } from "../../run/stored-spec.ts";
 import { formatDuration, quoted } from "../../terminal/command-line.ts";
 import { ownCommand } from "../../terminal/own-command.ts";
 import type { Job } from "../plan/job.ts";
-import { jobId, runJob } from "../plan/jobs-of-plan.ts";
+import { jobId, runJob, specOfJob } from "../plan/jobs-of-plan.ts";
 import { doJob } from "../scheduler/do-job.ts";
 import { newestRun } from "../scheduler/job-result.ts";
 import type { Night } from "../scheduler/night.ts";
@@ -43,8 +44,8 @@ export async function followUp(
       followed.push(group);
       continue;
     }
-    if (!done.has(job.id)) {
-      const spec = specOfRun(run.manifest, run.directory);
+    const spec = specOfJob(night.plan, job);
+    if (spec !== undefined && !done.has(job.id)) {
       const perform = async (other: Job): Promise<JobResult> => {
         note(`${group.property} in ${job.id}: ${other.id.split("-")[0]}`);
         return (await doJob(other, { directory: night.directory, command: ownCommand() }, stop)).result;
@@ -57,7 +58,7 @@ export async function followUp(
       const shrunk =
         leftMs < shrinkingMsMin
           ? undefined
-          : await shrink(job, run.directory, group.property, leftMs, night, perform);
+          : await shrink(job, spec, run.directory, group.property, leftMs, night, perform);
       done.set(job.id, { ...compared, ...(shrunk === undefined ? {} : { shrunk }) });
     }
     followed.push({ ...group, ...done.get(job.id) });
@@ -95,6 +96,7 @@ export async function onBaseline(
 /** The command of the smallest run that was found; undefined if none failed again. */
 async function shrink(
   job: Job,
+  spec: RunSpec,
   directory: string,
   property: string,
   leftMs: number,
@@ -103,6 +105,8 @@ async function shrink(
 ): Promise<string | undefined> {
   const timeMs = Math.min(leftMs, shrinkingMsMax);
   const words = ["shrink", directory, "--property", property, "--time", formatDuration(timeMs)];
+  // The run is the night's own, and only the plan has its secrets.
+  words.push("--yes", ...flagsOfRun(spec, secretOptions));
   const search = { ...job, id: jobId("shrink", job.id), words, limitMs: timeMs + job.limitMs };
   await perform(search);
   const smallest = newestRun(night.directory, search);

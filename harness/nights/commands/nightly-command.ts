@@ -7,6 +7,7 @@ import {
   defaultRelease,
   fieldsOf,
   plural,
+  redactData,
 } from "../../../model/index.ts";
 import { verdictsOf, type NightSummary } from "../../../results/nights/index.ts";
 import { readLogPatterns } from "../../judge/log-patterns.ts";
@@ -81,7 +82,7 @@ export async function nightlyCommand(
   const written = flags.record === true ? { ...plan, record: true } : plan;
   refuseIgnored(given, await parsePlan(written, name), name);
   if (flags.print === true) {
-    print(formatPlan(written));
+    print(formatPlan(redactData(written)));
     return;
   }
   // Checks this before it creates a night that nobody could work on.

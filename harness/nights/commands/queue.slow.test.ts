@@ -19,7 +19,7 @@ import { ArchiveTooLarge, sendFolder, takeArchive } from "../queue/archive.ts";
 
 test("refuses invalid addresses, and shows an address without its password", () => {
   for (const url of ["localhost:6379", "http://a", "redis://", "redis:///0", "redis://a/x", "redis://a?b=c"])
-    expect(() => parseQueueAddress(url)).toThrow("expected redis://HOST");
+    expect(() => parseQueueAddress(url)).toThrow("the address is invalid");
   expect(parseQueueAddress("redis://:secret@a:1/2").shown).toBe("redis://a:1/2");
   expect(parseQueueAddress("rediss://a").shown).toBe("rediss://a");
 });

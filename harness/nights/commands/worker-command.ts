@@ -2,6 +2,7 @@ import { availableParallelism, totalmem } from "node:os";
 import { WaitingError, Worker, type Job as Entry } from "bullmq";
 import type { Redis } from "ioredis";
 import { OperationError } from "../../../model/index.ts";
+import { printNote } from "../../terminal/command-line.ts";
 import { withInterruption } from "../../terminal/interruption.ts";
 import { ownCommand } from "../../terminal/own-command.ts";
 import { version } from "../../terminal/version.ts";
@@ -33,7 +34,7 @@ const lookMs = 1000;
  * a plan has another version.
  */
 export async function workerCommand(flags: WorkerFlags): Promise<void> {
-  const tell = (line: string): void => void process.stderr.write(`${line}\n`);
+  const tell = printNote;
   const redis = await connectRedis(flags.queue, tell);
   sweepJobFolders(flags.results);
   const host = new Host(redis, flags, tell);

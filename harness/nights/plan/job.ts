@@ -1,3 +1,4 @@
+import { redact } from "../../../model/secrets.ts";
 import type { PlannedJob } from "../../../results/nights/index.ts";
 import { quoted } from "../../terminal/command-line.ts";
 
@@ -20,5 +21,5 @@ export interface Job extends PlannedJob {
 
 /** The command that runs a job by itself. */
 export function commandOfJob({ words }: Job): string {
-  return ["zabcheck", ...words].map(quoted).join(" ");
+  return ["zabcheck", ...words.map(redact)].map(quoted).join(" ");
 }

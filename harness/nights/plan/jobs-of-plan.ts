@@ -1,5 +1,7 @@
 import { basename } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { Random } from "../../../model/random.ts";
+import { redact } from "../../../model/secrets.ts";
 import type { JobTopic } from "../../../results/nights/index.ts";
 import { wordsOfRun, hasPrograms, parseRunSpec } from "../../run/parse-spec.ts";
 import { type RunSpec, clusterKindOf } from "../../run/spec.ts";
@@ -61,6 +63,15 @@ export function jobsOf(
   ]);
 }
 
+/** The run of a job, with the secrets that a stored job lacks; undefined if the plan has no such run. */
+export function specOfJob({ runs }: NightlyPlan, { topic, words }: Job): RunSpec | undefined {
+  return runs
+    .flatMap(({ combinations }) => combinations)
+    .filter(({ name }) => topic.kind === "run" && name === topic.name)
+    .map(({ workload, options }) => parseRunSpec(workload, { ...options, seed: topic.seed }))
+    .find((spec) => isDeepStrictEqual(wordsOfRun(spec).map(redact), words.map(redact)));
+}
+
 interface PossibleRun {
   readonly round: number;
   /** How well earlier nights have exercised it. */
@@ -119,7 +130,7 @@ export function runJob(name: string, spec: RunSpec, limitMs?: number): Job {
 
 function describeServers({ system, connect, image, distribution, release, upgradeTo }: RunSpec): string {
   if (system !== undefined) return system;
-  if (connect !== undefined) return `zookeeper at ${connect}`;
+  if (connect !== undefined) return `zookeeper at ${redact(connect)}`;
   const build = image ?? (distribution === undefined ? release : basename(distribution));
   return build === undefined
     ? "embedded"

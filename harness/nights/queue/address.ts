@@ -1,6 +1,5 @@
-import { InvalidArgumentError } from "commander";
 import type { Redis } from "ioredis";
-import { OperationError } from "../../../model/errors.ts";
+import { InputError, OperationError } from "../../../model/errors.ts";
 
 /** The address of a Redis server, from `--queue`. */
 export interface QueueAddress {
@@ -11,13 +10,15 @@ export interface QueueAddress {
 
 const expected = "expected redis://HOST, with a :PORT and a /DATABASE where they are not 6379 and 0";
 
-/** A parser for commander: "redis://10.0.0.7:6379/1", or rediss: for TLS. Throws InvalidArgumentError. */
+/** A parser for commander: "redis://10.0.0.7:6379/1", or rediss: for TLS. Throws InputError. */
 export function parseQueueAddress(text: string): QueueAddress {
   const url = URL.canParse(text) ? new URL(text) : undefined;
   const isRedis = url?.protocol === "redis:" || url?.protocol === "rediss:";
+  // Nobody can tell where the password is in a malformed address, so the error does not quote it.
+  const invalid = new InputError("--queue: the address is invalid", expected);
   if (url === undefined || !isRedis || url.hostname === "" || !/^(?:\/\d{0,4})?$/.test(url.pathname))
-    throw new InvalidArgumentError(expected);
-  if (url.search !== "" || url.hash !== "") throw new InvalidArgumentError(expected);
+    throw invalid;
+  if (url.search !== "" || url.hash !== "") throw invalid;
   return { url: url.href, shown: `${url.protocol}//${url.host}${url.pathname === "/" ? "" : url.pathname}` };
 }
 

@@ -1,6 +1,7 @@
 import { closeSync, fsyncSync, openSync, readFileSync, writeSync } from "node:fs";
 import { z } from "zod";
 import { type Owner, ownerSchema } from "../../../clusters/index.ts";
+import { redactData } from "../../../model/secrets.ts";
 import { outcomeSchema, runEvidenceSchema, whileWriting } from "../../../results/index.ts";
 import {
   jobStatuses,
@@ -63,7 +64,7 @@ export class Journal {
 
   write(line: OwnedJournalLine): void {
     this.#attempt(() => {
-      writeSync(this.#descriptor, `${JSON.stringify(line)}\n`);
+      writeSync(this.#descriptor, `${JSON.stringify(redactData(line))}\n`);
       fsyncSync(this.#descriptor);
     });
   }

@@ -19,7 +19,9 @@ export async function judgedResult(
   const run = newestRun(night, job);
   if (run?.manifest.kind !== "run" || run.manifest.outcome !== null) return result;
   if (!existsSync(join(run.directory, runFiles.history))) return result;
-  await runTool(command, ["check", run.directory, "--save"]);
+  // The plan has named the workload, so `check` may execute it.
+  const workload = job.words[0] === "run" ? ["--workload", job.words[1]!] : [];
+  await runTool(command, ["check", run.directory, "--save", ...workload]);
   const { outcome, verdicts, operations } = readRunManifest(run.directory);
   if (outcome === null) return { ...result, detail: `${result.detail}; its history could not be judged` };
   const violated = verdicts.filter(({ verdict }) => verdict === "violated");

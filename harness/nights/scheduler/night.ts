@@ -4,12 +4,13 @@ import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import { livenessOf } from "../../../clusters/index.ts";
-import { OperationError } from "../../../model/index.ts";
+import { OperationError, redactData, redactionMark } from "../../../model/index.ts";
 import { writeAtomically } from "../../../results/index.ts";
 import { makeNightDirectory, nightFiles, nightsOf, topicSchema } from "../../../results/nights/index.ts";
+import { wordsOfRun } from "../../run/parse-spec.ts";
 import { version } from "../../terminal/version.ts";
 import type { Job } from "../plan/job.ts";
-import { jobsOf } from "../plan/jobs-of-plan.ts";
+import { jobsOf, specOfJob } from "../plan/jobs-of-plan.ts";
 import { parsePlan, type NightlyPlan, type WrittenPlan } from "../plan/plan.ts";
 import { exercisedIn } from "../summary/coverage.ts";
 import { earlierSummaries } from "../summary/earlier-nights.ts";
@@ -73,8 +74,8 @@ export async function openNight(
   const last = nightsOf(results, name).at(-1);
   const plan = await parsePlan(written, "the plan");
   const begun = last === undefined || fresh ? undefined : readNight(last);
-  if (begun !== undefined && isDeepStrictEqual(begun.written, written)) {
-    const night = { ...begun, plan };
+  if (begun !== undefined && isDeepStrictEqual(begun.written, redactData(written))) {
+    const night = { ...begun, plan, jobs: begun.jobs.map((job) => withSecrets(job, plan)) };
     const state = readJournal(join(night.directory, nightFiles.journal));
     const sameSeed = request.seed === undefined || request.seed === night.seed;
     if (!state.finished && sameSeed) {
@@ -83,6 +84,12 @@ export async function openNight(
     }
   }
   return { night: makeNight(request, plan), state: undefined };
+}
+
+/** A job whose secrets the plan does not have any more keeps its marks, and refuses to run. */
+function withSecrets(job: Job, plan: NightlyPlan): Job {
+  const spec = job.words.some((word) => word.includes(redactionMark)) ? specOfJob(plan, job) : undefined;
+  return spec === undefined ? job : { ...job, words: wordsOfRun(spec) };
 }
 
 function makeNight({ results, name, written, seed: given }: NightRequest, plan: NightlyPlan): Night {
@@ -109,7 +116,7 @@ function writeNight({ directory, zabcheck, name, seed, startedAt, written, jobs 
     plan: written,
     jobs,
   };
-  writeAtomically(join(directory, nightFiles.night), `${JSON.stringify(content, null, 1)}\n`);
+  writeAtomically(join(directory, nightFiles.night), `${JSON.stringify(redactData(content), null, 1)}\n`);
 }
 
 /** Reads a night; undefined if it was killed before it was stored. */

@@ -1,4 +1,5 @@
 import { basename, dirname, join } from "node:path";
+import { redactData } from "../../../model/secrets.ts";
 import { nightFiles, type NightSummary } from "../../../results/nights/index.ts";
 import { inlineEntry, StoreReader } from "../../../results/site/index.ts";
 import { unwritable, writeAtomically } from "../../../results/store/index.ts";
@@ -9,7 +10,8 @@ import { markdownOf } from "./markdown.ts";
  * Writes a night's summary in all its forms: the JSON first, because the page is made from it. Throws OperationError if it
  * cannot.
  */
-export function writeSummary(directory: string, summary: NightSummary): void {
+export function writeSummary(directory: string, given: NightSummary): void {
+  const summary = redactData(given);
   try {
     writeAtomically(join(directory, nightFiles.summary), `${JSON.stringify(summary, null, 1)}\n`);
     writeAtomically(join(directory, nightFiles.markdown), markdownOf(summary));

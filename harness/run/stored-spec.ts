@@ -1,0 +1,48 @@
+import { join } from "node:path";
+import { InputError, fieldsOf, locatingErrors, redactData } from "../../model/index.ts";
+import { type RunManifest, runFiles } from "../../results/index.ts";
+import { requireConsent } from "../terminal/consent.ts";
+import { isModule } from "../terminal/names.ts";
+import { flagOfOption, parseRunSpec, refuseRedacted, runOptions } from "./parse-spec.ts";
+import type { RunOptionName, RunOptions, RunSpec } from "./spec.ts";
+
+/** The options that can hold a secret. `replay` and `shrink` take them again from the command line. */
+export const secretOptions: readonly RunOptionName[] = runOptions
+  .filter(([, option]) => option.mayHoldSecret)
+  .map(([name]) => name);
+
+/**
+ * The only entrance for the options of a stored run, which a stranger may have written. A module, and each
+ * option that the table does not call harmless, needs consent. `given` is from the command line, and replaces
+ * stored values. Throws InputError without consent, and for an invalid or redacted option.
+ */
+export async function specOfRun(
+  manifest: RunManifest,
+  directory: string,
+  given: RunOptions = {},
+): Promise<RunSpec> {
+  // The question is redacted like all output. What it would hide must not run.
+  const { workload, yes: _, ...stored } = redactData(manifest.spec);
+  if (stored["faults"] === undefined)
+    throw new InputError(
+      `${directory}: its manifest does not contain the options of the run`,
+      "start a new run",
+    );
+  const options: { [name: string]: unknown } = { ...stored, ...given };
+  for (const name of ["set", "options"] as const)
+    if (given[name] !== undefined) options[name] = { ...fieldsOf(stored[name]), ...given[name] };
+  refuseRedacted(options);
+
+  const where = join(directory, runFiles.manifest);
+  const shown = redactData(options);
+  const textOf = (value: unknown): string => (typeof value === "string" ? value : JSON.stringify(value));
+  const items = runOptions
+    .filter(([name, { isHarmless }]) => isHarmless !== true && name in stored)
+    .map(([name]) => `${flagOfOption(name)} ${textOf(shown[name])}`);
+  if (isModule(workload)) items.unshift(`the module ${workload}`);
+  if (items.length > 0)
+    await requireConsent(`${where} names what zabcheck would execute, read or connect to`, items, given.yes);
+  // The user has just allowed the connection.
+  options["yes"] = "connect" in stored;
+  return locatingErrors(`${where}: spec`, () => parseRunSpec(workload, options, String));
+}
