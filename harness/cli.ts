@@ -4,9 +4,8 @@ import { exitCodes } from "./terminal/exit-codes.ts";
 
 // By default, Node exits with code 1 on an uncaught error. Here, that code means a violation.
 process.on("uncaughtException", (error: unknown) => {
-  process.stderr.write(
-    `zabcheck: internal error, please report it: ${redact(String(error instanceof Error ? error.stack : error))}\n`,
-  );
+  const stack = String(error instanceof Error ? error.stack : error);
+  process.stderr.write(`zabcheck: internal error, please report it: ${redact(stack)}\n`);
   process.exit(exitCodes.internal);
 });
 

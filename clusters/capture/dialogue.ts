@@ -64,7 +64,7 @@ export interface RecordingOptions {
   readonly disguise?: Disguise | undefined;
   /** Replaces the name of a znode. By default it is kept. */
   readonly disguiseName?: Disguise | undefined;
-  /** True for the embedded ensemble, whose history shows who may do what, and whose sessions are never local. */
+  /** True for the embedded ensemble. Its history shows who may do what, and its sessions are never local. */
   readonly isEmbedded?: boolean;
   /** The numbers of the processes, if other recordings write to the same history. */
   readonly processes?: { readonly first: number; readonly step: number };

@@ -14,9 +14,9 @@ describe.skipIf(docker.reason !== undefined)(docker.title("the settings of a rea
   test("leave no secret in the results", async () => {
     const results = mkdtempSync(join(tmpdir(), "zabcheck-settings-"));
     onTestFinished(() => rmSync(results, { recursive: true }));
-    const words = `run register --cluster docker --servers 1 --time 1s --rate 100 --clients 2 --no-messages --verbose
+    const words = `run register --cluster docker --servers 1 --time 1s --rate 100 --clients 2
       --config ["tickTime=200","ssl.keyStore.password=planted-1"] --set ssl.trustStore.password=planted-2
-      --jvm=-Dmy.secret=planted-3 --jvm=-XshowSettings:properties`;
+      --jvm=-Dmy.secret=planted-3 --jvm=-XshowSettings:properties --no-messages --verbose`;
     expect(await main([...words.split(/\s+/), "--results", results]), stderr).toBeLessThan(64);
     expect(readFileSync(join(results, "latest/servers/s1/server.log"), "utf8")).toContain(
       "my.secret = REDACTED",
