@@ -64,10 +64,12 @@ export type ReportWithout<Field extends string> = Reports<Having<Field>, Field>;
 export function completed<Field extends string, Kind extends FindingKind>(
   field: Field,
   value: Extract<AllDetails[Name], Record<Field, unknown>>[Field],
-  { kind, details }: NoInfer<ReportWithout<Field>> & { readonly kind: Kind; readonly details: object },
-): RuleReport & { readonly kind: Kind } {
-  const all: object = { [field]: value, ...details };
-  return { kind, details: all } as RuleReport & { readonly kind: Kind };
+  report: NoInfer<ReportWithout<Field>> & { readonly kind: Kind; readonly details: object },
+): RuleReport & { readonly kind: Kind };
+// With the exact types in the body, the compiler would take 18 s to compare every pair of reports.
+export function completed(field: string, value: unknown, report: unknown): unknown {
+  const { kind, details } = report as Pick<Finding, "kind" | "details">;
+  return { kind, details: { [field]: value, ...details } };
 }
 
 /** Adds details that any kind can have. */
