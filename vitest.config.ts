@@ -35,6 +35,7 @@ const slow = "**/*.{slow,docker}.test.ts";
 /** A project loads this file again without the mode, so it cannot inherit the plugin. */
 const project = (mode: string) => ({
   extends: true as const,
+  mode,
   plugins: mode === "built" ? [builtFiles("dist")] : [],
 });
 

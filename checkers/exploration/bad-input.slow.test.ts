@@ -56,7 +56,7 @@ const escaped: { next?: State } = {};
 
 /** Run from its sources, the engine takes this file for a part of itself, and names no place in it. */
 const place =
-  process.env["MODE"] === "built" ? "checkers/exploration/bad-input.test.ts:\\d+" : "the model sample";
+  process.env["MODE"] === "built" ? "checkers/exploration/bad-input.slow.test.ts:\\d+" : "the model sample";
 
 describe("a model that", () => {
   it("throws gets an error with the action and the path", async () => {

@@ -355,6 +355,8 @@ describe("the audit also refuses", () => {
 
   it("a push whose error is caught in one state among many", async () => {
     using _ = withoutWholeStates();
+    // On a busy machine, the audit's time would be up before that state.
+    using _clock = vi.spyOn(performance, "now").mockReturnValue(0);
     const push = (now: Loose, next: Loose): void => {
       const { n, log } = now;
       try {
