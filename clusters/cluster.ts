@@ -28,6 +28,12 @@ export interface Clock {
   sleep(ms: number): Promise<void>;
 }
 
+/** A machine's wall clock and its monotonic clock, or how far they are ahead of another machine's. */
+export interface ClockReading {
+  readonly wallMs: number;
+  readonly monotonicMs: number;
+}
+
 /**
  * The outcome of a request. `answered` contains ZooKeeper's reply, which may be an error. `unsent` means that nothing
  * was written to the socket, so the request certainly did not happen. `unknown` means that it may have happened.
@@ -92,7 +98,8 @@ export type ServerRole = "leader" | "follower" | "observer" | "standalone" | "no
 /** Whether a kind of fault is supported, and by what means, or why not. */
 export type Support =
   | { readonly supported: true; readonly how: string }
-  | { readonly supported: false; readonly reason: string };
+  /** `isMachineLimit`: the fault would make sense, and the Engine, its kernel or the image cannot do it. */
+  | { readonly supported: false; readonly reason: string; readonly isMachineLimit?: true };
 
 /**
  * An ensemble under test. Faults accumulate until they are undone. `undo` is idempotent, and `heal` undoes all
@@ -113,6 +120,8 @@ export interface Cluster {
   /** Servers that run only while a fault lets them join. They are not in `servers`. */
   readonly spares: readonly ServerName[];
   readonly clock: Clock;
+  /** How far the clocks in the servers' logs and messages are ahead of this machine's. Known after the start. */
+  readonly clocksAhead?: ClockReading | undefined;
   /** The servers that have needed a repair so far. */
   readonly repairs: readonly Repair[];
   /** Tests whether a kind of fault works here. Can be called before and after the start. */
@@ -176,6 +185,8 @@ export interface Cluster {
 export interface Endpoint {
   readonly host: string;
   readonly port: number;
+  /** The address by which the other servers know it, if that is not `host`. */
+  readonly address?: string;
 }
 
 export interface AppliedFault {

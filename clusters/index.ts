@@ -13,3 +13,4 @@ export { cachedFolder } from "./host-tools/cache.ts";
 export type { Settings } from "./docker/configuration.ts";
 
 export { timingOf } from "./docker/configuration.ts";
+export { readClocks } from "./tunnel/clocks.ts";

@@ -3,14 +3,11 @@ import { basename, isAbsolute } from "node:path";
 import { InputError } from "../../model/errors.ts";
 import { learnSecrets } from "../../model/secrets.ts";
 import type { ServerBuild } from "../cluster.ts";
-import { bytemanFlag } from "./byteman.ts";
 import { type Settings, ensembleSettings, jvmFlagsWith } from "./configuration.ts";
 import type { Engine } from "./engine.ts";
-import { breakpointRules } from "./faults/index.ts";
+import { breakpointRules, bytemanFlag } from "./faults/index.ts";
 import { settingsOfImage } from "./images/own-settings.ts";
 import type { DockerClusterOptions } from "./options.ts";
-import { labelsOf, thisOwner } from "./owner.ts";
-import { runLabel } from "./undo-killed-runs.ts";
 
 /** Adds the settings of the user's image and the drawn ones, and prints those that the user may not expect. */
 export async function withAllSettings(
@@ -18,8 +15,7 @@ export async function withAllSettings(
   options: DockerClusterOptions,
   image: string,
 ): Promise<DockerClusterOptions> {
-  const labels = { [runLabel]: "reading-an-image", ...labelsOf(thisOwner()) };
-  const own = options.image === undefined ? undefined : await settingsOfImage(engine, image, labels);
+  const own = options.image === undefined ? undefined : await settingsOfImage(engine, image);
   const configuration = options.configuration ?? own?.configuration;
   const drawn = configuration === undefined ? options.drawn : undefined;
   const settings = drawn === undefined ? options.settings : { ...drawn.settings, ...options.settings };

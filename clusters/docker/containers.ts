@@ -1,4 +1,4 @@
-import type { ContainerCreateOptions, HostConfig } from "dockerode";
+import type { ContainerCreateOptions, HostConfig, MountSettings, VolumeCreateOptions } from "dockerode";
 import type { ServerName } from "../../model/server-names.ts";
 import { jvmFlagsWith } from "./configuration.ts";
 
@@ -14,8 +14,8 @@ export interface MemberPlan {
   readonly network: string;
   readonly address: string;
   readonly image: string;
-  /** An image with a shell, and with iptables for faults on packets. */
-  readonly sideImage: string;
+  /** The image of the containers beside the server. */
+  readonly toolsImage: string;
   readonly jvmFlags: readonly string[];
   /** More variables for the server's environment, as "NAME=value". */
   readonly environment: readonly string[];
@@ -23,11 +23,8 @@ export interface MemberPlan {
   readonly command?: readonly string[] | undefined;
   /** The user of the server's container; by default, the image decides. */
   readonly user?: string | undefined;
+  /** 0 for no limit. */
   readonly memoryBytes: number;
-  /** Where the server listens for clients. */
-  readonly clientPort: number;
-  /** A port of this host that leads to the server, if containers' addresses cannot be reached. */
-  readonly publishedPort?: number | undefined;
   /** The block device with the data's own file system. Without it, the data is on the Engine's file system. */
   readonly disk?: string | undefined;
   /** True if slow-links.pl runs in the side container. */
@@ -45,23 +42,15 @@ export function volumeOf({ run, name }: MemberPlan, folder: Folder): string {
   return `zabcheck-${run}-${name}-${folder}`;
 }
 
-interface VolumeMount {
-  readonly Type: "volume";
-  readonly Source: string;
-  readonly Target: string;
-  readonly VolumeOptions: never;
-}
-
-export function mountOf(plan: MemberPlan, folder: Folder): VolumeMount {
+/** A volume is created before its container. Podman would ignore these options in a mount, and give it no disk. */
+export function volumeOptions(plan: MemberPlan, folder: Folder): VolumeCreateOptions {
   const { labels, disk } = plan;
   const device = folder === "data" && disk !== undefined ? { type: "ext4", device: disk } : {};
-  const options = { NoCopy: false, Labels: labels, DriverConfig: { Name: "local", Options: device } };
-  return {
-    Type: "volume",
-    Source: volumeOf(plan, folder),
-    Target: `/${folder}`,
-    VolumeOptions: options as never,
-  };
+  return { Name: volumeOf(plan, folder), Labels: labels, Driver: "local", DriverOpts: device };
+}
+
+export function mountOf(plan: MemberPlan, folder: Folder): MountSettings {
+  return { Type: "volume", Source: volumeOf(plan, folder), Target: `/${folder}` };
 }
 
 export function containerNames({ run, name, number }: MemberPlan): {
@@ -78,29 +67,31 @@ const tun = { PathOnHost: "/dev/net/tun", PathInContainer: "/dev/net/tun", Cgrou
 
 /** The capabilities that the side container needs for its network. With slow links, it must also hold packets. */
 export function sideHost(slowLinks: boolean): HostConfig {
-  return { CapAdd: ["NET_ADMIN"], ...(slowLinks ? { Devices: [tun] } : {}) };
+  // Docker grants NET_RAW by default, and Podman does not.
+  return { CapAdd: ["NET_ADMIN", "NET_RAW"], ...(slowLinks ? { Devices: [tun] } : {}) };
 }
+
+/** For a container that only waits for commands. As process 1, `sleep` ignores SIGTERM, and Podman would wait for it. */
+export const idle: ContainerCreateOptions = {
+  Entrypoint: ["sleep"],
+  Cmd: ["infinity"],
+  User: "0",
+  StopSignal: "SIGKILL",
+};
 
 /** The container that owns the server's network namespace. */
 export function sideOptions(plan: MemberPlan): ContainerCreateOptions {
-  const { clientPort, publishedPort: ports } = plan;
   return {
     name: containerNames(plan).side,
-    Image: plan.sideImage,
-    Entrypoint: ["sleep"],
-    Cmd: ["infinity"],
-    User: "0",
+    Image: plan.toolsImage,
+    ...idle,
     Hostname: plan.name,
     Labels: { ...plan.labels, "zabcheck.role": "side", "zabcheck.server": plan.name },
-    ExposedPorts: ports === undefined ? {} : { [`${clientPort}/tcp`]: {} },
     HostConfig: {
       ...sideHost(plan.slowLinks),
       NetworkMode: plan.network,
       // The server's own disk must not stay mounted here when the server is dead.
       Mounts: [mountOf(plan, "logs")],
-      ...(ports === undefined
-        ? {}
-        : { PortBindings: { [`${clientPort}/tcp`]: [{ HostIp: "127.0.0.1", HostPort: String(ports) }] } }),
     },
     NetworkingConfig: {
       EndpointsConfig: { [plan.network]: { IPAMConfig: { IPv4Address: plan.address } } },
@@ -148,7 +139,7 @@ export function traceOptions(
 ): ContainerCreateOptions {
   return {
     name,
-    Image: plan.sideImage,
+    Image: plan.toolsImage,
     Entrypoint: ["sh", "-c"],
     Cmd: [script, "trace", ...words],
     User: "0",

@@ -5,6 +5,8 @@ import { type MemberPlan, traceContainerOf, traceOptions } from "./containers.ts
 import { type Engine, engineFailure } from "./engine.ts";
 import { removeContainer } from "./removal.ts";
 import { diskCalls, type DiskEvent, DiskEventReader } from "../interposer/disk-events.ts";
+import type { ClockReading } from "../cluster.ts";
+import { readClocks } from "../tunnel/clocks.ts";
 
 /** Java writes its log in pieces of at most 8192 bytes, unless one record is larger. */
 const script = `exec strace -f -ttt -T -y -x -z -s 8192 -e 'trace=${diskCalls}' -e signal=none -o /dev/stdout -p 1`;
@@ -18,11 +20,15 @@ export class DiskWatch {
   readonly #plan: MemberPlan;
   readonly #record: string;
   readonly #container: string;
-  /** When the host's monotonic clock began. */
-  readonly #zeroMs = performance.timeOrigin + performance.now() - Number(process.hrtime.bigint()) / 1e6;
+  /** When the monotonic clock of the Engine's host began, on its wall clock. */
+  readonly #zeroMs: number;
+  readonly #ahead: ClockReading;
   #ended: Promise<void> | undefined;
 
-  constructor(engine: Engine, plan: MemberPlan, record: string) {
+  constructor(engine: Engine, plan: MemberPlan, record: string, ahead: ClockReading) {
+    const { wallMs, monotonicMs } = readClocks(ahead);
+    this.#zeroMs = wallMs - monotonicMs;
+    this.#ahead = ahead;
     this.#engine = engine;
     this.#plan = plan;
     this.#record = record;
@@ -33,7 +39,7 @@ export class DiskWatch {
   async begin(): Promise<void> {
     await this.end();
     const [reader, calls, notes] = [new DiskEventReader(), new PassThrough(), new PassThrough()];
-    const note = (what: string): void => this.#write([{ timeMs: Date.now(), what }]);
+    const note = (what: string): void => this.#write([{ timeMs: readClocks(this.#ahead).wallMs, what }]);
     createInterface(calls).on("line", (line) => this.#write(reader.read(line)));
     createInterface(notes).on("line", (line) => {
       if (line.includes("Process 1 attached")) note("watched");

@@ -2,6 +2,7 @@ import type { Container, HostConfig } from "dockerode";
 import { OperationError } from "../../model/index.ts";
 import type { ServerName } from "../../model/server-names.ts";
 import { archiveOf } from "./archive.ts";
+import { idle } from "./containers.ts";
 import { toolText } from "./data-files.ts";
 import { type Engine, engineFailure } from "./engine.ts";
 import { removeContainer, removeVolume } from "./removal.ts";
@@ -198,18 +199,16 @@ interface Keeper {
 }
 
 async function startKeeper(engine: Engine, { name, folder, labels, image }: Keeper): Promise<void> {
-  const volume = { NoCopy: true, Labels: labels, DriverConfig: { Name: "local", Options: {} } };
   try {
+    await engine.createVolume({ Name: name, Labels: labels });
     const container: Container = await engine.createContainer({
       name,
       Image: image,
-      Entrypoint: ["sleep"],
-      Cmd: ["infinity"],
-      User: "0",
+      ...idle,
       Labels: { ...labels, "zabcheck.role": "disks" },
       HostConfig: {
         ...diskHost,
-        Mounts: [{ Type: "volume", Source: name, Target: folder, VolumeOptions: volume as never }],
+        Mounts: [{ Type: "volume", Source: name, Target: folder }],
       },
     });
     await container.putArchive(await archiveOf({ "zabcheck/cut-power.pl": toolText("cut-power.pl") }), {

@@ -15,6 +15,7 @@ import type {
   AppliedFault,
   ClusterClient,
   Clock,
+  ClockReading,
   Cluster,
   ConnectOptions,
   ConnectResult,
@@ -30,10 +31,11 @@ import type { ConnectionOptions } from "../protocol/connection.ts";
 import { connectToServer, dialectOf, type ServerStatus } from "../protocol/index.ts";
 import { realClock } from "../real-clock.ts";
 import { faultsOfSystems } from "../systems/index.ts";
+import type { Tunnel } from "../tunnel/tunnel.ts";
 import { askAnother } from "./administrator.ts";
 import { all } from "./all.ts";
 import { buildOf, withAllSettings } from "./build.ts";
-import { type Settings, ensembleSettings, timingOf } from "./configuration.ts";
+import { type Settings, clientPort, ensembleSettings, timingOf } from "./configuration.ts";
 import { DiskWatch } from "./disk-watch.ts";
 import { Disks } from "./disks.ts";
 import { DockerServer } from "./docker-server.ts";
@@ -52,19 +54,20 @@ import {
   type Preparation,
 } from "./faults/index.ts";
 import { repairAll } from "./faults/repair.ts";
-import { labelsOfImage } from "./images/base-image.ts";
+import { findImage } from "./images/local-images.ts";
 import { releaseLabel, releaseOfTag } from "./images/names.ts";
 import { type Images, imagesOf } from "./images/of-ensemble.ts";
 import { type DockerClusterOptions, validate } from "./options.ts";
-import { labelsOf, thisOwner } from "./owner.ts";
+import { temporaryLabels } from "./owner.ts";
 import { planMembers } from "./plans.ts";
 import { awaitQuorum, statusesOf, statusOf, type Watched } from "./quorum.ts";
 import { removeNetwork } from "./removal.ts";
 import { makeScratch, removeScratch } from "./scratch.ts";
 import { attachTo } from "./shell.ts";
 import { addressIn, createNetwork } from "./subnet.ts";
+import { type TunnelContainer, startTunnelContainer } from "./tunnel-container.ts";
 import { UndoJournal } from "./undo-journal.ts";
-import { runLabel, sweep } from "./undo-killed-runs.ts";
+import { sweep } from "./undo-killed-runs.ts";
 
 const startTimeoutDefaultMs = 60_000;
 const pollMs = 50;
@@ -99,13 +102,18 @@ export class DockerCluster implements Cluster {
   readonly #repairs: Repair[] = [];
   readonly #prepared = new Set<Preparation>();
   /** The results of probes. Some kinds of faults share one. */
-  readonly #probes = new Map<FaultEntry["probe"], Promise<string | undefined>>();
+  readonly #probes = new Map<FaultEntry["probe"], Promise<string | undefined> | undefined>();
+  #placed: Promise<TrialEnvironment> | undefined;
   /** The servers, then the spares. */
   #members: readonly DockerServer[] = [];
   #disks: Disks | undefined;
   /** Exists if messages are recorded, watched or held. */
   #diskRecord: string | undefined;
   #interposer: Interposer | undefined;
+  /** Where the connections of all clients enter the servers' network. No fault affects its address. */
+  #entrance: TunnelContainer | undefined;
+  /** For each member: where programs on this machine reach its client port, and a system's other ports. */
+  readonly #forwarded = new Map<ServerName, readonly Endpoint[]>();
   #network: string | undefined;
   /** The release of each image, if known: from the image's name or label, or from a server. */
   readonly #releases = new Map<string, string>();
@@ -171,6 +179,10 @@ export class DockerCluster implements Cluster {
     return this.#prepared.has("spare") ? [serverName(this.servers.length + 1)] : [];
   }
 
+  get clocksAhead(): ClockReading | undefined {
+    return this.#entrance?.tunnel.clocksAhead;
+  }
+
   get repairs(): readonly Repair[] {
     return this.#repairs;
   }
@@ -181,13 +193,12 @@ export class DockerCluster implements Cluster {
     if (kind === "hold" && String(this.#settings()["sslQuorum"]) === "true")
       return { supported: false, reason: "TLS hides the messages between the servers" };
     const entry = entries[kind];
-    let found = this.#probes.get(entry.probe);
-    if (found === undefined) {
-      found = this.#place().then((place) => entry.probe(place));
-      this.#probes.set(entry.probe, found);
-    }
-    const reason = await found;
-    if (reason !== undefined) return { supported: false, reason };
+    const place = await (this.#placed ??= this.#place());
+    const misfit = entry.misfit?.(place);
+    if (misfit !== undefined) return { supported: false, reason: misfit };
+    if (!this.#probes.has(entry.probe)) this.#probes.set(entry.probe, entry.probe?.(place));
+    const reason = await this.#probes.get(entry.probe);
+    if (reason !== undefined) return { supported: false, reason, isMachineLimit: true };
     if (this.#state !== "made" && entry.needs !== undefined && !this.#prepared.has(entry.needs)) {
       return { supported: false, reason: "the ensemble was not prepared for it before its start" };
     }
@@ -250,21 +261,7 @@ export class DockerCluster implements Cluster {
     try {
       await this.#create();
       this.#progress(`${this.#members.length} servers' containers made after ${seconds()} s`);
-      if (this.#diskRecord !== undefined)
-        for (const member of this.#members)
-          member.diskWatch = new DiskWatch(this.#engine, member.plan, this.#diskRecord);
-      const servers = new Set(this.servers);
-      const startServer = (member: DockerServer): Promise<void> | undefined =>
-        servers.has(member.name) && !member.started ? member.startServer() : undefined;
-      if (this.#interposer === undefined) {
-        await all(this.#members, (member) => Promise.all([member.openSide(), startServer(member)]));
-      } else {
-        // A connection that is made before the interposer exists would bypass it.
-        await all(this.#members, (member) => member.openSide());
-        await this.#interposer.start(this.#interposed());
-        if (this.#prepared.has("messages")) await this.#startFirst(this.#member(this.voters.at(-1)!));
-        await all(this.#members, (member) => Promise.resolve(startServer(member)));
-      }
+      await this.#startServers();
       this.#progress(`servers started after ${seconds()} s`);
       const { system, startTimeoutMs = system?.startTimeoutMs } = this.#options;
       await this.#awaitQuorum(startTimeoutMs ?? startTimeoutDefaultMs, true);
@@ -281,6 +278,20 @@ export class DockerCluster implements Cluster {
     }
   }
 
+  async #startServers(): Promise<void> {
+    await all(this.#members, async (member) => {
+      await member.openSide();
+      const { clocksAhead } = this.#requireTunnel();
+      if (this.#diskRecord !== undefined)
+        member.diskWatch = new DiskWatch(this.#engine, member.plan, this.#diskRecord, clocksAhead);
+    });
+    // A connection that is made before the interposer exists would bypass it.
+    await this.#interposer?.start(this.#interposed());
+    if (this.#prepared.has("messages")) await this.#startFirst(this.#member(this.voters.at(-1)!));
+    const waiting = this.servers.map((name) => this.#member(name)).filter(({ started }) => !started);
+    await all(waiting, (member) => member.startServer());
+  }
+
   /**
    * Of two equal servers, the one with the higher number wins an election. Schedules rely on that, so their first leader must
    * be the last voter, even on a busy machine.
@@ -294,7 +305,7 @@ export class DockerCluster implements Cluster {
   }
 
   async #create(): Promise<void> {
-    const { publishPort, subnet } = this.#options;
+    const { subnet } = this.#options;
     const place = await this.#place();
     const labels = place.labels;
     for (const [i, image] of place.images.entries()) {
@@ -307,8 +318,6 @@ export class DockerCluster implements Cluster {
     const options = {
       name,
       labels,
-      // Published ports do not work on an internal network.
-      internal: publishPort === undefined,
       ...(subnet === undefined ? {} : { subnet }),
     };
     // Waits for both before it throws, so that the cleanup misses nothing.
@@ -336,7 +345,33 @@ export class DockerCluster implements Cluster {
     });
     // Set before the members are created, so that a failure removes partly created ones, too.
     this.#members = planned.members;
-    await planned.create();
+    const enter = (): Promise<void> => this.#enter(name, addressIn(network.subnet, names.length + 2));
+    await all([planned.create, enter], (step) => step());
+  }
+
+  async #enter(network: string, address: string): Promise<void> {
+    this.#entrance = await startTunnelContainer(this.#engine, {
+      name: `zabcheck-${this.run}-clients`,
+      Image: this.#images.tools,
+      Labels: temporaryLabels(this.run),
+      HostConfig: { NetworkMode: network },
+      NetworkingConfig: { EndpointsConfig: { [network]: { IPAMConfig: { IPv4Address: address } } } },
+    });
+    const { tunnel } = this.#entrance;
+    const { system } = this.#options;
+    const ports = [system?.port ?? clientPort, ...(system?.otherPorts ?? [])];
+    for (const { name, plan } of this.#members)
+      this.#forwarded.set(name, await all(ports, (port) => tunnel.forward({ host: plan.address, port })));
+  }
+
+  /** Throws OperationError if the tunnel has ended. The servers would look dead, and get the blame. */
+  #requireTunnel(): Tunnel {
+    if (this.#entrance?.tunnel.isOpen === true) return this.#entrance.tunnel;
+    throw new OperationError(
+      "tunnel",
+      "no connection leads through the Docker Engine to the servers any more",
+      "did the Engine or the network to it go away, or did somebody remove the containers?",
+    );
   }
 
   #interposed(): readonly InterposedServer[] {
@@ -350,21 +385,20 @@ export class DockerCluster implements Cluster {
   }
 
   async #makeDisks(labels: Record<string, string>, servers: readonly ServerName[]): Promise<void> {
-    this.#disks = await Disks.make(this.#engine, this.run, labels, this.#images.side.image, servers);
+    this.#disks = await Disks.make(this.#engine, this.run, labels, this.#images.tools, servers);
   }
 
   async #place(): Promise<TrialEnvironment> {
-    const { servers: images, other, side } = this.#images;
+    const { servers: images, other, tools } = this.#images;
     const releases = await Promise.all(
       images.map(
-        async (image) => (await labelsOfImage(this.#engine, image))?.[releaseLabel] ?? releaseOfTag(image),
+        async (image) => (await findImage(this.#engine, image))?.labels[releaseLabel] ?? releaseOfTag(image),
       ),
     );
     return {
       engine: this.#engine,
-      labels: { [runLabel]: this.run, ...labelsOf(thisOwner()) },
-      sideImage: side.image,
-      sideLacks: side.lacks,
+      labels: temporaryLabels(this.run),
+      toolsImage: tools,
       images,
       otherImage: other,
       voters: this.voters.length,
@@ -374,9 +408,16 @@ export class DockerCluster implements Cluster {
 
   async connect(options: ConnectOptions): Promise<ConnectResult> {
     const member = this.#member(options.server);
+    if (this.#state !== "started")
+      return { connected: false, failure: "refused", reason: "the cluster does not run" };
+    const tunnel = this.#requireTunnel();
+    const host = member.plan.address;
     const result = await connectToServer({
       ...options,
-      ...this.#reach(member),
+      host,
+      port: clientPort,
+      // A forwarded port would accept a connection to a dead server. Histories tell that from a refusal.
+      dial: (port) => tunnel.dial({ host, port }),
       ...this.#clientTls,
       dialect: dialectOf(this.#releases.get(member.image) ?? ""),
     });
@@ -389,9 +430,9 @@ export class DockerCluster implements Cluster {
 
   /** Our clients use the secure port if there is one. The certificates cannot name the containers, so they are not verified. */
   get #clientTls(): Partial<Pick<ConnectionOptions, "port" | "tls">> {
-    const { configuration, settings, publishPort } = this.#options;
+    const { configuration, settings } = this.#options;
     const port = Number(settings?.["secureClientPort"] ?? configuration?.["secureClientPort"]);
-    return port > 0 && publishPort === undefined ? { port, tls: { rejectUnauthorized: false } } : {};
+    return port > 0 ? { port, tls: { rejectUnauthorized: false } } : {};
   }
 
   async roles(): Promise<ReadonlyMap<ServerName, ServerRole>> {
@@ -441,7 +482,7 @@ export class DockerCluster implements Cluster {
     this.#faults.stop();
     this.#interposer?.close();
     await this.#faults.inTurn(async () => {
-      await all(this.#members, (member) => member.remove());
+      await all([this.#entrance ?? [], this.#members].flat(), (part) => part.remove());
       await this.#disks?.remove();
       if (this.#network !== undefined) await removeNetwork(this.#engine, this.#network);
       this.#journal.close();
@@ -458,31 +499,28 @@ export class DockerCluster implements Cluster {
   }
 
   endpoints(): ReadonlyMap<ServerName, Endpoint> {
-    const reached = this.servers.map((name) => [name, this.#reach(this.#member(name))] as const);
-    const more = (this.#options.system?.otherPorts ?? []).flatMap((port) =>
-      reached.map(([name, { host }]) => [`${name}:${port}`, { host, port }] as const),
+    const suffixes = ["", ...(this.#options.system?.otherPorts ?? []).map((port) => `:${port}`)];
+    return new Map(
+      suffixes.flatMap((suffix, at) =>
+        this.servers.map((name) => [name + suffix, this.#forwarded.get(name)![at]!] as const),
+      ),
     );
-    return new Map([...reached, ...more]);
   }
 
   async #statusOf(member: DockerServer): Promise<ServerStatus | undefined> {
     const { system } = this.#options;
-    if (system === undefined) return statusOf(this.#reach(member));
-    const role = await system.role(this.#reach(member));
+    this.#requireTunnel();
+    const endpoint = this.#forwarded.get(member.name)![0]!;
+    if (system === undefined) return statusOf(endpoint);
+    const role = await system.role(endpoint);
     return role === "none" ? undefined : { role, zxid: undefined, release: undefined };
-  }
-
-  #reach(member: DockerServer): Endpoint {
-    const { address, clientPort, publishedPort } = member.plan;
-    return publishedPort === undefined
-      ? { host: address, port: clientPort }
-      : { host: "127.0.0.1", port: publishedPort };
   }
 
   #watchedBy(): Watched {
     return {
       members: () => this.#members.filter((member, i) => i < this.servers.length || !member.killed),
       voters: () => this.voters,
+      needsLeader: this.kind === "docker" && this.voters.length > 1,
       status: (member) => this.#statusOf(member),
       silent: () => {
         const faults = this.#faults.inForce();

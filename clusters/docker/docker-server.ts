@@ -10,16 +10,18 @@ import { logOf } from "./container-log.ts";
 import {
   containerNames,
   folders,
+  idle,
   type MemberPlan,
   mountOf,
   serverOptions,
   sideOptions,
   traceOptions,
   volumeOf,
+  volumeOptions,
 } from "./containers.ts";
 import { membersFile } from "./configuration.ts";
 import { toolText } from "./data-files.ts";
-import { type Engine, engineFailure, isConflict, isMissing } from "./engine.ts";
+import { type Engine, engineFailure, isConflict, isMissing, isPodman } from "./engine.ts";
 import {
   findPacketFilter,
   openFilter,
@@ -121,11 +123,12 @@ export class DockerServer {
     const { plan } = this;
     this.#files = files;
     try {
+      await all(folders, (folder) => this.#engine.createVolume(volumeOptions(plan, folder)));
       this.#side = await this.#engine.createContainer(sideOptions(plan));
       await this.#side.putArchive(tools, { path: "/" });
       await this.#side.start();
       this.#server = await this.#engine.createContainer(serverOptions(plan, this.image));
-      await this.#server.putArchive(await archiveOf(files), { path: "/" });
+      await this.writeFiles(files);
     } catch (error) {
       throw engineFailure(`make ${plan.name} from ${this.image}`, error);
     }
@@ -149,7 +152,10 @@ export class DockerServer {
   async killServer(): Promise<void> {
     // A thread with such a call dies only when its trace ends. Without the pause, it could make the call before the signal comes.
     if (this.#tracers.size > 0) await this.pauseServer();
-    await Promise.all([this.#act("kill", (server) => server.kill({ signal: "SIGKILL" })), this.endTrace()]);
+    await Promise.all([
+      this.#act("kill", (server) => server.kill({ signal: "SIGKILL" }).then(() => server.wait())),
+      this.endTrace(),
+    ]);
     this.killed = true;
   }
 
@@ -336,7 +342,9 @@ export class DockerServer {
     wanted: (name: string) => boolean,
   ): Promise<Readonly<Record<string, Buffer>>> {
     try {
-      return await filesOf(await this.#existingServer().getArchive({ path }), wanted, path);
+      return await this.#withPath(path, async (server) =>
+        filesOf(await server.getArchive({ path }), wanted, path),
+      );
     } catch (error) {
       throw engineFailure(`read ${path} of ${this.name}`, error);
     }
@@ -348,7 +356,7 @@ export class DockerServer {
    */
   async hasFile(path: string): Promise<boolean> {
     try {
-      await this.#existingServer().infoArchive({ path });
+      await this.#withPath(path, (server) => server.infoArchive({ path }));
       return true;
     } catch (error) {
       if (isMissing(error)) return false;
@@ -358,9 +366,9 @@ export class DockerServer {
 
   /** Deletes everything that the server has logged. Its identity stays. It must be dead. */
   async emptyData(): Promise<void> {
-    const { sideImage, labels } = this.plan;
+    const { toolsImage, labels } = this.plan;
     const { code, output } = await tryOut(this.#engine, labels, {
-      image: sideImage,
+      image: toolsImage,
       script: "rm -rf /data/version-2 /datalog/version-2",
       host: { Mounts: folders.map((folder) => mountOf(this.plan, folder)) },
     });
@@ -389,7 +397,12 @@ export class DockerServer {
   /** Writes files into the server's container and its volumes. */
   async writeFiles(files: Readonly<Record<string, string | Buffer>>): Promise<void> {
     try {
-      await this.#existingServer().putArchive(await archiveOf(files), { path: "/" });
+      for (const onVolume of [true, false]) {
+        const part = Object.entries(files).filter(([path]) => isOnVolume(`/${path}`) === onVolume);
+        if (part[0] === undefined) continue;
+        const archive = await archiveOf(Object.fromEntries(part));
+        await this.#withPath(`/${part[0][0]}`, (server) => server.putArchive(archive, { path: "/" }));
+      }
     } catch (error) {
       throw engineFailure(`write files of ${this.name}`, error);
     }
@@ -430,11 +443,11 @@ export class DockerServer {
   async collect(folder: string): Promise<void> {
     mkdirSync(folder, { recursive: true });
     writeFileSync(join(folder, "server.log"), await this.log());
-    for (const name of folders) {
+    for (const path of folders.map((name) => `/${name}`)) {
       try {
-        await extractFiles(await this.#existingServer().getArchive({ path: `/${name}` }), folder);
+        await this.#withPath(path, async (server) => extractFiles(await server.getArchive({ path }), folder));
       } catch (error) {
-        throw engineFailure(`copy /${name} of ${this.name}`, error);
+        throw engineFailure(`copy ${path} of ${this.name}`, error);
       }
     }
   }
@@ -449,6 +462,28 @@ export class DockerServer {
     for (const former of this.#former) await removeContainer(this.#engine, former.id);
     await removeContainer(this.#engine, this.sideContainer);
     await Promise.all(folders.map((folder) => removeVolume(this.#engine, volumeOf(this.plan, folder))));
+  }
+
+  /**
+   * Gives `copy` the container through which a path of the server can be copied. Podman does not copy to and from the volumes
+   * of a dead container as Docker does, so a temporary container stands in.
+   */
+  async #withPath<T>(path: string, copy: (container: Container) => Promise<T>): Promise<T> {
+    const { toolsImage, labels } = this.plan;
+    if (!isOnVolume(path) || !(await isPodman(this.#engine))) return copy(this.#existingServer());
+    const HostConfig = { NetworkMode: "none", Mounts: folders.map((folder) => mountOf(this.plan, folder)) };
+    const holder = await this.#engine.createContainer({
+      ...idle,
+      Image: toolsImage,
+      Labels: labels,
+      HostConfig,
+    });
+    try {
+      await holder.start();
+      return await copy(holder);
+    } finally {
+      await removeContainer(this.#engine, holder.id);
+    }
   }
 
   #existingServer(): Container {
@@ -471,6 +506,10 @@ const processorPeriodUs = 100_000;
 export function processorLimit(share: number | undefined): { CpuPeriod: number; CpuQuota: number } {
   const quota = share === undefined ? -1 : Math.max(1_000, Math.round(share * processorPeriodUs));
   return { CpuPeriod: processorPeriodUs, CpuQuota: quota };
+}
+
+function isOnVolume(path: string): boolean {
+  return folders.some((folder) => path.split("/")[1] === folder);
 }
 
 /** zoo.cfg and the files that it refers to. The configuration of loggers belongs to the release. */

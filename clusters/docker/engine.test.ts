@@ -36,18 +36,6 @@ test("without an Engine, tests are skipped with the reason, or fail if one is re
 test("the Engine's errors say what was tried and what helps", () => {
   const answer = (text: string): OperationError =>
     engineFailure("make s1", new Error(`(HTTP code 500) server error - ${text} `));
-  const busy =
-    "driver failed programming external connectivity on endpoint x (1a): Bind for 127.0.0.1:2181 failed: port is already allocated";
-  expect(answer(busy)).toMatchObject({
-    code: "port-in-use",
-    message: "port 2181 of the Docker host is in use",
-  });
-  expect(
-    answer("Error starting userland proxy: listen tcp4 127.0.0.1:29182: bind: address already in use"),
-  ).toMatchObject({
-    code: "port-in-use",
-    message: "port 29182 of the Docker host is in use",
-  });
   expect(answer("write /x: no space left on device").hint).toContain("disk");
   expect(answer("something\nodd")).toMatchObject({
     message: "Docker could not make s1: something odd",

@@ -1,5 +1,6 @@
 import { OperationError } from "../../model/index.ts";
 import type Docker from "dockerode";
+import { dockerodeOptions, findEngine } from "./engine-address.ts";
 
 /** The Engine's API, provided by dockerode, which is loaded when an Engine is first needed. */
 export type Engine = Docker;
@@ -13,14 +14,11 @@ interface EngineError extends Error {
 /** The time limit of one call. An Engine that hangs is an error. Streams use `streamingEngine`. */
 const callTimeoutMs = 60_000;
 
-/**
- * Connects to the Engine in the machine's settings (DOCKER_HOST and related variables, or the local socket), and
- * checks that it answers. Throws OperationError "no-docker".
- */
+/** Connects to the Engine that `findEngine` names, and checks that it answers. Throws OperationError "no-docker". */
 export async function connectEngine(): Promise<Engine> {
   try {
     const { default: Engine } = await import("dockerode");
-    const engine = new Engine({ timeout: callTimeoutMs });
+    const engine = new Engine({ ...dockerodeOptions(findEngine()), timeout: callTimeoutMs });
     await engine.ping();
     return engine;
   } catch (error) {
@@ -31,18 +29,24 @@ export async function connectEngine(): Promise<Engine> {
 /** The same Engine without a time limit for calls, for builds, exports and shells. */
 export async function streamingEngine(): Promise<Engine> {
   const { default: Engine } = await import("dockerode");
-  return new Engine();
+  return new Engine(dockerodeOptions(findEngine()));
+}
+
+/** True if Podman serves the Engine's API. */
+export async function isPodman(engine: Engine): Promise<boolean> {
+  const { Components = [] } = await engine.version();
+  return Components.some(({ Name }) => Name.includes("Podman"));
 }
 
 function noEngine(cause: unknown): OperationError {
   const { code, message } = asEngineError(cause);
-  const where = process.env["DOCKER_HOST"];
-  const at = where === undefined || where === "" ? "the local socket" : `DOCKER_HOST=${where}`;
+  const { url, source } = findEngine();
+  const at = `${url} (${source})`;
   if (code === "EACCES" || code === "EPERM") {
     return new OperationError(
       "no-docker",
       `no permission to use the Docker Engine at ${at}`,
-      "run as root, or add your user to the group 'docker' and log in again",
+      "add your user to the group 'docker' and log in again",
       cause,
     );
   }
@@ -50,7 +54,7 @@ function noEngine(cause: unknown): OperationError {
   return new OperationError(
     "no-docker",
     `no Docker Engine answers at ${at}: ${why}`,
-    "start it (systemctl start docker), set DOCKER_HOST, or use --cluster embedded",
+    "start Docker or Podman, choose another Engine with DOCKER_HOST or a Docker context, or use --cluster embedded",
     cause,
   );
 }
@@ -81,15 +85,6 @@ export function engineFailure(what: string, error: unknown): OperationError {
   const { code } = asEngineError(error);
   if (code === "ENOENT" || code === "ECONNREFUSED" || code === "EACCES") return noEngine(error);
   const reason = reasonOf(error);
-  const port = /(?:Bind for |listen tcp\d? )\S*?:(\d+)(?: failed)?:/.exec(reason)?.[1];
-  if (port !== undefined && /already (?:allocated|in use)/.test(reason)) {
-    return new OperationError(
-      "port-in-use",
-      `port ${port} of the Docker host is in use`,
-      "choose another port",
-      error,
-    );
-  }
   return new OperationError("docker", `Docker could not ${what}: ${reason}`, hintOf(reason), error);
 }
 

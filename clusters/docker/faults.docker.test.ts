@@ -159,7 +159,9 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
     await until(async () => (await write(cluster, "/slow", "slow")) >= 200, "slow write");
     await fault.undo();
     expect(await write(cluster, "/slow", "after")).toBeLessThan(150);
-    expect(await inside(cluster, "s1", "server", "pgrep -c strace")).toBe("0");
+    expect(await inside(cluster, "s1", "server", "cat /proc/[0-9]*/comm 2>/dev/null | grep -c strace")).toBe(
+      "0",
+    );
   });
 
   /**
@@ -197,7 +199,9 @@ describe.skipIf(docker.reason !== undefined)(docker.title("faults on real server
     expect(await state()).toBe("t (tracing stop)");
     await fault.undo();
     expect(await state()).not.toBe("t (tracing stop)");
-    expect(await inside(cluster, server, "server", "pgrep -c strace")).toBe("0");
+    expect(
+      await inside(cluster, server, "server", "cat /proc/[0-9]*/comm 2>/dev/null | grep -c strace"),
+    ).toBe("0");
   });
 
   test("kill: a server does not write what its held thread was about to", async () => {
@@ -269,9 +273,8 @@ describe.skipIf(docker.reason !== undefined)(docker.title("a power cut"), () => 
         const fault = await cluster.apply({ kind, servers: cluster.servers });
         await fault.undo();
         await cluster.awaitQuorum(20_000);
+        expect(await read(cluster, `/${kind}`, "s1")).toBe(kind === "kill" ? "acknowledged" : null);
       }
-      expect(await read(cluster, "/kill", "s1")).toBe("acknowledged");
-      expect(await read(cluster, "/power-cut", "s1")).toBe(null);
     } finally {
       await cluster.stop();
     }

@@ -2,7 +2,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { createDockerCluster, type DockerCluster } from "./docker-cluster.ts";
 import { connectEngine } from "./engine.ts";
 import { dockerForTests } from "../testing/docker.ts";
-import { runLabel } from "./undo-killed-runs.ts";
+import { runLabel } from "./owner.ts";
 import { followerOf, inside, logOf, membersOf, read, until, write } from "../testing/docker-driver.ts";
 
 const docker = await dockerForTests();

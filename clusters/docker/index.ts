@@ -2,11 +2,12 @@ export { extractFiles, extractTarball, unpackingBudget } from "./archive.ts";
 export { packagePath } from "./data-files.ts";
 export { createDockerCluster, type DockerCluster } from "./docker-cluster.ts";
 export { connectEngine } from "./engine.ts";
+export { probePartitions } from "./faults/packets.ts";
 export { hasImageOfRelease, imageOfRelease, makeServerImage } from "./images/server-image.ts";
 export { livenessOf, type Owner, ownerSchema, thisOwner } from "./owner.ts";
-export { copyJars } from "../host-tools/maven.ts";
+export { copyJars } from "./images/maven.ts";
 export { lastErrors, type ProgressListener, runTool } from "../host-tools/tool.ts";
-export { startProgramContainer } from "./program-container.ts";
+export { prepareProgramImage, startProgramContainer } from "./program-container.ts";
 export { sweep, type Swept } from "./undo-killed-runs.ts";
 
 export { parseSettings } from "./configuration.ts";

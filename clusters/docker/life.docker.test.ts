@@ -1,6 +1,5 @@
 import { once } from "node:events";
-import { createServer, type Server } from "node:net";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { OperationError } from "../../model/index.ts";
 import { containersOf, inside, tracesOf } from "../testing/docker-driver.ts";
 import { dockerForTests } from "../testing/docker.ts";
@@ -8,7 +7,11 @@ import { startOtherRun } from "../testing/killed-run.ts";
 import { createDockerCluster, type DockerCluster } from "./docker-cluster.ts";
 import { connectEngine, type Engine } from "./engine.ts";
 import type { DockerClusterOptions } from "./options.ts";
-import { runLabel, sweep } from "./undo-killed-runs.ts";
+import { buildImage } from "./images/build-image.ts";
+import { imageOfRelease } from "./images/server-image.ts";
+import { stageImage } from "./images/tools-image.ts";
+import { runLabel } from "./owner.ts";
+import { sweep } from "./undo-killed-runs.ts";
 
 const docker = await dockerForTests();
 
@@ -28,11 +31,11 @@ describe.skipIf(docker.reason !== undefined)(docker.title("what a run leaves"), 
     const engine = await connectEngine();
     const cluster = await createDockerCluster({ release: "3.9.5", servers: 3 });
     await cluster.start();
-    expect(await kept(engine, cluster.run)).toEqual([6, 1, 9]);
+    expect(await kept(engine, cluster.run)).toEqual([7, 1, 9]);
     await cluster.apply({ kind: "pause", servers: ["s1"] });
     await cluster.apply({ kind: "kill", servers: ["s2"] });
     await sweep(engine);
-    expect(await kept(engine, cluster.run)).toEqual([6, 1, 9]);
+    expect(await kept(engine, cluster.run)).toEqual([7, 1, 9]);
     await cluster.stop();
     expect(await kept(engine, cluster.run)).toEqual([0, 0, 0]);
   });
@@ -59,12 +62,12 @@ describe.skipIf(docker.reason !== undefined)(docker.title("what a run leaves"), 
     const containers = await containersOf(run);
     try {
       await sweep(engine);
-      expect(await kept(engine, run)).toEqual([10, 1, 13]);
+      expect(await kept(engine, run)).toEqual([11, 1, 13]);
     } finally {
       child.kill("SIGKILL");
       await once(child, "exit");
     }
-    expect(await kept(engine, run)).toEqual([10, 1, 13]);
+    expect(await kept(engine, run)).toEqual([11, 1, 13]);
     const traces = tracesOf(run, containers).join("\n");
     expect(traces.match(/^loop/gm)).toHaveLength(4);
     for (const what of ["strace ", "slow-links.pl", "a mount"]) expect(traces).toContain(what);
@@ -164,13 +167,11 @@ describe.skipIf(docker.reason !== undefined)(docker.title("a cluster that cannot
 
   test("if the image does not exist", async () => {
     expect(await failureOf({ image: "nobody/nothing:1" })).toMatchObject({ code: "unknown-image" });
-    expect((await failureOf({ image: "zookeeper:3.9.0" })).hint).toContain(
-      "zabcheck docker image --release 3.9.0",
-    );
   });
 
   test("if the image contains no server", async () => {
-    expect((await failureOf({ image: "zabcheck/base:bookworm" })).hint).toContain("contract");
+    const image = await stageImage(await connectEngine(), "java", () => {});
+    expect((await failureOf({ image })).hint).toContain("contract");
   });
 
   test("if the server ends at its start, with its last output", async () => {
@@ -182,15 +183,14 @@ describe.skipIf(docker.reason !== undefined)(docker.title("a cluster that cannot
     expect(await failureOf({ release: "3.9.5", subnet: "127.0.0.0/24" })).toMatchObject({ code: "subnet" });
   });
 
-  test("if its port is in use", async () => {
-    const listener: Server = createServer().listen(0, "127.0.0.1");
-    await once(listener, "listening");
-    const address = listener.address();
-    const publishPort = typeof address === "object" && address !== null ? address.port : 0;
-    try {
-      expect(await failureOf({ release: "3.9.5", publishPort })).toMatchObject({ code: "port-in-use" });
-    } finally {
-      listener.close();
-    }
+  test("if the image ignores the configuration, and starts standalone servers", async () => {
+    const engine = await connectEngine();
+    const tag = `zabcheck/test-standalone:${process.pid}`;
+    const dockerfile = `FROM ${await imageOfRelease(engine, "3.9.5", () => {})}
+RUN cp -r /conf /elsewhere && printf 'dataDir=/data\\nclientPort=2181\\nadmin.enableServer=false\\n' >/elsewhere/zoo.cfg
+ENV ZOOCFGDIR=/elsewhere`;
+    await buildImage({ dockerfile, tag, hint: "" }, () => {});
+    onTestFinished(() => engine.getImage(tag).remove());
+    expect(await failureOf({ image: tag, servers: 2 })).toMatchObject({ code: "ignored-configuration" });
   });
 });

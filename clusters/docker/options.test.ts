@@ -9,7 +9,7 @@ test("refuses invalid options, and says what was expected", () => {
     [{ observers: 10 }, /10 observers/],
     [{ observers: -1 }, /-1 observers/],
     [{ servers: 1, observers: 2 }, /a single server cannot have observers/],
-    [{ publishPort: 65_534, observers: 1 }, /there are no 4 ports from 65534 on/],
+    [{ release: "newest" }, /not a release/],
     [{ image: "x" }, /no ZooKeeper release/],
     [{ release: [] }, /0 releases/],
     [{ release: ["3.9.5", "3.8.6", "3.9.5", "3.8.6"] }, /4 releases for 3 servers/],
@@ -27,5 +27,5 @@ test("refuses invalid options, and says what was expected", () => {
 test("accepts valid options", () => {
   validate({ release: "3.9.5", servers: 1 });
   validate({ release: ["3.8.6", "3.9.5"], servers: 3, observers: 2 });
-  validate({ image: "any", servers: 5, publishPort: 1024 });
+  validate({ image: "any", servers: 5 });
 });

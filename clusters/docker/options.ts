@@ -1,5 +1,6 @@
 import { type Breakpoint, InputError } from "../../model/index.ts";
 import type { Settings } from "./configuration.ts";
+import { requireRelease } from "./images/names.ts";
 import type { System } from "../systems/index.ts";
 import type { ProgressListener } from "../host-tools/tool.ts";
 
@@ -38,17 +39,13 @@ export interface DockerClusterOptions {
   readonly memoryBytes?: number | undefined;
   /** An IPv4 range for the run's network; by default, one that is not in use. */
   readonly subnet?: string | undefined;
-  /** Server n listens on this port + n - 1 of the loopback, for hosts that cannot reach containers' addresses. */
-  readonly publishPort?: number | undefined;
-  /** An image with a shell and iptables, for the side containers. */
-  readonly sideImage?: string | undefined;
   readonly startTimeoutMs?: number | undefined;
   readonly progress?: ProgressListener | undefined;
 }
 
 /** Throws InputError for options that are invalid on any machine. */
 export function validate(options: DockerClusterOptions): void {
-  const { servers, observers = 0, publishPort, image, release, system } = options;
+  const { servers, observers = 0, image, release, system } = options;
   if (!Number.isInteger(servers) || servers < 1 || servers > 9) {
     throw new InputError(`an ensemble cannot have ${servers} servers`, "expected 1 to 9 servers");
   }
@@ -59,17 +56,7 @@ export function validate(options: DockerClusterOptions): void {
     throw new InputError("a single server cannot have observers", "use --servers 3");
   }
   const all = servers + observers;
-  if (publishPort !== undefined && (publishPort < 1 || publishPort + all - 1 > 65_535)) {
-    throw new InputError(
-      `there are no ${all} ports from ${publishPort} on`,
-      "expected a port from 1 to 65535",
-    );
-  }
-  if (publishPort !== undefined && system?.otherPorts !== undefined)
-    throw new InputError(
-      `--publish has only one port for each server, and ${system.name} needs more`,
-      "leave it out",
-    );
+  for (const each of [release ?? [], options.upgradeTo ?? []].flat()) requireRelease(each);
   if (
     system === undefined &&
     [image, release, options.distribution].filter((each) => each !== undefined).length !== 1

@@ -62,6 +62,14 @@ export function labelsOf(owner: Owner): Record<string, string> {
   };
 }
 
+/** The label with the run's id, on everything that a run creates in Docker. */
+export const runLabel = "zabcheck.run";
+
+/** The labels by which a sweep removes something after this process has died. */
+export function temporaryLabels(run: string): Record<string, string> {
+  return { [runLabel]: run, ...labelsOf(thisOwner()) };
+}
+
 /** The owner in these labels; undefined if there is none. */
 export function ownerOf(labels: Readonly<Record<string, string>>): Owner | undefined {
   const pid = Number(labels["zabcheck.pid"]);

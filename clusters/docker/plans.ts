@@ -1,28 +1,23 @@
 import type { ServerName } from "../../model/server-names.ts";
-import { bundleRelay, relayPath } from "../interposer/bundle-relay.ts";
+import { bundleProgram } from "../bundle-program.ts";
+import { relayPath } from "../interposer/interposer.ts";
 import { all } from "./all.ts";
 import { archiveOf } from "./archive.ts";
 import { keyStoresOf } from "./build.ts";
-import { bytemanFiles } from "./byteman.ts";
-import {
-  clientPort,
-  configurationOf,
-  dynamicConfigurationOf,
-  type Peer,
-  type Settings,
-} from "./configuration.ts";
+import { configurationOf, dynamicConfigurationOf, type Peer, type Settings } from "./configuration.ts";
 import { toolText } from "./data-files.ts";
 import type { Disks } from "./disks.ts";
 import { DockerServer } from "./docker-server.ts";
 import type { Engine } from "./engine.ts";
 import {
+  bytemanRulesFile,
   falseClockEnvironment,
   falseClockFiles,
-  falseClockLibrary,
   falseClockUser,
   type TrialEnvironment,
   type Preparation,
 } from "./faults/index.ts";
+import { serverTools } from "./images/tools-image.ts";
 import type { DockerClusterOptions } from "./options.ts";
 
 const memoryBytesDefault = 768 * 2 ** 20;
@@ -54,17 +49,16 @@ export interface PlannedMembers {
 
 export async function planMembers(wanted: MembersWanted): Promise<PlannedMembers> {
   const { engine, names, options, place, prepared } = wanted;
-  const libraries = prepared.has("false-clock")
-    ? await falseClockLibraries(place)
-    : new Map<string, string>();
+  const hasFalseClock = prepared.has("false-clock");
+  // A rootless Engine may have no memory controller. Podman then refuses a limit.
+  const { MemoryLimit } = (await engine.info()) as { readonly MemoryLimit?: boolean };
   const { system } = options;
   const peers = names.map((name, i) => ({ name, address: wanted.addressOf(i) }));
   const processes = names.map((_, i) => system?.server(i, peers));
   const members = names.map((name, i) => {
     // A spare has the release of the first server.
     const image = place.images[i] ?? place.images[0]!;
-    const library = libraries.get(image);
-    const { publishPort, memoryBytes = memoryBytesDefault, jvmFlags = [] } = options;
+    const { memoryBytes = memoryBytesDefault, jvmFlags = [] } = options;
     return new DockerServer(engine, {
       name,
       number: i + 1,
@@ -74,33 +68,31 @@ export async function planMembers(wanted: MembersWanted): Promise<PlannedMembers
       network: wanted.network,
       address: wanted.addressOf(i),
       image,
-      sideImage: place.sideImage,
+      toolsImage: place.toolsImage,
       jvmFlags,
-      environment: library === undefined ? [] : falseClockEnvironment(library),
-      ...(library === undefined ? {} : { user: falseClockUser }),
+      environment: hasFalseClock ? falseClockEnvironment : [],
+      user: hasFalseClock ? falseClockUser : undefined,
       command: processes[i]?.command,
-      clientPort: system?.port ?? clientPort,
-      memoryBytes,
+      memoryBytes: MemoryLimit === false ? 0 : memoryBytes,
       slowLinks: prepared.has("slow-links"),
       messages: wanted.messages,
       disk: wanted.disks?.deviceOf(name),
-      ...(publishPort === undefined ? {} : { publishedPort: publishPort + i }),
     });
   });
   const tools = {
     ...(prepared.has("slow-links") ? { "zabcheck/slow-links.pl": toolText("slow-links.pl") } : {}),
-    ...(wanted.messages ? { [relayPath.slice(1)]: await bundleRelay() } : {}),
+    ...(wanted.messages ? { [relayPath.slice(1)]: await bundleProgram("interposer/relay-main") } : {}),
   };
   const archive = await archiveOf(tools);
-  const agent =
-    options.bytemanRules === undefined ? {} : await bytemanFiles(options.bytemanRules, options.progress);
+  const needsTools = hasFalseClock || options.bytemanRules !== undefined;
+  const inServer = needsTools ? await serverTools(engine, place.toolsImage) : {};
   return {
     members,
     create: async () => {
       await all([...members.entries()], ([i, member]) => {
         const process = processes[i];
         return member.create(
-          process === undefined ? { ...filesOf(wanted, member), ...agent } : (process.files ?? {}),
+          process === undefined ? { ...filesOf(wanted, member), ...inServer } : (process.files ?? {}),
           archive,
         );
       });
@@ -110,6 +102,7 @@ export async function planMembers(wanted: MembersWanted): Promise<PlannedMembers
 
 function filesOf(wanted: MembersWanted, member: DockerServer): Record<string, string | Buffer> {
   const { prepared, voters, spares, names } = wanted;
+  const { bytemanRules } = wanted.options;
   const { id, disk } = member.plan;
   const settings: Settings = {
     ...wanted.settings,
@@ -130,19 +123,8 @@ function filesOf(wanted: MembersWanted, member: DockerServer): Record<string, st
       ? dynamicConfigurationOf(peers, settings, own)
       : { "conf/zoo.cfg": configurationOf(peers, settings, own) }),
     ...(prepared.has("false-clock") ? falseClockFiles : {}),
+    ...(bytemanRules === undefined ? {} : { [bytemanRulesFile]: bytemanRules }),
     ...keyStoresOf(settings),
     "data/myid": `${id}\n`,
   };
-}
-
-/** For each image: the library that changes clocks. */
-async function falseClockLibraries(place: TrialEnvironment): Promise<ReadonlyMap<string, string>> {
-  const images = [...new Set(place.images)];
-  const found = await all(images, (image) => falseClockLibrary(place, image));
-  return new Map(
-    images.flatMap((image, i) => {
-      const library = found[i]!;
-      return "library" in library ? [[image, library.library] as const] : [];
-    }),
-  );
 }

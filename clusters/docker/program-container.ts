@@ -1,8 +1,12 @@
-import { randomBytes } from "node:crypto";
 import { PassThrough, type Readable } from "node:stream";
+import type { Container, ContainerCreateOptions } from "dockerode";
+import type { ProgressListener } from "../host-tools/tool.ts";
 import { connectEngine, type Engine, engineFailure, streamingEngine } from "./engine.ts";
-import { labelsOf, thisOwner } from "./owner.ts";
-import { runLabel } from "./undo-killed-runs.ts";
+import { requireImage } from "./images/pull.ts";
+import { stageImage } from "./images/tools-image.ts";
+import { temporaryLabels } from "./owner.ts";
+import { removeContainer } from "./removal.ts";
+import { startTunnelContainer } from "./tunnel-container.ts";
 
 /** A program in its own container, which stops when the program exits. */
 export interface ProgramContainer {
@@ -16,56 +20,89 @@ export interface ProgramContainer {
   kill(): Promise<void>;
 }
 
+/** A shell command, and where it runs. */
+export interface ContainerProgram {
+  readonly image: string;
+  readonly command: string;
+  readonly environment: Readonly<Record<string, string>>;
+  /** The ports of this machine's loopback that it reaches as those of its own. */
+  readonly ports: readonly number[];
+}
+
+/** Pulls a program's image and builds the tools image, as far as they are missing. Returns the latter. */
+export async function prepareProgramImage(image: string, progress: ProgressListener): Promise<string> {
+  const engine = await connectEngine();
+  await requireImage(engine, image, progress);
+  return stageImage(engine, "tools", progress);
+}
+
 /**
- * Starts a shell command in a container that shares this machine's network, so that it reaches the same addresses. Its labels
- * let `clean` remove it if this process is killed. Throws OperationError, for example if there is no such image.
+ * Starts a program in a container. A side container owns its network, and has the tunnel that leads back to this machine.
+ * Throws OperationError, for example if there is no such image.
  */
-export async function startProgramContainer(
-  image: string,
-  command: string,
-  environment: Readonly<Record<string, string>>,
-): Promise<ProgramContainer> {
+export async function startProgramContainer(program: ContainerProgram): Promise<ProgramContainer> {
+  const { image, command, ports } = program;
+  const tools = await prepareProgramImage(image, () => {});
   // A call may last as long as the program.
-  const engine: Engine = await connectEngine().then(() => streamingEngine());
+  const engine = await streamingEngine();
+  const Labels = temporaryLabels("program");
+  const side = await startTunnelContainer(engine, { Image: tools, Labels }, ports);
+  const name = `zabcheck-program-${side.id.slice(0, 12)}`;
+  // What cannot be removed now is left to the next sweep.
+  const remove = (): Promise<void> =>
+    removeContainer(engine, name)
+      .then(side.remove)
+      .catch(() => undefined);
   try {
-    const container = await engine.createContainer({
-      Image: image,
-      Entrypoint: ["sh", "-c"],
-      Cmd: [command],
-      Env: Object.entries(environment).map(([name, value]) => `${name}=${value}`),
-      Labels: { [runLabel]: `program-${randomBytes(3).toString("hex")}`, ...labelsOf(thisOwner()) },
-      OpenStdin: true,
-      StdinOnce: true,
-      AttachStdin: true,
-      AttachStdout: true,
-      AttachStderr: true,
-      HostConfig: { NetworkMode: "host", Init: true, AutoRemove: true },
-    });
-    const stream = await container.attach({
-      stream: true,
-      hijack: true,
-      stdin: true,
-      stdout: true,
-      stderr: true,
-    });
-    const [stdout, stderr] = [new PassThrough(), new PassThrough()];
-    engine.modem.demuxStream(stream, stdout, stderr);
-    await container.start();
-    // A container that exited immediately may already be gone, along with its exit code.
-    const ended = container.wait({ condition: "removed" }).then(
-      ({ StatusCode }: { readonly StatusCode: number }) => `exit code ${StatusCode}`,
-      () => "an unknown exit code",
-    );
-    return {
-      stdin: stream,
-      stdout,
-      stderr,
-      ended,
-      pause: async () => void (await container.pause()),
-      unpause: async () => void (await container.unpause()),
-      kill: async () => void (await container.kill()),
-    };
+    const container = await engine.createContainer({ ...programOptions(program, side.id), name, Labels });
+    const running = await attachAndStart(engine, container);
+    return { ...running, ended: running.ended.then((how) => remove().then(() => how)) };
   } catch (error) {
+    await remove();
     throw engineFailure(`start '${command}' in the image ${image}`, error);
   }
+}
+
+function programOptions(
+  { image, command, environment }: ContainerProgram,
+  side: string,
+): ContainerCreateOptions {
+  return {
+    Image: image,
+    Entrypoint: ["sh", "-c"],
+    Cmd: [command],
+    Env: Object.entries(environment).map(([name, value]) => `${name}=${value}`),
+    OpenStdin: true,
+    StdinOnce: true,
+    AttachStdin: true,
+    AttachStdout: true,
+    AttachStderr: true,
+    HostConfig: { NetworkMode: `container:${side}`, Init: true },
+  };
+}
+
+async function attachAndStart(engine: Engine, container: Container): Promise<ProgramContainer> {
+  const stream = await container.attach({
+    stream: true,
+    hijack: true,
+    stdin: true,
+    stdout: true,
+    stderr: true,
+  });
+  const [stdout, stderr] = [new PassThrough(), new PassThrough()];
+  engine.modem.demuxStream(stream, stdout, stderr);
+  await container.start();
+  const ended = container.wait().then(
+    ({ StatusCode }: { readonly StatusCode: number }) => `exit code ${StatusCode}`,
+    () => "an unknown exit code",
+  );
+  return {
+    stdin: stream,
+    stdout,
+    stderr,
+    ended,
+    pause: async () => void (await container.pause()),
+    unpause: async () => void (await container.unpause()),
+    kill: async () => void (await container.kill()),
+  };
 }

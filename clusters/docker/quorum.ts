@@ -15,6 +15,8 @@ export interface Watched {
   /** The servers, and spares that have been started. */
   members(): readonly DockerServer[];
   voters(): readonly ServerName[];
+  /** False for a single server, and for other systems than ZooKeeper. */
+  readonly needsLeader: boolean;
   /** What a server reports; undefined if it does not answer. */
   status(member: DockerServer): Promise<ServerStatus | undefined>;
   /** Servers that are known not to answer. */
@@ -41,7 +43,6 @@ export async function statusOf(where: {
   for (let attempt = 0; attempt < 2; attempt++) {
     const reply = await askServer("srvr", { ...where, timeoutMs: statusTimeoutMs });
     if (reply.answered) return parseServerStatus(reply.text);
-    if (/ECONNREFUSED/.test(reply.reason)) return undefined;
   }
   return undefined;
 }
@@ -54,6 +55,7 @@ export async function awaitQuorum(watched: Watched, timeoutMs: number, starting:
   const deadline = performance.now() + timeoutMs;
   for (let round = 0; ; round++) {
     const statuses = await statusesOf(watched);
+    if (watched.needsLeader) refuseStandalone(watched, statuses);
     if (isQuorum(statuses, new Set(watched.voters()), watched.faulty())) return statuses;
     if (round % 10 === 9) await assertAlive(watched, starting);
     if (performance.now() > deadline) throw await noQuorum(watched, timeoutMs, statuses, starting);
@@ -77,6 +79,20 @@ function isQuorum(
     (leaders.length === 1 || serving.every(({ role }) => role === "standalone")) &&
     2 * serving.length > voters.size &&
     roles.every(({ server, role }) => role !== "none" || faulty.has(server))
+  );
+}
+
+const contractHint =
+  "the image must read /conf/zoo.cfg and /data/myid, as the official one does; or give its jars with --distribution";
+
+/** Servers that do not know each other would seem to lose writes. */
+function refuseStandalone(watched: Watched, statuses: Statuses): void {
+  const alone = watched.members().find(({ name }) => statuses.get(name)?.role === "standalone");
+  if (alone === undefined) return;
+  throw new OperationError(
+    "ignored-configuration",
+    `the image ${alone.image} ignored zabcheck's configuration: ${alone.name} runs standalone, so the servers are not an ensemble`,
+    contractHint,
   );
 }
 
@@ -112,8 +128,8 @@ async function noQuorum(
   return new OperationError(
     "no-quorum",
     `no quorum within ${timeoutMs} ms: ${roles}; as for ${member.name}, ${reason}`,
-    allSilent
-      ? "can this machine reach containers' addresses? Where the engine is elsewhere (or Docker Desktop), use --publish"
+    allSilent && starting
+      ? contractHint
       : starting
         ? "is a setting wrong, or is the machine overloaded?"
         : "is the machine overloaded?",

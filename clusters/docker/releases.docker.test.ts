@@ -1,16 +1,13 @@
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Readable } from "node:stream";
 import { describe, expect, test } from "vitest";
-import { largeTest, sampled } from "../../model/testing/index.ts";
+import { sampled } from "../../model/testing/index.ts";
 import { OperationError } from "../../model/index.ts";
 import type { ClusterClient, Cluster } from "../cluster.ts";
-import { type FaultKind, faultKinds } from "../../model/fault.ts";
+import { type FaultKind } from "../../model/fault.ts";
 import type { ServerName } from "../../model/server-names.ts";
-import { archiveOf } from "./archive.ts";
 import { createDockerCluster } from "./docker-cluster.ts";
-import { connectEngine, type Engine } from "./engine.ts";
 import { dockerForTests } from "../testing/docker.ts";
 import type { DockerClusterOptions } from "./options.ts";
 
@@ -91,42 +88,6 @@ describe.skipIf(docker.reason !== undefined)(docker.title("older releases"), () 
     );
   });
 
-  largeTest("an image without tools can run servers, and refuses every fault that needs a tool", async () => {
-    const engine = await connectEngine();
-    const tag = "zabcheck/test-no-tools:1";
-    const made = await importNothing(engine, tag);
-    try {
-      const cluster = await createDockerCluster({ release: "3.9.5", servers: 3, sideImage: made });
-      const refused: FaultKind[] = [];
-      for (const kind of faultKinds) {
-        const support = await cluster.supports(kind);
-        if (support.supported) continue;
-        expect(support.reason.length).toBeGreaterThan(20);
-        refused.push(kind);
-      }
-      await cluster.stop();
-      expect(refused.toSorted()).toEqual(
-        [
-          ...[
-            "partition",
-            "loss",
-            "delay",
-            "reset",
-            "hold",
-            "hold-thread",
-            "power-cut",
-            "disk-full",
-            "disk-error",
-            "slow-disk",
-          ],
-          ...["clock-rate", "upgrade", "command"],
-        ].toSorted(),
-      );
-    } finally {
-      await engine.getImage(made).remove({ force: true });
-    }
-  });
-
   test("a single server serves, and leaves its files when it has died", async () => {
     const cluster = await createDockerCluster({ release: "3.9.5", servers: 1 });
     const folder = mkdtempSync(join(tmpdir(), "zabcheck-collected-"));
@@ -149,17 +110,6 @@ async function connect(cluster: Cluster, server: ServerName): Promise<ClusterCli
   const result = await cluster.connect({ server, sessionTimeoutMs: 4_000 });
   if (!result.connected) throw new Error(`${server}: ${result.reason}`);
   return result.client;
-}
-
-/** An image with one file and nothing that runs. */
-async function importNothing(engine: Engine, tag: string): Promise<string> {
-  const answer = await engine.importImage(Readable.from([await archiveOf({ empty: "" })]));
-  let text = "";
-  for await (const chunk of answer as Readable) text += String(chunk);
-  const [repo, version] = tag.split(":");
-  const id = /sha256:[0-9a-f]{64}/.exec(text)?.[0] ?? "";
-  await engine.getImage(id).tag({ repo: repo!, tag: version! });
-  return tag;
 }
 
 async function write(client: ClusterClient, data: string, path = "/kept"): Promise<void> {

@@ -10,7 +10,7 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
-import { tmpdir, userInfo } from "node:os";
+import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { OperationError } from "../../model/index.ts";
@@ -26,7 +26,7 @@ const namelessMsMax = 60_000;
 
 /** The parent of this user's scratch folders. Nobody else can read or write it. */
 export function scratchRoot(): string {
-  const root = join(tmpdir(), `zabcheck-${userInfo().uid}`);
+  const root = join(tmpdir(), `zabcheck-${process.getuid?.() ?? "user"}`);
   mkdirSync(root, { recursive: true, mode: 0o700 });
   const found = lstatSync(root);
   if (!found.isDirectory() || (process.getuid !== undefined && found.uid !== process.getuid())) {

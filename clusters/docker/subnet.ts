@@ -102,8 +102,6 @@ export interface NetworkOptions {
   readonly labels: Record<string, string>;
   /** "10.1.2.0/24", to use exactly this one. */
   readonly subnet?: string;
-  /** True if the network has no connection to others, except to this host. */
-  readonly internal: boolean;
 }
 
 /**
@@ -159,7 +157,7 @@ async function create(engine: Engine, options: NetworkOptions, subnet: Subnet): 
   const network = await engine.createNetwork({
     Name: options.name,
     Driver: "bridge",
-    Internal: options.internal,
+    Internal: true,
     Labels: options.labels,
     IPAM: { Driver: "default", Config: [{ Subnet: showSubnet(subnet), Gateway: addressIn(subnet, 1) }] },
   });

@@ -1,4 +1,6 @@
-import type { ContainerCreateOptions, HostConfig } from "dockerode";
+import type { Container, ContainerCreateOptions, HostConfig } from "dockerode";
+import { archiveOf, extractFiles } from "./archive.ts";
+import { logOf } from "./container-log.ts";
 import { type Engine, reasonOf } from "./engine.ts";
 import { removeContainer } from "./removal.ts";
 
@@ -8,6 +10,13 @@ export interface Trial {
   readonly script: string;
   readonly host?: HostConfig;
   readonly env?: readonly string[];
+  /** What the container gets before its start, by path without a leading slash. */
+  readonly files?: Readonly<Record<string, string | Buffer>>;
+  /** A folder of the container that is copied into a folder of this machine after a success. */
+  readonly copy?: { readonly from: string; readonly into: string };
+  /** Something to try on the running container. If that works, the trial has succeeded without waiting for the script. */
+  readonly meanwhile?: (container: Container) => Promise<unknown>;
+  readonly timeoutMs?: number;
 }
 
 export interface TrialResult {
@@ -17,11 +26,11 @@ export interface TrialResult {
   readonly output: string;
 }
 
-const trialMsMax = 20_000;
+const trialMsMax = 50_000;
 const outputCharsMax = 16 * 1024;
 
 /**
- * Runs a script in a temporary container without a network. What works there also works in similar containers. Never
+ * Runs a script in a temporary container, by default without a network. What works there also works in similar containers. Never
  * throws for errors of the script or the Engine, because they are the result.
  */
 export async function tryOut(
@@ -29,26 +38,31 @@ export async function tryOut(
   labels: Record<string, string>,
   trial: Trial,
 ): Promise<TrialResult> {
+  const { files, copy, meanwhile, timeoutMs = trialMsMax } = trial;
   const options: ContainerCreateOptions = {
     Image: trial.image,
     Entrypoint: ["sh", "-c"],
     Cmd: [trial.script],
     User: "0",
-    Tty: true,
+    StopSignal: "SIGKILL",
     Labels: { ...labels, "zabcheck.role": "trial" },
     Env: [...(trial.env ?? [])],
-    HostConfig: { NetworkMode: "none", ...trial.host },
+    HostConfig: { NetworkMode: "none", LogConfig: { Type: "json-file", Config: {} }, ...trial.host },
   };
   let id: string | undefined;
   try {
     const container = await engine.createContainer(options);
     id = container.id;
+    if (files !== undefined) await container.putArchive(await archiveOf(files), { path: "/" });
     await container.start();
-    const ended = (await Promise.race([container.wait(), afterMs(trialMsMax)])) as
+    if (meanwhile !== undefined) return await meanwhile(container).then(() => ({ code: 0, output: "" }));
+    const ended = (await Promise.race([container.wait(), afterMs(timeoutMs)])) as
       | { StatusCode: number }
       | undefined;
-    const output = String(await container.logs({ stdout: true, stderr: true })).slice(-outputCharsMax);
-    if (ended === undefined) return { code: -1, output: `no end within ${trialMsMax} ms: ${output}` };
+    const output = (await logOf(container)).slice(-outputCharsMax);
+    if (ended === undefined) return { code: -1, output: `no end within ${timeoutMs} ms: ${output}` };
+    if (ended.StatusCode === 0 && copy !== undefined)
+      await extractFiles(await container.getArchive({ path: copy.from }), copy.into);
     return { code: ended.StatusCode, output };
   } catch (error) {
     return { code: -1, output: reasonOf(error) };

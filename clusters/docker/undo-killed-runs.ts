@@ -1,12 +1,9 @@
 import { type Engine, engineFailure, isConflict, isMissing } from "./engine.ts";
 import { openSteps, type UndoStep } from "./undo-journal.ts";
 import { openNetwork, processorLimit } from "./docker-server.ts";
-import { livenessOf, ownerOf, thisOwner } from "./owner.ts";
+import { livenessOf, ownerOf, runLabel, thisOwner } from "./owner.ts";
 import { removeContainer, removeNetwork, removeVolume } from "./removal.ts";
 import { listScratch, removeScratch } from "./scratch.ts";
-
-/** The label with the run's id, on everything that a run creates in Docker. */
-export const runLabel = "zabcheck.run";
 
 /** What a sweep has removed. */
 export interface Swept {

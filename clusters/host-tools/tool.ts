@@ -23,16 +23,6 @@ export function hasTool(name: string): boolean {
   });
 }
 
-/** Throws OperationError "no-tool", which says what to install. */
-export function needTool(name: string, purpose: string, packageName: string, otherwise: string): void {
-  if (hasTool(name)) return;
-  throw new OperationError(
-    "no-tool",
-    `${purpose} needs ${name}, which is not installed`,
-    `apt-get install ${packageName}, or ${otherwise}`,
-  );
-}
-
 export interface ToolResult {
   readonly code: number;
   readonly output: string;
@@ -44,16 +34,12 @@ const outputCharsMax = 64 * 1024;
  * Runs a program to completion, without standard input. Returns the last 64 Ki characters of its output instead of showing
  * them.
  */
-export function runTool(
-  name: string,
-  parameters: readonly string[],
-  environment: NodeJS.ProcessEnv = {},
-): Promise<ToolResult> {
+export function runTool(name: string, parameters: readonly string[]): Promise<ToolResult> {
   return new Promise((resolve, reject) => {
     const path = `${process.env["PATH"] ?? ""}${delimiter}/usr/sbin${delimiter}/sbin`;
     const child = spawn(name, parameters, {
       stdio: ["ignore", "pipe", "pipe"],
-      env: { ...process.env, LC_ALL: "C", PATH: path, ...environment },
+      env: { ...process.env, LC_ALL: "C", PATH: path },
     });
     let output = "";
     const keep = (chunk: Buffer): void => {

@@ -1,7 +1,6 @@
 import { closeSync, openSync, writeSync } from "node:fs";
 import type { ServerName } from "../../model/server-names.ts";
 import { OperationError, parseMessageLine, type MessageEvent } from "../../model/index.ts";
-import { relayPath } from "./bundle-relay.ts";
 import type { RelayOptions } from "./relay.ts";
 import { type MessageRule, checkRules } from "./rules.ts";
 import { Tap, type AttachedProcess } from "./tap.ts";
@@ -17,6 +16,9 @@ export interface InterposedServer {
   /** Makes the kernel redirect the peers' connections to the relay. */
   redirect(): Promise<void>;
 }
+
+/** Where the relay is in a side container. */
+export const relayPath = "/zabcheck/relay.mjs";
 
 /** The servers share the processors with their relays, so each relay keeps to one thread. */
 const relayFlags = ["--single-threaded"];

@@ -1,5 +1,5 @@
 /**
- * The program that runs beside each server: `node relay.mjs OPTIONS`. It must work with the Node of the base image, which is 18.
+ * The program that runs beside each server: `node relay.mjs OPTIONS`. It must work with the Node of the tools image, which is 18.
  *
  * It reads a RelayCommand from each line of its input. It prints "ready", then a line for each event, and "rules ID" when a table
  * is in force. When its input ends, everything passes unrecorded, so that the ensemble outlives its observer.

@@ -1,4 +1,4 @@
-import type { Socket } from "node:net";
+import type { Duplex } from "node:stream";
 import type { ConnectionOptions as TlsOptions } from "node:tls";
 import {
   InputError,
@@ -23,6 +23,8 @@ import { fixedXid, requestType, unsupported, writeRequest } from "./requests.ts"
 export interface ConnectionOptions extends ConnectOptions {
   readonly host: string;
   readonly port: number;
+  /** Replaces the TCP connection to that port. Like a socket, it emits "connect" or an error. */
+  readonly dial?: (port: number) => Duplex;
   /** For a server's secureClientPort. */
   readonly tls?: TlsOptions;
   /** "user:password", to authenticate with SASL before the first request. */
@@ -66,7 +68,7 @@ export class ServerConnection implements ClusterClient {
   readonly server: ServerName;
   readonly isReadOnly: boolean;
   readonly #options: ConnectionOptions;
-  readonly #socket: Socket;
+  readonly #socket: Duplex;
   readonly #frames: FrameReader;
   readonly #response: ConnectResponse;
   readonly #dialect: Dialect;
@@ -90,7 +92,7 @@ export class ServerConnection implements ClusterClient {
   #timer: NodeJS.Timeout | undefined;
   #timerDue = Infinity;
 
-  constructor(options: ConnectionOptions, socket: Socket, frames: FrameReader, response: ConnectResponse) {
+  constructor(options: ConnectionOptions, socket: Duplex, frames: FrameReader, response: ConnectResponse) {
     this.server = options.server;
     this.isReadOnly = response.readOnly;
     this.#options = options;

@@ -1,4 +1,5 @@
-import { createConnection, isIP, type Socket } from "node:net";
+import { createConnection, isIP } from "node:net";
+import type { Duplex } from "node:stream";
 import { connect as connectSecurely } from "node:tls";
 import type { ConnectResult } from "../cluster.ts";
 import { ServerConnection, type ConnectionOptions } from "./connection.ts";
@@ -38,7 +39,7 @@ export async function connectToServer(options: ConnectionOptions): Promise<Conne
 /** Lasts from the connection attempt to the server's answer. Then a ServerConnection takes over the socket. */
 class Handshake {
   readonly #options: ConnectionOptions;
-  readonly #socket: Socket;
+  readonly #socket: Duplex;
   readonly #frames: FrameReader;
   readonly #timer: NodeJS.Timeout;
   readonly #resolve: (result: ConnectResult) => void;
@@ -54,11 +55,10 @@ class Handshake {
     this.#frames = new FrameReader(options.frameBytesMax ?? frameBytesMaxDefault);
     const timeoutMs = options.connectTimeoutMs ?? connectTimeoutDefaultMs;
     this.#timer = setTimeout(() => this.#fail("timeout", `no session within ${timeoutMs} ms`), timeoutMs);
-    const { host, port, tls } = options;
-    this.#socket =
-      tls === undefined
-        ? createConnection({ host, port, noDelay: true })
-        : connectSecurely({ servername: isIP(host) === 0 ? host : "", ...tls, host, port }).setNoDelay(true);
+    const { host, port, tls, dial } = options;
+    const socket = dial?.(port) ?? createConnection({ host, port, noDelay: true });
+    const servername = isIP(host) === 0 ? host : "";
+    this.#socket = tls === undefined ? socket : connectSecurely({ servername, ...tls, host, socket });
     this.#socket.on(tls === undefined ? "connect" : "secureConnect", () => {
       this.#dialled = true;
       this.#socket.write(request);

@@ -1,6 +1,3 @@
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { copyJars } from "../host-tools/maven.ts";
 import { askJson } from "./ask-json.ts";
 import type { System } from "./system.ts";
 
@@ -16,17 +13,11 @@ public class Main {
 }
 `;
 
-async function gather(folder: string, progress: (line: string) => void): Promise<void> {
-  const name = `Eureka ${eureka.version}`;
-  progress(`getting ${name} by Maven`);
-  const artifacts = [
-    // Otherwise Maven picks an older one, which Spring cannot use.
-    "org.slf4j:slf4j-api:2.0.17",
-    "org.springframework.cloud:spring-cloud-starter-netflix-eureka-server:4.3.0",
-  ];
-  await copyJars({ name, artifacts, otherwise: "test another system" }, join(folder, "eureka"));
-  writeFileSync(join(folder, "eureka/Main.java"), main);
-}
+const artifacts = [
+  // Otherwise Maven picks an older one, which Spring cannot use.
+  "org.slf4j:slf4j-api:2.0.17",
+  "org.springframework.cloud:spring-cloud-starter-netflix-eureka-server:4.3.0",
+];
 
 /** By default, caches and self-preservation delay changes by minutes. Without them, only replication can be late. */
 const properties = [
@@ -46,9 +37,10 @@ export const eureka: System = {
   version: "2.0.4",
   port: 8761,
   installation: {
-    gather,
+    artifacts,
+    files: { "Main.java": main },
     commands: [
-      "cd /eureka",
+      "cd /opt/system",
       // When called this way, the compiler does not expand `lib/*`.
       `java -m jdk.compiler/com.sun.tools.javac.Main -cp "$(printf %s: lib/*)" -d . Main.java`,
     ],
@@ -67,7 +59,7 @@ export const eureka: System = {
     return {
       command: [
         ...["java", "-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"],
-        ...["-cp", "/eureka:/eureka/lib/*", "registry.Main"],
+        ...["-cp", "/opt/system:/opt/system/lib/*", "registry.Main"],
         ...[...own, ...properties].map((property) => `--${property}`),
       ],
     };

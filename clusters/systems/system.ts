@@ -20,12 +20,16 @@ export interface ServerProcess {
   readonly files?: Readonly<Record<string, string>>;
 }
 
-/** What an image must contain besides the tools that faults need. */
+/** What an image must contain besides Debian and Java. */
 export interface Installation {
   /** Debian packages, with their versions: "etcd-server=3.4.23*". */
   readonly packages?: readonly string[];
-  /** Puts files into a folder, which is copied to the root of the image. */
-  gather?(folder: string, progress: (line: string) => void): Promise<void>;
+  /** Java libraries, as "group:artifact:version". They are in /opt/system/lib, with their dependencies. */
+  readonly artifacts?: readonly string[];
+  /** A script that fetches files into its folder `lib`. They are in /opt/system/lib, too. */
+  readonly script?: string;
+  /** Texts, by their names in /opt/system. */
+  readonly files?: Readonly<Record<string, string>>;
   /** Commands that finish the installation. */
   readonly commands?: readonly string[];
 }

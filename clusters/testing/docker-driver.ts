@@ -6,7 +6,7 @@ import type { ServerName } from "../../model/server-names.ts";
 import type { DockerCluster } from "../docker/docker-cluster.ts";
 import { connectEngine } from "../docker/engine.ts";
 import { Shell } from "../docker/shell.ts";
-import { runLabel } from "../docker/undo-killed-runs.ts";
+import { runLabel } from "../docker/owner.ts";
 
 /** Access to the containers of an ensemble, and to its data through clients. */
 
@@ -14,11 +14,11 @@ import { runLabel } from "../docker/undo-killed-runs.ts";
 export async function inside(
   cluster: DockerCluster,
   server: ServerName,
-  where: "server" | "side" | "disks",
+  where: "server" | "side" | "disks" | "clients",
   command: string,
 ): Promise<string> {
   const number = positionOf(server);
-  const names = { server: server, side: `side-${number}`, disks: "disks" };
+  const names = { server: server, side: `side-${number}`, disks: "disks", clients: "clients" };
   const shell = await Shell.open(await connectEngine(), `zabcheck-${cluster.run}-${names[where]}`);
   try {
     return (await shell.run(command, "", 30_000)).output.trim();

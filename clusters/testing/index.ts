@@ -1,3 +1,4 @@
 export { dockerForTests } from "./docker.ts";
 export { stat } from "./disk-contents.ts";
 export { resolveClassPath } from "../docker/images/class-path.ts";
+export { engineWithout } from "./limited-engine.ts";

@@ -29,7 +29,7 @@ export const libraryPrograms: {
 async function curatorElection(version: string, tell: ProgressListener): Promise<string> {
   const artifacts = [`org.apache.curator:curator-recipes:${version}`];
   const wanted = { name: `Curator ${version}`, artifacts, otherwise: "use --subject (docs/programs.md)" };
-  const folder = await cachedFolder(`curator-${version}`, tell, (into) => copyJars(wanted, into));
+  const folder = await cachedFolder(`curator-${version}`, tell, (into) => copyJars(wanted, into, tell));
   const java = "java -Xmx128m -XX:TieredStopAtLevel=1";
   return `${java} -cp ${quoted(`${folder}/lib/*`)} ${program("CuratorElection.java")}`;
 }

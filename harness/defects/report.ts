@@ -132,7 +132,7 @@ export function findingPage(name: string): string {
       headline: headlineOfSides(chosen, talliesOf(chosen)),
       command: `zabcheck reproduce ${name}`,
       measured: [
-        "The command needs Docker and Maven. It runs unmodified servers from the jars of Maven Central.",
+        "The command needs a Docker Engine. It runs unmodified servers: the official image, or the jars of Maven Central.",
         "The links lead to the newest tag that we had. The jar of 3.9.6 has these methods at the same lines.",
         ...measured,
       ],

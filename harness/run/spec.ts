@@ -266,12 +266,6 @@ export class RunOptionTable {
     help: "seed a defect into the servers: a file of Byteman rules (docs/mutants.md)",
     clusters: zookeeperInDocker,
   };
-  readonly publish: RunOption<number | undefined> = {
-    ...whole(1, 65_535, "port"),
-    group: "Servers",
-    help: "publish client ports starting with this one, if containers' addresses cannot be reached",
-    clusters: ["docker", "system"],
-  };
   readonly system: RunOption<string | undefined> = {
     ...text("name"),
     group: "Servers",

@@ -23,12 +23,14 @@ export interface BodyOptions {
   readonly environment: Readonly<Record<string, string>>;
   /** Runs it in a container of this image. */
   readonly image?: string;
+  /** The ports of this machine's loopback that such a container must reach. */
+  readonly ports?: readonly number[];
 }
 
 /** Throws OperationError if there is no container of this image. */
-export async function startBody({ command, environment, image }: BodyOptions): Promise<Body> {
+export async function startBody({ command, environment, image, ports = [] }: BodyOptions): Promise<Body> {
   if (image === undefined) return processBody(command, environment);
-  const container = await startProgramContainer(image, command, environment);
+  const container = await startProgramContainer({ image, command, environment, ports });
   // It may have ended in the meantime.
   const ignore = (): void => {};
   return {

@@ -41,6 +41,10 @@ export class ClientNetwork {
     return network;
   }
 
+  get ports(): readonly number[] {
+    return this.#ports;
+  }
+
   /** The servers as this client sees them: "127.0.0.1:40001,127.0.0.1:40002". */
   get addresses(): string {
     return this.#ports.map((port) => `127.0.0.1:${port}`).join(",");

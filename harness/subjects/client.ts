@@ -273,13 +273,13 @@ export class SubjectClient {
     if (this.#program !== undefined) return this.#program;
     const { context, number } = this.#worker;
     const { command, image, path, system, endpoints } = this.#options;
-    const addresses = [...endpoints.values()].map(({ host }) => host);
+    const addresses = [...endpoints.values()].map(({ host, address = host }) => address);
     const own = system === undefined ? {} : { ZABCHECK_SYSTEM: JSON.stringify({ ...system, addresses }) };
     const sessionMs = context.options.sessionTimeoutMs;
     const copy = this.#copy;
     const program = await SubjectProgram.start({
       command,
-      ...(image === undefined ? {} : { image }),
+      ...(image === undefined ? {} : { image, ports: this.#network.ports }),
       environment: {
         ZABCHECK_SERVERS: this.#network.addresses,
         ZABCHECK_PATH: path,

@@ -92,12 +92,12 @@ test.skipIf(docker.reason !== undefined)(
     const engine = await connectEngine();
     const filters = { label: [`zabcheck.pid=${process.pid}`] };
     const states = async (): Promise<readonly string[]> =>
-      (await engine.listContainers({ all: true, filters })).map(({ State }) => State);
+      (await engine.listContainers({ all: true, filters })).map(({ State }) => State).sort();
     const image = await imageOfRelease(engine, "3.9.5", () => {});
     const { program, transcript } = await start(echo, image);
     expect(await program.request("start")).toEqual({ id: 1, ok: true, value: 7 });
     program.freeze();
-    await expect.poll(states).toEqual(["paused"]);
+    await expect.poll(states).toEqual(["paused", "running"]);
     program.thaw();
     await program.close();
     expect(readFileSync(transcript, "utf8")).toContain('{"id": 1, "ok": true, "value": 7}');

@@ -1,6 +1,6 @@
 import { type Breakpoint, type Fault, OperationError, assert, placeOf } from "../../../model/index.ts";
 import type { DockerServer } from "../docker-server.ts";
-import { always, type DockerEnsemble, type FaultEntry, oneLine } from "./effect.ts";
+import { type DockerEnsemble, type FaultEntry, oneLine } from "./effect.ts";
 
 /*
  * Each breakpoint has a Byteman rule in every server, and a folder on the volume that the server shares with its side container.
@@ -13,7 +13,6 @@ export const breakpoint: FaultEntry = {
   how: "Byteman makes one thread wait at a line, or gives it the error of a full disk",
   mechanisms: [],
   needs: "breakpoints",
-  probe: always,
   strike: (fault, ensemble) =>
     inFolders(
       fault,
@@ -24,6 +23,12 @@ export const breakpoint: FaultEntry = {
   mend: (fault, ensemble) =>
     inFolders(fault, ensemble, "rm -f armed && { : >open && mv open gate; } 3<>gate"),
 };
+
+/** Where a server's container has its Byteman rules. */
+export const bytemanRulesFile = "opt/zabcheck/rules.btm";
+
+/** The option with which a server's JVM loads them. The agent comes from the tools image. */
+export const bytemanFlag: string = `-javaagent:/opt/zabcheck/byteman.jar=script:/${bytemanRulesFile}`;
 
 /** The Byteman rules of these breakpoints. */
 export function breakpointRules(breakpoints: readonly Breakpoint[]): string {

@@ -13,7 +13,7 @@ const copies = new WeakMap<DockerServer, Readonly<Record<string, Buffer>>>();
 export const damage: FaultEntry = {
   how: "the log's file is changed while its server is stopped",
   mechanisms: [],
-  probe: ({ voters }) => Promise.resolve(refuseDamageOf(voters)),
+  misfit: ({ voters }) => refuseDamageOf(voters),
 
   async refuse(fault, ensemble) {
     if (fault.kind !== "damage") return undefined;

@@ -47,7 +47,7 @@ function refuse(fault: Fault, { voters, unfinished }: DockerEnsemble): Promise<s
 }
 
 /** Makes a small disk, cuts its power and mounts it again. */
-async function probeDisks({ engine, labels, sideImage }: TrialEnvironment): Promise<string | undefined> {
+async function probeDisks({ engine, labels, toolsImage }: TrialEnvironment): Promise<string | undefined> {
   const script = `set -e
     ${makeDisk}
     mkdir -p /disks; make_disk /disks/trial.img >/tmp/made; loop=$(tail -n 1 /tmp/made)
@@ -56,7 +56,7 @@ async function probeDisks({ engine, labels, sideImage }: TrialEnvironment): Prom
     echo lost >/mnt/disk/lost; perl /tmp/cut-power.pl /mnt/disk; umount /mnt/disk
     mount $loop /mnt/disk; [ -s /mnt/disk/kept ]; [ ! -s /mnt/disk/lost ]; umount /mnt/disk`;
   const env = [`CUT_POWER=${toolText("cut-power.pl")}`];
-  const { code, output } = await tryOut(engine, labels, { image: sideImage, script, host: diskHost, env });
+  const { code, output } = await tryOut(engine, labels, { image: toolsImage, script, host: diskHost, env });
   return code === 0
     ? undefined
     : `the Docker host gives containers no file system on a loop device: ${oneLine(output)}`;

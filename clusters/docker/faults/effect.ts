@@ -60,10 +60,7 @@ export type Preparation = "disks" | "slow-links" | "false-clock" | "spare" | "me
 export interface TrialEnvironment {
   readonly engine: Engine;
   readonly labels: Record<string, string>;
-  /** The image of the side containers. */
-  readonly sideImage: string;
-  /** The reason why the side image has no tools; undefined if it has them. */
-  readonly sideLacks: string | undefined;
+  readonly toolsImage: string;
   /** One image for each server, in order. */
   readonly images: readonly string[];
   readonly otherImage: string | undefined;
@@ -78,8 +75,10 @@ export interface FaultEntry {
   readonly how: string;
   readonly mechanisms: readonly Mechanism[];
   readonly needs?: Preparation;
-  /** Returns the reason why the fault is impossible there; undefined if it is possible. */
-  probe(place: TrialEnvironment): Promise<string | undefined>;
+  /** The reason why the fault makes no sense for this ensemble, on any machine. */
+  misfit?(place: TrialEnvironment): string | undefined;
+  /** Tries the fault. Returns the reason why this machine cannot do it; undefined if it can. */
+  probe?(place: TrialEnvironment): Promise<string | undefined>;
   /**
    * The reason why this fault does not fit the current state of the ensemble; undefined if it does. Called before
    * anything is done.
@@ -113,11 +112,6 @@ export function heldDead(server: ServerName, inForce: readonly Fault[]): boolean
  */
 export function isRemoved(server: ServerName, inForce: readonly Fault[]): boolean {
   return inForce.some((fault) => fault.kind === "reconfig" && fault.leaving.includes(server));
-}
-
-/** A probe for faults that are always possible. */
-export function always(): Promise<undefined> {
-  return Promise.resolve(undefined);
 }
 
 /** A tool's output on one line. */

@@ -1,6 +1,5 @@
 import { redirection } from "../../interposer/redirection.ts";
-import { tryOut } from "../try-out.ts";
-import type { FaultEntry, TrialEnvironment } from "./effect.ts";
+import type { FaultEntry } from "./effect.ts";
 import { followFaults } from "./message-rules.ts";
 import { probeTable } from "./packets.ts";
 
@@ -10,19 +9,7 @@ export const hold: FaultEntry = {
   // If zabcheck dies, the interposer lets everything pass.
   mechanisms: [],
   needs: "messages",
-  probe: async (place) => (await probeTable(place, redirection)) ?? (await probeNode(place)),
+  probe: (place) => probeTable(place, redirection),
   strike: followFaults,
   mend: followFaults,
 };
-
-async function probeNode({ engine, labels, sideImage }: TrialEnvironment): Promise<string | undefined> {
-  const { code } = await tryOut(engine, labels, {
-    image: sideImage,
-    script: "command -v node",
-    host: {},
-    env: [],
-  });
-  return code === 0
-    ? undefined
-    : `the image ${sideImage} has no Node.js: \`zabcheck docker image\` as root makes one that has`;
-}

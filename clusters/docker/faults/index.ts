@@ -20,8 +20,8 @@ import { delay, slowLinks } from "./slow-links.ts";
 export type { DockerEnsemble, FaultEntry, Mechanism, TrialEnvironment, Preparation } from "./effect.ts";
 export { diskFaultHits } from "./log-writes.ts";
 export { hasHeld } from "./hold-thread.ts";
-export { breakpointRules, hasReached } from "./breakpoint.ts";
-export { falseClockEnvironment, falseClockFiles, falseClockLibrary, falseClockUser } from "./clock.ts";
+export { breakpointRules, bytemanFlag, bytemanRulesFile, hasReached } from "./breakpoint.ts";
+export { falseClockEnvironment, falseClockFiles, falseClockUser } from "./clock.ts";
 
 /** Every kind of fault for real servers. To add one, create a file in this folder and list it here. */
 export const entries: { readonly [kind in FaultKind]: FaultEntry } = {

@@ -1,13 +1,15 @@
 import { OperationError } from "../../../model/index.ts";
 import type { DockerServer } from "../docker-server.ts";
+import { tryOut } from "../try-out.ts";
 import {
-  always,
   type DockerEnsemble,
   type FaultEntry,
   heldDead,
   hits,
   isRemoved,
   type Mechanism,
+  oneLine,
+  type TrialEnvironment,
 } from "./effect.ts";
 import { logWrites } from "./log-writes.ts";
 
@@ -95,10 +97,19 @@ export const lifeMechanisms: readonly Mechanism[] = [lifecycle, logWrites];
 export const kill: FaultEntry = {
   how: "the Engine sends SIGKILL",
   mechanisms: lifeMechanisms,
-  probe: always,
 };
 export const pause: FaultEntry = {
   how: "the Engine freezes the container",
   mechanisms: lifeMechanisms,
-  probe: always,
+  probe: probePause,
 };
+
+/** A rootless Engine may have no freezer. */
+async function probePause({ engine, labels, toolsImage }: TrialEnvironment): Promise<string | undefined> {
+  const { code, output } = await tryOut(engine, labels, {
+    image: toolsImage,
+    script: "sleep infinity",
+    meanwhile: (container) => container.pause().then(() => container.unpause()),
+  });
+  return code === 0 ? undefined : `the Engine cannot freeze a container: ${oneLine(output)}`;
+}

@@ -79,13 +79,11 @@ function wordsOf(server: ServerName, inForce: readonly Fault[]): readonly string
 export async function probeTrace({
   engine,
   labels,
-  sideImage,
-  sideLacks,
+  toolsImage,
 }: TrialEnvironment): Promise<string | undefined> {
-  if (sideLacks !== undefined) return sideLacks;
-  const script = `perl -e 'while (1) { open(F, ">", "/tmp/x"); select(undef, undef, undef, 0.01) }' &
-    timeout -s INT 0.3 strace -qq -o /tmp/trace -e inject=openat:error=EIO -p $! 2>/tmp/error
+  const script = `perl -e 'for (1..3000) { open(F, ">", "/tmp/x") or exit; select(undef, undef, undef, 0.01) }' &
+strace -qq -o /tmp/trace -e inject=openat:error=EIO -p $! 2>/tmp/error
     grep -q INJECTED /tmp/trace || { cat /tmp/error; false; }`;
-  const { code, output } = await tryOut(engine, labels, { image: sideImage, script, host: traceHost });
+  const { code, output } = await tryOut(engine, labels, { image: toolsImage, script, host: traceHost });
   return code === 0 ? undefined : `strace works in no container here: ${oneLine(output)}`;
 }

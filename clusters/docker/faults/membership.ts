@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { OperationError } from "../../../model/index.ts";
 import type { ServerName } from "../../../model/server-names.ts";
 import { memberLine } from "../configuration.ts";
-import { always, type DockerEnsemble, type FaultEntry } from "./effect.ts";
+import { type DockerEnsemble, type FaultEntry } from "./effect.ts";
 import { restart, servingMsMax } from "./repair.ts";
 
 /** The time limit for one change of the members. */
@@ -18,12 +18,12 @@ export const reconfig: FaultEntry = {
   how: "requests of an administrator's session, and a spare server",
   mechanisms: [],
   needs: "spare",
-  probe({ voters, releases }) {
+  misfit({ voters, releases }) {
     if (voters < 3) {
-      return Promise.resolve(`an ensemble of ${voters} is too small to lose a server: --servers 3 or more`);
+      return `an ensemble of ${voters} is too small to lose a server: --servers 3 or more`;
     }
     const old = releases.find((release) => release?.startsWith("3.4.") === true);
-    return old === undefined ? always() : Promise.resolve(`ZooKeeper ${old} has no reconfig`);
+    return old === undefined ? undefined : `ZooKeeper ${old} has no reconfig`;
   },
   async refuse(fault, ensemble) {
     if (fault.kind !== "reconfig") return undefined;

@@ -1,4 +1,8 @@
+import type { ProgressListener } from "../../host-tools/tool.ts";
 import { sideHost } from "../containers.ts";
+import { connectEngine } from "../engine.ts";
+import { stageImage } from "../images/tools-image.ts";
+import { temporaryLabels } from "../owner.ts";
 import { tryOut } from "../try-out.ts";
 import { filterOf, filterPrograms, openFilter, type PacketFilter, tableOf } from "../packet-filter.ts";
 import { cuts } from "./message-rules.ts";
@@ -16,11 +20,9 @@ export const packets: Mechanism = {
 };
 
 const address = "192.0.2.255";
+const dropping: PacketFilter = { ...openFilter, dropFrom: [address] };
 
-export const partition: FaultEntry = entry("iptables beside the server drops what arrives", {
-  ...openFilter,
-  dropFrom: [address],
-});
+export const partition: FaultEntry = entry("iptables beside the server drops what arrives", dropping);
 export const reset: FaultEntry = {
   ...entry("iptables beside the server answers with resets", { ...openFilter, resetFrom: [address] }),
   mechanisms: [cuts, packets],
@@ -34,19 +36,27 @@ function entry(how: string, attempt: PacketFilter): FaultEntry {
   return { how, mechanisms: [packets], probe: (place) => probeFilter(place, attempt) };
 }
 
+/** The reason why this machine cannot partition servers; undefined if it can. Throws OperationError without an Engine. */
+export async function probePartitions(progress: ProgressListener): Promise<string | undefined> {
+  const engine = await connectEngine();
+  const toolsImage = await stageImage(engine, "tools", progress);
+  return probeFilter({ engine, toolsImage, labels: temporaryLabels("probe") }, dropping);
+}
+
+type ProbedEngine = Pick<TrialEnvironment, "engine" | "labels" | "toolsImage">;
+
 /** Installs a filter in a container without a server. */
-export function probeFilter(place: TrialEnvironment, attempt: PacketFilter): Promise<string | undefined> {
+export function probeFilter(place: ProbedEngine, attempt: PacketFilter): Promise<string | undefined> {
   return probeTable(place, tableOf(attempt));
 }
 
 /** The same, with a table in iptables-restore format. */
-export async function probeTable(place: TrialEnvironment, table: string): Promise<string | undefined> {
-  if (place.sideLacks !== undefined) return place.sideLacks;
+export async function probeTable(place: ProbedEngine, table: string): Promise<string | undefined> {
   const script = filterPrograms.map((program) => `printf '%s' "$TABLE" | ${program}`).join(" || ");
   const env = [`TABLE=${table}`];
   const host = sideHost(false);
-  const { engine, labels, sideImage } = place;
-  const { code, output } = await tryOut(engine, labels, { image: sideImage, script, host, env });
+  const { engine, labels, toolsImage } = place;
+  const { code, output } = await tryOut(engine, labels, { image: toolsImage, script, host, env });
   if (code === 0) return undefined;
   return `iptables works in no container here, neither by nftables nor by the old tables: ${oneLine(output)}`;
 }

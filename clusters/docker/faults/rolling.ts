@@ -1,10 +1,9 @@
-import { always, type FaultEntry } from "./effect.ts";
+import type { FaultEntry } from "./effect.ts";
 import { rollingRestarts } from "./repair.ts";
 
 export const rollingRestart: FaultEntry = {
   how: "the Engine stops each container with SIGTERM and starts it",
   mechanisms: [],
-  probe: always,
   async strike(fault, ensemble) {
     if (!("servers" in fault)) return;
     await rollingRestarts(fault.servers, ensemble, () => ensemble.inForce().includes(fault));
@@ -15,15 +14,13 @@ export const rollingRestart: FaultEntry = {
 export const upgrade: FaultEntry = {
   how: "containers from another image on the same volumes",
   mechanisms: [],
-  probe({ otherImage, releases }) {
+  misfit({ otherImage, releases }) {
     if (otherImage === undefined) {
-      return Promise.resolve("there is no release to upgrade to: give --upgrade-to, such as 3.9.5");
+      return "there is no release to upgrade to: give --upgrade-to, such as 3.9.5";
     }
     const old = releases.find((release) => release?.startsWith("3.4.") === true);
-    if (old === undefined) return always();
-    return Promise.resolve(
-      `the files of ${old} are not those of later releases: it takes more than a restart`,
-    );
+    if (old === undefined) return undefined;
+    return `the files of ${old} are not those of later releases: it takes more than a restart`;
   },
   refuse(_fault, { voters, member, otherImage }) {
     const isDone = voters.every((server) => member(server).image === otherImage);

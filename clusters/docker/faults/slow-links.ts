@@ -75,11 +75,11 @@ export const delay: FaultEntry = {
   async probe(place: TrialEnvironment) {
     const filter = await probeFilter(place, { ...openFilter, slowTo: ["192.0.2.255"] });
     if (filter !== undefined) return filter;
-    const { engine, labels, sideImage } = place;
+    const { engine, labels, toolsImage } = place;
     const script = `printf '%s' "$SLOW_LINKS" >/tmp/slow-links.pl; perl /tmp/slow-links.pl`;
     const env = [`SLOW_LINKS=${toolText("slow-links.pl")}`];
     const { code, output } = await tryOut(engine, labels, {
-      image: sideImage,
+      image: toolsImage,
       script,
       host: sideHost(true),
       env,

@@ -1,22 +1,18 @@
 import { readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { InputError, messageOf, releaseLine, releases } from "../../../model/index.ts";
-import { copyJars, copyJar } from "../../host-tools/maven.ts";
+import { copyJars } from "./maven.ts";
 import type { ProgressListener } from "../../host-tools/tool.ts";
 
-/**
- * Copies the jars of a release's server into `directory`, with Maven and the machine's repository. Throws
- * OperationError "no-tool" without Maven, and "class-path" if it cannot resolve the release.
- */
+/** Copies the jars of a release's server into `directory/lib`. Throws the errors of `download`. */
 export async function resolveClassPath(
   release: string,
   directory: string,
   progress: ProgressListener,
 ): Promise<void> {
-  const wanted = { name: `ZooKeeper ${release}`, otherwise: "give the jars by --jars DIR" };
-  progress(`resolving the class path of ZooKeeper ${release} by Maven`);
+  const wanted = { name: `ZooKeeper ${release}`, otherwise: "give the jars with --distribution" };
   try {
-    await copyJars({ ...wanted, artifacts: artifactsOf(release) }, directory);
+    await copyJars({ ...wanted, artifacts: artifactsOf(release) }, directory, progress);
   } catch (error) {
     const previous = releases[releases.indexOf(release) - 1];
     const lacksParent = messageOf(error).includes(`org.apache.zookeeper:parent:pom:${release}`);
@@ -25,11 +21,10 @@ export async function resolveClassPath(
     progress(
       `the repository does not list the dependencies of ${release}: taking its own jars, with those of ${previous}`,
     );
-    await copyJars({ ...wanted, artifacts: artifactsOf(previous) }, directory);
-    for (const artifact of ["zookeeper", "zookeeper-jute"]) {
-      rmSync(join(directory, "lib", `${artifact}-${previous}.jar`));
-      await copyJar(wanted, `org.apache.zookeeper:${artifact}:${release}`, directory);
-    }
+    const own = ["zookeeper", "zookeeper-jute"];
+    const alone = own.map((artifact) => `org.apache.zookeeper:${artifact}:${release}`);
+    await copyJars({ ...wanted, artifacts: artifactsOf(previous), alone }, directory, progress);
+    for (const artifact of own) rmSync(join(directory, "lib", `${artifact}-${previous}.jar`));
   }
   const names = readdirSync(join(directory, "lib"));
   if (names.some((name) => /^(logback-classic|slf4j-log4j12|slf4j-reload4j)-/.test(name))) return;
@@ -38,7 +33,7 @@ export async function resolveClassPath(
     .map((name) => /^slf4j-api-(.*)\.jar$/.exec(name)?.[1])
     .find((version) => version !== undefined);
   if (slf4j === undefined) return;
-  await copyJars({ ...wanted, artifacts: [`org.slf4j:slf4j-simple:${slf4j}`] }, directory);
+  await copyJars({ ...wanted, artifacts: [`org.slf4j:slf4j-simple:${slf4j}`] }, directory, progress);
 }
 
 /**

@@ -1,20 +1,5 @@
 import { InputError } from "../../../model/index.ts";
 
-/** The names of the images that are built here. None has the label `zabcheck.run`, so no sweep removes them. */
-export const baseImageTag = "zabcheck/base:bookworm";
-
-/**
- * A label of the base image and of images built on it: they contain the tools that faults need (iptables, ip,
- * strace).
- */
-export const toolsLabel = "zabcheck.tools";
-
-/** The value of that label. Increase it when the base image gets another tool, so that it is built again. */
-export const toolsVersion = "2";
-
-/** A label of every image that is built here. */
-export const madeByLabel = "zabcheck.image";
-
 /** A label with the release in an image: "3.9.4". */
 export const releaseLabel = "zabcheck.release";
 

@@ -1,6 +1,6 @@
-import { filesOf } from "../archive.ts";
 import { type Settings, parseSettings } from "../configuration.ts";
-import { type Engine, engineFailure, isMissing } from "../engine.ts";
+import type { Engine } from "../engine.ts";
+import { filesInImage } from "./local-images.ts";
 
 /** What a user's image says about its server. */
 export interface ImageSettings {
@@ -20,11 +20,7 @@ const variables: { readonly [variable: string]: string } = {
 };
 
 /** Reads them without running the image. Throws InputError for a zoo.cfg that cannot be parsed, and OperationError "docker". */
-export async function settingsOfImage(
-  engine: Engine,
-  image: string,
-  labels: Record<string, string>,
-): Promise<ImageSettings> {
+export async function settingsOfImage(engine: Engine, image: string): Promise<ImageSettings> {
   const { Config } = await engine.getImage(image).inspect();
   const environment = new Map(
     (Config.Env ?? []).map((line) => [line.split("=")[0]!, line.slice(line.indexOf("=") + 1)]),
@@ -39,32 +35,10 @@ export async function settingsOfImage(
   // A server needs these, and the official image's entry point gives them these defaults.
   const written =
     lines.length === 0 ? undefined : ["tickTime=2000", "initLimit=5", "syncLimit=2", ...lines].join("\n");
-  const text = (await readConfiguration(engine, image, labels)) ?? written;
+  const text = (await filesInImage(engine, image, "/conf/zoo.cfg"))["conf/zoo.cfg"]?.toString() ?? written;
   return {
     configuration: text === undefined ? undefined : parseSettings(text, `${image}: /conf/zoo.cfg`),
     // The server's script adds SERVER_JVMFLAGS itself. Those that ours would contradict are repeated after ours.
     jvmFlags: [...words("SERVER_JVMFLAGS").filter((flag) => /^-Xmx|^-XX:/.test(flag)), ...words("JVMFLAGS")],
   };
-}
-
-async function readConfiguration(
-  engine: Engine,
-  image: string,
-  labels: Record<string, string>,
-): Promise<string | undefined> {
-  const container = await engine
-    .createContainer({ Image: image, Labels: labels, Cmd: ["true"] })
-    .catch((error: unknown) => {
-      throw engineFailure(`look into ${image}`, error);
-    });
-  try {
-    return Object.values(
-      await filesOf(await container.getArchive({ path: "/conf/zoo.cfg" }), () => true),
-    )[0]?.toString();
-  } catch (error) {
-    if (isMissing(error)) return undefined;
-    throw engineFailure(`read /conf/zoo.cfg of ${image}`, error);
-  } finally {
-    await container.remove({ v: true });
-  }
 }

@@ -6,11 +6,12 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { archiveOf, extractFiles } from "../archive.ts";
 import { connectEngine, type Engine } from "../engine.ts";
 import { dockerForTests } from "../../testing/docker.ts";
-import { labelsOf, thisOwner } from "../owner.ts";
+import { runLabel, temporaryLabels } from "../owner.ts";
 import { Shell } from "../shell.ts";
-import { runLabel, sweep } from "../undo-killed-runs.ts";
-import { baseImageTag, releaseLabel } from "./names.ts";
-import { imageOfRelease, makeServerImage } from "./server-image.ts";
+import { sweep } from "../undo-killed-runs.ts";
+import { releaseLabel } from "./names.ts";
+import { makeServerImage } from "./server-image.ts";
+import { stageImage } from "./tools-image.ts";
 
 const docker = await dockerForTests();
 const run = `image-test-${process.pid}`;
@@ -26,11 +27,15 @@ describe.skipIf(docker.reason !== undefined)(
       engine = await connectEngine();
       await sweep(engine);
       jars = mkdtempSync(join(tmpdir(), "zabcheck-jars-"));
-      const release = await imageOfRelease(engine, "3.9.5", () => {});
+      const { tag: release } = await makeServerImage(engine, { release: "3.9.5", reuse: true });
       const container = await engine.createContainer({ Image: release, Labels: labels() });
       await extractFiles(await container.getArchive({ path: "/opt/zookeeper/lib" }), jars);
       await container.remove({ v: true });
-      await makeServerImage(engine, { jars: join(jars, "lib"), base: baseImageTag, tag });
+      await makeServerImage(engine, {
+        jars: join(jars, "lib"),
+        base: await stageImage(engine, "tools", () => {}),
+        tag,
+      });
     });
     afterEach(async () => {
       const filters = { label: [`${runLabel}=${run}`] };
@@ -43,7 +48,7 @@ describe.skipIf(docker.reason !== undefined)(
       await engine.getImage(tag).remove({ force: true });
     });
 
-    const labels = (): Record<string, string> => ({ [runLabel]: run, ...labelsOf(thisOwner()) });
+    const labels = (): Record<string, string> => temporaryLabels(run);
 
     /** Starts a container. Returns a shell in it when the server answers. */
     async function serve(environment: readonly string[], files?: Buffer): Promise<Shell> {

@@ -1,21 +1,20 @@
-import { copyFileSync, mkdirSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { copyFileSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { Readable } from "node:stream";
-import { pack, type Pack } from "tar-stream";
-import { InputError, OperationError } from "../../../model/index.ts";
+import { InputError } from "../../../model/index.ts";
 import type { ProgressListener } from "../../host-tools/tool.ts";
 import { packagePath } from "../data-files.ts";
-import { type Engine, engineFailure, isConflict, isMissing, streamingEngine } from "../engine.ts";
-import { makeScratch, removeScratch, whileLocked } from "../scratch.ts";
-import { ensureBaseImage, labelsOfImage } from "./base-image.ts";
+import { type Engine, engineFailure, isConflict, isMissing } from "../engine.ts";
+import { buildImage, ensureImage } from "./build-image.ts";
 import { jarsIn, releaseOfJars, resolveClassPath } from "./class-path.ts";
-import { madeByLabel, officialImageTag, ownImageTag, requireRelease, releaseLabel } from "./names.ts";
-import { pullOfficialImage } from "./official-image.ts";
+import { findImage, firstLocal } from "./local-images.ts";
+import { officialImageTag, ownImageTag, requireRelease, releaseLabel } from "./names.ts";
+import { pullImage, requireImage } from "./pull.ts";
+import { stageImage } from "./tools-image.ts";
 
 export interface ImageOptions {
   /** The release, such as "3.9.4"; by default, that of `jars`. */
   readonly release?: string | undefined;
-  /** A base image with Java, a shell and `setpriv` (or gosu, or su-exec); by default, one made with debootstrap. */
+  /** A base image with Java, a shell and `setpriv` (or gosu, or su-exec); by default, Debian with Java 17. */
   readonly base?: string | undefined;
   /** A folder with the server's jars; by default, they come from Maven. */
   readonly jars?: string | undefined;
@@ -32,10 +31,8 @@ export interface MadeImage {
   readonly id: string;
 }
 
-const waitMsMax = 15 * 60_000;
-
 /**
- * Builds an image of a ZooKeeper release without a registry. It follows the contract of the official image: variables,
+ * Builds an image of a ZooKeeper release from its jars. It follows the contract of the official image: variables,
  * volumes, user, ports and command. The tag is set last, so an image with that name is complete. Throws InputError for an
  * invalid release or folder of jars, and OperationError for anything that is missing or fails.
  */
@@ -43,34 +40,18 @@ export async function makeServerImage(engine: Engine, options: ImageOptions): Pr
   const progress = options.progress ?? (() => {});
   const release = releaseWanted(options);
   const tag = options.tag ?? ownImageTag(release);
-  if (options.reuse === true) {
-    const id = await idOfImage(engine, tag);
-    if (id !== undefined) {
-      progress(`${tag} exists already`);
-      return { tag, release, id };
-    }
-  }
-  const base = options.base ?? (await ensureBaseImage(engine, progress));
-  const baseLabels = await labelsOfImage(engine, base);
-  if (baseLabels === undefined) throw unknownImage(base);
-  const wait = (): void => progress(`another zabcheck is making ${tag}: waiting for it`);
-  return await whileLocked(`image-${tag}`, waitMsMax, wait, async () => {
-    const scratch = makeScratch("image");
-    try {
-      await gatherJars(options.jars, release, scratch, progress);
-      progress(`building ${tag} on ${base}`);
-      const dockerfile = dockerfileOf(base, release);
-      const before = await idOfImage(engine, tag);
-      const folders = { root: packagePath("clusters/docker/images/root"), lib: join(scratch, "lib") };
-      const hint = "a base image needs Java, a shell, getent and a way to add users";
-      const id = await buildImage({ dockerfile, folders, tag, hint });
-      if (before !== undefined && before !== id) await removeNameless(engine, before);
-      progress(`made ${tag}`);
-      return { tag, release, id };
-    } finally {
-      removeScratch(scratch);
-    }
+  const before = await findImage(engine, tag);
+  await ensureImage(engine, { tag, progress, reuse: options.reuse === true }, async (scratch) => {
+    await gatherJars(options.jars, release, scratch, progress);
+    const base = options.base ?? (await stageImage(engine, "java", progress));
+    await requireImage(engine, base, progress);
+    const folders = { root: packagePath("clusters/docker/images/root"), lib: join(scratch, "lib") };
+    const hint = "a base image needs Java, a shell, getent and a way to add users";
+    await buildImage({ dockerfile: dockerfileOf(base, release), folders, tag, hint }, progress);
   });
+  const { id } = (await findImage(engine, tag))!;
+  if (before !== undefined && before.id !== id) await removeNameless(engine, before.id);
+  return { tag, release, id };
 }
 
 /** Removes the image that had this name before, unless it has another name or a container uses it. */
@@ -84,34 +65,13 @@ async function removeNameless(engine: Engine, id: string): Promise<void> {
   }
 }
 
-async function idOfImage(engine: Engine, image: string): Promise<string | undefined> {
-  return (await labelsOfImage(engine, image)) === undefined
-    ? undefined
-    : (await engine.getImage(image).inspect()).Id;
-}
-
-/** The error for an image that is not on this host. */
-export function unknownImage(image: string): OperationError {
-  const release = /^(?:zabcheck\/)?zookeeper:(3\.[\d.]+)$/.exec(image)?.[1];
-  return new OperationError(
-    "unknown-image",
-    `there is no image '${image}' on the Docker host`,
-    release === undefined
-      ? "load it with `docker pull` or `docker load`; `docker images` lists what there is"
-      : `\`zabcheck docker image --release ${release}\` makes one, \`docker pull ${officialImageTag(release)}\` loads the official one`,
-  );
-}
-
 /** True if there is an image of a release, official or built here. */
 export async function hasImageOfRelease(engine: Engine, release: string): Promise<boolean> {
   return (await localImageOf(engine, requireRelease(release))) !== undefined;
 }
 
-async function localImageOf(engine: Engine, release: string): Promise<string | undefined> {
-  for (const tag of [officialImageTag(release), ownImageTag(release)]) {
-    if ((await labelsOfImage(engine, tag)) !== undefined) return tag;
-  }
-  return undefined;
+function localImageOf(engine: Engine, release: string): Promise<string | undefined> {
+  return firstLocal(engine, [officialImageTag(release), ownImageTag(release)]);
 }
 
 /**
@@ -127,9 +87,10 @@ export async function imageOfRelease(
   const found = await localImageOf(engine, release);
   if (found !== undefined) return found;
   progress(`there is no image of ZooKeeper ${release} yet`);
-  const pulled = await pullOfficialImage(release, progress);
-  if (pulled !== undefined) return pulled;
-  return (await makeServerImage(engine, { release, progress })).tag;
+  const failure = await pullImage(officialImageTag(release), progress);
+  if (failure === undefined) return officialImageTag(release);
+  progress(failure);
+  return (await makeServerImage(engine, { release, reuse: true, progress })).tag;
 }
 
 function releaseWanted(options: ImageOptions): string {
@@ -152,7 +113,6 @@ async function gatherJars(
 }
 
 function dockerfileOf(base: string, release: string): string {
-  const labels = [`${madeByLabel}=server`, `${releaseLabel}=${release}`];
   return `FROM ${base}
 RUN (getent group 1000 || groupadd --gid 1000 zookeeper || addgroup -g 1000 zookeeper) >/dev/null \\
  && (id -u zookeeper || useradd --uid 1000 --gid 1000 --home-dir /data zookeeper || adduser -D -u 1000 -h /data -G zookeeper zookeeper) >/dev/null \\
@@ -166,58 +126,6 @@ EXPOSE 2181 2888 3888 8080
 WORKDIR /opt/zookeeper
 ENTRYPOINT ["docker-entrypoint.sh"]
 CMD ["zkServer.sh", "start-foreground"]
-LABEL ${labels.join(" ")}
+LABEL ${releaseLabel}=${release}
 `;
-}
-
-export interface Build {
-  readonly dockerfile: string;
-  /** Folders, by their names in the Dockerfile. */
-  readonly folders: Readonly<Record<string, string>>;
-  readonly tag: string;
-  /** What to check if it fails. */
-  readonly hint: string;
-}
-
-/** Builds an image and returns its id. */
-export async function buildImage({ dockerfile, folders, tag, hint }: Build): Promise<string> {
-  const engine = await streamingEngine();
-  const context = pack();
-  context.entry({ name: "Dockerfile" }, dockerfile);
-  for (const [name, folder] of Object.entries(folders)) addFolder(context, folder, name);
-  context.finalize();
-  let failure: string | undefined;
-  let id: string | undefined;
-  try {
-    const output = await engine.buildImage(Readable.from(context), { t: tag, rm: true, forcerm: true });
-    await new Promise<void>((resolve, reject) => {
-      engine.modem.followProgress(
-        output,
-        (error) => (error === null ? resolve() : reject(error)),
-        (event: { error?: string; aux?: { ID?: string } }) => {
-          failure ??= event.error;
-          id = event.aux?.ID ?? id;
-        },
-      );
-    });
-  } catch (error) {
-    throw engineFailure(`build ${tag}`, error);
-  }
-  if (failure !== undefined || id === undefined) {
-    throw new OperationError(
-      "image",
-      `the image ${tag} could not be built: ${failure ?? "the Engine gave no reason"}`,
-      hint,
-    );
-  }
-  return id;
-}
-
-function addFolder(context: Pack, folder: string, name: string): void {
-  for (const entry of readdirSync(folder, { withFileTypes: true, recursive: true })) {
-    if (!entry.isFile()) continue;
-    const path = join(entry.parentPath, entry.name);
-    const inside = path.slice(folder.length).replaceAll("\\", "/");
-    context.entry({ name: `${name}${inside}`, mode: statSync(path).mode & 0o777 }, readFileSync(path));
-  }
 }

@@ -1,14 +1,14 @@
-import { mkdirSync } from "node:fs";
+import { createHash } from "node:crypto";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ProgressListener } from "../../host-tools/tool.ts";
 import type { System } from "../../systems/index.ts";
 import type { Engine } from "../engine.ts";
-import { makeScratch, removeScratch, whileLocked } from "../scratch.ts";
-import { ensureBaseImage, labelsOfImage } from "./base-image.ts";
-import { madeByLabel, releaseLabel } from "./names.ts";
-import { buildImage } from "./server-image.ts";
-
-const waitMsMax = 15 * 60_000;
+import { buildImage, ensureImage } from "./build-image.ts";
+import { download } from "./download.ts";
+import { copyJars } from "./maven.ts";
+import { releaseLabel } from "./names.ts";
+import { stageImage } from "./tools-image.ts";
 
 /** The image of a system other than ZooKeeper. Builds it if there is none, and throws if the build fails. */
 export async function imageOfSystem(
@@ -17,35 +17,24 @@ export async function imageOfSystem(
   progress: ProgressListener,
 ): Promise<string> {
   const { name, version, installation } = system;
-  const tag = `zabcheck/${name}:${version}`;
-  const isThere = async (): Promise<boolean> => (await labelsOfImage(engine, tag)) !== undefined;
-  if (await isThere()) return tag;
-  const base = await ensureBaseImage(engine, progress);
-  const wait = (): void => progress(`another zabcheck is making ${tag}: waiting for it`);
-  return await whileLocked(`image-${tag}`, waitMsMax, wait, async () => {
-    if (await isThere()) return tag;
-    const scratch = makeScratch("image");
-    try {
-      const files = join(scratch, "files");
-      mkdirSync(files);
-      await installation.gather?.(files, progress);
-      progress(`building ${tag} on ${base}`);
-      await buildImage({
-        dockerfile: dockerfileOf(base, system),
-        folders: { files },
-        tag,
-        hint: "can containers reach the mirror of Debian's packages?",
-      });
-      progress(`made ${tag}`);
-      return tag;
-    } finally {
-      removeScratch(scratch);
-    }
+  const { artifacts, script, files = {} } = installation;
+  const recipe = createHash("sha256").update(JSON.stringify(installation)).digest("hex").slice(0, 8);
+  const tag = `zabcheck/${name}:${version}-${recipe}`;
+  return await ensureImage(engine, { tag, progress }, async (scratch) => {
+    const folder = join(scratch, "files");
+    const wanted = { name: `${name} ${version}`, otherwise: "test another system" };
+    mkdirSync(folder);
+    for (const [file, text] of Object.entries(files)) writeFileSync(join(folder, file), text);
+    if (artifacts !== undefined) await copyJars({ ...wanted, artifacts }, folder, progress);
+    if (script !== undefined) await download({ ...wanted, script }, folder, progress);
+    const dockerfile = dockerfileOf(await stageImage(engine, "java", progress), system);
+    const hint = "can the Engine's containers reach Debian's packages?";
+    await buildImage({ dockerfile, folders: { files: folder }, tag, hint }, progress);
   });
 }
 
 function dockerfileOf(base: string, { version, installation }: System): string {
-  const { packages = [], commands = [] } = installation;
+  const { packages = [], commands = [], artifacts, script, files } = installation;
   const wanted = packages.map((each) => `'${each}'`).join(" ");
   const install = [
     // Packages must not start their servers.
@@ -56,8 +45,8 @@ function dockerfileOf(base: string, { version, installation }: System): string {
   ];
   const steps = [...(packages.length === 0 ? [] : install), ...commands];
   return `FROM ${base}
-${installation.gather === undefined ? "" : "COPY files/ /"}
+${(artifacts ?? script ?? files) === undefined ? "" : "COPY files/ /opt/system/"}
 RUN ${steps.join(" && ")}
-LABEL ${madeByLabel}=system ${releaseLabel}=${version}
+LABEL ${releaseLabel}=${version}
 `;
 }

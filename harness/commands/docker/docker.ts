@@ -11,7 +11,7 @@ export function defineDocker(command: Command): void {
   const add = (name: string, summary: string): Command =>
     throwsWrongUsage(command.command(name).description(summary), `docker ${name}`);
   defineFaults(add("faults", "test which faults work on this machine"));
-  defineImage(add("image", "build an image of a ZooKeeper release without a registry"));
+  defineImage(add("image", "build an image of a ZooKeeper release from its jars"));
   defineClean(
     add("clean", "remove the containers, networks, volumes and scratch folders that killed runs left"),
   );

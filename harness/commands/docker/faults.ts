@@ -3,7 +3,7 @@ import { tryFamilies } from "../../faults/choose-faults.ts";
 import { allFamilies } from "../../faults/families/index.ts";
 import { makeCluster, withReadyUpgrade } from "../../run/clusters.ts";
 import { parseRunSpec } from "../../run/parse-spec.ts";
-import { printJson, print } from "../../terminal/command-line.ts";
+import { printJson, print, printNote } from "../../terminal/command-line.ts";
 import { addRunFlags, serverOptions } from "../run/flags.ts";
 
 /** `zabcheck docker faults`: lists the names for `--faults`, and which of them work here. */
@@ -21,7 +21,7 @@ export function defineFaults(command: Command): void {
     .option("--json", "print one JSON object")
     .action(async ({ cluster: kind, json }: { readonly cluster: string; readonly json?: boolean }) => {
       const spec = await withReadyUpgrade(parseRunSpec("register", { ...given(), cluster: kind }));
-      const cluster = await makeCluster(spec, () => undefined);
+      const cluster = await makeCluster(spec, printNote);
       try {
         const tried = await tryFamilies(cluster, allFamilies);
         const faults = tried.map(({ family: { name, summary }, support }) => ({ name, summary, ...support }));

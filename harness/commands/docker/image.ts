@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { connectEngine, makeServerImage } from "../../../clusters/index.ts";
-import { print, printJson } from "../../terminal/command-line.ts";
+import { print, printJson, printNote } from "../../terminal/command-line.ts";
 
 interface ImageFlags {
   readonly release?: string;
@@ -11,11 +11,11 @@ interface ImageFlags {
   readonly json?: boolean;
 }
 
-/** `zabcheck docker image`: builds an image of a ZooKeeper release without a registry. */
+/** `zabcheck docker image`: builds an image of a ZooKeeper release from its jars. */
 export function defineImage(command: Command): void {
   command
     .option("--release <version>", "the release, such as 3.9.4 (default: the release of the jars)")
-    .option("--base <image>", "base image with Java and a shell (default: one made with debootstrap)")
+    .option("--base <image>", "base image with Java and a shell (default: Debian with Java 17)")
     .option(
       "--jars <folder>",
       "folder with the server's jars, such as an unreleased build (default: from Maven)",
@@ -25,7 +25,7 @@ export function defineImage(command: Command): void {
     .option("--json", "print one JSON object")
     .addHelpText(
       "after",
-      "\nNeeds Maven, and for the first image also debootstrap and root, unless --jars and --base are given.\n" +
+      "\nRuns get their images by themselves. The Engine does all the work, so this needs neither root nor Maven.\n" +
         "The image follows the contract of the official one: the same variables, volumes, user and ports.",
     )
     .action(makeImage);
@@ -37,7 +37,7 @@ async function makeImage(flags: ImageFlags): Promise<void> {
     ...flags,
     // Files that the user named may have changed since.
     reuse: flags.force !== true && base === undefined && jars === undefined,
-    progress: (line) => process.stderr.write(`${line}\n`),
+    progress: printNote,
   });
   if (flags.json === true) printJson(image);
   else print(image.tag);

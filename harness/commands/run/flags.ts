@@ -49,5 +49,4 @@ export const serverOptions: readonly RunOptionName[] = [
   "observers",
   "release",
   "image",
-  "publish",
 ];

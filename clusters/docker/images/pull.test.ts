@@ -1,7 +1,7 @@
 import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { afterEach, expect, test, vi } from "vitest";
-import { pullOfficialImage } from "./official-image.ts";
+import { pullImage } from "./pull.ts";
 
 let close = (): void => undefined;
 afterEach(() => {
@@ -28,19 +28,16 @@ async function engineThat(answers: (response: ServerResponse) => void): Promise<
 const event = (fields: object): string => `${JSON.stringify(fields)}\r\n`;
 const patience = { answerMs: 500, standstillMs: 500 };
 
-async function pull(): Promise<{ readonly tag: string | undefined; readonly said: string }> {
-  const lines: string[] = [];
-  const tag = await pullOfficialImage("3.9.4", (line) => lines.push(line), patience);
-  return { tag, said: lines.join("; ") };
-}
-
-test("pulls the official image if a registry has it", async () => {
+test.each([
+  ["zookeeper:3.9.4", "fromImage=zookeeper&tag=3.9.4"],
+  ["localhost:5000/mine", "fromImage=localhost%3A5000%2Fmine&tag=latest"],
+])("pulls %s if a registry has it", async (image, query) => {
   const asked = await engineThat((response) => {
     response.write(event({ status: "Pulling from library/zookeeper", id: "3.9.4" }));
     response.end(event({ status: "Status: Downloaded newer image for zookeeper:3.9.4" }));
   });
-  expect(await pull()).toEqual({ tag: "zookeeper:3.9.4", said: "pulling zookeeper:3.9.4" });
-  expect(asked).toEqual(["POST /images/create?fromImage=zookeeper&tag=3.9.4"]);
+  expect(await pullImage(image, () => {})).toBeUndefined();
+  expect(asked).toEqual([`POST /images/create?${query}`]);
 });
 
 test.each<[string, (response: ServerResponse) => void, RegExp]>([
@@ -62,7 +59,5 @@ test.each<[string, (response: ServerResponse) => void, RegExp]>([
   ],
 ])("pulls nothing if the registry %s", async (_, answers, message) => {
   await engineThat(answers);
-  const { tag, said } = await pull();
-  expect(tag).toBeUndefined();
-  expect(said).toMatch(message);
+  expect(await pullImage("zookeeper:3.9.4", () => {}, patience)).toMatch(message);
 });

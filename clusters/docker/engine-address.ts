@@ -1,0 +1,103 @@
+import { createHash } from "node:crypto";
+import { existsSync, readFileSync } from "node:fs";
+import { Agent } from "node:https";
+import { join } from "node:path";
+import type { DockerOptions } from "dockerode";
+import { z } from "zod";
+import { OperationError } from "../../model/index.ts";
+
+/** Where the Engine is. */
+export interface EngineAddress {
+  /** "unix:///var/run/docker.sock", "tcp://docker:2376" or "ssh://me@host". */
+  readonly url: string;
+  /** What has chosen it, for messages. */
+  readonly source: string;
+  /** `folder` may have ca.pem, cert.pem and key.pem. */
+  readonly tls?: { readonly folder: string; readonly verifies: boolean } | undefined;
+}
+
+const configSchema = z.object({ currentContext: z.string().optional() });
+const contextSchema = z.object({
+  Endpoints: z.object({ docker: z.object({ Host: z.string(), SkipTLSVerify: z.boolean().optional() }) }),
+});
+
+/**
+ * Finds the Engine as the `docker` command does: by DOCKER_HOST, DOCKER_CONTEXT, or the current context. Without these, it
+ * takes the first socket of Docker or Podman that exists. Throws OperationError "no-docker" for a context that cannot be read.
+ */
+export function findEngine(environment: NodeJS.ProcessEnv = process.env): EngineAddress {
+  const { DOCKER_HOST, DOCKER_CONTEXT, DOCKER_CONFIG, DOCKER_CERT_PATH, DOCKER_TLS_VERIFY, DOCKER_TLS } =
+    environment;
+  const folder = DOCKER_CONFIG || join(environment["HOME"] ?? environment["USERPROFILE"] ?? "/", ".docker");
+  if (DOCKER_HOST) {
+    const tls = { folder: DOCKER_CERT_PATH || folder, verifies: Boolean(DOCKER_TLS_VERIFY) };
+    return {
+      url: DOCKER_HOST,
+      source: "DOCKER_HOST",
+      tls: DOCKER_TLS_VERIFY || DOCKER_TLS ? tls : undefined,
+    };
+  }
+  const config = join(folder, "config.json");
+  const context =
+    DOCKER_CONTEXT || (existsSync(config) && readJson(config, configSchema, config).currentContext);
+  if (context && context !== "default") return readContext(context, join(folder, "contexts"));
+  if (process.platform === "win32") return { url: "npipe:////./pipe/docker_engine", source: "the default" };
+  const runtime = environment["XDG_RUNTIME_DIR"] ?? "/run";
+  const sockets = [
+    "/var/run/docker.sock",
+    `${folder}/run/docker.sock`,
+    `${runtime}/docker.sock`,
+    `${runtime}/podman/podman.sock`,
+  ];
+  return { url: `unix://${sockets.find(existsSync) ?? sockets[0]}`, source: "the default" };
+}
+
+function readContext(name: string, contexts: string): EngineAddress {
+  const id = createHash("sha256").update(name).digest("hex");
+  const source = `the Docker context '${name}'`;
+  const { Host, SkipTLSVerify = false } = readJson(
+    join(contexts, "meta", id, "meta.json"),
+    contextSchema,
+    source,
+  ).Endpoints.docker;
+  const tls = { folder: join(contexts, "tls", id, "docker"), verifies: !SkipTLSVerify };
+  return { url: Host, source, tls: SkipTLSVerify || existsSync(tls.folder) ? tls : undefined };
+}
+
+function readJson<T>(path: string, schema: z.ZodType<T>, what: string): T {
+  try {
+    return schema.parse(JSON.parse(readFileSync(path, "utf8")));
+  } catch (error) {
+    throw new OperationError(
+      "no-docker",
+      `${what} cannot be read`,
+      "see `docker context ls`, or set DOCKER_HOST",
+      error,
+    );
+  }
+}
+
+/** The options with which dockerode reaches that address. */
+export function dockerodeOptions({ url, tls }: EngineAddress): DockerOptions & { readonly agent?: Agent } {
+  const socketPath = /^(?:unix|npipe):\/\/(.+)/.exec(url)?.[1];
+  if (socketPath !== undefined) return { socketPath };
+  const { protocol, hostname: host, port, username } = new URL(url.includes("://") ? url : `tcp://${url}`);
+  if (protocol === "ssh:")
+    return {
+      protocol: "ssh",
+      host,
+      port: port || 22,
+      username,
+      sshOptions: { agent: process.env["SSH_AUTH_SOCK"] ?? "" },
+    };
+  if (tls === undefined) return { protocol: "http", host, port: port || 2375 };
+  const [ca, cert, key] = ["ca.pem", "cert.pem", "key.pem"]
+    .map((name) => join(tls.folder, name))
+    .map((path) => (existsSync(path) ? readFileSync(path) : undefined));
+  return {
+    protocol: "https",
+    host,
+    port: port || 2376,
+    agent: new Agent({ ca, cert, key, rejectUnauthorized: tls.verifies }),
+  };
+}

@@ -1,0 +1,45 @@
+import { filesOf } from "../archive.ts";
+import { type Engine, engineFailure, isMissing } from "../engine.ts";
+import { temporaryLabels } from "../owner.ts";
+import { removeContainer } from "../removal.ts";
+
+/** The id and the labels of an image that the Engine has; undefined if it has none with that name. */
+export async function findImage(
+  engine: Engine,
+  image: string,
+): Promise<{ readonly id: string; readonly labels: Readonly<Record<string, string>> } | undefined> {
+  try {
+    const { Id, Config } = await engine.getImage(image).inspect();
+    return { id: Id, labels: Config.Labels ?? {} };
+  } catch (error) {
+    if (isMissing(error)) return undefined;
+    throw engineFailure(`look for the image ${image}`, error);
+  }
+}
+
+/** The first of these images that the Engine has. */
+export async function firstLocal(engine: Engine, images: readonly string[]): Promise<string | undefined> {
+  for (const image of images) if ((await findImage(engine, image)) !== undefined) return image;
+  return undefined;
+}
+
+/** Reads a file or a folder of an image without running it, by paths without a leading slash. Empty if there is none. */
+export async function filesInImage(
+  engine: Engine,
+  image: string,
+  path: string,
+): Promise<Record<string, Buffer>> {
+  const container = await engine
+    .createContainer({ Image: image, Labels: temporaryLabels("reading-an-image"), Cmd: ["true"] })
+    .catch((error: unknown) => {
+      throw engineFailure(`look into ${image}`, error);
+    });
+  try {
+    return await filesOf(await container.getArchive({ path }), () => true, path);
+  } catch (error) {
+    if (isMissing(error)) return {};
+    throw engineFailure(`read ${path} of ${image}`, error);
+  } finally {
+    await removeContainer(engine, container.id);
+  }
+}

@@ -1,0 +1,32 @@
+import { createHash } from "node:crypto";
+import { readFileSync } from "node:fs";
+import type { ProgressListener } from "../../host-tools/tool.ts";
+import { packagePath } from "../data-files.ts";
+import type { Engine } from "../engine.ts";
+import { debianImage } from "./bootstrap.ts";
+import { buildImage, ensureImage } from "./build-image.ts";
+import { filesInImage } from "./local-images.ts";
+
+/**
+ * The image of a stage of the Dockerfile in this folder. The Engine builds it if necessary. Its tag follows from the file's
+ * text, so a change of the file gives a new image. Throws OperationError.
+ */
+export function stageImage(
+  engine: Engine,
+  target: "java" | "tools",
+  progress: ProgressListener,
+): Promise<string> {
+  const dockerfile = readFileSync(packagePath("clusters/docker/images/Dockerfile"), "utf8");
+  const tag = `zabcheck/${target}:${createHash("sha256").update(dockerfile).digest("hex").slice(0, 12)}`;
+  return ensureImage(engine, { tag, progress }, async () => {
+    const args = { BASE: await debianImage(engine, progress) };
+    progress(`the Engine needs zabcheck's ${target} image; that takes a minute or two, once`);
+    const hint = "can the Engine's containers reach Debian's packages? Behind a proxy, set http_proxy";
+    await buildImage({ dockerfile, target, args, tag, hint }, progress);
+  });
+}
+
+/** The tools that must be in a server's own process, Byteman and libfaketime, by their paths in its container. */
+export function serverTools(engine: Engine, toolsImage: string): Promise<Record<string, Buffer>> {
+  return filesInImage(engine, toolsImage, "/opt/zabcheck");
+}

@@ -1,0 +1,121 @@
+import type { Socket } from "node:net";
+import { Duplex } from "node:stream";
+
+/** What one end of a channel tells the other. A frame names its type by the position in this list. */
+export const frameTypes = ["open", "opened", "data", "credit", "end", "close"] as const;
+
+export type FrameType = (typeof frameTypes)[number];
+
+export const frameBytesMax: number = 64 * 1024;
+
+/** A reader grants credit in portions of this size. A writer begins with two, so it rarely waits. */
+const creditBytes = 256 * 1024;
+
+/**
+ * One TCP connection within a tunnel. Like a socket, it emits "connect", or an error if nothing listens at the other end.
+ *
+ * Each channel has its own flow control, as in SSH (RFC 4254, section 5.2). So a frozen server or client neither delays other
+ * connections nor fills the memory.
+ */
+export class Channel extends Duplex {
+  readonly #send: (type: FrameType, bytes?: Buffer) => void;
+  #state: "opening" | "open" | "closed";
+  #credit = 2 * creditBytes;
+  /** Bytes that have arrived, and for which the other end has no new credit yet. */
+  #received = 0;
+  /** Ends the write that has used up the credit. */
+  #written: (() => void) | undefined;
+
+  /** It is "opening" at the end that dials. */
+  constructor(state: "opening" | "open", send: (type: FrameType, bytes?: Buffer) => void) {
+    super({ allowHalfOpen: false });
+    this.#state = state;
+    this.#send = send;
+  }
+
+  /** Tells the end that has opened it that its connection stands. */
+  confirm(): void {
+    this.#send("opened");
+  }
+
+  /** Takes a frame from the other end. */
+  receive(type: Exclude<FrameType, "open">, bytes: Buffer = Buffer.alloc(0)): void {
+    switch (type) {
+      case "opened":
+        this.#state = "open";
+        this.emit("connect");
+        return;
+      case "data":
+        this.#received += bytes.length;
+        this.push(bytes);
+        return;
+      case "credit":
+        this.#credit += creditBytes;
+        return this.#continueWriting();
+      case "end":
+        this.push(null);
+        return;
+      case "close":
+        return this.#closeAfterData();
+    }
+  }
+
+  #closeAfterData(): void {
+    const isRefused = this.#state === "opening";
+    this.#state = "closed";
+    if (isRefused) return void this.destroy(new Error("the connection was refused"));
+    this.#continueWriting();
+    if (this.readableEnded) this.destroy();
+    else this.once("end", () => this.destroy()).push(null);
+  }
+
+  #continueWriting(): void {
+    if (this.#credit <= 0 && this.#state !== "closed") return;
+    const written = this.#written;
+    this.#written = undefined;
+    written?.();
+  }
+
+  override _read(): void {
+    for (; this.#received >= creditBytes; this.#received -= creditBytes) this.#send("credit");
+  }
+
+  override _write(bytes: Buffer, _encoding: string, written: () => void): void {
+    if (this.#state === "closed") return written();
+    for (let at = 0; at < bytes.length; at += frameBytesMax)
+      this.#send("data", bytes.subarray(at, at + frameBytesMax));
+    this.#credit -= bytes.length;
+    this.#written = written;
+    this.#continueWriting();
+  }
+
+  override _final(ended: () => void): void {
+    this.#send("end");
+    ended();
+  }
+
+  override _destroy(error: Error | null, destroyed: (error: Error | null) => void): void {
+    this.#send("close");
+    destroyed(error);
+  }
+}
+
+/** Passes bytes both ways. When one side closes, the other gets what is under way, and closes too. */
+export function splice(socket: Socket, channel: Channel): void {
+  socket.setNoDelay();
+  for (const [from, to] of [
+    [socket, channel],
+    [channel, socket],
+  ] as const) {
+    from.allowHalfOpen = true;
+    from.pipe(to);
+    from.on("error", () => from.destroy());
+    // Bytes that nobody will read must not keep the other side waiting.
+    from.on("close", () =>
+      to
+        .unpipe(from)
+        .resume()
+        .end(() => to.destroy()),
+    );
+  }
+}

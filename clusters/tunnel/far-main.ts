@@ -1,0 +1,17 @@
+/**
+ * The far end of a tunnel: `node --eval PROGRAM PORT...` in a container, on the tools image's Node 18. Its standard input and
+ * output carry the frames. Each PORT leads back to the same port at the near end.
+ */
+import { clockPort, readClocks } from "./clocks.ts";
+import { Multiplexer, deliver, loopback } from "./multiplexer.ts";
+
+// The near end takes its first answer to mean that the ports are open.
+process.stdin.pause().on("end", () => process.exit());
+const multiplexer = new Multiplexer("far", process.stdin, process.stdout, (channel, target) => {
+  if (target.port === clockPort)
+    channel.on("data", () => channel.write(JSON.stringify(readClocks()))).confirm();
+  else deliver(channel, target);
+});
+for (const port of process.argv.slice(1).map(Number))
+  await multiplexer.listen(port, { host: loopback, port });
+process.stdin.resume();

@@ -1,0 +1,72 @@
+import type { AddressInfo, Server } from "node:net";
+import type { Duplex, Readable, Writable } from "node:stream";
+import { OperationError } from "../../model/index.ts";
+import { bundleProgram } from "../bundle-program.ts";
+import type { ClockReading, Endpoint } from "../cluster.ts";
+import { clockPort, measureClocks } from "./clocks.ts";
+import { Multiplexer, deliver, loopback } from "./multiplexer.ts";
+
+const startMsMax = 60_000;
+
+/** Starts a command in a container. `stream` is its input, and closes when it ends. */
+type Execute = (
+  command: readonly string[],
+) => Promise<{ readonly stream: Writable; readonly output: Readable }>;
+
+/** TCP connections to and from the network of a container, through nothing but the Engine's API (../docker/README.md). */
+export class Tunnel {
+  /** How far the clocks of the Engine's host are ahead of ours. */
+  readonly clocksAhead: ClockReading;
+  readonly #multiplexer: Multiplexer;
+  readonly #listeners: Server[] = [];
+
+  private constructor(multiplexer: Multiplexer, clocksAhead: ClockReading) {
+    this.#multiplexer = multiplexer;
+    this.clocksAhead = clocksAhead;
+  }
+
+  /**
+   * Starts the far end. The container can then reach the `offered` ports of our loopback as its own, and no others. Throws
+   * OperationError "tunnel" if the far end does not answer.
+   */
+  static async open(execute: Execute, offered: readonly number[] = []): Promise<Tunnel> {
+    const program = await bundleProgram("tunnel/far-main");
+    // Like the interposer's relays, it shares the processors with the servers.
+    const node = ["node", "--single-threaded", "--no-warnings", "--input-type=module", "--eval", program];
+    const { stream, output } = await execute([...node, ...offered.map(String)]);
+    const multiplexer = new Multiplexer("near", output, stream, (channel, { port }) => {
+      if (offered.includes(port)) deliver(channel, { host: loopback, port });
+      else channel.destroy();
+    });
+    const clock = multiplexer.dial({ host: loopback, port: clockPort });
+    try {
+      return new Tunnel(multiplexer, await measureClocks(clock, AbortSignal.timeout(startMsMax)));
+    } catch (error) {
+      clock.destroy();
+      multiplexer.close();
+      const hint = "a proxy in front of the Engine must let `docker exec --interactive` pass";
+      throw new OperationError("tunnel", "no connection leads through the Docker Engine", hint, error);
+    }
+  }
+
+  get isOpen(): boolean {
+    return this.#multiplexer.isOpen;
+  }
+
+  /** A connection from the container to `target`. Like a socket, it emits "connect" or an error. */
+  dial(target: Endpoint): Duplex {
+    return this.#multiplexer.dial(target);
+  }
+
+  /** Returns a port of our loopback that leads to `target` in the same way. */
+  async forward(target: Endpoint): Promise<Endpoint> {
+    const listener = await this.#multiplexer.listen(0, target);
+    this.#listeners.push(listener);
+    return { host: loopback, port: (listener.address() as AddressInfo).port, address: target.host };
+  }
+
+  close(): void {
+    for (const listener of this.#listeners) listener.close();
+    this.#multiplexer.close();
+  }
+}
