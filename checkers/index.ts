@@ -23,3 +23,4 @@ export { checkAvailability } from "./zookeeper/availability.ts";
 export * from "./observations/index.ts";
 
 export * from "./diagnosis/index.ts";
+export { machineMemory } from "./machine-memory.ts";

@@ -30,7 +30,7 @@ beforeAll(async () => {
     const lines = [{ format: "zabcheck-history", version: 1 }, ...events];
     writeFileSync(join(folder, `${name}.jsonl`), lines.map((line) => `${JSON.stringify(line)}\n`).join(""));
   }
-  const runs = { workloads: ["register"], faults: ["none"], time: "1000h", rate: 200 };
+  const runs = { workloads: ["register"], faults: ["none"], time: "10m", rate: 200 };
   writeFileSync(join(folder, "long.json"), JSON.stringify({ runs: [runs] }));
   const { code, stderr } = await startProcess(command, broken.split(" "), folder).ended;
   expect(code, stderr).toBe(1);
@@ -117,7 +117,7 @@ describe.concurrent("a stopped command does not report a verdict that it has not
     const hasWorked = (): boolean =>
       readdirSync(runs).some((run) => statSync(join(runs, run, "history.jsonl")).size > 100_000);
     const { code } = await stopped(
-      "run register --time 1000h --results long",
+      "run register --time 1000h --rate 0 --results long",
       /running/,
       "SIGTERM",
       hasWorked,

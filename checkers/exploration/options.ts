@@ -1,4 +1,5 @@
-import { availableParallelism, totalmem } from "node:os";
+import { availableParallelism } from "node:os";
+import { machineMemory } from "../machine-memory.ts";
 import { InputError } from "../../model/errors.ts";
 import type { Model, Now, Parameters } from "../../model/specification/index.ts";
 import { workersMax } from "./storage/shared-memory.ts";
@@ -85,7 +86,7 @@ export function checkOptions({
 
 /** The memory limit in bytes. */
 export function memoryMax({ memoryBytesMax }: ExplorationOptions): number {
-  return memoryBytesMax ?? totalmem() / 2;
+  return memoryBytesMax ?? machineMemory() / 2;
 }
 
 /** Throws InputError if the number of workers is too large for this machine. */

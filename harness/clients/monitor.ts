@@ -2,7 +2,7 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { leakedSessions } from "../../checkers/index.ts";
 import { type Endpoint, askServer } from "../../clusters/index.ts";
-import { type ServerName, watchesProcess } from "../../model/index.ts";
+import type { ServerName } from "../../model/index.ts";
 import { writeAtomically } from "../../results/index.ts";
 import type { RunContext } from "./run-context.ts";
 
@@ -43,13 +43,10 @@ export async function monitor(context: RunContext): Promise<void> {
 const looksMax = 15;
 
 /** Saves what each server says about its connections and watches at the end of a run, in its own sub-folder. */
-export async function saveWatchLists(
-  { cluster, traits, recorder }: RunContext,
-  folder: string,
-): Promise<void> {
+export async function saveWatchLists({ cluster, traits, tally }: RunContext, folder: string): Promise<void> {
   // The optimized manager drops watches lazily, and `cons` lists only the connections of its own port.
   if (traits.optimizedWatches || cluster.build?.settings["secureClientPort"] !== undefined) return;
-  if (!recorder.events.some(({ process }) => process === watchesProcess)) return;
+  if (!tally.hasWatchEvents) return;
   const save = async ([server, endpoint]: readonly [ServerName, Endpoint]): Promise<void> => {
     for (let looks = 1; looks <= looksMax; looks++) {
       const cons = await askServer("cons", endpoint);

@@ -1,9 +1,11 @@
-import type { Cluster } from "../../clusters/cluster.ts";
+import { readClocks } from "../../clusters/index.ts";
+import type { ClockReading, Cluster } from "../../clusters/cluster.ts";
 import { type ServerTraits, ensembleTraits, redactData } from "../../model/index.ts";
 import { Random } from "../../model/random.ts";
 import { settlingDraft } from "../../model/recipes/index.ts";
 import type { HistoryRecorder, Recorded } from "../../results/index.ts";
 import type { ScriptedOperations } from "./scripted-operations.ts";
+import { Tally } from "./tally.ts";
 
 export interface RunContextOptions {
   readonly cluster: Cluster;
@@ -28,14 +30,13 @@ export type FaultContext = Pick<RunContext, "cluster" | "stopping" | "stop" | "s
 export class RunContext {
   readonly cluster: Cluster;
   readonly recorder: HistoryRecorder;
+  readonly tally: Tally;
   readonly options: RunContextOptions;
   /** What all servers can do. In a mixed ensemble, that is what the oldest can. */
   readonly traits: ServerTraits;
-  /** The history's time 0 on the cluster's clock, and in real time. */
+  /** The history's time 0 on the cluster's clock and on the clocks that the servers' logs and messages use. */
   readonly startNs: number;
-  readonly startedAtMs: number = Date.now();
-  /** The same moment on the host's monotonic clock, which the record of messages between servers uses. */
-  readonly startedMonotonicMs: number = Number(process.hrtime.bigint()) / 1e6;
+  readonly startedAt: ClockReading;
   #stopping = false;
   #isClosed = false;
   #stoppedNs = Infinity;
@@ -48,8 +49,10 @@ export class RunContext {
 
   constructor(options: RunContextOptions) {
     this.options = options;
+    this.startedAt = readClocks(options.cluster.clocksAhead);
     this.cluster = options.cluster;
     this.recorder = options.recorder;
+    this.tally = new Tally(options.workers, options.hasPrograms === true);
     [this.traits] = ensembleTraits(options.cluster.version, options.cluster.build);
     this.startNs = options.cluster.clock.now();
   }
@@ -117,7 +120,7 @@ export class RunContext {
     if (this.#isClosed) return;
     // Notes and failures of programs and faults quote commands. Checks need the other events as they are.
     const mayQuote = typeof event.process === "string" && (event.type === "info" || event.type === "fail");
-    this.recorder.append({ time: this.now(), ...(mayQuote ? redactData(event) : event) });
+    this.tally.add(this.recorder.append({ time: this.now(), ...(mayQuote ? redactData(event) : event) }));
     if (typeof event.process !== "number" && this.options.hasPrograms !== true) return;
     if (event.type === "invoke") this.#operations++;
   }

@@ -73,7 +73,8 @@ export class Script {
   /** Takes steps in order, numbered from `firstId`. Returns where it stopped; undefined if it reached the end. */
   async run(steps: readonly ScheduleStep[], firstId: number = 0): Promise<ScriptStop | undefined> {
     let id = firstId;
-    this.#seen = this.#context.seen.begin();
+    const awaited = steps.filter((step) => step.do === "await message");
+    this.#seen = this.#context.seen.begin((event) => awaited.some((step) => isSelected(step, event)));
     try {
       if (steps.some(namesLetter)) await this.#nameServers();
       const { scripted } = this.#context;

@@ -1,9 +1,10 @@
 import type { Cluster } from "../../clusters/cluster.ts";
 import { type MessageEvent, type MessageType, type Link, serverName } from "../../model/index.ts";
 
-/** The messages that one script has seen. */
+/** The messages that one script has seen, as far as it may wait for them. */
 export interface MessageLog {
   events: MessageEvent[];
+  readonly wants?: (event: MessageEvent) => boolean;
 }
 
 /** The newest zxid of each kind on a connection between a leader and a follower. */
@@ -33,8 +34,8 @@ export class SeenMessages {
     cluster.watchMessages((event) => this.#see(event));
   }
 
-  begin(): MessageLog {
-    const log = { events: [] };
+  begin(wants: (event: MessageEvent) => boolean): MessageLog {
+    const log = { events: [], wants };
     this.#logs.add(log);
     return log;
   }
@@ -76,7 +77,7 @@ export class SeenMessages {
       this.#progress.delete(link);
       return;
     }
-    for (const { events } of this.#logs) events.push(event);
+    for (const { events, wants } of this.#logs) if (wants?.(event) === true) events.push(event);
     for (const listener of this.#listeners) listener(event);
     const way = `${link} ${from}>${to}`;
     if (action === "hold") this.#held.set(way, event);

@@ -35,7 +35,7 @@ import {
 import { present } from "./missing.ts";
 import { runEvidence } from "./run-evidence.ts";
 import { testedVerdict } from "./tested.ts";
-import { longestWriteGap } from "./write-gap.ts";
+import { longestWriteGap } from "../clients/write-gap.ts";
 
 /** The result of judging a run. */
 export interface RunJudgement {
@@ -159,7 +159,7 @@ async function runChecks(
 
 function checkTested(run: StoredRun, evidence: AvailableEvidence, byCheck: VerdictsByCheck): Verdict {
   const { manifest, events, schedule, stoppedNs } = run;
-  const { clients, requestedFaults, durationMs } = manifest;
+  const { clients, requestedFaults, machineLimits, durationMs } = manifest;
   const isSteady = evidence.steadyWrites !== undefined && schedule.steps.length === 0;
   // These two have no recipe. They are there to test ZooKeeper's responses.
   const isAboutResponses = (evidence.opaqueWrites ?? evidence.application) !== undefined;
@@ -172,6 +172,7 @@ function checkTested(run: StoredRun, evidence: AvailableEvidence, byCheck: Verdi
     clients,
     schedule,
     requestedFaults,
+    machineLimits,
     durationMs,
     workedMs: stoppedNs / 1e6,
     interrupted: manifest.status === "interrupted" || manifest.recovery === undefined,

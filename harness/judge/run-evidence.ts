@@ -4,7 +4,7 @@ import { programOf } from "../../model/recipes/index.ts";
 import type { RunEvidence } from "../../results/index.ts";
 import type { Schedule } from "../faults/schedule.ts";
 import { faultEvidence, isInvoluntaryEnd, isUnanswered, type PlacedServerEvent } from "./fault-effects.ts";
-import { longestWriteGap } from "./write-gap.ts";
+import { longestWriteGap } from "../clients/write-gap.ts";
 
 /** What a run has left behind. */
 export interface EvidenceInput {

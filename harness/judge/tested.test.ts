@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { firstFinalProcess } from "../../model/history/index.ts";
 import { HistoryBuilder, type Event } from "../../model/index.ts";
+import { Tally } from "../clients/tally.ts";
 import { type Schedule, type TimedFault, parseSchedule } from "../faults/schedule.ts";
 import { lacksAnswers, testedVerdict, type RunToTest } from "./tested.ts";
 
@@ -107,8 +108,11 @@ test("is unknown if the workload's own check had nothing to judge", () => {
 });
 
 test("a run lacks answers until its workers have got some", () => {
-  expect(lacksAnswers(run(20, "info").events, clients)).toBe(true);
-  expect(lacksAnswers(run(1, "ok").events, clients)).toBe(false);
+  const tally = new Tally(clients, false);
+  for (const event of run(20, "info").events) tally.add(event);
+  expect(lacksAnswers(tally)).toBe(true);
+  for (const event of run(1, "ok").events) tally.add(event);
+  expect(lacksAnswers(tally)).toBe(false);
 });
 
 test.each([
@@ -123,4 +127,17 @@ test.each([
   const after = (action: string) => testedVerdict({ ...run(3, "ok", [["applied"], [action]]), schedule });
   expect(after("unfired")).toMatchObject({ verdict, counts: { applied: 1 } });
   expect(after("applied")).toMatchObject({ verdict: "holds", counts: { applied: 2 } });
+});
+
+test.each([
+  ["power-cut", "holds"],
+  ["follows-zab", "holds"],
+  ["partition", "unknown"],
+])("on a machine without %s, the verdict is %s and has the reason", (name, verdict) => {
+  const struck = { ...run(5, "ok", [["applied"]]), schedule: of(kill), requestedFaults: "any" } as const;
+  expect(testedVerdict({ ...struck, machineLimits: [{ name, reason: "EPERM" }] })).toMatchObject({
+    verdict,
+    coverage: { skipped: 1 },
+    detail: expect.stringContaining(`${name}: EPERM`),
+  });
 });

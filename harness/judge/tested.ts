@@ -1,8 +1,9 @@
 import type { Verdict } from "../../checkers/index.ts";
-import { workerOf } from "../../model/history/index.ts";
-import { plural, type Event, isAnswer } from "../../model/index.ts";
-import { clientProcess, programOf } from "../../model/recipes/index.ts";
+import { plural, type Event } from "../../model/index.ts";
+import { programOf } from "../../model/recipes/index.ts";
 import type { RunManifest, WriteGap } from "../../results/index.ts";
+import { describeMachineLimits } from "../../results/text/index.ts";
+import { type Answers, Tally } from "../clients/tally.ts";
 import { type Schedule, faultsIn, stepFamily } from "../faults/schedule.ts";
 import { formatStep } from "../faults/step-text.ts";
 import { type ScheduleStep, kindOfStep } from "../faults/step.ts";
@@ -15,6 +16,7 @@ export interface RunToTest {
   readonly clients: number;
   readonly schedule: Schedule;
   readonly requestedFaults: RunManifest["requestedFaults"];
+  readonly machineLimits?: RunManifest["machineLimits"];
   readonly durationMs: number;
   /** How long the clients really worked, if that is known. */
   readonly workedMs?: number;
@@ -40,6 +42,7 @@ export function testedVerdict(run: RunToTest): Verdict {
   const reasons = [
     ...missingAnswers(operations),
     ...missingWork(run),
+    ...missingByMachine(run),
     ...missingFaults(run, faults),
     ...missingOwnProperties(run),
   ];
@@ -47,46 +50,26 @@ export function testedVerdict(run: RunToTest): Verdict {
   const named = {
     name: "tested",
     meaning: "The run tried what it was asked to try.",
-    coverage: { examined: invoked, skipped: 0 },
+    coverage: { examined: invoked, skipped: run.machineLimits?.length ?? 0 },
   };
   const counts = { operations: invoked, answered, faults: planned.length, applied };
-  if (reasons.length > 0) return { ...named, verdict: "unknown", detail: reasons.join(" "), counts };
+  const limits = describeMachineLimits([run]);
+  if (reasons.length > 0)
+    return { ...named, verdict: "unknown", detail: [...reasons, ...limits].join(" "), counts };
   const struck =
     planned.length === 0 ? "" : `, and ${applied} of ${plural(planned.length, "fault")} took effect`;
   return {
     ...named,
     verdict: "holds",
-    detail: `${answered.toLocaleString("en")} of ${plural(invoked, "operation")} ${invoked === 1 ? "was" : "were"} answered${struck}`,
+    detail: `${answered.toLocaleString("en")} of ${plural(invoked, "operation")} ${invoked === 1 ? "was" : "were"} answered${struck}${limits.length === 0 ? "" : `. ${limits.join(" ")}`}`,
     counts,
   };
 }
 
-interface Answers {
-  invoked: number;
-  answered: number;
-}
-
-/** By operation, for workers only. The setup and the final reads test nothing. */
-function countOperations({
-  events,
-  clients,
-}: Pick<RunToTest, "events" | "clients">): ReadonlyMap<string, Answers> {
-  const counts = new Map<string, Answers>();
-  // Programs do not reveal their requests, only what they do with them.
-  const programs =
-    programOf(events) === undefined ? [] : Array.from({ length: clients }, (_, i) => clientProcess(i));
-  const isWorker = (process: Event["process"]): boolean =>
-    typeof process === "number" ? workerOf(process, clients) !== undefined : programs.includes(process);
-  for (const event of events) {
-    const { process, f, type } = event;
-    if (!isWorker(process)) continue;
-    const count = counts.get(f) ?? { invoked: 0, answered: 0 };
-    if (type === "invoke") {
-      counts.set(f, count);
-      count.invoked++;
-    } else if (isAnswer(event)) count.answered++;
-  }
-  return counts;
+function countOperations({ events, clients }: RunToTest): ReadonlyMap<string, Answers> {
+  const tally = new Tally(clients, programOf(events) !== undefined);
+  for (const event of events) tally.add(event);
+  return tally.operations;
 }
 
 function total(counts: ReadonlyMap<string, Answers>, what: keyof Answers): number {
@@ -94,8 +77,8 @@ function total(counts: ReadonlyMap<string, Answers>, what: keyof Answers): numbe
 }
 
 /** True if the workers have received too few answers so far for the run to count as a test. */
-export function lacksAnswers(events: readonly Event[], clients: number): boolean {
-  return missingAnswers(countOperations({ events, clients })).length > 0;
+export function lacksAnswers({ operations }: Tally): boolean {
+  return missingAnswers(operations).length > 0;
 }
 
 function missingAnswers(counts: ReadonlyMap<string, Answers>): readonly string[] {
@@ -119,6 +102,15 @@ function missingWork({ writeGap, durationMs, workedMs = 0 }: RunToTest): readonl
     : [];
 }
 
+/** The name of the limit that has ended a run before its time. */
+export const wholeRun = "the whole run";
+
+/** A run can do without other faults. Without partitions, it says little about a replicated service. */
+function missingByMachine({ machineLimits = [] }: RunToTest): readonly string[] {
+  const isGrave = machineLimits.some(({ name }) => name === "partition" || name === wholeRun);
+  return isGrave ? ["The run tested too little."] : [];
+}
+
 function missingFaults(run: RunToTest, faults: ReadonlyMap<number, FaultResult>): readonly string[] {
   const { requestedFaults, interrupted, durationMs } = run;
   const { faults: timed, steps } = run.schedule;
@@ -133,6 +125,7 @@ function missingFaults(run: RunToTest, faults: ReadonlyMap<number, FaultResult>)
   if (!wantsFaults || (struck.size > 0 && wanted.every((family) => struck.has(family)))) return [];
   if (struck.size === 0 && interrupted && faults.size === 0)
     return ["The run was ended before its first fault."];
+  if (timed.length === 0 && run.machineLimits !== undefined) return ["The run had no faults."];
   if (timed.length === 0)
     return [
       `No fault that works here fits into ${duration(durationMs)}: increase --time, or see zabcheck docker faults.`,

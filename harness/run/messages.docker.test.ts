@@ -34,7 +34,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("the messages between 
     const cluster = await createDockerCluster({ release: "3.9.5", servers: 3 });
     cluster.recordMessages(record);
     cluster.recordDisks(join(folder, "disks.log"));
-    const seen = new SeenMessages(cluster).begin();
+    const seen = new SeenMessages(cluster).begin(() => true);
     await cluster.prepare(["hold"]);
     try {
       await cluster.start();

@@ -1,7 +1,7 @@
-import type { Cluster } from "../../clusters/cluster.ts";
-import { ServedCluster, serverVariants, systems } from "../../clusters/index.ts";
+import type { Cluster, Support } from "../../clusters/cluster.ts";
+import { ServedCluster, prepareProgramImage, serverVariants, systems } from "../../clusters/index.ts";
 import { InputError, Random } from "../../model/index.ts";
-import type { RunManifest } from "../../results/index.ts";
+import type { MachineLimit, RunManifest } from "../../results/index.ts";
 import { drawAimedPace, drawAimedSchedule } from "../faults/aimed-schedule.ts";
 import { chooseFaults, tryFamilies } from "../faults/choose-faults.ts";
 import { drawClientFaults } from "../faults/client-faults.ts";
@@ -20,6 +20,7 @@ import { withApplication } from "../workloads/with-application.ts";
 import { withPrograms } from "../workloads/with-programs.ts";
 import type { Workload } from "../workloads/workload.ts";
 import { isServerVariant, makeCluster, withReadyUpgrade } from "./clusters.ts";
+import { requireMemory } from "./memory.ts";
 import { hasPrograms } from "./parse-spec.ts";
 import { type RunSpec, clusterKindOf } from "./spec.ts";
 
@@ -31,6 +32,7 @@ export interface PreparedRun {
   readonly cluster: Cluster;
   readonly schedule: Schedule;
   readonly requestedFaults: RunManifest["requestedFaults"];
+  readonly machineLimits: readonly MachineLimit[];
   /** False if the messages between real servers are neither recorded nor judged. */
   readonly recordsMessages: boolean;
 }
@@ -80,15 +82,22 @@ export async function prepareRun(
     schedule: asked.schedule && given,
   };
   const clients = prepareClients(spec, workload);
+  requireMemory(spec, given);
+  if (spec.subjectImage !== undefined) await prepareProgramImage(spec.subjectImage, progress.note);
   const breakpoints = given?.steps.flatMap((step) => (step.do === "break" ? [step.breakpoint] : []));
   const cluster = await makeCluster(spec, progress.note, breakpoints);
   progress.note(`seed ${spec.seed}`);
+  const machineLimits: MachineLimit[] = [];
+  const leaveOut: LeaveOut = (name, { reason, isMachineLimit }) => {
+    progress.note(`without ${name}: ${reason}`);
+    if (isMachineLimit === true) machineLimits.push({ name, reason });
+  };
   try {
     const chosen =
       given === undefined
         ? families
         : allFamilies.filter(({ name }) => given.faults.some(({ family }) => family === name));
-    const usable = await prepareFaults(cluster, chosen, isOpen && given === undefined, progress);
+    const usable = await prepareFaults(cluster, chosen, isOpen && given === undefined ? leaveOut : refuse);
     await prepareSteps(cluster, given?.steps ?? []);
     const voters = cluster.voters.length;
     const bounds = {
@@ -115,7 +124,7 @@ export async function prepareRun(
     // A run that is repeated or shrunk must try the families that remain in its schedule. A program may never write.
     const names = [...chosen.map(({ name }) => name), ...among.filter((name) => name !== "lose-reply")];
     const requestedFaults = isOpen && chosen.length > 0 ? "any" : names;
-    const recordsMessages = spec.messages && (await canRecordMessages(cluster, progress));
+    const recordsMessages = spec.messages && (await canRecordMessages(cluster, leaveOut));
     return {
       spec: kept,
       workload,
@@ -123,6 +132,7 @@ export async function prepareRun(
       cluster,
       schedule,
       requestedFaults,
+      machineLimits,
       recordsMessages,
     };
   } catch (error) {
@@ -212,12 +222,19 @@ function withScriptedClients(spec: RunSpec, schedule: Schedule): RunSpec {
   return { ...spec, clients, sessionTimeout, options: { ...spec.options, keys: String(clients) } };
 }
 
+/** What to do about a fault or a check that the cluster does not support. */
+type LeaveOut = (name: string, support: Extract<Support, { supported: false }>) => void;
+
+const refuse: LeaveOut = (name, { reason }) => {
+  throw new InputError(`no ${name} here: ${reason}`, "leave it out of --faults");
+};
+
 /** A machine that cannot show the messages between servers can still run them. */
-async function canRecordMessages(cluster: Cluster, progress: Progress): Promise<boolean> {
+async function canRecordMessages(cluster: Cluster, leaveOut: LeaveOut): Promise<boolean> {
   if (cluster.recordMessages === undefined || cluster.kind === "system") return false;
   // Recording and holding messages need the same support.
   const support = await cluster.supports("hold");
-  if (!support.supported) progress.note(`without the messages between the servers: ${support.reason}`);
+  if (!support.supported) leaveOut("follows-zab", support);
   return support.supported;
 }
 
@@ -240,21 +257,16 @@ async function prepareSteps(cluster: Cluster, steps: readonly ScheduleStep[]): P
   }
 }
 
-/**
- * Prepares the cluster for the families that it supports, and returns them. With `isOpen`, it leaves out the others and
- * prints a note. Otherwise it throws InputError for them.
- */
+/** Prepares the cluster for the families that it supports, and returns them. */
 async function prepareFaults(
   cluster: Cluster,
   chosen: readonly Family[],
-  isOpen: boolean,
-  progress: Progress,
+  leaveOut: LeaveOut,
 ): Promise<readonly Family[]> {
   const usable: Family[] = [];
   for (const { family, support } of await tryFamilies(cluster, chosen)) {
     if (support.supported) usable.push(family);
-    else if (isOpen) progress.note(`without ${family.name}: ${support.reason}`);
-    else throw new InputError(`no ${family.name} here: ${support.reason}`, "leave it out of --faults");
+    else leaveOut(family.name, support);
   }
   await cluster.prepare([...new Set(usable.flatMap(kindsOf))]);
   return usable;

@@ -2,7 +2,7 @@ import type { Verdict } from "../../checkers/index.ts";
 import { describeFinding, type RuleReport } from "../../checkers/sentences/index.ts";
 import type { Cluster } from "../../clusters/index.ts";
 import { firstFinalProcess } from "../../model/history/index.ts";
-import { type Finding, plural, OperationError, isAnswer } from "../../model/index.ts";
+import { type Finding, plural, OperationError } from "../../model/index.ts";
 import type { RunContext } from "../clients/run-context.ts";
 import { Session } from "../clients/session.ts";
 import type { FaultRunner } from "../faults/fault-runner.ts";
@@ -98,9 +98,9 @@ export async function recover(
     // A server can report its role for a while after it has lost its leader.
     let isAnswered = false;
     for (let attempt = 0; attempt < readsMax && !isAnswered && cluster.clock.now() < untilNs; attempt++) {
-      const before = context.recorder.events.length;
+      const before = context.tally.answers;
       await workload.read(session, server);
-      isAnswered = context.recorder.events.slice(before).some(isAnswer);
+      isAnswered = context.tally.answers > before;
     }
     if (!isAnswered) silent.push(server);
     await session.close();

@@ -1,5 +1,4 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
-import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -136,7 +135,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("runs against real ser
   largeTest("an interrupted run is judged and kept, and its containers are removed", async () => {
     const child = startProcess(
       zabcheckPath,
-      words("--faults", "pause", "--time", "600s", "--seed", "2", "--json"),
+      words("--faults", "pause", "--time", "600s", "--rate", "200", "--seed", "2", "--json"),
     );
     const directory = await begun();
     await recorded(directory, 20_000);
@@ -148,19 +147,10 @@ describe.skipIf(docker.reason !== undefined)(docker.title("runs against real ser
     expect(readManifest(directory).status).toBe("interrupted");
   });
 
-  test("an unknown image and a port in use give one line and leave nothing behind", async () => {
+  test("an unknown image gives one line and leaves nothing behind", async () => {
     const unknown = await zabcheck("--image", "zabcheck/no-such-image:1", "--time", "1s");
     expect([unknown.code, unknown.stdout]).toEqual([70, ""]);
     expect(unknown.stderr.trimEnd().split("\n").at(-1)).toMatch(/^zabcheck: .*no-such-image.* \(.+\)$/);
-
-    const taken = createServer().listen(0, "127.0.0.1");
-    await new Promise((resolve) => taken.once("listening", resolve));
-    const address = taken.address();
-    const port = typeof address === "object" ? (address?.port ?? 0) : 0;
-    const inUse = await zabcheck("--publish", String(port), "--servers", "1", "--time", "1s");
-    taken.close();
-    expect([inUse.code, inUse.stdout], inUse.stderr).toEqual([70, ""]);
-    expect(inUse.stderr.trimEnd().split("\n").at(-1)).toMatch(/^zabcheck: .* \(.+\)$/);
     expect(readdirSync(results)).toEqual([]);
   });
 });

@@ -150,9 +150,7 @@ test("a run that is interrupted before its first fault is unknown, and says so",
   const late = { startMs: 3.6e9, holdMs: 1000, family: "pause", plan: { target: "leader" } };
   writeFileSync(schedule, JSON.stringify([late]));
   interruptAfter('"ok"');
-  expect(await zabcheck("run", "register", "--time", "999h", "--schedule", schedule, "--rate", "200")).toBe(
-    2,
-  );
+  expect(await zabcheck("run", "register", "--time", "999h", "--schedule", schedule, "--rate", "0")).toBe(2);
   expect(stdout).toMatch(/^unknown +tested +The run was ended before its first fault\.$/m);
 });
 

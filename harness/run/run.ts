@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { storedVerdict } from "../../checkers/verdict.ts";
+import { readHistory, storedVerdict } from "../../checkers/index.ts";
 import { filesBelow, thisOwner, type Cluster } from "../../clusters/index.ts";
 import { plural, messageOf, redact, redactData } from "../../model/index.ts";
 import {
@@ -25,8 +25,7 @@ import { formatStep } from "../faults/step-text.ts";
 import { type JudgingOptions, judgeRun, saveJudgement } from "../judge/judge-run.ts";
 import { pictureOfLogs, withRealNames } from "../judge/log-picture.ts";
 import { writeReadableLogs } from "../judge/readable-log.ts";
-import { lacksAnswers, outage } from "../judge/tested.ts";
-import { longestWriteGap } from "../judge/write-gap.ts";
+import { lacksAnswers, outage, wholeRun } from "../judge/tested.ts";
 import { quoted } from "../terminal/command-line.ts";
 import { hostOf } from "../terminal/host.ts";
 import { isModule } from "../terminal/names.ts";
@@ -34,6 +33,7 @@ import { duration, type Progress } from "../terminal/progress.ts";
 import { version } from "../terminal/version.ts";
 import { workloadNames } from "../workloads/index.ts";
 import type { Settle } from "../workloads/workload.ts";
+import { isMemoryFull } from "./memory.ts";
 import { formatRunSpec, wordsOfRun } from "./parse-spec.ts";
 import type { PreparedRun } from "./prepare.ts";
 import { recover, recoveryMs } from "./recovery.ts";
@@ -77,7 +77,7 @@ export async function performRun(
     const seen = needsMessages(request.schedule) ? new SeenMessages(cluster) : undefined;
     const context = await begin(request, directory, progress);
     await record(request, directory, progress, signal, context, seen);
-    const { events } = context.recorder;
+    const { events } = await readHistory(directory.file("history"), "zabcheck");
     // Embedded servers write a readable log themselves.
     const onDisks: JudgingOptions["onDisks"] = (disks, verdicts) => {
       if (cluster.kind === "docker") writeReadableLogs(directory.file("servers"), disks);
@@ -141,8 +141,8 @@ async function begin(request: PreparedRun, directory: RunDirectory, progress: Pr
     });
     // Written now, so that a killed run can also be judged.
     directory.update({
-      logsZeroMs: cluster.kind === "embedded" ? context.startNs / 1e6 : context.startedAtMs,
-      ...(existsSync(directory.file("messages")) ? { messagesZeroMs: context.startedMonotonicMs } : {}),
+      logsZeroMs: cluster.kind === "embedded" ? context.startNs / 1e6 : Math.floor(context.startedAt.wallMs),
+      ...(existsSync(directory.file("messages")) ? { messagesZeroMs: context.startedAt.monotonicMs } : {}),
     });
     return context;
   } catch (error) {
@@ -200,7 +200,10 @@ async function record(
       const isSteady = cluster.kind === "docker" && context.options.scripted === undefined;
       const besides = isSteady ? [writeSteadily(context), ...(spec.vary ? [monitor(context)] : [])] : [];
       const failure = firstFailure([...workers, ...besides, faulting]);
-      await Promise.race([timeUp(context, startNs + spec.time * 1e6), failure]);
+      await Promise.race([
+        timeUp(context, startNs + spec.time * 1e6, () => stopIfMemoryIsFull(context, directory)),
+        failure,
+      ]);
       isTimeUp = true;
       // Real servers can take long to finish a restart or an upgrade. That tests nothing unless clients see it.
       if (cluster.kind === "docker") await Promise.race([faulting, failure]);
@@ -248,13 +251,12 @@ const slowStartMs = 30_000;
  * time if a busy machine has let a short run end before the servers were warm.
  */
 async function workOvertime(context: RunContext, durationMs: number): Promise<void> {
-  const { cluster, recorder, options } = context;
-  const gapMs = longestWriteGap(recorder.events, context.now())?.ms ?? 0;
+  const { cluster, tally } = context;
+  const gapMs = tally.writeGaps.longest(context.now())?.ms ?? 0;
   if (durationMs >= outage.fromRunMs && gapMs > 0.7 * durationMs)
     await timeUp(context, cluster.clock.now() + 0.6e6 * gapMs);
   const untilNs = cluster.clock.now() + 1e6 * slowStartMs;
-  while (!context.stopping && cluster.clock.now() < untilNs && lacksAnswers(recorder.events, options.workers))
-    await context.sleep(1000);
+  while (!context.stopping && cluster.clock.now() < untilNs && lacksAnswers(tally)) await context.sleep(1000);
 }
 
 /** The run as its faults see it. It can end for them before it ends for the clients. */
@@ -283,10 +285,20 @@ async function setUp(request: PreparedRun, context: RunContext): Promise<void> {
 
 const sliceMs = 100;
 
-async function timeUp(context: RunContext, atNs: number): Promise<void> {
+/** A shorter run with a verdict is worth more than a long one without. */
+function stopIfMemoryIsFull(context: RunContext, directory: RunDirectory): void {
+  if (!isMemoryFull(directory)) return;
+  context.stop();
+  const reason = `it ended after ${duration(context.now() / 1e6)}, because the check of a longer one would not fit into memory`;
+  const { machineLimits = [] } = directory.manifest;
+  directory.update({ machineLimits: [...machineLimits, { name: wholeRun, reason }] });
+}
+
+async function timeUp(context: RunContext, atNs: number, meanwhile?: () => void): Promise<void> {
   while (!context.stopping) {
     const leftMs = (atNs - context.cluster.clock.now()) / 1e6;
     if (leftMs <= 0) return;
+    meanwhile?.();
     await context.sleep(Math.min(sliceMs, leftMs));
   }
 }
@@ -312,7 +324,14 @@ async function collect(cluster: Cluster, directory: RunDirectory): Promise<void>
     if (/\.(?:log|out)\b[\d.-]*$/.test(path)) writeAtomically(path, redact(readFileSync(path, "utf8")));
 }
 
-function manifestOf({ spec, workload, cluster, schedule, requestedFaults }: PreparedRun): RunManifest {
+function manifestOf({
+  spec,
+  workload,
+  cluster,
+  schedule,
+  requestedFaults,
+  machineLimits,
+}: PreparedRun): RunManifest {
   const { kind, version: release, servers, voters } = cluster;
   // `zabcheck check` may be called from another folder.
   const path = isModule(spec.workload) ? resolve(spec.workload) : spec.workload;
@@ -331,6 +350,7 @@ function manifestOf({ spec, workload, cluster, schedule, requestedFaults }: Prep
     ...(cluster.build === undefined ? {} : { build: cluster.build }),
     schedule: formatSchedule(schedule),
     requestedFaults,
+    ...(machineLimits.length === 0 ? {} : { machineLimits }),
     host: hostOf(),
     startedAt: new Date().toISOString(),
     endedAt: null,

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { readHistory } from "../../checkers/index.ts";
 import { EmbeddedCluster } from "../../clusters/index.ts";
 import { HistoryRecorder } from "../../results/index.ts";
 import { writeSteadily } from "../clients/steady-writes.ts";
@@ -23,8 +24,9 @@ test("whenever a follower dies, something is written at every server before the 
     context.stop();
     await writing;
     recorder.close();
+    const { events } = await readHistory(recorder.path);
     for (const server of cluster.servers) {
-      const written = recorder.events.filter(
+      const written = events.filter(
         (event) => event.server === server && event.type === "invoke" && event.f === "setData",
       );
       const gapsMs = written.slice(1).map(({ time }, i) => (time - written[i]!.time) / 1e6);

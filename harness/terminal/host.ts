@@ -1,4 +1,5 @@
 import os from "node:os";
+import { machineMemory } from "../../checkers/machine-memory.ts";
 import type { Manifest } from "../../results/index.ts";
 
 /** This machine, for manifests. */
@@ -8,7 +9,7 @@ export function hostOf(): Manifest["host"] {
     release: os.release(),
     architecture: os.arch(),
     processors: os.availableParallelism(),
-    memoryBytes: os.totalmem(),
+    memoryBytes: machineMemory(),
     node: process.version,
   };
 }

@@ -1,5 +1,6 @@
 import { spawn } from "node:child_process";
-import { freemem, totalmem } from "node:os";
+import { freemem } from "node:os";
+import { machineMemory } from "../../checkers/machine-memory.ts";
 import { textBytesOf } from "../../checkers/readers/index.ts";
 import { exitCodes } from "./exit-codes.ts";
 import { codeOfSignal, endingSignals } from "./interruption.ts";
@@ -10,7 +11,7 @@ const heapPerByte = 12;
 /** Every heap has this much room. Asking V8 for its limit would add several ms to each small check. */
 const smallestHeapBytes = 2 ** 24;
 /** The largest share of the machine's memory for this process. */
-const shareMax = 0.75;
+export const heapShareMax = 0.75;
 /**
  * The size of the young generation's halves, in MiB. Nearly everything that is read survives, and larger halves move it less
  * often.
@@ -18,6 +19,13 @@ const shareMax = 0.75;
 const semiSpaceMiB = 32;
 /** How V8 ends a process whose heap is full, and how Linux does if no memory is left. */
 const memoryIsFull: ReadonlySet<string | null> = new Set(["SIGABRT", "SIGKILL"]);
+
+/** The size that `--max-old-space-size` gives this process's heap; undefined if it has Node's default. */
+export function chosenHeapBytes(): number | undefined {
+  const options = [process.env["NODE_OPTIONS"], ...process.execArgv].join(" ");
+  const mebibytes = /.*--max[-_]old[-_]space[-_]size=(\d+)/.exec(options)?.[1];
+  return mebibytes === undefined ? undefined : Number(mebibytes) * 2 ** 20;
+}
 
 /**
  * Runs this same command again with a larger heap if the files are too large for Node's default. Resolves to its exit
@@ -29,10 +37,10 @@ export async function withLargerHeap(files: readonly string[]): Promise<number |
   if (neededBytes <= smallestHeapBytes) return undefined;
   const { getHeapStatistics } = await import("node:v8");
   const { heap_size_limit: limitBytes } = getHeapStatistics();
-  const heapMiB = Math.floor(Math.min(neededBytes, shareMax * totalmem()) / 2 ** 20);
+  const heapMiB = Math.floor(Math.min(neededBytes, heapShareMax * machineMemory()) / 2 ** 20);
   if (neededBytes <= limitBytes || heapMiB * 2 ** 20 <= limitBytes) return undefined;
   const heap = [`--max-old-space-size=${heapMiB}`, `--max-semi-space-size=${semiSpaceMiB}`];
-  const words = [...heap, ...process.execArgv, ...process.argv.slice(1)];
+  const words = [...process.execArgv, ...heap, ...process.argv.slice(1)];
   const child = spawn(process.execPath, words, { stdio: "inherit" });
   const pass = (signal: NodeJS.Signals): void => void child.kill(signal);
   for (const signal of endingSignals) process.on(signal, pass);

@@ -1,5 +1,4 @@
 import { sendLoneCheck } from "../../clusters/index.ts";
-import { faultEvents } from "../../model/index.ts";
 import { ClientOperations } from "../clients/client-operations.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
 import { Session } from "../clients/session.ts";
@@ -141,8 +140,7 @@ async function awaitCollection(worker: Worker, session: Session): Promise<void> 
 async function createDoomed({ context, number }: Worker, session: Session): Promise<readonly string[]> {
   const { features, extendedTypes } = context.traits;
   // The leader's timer for this follows the wall clock. After a jump back, it rests until the clock has caught up.
-  const isTimerSure = faultEvents(context.recorder.events).every(({ fault }) => fault?.kind !== "clock");
-  if (!features.extendedOperations || !isTimerSure) return [];
+  if (!features.extendedOperations || context.tally.hasClockFaults) return [];
   const [container, ttl] = [
     `${places.leases}/last-${number}-container`,
     `${places.leases}/last-${number}-ttl`,

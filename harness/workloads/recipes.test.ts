@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { checkZookeeper } from "../../checkers/index.ts";
+import { checkZookeeper, readHistory } from "../../checkers/index.ts";
 import { EmbeddedCluster } from "../../clusters/index.ts";
 import type { Value, Fault } from "../../model/index.ts";
 import {
@@ -88,7 +88,9 @@ async function at(
         });
       },
     });
-    const broken = checkZookeeper(recorder.events).filter(({ verdict }) => verdict === "violated");
+    recorder.flush();
+    const { events } = await readHistory(recorder.path);
+    const broken = checkZookeeper(events).filter(({ verdict }) => verdict === "violated");
     expect(broken).toEqual([]);
   } finally {
     recorder.close();

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import type { Outcome, Verdict } from "../../checkers/index.ts";
+import { type MachineLimit, machineLimitsSchema } from "../schemas/machine-limits.ts";
 import { outcomeSchema } from "../schemas/verdict.ts";
 import type { SynchronizationCounts } from "../store/index.ts";
 
@@ -76,6 +77,7 @@ export interface JobSummary {
   /** Properties that hold, and those that nothing exercised. */
   readonly held: readonly string[];
   readonly vacuous: readonly string[];
+  readonly machineLimits?: readonly MachineLimit[];
   readonly operations: number;
   readonly seconds: number;
   readonly starts: number;
@@ -248,6 +250,7 @@ export const nightSummarySchema: z.ZodType<NightSummary> = z.object({
       failed: z.array(z.object({ name: z.string(), verdict: failedOutcome, summary: z.string(), meaning })),
       held: z.array(z.string()),
       vacuous: z.array(z.string()).describe("properties that nothing exercised"),
+      machineLimits: machineLimitsSchema.exactOptional(),
       operations: count,
       seconds: z.number().nonnegative(),
       starts: count,

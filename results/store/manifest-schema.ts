@@ -4,6 +4,7 @@ import { defectReportSchema } from "../defects/report.ts";
 import { runEvidenceSchema } from "../schemas/run-evidence.ts";
 import { outcomeSchema, verdictSchema, observationsSchema } from "../schemas/verdict.ts";
 import type { Manifest } from "./manifest.ts";
+import { machineLimitsSchema } from "../schemas/machine-limits.ts";
 
 const base = {
   format: z.literal("zabcheck-run"),
@@ -63,6 +64,7 @@ export const manifestSchema: z.ZodType<Manifest> = z.discriminatedUnion("kind", 
       .exactOptional(),
     schedule: z.array(z.json()),
     requestedFaults: z.union([names, z.literal("any")]),
+    machineLimits: machineLimitsSchema.exactOptional(),
     origin: z.object({ kind: z.enum(["replay", "shrink", "reproduction"]), of: z.string() }).exactOptional(),
     operations: count,
     logsZeroMs: z.number().exactOptional(),

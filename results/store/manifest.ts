@@ -2,6 +2,7 @@ import type { Outcome, Verdict, Observation } from "../../checkers/index.ts";
 import type { Json, JsonObject, Repair } from "../../model/index.ts";
 import type { DefectReport } from "../defects/report.ts";
 import type { RunEvidence } from "../schemas/run-evidence.ts";
+import type { MachineLimit } from "../schemas/machine-limits.ts";
 
 /** What a directory of results holds and how it ended: `manifest.json`. It is written first, and replaced at each step. */
 export type Manifest = RunManifest | ExplorationManifest | ReproductionManifest;
@@ -67,6 +68,8 @@ export interface RunManifest extends ManifestBase {
   readonly schedule: readonly Json[];
   /** The families of faults that must take effect for the run to count. With "any", one fault of any family must. */
   readonly requestedFaults: readonly string[] | "any";
+  /** What was left out, because the machine cannot do it. Absent if there is nothing. */
+  readonly machineLimits?: readonly MachineLimit[];
   /** The directory of the run that this one repeats or shrinks, or the defect that it reproduces. */
   readonly origin?: { readonly kind: "replay" | "shrink" | "reproduction"; readonly of: string };
   readonly operations: number;

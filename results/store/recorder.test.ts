@@ -32,7 +32,7 @@ test("writes events at once if requested", () => {
   const path = join(folder, "history.jsonl");
   const recorder = record(path, 7, true);
   expect(read(path)).toEqual({ events: 7, torn: false });
-  expect(recorder.events.map(({ index }) => index)).toEqual([0, 1, 2, 3, 4, 5, 6]);
+  expect(recorder.append({ time: 7, process: 0, type: "ok", f: "write", value: null }).index).toBe(7);
   recorder.close();
 });
 

@@ -9,7 +9,7 @@ export type Recorded = Omit<Event, "index">;
 const batchEventsMax = 256;
 
 /**
- * Appends a history to its file, event by event.
+ * Appends a history to its file, event by event, and keeps none of them.
  *
  * With `through`, every event has been passed to the kernel with write(2) when `append` returns. So it survives a
  * kill of this process, but not a crash of the machine. Use this before requests to other processes are sent. Without
@@ -19,7 +19,7 @@ export class HistoryRecorder {
   readonly path: string;
   readonly #descriptor: number;
   readonly #through: boolean;
-  readonly #events: Event[] = [];
+  #count = 0;
   #pending = "";
   #pendingEvents = 0;
   #closed = false;
@@ -32,14 +32,8 @@ export class HistoryRecorder {
     this.#write(encodeHeader());
   }
 
-  /** All recorded events, in order. They are the same as those on disk. */
-  get events(): readonly Event[] {
-    return this.#events;
-  }
-
   append(recorded: Recorded): Event {
-    const event: Event = { index: this.#events.length, ...recorded };
-    this.#events.push(event);
+    const event: Event = { index: this.#count++, ...recorded };
     this.#pending += encodeEvent(event);
     this.#pendingEvents++;
     if (this.#through || this.#pendingEvents >= batchEventsMax) this.flush();

@@ -9,3 +9,4 @@ export {
 export { fromTheWorst, gravest } from "./headline.ts";
 export { cut, formatEvent } from "./event-text.ts";
 export { duration, workSentence } from "./run-words.ts";
+export { describeMachineLimits } from "./machine-limits.ts";

@@ -22,6 +22,7 @@ import { isModule } from "../../terminal/names.ts";
 import { duration } from "../../terminal/progress.ts";
 import { commandLines, commandOf, fileLine, shortPath, type Story, wrap } from "../../terminal/story.ts";
 import { allVerdictLines, observationLines } from "../../terminal/verdicts.ts";
+import { describeMachineLimits } from "../../../results/text/index.ts";
 
 /** What a run has exercised, for people: a line of figures, and the faults that had no effect. */
 export function evidenceLines(evidence: RunEvidence): readonly string[] {
@@ -94,6 +95,7 @@ export function runStory({ manifest, directory }: RunResult): Story {
         [workSentence(manifest), ...faultSentences(evidence), ...effectSentences(evidence)].join(" "),
       ),
       "",
+      ...describeMachineLimits([manifest]).flatMap((sentence) => marked("skipped", sentence)),
       ...briefObservationLines(observations),
       ...briefVerdictLines(
         verdicts.toSorted((one, other) => (outcome === "holds" ? isOfRun(one) - isOfRun(other) : 0)),

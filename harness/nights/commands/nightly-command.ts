@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
-import { availableParallelism, totalmem } from "node:os";
+import { availableParallelism } from "node:os";
+import { machineMemory } from "../../../checkers/machine-memory.ts";
 import {
   InputError,
   type Json,
@@ -12,7 +13,7 @@ import {
 import { verdictsOf, type NightSummary } from "../../../results/nights/index.ts";
 import { readLogPatterns } from "../../judge/log-patterns.ts";
 import { type RunOptions, clusterKindOf } from "../../run/spec.ts";
-import { print, printJson } from "../../terminal/command-line.ts";
+import { print, printJson, printNote } from "../../terminal/command-line.ts";
 import type { GivenOptions } from "../../terminal/given-options.ts";
 import { exitCodeOf, exitCodes } from "../../terminal/exit-codes.ts";
 import { withInterruption } from "../../terminal/interruption.ts";
@@ -33,6 +34,7 @@ import { nightStory } from "../summary/text.ts";
 import { writeSummary } from "../summary/write-summary.ts";
 import { makeDisplay, type Display } from "./display.ts";
 import { followUp } from "./follow-up.ts";
+import { requirePartitions } from "./require-partitions.ts";
 import { decidingOutcome, summarize } from "./summarize.ts";
 
 /** The options of `zabcheck nightly`. */
@@ -80,13 +82,15 @@ export async function nightlyCommand(
     throw new InputError("--mutants needs the plan 'mutants'", "use: zabcheck nightly mutants");
   const { name, written: plan } = withBuild(withPatterns(await planOf(word, flags, build), flags), build);
   const written = flags.record === true ? { ...plan, record: true } : plan;
-  refuseIgnored(given, await parsePlan(written, name), name);
+  const parsed = await parsePlan(written, name);
+  refuseIgnored(given, parsed, name);
   if (flags.print === true) {
     print(formatPlan(redactData(written)));
     return;
   }
   // Checks this before it creates a night that nobody could work on.
   if (flags.queue !== undefined) await (await import("../queue/address.ts")).tryRedis(flags.queue);
+  else await requirePartitions(parsed, flags.quiet === true ? () => {} : printNote);
   const { results, seed, fresh } = flags;
   const { night, state } = await openNight({ results, name, written, seed, fresh: fresh === true });
   const display = await makeDisplay(night.jobs.length, state?.results.size ?? 0, flags);
@@ -287,7 +291,7 @@ function capacityOf(
   { memory, processors }: NightlyFlags,
 ): Capacity {
   return {
-    memoryBytes: memory ?? plan.memory ?? memoryShare * totalmem(),
+    memoryBytes: memory ?? plan.memory ?? memoryShare * machineMemory(),
     processors: processors ?? plan.processors ?? availableParallelism(),
   };
 }

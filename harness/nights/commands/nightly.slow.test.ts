@@ -1,3 +1,4 @@
+import { spawnSync } from "node:child_process";
 import { spawn } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -112,11 +113,11 @@ test("the command that is printed for a plan is the plan", async () => {
 
 /** A small file system in a mount namespace. It disappears with the process. */
 const tinyDisk = (mebibytes: number): readonly string[] => [
-  ...["unshare", "--mount", "sh", "-c"],
+  ...["unshare", "--map-root-user", "--mount", "sh", "-c"],
   `mount -t tmpfs -o size=${mebibytes}m none "$0" && exec "$@"`,
 ];
 
-const canMount = process.getuid?.() === 0 && existsSync("/usr/bin/unshare");
+const canMount = spawnSync("unshare", ["--map-root-user", "--mount", "true"]).status === 0;
 
 test.skipIf(!canMount)(
   "a full disk ends the plan in good order, with a summary (if this user may mount a file system)",

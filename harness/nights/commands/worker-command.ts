@@ -1,4 +1,5 @@
-import { availableParallelism, totalmem } from "node:os";
+import { availableParallelism } from "node:os";
+import { machineMemory } from "../../../checkers/machine-memory.ts";
 import { WaitingError, Worker, type Job as Entry } from "bullmq";
 import type { Redis } from "ioredis";
 import { OperationError } from "../../../model/index.ts";
@@ -72,7 +73,7 @@ class Host {
     this.#results = flags.results;
     this.#tell = tell;
     const processors = flags.processors ?? availableParallelism();
-    this.#capacity = { processors, memoryBytes: flags.memory ?? memoryShare * totalmem() };
+    this.#capacity = { processors, memoryBytes: flags.memory ?? memoryShare * machineMemory() };
     this.#worker = new Worker(
       queueName,
       (entry, token, signal) => this.#process(entry, token ?? "", signal),

@@ -96,6 +96,7 @@ function resultOf(
   run: KeptRun | undefined,
   { status, detail, ms }: Ended & { readonly ms: number },
 ): JobResult {
+  const machineLimits = run?.manifest.kind === "run" ? run.manifest.machineLimits : undefined;
   const found = run?.manifest.verdicts ?? [];
   const verdicts = job.topic.kind === "run" ? asNews(found) : found;
   const outcomes: readonly Outcome[] = [
@@ -125,6 +126,7 @@ function resultOf(
     vacuous: verdicts.flatMap(({ name, verdict, vacuous }) =>
       verdict === "holds" && vacuous === true ? [name] : [],
     ),
+    ...(machineLimits && { machineLimits }),
     operations: run?.manifest.kind === "run" ? run.manifest.operations : 0,
     seconds: Math.max(0, ms / 1000),
     evidence: (run?.manifest.kind === "run" ? run.manifest.evidence : undefined) ?? null,

@@ -2,7 +2,12 @@ import { closeSync, fsyncSync, openSync, readFileSync, writeSync } from "node:fs
 import { z } from "zod";
 import { type Owner, ownerSchema } from "../../../clusters/index.ts";
 import { redactData } from "../../../model/secrets.ts";
-import { outcomeSchema, runEvidenceSchema, whileWriting } from "../../../results/index.ts";
+import {
+  machineLimitsSchema,
+  outcomeSchema,
+  runEvidenceSchema,
+  whileWriting,
+} from "../../../results/index.ts";
 import {
   jobStatuses,
   journalLines,
@@ -31,6 +36,7 @@ export const resultSchema: z.ZodType<JobResult> = z.object({
   ),
   held: z.array(z.string()),
   vacuous: z.array(z.string()),
+  machineLimits: machineLimitsSchema.exactOptional(),
   operations: z.int().nonnegative(),
   seconds: z.number().nonnegative(),
   evidence: runEvidenceSchema.nullable(),

@@ -1,5 +1,6 @@
 import { markup, type Html } from "../../../results/text/index.ts";
 import { headline, type JobSummary, type NightSummary } from "../../../results/nights/index.ts";
+import { describeMachineLimits } from "../../../results/text/index.ts";
 
 /** An alias, so that the formatter does not treat the XML as HTML. */
 const xml = markup;
@@ -23,7 +24,7 @@ ${[...suites].map(
     xml`  <testsuite name="${name}" ${totals(cases)} time="${total(cases)}" timestamp="${startedAt.slice(0, 19)}">
 ${cases.map((each) => testcase(each, name))}  </testsuite>
 `,
-)}  <system-out>${headline(summary)}</system-out>
+)}  <system-out>${[headline(summary), ...describeMachineLimits(summary.jobs)].join("\n")}</system-out>
 </testsuites>`;
   return `<?xml version="1.0" encoding="UTF-8"?>\n${allowed(document.text)}\n`;
 }

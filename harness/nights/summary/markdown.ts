@@ -5,6 +5,7 @@ import {
   headline,
   type NightSummary,
 } from "../../../results/nights/index.ts";
+import { describeMachineLimits } from "../../../results/text/index.ts";
 
 const mark = { holds: "✅", violated: "❌", "known-defect": "⚠️", unknown: "❔" } as const;
 /** The number of commands that are shown for each group. The page of a CI job has little room. */
@@ -16,6 +17,7 @@ export function markdownOf(summary: NightSummary): string {
   return [
     `## ${mark[verdict]} zabcheck nightly ${text(plan)}: ${verdict}`,
     `${headline(summary)}${endingSentence(summary)}`,
+    ...describeMachineLimits(summary.jobs).map((sentence) => `⚠️ ${text(sentence)}`),
     ...failures.map(failure),
     ...(gone.length === 0
       ? []

@@ -11,6 +11,7 @@ import {
 import { marked, namesLine } from "../../terminal/brief-verdicts.ts";
 import { commandLines, commandOf, fileLine, shortPath, type Story } from "../../terminal/story.ts";
 import { verdictMarks } from "../../terminal/verdicts.ts";
+import { describeMachineLimits } from "../../../results/text/index.ts";
 
 /** The number of causes that are spelled out without `--verbose`. The page has all of them. */
 const causesMax = 3;
@@ -28,6 +29,7 @@ export function nightStory(summary: NightSummary, directory: string): Story {
         ...(failure.baseline === undefined ? [] : [`          ${failure.baseline}`]),
         `          reproduce: ${commandFor(failure)}`,
       ]),
+      ...describeMachineLimits(summary.jobs),
       ...gone.map(({ property, where }) => `gone      ${property}, ${where}`),
       ...[...coverage.never, ...coverage.unplanned].map((words) => `not covered yet: ${words}`),
     ],
@@ -57,6 +59,7 @@ function briefLines({ failures, gone, coverage, jobs }: NightSummary): readonly 
   return [
     ...namesLine("holds", `${plural(holding.length, "job")}: `, names(holding)),
     ...namesLine("vacuous", "not tested by any job: ", names(untested)),
+    ...describeMachineLimits(jobs).flatMap((sentence) => marked("skipped", sentence)),
     ...namesLine("skipped", "not covered yet: ", names([...coverage.never, ...coverage.unplanned])),
     ...namesLine("gone", "", named(gone)),
     ...causes

@@ -2,6 +2,7 @@ import type { ComponentChild } from "preact";
 import { plural } from "../../../model/plural.ts";
 import { countsOf } from "../../nights/summary-words.ts";
 import type { NightCoverage } from "../../nights/summary.ts";
+import { describeMachineLimits } from "../../text/machine-limits.ts";
 import { CommandLine } from "../common/command.tsx";
 import type { Listing } from "../common/data.ts";
 import { EntryHead, EntryPage, Files } from "../common/entry.tsx";
@@ -68,6 +69,11 @@ function Details({
             <Jobs jobs={running} listing={listing} />
           </section>
         )}
+        {describeMachineLimits(jobs.flatMap(({ result }) => result ?? [])).map((sentence) => (
+          <p key={sentence}>
+            <Data text={sentence} max={600} isSentence />
+          </p>
+        ))}
         <Causes night={night} listing={listing} />
         {summary === null ? null : <NotCovered coverage={summary.coverage} />}
       </div>

@@ -1,0 +1,49 @@
+import { faultsProcess, workerOf } from "../../model/history/index.ts";
+import { type Event, isAnswer, parseFaultEvent, watchesProcess } from "../../model/index.ts";
+import { clientProcess } from "../../model/recipes/index.ts";
+import { WriteGaps } from "./write-gap.ts";
+
+/** How many operations of one kind were begun, and how many were answered. */
+export interface Answers {
+  invoked: number;
+  answered: number;
+}
+
+/** What a run must know about its history while it records it. The memory for this does not grow with the history. */
+export class Tally {
+  /** By operation, for workers only. The setup and the final reads test nothing. */
+  readonly operations: Map<string, Answers> = new Map();
+  readonly writeGaps: WriteGaps = new WriteGaps();
+  /** The answers to all processes. */
+  answers = 0;
+  hasWatchEvents = false;
+  hasClockFaults = false;
+  readonly #clients: number;
+  /** Programs do not reveal their requests, only what they do with them. */
+  readonly #programs: readonly string[];
+
+  constructor(clients: number, hasPrograms: boolean) {
+    this.#clients = clients;
+    this.#programs = hasPrograms ? Array.from({ length: clients }, (_, i) => clientProcess(i)) : [];
+  }
+
+  add(event: Event): void {
+    const { process, f, type } = event;
+    this.writeGaps.add(event);
+    if (isAnswer(event)) this.answers++;
+    this.hasWatchEvents ||= process === watchesProcess;
+    this.hasClockFaults ||= process === faultsProcess && parseFaultEvent(event)?.fault?.kind === "clock";
+    if (!this.#isWorker(process)) return;
+    const count = this.operations.get(f) ?? { invoked: 0, answered: 0 };
+    if (type === "invoke") {
+      this.operations.set(f, count);
+      count.invoked++;
+    } else if (isAnswer(event)) count.answered++;
+  }
+
+  #isWorker(process: Event["process"]): boolean {
+    return typeof process === "number"
+      ? workerOf(process, this.#clients) !== undefined
+      : this.#programs.includes(process);
+  }
+}

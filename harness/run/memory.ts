@@ -1,0 +1,68 @@
+import { statSync } from "node:fs";
+import { getHeapStatistics } from "node:v8";
+import { machineMemory } from "../../checkers/index.ts";
+import { InputError } from "../../model/index.ts";
+import type { RunDirectory } from "../../results/index.ts";
+import type { Schedule } from "../faults/schedule.ts";
+import { formatDuration } from "../terminal/command-line.ts";
+import { chosenHeapBytes, heapShareMax } from "../terminal/larger-heap.ts";
+import { hasPrograms } from "./parse-spec.ts";
+import type { RunSpec } from "./spec.ts";
+
+/* A run's events go to disk, but its check needs them all in the heap. docs/runs.md has the measurements behind these figures. */
+
+const mebibyte = 2 ** 20;
+
+/** The heap that a run needs besides its events. */
+const baseBytes = 48 * mebibyte;
+/** What one operation adds to the history and to the servers' messages. Most workloads add less. */
+const fileBytesPerOperation = 900;
+
+/** The heap that the check needs for each byte of these files. It also reads every server's log. */
+function heapPerByte(servers: number): number {
+  return 3 + Math.max(3, servers);
+}
+
+/** The heap in bytes that is left for a run's events. */
+function room(): number {
+  const limit = Math.min(
+    chosenHeapBytes() ?? getHeapStatistics().heap_size_limit,
+    heapShareMax * machineMemory(),
+  );
+  return Math.max(mebibyte, limit - baseBytes);
+}
+
+/** Throws InputError, with a rate and a time that fit, if the check of this run would not fit into memory. */
+export function requireMemory(spec: RunSpec, schedule: Schedule | undefined): void {
+  const { rate, time, app, connect, servers, observers } = spec;
+  // Programs choose their own rate, and `end` its own time. `isMemoryFull` guards these.
+  if (hasPrograms(spec) || app !== undefined || schedule?.steps.some((step) => step.do === "end") === true)
+    return;
+  const operations = Math.round((rate * time) / 1000);
+  const neededBytes =
+    operations * fileBytesPerOperation * heapPerByte(connect === undefined ? servers + observers : 0);
+  const share = room() / neededBytes;
+  if (share >= 1) return;
+  const [needed, available] = [neededBytes, room()].map((bytes) => Math.ceil((bytes + baseBytes) / mebibyte));
+  const remedies = [
+    ...(share * time >= 1000 ? [`--time ${formatDuration(1000 * Math.floor((share * time) / 1000))}`] : []),
+    ...(share * rate >= 1 ? [`--rate ${Math.floor(share * rate)}`] : []),
+    ...(neededBytes + baseBytes < heapShareMax * machineMemory()
+      ? [`NODE_OPTIONS=--max-old-space-size=${needed}`]
+      : []),
+    "many short runs: zabcheck nightly",
+  ];
+  throw new InputError(
+    `the check of ${operations.toLocaleString("en")} operations needs about ${needed} MiB of memory, and this process has ${available} MiB`,
+    `use ${remedies.join(", or ")}`,
+  );
+}
+
+/** True if a run must end now, so that its check still fits. Its operations may be larger or faster than was expected. */
+export function isMemoryFull(directory: RunDirectory): boolean {
+  const size = (file: "history" | "messages"): number =>
+    statSync(directory.file(file), { throwIfNoEntry: false })?.size ?? 0;
+  return (
+    (size("history") + size("messages")) * heapPerByte(directory.manifest.cluster.servers.length) > room()
+  );
+}
