@@ -5,8 +5,15 @@ jobs:
   gate:
     runs-on: ubuntu-latest
     timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix: { node: [20, 22, 24] }
+    # A clone lacks the histories of Porcupine and Knossos (CONTRIBUTING.md).
+    env: { ZABCHECK_HISTORIES: none, CHROMIUM: /usr/bin/google-chrome }
     steps:
       - uses: actions/checkout@v4
-      # The gate installs Debian's packages and starts its own Docker Engine, so it gets a Debian machine of its own.
-      # A clone lacks the histories of Porcupine and Knossos (CONTRIBUTING.md).
-      - run: docker run --rm --privileged -e ZABCHECK_HISTORIES=none -v /var/lib/docker -v "$PWD:/zabcheck" node:20-bookworm /zabcheck/.ci/run
+      - uses: actions/setup-node@v4
+        with: { node-version: "${{ matrix.node }}" }
+      # One test mounts a tiny disk in a user namespace, which Ubuntu forbids by default.
+      - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+      - run: .ci/run
