@@ -91,6 +91,10 @@ async function attachAndStart(engine: Engine, container: Container): Promise<Pro
   });
   const [stdout, stderr] = [new PassThrough(), new PassThrough()];
   engine.modem.demuxStream(stream, stdout, stderr);
+  stream.on("close", () => {
+    stdout.end();
+    stderr.end();
+  });
   await container.start();
   const ended = container.wait().then(
     ({ StatusCode }: { readonly StatusCode: number }) => `exit code ${StatusCode}`,

@@ -1,12 +1,12 @@
 import { createWriteStream, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { createInterface } from "node:readline";
 import { setTimeout as delay } from "node:timers/promises";
 import { Dialogue, Recording } from "../../clusters/index.ts";
 import { OperationError, redact } from "../../model/index.ts";
 import type { RunContext } from "../clients/run-context.ts";
 import { type Body, startBody } from "./body.ts";
 import { ClientNetwork } from "./client-network.ts";
+import { readWholeLines } from "./whole-lines.ts";
 
 /** How long an application may take to get its first answer. */
 const startMs = 180_000;
@@ -51,7 +51,7 @@ export class Application {
     const body = (this.#body = await startBody({ command: this.#command, environment }));
     const log = createWriteStream(this.#log).on("error", () => undefined);
     for (const output of [body.stdout, body.stderr])
-      createInterface(output).on("line", (line) => log.write(`${redact(line)}\n`));
+      readWholeLines(output, (lines) => log.write(redact(lines)));
     void body.ended.then((how) => {
       log.end(() => (this.#ending = how));
       if (!this.#isOver)

@@ -1,5 +1,4 @@
 import { appendFileSync } from "node:fs";
-import { createInterface } from "node:readline";
 import { OperationError, type Json, redact } from "../../model/index.ts";
 import { type Body, type BodyOptions, startBody } from "./body.ts";
 import {
@@ -10,6 +9,7 @@ import {
   type SubjectEvent,
   type SubjectRequest,
 } from "./lines.ts";
+import { readWholeLines } from "./whole-lines.ts";
 
 /** The longest line that a program may write, in characters. */
 const lineMax = 1_000_000;
@@ -53,15 +53,12 @@ export class SubjectProgram {
     this.#body = body;
     body.stdin.on("error", () => {});
     body.stdout.setEncoding("utf8").on("data", (text: string) => this.#read(text));
-    body.stderr.setEncoding("utf8").on("data", (text: string) => {
-      this.#complaints = redact(this.#complaints + text).slice(-shownMax);
+    readWholeLines(body.stderr, (lines) => {
+      const text = redact(lines);
+      this.#complaints = (this.#complaints + text).slice(-shownMax);
       this.#logged += text.length;
-      if (this.#logged <= transcriptMebibytesMax * 2 ** 20) return;
+      if (this.#logged <= transcriptMebibytesMax * 2 ** 20) return this.#note(text);
       this.#fail(`it logged more than ${transcriptMebibytesMax} MiB${this.#lastWords()}`, "let it log less");
-    });
-    // A secret may arrive in two pieces, so only whole lines are stored.
-    createInterface(body.stderr).on("line", (line) => {
-      if (this.#logged <= transcriptMebibytesMax * 2 ** 20) this.#note(`${line}\n`);
     });
     this.#ended = body.ended.then((how) =>
       this.#fail(`it ended with ${how}${this.#lastWords()}`, "start it by hand to see why", true),
