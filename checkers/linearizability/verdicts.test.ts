@@ -5,7 +5,7 @@ import { splitByIndependentKey } from "./independent.ts";
 import { type LinearizabilityOptions, linearizable } from "./linearizable.ts";
 import { operationsOf } from "./operations.ts";
 import { linearizableInParallel } from "./parallel.ts";
-import { type Row, calls, judge, read, readKey, write } from "./testing/calls.ts";
+import { type CallsRow, calls, judge, read, readKey, write } from "./testing/calls.ts";
 
 test("not-linearizable: one of the servers in the smallest counterexample is to blame", () => {
   expect(judge([read(null), write(1), read(1)]).findings).toEqual([]);
@@ -49,7 +49,7 @@ test("the evidence for a legal history is its order", () => {
   });
 });
 
-test.each<[string, readonly Row[], string, boolean?]>([
+test.each<[string, readonly CallsRow[], string, boolean?]>([
   ["no operation", [], "holds", true],
   [
     "no answer",
@@ -93,7 +93,7 @@ describe("keys", () => {
   });
 
   test("pairs are keys only on request", () => {
-    const keys = (options: LinearizabilityOptions, ...more: Row[]) =>
+    const keys = (options: LinearizabilityOptions, ...more: CallsRow[]) =>
       judge([write(["a", 1]), ...more], options).objects.map(({ key }) => key);
     expect(() => keys({}, readKey("a", 1))).toThrow(InputError);
     expect(() => keys({ independentKeys: false }, readKey("a", 1))).toThrow(InputError);
@@ -101,9 +101,9 @@ describe("keys", () => {
     expect(keys({ independentKeys: "always" })).toEqual(['"a"']);
   });
 
-  test.each<[Row, string?]>([
+  test.each<[CallsRow, string?]>([
     ...["read", "dequeue", "pop", "delete-min", "acquire", "release", "drain", "generate"].map(
-      (f): [Row, string] => [[f, [1, null]], "1"],
+      (f): [CallsRow, string] => [[f, [1, null]], "1"],
     ),
     [["read", [[1], null], [[1], 5]], "[1]"],
     [["read", [1, null], [2, 5]]],
@@ -143,7 +143,8 @@ describe("limits", () => {
 
   /** For each key, a read that no subset of 10 concurrent additions explains. The search has to try them all. */
   function hard(...keys: readonly string[]) {
-    const additions = (key: string) => Array.from({ length: 10 }, (_, bit): Row => ["add", [key, 2 ** bit]]);
+    const additions = (key: string) =>
+      Array.from({ length: 10 }, (_, bit): CallsRow => ["add", [key, 2 ** bit]]);
     return calls(readKey("easy", 0), ...keys.flatMap((key) => [...additions(key), readKey(key, -1)])).events;
   }
 

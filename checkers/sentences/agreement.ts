@@ -1,4 +1,6 @@
-import { type Zxid, type Stat, formatZxid, epochOf, inWords } from "../../model/index.ts";
+import type { Stat } from "../../model/index.ts";
+import { inWords } from "../../model/plural.ts";
+import { type Zxid, formatZxid, epochOf } from "../../model/zxid.ts";
 import {
   type Sentences,
   type Pair,

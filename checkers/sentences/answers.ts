@@ -1,4 +1,5 @@
-import { type Zxid, type Json, formatZxid } from "../../model/index.ts";
+import type { Json } from "../../model/index.ts";
+import { type Zxid, formatZxid } from "../../model/zxid.ts";
 import { type Sentences, type OperationReference, nameOf, type Notice } from "./words.ts";
 
 /** The first place, such as "stat.mzxid", at which a value is not the expected one. */

@@ -1,4 +1,5 @@
-import { type Json, nameOfProcess } from "../../model/index.ts";
+import { nameOfProcess } from "../../model/history/index.ts";
+import type { Json } from "../../model/index.ts";
 import { type EventPlace, eventName } from "../event-names.ts";
 import { type Sentences, type Pair, shortSeconds } from "./words.ts";
 

@@ -1,4 +1,6 @@
-import { type Zxid, type ValuesName, formatZxid, nameOfProcess } from "../../model/index.ts";
+import { nameOfProcess } from "../../model/history/index.ts";
+import type { ValuesName } from "../../model/index.ts";
+import { type Zxid, formatZxid } from "../../model/zxid.ts";
 import { type EventPlace, eventName } from "../event-names.ts";
 import { type Sentences, type Pair, type OperationReference, nameOf, seconds } from "./words.ts";
 

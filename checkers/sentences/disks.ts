@@ -1,4 +1,5 @@
-import { type Zxid, formatZxid, epochOf, plural } from "../../model/index.ts";
+import { plural } from "../../model/plural.ts";
+import { type Zxid, formatZxid, epochOf } from "../../model/zxid.ts";
 import {
   type Sentences,
   type Pair,

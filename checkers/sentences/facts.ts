@@ -1,10 +1,10 @@
-import { type Zxid, formatZxid } from "../../model/index.ts";
+import { type Zxid, formatZxid } from "../../model/zxid.ts";
 import { type EventPlace, eventName } from "../event-names.ts";
-import { type Sentences, type Pair, type ChangeType, type OperationReference, nameOf } from "./words.ts";
+import { type Sentences, type Pair, type KindOfChange, type OperationReference, nameOf } from "./words.ts";
 
 /** A change at `zxid`, or between `after` and it. Without an event, the log shows it. */
 export type ChangeReference = {
-  type: ChangeType;
+  type: KindOfChange;
   after?: Zxid | undefined;
   zxid: Zxid;
   shownBy?: EventPlace | undefined;

@@ -17,4 +17,4 @@ export {
 export { complaintsMax, describeClaim, reasonOf } from "./servers.ts";
 export { type WrongNotice } from "./watches.ts";
 export { fileName, noticeOf, shortSeconds, type OperationReference, type RecordReference } from "./words.ts";
-export { describeLosses, describeWrite, type Loss, type NamedCall } from "./writes.ts";
+export { describeLosses, describeWrite, type WriteLoss, type NamedCall } from "./writes.ts";

@@ -1,4 +1,4 @@
-import { serverName } from "../../model/index.ts";
+import { serverName } from "../../model/server-names.ts";
 import type { ZabZxid } from "../../model/zab/index.ts";
 import { type Sentences, seconds } from "./words.ts";
 

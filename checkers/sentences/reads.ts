@@ -1,9 +1,9 @@
-import { type Zxid, formatZxid, epochOf } from "../../model/index.ts";
+import { type Zxid, formatZxid, epochOf } from "../../model/zxid.ts";
 import { type EventPlace, eventName } from "../event-names.ts";
 import {
   type Sentences,
   type Pair,
-  type ChangeType,
+  type KindOfChange,
   type OperationReference,
   nameOf,
   firstOf,
@@ -49,7 +49,7 @@ export interface ReadDetails {
   "stale-sync-in-epoch": { read: OperationReference; missed: OperationReference; otherServer: string };
   "stale-sync": { read: OperationReference; missed: OperationReference };
   "unwritten-data": { read: OperationReference; path: string; data?: string | null | undefined };
-  "unrequested-change": { shownBy: EventPlace; zxid: Zxid; path: string; type: ChangeType };
+  "unrequested-change": { shownBy: EventPlace; zxid: Zxid; path: string; type: KindOfChange };
   contradiction: {
     operation: OperationReference;
     path: string;

@@ -1,4 +1,5 @@
-import { type FindingDetails, unclearValues } from "../../model/index.ts";
+import type { FindingDetails } from "../../model/index.ts";
+import { unclearValues } from "../../model/sequential/index.ts";
 import { type RecordReference, describeRecord, placeOf, type OperationReference, nameOf } from "./words.ts";
 
 /** Details that a finding of any kind can have. They are told after its sentence. */

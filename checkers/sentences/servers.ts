@@ -1,10 +1,7 @@
-import {
-  type Zxid,
-  type LogFindingKind,
-  serverDefects,
-  formatLoggedZxid,
-  inWords,
-} from "../../model/index.ts";
+import { serverDefects } from "../../model/defects/index.ts";
+import type { LogFindingKind } from "../../model/index.ts";
+import { inWords } from "../../model/plural.ts";
+import { type Zxid, formatLoggedZxid } from "../../model/zxid.ts";
 import { type Sentences, fileName } from "./words.ts";
 
 /** Equal lines of a log. `quote` is the first one, or the text of a user's pattern. */

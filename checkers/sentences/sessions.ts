@@ -1,4 +1,4 @@
-import { type Zxid, formatZxid } from "../../model/index.ts";
+import { type Zxid, formatZxid } from "../../model/zxid.ts";
 import { type EventPlace, eventName } from "../event-names.ts";
 import { type Sentences, type Pair, type OperationReference, nameOf } from "./words.ts";
 

@@ -1,4 +1,4 @@
-import { type Zxid, formatZxid } from "../../model/index.ts";
+import { type Zxid, formatZxid } from "../../model/zxid.ts";
 import { type EventPlace, eventName } from "../event-names.ts";
 import { type Sentences, type OperationReference, nameOf, type Notice, firstOf } from "./words.ts";
 

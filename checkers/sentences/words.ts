@@ -1,4 +1,4 @@
-import { type Zxid, formatZxid } from "../../model/index.ts";
+import { type Zxid, formatZxid } from "../../model/zxid.ts";
 import { type EventPlace, eventName } from "../event-names.ts";
 
 /* What several families of sentences share: the references in details, and how they are written. */
@@ -9,7 +9,7 @@ export type Sentences<Details> = {
 };
 
 export type Pair<Value> = readonly [Value, Value];
-export type ChangeType = "created" | "deleted" | "data" | "children";
+export type KindOfChange = "created" | "deleted" | "data" | "children";
 
 /** An operation, by the place of its invocation. The server and the zxid are those of its response. */
 export type OperationReference = EventPlace & { f: string; path: string; server: string; zxid: Zxid };

@@ -1,11 +1,13 @@
-import { type Zxid, type Json, formatZxid, plural } from "../../model/index.ts";
+import type { Json } from "../../model/index.ts";
+import { plural } from "../../model/plural.ts";
+import { type Zxid, formatZxid } from "../../model/zxid.ts";
 import { type EventPlace, eventNames } from "../event-names.ts";
 import { type Sentences, type Pair, type OperationReference, nameOf, firstOf } from "./words.ts";
 
 type LateWrite = { write: OperationReference; zxid: Zxid; after: OperationReference };
 
 /** A write that responses lack. It is healed if each server has shown it again. */
-export type Loss = {
+export type WriteLoss = {
   write: { kind: string; path: string; data: string | null };
   server: string;
   isAcknowledged: boolean;
@@ -47,9 +49,9 @@ export interface WriteDetails {
     second: OperationReference;
     numbers: Pair<number>;
   };
-  "lost-write": Loss;
-  "missing-write": Loss;
-  "lost-observed-write": Loss;
+  "lost-write": WriteLoss;
+  "missing-write": WriteLoss;
+  "lost-observed-write": WriteLoss;
   "not-linearizable": { earliest: NamedCall; others: readonly NamedCall[]; states: readonly string[] };
   "write-behind-read": { read: OperationReference; write: OperationReference };
 }
@@ -113,7 +115,11 @@ function lateWrite({ write, zxid, after }: LateWrite): string {
 const namedMax = 3;
 
 /** One loss in full, and the names of those like it. `partly` counts further ones on only some servers. */
-export function describeLosses(first: Loss, others: readonly Loss[] = [], partly: number = 0): string {
+export function describeLosses(
+  first: WriteLoss,
+  others: readonly WriteLoss[] = [],
+  partly: number = 0,
+): string {
   const { write, server, missingOn, isHealed } = first;
   const all = [first, ...others];
   const count = plural(all.length, all.every((each) => each.isAcknowledged) ? "acknowledged write" : "write");
@@ -133,7 +139,7 @@ export function describeLosses(first: Loss, others: readonly Loss[] = [], partly
 }
 
 /** "the creation of `/a` with `x`". */
-export function describeWrite({ kind, path, data }: Loss["write"]): string {
+export function describeWrite({ kind, path, data }: WriteLoss["write"]): string {
   if (kind === "delete") return `the deletion of \`${path}\``;
   const written = data !== null && data !== "" && data.length <= 60 ? `\`${data}\`` : "data";
   if (kind === "setData") return `${written} to \`${path}\``;

@@ -34,7 +34,7 @@ export async function streamingEngine(): Promise<Engine> {
 
 /** True if Podman serves the Engine's API. */
 export async function isPodman(engine: Engine): Promise<boolean> {
-  const { Components = [] } = await engine.version();
+  const { Components } = await engine.version();
   return Components.some(({ Name }) => Name.includes("Podman"));
 }
 

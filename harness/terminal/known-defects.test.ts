@@ -53,7 +53,7 @@ test("exits 0 with --known-defects report, and still names the defect", async ()
 });
 
 test("replay accepts the same option, and refuses other words", async () => {
-  const replay = ["replay", "latest", "--results", results];
+  const replay = ["replay", "latest", "--yes", "--results", results];
   expect(await main(replay)).toBe(3);
   expect(await main([...replay, "--known-defects", "report"])).toBe(0);
   expect(await main([...replay, "--known-defects", "ignore"])).toBe(64);

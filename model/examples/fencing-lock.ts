@@ -1,3 +1,4 @@
+import { inWords } from "../plural.ts";
 import {
   clients,
   disabled,
@@ -7,7 +8,6 @@ import {
   table,
   vacuous,
   vocabulary,
-  inWords,
   nameOf,
   type Client,
   type FiniteSet,

@@ -1,3 +1,4 @@
+import { inWords } from "../plural.ts";
 import {
   at,
   clients,
@@ -12,7 +13,6 @@ import {
   table,
   vacuous,
   vocabulary,
-  inWords,
   nameOf,
   type FiniteSet,
   type Model,

@@ -1,3 +1,4 @@
+import { inWords } from "../plural.ts";
 import {
   clients,
   disabled,
@@ -10,7 +11,6 @@ import {
   table,
   vacuous,
   vocabulary,
-  inWords,
   nameOf,
   type Client,
   type FiniteSet,

@@ -1,3 +1,4 @@
+import { inWords } from "../plural.ts";
 import {
   each,
   forAll,
@@ -8,7 +9,6 @@ import {
   table,
   vacuous,
   vocabulary,
-  inWords,
   nameOf,
   type FiniteSet,
   type Invariant,

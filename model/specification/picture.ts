@@ -48,8 +48,3 @@ export interface BreachDescription {
   /** The parts and items of the picture that it is about, by their names and texts. */
   readonly marked?: readonly string[];
 }
-
-/** "s1", "s1 and s2", "s1, s2 and s3". */
-export function inWords(names: readonly string[]): string {
-  return names.length < 2 ? names.join("") : `${names.slice(0, -1).join(", ")} and ${names.at(-1)}`;
-}

@@ -1,11 +1,5 @@
-import {
-  inWords,
-  nameOf,
-  type FiniteSet,
-  type Server,
-  type Source,
-  type Taken,
-} from "../specification/index.ts";
+import { inWords } from "../plural.ts";
+import { nameOf, type FiniteSet, type Server, type Source, type Taken } from "../specification/index.ts";
 import { javaSource, tlaSource, zabPaper } from "../zookeeper-sources.ts";
 import { sids, type Read } from "./state.ts";
 

@@ -1,5 +1,5 @@
+import { inWords } from "../plural.ts";
 import {
-  inWords,
   nameOf,
   type Breach,
   type BreachDescription,

@@ -1,5 +1,5 @@
+import { inWords } from "../../../model/plural.ts";
 import {
-  inWords,
   judgementOf,
   type BreachDescription,
   type Model,

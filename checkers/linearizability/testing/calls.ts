@@ -2,10 +2,10 @@ import { HistoryBuilder, type Json, casRegister } from "../../../model/index.ts"
 import { assertWellFormed } from "../../zookeeper/testing/scripts/test-rules.ts";
 import { type LinearizabilityOptions, type LinearizabilityVerdict, linearizable } from "../linearizable.ts";
 
-export type Row = readonly [f: string, argument: Json, result?: Json];
+export type CallsRow = readonly [f: string, argument: Json, result?: Json];
 
 /** Calls one after the other, the first through s1, and so on. One without a result is not answered. */
-export function calls(...rows: readonly Row[]): HistoryBuilder {
+export function calls(...rows: readonly CallsRow[]): HistoryBuilder {
   const history = new HistoryBuilder();
   for (const [at, [f, argument, result]] of rows.entries()) {
     history.invoke(at, f, argument);
@@ -14,11 +14,11 @@ export function calls(...rows: readonly Row[]): HistoryBuilder {
   return history;
 }
 
-export const write = (value: Json): Row => ["write", value, value];
-export const read = (value: Json): Row => ["read", null, value];
-export const readKey = (key: Json, value: Json): Row => ["read", [key, null], [key, value]];
+export const write = (value: Json): CallsRow => ["write", value, value];
+export const read = (value: Json): CallsRow => ["read", null, value];
+export const readKey = (key: Json, value: Json): CallsRow => ["read", [key, null], [key, value]];
 
-export function judge(rows: readonly Row[], options?: LinearizabilityOptions): LinearizabilityVerdict {
+export function judge(rows: readonly CallsRow[], options?: LinearizabilityOptions): LinearizabilityVerdict {
   const verdict = linearizable(calls(...rows).events, casRegister(), options);
   assertWellFormed(verdict);
   return verdict;

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { type Row, judge, read, readKey, write } from "../../linearizability/testing/calls.ts";
+import { type CallsRow, judge, read, readKey, write } from "../../linearizability/testing/calls.ts";
 
-test.each<[readonly Row[], unknown]>([
+test.each<[readonly CallsRow[], unknown]>([
   [
     [read(null)],
     ["cas-register: 1 operation in one order each, found (distinct-values register) and verified"],

@@ -4,7 +4,7 @@ import { hexZxid } from "../../../model/zxid.ts";
 import { blameAll, blameOneOf, unknownBlame } from "../../blame.ts";
 import { type BrokenPromise, toFinding, toViolation } from "../../promise-check.ts";
 import { EventReference } from "../../recorded-events.ts";
-import { type Loss, describeLosses, describeWrite } from "../../sentences/index.ts";
+import { type WriteLoss, describeLosses, describeWrite } from "../../sentences/index.ts";
 import type { Verdict } from "../../verdict.ts";
 import type { Step } from "../history/steps.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
@@ -51,7 +51,7 @@ export function acknowledgedWrites(history: ZookeeperHistory, lost: readonly Los
   };
 }
 
-function lossOf(lost: LostWrite, history: ZookeeperHistory): Loss {
+function lossOf(lost: LostWrite, history: ZookeeperHistory): WriteLoss {
   const { write, first, missing, isReplaced } = lost;
   const servers = missing.size === 0 ? [first.server] : [...missing.keys()];
   return {

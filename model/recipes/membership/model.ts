@@ -1,9 +1,9 @@
+import { inWords } from "../../plural.ts";
 import {
   mention,
   opaque,
   vacuous,
   vocabulary,
-  inWords,
   nameOf,
   type Client,
   type Model,

@@ -1,6 +1,6 @@
 import { nodeName, parentPath } from "../../sequential/index.ts";
+import { inWords } from "../../plural.ts";
 import {
-  inWords,
   nameOf,
   type Breach,
   type Client,

@@ -1,9 +1,9 @@
+import { inWords } from "../../plural.ts";
 import {
   opaque,
   table,
   vacuous,
   vocabulary,
-  inWords,
   nameOf,
   type Model,
   type ModelDefinition,

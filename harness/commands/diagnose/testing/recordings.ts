@@ -9,5 +9,7 @@ export function unpackRecordings(name: "broken-ensembles" | "known-defects" | "l
   const folder = mkdtempSync(join(tmpdir(), "zabcheck-recordings-"));
   afterAll(() => rmSync(folder, { recursive: true }));
   execFileSync("tar", ["-xzf", join(import.meta.dirname, "recordings", `${name}.tar.gz`), "-C", folder]);
+  // Some recorded folders are read-only, and only root could remove their files.
+  execFileSync("chmod", ["-R", "u+w", folder]);
   return folder;
 }
