@@ -70,7 +70,7 @@ describe("a received run", () => {
     }
   });
 
-  test.each(["password=$(evil)", "password=\nevil"])("cannot hide %j from the question", async (subject) => {
+  test.each(["password=x$(evil)", "password=\nevil"])("cannot hide %j from the question", async (subject) => {
     expect(await zabcheck("replay", runWith({ subject }), "--yes")).toBe(64);
     expect(stderr).toContain("a secret");
   });

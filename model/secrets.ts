@@ -1,11 +1,13 @@
 /** Stands for a secret in everything that zabcheck stores or prints. It needs no quotes in a shell. */
 export const redactionMark = "REDACTED";
 
-const sureWord = "(?:password|passwd|passphrase|secret|superDigest|(?:api|access|private)[-_.]?key)";
-const sureName = String.raw`${sureWord}[\w.-]{0,40}(?<!path|file|location)`;
-/** Models and locks have tokens too, so these names count only with a value of some length. */
-const likelyName = "(?:token|credential|(?<![a-z])(?:auth|pass|pwd))";
-const likelyValue = String.raw`(?=["']?[^\s"'{[]{6})`;
+const sureWord =
+  "(?:password|passwd|passphrase|(?:store|key|db)pass|secret|superDigest|(?:api|access|private)[-_.]?key)";
+const sureName = String.raw`${sureWord}[\w.-]{0,40}(?<!path|file|location|name|stdin)`;
+/** Models and locks have tokens too, so these names count only with a value of some length that is no number. */
+const likelyName =
+  "(?:token|credential|[a-z_.]credentials|credentials(?=[ =][^ ]{1,64}:)|(?<![a-z])(?:auth|pass|pwd))";
+const likelyValue = String.raw`(?=["']?[^\s"'{[]{6})(?!\d+(?![^\s,;)"]))`;
 const inQuotes = String.raw`(?:\\.|[^"\\\n]){1,8192}`;
 const bareWord = String.raw`(?:\\.|[^\s"'\\]){1,8192}(?<![;,)])`;
 /** A quote before a comma or a bracket ends a text in JSON, which must stay valid. */
@@ -13,19 +15,23 @@ const word = String.raw`(?:"(?![,:}\]])${inQuotes}"|'(?:(?!"[,}\]])[^'\n]){1,819
 
 /** What stands before a secret, and the secret. Lengths are bounded, because strangers write some texts. */
 const forms: readonly RegExp[] = [
-  [`${sureName}(?:=| = | set to )|${sureWord}: |${likelyName}=${likelyValue}`, word],
+  [`${sureName}(?:=| = | set to )|(?<!/)${sureWord}: ?|${likelyName}=${likelyValue}`, word],
   [String.raw`(?<![\w-])--?[\w.-]{0,40}(?:${sureName} +|${likelyName} +${likelyValue})(?![-<])`, word],
-  [`(?:${sureName}|"auth|token)": ?"|"scheme":"auth","id":"`, inQuotes],
+  // JSON within JSON, and Python's dictionaries.
+  [String.raw`${sureName}(?:\\" ?: ?\\"|' ?: ?')`, String.raw`[^"'\\\n]{1,8192}`],
+  // ZooKeeper's JAAS files have user_NAME="password".
+  [String.raw`\buser_\w{1,64}="(?![,:}\]])`, inQuotes],
+  [`(?:${sureName}|"auth|token)" ?: ?"|"scheme":"auth","id":"`, inQuotes],
   [String.raw`\bBearer |Authorization: \w+ |(?:\b(?:auth|digest)[:= ]| -u | --user )[a-z][\w.-]*:`, word],
   // The user and password of a URL, and of an address whose scheme is missing or malformed.
-  ["://(?!/)", String.raw`[^\s"]{1,512}(?=@)`],
+  [String.raw`://(?!/|[\w.-]+(?::\d+)?[/?]|(?<=ssh://)[\w.-]+@)`, String.raw`[^\s"]{1,512}(?=@)`],
   [String.raw`(?<![^\s"'=])[\w./-]{0,64}:(?!//)`, String.raw`[^\s"]{1,512}(?=@(?!sha256:)(?:[a-z[]|\d+\.))`],
   // The hash in a digest id has no salt, so it gives a weak password away.
-  [":", "[a-z0-9+/]{27}=(?![\\w=])"],
+  [":", "[a-z0-9+/]{27}(?:[a-z0-9+/]{16})?=(?![\\w=])"],
 ].map(([before, secret]) => new RegExp(`(${before})(?!${redactionMark})(${secret})`, "gi"));
 
 const secretSetting = new RegExp(String.raw`^[\w.-]*(?:${sureName}=.|${likelyName}=${likelyValue})`, "i");
-const shellVariable = /^"?\$\{?[A-Z_][A-Z_\d]*\}?"?$/;
+const shellVariable = /^"?\$(?:\{?(?:[A-Z_][A-Z_\d]*|[a-z_]+)\}?"?$|\([a-z]+(?: |$))/;
 /** To replace "zookeeper" or "2181" everywhere would damage the logs that checks read. */
 const ordinary = /^(?:.{0,5}|[A-Z]?[a-z]{1,11}|ZooKeeper|\d+)$/;
 
@@ -70,6 +76,8 @@ function isSecret(name: string, value: unknown): boolean {
 
 function learn(secret: string): void {
   if (ordinary.test(secret) || shellVariable.test(secret) || known.includes(secret)) return;
+  // A program may print the password of "user:password" alone.
+  if (secret.includes(":")) learn(secret.slice(secret.lastIndexOf(":") + 1));
   const escaped = JSON.stringify(secret).slice(1, -1);
   known = [...new Set([...known, secret, escaped])].toSorted((a, b) => b.length - a.length);
 }
