@@ -50,7 +50,6 @@ test.each<[NodeJS.ProcessEnv, object]>([
     secure("named authority"),
   ],
   [{ ...service, DOCKER_TLS: "1" }, secure("own authority", false)],
-  [{ DOCKER_HOST: "ssh://me@far" }, { protocol: "ssh", username: "me", host: "far", port: 22 }],
 ])("finds the Engine with %j", (environment, options) => {
   expect(dockerodeOptions(findEngine({ HOME, ...environment }))).toMatchObject(options);
 });

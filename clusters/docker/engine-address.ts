@@ -1,7 +1,10 @@
+import { spawn } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
-import { Agent } from "node:https";
+import { Agent } from "node:http";
+import { Agent as SecureAgent } from "node:https";
 import { join } from "node:path";
+import { Duplex } from "node:stream";
 import type { DockerOptions } from "dockerode";
 import { z } from "zod";
 import { OperationError } from "../../model/index.ts";
@@ -81,15 +84,8 @@ function readJson<T>(path: string, schema: z.ZodType<T>, what: string): T {
 export function dockerodeOptions({ url, tls }: EngineAddress): DockerOptions & { readonly agent?: Agent } {
   const socketPath = /^(?:unix|npipe):\/\/(.+)/.exec(url)?.[1];
   if (socketPath !== undefined) return { socketPath };
-  const { protocol, hostname: host, port, username } = new URL(url.includes("://") ? url : `tcp://${url}`);
-  if (protocol === "ssh:")
-    return {
-      protocol: "ssh",
-      host,
-      port: port || 22,
-      username,
-      sshOptions: { agent: process.env["SSH_AUTH_SOCK"] ?? "" },
-    };
+  const { protocol, hostname: host, port } = new URL(url.includes("://") ? url : `tcp://${url}`);
+  if (protocol === "ssh:") return { protocol: "http", host, port: 80, agent: sshAgent(url) };
   if (tls === undefined) return { protocol: "http", host, port: port || 2375 };
   const [ca, cert, key] = ["ca.pem", "cert.pem", "key.pem"]
     .map((name) => join(tls.folder, name))
@@ -98,6 +94,21 @@ export function dockerodeOptions({ url, tls }: EngineAddress): DockerOptions & {
     protocol: "https",
     host,
     port: port || 2376,
-    agent: new Agent({ ca, cert, key, rejectUnauthorized: tls.verifies }),
+    agent: new SecureAgent({ ca, cert, key, rejectUnauthorized: tls.verifies }),
   };
+}
+
+/** Connects by the user's `ssh`, as the `docker` command does. dockerode's own client would accept any host key. */
+function sshAgent(url: string): Agent {
+  const createConnection = (): Duplex => {
+    const ssh = spawn("ssh", ["-T", "--", url, "docker system dial-stdio"], {
+      stdio: ["pipe", "pipe", "inherit"],
+    });
+    const stream = Duplex.from({ readable: ssh.stdout, writable: ssh.stdin });
+    ssh.on("error", (error) => stream.destroy(error));
+    stream.on("close", () => ssh.kill()).on("error", () => {});
+    // Node's HTTP client takes it for a socket.
+    return Object.assign(stream, { setTimeout: () => stream });
+  };
+  return Object.assign(new Agent(), { createConnection });
 }

@@ -1,4 +1,7 @@
-import { afterEach, expect, test, vi } from "vitest";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import { OperationError } from "../../model/index.ts";
 import { connectEngine, engineFailure } from "./engine.ts";
 import { dockerForTests } from "../testing/docker.ts";
@@ -40,4 +43,19 @@ test("the Engine's errors say what was tried and what helps", () => {
   expect(answer("something\nodd")).toMatchObject({
     message: "Docker could not make s1: something odd",
   });
+});
+
+test("an ssh:// address goes to the user's ssh, and DOCKER_CERT_PATH need not have certificates", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "zabcheck-ssh-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const answer = String.raw`HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nOK`;
+  const script = `#!/bin/sh\necho "$@" >"$0.words"; read request; printf '${answer}'; cat >/dev/null`;
+  writeFileSync(join(folder, "ssh"), script, { mode: 0o755 });
+  vi.stubEnv("PATH", `${folder}:${process.env["PATH"]}`);
+  vi.stubEnv("DOCKER_HOST", "ssh://me@far:2222");
+  vi.stubEnv("DOCKER_CERT_PATH", folder);
+  await connectEngine();
+  expect(readFileSync(join(folder, "ssh.words"), "utf8")).toBe(
+    "-T -- ssh://me@far:2222 docker system dial-stdio\n",
+  );
 });

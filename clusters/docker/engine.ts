@@ -17,8 +17,7 @@ const callTimeoutMs = 60_000;
 /** Connects to the Engine that `findEngine` names, and checks that it answers. Throws OperationError "no-docker". */
 export async function connectEngine(): Promise<Engine> {
   try {
-    const { default: Engine } = await import("dockerode");
-    const engine = new Engine({ ...dockerodeOptions(findEngine()), timeout: callTimeoutMs });
+    const engine = await newEngine(callTimeoutMs);
     await engine.ping();
     return engine;
   } catch (error) {
@@ -27,9 +26,21 @@ export async function connectEngine(): Promise<Engine> {
 }
 
 /** The same Engine without a time limit for calls, for builds, exports and shells. */
-export async function streamingEngine(): Promise<Engine> {
+export function streamingEngine(): Promise<Engine> {
+  return newEngine(0);
+}
+
+async function newEngine(timeout: number): Promise<Engine> {
   const { default: Engine } = await import("dockerode");
-  return new Engine(dockerodeOptions(findEngine()));
+  const options = { ...dockerodeOptions(findEngine()), timeout };
+  // dockerode would read this folder again, and demand a client's certificate even without TLS.
+  const { DOCKER_CERT_PATH } = process.env;
+  delete process.env["DOCKER_CERT_PATH"];
+  try {
+    return new Engine(options);
+  } finally {
+    if (DOCKER_CERT_PATH !== undefined) process.env["DOCKER_CERT_PATH"] = DOCKER_CERT_PATH;
+  }
 }
 
 /** True if Podman serves the Engine's API. */

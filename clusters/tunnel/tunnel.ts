@@ -38,6 +38,12 @@ export class Tunnel {
       if (offered.includes(port)) deliver(channel, { host: loopback, port });
       else channel.destroy();
     });
+    // A program that cannot start says why, in place of its first frame.
+    let said = "";
+    output.once(
+      "data",
+      (bytes: Buffer) => (said = bytes.toString("utf8", 0, 300).replaceAll(/\p{C}+/gu, " ")),
+    );
     const clock = multiplexer.dial({ host: loopback, port: clockPort });
     try {
       return new Tunnel(multiplexer, await measureClocks(clock, AbortSignal.timeout(startMsMax)));
@@ -45,7 +51,12 @@ export class Tunnel {
       clock.destroy();
       multiplexer.close();
       const hint = "a proxy in front of the Engine must let `docker exec --interactive` pass";
-      throw new OperationError("tunnel", "no connection leads through the Docker Engine", hint, error);
+      throw new OperationError(
+        "tunnel",
+        `no connection leads through the Docker Engine: ${said || "no answer"}`,
+        hint,
+        error,
+      );
     }
   }
 

@@ -21,7 +21,8 @@ export function stageImage(
   return ensureImage(engine, { tag, progress }, async () => {
     const args = { BASE: await debianImage(engine, progress) };
     progress(`the Engine needs zabcheck's ${target} image; that takes a minute or two, once`);
-    const hint = "can the Engine's containers reach Debian's packages? Behind a proxy, set http_proxy";
+    const hint =
+      "can the Engine's containers reach Debian's packages? Behind a proxy, set http_proxy to an address that they reach, not localhost";
     await buildImage({ dockerfile, target, args, tag, hint }, progress);
   });
 }
