@@ -4,6 +4,7 @@ export { createDockerCluster, type DockerCluster } from "./docker-cluster.ts";
 export { connectEngine } from "./engine.ts";
 export { probePartitions } from "./faults/packets.ts";
 export { hasImageOfRelease, imageOfRelease, makeServerImage } from "./images/server-image.ts";
+export { imageOfSystem } from "./images/system-image.ts";
 export { livenessOf, type Owner, ownerSchema, thisOwner } from "./owner.ts";
 export { copyJars } from "./images/maven.ts";
 export { lastErrors, type ProgressListener, runTool } from "../host-tools/tool.ts";

@@ -17,7 +17,7 @@ export interface ProgramContainer {
   readonly ended: Promise<string>;
   pause(): Promise<void>;
   unpause(): Promise<void>;
-  kill(): Promise<void>;
+  kill(signal: "SIGKILL" | "SIGTERM"): Promise<void>;
 }
 
 /** A shell command, and where it runs. */
@@ -49,10 +49,10 @@ export async function startProgramContainer(program: ContainerProgram): Promise<
   const side = await startTunnelContainer(engine, { Image: tools, Labels }, ports);
   const name = `zabcheck-program-${side.id.slice(0, 12)}`;
   // What cannot be removed now is left to the next sweep.
-  const remove = (): Promise<void> =>
-    removeContainer(engine, name)
-      .then(side.remove)
-      .catch(() => undefined);
+  const remove = async (): Promise<void> => {
+    await removeContainer(engine, name).catch(() => undefined);
+    await side.remove().catch(() => undefined);
+  };
   try {
     const container = await engine.createContainer({ ...programOptions(program, side.id), name, Labels });
     const running = await attachAndStart(engine, container);
@@ -107,6 +107,6 @@ async function attachAndStart(engine: Engine, container: Container): Promise<Pro
     ended,
     pause: async () => void (await container.pause()),
     unpause: async () => void (await container.unpause()),
-    kill: async () => void (await container.kill()),
+    kill: async (signal) => void (await container.kill({ signal })),
   };
 }

@@ -1,8 +1,8 @@
 #!/bin/sh
-# Two sessions of Apache's Java client that watch a znode. Needs Java 17 and Maven.
+# Two sessions of Apache's Java client that watch a znode. Needs Java 17, and Maven or CLIENT_JARS. This runs it in a container:
 #   zabcheck reproduce optimized-watches
 set -e
 here=$(dirname "$0")
 . "$here/jars.sh"
-path=$(jars zookeeper-3.9.6 org.apache.zookeeper:zookeeper:3.9.6)
+path=${CLIENT_JARS:-$(jars zookeeper-3.9.6 org.apache.zookeeper:zookeeper:3.9.6)}
 exec $small_java -Xmx64m -cp "$path" "$here/WatchingClients.java" "$ZABCHECK_SERVERS"

@@ -5,7 +5,7 @@ import { Random } from "../../model/random.ts";
 import { settlingDraft } from "../../model/recipes/index.ts";
 import type { HistoryRecorder, Recorded } from "../../results/index.ts";
 import type { ScriptedOperations } from "./scripted-operations.ts";
-import { RunTally } from "./tally.ts";
+import { HistoryTally } from "./tally.ts";
 
 export interface RunContextOptions {
   readonly cluster: Cluster;
@@ -30,7 +30,7 @@ export type FaultContext = Pick<RunContext, "cluster" | "stopping" | "stop" | "s
 export class RunContext {
   readonly cluster: Cluster;
   readonly recorder: HistoryRecorder;
-  readonly tally: RunTally;
+  readonly tally: HistoryTally;
   readonly options: RunContextOptions;
   /** What all servers can do. In a mixed ensemble, that is what the oldest can. */
   readonly traits: ServerTraits;
@@ -52,7 +52,7 @@ export class RunContext {
     this.startedAt = readClocks(options.cluster.clocksAhead);
     this.cluster = options.cluster;
     this.recorder = options.recorder;
-    this.tally = new RunTally(options.workers, options.hasPrograms === true);
+    this.tally = new HistoryTally(options.workers, options.hasPrograms === true);
     [this.traits] = ensembleTraits(options.cluster.version, options.cluster.build);
     this.startNs = options.cluster.clock.now();
   }

@@ -10,7 +10,7 @@ export interface Answers {
 }
 
 /** What a run must know about its history while it records it. The memory for this does not grow with the history. */
-export class RunTally {
+export class HistoryTally {
   /** By operation, for workers only. The setup and the final reads test nothing. */
   readonly operations: Map<string, Answers> = new Map();
   readonly writeGaps: WriteGaps = new WriteGaps();

@@ -1,4 +1,8 @@
+import { readFileSync, readdirSync } from "node:fs";
+import { join } from "node:path";
 import {
+  connectEngine,
+  imageOfSystem,
   copyJars,
   lastErrors,
   packagePath,
@@ -25,6 +29,29 @@ export const libraryPrograms: {
   kazoo: async (choice, tell) => `${await kazooLock("2.11.0", tell)} ${choice}`,
   etcd3: etcd3Election,
 };
+
+/** The options that run a script of examples/applications in a container, with Java and Apache's client. */
+export async function javaApplication(
+  script: string,
+  tell: ProgressListener,
+): Promise<{ readonly app: string; readonly subjectImage: string }> {
+  const version = "3.9.6";
+  const folder = packagePath("examples/applications");
+  const installation = {
+    artifacts: [`org.apache.zookeeper:zookeeper:${version}`],
+    files: Object.fromEntries(
+      readdirSync(folder).map((name) => [name, readFileSync(join(folder, name), "utf8")]),
+    ),
+  };
+  return {
+    app: `CLIENT_JARS='/opt/system/lib/*' exec sh /opt/system/${script}`,
+    subjectImage: await imageOfSystem(
+      await connectEngine(),
+      { name: "java-client", version, installation },
+      tell,
+    ),
+  };
+}
 
 async function curatorElection(version: string, tell: ProgressListener): Promise<string> {
   const artifacts = [`org.apache.curator:curator-recipes:${version}`];

@@ -1,5 +1,5 @@
 import { explore } from "../../checkers/exploration/index.ts";
-import { type ProgressListener, packagePath } from "../../clusters/index.ts";
+import type { ProgressListener } from "../../clusters/index.ts";
 import {
   type Defect,
   InputError,
@@ -17,10 +17,9 @@ import {
 import { parametersOfExploration, zookeeperModel } from "../../model/zookeeper/index.ts";
 import type { ModelPicture } from "../../results/index.ts";
 import { formatStep } from "../faults/step-text.ts";
-import { quoted } from "../terminal/command-line.ts";
 import { hintOfNames } from "../terminal/names.ts";
 import type { Progress } from "../terminal/progress.ts";
-import { libraryPrograms } from "./libraries.ts";
+import { javaApplication, libraryPrograms } from "./libraries.ts";
 import { modelPicture } from "./translation/model-picture.ts";
 import { translate } from "./translation/translation.ts";
 
@@ -110,10 +109,7 @@ export async function specOfReproduction(
   tell: ProgressListener,
 ): Promise<{ readonly workload: string; readonly options: JsonObject }> {
   const { workload = "register", options, application, ...given } = run;
-  const app =
-    application === undefined
-      ? {}
-      : { app: `sh ${quoted(packagePath(`examples/applications/${String(application)}`))}` };
+  const app = application === undefined ? {} : await javaApplication(String(application), tell);
   const [name = "", value = ""] = choice.split("=");
   const own =
     compares === undefined

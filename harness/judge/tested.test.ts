@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { firstFinalProcess } from "../../model/history/index.ts";
 import { HistoryBuilder, type Event } from "../../model/index.ts";
-import { RunTally } from "../clients/tally.ts";
+import { HistoryTally } from "../clients/tally.ts";
 import { type Schedule, type TimedFault, parseSchedule } from "../faults/schedule.ts";
 import { lacksAnswers, testedVerdict, type RunToTest } from "./tested.ts";
 
@@ -108,7 +108,7 @@ test("is unknown if the workload's own check had nothing to judge", () => {
 });
 
 test("a run lacks answers until its workers have got some", () => {
-  const tally = new RunTally(clients, false);
+  const tally = new HistoryTally(clients, false);
   for (const event of run(20, "info").events) tally.add(event);
   expect(lacksAnswers(tally)).toBe(true);
   for (const event of run(1, "ok").events) tally.add(event);

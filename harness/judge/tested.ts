@@ -3,7 +3,7 @@ import { plural, type Event } from "../../model/index.ts";
 import { programOf } from "../../model/recipes/index.ts";
 import type { RunManifest, WriteGap } from "../../results/index.ts";
 import { describeMachineLimits } from "../../results/text/index.ts";
-import { type Answers, RunTally } from "../clients/tally.ts";
+import { type Answers, HistoryTally } from "../clients/tally.ts";
 import { type Schedule, faultsIn, stepFamily } from "../faults/schedule.ts";
 import { formatStep } from "../faults/step-text.ts";
 import { type ScheduleStep, kindOfStep } from "../faults/step.ts";
@@ -67,7 +67,7 @@ export function testedVerdict(run: RunToTest): Verdict {
 }
 
 function countOperations({ events, clients }: RunToTest): ReadonlyMap<string, Answers> {
-  const tally = new RunTally(clients, programOf(events) !== undefined);
+  const tally = new HistoryTally(clients, programOf(events) !== undefined);
   for (const event of events) tally.add(event);
   return tally.operations;
 }
@@ -77,7 +77,7 @@ function total(counts: ReadonlyMap<string, Answers>, what: keyof Answers): numbe
 }
 
 /** True if the workers have received too few answers so far for the run to count as a test. */
-export function lacksAnswers({ operations }: RunTally): boolean {
+export function lacksAnswers({ operations }: HistoryTally): boolean {
   return missingAnswers(operations).length > 0;
 }
 

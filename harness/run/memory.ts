@@ -15,8 +15,14 @@ const mebibyte = 2 ** 20;
 
 /** The heap that a run needs besides its events. */
 const baseBytes = 48 * mebibyte;
-/** What one operation adds to the history and to the servers' messages. Most workloads add less. */
+/** What one operation adds to the history and to the servers' messages. */
 const fileBytesPerOperation = 900;
+/**
+ * An operation of a recipe, such as a lock, is several requests. Clients then often wait for each other and miss their rate, so
+ * this factor refuses no run. It only makes sure that a suggestion fits.
+ */
+const recipeFactor = 4;
+const plainWorkloads = ["register", "compare-and-set", "set"];
 
 /** The heap that the check needs for each byte of these files. It also reads every server's log. */
 function heapPerByte(servers: number): number {
@@ -41,8 +47,8 @@ export function requireMemory(spec: RunSpec, schedule: Schedule | undefined): vo
   const operations = Math.round((rate * time) / 1000);
   const neededBytes =
     operations * fileBytesPerOperation * heapPerByte(connect === undefined ? servers + observers : 0);
-  const share = room() / neededBytes;
-  if (share >= 1) return;
+  if (neededBytes <= room()) return;
+  const share = room() / neededBytes / (plainWorkloads.includes(spec.workload) ? 1 : recipeFactor);
   const [needed, available] = [neededBytes, room()].map((bytes) => Math.ceil((bytes + baseBytes) / mebibyte));
   const remedies = [
     ...(share * time >= 1000 ? [`--time ${formatDuration(1000 * Math.floor((share * time) / 1000))}`] : []),
@@ -50,7 +56,7 @@ export function requireMemory(spec: RunSpec, schedule: Schedule | undefined): vo
     ...(neededBytes + baseBytes < heapShareMax * machineMemory()
       ? [`NODE_OPTIONS=--max-old-space-size=${needed}`]
       : []),
-    "many short runs: zabcheck nightly",
+    "several shorter runs",
   ];
   throw new InputError(
     `the check of ${operations.toLocaleString("en")} operations needs about ${needed} MiB of memory, and this process has ${available} MiB`,

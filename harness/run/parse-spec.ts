@@ -104,7 +104,7 @@ function withoutConflicts(spec: RunSpec, spell: (name: string) => string): RunSp
       `${spell("system")} does not apply to the embedded ensemble`,
       `leave ${spell("cluster")} out`,
     );
-  if (spec.subjectImage !== undefined && spec.subject === undefined)
+  if (spec.subjectImage !== undefined && (spec.subject ?? spec.app) === undefined)
     throw new InputError(
       `${spell("subjectImage")} is for programs`,
       `add ${spell("subject")}, or leave it out`,

@@ -162,7 +162,8 @@ export function prepareClients(spec: RunSpec, workload: Workload): PreparedWorkl
       `the workload ${workload.name} is judged by the servers' transaction logs, which --connect cannot read`,
       "choose another workload",
     );
-  if (spec.app !== undefined) return withApplication(spec.app, options);
+  if (spec.app !== undefined)
+    return withApplication({ command: spec.app, image: spec.subjectImage }, options);
   if (!hasPrograms(spec))
     return { ...prepareWorkload(workload, options), variant: own.find((name) => name === variant) };
   const system = spec.system === undefined ? undefined : named("system", spec.system, systems);

@@ -142,7 +142,7 @@ export class RunOptionTable {
   readonly subjectImage: RunOption<string | undefined> = {
     ...text("name"),
     group: "Clients",
-    help: "run the copies in containers of this image, not as processes",
+    help: "run the copies, or the application, in containers of this image, not as processes",
   };
 
   readonly cluster: RunOption<"embedded" | "docker" | undefined> = {

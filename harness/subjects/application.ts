@@ -4,7 +4,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { Dialogue, Recording } from "../../clusters/index.ts";
 import { OperationError, redact } from "../../model/index.ts";
 import type { RunContext } from "../clients/run-context.ts";
-import { type Body, startBody } from "./body.ts";
+import { type Body, type BodyOptions, startBody } from "./body.ts";
 import { ClientNetwork } from "./client-network.ts";
 import { readWholeLines } from "./whole-lines.ts";
 
@@ -17,9 +17,12 @@ const pollMs = 50;
 /** The process of the event that says how an application ended by itself. */
 export const applicationProcess = "application";
 
+/** A command line, and the image in which it runs if it is not a process of this machine. */
+export type ApplicationCommand = Pick<BodyOptions, "command" | "image">;
+
 /** An unmodified application as the only client of a run. It reaches each server through a relay, which records its traffic. */
 export class Application {
-  readonly #command: string;
+  readonly #program: ApplicationCommand;
   readonly #context: RunContext;
   readonly #log: string;
   #network: ClientNetwork | undefined;
@@ -28,8 +31,8 @@ export class Application {
   #ending: string | undefined;
   #isOver = false;
 
-  constructor(command: string, context: RunContext) {
-    this.#command = command;
+  constructor(program: ApplicationCommand, context: RunContext) {
+    this.#program = program;
     this.#context = context;
     this.#log = join(dirname(context.recorder.path), "app.log");
   }
@@ -48,7 +51,11 @@ export class Application {
       (server) => new Dialogue(recording, "the application", server, true),
     );
     const environment = { ZABCHECK_SERVERS: this.#network.addresses, ZABCHECK_FOLDER: dirname(this.#log) };
-    const body = (this.#body = await startBody({ command: this.#command, environment }));
+    const body = (this.#body = await startBody({
+      ...this.#program,
+      environment,
+      ports: this.#network.ports,
+    }));
     const log = createWriteStream(this.#log).on("error", () => undefined);
     for (const output of [body.stdout, body.stderr])
       readWholeLines(output, (lines) => log.write(redact(lines)));
@@ -73,7 +80,7 @@ export class Application {
             : `ended with ${this.#ending} before it got an answer`;
         throw new OperationError(
           "program",
-          `'${this.#command}' ${what}${last === "" ? "" : `; it last wrote ${JSON.stringify(last)}`}`,
+          `'${this.#program.command}' ${what}${last === "" ? "" : `; it last wrote ${JSON.stringify(last)}`}`,
           `let it connect to $ZABCHECK_SERVERS; all that it wrote is in ${this.#log}`,
         );
       }
@@ -85,7 +92,7 @@ export class Application {
   async stop(): Promise<void> {
     if (this.#isOver) return;
     this.#isOver = true;
-    this.#body?.terminate?.();
+    this.#body?.terminate();
     await Promise.race([this.#body?.ended, delay(farewellMs, undefined, { ref: false })]);
     this.#body?.kill();
     await this.#network?.close();

@@ -14,7 +14,7 @@ export interface Body {
   /** Includes every process that it has started. */
   kill(): void;
   /** Sends SIGTERM to these processes. */
-  terminate?(): void;
+  terminate(): void;
 }
 
 export interface BodyOptions {
@@ -22,7 +22,7 @@ export interface BodyOptions {
   readonly command: string;
   readonly environment: Readonly<Record<string, string>>;
   /** Runs it in a container of this image. */
-  readonly image?: string;
+  readonly image?: string | undefined;
   /** The ports of this machine's loopback that such a container must reach. */
   readonly ports?: readonly number[];
 }
@@ -37,7 +37,8 @@ export async function startBody({ command, environment, image, ports = [] }: Bod
     ...container,
     freeze: () => void container.pause().catch(ignore),
     thaw: () => void container.unpause().catch(ignore),
-    kill: () => void container.kill().catch(ignore),
+    kill: () => void container.kill("SIGKILL").catch(ignore),
+    terminate: () => void container.kill("SIGTERM").catch(ignore),
   };
 }
 

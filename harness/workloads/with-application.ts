@@ -1,4 +1,4 @@
-import { Application } from "../subjects/application.ts";
+import { Application, type ApplicationCommand } from "../subjects/application.ts";
 import { application } from "./application.ts";
 import { type PreparedWorkload, prepareWorkload } from "./prepare.ts";
 
@@ -6,14 +6,14 @@ const pollMs = 100;
 
 /** A workload whose only client is an application that this command starts. Throws InputError if it is given options. */
 export function withApplication(
-  command: string,
+  program: ApplicationCommand,
   options: Readonly<Record<string, string>>,
 ): PreparedWorkload {
   let running: Application | undefined;
   return {
     ...prepareWorkload(application, options),
     async work({ context }) {
-      running = new Application(command, context);
+      running = new Application(program, context);
       await running.start();
       while (!context.stopping) await context.sleep(pollMs);
       return async () => {

@@ -1,4 +1,4 @@
-import { inWords } from "../../model/index.ts";
+import { inWords } from "../../model/plural.ts";
 import type { MachineLimit } from "../schemas/machine-limits.ts";
 
 /** What the machines of these runs or jobs could not do: one sentence for each reason. */

@@ -10,10 +10,12 @@ import { copyJars } from "./maven.ts";
 import { releaseLabel } from "./names.ts";
 import { stageImage } from "./tools-image.ts";
 
-/** The image of a system other than ZooKeeper. Builds it if there is none, and throws if the build fails. */
+type Software = Pick<System, "name" | "version" | "installation">;
+
+/** The image of another system, or of a client. Builds it if there is none, and throws if the build fails. */
 export async function imageOfSystem(
   engine: Engine,
-  system: System,
+  system: Software,
   progress: ProgressListener,
 ): Promise<string> {
   const { name, version, installation } = system;
@@ -22,7 +24,7 @@ export async function imageOfSystem(
   const tag = `zabcheck/${name}:${version}-${recipe}`;
   return await ensureImage(engine, { tag, progress }, async (scratch) => {
     const folder = join(scratch, "files");
-    const wanted = { name: `${name} ${version}`, otherwise: "test another system" };
+    const wanted = { name: `${name} ${version}`, otherwise: "use another Engine" };
     mkdirSync(folder);
     for (const [file, text] of Object.entries(files)) writeFileSync(join(folder, file), text);
     if (artifacts !== undefined) await copyJars({ ...wanted, artifacts }, folder, progress);
@@ -33,7 +35,7 @@ export async function imageOfSystem(
   });
 }
 
-function dockerfileOf(base: string, { version, installation }: System): string {
+function dockerfileOf(base: string, { version, installation }: Software): string {
   const { packages = [], commands = [], artifacts, script, files } = installation;
   const wanted = packages.map((each) => `'${each}'`).join(" ");
   const install = [
@@ -46,7 +48,7 @@ function dockerfileOf(base: string, { version, installation }: System): string {
   const steps = [...(packages.length === 0 ? [] : install), ...commands];
   return `FROM ${base}
 ${(artifacts ?? script ?? files) === undefined ? "" : "COPY files/ /opt/system/"}
-RUN ${steps.join(" && ")}
+${steps.length === 0 ? "" : `RUN ${steps.join(" && ")}`}
 LABEL ${releaseLabel}=${version}
 `;
 }

@@ -1,8 +1,11 @@
 import { probePartitions } from "../../../clusters/index.ts";
 import { OperationError } from "../../../model/index.ts";
 import { chooseFaults } from "../../faults/choose-faults.ts";
-import { type RunOptions, clusterKindOf } from "../../run/spec.ts";
-import type { NightlyPlan } from "../plan/plan.ts";
+import { kindsOf } from "../../faults/families/fault-family.ts";
+import { kindsOfFaults } from "../../faults/schedule.ts";
+import { parseRunSpec } from "../../run/parse-spec.ts";
+import { clusterKindOf } from "../../run/spec.ts";
+import type { Combination, NightlyPlan } from "../plan/plan.ts";
 
 /**
  * Throws OperationError if a plan cuts the links between real servers, and this machine cannot. It would test little all night.
@@ -12,8 +15,8 @@ export async function requirePartitions(
   { runs, reproductions }: NightlyPlan,
   progress: (line: string) => void,
 ): Promise<void> {
-  const options = runs.flatMap(({ combinations }) => combinations).map((each) => each.options);
-  if (reproductions.length === 0 && !options.some(cutsRealLinks)) return;
+  const combinations = runs.flatMap((matrix) => matrix.combinations);
+  if (reproductions.length === 0 && !combinations.some(cutsRealLinks)) return;
   const reason = await probePartitions(progress);
   if (reason === undefined) return;
   throw new OperationError(
@@ -23,10 +26,10 @@ export async function requirePartitions(
   );
 }
 
-function cutsRealLinks(options: RunOptions): boolean {
-  const { families } = chooseFaults(options.faults ?? "none");
-  return (
-    ["docker", "system"].includes(clusterKindOf(options)) &&
-    families.some(({ needs }) => needs === "partition" || needs === "hold")
-  );
+function cutsRealLinks({ workload, options }: Combination): boolean {
+  const { faults, schedule } = parseRunSpec(workload, options);
+  const kinds =
+    schedule === undefined ? chooseFaults(faults).families.flatMap(kindsOf) : kindsOfFaults(schedule);
+  const isReal = ["docker", "system"].includes(clusterKindOf(options));
+  return isReal && kinds.some((kind) => kind === "partition" || kind === "hold");
 }

@@ -16,6 +16,8 @@ const serverBytes = 512 * mebibyte;
 /** Measured: 0.3 GiB, and 5 KiB for each operation of the history. The limit leaves room for checkers. */
 const processBytesMin = 1024 * mebibyte;
 const operationBytes = 12 * 1024;
+/** The operations per second that a job without a rate gets memory for. */
+const fullRate = 5000;
 
 /** The time from the start to a quorum, and from the last operation to the report. */
 export const dockerOverheadMs = 25_000;
@@ -102,7 +104,7 @@ export function runJob(name: string, spec: RunSpec, limitMs?: number): Job {
   const kind = clusterKindOf(spec);
   const hasContainers = kind === "docker" || kind === "system";
   const faults = spec.schedule === undefined ? spec.faults : "schedule";
-  const operations = (rate * time) / 1000;
+  const operations = ((rate || fullRate) * time) / 1000;
   const processBytes = Math.max(processBytesMin, processBytesMin / 2 + operations * operationBytes);
   const where = `${describeServers(spec)}${variant === undefined ? "" : ` with ${variant}`}`;
   const isVirtual = kind === "embedded" && !hasPrograms(spec);
