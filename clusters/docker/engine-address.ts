@@ -4,7 +4,6 @@ import { existsSync, readFileSync } from "node:fs";
 import { Agent } from "node:http";
 import { Agent as SecureAgent } from "node:https";
 import { join } from "node:path";
-import { Duplex } from "node:stream";
 import type { DockerOptions } from "dockerode";
 import { z } from "zod";
 import { OperationError } from "../../model/index.ts";
@@ -100,15 +99,9 @@ export function dockerodeOptions({ url, tls }: EngineAddress): DockerOptions & {
 
 /** Connects by the user's `ssh`, as the `docker` command does. dockerode's own client would accept any host key. */
 function sshAgent(url: string): Agent {
-  const createConnection = (): Duplex => {
-    const ssh = spawn("ssh", ["-T", "--", url, "docker system dial-stdio"], {
-      stdio: ["pipe", "pipe", "inherit"],
-    });
-    const stream = Duplex.from({ readable: ssh.stdout, writable: ssh.stdin });
-    ssh.on("error", (error) => stream.destroy(error));
-    stream.on("close", () => ssh.kill()).on("error", () => {});
-    // Node's HTTP client takes it for a socket.
-    return Object.assign(stream, { setTimeout: () => stream });
-  };
+  // A child's fourth stream is one socket for both directions, which is what an HTTP client needs.
+  const words = ["-c", 'exec ssh -T -- "$0" docker system dial-stdio <&3 >&3 3>&-', url];
+  const createConnection = (): unknown =>
+    spawn("sh", words, { stdio: ["ignore", "ignore", "inherit", "pipe"] }).stdio[3];
   return Object.assign(new Agent(), { createConnection });
 }
