@@ -87,7 +87,10 @@ async function decisions(name: string, directory: string, change: typeof without
   expect(fresh.flatMap(({ findings = [] }) => findings).filter((each) => "summary" in each)).toEqual([]);
   // Findings get their sentences when they are stored, and nights and reproductions read them in that form.
   const verdicts = change(attribute(change(checked), causes).map(storedVerdict));
-  const { defect, reproduction } = findReproduction(name);
+  // In this recording, the steps of torn-record happened to show ZOOKEEPER-4882.
+  const { defect, reproduction } = findReproduction(
+    name === "4882-disk-full" ? "torn-record-disk-full" : name,
+  );
   return {
     verdicts: withoutSentences(verdicts),
     nightly: withoutSentences(asNews(verdicts)),
