@@ -118,15 +118,18 @@ class Causes {
 
   /** True if another check has reported the same incident in its own way. */
   #isEcho(finding: Finding, { mechanism, symptom }: Sighting): boolean {
+    const [server = ""] = blamedServers(symptom.blame);
+    const isThere = blamedServers(finding.blame).includes(server);
+    const isListed = mechanism.echoes?.includes(finding.kind) === true;
+    if (finding.kind === "not-serving") return isThere && isListed;
     if (finding.kind === "server-down" || finding.kind === "cannot-start") {
-      const [server = ""] = blamedServers(symptom.blame);
-      return (
-        preventsStart(symptom.kind) &&
-        blamedServers(finding.blame).includes(server) &&
-        this.#facts.next("looks for a leader", server, symptom.timeNs ?? Infinity) === Infinity
-      );
+      const staysDown =
+        this.#facts.next("looks for a leader", server, symptom.timeNs ?? Infinity) === Infinity;
+      return isThere && staysDown && (isListed || preventsStart(symptom.kind));
     }
-    if (mechanism.echoes?.includes(finding.kind) !== true) return false;
+    if (finding.details?.["followsRepeat"] === true)
+      return isThere && symptom.kind === "logged-twice" && symptom.zxid! < finding.zxid!;
+    if (!isListed) return false;
     if (finding.events.some((index) => symptom.events.includes(index))) return true;
     // A watch is known by its session and path, and a write by its zxid.
     return finding.path === undefined

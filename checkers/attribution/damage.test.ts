@@ -186,3 +186,29 @@ test("records behind a torn one name the write that a quorum has lost", async ()
   const behind = found("records-behind-end", "s3", { zxids: "1:7" });
   expect(await causeOfLast({ s3: { 10: logs.logFails } }, behind, lostByQuorum("1:7"))).toBe("torn-record");
 });
+
+test.each([
+  ["s3", "1:9", true, "4882"],
+  ["s3", "1:9", undefined, "new"],
+  ["s1", "1:9", true, "new"],
+  ["s3", "1:6", true, "new"],
+])(
+  "s3 logs 1:7 twice; a wrong digest of %s at %s, right behind a copy (%s): %s",
+  async (on, zxids, followsRepeat, cause) => {
+    const digest = found("digest-unexplained", on, {
+      zxids,
+      details: { case: "other", text: "", followsRepeat },
+    });
+    const twice = found("logged-twice", "s3", { zxids: "1:7" });
+    expect(await causeOfLast({ s3: { 10: logs.logFails } }, twice, digest)).toBe(cause);
+  },
+);
+
+test.each<readonly [FindingKind, string, string]>([
+  ["unreadable-check", "s3", "2623"],
+  ["unreadable-check", "s1", "new"],
+  ["commit-without-proposal", "s3", "new"],
+])("after %s on s3, %s does not serve: %s", async (kind, on, cause) => {
+  const findings = [found(kind, "s3", { at: 10 }), found("not-serving", on, { at: 20 })];
+  expect(await causeOfLast({ release: "3.6.4" }, ...findings)).toBe(cause);
+});

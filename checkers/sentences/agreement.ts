@@ -47,7 +47,13 @@ export interface AgreementDetails {
   "skipped-by-all": { server: string; range: Pair<Zxid>; next: Zxid };
   "uncommitted-kept": { server: string; range: Pair<Zxid>; others: readonly string[] };
   "prefixes-differ": { having: string; without: string; shared: Zxid; range: Pair<Zxid> };
-  "digest-unexplained": { server: string; record: RecordReference; witness?: string | undefined };
+  "digest-unexplained": {
+    server: string;
+    record: RecordReference;
+    witness?: string | undefined;
+    /** The record before it in the log is a second copy. Applying that again has changed the tree. */
+    followsRepeat?: true | undefined;
+  };
   "snapshot-differs-from-log": { server: string; file: string; difference: TreeDifference };
   "trees-differ": { servers: readonly string[]; zxid: Zxid; difference?: TreeDifference | undefined };
   "digests-differ": { servers: Pair<string>; digests: Pair<string>; record: RecordReference; file: string };

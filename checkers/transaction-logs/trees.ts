@@ -174,7 +174,14 @@ function unexplainedDigest({ server, mismatch }: RebuiltTree, trees: readonly Re
       other.server.byZxid.get(zxid)?.record.digest?.value === record.digest?.value,
   );
   const severity = witness === undefined ? "warning" : "violation";
-  const details = { server: server.name, record: referToRecord(mismatch), witness: witness?.server.name };
+  const before = server.entries[server.entries.indexOf(mismatch) - 1];
+  const followsRepeat = (before !== undefined && server.byZxid.get(before.zxid) !== before) || undefined;
+  const details = {
+    server: server.name,
+    record: referToRecord(mismatch),
+    witness: witness?.server.name,
+    followsRepeat,
+  };
   return [{ kind: "digest-unexplained", severity, ...at(server.name, mismatch), details }];
 }
 

@@ -19,7 +19,7 @@ test.each(reproductions.filter(({ reproduction }) => reproduction.compares === u
       for (const variant of [variantOf(reproduction, false), variantOf(reproduction, true)]) {
         const steps = typeof variant.steps === "string" ? undefined : variant.steps;
         // The image of an application would need an Engine.
-        const { application, ...run } = variant.run;
+        const { application, ...run } = variant.run ?? {};
         const app = application === undefined ? {} : { app: "true" };
         const { workload, options } = await specOfReproduction({ ...variant, run }, release, steps, () => {});
         prepareClients(parseRunSpec(workload, { ...options, ...app }), await loadWorkload(workload));

@@ -94,3 +94,32 @@ test.each(Object.entries(cases))("each missed event is found if %s", (_, each) =
       expect(watchesOf(each, each.sent.toSpliced(at, 1), hasZxids)).toBe("violated");
   }
 });
+
+test.each([
+  [["/a"], []],
+  [["/b"], ["missed-watch-event"]],
+])(
+  "before 3.9, setWatches with recursive watches on %j and a child watch on /a: %j",
+  (persistentRecursive, kinds) => {
+    const lists = { data: [], exists: [], children: ["/a"], persistent: [], persistentRecursive };
+    const { events } = new SmallHistory()
+      .ok(watcher, "setWatches", { relativeZxid: 10, ...lists }, 10)
+      .ok(watcher, "getData", { path: "/a", watch: false }, 20, {
+        data: "",
+        ...statAt(5, { pzxid: 11, cversion: 1, numChildren: 1 }),
+      });
+    const watches = checkPartial(events, { hasOneClock: true }).find(({ name }) => name === "watches");
+    expect(watches?.findings?.map(({ kind }) => kind)).toEqual(kinds);
+  },
+);
+
+test.each([
+  [0, ["missed-watch-event"]],
+  [1, []],
+])("a silent watch whose client can read the znode later, in aversion %i: %j", (aversion, kinds) => {
+  const history = new SmallHistory().ok(watcher, "addWatch", { path: "/a", mode: "persistent" }, 9);
+  const later = { data: "", ...statAt(5, { version: 1, mzxid: 11, aversion }) };
+  const { events } = write(history, 1, 11).ok(watcher, "getData", { path: "/a", watch: false }, 20, later);
+  const watches = checkPartial(events, { hasOneClock: true }).find(({ name }) => name === "watches");
+  expect(watches?.findings?.map(({ kind }) => kind)).toEqual(kinds);
+});

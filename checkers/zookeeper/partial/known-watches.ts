@@ -48,6 +48,12 @@ class ConnectionWatches {
   constructor(isWhole: boolean) {
     this.isWhole = isWhole;
   }
+
+  /** The watches on this path may be gone, and owe nothing. */
+  forget(path: string): void {
+    for (const kind of ["data", "children"]) this.owed.delete(`${kind} ${path}`);
+    this.standing.delete(path);
+  }
 }
 
 /**
@@ -146,10 +152,8 @@ class KnownWatches {
     const { op, path, zxid } = step;
     // A server removes the watches of a session before it deletes its znodes.
     if (zxid > 0 && op !== "closeSession") this.#findSilent(own, { index: step.completedAt, f: op, zxid });
-    if (op === "removeWatches" || (op === "addWatch" && !this.#modesCoexist))
-      for (const kind of ["data", "children"]) own.owed.delete(`${kind} ${path}`);
     const wanted = watchesOf(step);
-    if (op === "removeWatches") own.standing.delete(path);
+    if (op === "removeWatches") own.forget(path);
     for (const {
       kinds: [kind],
       path: watched,
@@ -157,7 +161,11 @@ class KnownWatches {
     } of isSet(step) ? wanted : []) {
       const isOneShot = kind === "data" || kind === "children";
       if (isOneShot) own.armed.add(`${kind} ${watched}`);
-      if (!this.#modesCoexist) own.standing.delete(watched);
+      if (!this.#modesCoexist) {
+        // Within setWatches too, where the persistent watches come last.
+        if (isOneShot) own.standing.delete(watched);
+        else own.forget(watched);
+      }
       if (zxid <= 0) continue;
       // An old server reports the changes that setWatches finds with the mode that the path had last.
       if (!isOneShot && (this.#modesCoexist || list === undefined))
@@ -260,7 +268,7 @@ class KnownWatches {
 
   /**
    * A server sends an event only to a client that may read the znode. Somebody outside the history may have set its ACL.
-   * Another znode at the same path says nothing about it, and neither does a read with other credentials.
+   * Another znode at the same path says nothing about it, and neither does a read with other credentials or a later ACL.
    */
   #mayBeHidden(watch: Step, path: string, { from, to }: Lifetime): boolean {
     const { sightings } = this.#facts.byPath.get(path)!;
@@ -272,7 +280,7 @@ class KnownWatches {
     if (this.#facts.isOpenlyCreated(path, from) && !this.#history.unreadable.has(path)) return false;
     return !sightings
       .slice(first, firstFrom(to))
-      .some(({ step }) => step.op === "getData" && isSameReader(step, watch));
+      .some(({ step, stat }) => step.op === "getData" && stat.aversion === 0 && isSameReader(step, watch));
   }
 }
 
