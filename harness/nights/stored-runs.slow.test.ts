@@ -87,10 +87,10 @@ async function decisions(name: string, directory: string, change: typeof without
   expect(fresh.flatMap(({ findings = [] }) => findings).filter((each) => "summary" in each)).toEqual([]);
   // Findings get their sentences when they are stored, and nights and reproductions read them in that form.
   const verdicts = change(attribute(change(checked), causes).map(storedVerdict));
-  // In this recording, the steps of torn-record happened to show ZOOKEEPER-4882.
-  const { defect, reproduction } = findReproduction(
-    name === "4882-disk-full" ? "torn-record-disk-full" : name,
-  );
+  // In one recording, the steps of torn-record-disk-full happened to show ZOOKEEPER-4882.
+  const [shown, steps] = name === "4882-disk-full" ? ["4882", "torn-record-disk-full"] : [name, name];
+  const { defect } = findReproduction(shown);
+  const { reproduction } = findReproduction(steps);
   return {
     verdicts: withoutSentences(verdicts),
     nightly: withoutSentences(asNews(verdicts)),
