@@ -112,25 +112,28 @@ describe.skipIf(docker.reason !== undefined)(docker.title("runs against real ser
     await expectSameWhenChecked(findRun("latest", results));
   });
 
-  test("a killed run leaves a history that can be judged, and nothing on the machine after a sweep", async () => {
-    const child = startProcess(zabcheckPath, words("--faults", "pause", "--time", "120s", "--seed", "1"));
-    const directory = await begun();
-    await recorded(directory, 200_000);
-    child.process.kill("SIGKILL");
-    expect((await child.ended).signal).toBe("SIGKILL");
+  largeTest(
+    "a killed run leaves a history that can be judged, and nothing on the machine after a sweep",
+    async () => {
+      const child = startProcess(zabcheckPath, words("--faults", "pause", "--time", "120s", "--seed", "1"));
+      const directory = await begun();
+      await recorded(directory, 200_000);
+      child.process.kill("SIGKILL");
+      expect((await child.ended).signal).toBe("SIGKILL");
 
-    const { events } = await readHistory(join(directory, runFiles.history));
-    expect(events.length).toBeGreaterThan(100);
-    const verdicts = checkZookeeper(events);
-    expect(verdicts.filter(({ verdict }) => verdict === "violated")).toEqual([]);
-    expect(readManifest(directory).status).toBe("running");
-    expect(readFileSync(await renderRun(directory), "utf8")).toContain("The run was killed");
+      const { events } = await readHistory(join(directory, runFiles.history));
+      expect(events.length).toBeGreaterThan(100);
+      const verdicts = checkZookeeper(events);
+      expect(verdicts.filter(({ verdict }) => verdict === "violated")).toEqual([]);
+      expect(readManifest(directory).status).toBe("running");
+      expect(readFileSync(await renderRun(directory), "utf8")).toContain("The run was killed");
 
-    const swept = await sweep(await connectEngine());
-    expect(swept.containers + swept.networks).toBeGreaterThan(0);
-    const again = await sweep(await connectEngine());
-    expect([again.containers, again.networks, again.volumes]).toEqual([0, 0, 0]);
-  });
+      const swept = await sweep(await connectEngine());
+      expect(swept.containers + swept.networks).toBeGreaterThan(0);
+      const again = await sweep(await connectEngine());
+      expect([again.containers, again.networks, again.volumes]).toEqual([0, 0, 0]);
+    },
+  );
 
   largeTest("an interrupted run is judged and kept, and its containers are removed", async () => {
     const child = startProcess(

@@ -202,7 +202,7 @@ describe("zabcheck explore without a model", () => {
   });
 });
 
-test("of a long path, the story has the steps that matter, and --verbose has all", async () => {
+largeTest("of a long path, the story has the steps that matter, and --verbose has all", async () => {
   const words = ["explore", "zookeeper", "--defect", "4925", "--results", folder];
   const { text } = await zabcheck(...words);
   const stepsIn = (output: string): readonly string[] => output.match(/^ *[\d-]+(?=\. )/gm) ?? [];

@@ -159,7 +159,7 @@ test("a model that compares lists with === is refused, in every kind of search",
   expect(await explore("./model.js", "--simulate")).toMatchObject({ code: 64 });
 });
 
-test("--watch explains a missing prefix, and works if a variable is called now", async () => {
+largeTest("--watch explains a missing prefix, and works if a variable is called now", async () => {
   write("model.js", counter().replace("{ n: 0 }", "{ n: 0, now: [1] }").replace("now.n < 4", "now.n < 1"));
   expect(await explore("./model.js", "--watch", "n + 1")).toMatchObject({
     code: 64,
@@ -213,23 +213,26 @@ test("a model's parameters are options, whatever their names are, and flags can 
   expect((await explore("./parameters.js")).stderr).toMatch(/its parameter N needs a kind/);
 });
 
-test("a checkpoint survives a move of the model, but not a change of a function that it imports", async () => {
-  const text = `import { most } from "./most.js";\n${counter().replace("now.n < 4", "now.n <= most()")}`;
-  for (const [place, most] of [
-    ["first", 3],
-    ["moved", 3],
-    ["changed", 0],
-  ] as const) {
-    write(`${place}/model.js`, text);
-    write(`${place}/most.js`, `export const most = () => ${most};`);
-  }
-  await explore("./first/model.js", "--checkpoint", "checkpoint");
-  expect(await explore("./moved/model.js", "--resume", "checkpoint")).toMatchObject({ code: 0 });
-  expect(await explore("./changed/model.js", "--resume", "checkpoint")).toMatchObject({
-    code: 64,
-    stderr: expect.stringContaining("the text of the model's files"),
-  });
-});
+largeTest(
+  "a checkpoint survives a move of the model, but not a change of a function that it imports",
+  async () => {
+    const text = `import { most } from "./most.js";\n${counter().replace("now.n < 4", "now.n <= most()")}`;
+    for (const [place, most] of [
+      ["first", 3],
+      ["moved", 3],
+      ["changed", 0],
+    ] as const) {
+      write(`${place}/model.js`, text);
+      write(`${place}/most.js`, `export const most = () => ${most};`);
+    }
+    await explore("./first/model.js", "--checkpoint", "checkpoint");
+    expect(await explore("./moved/model.js", "--resume", "checkpoint")).toMatchObject({ code: 0 });
+    expect(await explore("./changed/model.js", "--resume", "checkpoint")).toMatchObject({
+      code: 64,
+      stderr: expect.stringContaining("the text of the model's files"),
+    });
+  },
+);
 
 /** Code with which a model tells the test how far it has got. It bypasses the streams, which a busy thread never flushes. */
 const announce = `require("node:fs").writeSync(2, "arrived\\n");`;

@@ -87,7 +87,7 @@ test("a night leaves a page, a summary, JUnit and Markdown; the next one says wh
   expect(nightsOf(results, "small")).toHaveLength(2);
 });
 
-test("refuses an invalid plan, and one that is already running", async () => {
+largeTest("refuses an invalid plan, and one that is already running", async () => {
   const plan = planFile({ runs: [{ ...quick, faults: ["kil"] }] });
   const refused = await zabcheck(["nightly", plan, "--results", results]);
   expect([refused.code, refused.stdout]).toEqual([64, ""]);

@@ -10,6 +10,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { largeTest } from "../../../model/testing/index.ts";
 import { installedCommand } from "../../testing/index.ts";
 import { job } from "../testing/jobs.ts";
 import { checkNight } from "../testing/kills.ts";
@@ -24,7 +25,7 @@ test("refuses invalid addresses, and shows an address without its password", () 
   expect(parseQueueAddress("rediss://a").shown).toBe("rediss://a");
 });
 
-test("without a Redis server, workers and plans end, and no night begins", async () => {
+largeTest("without a Redis server, workers and plans end, and no night begins", async () => {
   const command = await installedCommand();
   const folder = mkdtempSync(join(tmpdir(), "zabcheck-queue-"));
   const nowhere = `redis://:secret@127.0.0.1:${await freePort()}`;

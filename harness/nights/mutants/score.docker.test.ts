@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
+import { largeTest } from "../../../model/testing/index.ts";
 import { dockerForTests } from "../../../clusters/testing/index.ts";
 import { parseRunSpec } from "../../run/parse-spec.ts";
 import type { RunOptions } from "../../run/spec.ts";
@@ -23,7 +24,7 @@ describe.skipIf(docker.reason !== undefined)(docker.title("the workload api on r
     );
   const { signal } = new AbortController();
 
-  test("a stock server answers like the znode model", async () => {
+  largeTest("a stock server answers like the znode model", async () => {
     const { result } = await doJob(jobFor("4s", { firstId: 201, options: { loneCheck: 1 } }), place, signal);
     expect(result.failed).toEqual([]);
     expect(result.held).toEqual(
