@@ -2,7 +2,7 @@ import type { FindingDetails } from "../../model/index.ts";
 import { unclearValues } from "../../model/sequential/index.ts";
 import { type RecordReference, describeRecord, placeOf, type OperationReference, nameOf } from "./words.ts";
 
-/** Details that a finding of any kind can have. They are told after its sentence. */
+/** Details that a finding of any kind can have. They follow its sentence. */
 export type Remarks = { doubt?: Doubt; example?: RangeExample };
 
 type PlainDoubt =

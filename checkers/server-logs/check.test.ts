@@ -374,3 +374,14 @@ test("an observer that is too far behind its observer master is routine", async 
   const log = `2026-12-27 04:48:14,350 [myid:] - ERROR [LearnerHandler-/10.0.0.4:40622:o.a.z.s.q.ObserverMaster@298] - LearnerHandler is too far behind (0x4000002ce < 0x500000001), disconnecting 4 at /10.0.0.4:40622\n`;
   expect(await verdictsOn(log)).toMatchObject([{ verdict: "holds", counts: { elections: 1 } }]);
 });
+
+test("the dump of a request belongs to the exception with which the request failed", async () => {
+  const error = "2026-12-28 13:20:01,000 [myid:3] - ERROR [ProcessThread:PrepRequestProcessor@1] -";
+  const dump = `${error} Dumping request buffer: 0x00022f61ffffffff\n`;
+  const failed = `${error} Failed to process sessionid:0x1 type:delete
+java.lang.RuntimeException: Failed to fetch acls for 7
+`;
+  expect(await kindsIn(failed + dump + failed + dump)).toEqual(["acl-missing"]);
+  expect(await kindsIn(failed + dump + dump)).toEqual(["acl-missing", "unknown-error"]);
+  expect(await kindsIn(dump)).toEqual(["unknown-error"]);
+});

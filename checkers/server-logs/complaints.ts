@@ -70,6 +70,8 @@ export class Complaints {
   #hasOtherTree = false;
   /** How often it has looked for a leader. A refusal to start after that is another incident. */
   #elections = 0;
+  /** Requests that failed with an exception that was judged. The server dumps each one's bytes in an entry of its own. */
+  #dumpsExpected = 0;
 
   constructor(explains: Explains, patterns: readonly LogPattern[]) {
     this.#explains = explains;
@@ -99,6 +101,7 @@ export class Complaints {
       const line = textOfException(exception);
       if (!this.#byPattern(line, entry) && !this.#bySignature(line, entry)) this.#error(line, entry);
     }
+    if (message.startsWith("Failed to process ") && this.#reasonLine === entry.line) this.#dumpsExpected++;
   }
 
   /**
@@ -122,6 +125,10 @@ export class Complaints {
     if (!isError || entry.exceptions.length > 0 || announcement.test(message)) return;
     const isExplained = entry.line - this.#reasonLine <= reasonLinesMax;
     if (/^Exiting JVM with code \d+/.test(message) && isExplained) return;
+    if (message.startsWith("Dumping request buffer") && this.#dumpsExpected > 0) {
+      this.#dumpsExpected--;
+      return;
+    }
     this.#error(message, entry);
   }
 
