@@ -1,4 +1,5 @@
 import { messageTypes, type MessageEvent, type MessageType } from "../../model/quorum/index.ts";
+import { adler32 } from "./disk/adler32.ts";
 import { readTransactionHeader } from "./disk/transactions.ts";
 import { ProtocolError } from "./errors.ts";
 import { JuteReader } from "./jute-reader.ts";
@@ -58,8 +59,9 @@ function readDetails(type: MessageType, data: JuteReader): QuorumMessage["detail
     op: String(op),
   });
   if ((type === "PROPOSAL" || type === "INFORM") && data.remaining >= 32) {
+    const checksum = adler32(data.bytes.subarray(data.offset, data.offset + data.remaining)).toString(16);
     const header = readTransactionHeader(data);
-    return request(header.session, header.cxid, header.type);
+    return { ...request(header.session, header.cxid, header.type), checksum };
   }
   if (type === "REQUEST" && data.remaining >= 16)
     return request(data.hex64("session"), data.i32("cxid"), data.i32("type"));

@@ -53,7 +53,7 @@ export interface MessageEvent {
   readonly type?: MessageType;
   /** Hexadecimal, without 0x. */
   readonly zxid?: string;
-  /** What else is known: `session`, `cxid` and `op` of a transaction; `epoch`; a notification's `state`, `leader`, `round`. */
+  /** What else is known: `session`, `cxid`, `op` and `checksum` of a transaction; `epoch`; a notification's `state`, `leader`, `round`. */
   readonly details?: Readonly<Record<string, string>> | undefined;
 }
 
