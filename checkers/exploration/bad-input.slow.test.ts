@@ -15,7 +15,7 @@ import {
   type PerServer,
   type Server,
 } from "../../model/index.ts";
-import { zabModel } from "../../model/zab/index.ts";
+import { publishedZab } from "../../model/zab-published/index.ts";
 import { buildModel, explore } from "./explore.ts";
 import { Heaps } from "./storage/heap-limit.ts";
 
@@ -160,21 +160,18 @@ describe("a model that", () => {
   });
 
   it.each([
-    ["undefined", undefined],
-    ["a fraction", 0.5],
     ["a function", () => 1],
     ["an instance", new Date(0)],
-    ["not a number", Number.NaN],
   ])("puts %s into its state gets an error that says where", async (_, value) => {
     const model = modelWith({
       actions: [
         action("Make", [[]], (now, next) => {
-          next.list = [...now.list, value as number];
+          next.list = [...now.list, value as never];
         }),
       ],
     });
     expect(await messageOf(model)).toMatch(
-      new RegExp(String.raw`^${place}: Make\(\): list: .*(cannot be part of a state|not a safe integer)`),
+      new RegExp(String.raw`^${place}: Make\(\): list: .*cannot be part of a state`),
     );
   });
 
@@ -234,20 +231,20 @@ describe("a model that", () => {
     );
   });
 
-  it("changes the identities of a table is refused", async () => {
+  it("assigns an entry in place of its table is refused", async () => {
     const model = modelWith({
       actions: [
-        action("Shrink", [[]], (_, next) => {
-          next.role = {} as PerServer<string>;
+        action("Forget", [[]], (_, next) => {
+          next.role = "busy" as never;
         }),
       ],
     });
-    expect(await messageOf(model)).toMatch(/Shrink\(\): role must have an entry for each of its identities/);
+    expect(await messageOf(model)).toMatch(/Forget\(\): role must have an entry for each of its identities/);
   });
 });
 
 it.each([0, 1_000_000, 1.5, "two"])("refuses %s servers", async (count) => {
-  const exploration = explore(zabModel, { parameters: { servers: count } });
+  const exploration = explore(publishedZab, { parameters: { servers: count } });
   await expect(exploration).rejects.toThrow(/zab: servers is .*/);
 });
 
@@ -259,7 +256,7 @@ it("refuses more workers than the machine can run", async () => {
 largeTest("reports unknown when memory runs out, and what was explored", async () => {
   // The real heap also holds what other tests have left.
   using _ = vi.spyOn(Heaps.prototype, "bytes", "get").mockReturnValue(30 * 2 ** 20);
-  const result = await explore(zabModel, { memoryBytesMax: 100 * 2 ** 20 });
+  const result = await explore(publishedZab, { memoryBytesMax: 100 * 2 ** 20 });
   expect(result.ending).toBe("memory");
   expect(result.distinct).toBeGreaterThan(1000);
   expect(result.unexpanded).toBeGreaterThan(0);
@@ -268,13 +265,16 @@ largeTest("reports unknown when memory runs out, and what was explored", async (
 
 it("counts the heap against the memory limit of random walks", async () => {
   // Node's heap alone is larger than this, but the engine's first tables are not.
-  const { ending, distinct } = await explore(zabModel, { mode: "simulation", memoryBytesMax: 3 * 2 ** 20 });
+  const { ending, distinct } = await explore(publishedZab, {
+    mode: "simulation",
+    memoryBytesMax: 3 * 2 ** 20,
+  });
   expect(ending).toBe("memory");
   expect(distinct).toBeLessThan(20);
 });
 
 it("reports unknown when time runs out", async () => {
-  const result = await explore(zabModel, { timeMs: 200 });
+  const result = await explore(publishedZab, { timeMs: 200 });
   expect(result.ending).toBe("time");
   expect(result.verdicts[0]?.verdict).toBe("unknown");
 });
@@ -284,12 +284,12 @@ describe("a checkpoint", () => {
   let folder = "";
   beforeEach(async () => {
     folder = mkdtempSync(join(tmpdir(), "zabcheck-resume-"));
-    await explore(zabModel, { parameters, checkpoint: folder, depthMax: 8 });
+    await explore(publishedZab, { parameters, checkpoint: folder, depthMax: 8 });
   });
   afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
   it("of a model with other witnesses, initial states or parameter lists is refused", async () => {
-    const model = buildModel(zabModel, { parameters });
+    const model = buildModel(publishedZab, { parameters });
     await explore(model, { checkpoint: folder, depthMax: 8 });
     const changes: readonly Partial<Model<unknown>>[] = [
       { witnesses: model.witnesses!.slice(1) },
@@ -309,30 +309,34 @@ describe("a checkpoint", () => {
     await expect(explore(dieHard, { resume: folder })).rejects.toThrow(
       /belongs to another exploration: model differs/,
     );
-    await expect(explore(zabModel, { parameters: { servers: 3 }, resume: folder })).rejects.toThrow(
+    await expect(explore(publishedZab, { parameters: { servers: 3 }, resume: folder })).rejects.toThrow(
       /parameters differs/,
     );
-    await expect(explore(zabModel, { parameters, symmetry: true, resume: folder })).rejects.toThrow(
+    await expect(explore(publishedZab, { parameters, symmetry: true, resume: folder })).rejects.toThrow(
       /symmetry differs/,
     );
     const path = join(folder, "checkpoint.json");
     const header = JSON.parse(readFileSync(path, "utf8")) as Record<string, unknown>;
     writeFileSync(path, JSON.stringify({ ...header, formatVersion: 99 }));
-    await expect(explore(zabModel, { parameters, resume: folder })).rejects.toThrow(
+    await expect(explore(publishedZab, { parameters, resume: folder })).rejects.toThrow(
       /has checkpoint format 99/,
     );
     writeFileSync(path, JSON.stringify(header).replace('"engine":"', '"engine":"0'));
-    await expect(explore(zabModel, { parameters, resume: folder })).rejects.toThrow(/engine differs/);
+    await expect(explore(publishedZab, { parameters, resume: folder })).rejects.toThrow(/engine differs/);
   });
 
   it("that is damaged or missing is refused", async () => {
     const path = join(folder, "checkpoint.json");
     const { folder: level } = JSON.parse(readFileSync(path, "utf8")) as { folder: string };
     writeFileSync(join(folder, level, "visited"), "short");
-    await expect(explore(zabModel, { parameters, resume: folder })).rejects.toThrow(/visited: has 5 bytes/);
+    await expect(explore(publishedZab, { parameters, resume: folder })).rejects.toThrow(
+      /visited: has 5 bytes/,
+    );
     writeFileSync(path, "{");
-    await expect(explore(zabModel, { parameters, resume: folder })).rejects.toThrow(/is not a checkpoint/);
-    await expect(explore(zabModel, { parameters, resume: join(folder, "none") })).rejects.toThrow(
+    await expect(explore(publishedZab, { parameters, resume: folder })).rejects.toThrow(
+      /is not a checkpoint/,
+    );
+    await expect(explore(publishedZab, { parameters, resume: join(folder, "none") })).rejects.toThrow(
       /is not a checkpoint/,
     );
   });

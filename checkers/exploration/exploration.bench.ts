@@ -1,8 +1,8 @@
 import { execFileSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import { zabModel } from "../../model/zab/index.ts";
-import type { Model, Parameters } from "../../model/index.ts";
-import { buildModel, explore } from "./explore.ts";
+import { publishedZab } from "../../model/zab-published/index.ts";
+import type { Parameters } from "../../model/index.ts";
+import { explore } from "./explore.ts";
 import type { ExplorationOptions } from "./options.ts";
 
 /**
@@ -17,8 +17,6 @@ interface Row {
   readonly name: string;
   readonly parameters: Parameters;
   readonly options?: ExplorationOptions;
-  /** Leave out the properties that Zab.tla does not have. */
-  readonly published?: true;
 }
 
 const zab = (transactions: number, timeouts: number, restarts: number, epochs: number): Parameters => ({
@@ -29,10 +27,8 @@ const zab = (transactions: number, timeouts: number, restarts: number, epochs: n
   epochs,
 });
 const rows: readonly Row[] = [
-  { name: "(3,2,1,0), ten invariants", parameters: zab(2, 1, 0, 3), published: true },
   { name: "(3,2,1,0)", parameters: zab(2, 1, 0, 3) },
   { name: "(3,2,1,0) symmetry", parameters: zab(2, 1, 0, 3), options: { symmetry: true } },
-  { name: "(3,2,1,1), ten invariants", parameters: zab(2, 1, 1, 3), published: true },
   { name: "(3,2,1,1)", parameters: zab(2, 1, 1, 3) },
   { name: "(3,2,1,1) two workers", parameters: zab(2, 1, 1, 3), options: { workers: 2 } },
 ];
@@ -56,12 +52,13 @@ interface Measured {
   readonly rssBytes: number;
 }
 
-async function measure({ parameters, options, published }: Row): Promise<Measured> {
-  const several = options?.workers !== undefined;
-  const built = buildModel(zabModel, { parameters });
-  const model: Model<unknown> = published === true ? asPublished(built) : built;
-  const subject = several ? zabModel : model;
-  const result = await explore(subject, { ...options, parameters, recoverability: false, liveness: false });
+async function measure({ parameters, options }: Row): Promise<Measured> {
+  const result = await explore(publishedZab, {
+    ...options,
+    parameters,
+    recoverability: false,
+    liveness: false,
+  });
   return {
     generated: result.generated,
     distinct: result.distinct,
@@ -70,11 +67,6 @@ async function measure({ parameters, options, published }: Row): Promise<Measure
     bytesAState: result.memory.visitedBytes / result.distinct,
     rssBytes: process.resourceUsage().maxRSS * 1024,
   };
-}
-
-function asPublished(model: Model<unknown>): Model<unknown> {
-  const invariants = (model.invariants ?? []).filter(({ name }) => name !== "LocalPrimaryOrderAsPublished");
-  return { ...model, invariants, stepProperties: [], witnesses: [] };
 }
 
 function median(sorted: readonly number[]): number {

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { largeTest, sampled } from "../../model/testing/index.ts";
 import { dieHard } from "../../model/examples/index.ts";
 import { disabled, opaque, update, vocabulary } from "../../model/index.ts";
-import { zabModel } from "../../model/zab/index.ts";
+import { publishedZab } from "../../model/zab-published/index.ts";
 import { explore } from "./explore.ts";
 
 it("counts Die Hard as TLC does", async () => {
@@ -75,7 +75,7 @@ const rows = [
 it.each(sampled(rows, ({ counts: [generated] }) => generated < 20_000))(
   "counts Zab as TLC does: $parameters, symmetry $symmetry",
   async ({ parameters, symmetry, counts }) => {
-    const result = await explore(zabModel, { parameters, symmetry });
+    const result = await explore(publishedZab, { parameters, symmetry });
     expect([result.generated, result.distinct, result.depth]).toEqual(counts);
     expect(result.verdicts.every(({ verdict }) => verdict === "holds")).toBe(true);
   },
@@ -83,6 +83,6 @@ it.each(sampled(rows, ({ counts: [generated] }) => generated < 20_000))(
 
 largeTest("leaves the ghosts out of a view", async () => {
   const parameters = { servers: 2, transactions: 2, timeouts: 2, restarts: 0, epochs: 10 };
-  const result = await explore(zabModel, { parameters, view: true });
+  const result = await explore(publishedZab, { parameters, view: true });
   expect([result.generated, result.distinct, result.depth]).toEqual([33_521, 26_695, 38]);
 });

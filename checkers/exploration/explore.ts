@@ -1,7 +1,8 @@
 import { rmSync } from "node:fs";
 import { InputError, messageOf } from "../../model/errors.ts";
-import { ModelError, type Model, type ModelDefinition } from "../../model/specification/index.ts";
+import { equal, type Model, type ModelDefinition } from "../../model/specification/index.ts";
 import { enter, leave } from "../running-calls.ts";
+import { auditAllIfCheap } from "./audit-all.ts";
 import type { Ended } from "./findings/ended.ts";
 import type { ExplorationResult } from "./findings/result.ts";
 import { shortened } from "./findings/shorten.ts";
@@ -9,14 +10,16 @@ import { chosenViolation, summarise } from "./findings/summary.ts";
 import { checkDefinition, checkModel } from "./input/check-model.ts";
 import { checkVariant, completeParameters } from "./input/parameters.ts";
 import { propertiesOf, selectProperties } from "./input/select-properties.ts";
-import { checkOptions, memoryMax, workersOf, type ExplorationOptions } from "./options.ts";
+import { afterSpending, checkOptions, memoryMax, workersOf, type ExplorationOptions } from "./options.ts";
 import { BreadthFirst, frontierShare, type SearchOptions } from "./search/breadth-first.ts";
 import { runCrew, type ModelReference } from "./search/crew.ts";
 import type { ViolatingStep } from "./search/expansion.ts";
 import { Program } from "./search/program.ts";
 import { Simulation } from "./search/simulation.ts";
+import { depthsAvoiding, tableDepths, tableDepthsOf, type TableDepths } from "./states/layout.ts";
 import { symmetriesOf } from "./states/symmetry.ts";
 import { makeValueLog } from "./states/value-log.ts";
+import { blameModel } from "./steps/attempt.ts";
 import { placeOfError, placeOfFunction } from "./steps/source-place.ts";
 import { Checkpoints, readCheckpoint, readCheckpointValues } from "./storage/checkpoint.ts";
 import { engineVersion, identityOf, type ExplorationIdentity } from "./storage/exploration-identity.ts";
@@ -37,36 +40,33 @@ export async function explore(
   try {
     return await exploreAny(subject, options);
   } catch (error) {
-    if (error instanceof ModelError) {
-      throw inputErrorOf(subject.name, error);
-    }
-    throw error;
+    throw blameModel(subject.name, error);
   }
-}
-
-/** "lock.js:14: Release(c1): ...", with the state below; the model's name if the place is not known. */
-function inputErrorOf(model: string, error: ModelError): InputError {
-  const { place, message, state } = error;
-  const details = state.length === 0 ? [] : ["the state there:", ...state];
-  return new InputError(`${place ?? `the model ${model}`}: ${message}`, "correct the model", error, details);
 }
 
 async function exploreAny(
   subject: ModelDefinition | Model<unknown>,
   given: ExplorationOptions,
+  depths: TableDepths = {},
 ): Promise<ExplorationResult> {
+  const startMs = performance.now();
   const whole = "kind" in subject ? buildModel(subject, given) : subject;
   checkModel(whole);
   // A default for symmetry is left to the caller, because symmetry changes the counts.
   const { symmetry: _, ...defaults } = ("kind" in subject ? subject.exploration : undefined) ?? {};
   const options = { ...defaults, ...given };
-  const model = selectProperties(whole, options.properties);
+  const model = { ...selectProperties(whole, options.properties), [tableDepths]: depths };
   checkOptions({ ...options, model });
   const spill = options.spill === undefined ? null : makeSpillFolder(options.spill);
   try {
     const result = await exploreWith(subject, model, options, spill);
     const others = propertiesOf(whole).filter((name) => options.properties?.includes(name) === false);
     return { ...result, notJudged: [...others.map(notSelected), ...result.notJudged] };
+  } catch (error) {
+    // What looked like a table has gained or lost a key, so the search starts again. A checkpoint could not record that.
+    const lower = { ...depths, ...depthsAvoiding(error) };
+    if (equal(lower, depths) || (options.checkpoint ?? options.resume) !== undefined) throw error;
+    return await exploreAny(subject, afterSpending(given, performance.now() - startMs), lower);
   } finally {
     if (spill !== null) rmSync(spill, { recursive: true, force: true });
   }
@@ -175,9 +175,29 @@ async function conclude(
     isComplete: control[word.stop] === stopReason.none,
     isInMemory: control[word.runs] === 0,
   };
-  const judged = await judgeWholeGraph(explored, options);
-  program.auditor.finish();
+  const audited = await withAllAudited(explored, control, options);
+  const judged = await judgeWholeGraph(audited, options);
+  for (const each of new Set([program, audited.program])) each.auditor.finish();
   return summarise({ program, memory, mode, view, symmetry, deadlock, workers, ...own, ...judged });
+}
+
+/** The search again with every state audited, if that is wanted and cheap. Otherwise the given search. */
+async function withAllAudited(
+  explored: Explored,
+  control: Int32Array,
+  options: ExplorationOptions,
+): Promise<Explored> {
+  const { isComplete, isInMemory, visited, program } = explored;
+  const isOpen = isComplete && isInMemory && control[word.audited]! < visited.distinct;
+  if (!isOpen || options.audit !== undefined || options.mode === "simulation") return explored;
+  // The shipped models are the same for everybody, and their tests audit them.
+  if (options.module === undefined && (await isBuiltIn(program.model.name))) return explored;
+  const startMs = performance.now();
+  const again = await auditAllIfCheap(explored, options);
+  const elapsedMs = explored.elapsedMs + performance.now() - startMs;
+  if (again === undefined) return { ...explored, elapsedMs };
+  control[word.audited] = again.control[word.audited]!;
+  return { ...explored, program: again.program, visited: again.visited, elapsedMs };
 }
 
 /** The default length of a random walk, in steps. */
@@ -231,7 +251,9 @@ export function buildModel(
     return {
       ...model,
       parameters: { ...model.parameters, ...Object.fromEntries(missing) },
-      ...(options.variant === undefined ? {} : { variant: options.variant }),
+      ...(options.variant === undefined
+        ? {}
+        : { variant: options.variant, original: () => definition.build(parameters) }),
     };
   } catch (error) {
     if (error instanceof InputError) throw error;
@@ -264,6 +286,7 @@ async function referenceOf(
     parameters: model.parameters,
     variant: model.variant ?? null,
     properties,
+    tableDepths: tableDepthsOf(model),
   };
 }
 

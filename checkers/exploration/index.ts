@@ -33,5 +33,7 @@ export * from "./states/show-value.ts";
 export * from "./findings/space-time.ts";
 export * from "./findings/trace.ts";
 export { enter, leave } from "../running-calls.ts";
+export { blameModel } from "./steps/attempt.ts";
 export { placeOfError, placeOfFunction, shownPath } from "./steps/source-place.ts";
 export { whyFalse } from "./conditions/why-false.ts";
+export { decodePath, departureOf, type Departure } from "./findings/departures.ts";

@@ -83,7 +83,7 @@ const rows: readonly Row[] = [
 it.each(rows.map((row) => [row[0].name, row[0].parameters, ...row] as const))(
   "judges the published specification %s as TLC does: %j",
   async (_, __, model, counts, holds) => {
-    const result = await exploreEach(definitionOf(model), {});
+    const result = await exploreEach(definitionOf(model), { audit: "sample" });
     expect([result.generated, result.distinct, result.depth]).toEqual(counts);
     const judged = result.verdicts.filter(({ name }) =>
       model.temporalProperties?.some((property) => property.name === name),

@@ -30,7 +30,10 @@ export interface ExplorationOptions {
    */
   readonly recoverability?: boolean;
   readonly liveness?: boolean;
-  /** Which states are executed again on plain objects: a sample by default. */
+  /**
+   * Which states are executed again on plain objects. By default all, if that takes only seconds and the model is not built in;
+   * otherwise a sample.
+   */
   readonly audit?: "sample" | "all";
   /** Is shown every state, except those that agree with an earlier one in all that it reads. It needs one worker. */
   readonly observe?: (now: Now<unknown>) => void;
@@ -82,6 +85,13 @@ export function checkOptions({
   }
   if (view === true && (model.ghosts ?? []).length === 0)
     throw new InputError(`the model ${model.name} has no ghost variables`, "leave out --view");
+}
+
+/** The options for a further search, which has only the time that is left. */
+export function afterSpending(options: ExplorationOptions, spentMs: number): ExplorationOptions {
+  return options.timeMs === undefined
+    ? options
+    : { ...options, timeMs: Math.max(1, options.timeMs - spentMs) };
 }
 
 /** The memory limit in bytes. */

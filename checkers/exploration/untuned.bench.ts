@@ -22,6 +22,7 @@ if (port === undefined) {
 } else {
   const module = import.meta.resolve("./testing/published/untuned.js");
   const { generated, distinct } = await explore(untuned, {
+    audit: "sample",
     module,
     parameters: { port },
     workers: Number(workers),

@@ -3,7 +3,10 @@ import { buildModel, explore } from "./explore.ts";
 import { untuned } from "./testing/published/untuned.ts";
 
 it("counts the boards of the sliding puzzle as TLC does", async () => {
-  const { generated, distinct } = await explore(untuned, { parameters: { port: "sliding-puzzle" } });
+  const { generated, distinct } = await explore(untuned, {
+    audit: "sample",
+    parameters: { port: "sliding-puzzle" },
+  });
   expect([generated, distinct]).toEqual([88_049, 25_955]);
 });
 

@@ -7,6 +7,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { largeTest, sampled, sized } from "../../model/testing/index.ts";
 import * as engine from "../../model/index.ts";
 import { zabModel } from "../../model/zab/index.ts";
+import { publishedZab } from "../../model/zab-published/index.ts";
 import type { ModelDefinition, Now } from "../../model/index.ts";
 import { explore } from "./explore.ts";
 import { statesMax } from "./findings/fewest-switches.ts";
@@ -45,8 +46,8 @@ it.each(
     ({ symmetry }) => symmetry,
   ),
 )("counts the same with $workers workers, symmetry $symmetry", async ({ workers, symmetry }) => {
-  const alone = await explore(zabModel, { parameters, symmetry });
-  const together = await explore(zabModel, { parameters, symmetry, workers });
+  const alone = await explore(publishedZab, { parameters, symmetry });
+  const together = await explore(publishedZab, { parameters, symmetry, workers });
   expect(together.actions.map(({ name, generated }) => [name, generated])).toEqual(
     alone.actions.map(({ name, generated }) => [name, generated]),
   );
@@ -60,17 +61,17 @@ it.each(
 });
 
 it("finds a shortest counterexample with several workers", async () => {
-  const result = await explore(zabModel, { variant: "early-commit", parameters, workers: 2 });
-  const alone = await explore(zabModel, { variant: "early-commit", parameters });
+  const result = await explore(zabModel, { variant: "early-commit", workers: 2 });
+  const alone = await explore(zabModel, { variant: "early-commit" });
   expect(result.counterexample).toEqual(alone.counterexample);
 });
 
 largeTest("resumes with another number of workers", async () => {
   const folder = mkdtempSync(join(tmpdir(), "zabcheck-workers-"));
   try {
-    const whole = await explore(zabModel, { parameters });
-    await explore(zabModel, { parameters, workers: 3, depthMax: 12, checkpoint: folder });
-    const resumed = await explore(zabModel, { parameters, workers: 2, resume: folder });
+    const whole = await explore(publishedZab, { parameters });
+    await explore(publishedZab, { parameters, workers: 3, depthMax: 12, checkpoint: folder });
+    const resumed = await explore(publishedZab, { parameters, workers: 2, resume: folder });
     expect([resumed.generated, resumed.distinct, resumed.depth]).toEqual([
       whole.generated,
       whole.distinct,

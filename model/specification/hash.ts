@@ -32,6 +32,8 @@ export const hashSeeds = {
   list: 0x30000000,
   set: 0x40000000,
   record: 0x50000000,
+  literal: 0x60000000,
+  collection: 0x70000000,
 } as const;
 
 /** The hash of a text's 16-bit units. */

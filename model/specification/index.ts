@@ -1,7 +1,9 @@
+export * from "./collections.ts";
 export * from "./freeze.ts";
 export { hashInPlace, hashOfSet, hashPlace, hashText, type Hash } from "./hash.ts";
 export * from "./identity.ts";
 export * from "./interpret.ts";
+export * from "./literals.ts";
 export * from "./measure.ts";
 export * from "./model.ts";
 export * from "./model-error.ts";

@@ -1,14 +1,27 @@
 import type { KnownIssue } from "../defects/index.ts";
 import type { Identity, IdentitySet } from "./identity.ts";
 import type { Breach, BreachDescription, Picture } from "./picture.ts";
-import type { HistoryDeclaration } from "./recorded-history.ts";
+import type { HistoryDeclaration, RecordedHistory } from "./recorded-history.ts";
 import { judgementOf, listsOf, vacuous, type disabled, type Judgement } from "./returned.ts";
 import type { FiniteSet, Value } from "./value.ts";
 
 /** A state as actions and properties read it. */
-export type Now<T> = T extends FiniteSet<Value> | string | number | boolean | symbol | null
+export type Now<T> = T extends
+  | FiniteSet<Value>
+  | string
+  | number
+  | bigint
+  | boolean
+  | symbol
+  | null
+  | undefined
+  | ((...given: never) => unknown)
   ? T
-  : { readonly [K in keyof T]: Now<T[K]> };
+  : T extends ReadonlyMap<infer K, infer V>
+    ? ReadonlyMap<K, Now<V>>
+    : T extends ReadonlySet<infer E>
+      ? ReadonlySet<E>
+      : { readonly [K in keyof T]: Now<T[K]> };
 
 /**
  * A guarded effect. It reads `now` and writes `next`, which starts as a copy of `now`. It must have no other effects,
@@ -176,12 +189,22 @@ export interface Source {
   readonly url: string;
 }
 
+/** What clients see on a path, for `explore --history`. */
+export interface PathHistory<State> {
+  /** The history's type, as `zabcheck check --as` takes it. */
+  readonly as: string;
+  /** `states` has the initial state, and the state after each step. */
+  readonly of: (states: readonly Now<State>[], steps: readonly Taken[]) => RecordedHistory;
+}
+
 /** A model with fixed parameters. This is what gets explored. */
 export interface Model<State> {
   readonly name: string;
   /** As given. They are shown, and checkpoints compare them. */
   readonly parameters: Parameters;
   readonly variant?: string;
+  /** Builds the same model without its variant, so that a path can show where the two differ. `buildModel` adds it. */
+  readonly original?: () => Model<unknown>;
   /** Every set of identities that occurs in states. */
   readonly identities: readonly IdentitySet<Identity>[];
   readonly initial: readonly State[];
@@ -200,6 +223,7 @@ export interface Model<State> {
   readonly measures?: readonly Measure<State>[];
   /** Which history the model records, and what the history must satisfy. */
   readonly history?: HistoryDeclaration<State>;
+  readonly pathHistory?: PathHistory<State>;
   /**
    * Variables that say something about the path to a state, such as the last action. No action, parameter list or
    * constraint may read one. An action may write it, or change it with `update`. Properties may read it. A view ignores

@@ -1,3 +1,4 @@
+import { isCollection, mapCollection } from "./collections.ts";
 import { renamed, type Identity } from "./identity.ts";
 import { FiniteSet, type Value } from "./value.ts";
 
@@ -12,6 +13,7 @@ function permuted(value: Value, permutation: ReadonlyMap<Identity, Identity>): V
   if (value instanceof FiniteSet) return value.map((element) => permuted(element, permutation));
   if (Array.isArray(value))
     return (value as readonly Value[]).map((element) => permuted(element, permutation));
+  if (isCollection(value)) return mapCollection(value, (part) => permuted(part, permutation));
   const source = value as { readonly [name: string]: Value };
   const result: Record<string, Value> = {};
   for (const name in source)

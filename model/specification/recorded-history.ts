@@ -2,7 +2,7 @@ import type { Event, EventType, Stat } from "../history/events.ts";
 import type { Json } from "../json.ts";
 import { isIdentity, nameOf, type Identity } from "./identity.ts";
 import { ModelError } from "./model-error.ts";
-import { FiniteSet, type Value } from "./value.ts";
+import { canonical, FiniteSet, type Value } from "./value.ts";
 
 /*
  * HISTORIES OF MODELS. A model can record what its clients call, and what they are answered, in a variable of its own. The
@@ -130,6 +130,12 @@ function numberOf(identity: Identity | number): number {
 
 function jsonOf(value: Value): Json {
   if (isIdentity(value)) return nameOf(value);
+  const isLostInJson =
+    value instanceof Map || value instanceof Set || (typeof value === "number" && !Number.isFinite(value));
+  if (isLostInJson || value === undefined || typeof value === "bigint")
+    throw new ModelError(
+      `a history is JSON, and cannot hold ${canonical(value)}: use null, a text or a list`,
+    );
   if (typeof value !== "object" || value === null) return value;
   if (value instanceof FiniteSet) return [...value].map(jsonOf);
   if (Array.isArray(value)) return (value as readonly Value[]).map(jsonOf);

@@ -3,7 +3,7 @@ import type { Model, Now, StepProperty } from "./model.ts";
 import { vacuous, type Judgement } from "./returned.ts";
 import { ModelError } from "./model-error.ts";
 import { freeze } from "./freeze.ts";
-import { canonical, fieldOrderOf, type Value } from "./value.ts";
+import { canonical, equal, fieldOrderOf, FiniteSet, type Value } from "./value.ts";
 import { vocabulary, type Named } from "./vocabulary.ts";
 
 /** Successors that a refinement remembers: states of the abstract model. */
@@ -34,8 +34,8 @@ export function refinement<State>(
     );
   const [example] = abstract.initial as readonly { readonly [variable: string]: Value }[];
   const compared = Object.keys(example!).filter((variable) => !abstract.ghosts?.includes(variable as never));
-  const keyOf = (state: object): string =>
-    canonical(compared.map((variable) => (state as { readonly [variable: string]: Value })[variable]!));
+  const valuesOf = (state: object): Value =>
+    compared.map((variable) => (state as { readonly [variable: string]: Value })[variable]);
   const seen = (now: Now<State>): object => {
     const mapped = draft(of(now)) as object;
     const lacks = compared.find((variable) => !Object.hasOwn(mapped, variable));
@@ -44,19 +44,19 @@ export function refinement<State>(
     return { ...example, ...mapped };
   };
 
-  const starts = new Set(abstract.initial.map((state) => keyOf(state as object)));
-  const beginsThere = initial.every((state) => starts.has(keyOf(seen(state as Now<State>))));
-  const remembered = new Map<string, ReadonlySet<string>>();
-  const followers = (state: object): ReadonlySet<string> => {
+  const starts = new FiniteSet(abstract.initial.map((state) => valuesOf(state as object)));
+  const beginsThere = initial.every((state) => starts.has(valuesOf(seen(state as Now<State>))));
+  const remembered = new Map<string, FiniteSet<Value>>();
+  const followers = (state: object): FiniteSet<Value> => {
     // The abstract model may depend on the order of fields. The audit can see that only if the order counts here.
-    const key = `${keyOf(state)} ${fieldOrderOf(state as Value)}`;
+    const key = `${canonical(valuesOf(state))} ${fieldOrderOf(state as Value)}`;
     const known = remembered.get(key);
     if (known !== undefined) return known;
     if (remembered.size >= rememberedMax) remembered.clear();
     const next = successors(abstract, freeze(state as Value) as unknown);
-    const keys = new Set(next.map((each) => keyOf(each.state as object)));
-    remembered.set(key, keys);
-    return keys;
+    const reached = new FiniteSet(next.map((each) => valuesOf(each.state as object)));
+    remembered.set(key, reached);
+    return reached;
   };
 
   const named =
@@ -64,6 +64,6 @@ export function refinement<State>(
   return vocabulary<State>().stepProperty(named, (before, after): Judgement => {
     if (!beginsThere) return false;
     const [from, to] = [seen(before), seen(after)];
-    return keyOf(from) === keyOf(to) ? vacuous : followers(from).has(keyOf(to));
+    return equal(valuesOf(from), valuesOf(to)) ? vacuous : followers(from).has(valuesOf(to));
   });
 }

@@ -67,7 +67,8 @@ describe("a value", () => {
 
   it("has the hash of another exactly when they have the same text", () => {
     const awkward = [
-      -0,
+      ...[-0, 0n, "0n", 0.5, NaN, Infinity, undefined],
+      ...[new Set([1, 2]), new Set([2, 1]), new Map([[1, 2]])],
       2 ** 31,
       -(2 ** 31),
       2 ** 32,
@@ -121,9 +122,7 @@ describe("a value", () => {
   });
 
   it.each([
-    ["undefined", undefined],
-    ["a fraction", 0.5],
-    ["NaN", Number.NaN],
+    ["a symbol", Symbol("s")],
     ["a function", () => 1],
     ["an instance of a class", new Date(0)],
     ["a record with a reserved name", { "#id": 1 }],

@@ -1,25 +1,31 @@
+import { contentsOf, isCollection, type Collection } from "./collections.ts";
 import { finalize, hashPlace, hashSeeds, hashText, last, mix, mixSet, type Hash } from "./hash.ts";
 import type { Identity } from "./identity.ts";
+import { literalOf } from "./literals.ts";
 import { WithMemo } from "./memo.ts";
 import { ModelError } from "./model-error.ts";
 
 /** Values that states consist of: plain, immutable and finite. */
 export type Value =
+  | undefined
   | null
   | boolean
   | number
+  | bigint
   | string
   | Identity
   | readonly Value[]
   | FiniteSet<Value>
+  | ReadonlySet<Value>
+  | ReadonlyMap<Value, Value>
   | { readonly [name: string]: Value };
 
 type Fields = { readonly [name: string]: Value };
 
 /**
- * A text that two values share exactly when they are equal. The order of a set's elements and of a record's fields does
- * not matter. Throws ModelError for anything that is not a value: undefined, NaN, fractions, functions, class
- * instances.
+ * A text that two values share exactly when they are the same in a state. The order of a record's fields does not matter. Unlike
+ * in `equal`, the order of a Map or a Set does, and so does the sign of 0. Throws ModelError for anything that is not a value:
+ * functions, symbols, class instances.
  */
 export function canonical(value: Value): string {
   switch (typeof value) {
@@ -28,21 +34,21 @@ export function canonical(value: Value): string {
     case "boolean":
       return value ? "T" : "F";
     case "number":
-      if (!Number.isSafeInteger(value)) throw new ModelError(`${value} is not a safe integer`);
-      return Object.is(value, -0) ? "0" : String(value);
+    case "bigint":
+    case "undefined":
+      return literalOf(value);
     case "object": {
       if (value === null) return "N";
       return WithMemo.has(value) ? WithMemo.text(value, canonicalObject) : canonicalObject(value);
     }
     default:
-      throw new ModelError(
-        `${value === undefined ? "undefined" : `a ${typeof value}`} cannot be part of a state`,
-      );
+      throw new ModelError(`a ${typeof value} cannot be part of a state: use a text that names it`);
   }
 }
 
 function canonicalObject(value: Value & object): string {
   if (value instanceof FiniteSet) return `{${listOf(value).map(canonical).join(",")}}`;
+  if (isCollection(value)) return value.constructor.name + canonical(contentsOf(value));
   if (!Array.isArray(value)) return canonicalRecord(value as Fields);
   let text = "[";
   for (let i = 0; i < value.length; i++) text += (i === 0 ? "" : ",") + canonical(value[i] as Value);
@@ -79,7 +85,7 @@ function isPlain(record: object): boolean {
 function canonicalRecord(record: Fields): string {
   if (!isPlain(record)) {
     throw new ModelError(
-      `an instance of ${record.constructor?.name ?? "a class"} cannot be part of a state: use plain records, arrays and finite sets`,
+      `an instance of ${record.constructor?.name ?? "a class"} cannot be part of a state: use a plain record such as { ...object }, a list or a number`,
     );
   }
   const fields = Object.keys(record)
@@ -89,12 +95,15 @@ function canonicalRecord(record: Fields): string {
 }
 
 /**
- * A hash that equal values share. New values mostly consist of frozen ones, whose hashes are known. Throws ModelError as
+ * A hash that values with the same canonical text share. New values mostly consist of frozen ones, whose hashes are known. Throws ModelError as
  * `canonical` does.
  */
 export function hashOf(value: Value): Hash {
   return { lo: lowHalf(value), hi: last.hi };
 }
+
+/** False once this thread has hashed a Map, a Set or -0. Such a value can be `equal` to one with another hash. */
+let equalValuesHashAlike = true;
 
 /** The low half of a value's hash. The high half is left in `last`. */
 function lowHalf(value: Value): number {
@@ -110,8 +119,18 @@ function lowHalf(value: Value): number {
   }
   if (typeof value === "boolean" || value === null)
     return mix(value === null ? 2 : Number(value), hashSeeds.constant);
-  if (typeof value !== "number" || !Number.isSafeInteger(value)) return refuse(value);
-  return mix(value | 0, Math.floor(value / 2 ** 32) | 0);
+  if (typeof value === "number" && Number.isSafeInteger(value)) {
+    if (!Object.is(value, -0)) return mix(value | 0, Math.floor(value / 2 ** 32) | 0);
+    equalValuesHashAlike = false;
+  }
+  return mix(lowHalf(canonical(value)), last.hi ^ hashSeeds.literal);
+}
+
+function hashCollection(collection: Value & object): number {
+  if (!isCollection(collection)) return refuse(collection);
+  equalValuesHashAlike = false;
+  const seed = hashSeeds.collection + (collection instanceof Map ? 1 : 0);
+  return mix(hashList(contentsOf(collection)), last.hi ^ seed);
 }
 
 /** Scrambles each half once for each element, and mixes both halves thoroughly at the end. */
@@ -120,8 +139,12 @@ function hashList(list: readonly Value[]): number {
   let hi = hashSeeds.list + list.length;
   for (let i = 0; i < list.length; i++) {
     const element = list[i] as Value;
-    if (typeof element === "number" && (element | 0) === element) lo ^= element;
+    if (typeof element === "number" && (element | 0) === element && !Object.is(element, -0)) lo ^= element;
     else {
+      if (element === undefined && !(i in list))
+        throw new ModelError(
+          "a list with holes cannot be part of a state: fill it, as in Array(3).fill(null)",
+        );
       lo ^= lowHalf(element);
       hi ^= last.hi;
     }
@@ -143,7 +166,7 @@ function hashElements(elements: readonly Value[]): number {
 
 /** A sum, because the order of fields does not matter. */
 function hashRecord(record: Fields): number {
-  if (!isPlain(record)) return refuse(record);
+  if (!isPlain(record)) return hashCollection(record);
   let lo = 0;
   let hi: number = hashSeeds.record;
   for (const name in record) {
@@ -159,7 +182,7 @@ export function fieldOrderOf(value: Value): number {
   if (typeof value !== "object" || value === null) return 0;
   if (WithMemo.has(value)) return WithMemo.order(value);
   let hash = 0;
-  if (Array.isArray(value) || value instanceof FiniteSet) {
+  if (Array.isArray(value) || value instanceof FiniteSet || value instanceof Map) {
     const parts = partsOf(value);
     for (let i = 0; i < parts.length; i++) hash = finalize(hash ^ fieldOrderOf(parts[i] as Value));
   } else {
@@ -180,17 +203,35 @@ export function equal(one: Value, other: Value): boolean {
   return compare(one, other) === 0;
 }
 
-/** The order of values of different types. */
-const ranks = { string: 0, number: 1, false: 2, null: 3, true: 4, record: 5, list: 6, set: 7 } as const;
+/** The order of values of different types. `sort` always puts `undefined` last. */
+const ranks = {
+  string: 0,
+  number: 1,
+  false: 2,
+  null: 3,
+  true: 4,
+  record: 5,
+  list: 6,
+  set: 7,
+  bigint: 8,
+  nan: 9,
+  nativeSet: 10,
+  map: 11,
+  undefined: 12,
+} as const;
 
 function rankOf(value: Value): number {
   if (typeof value === "string") return ranks.string;
   if (typeof value === "boolean") return value ? ranks.true : ranks.false;
-  if (typeof value !== "object") return Number.isSafeInteger(value) ? ranks.number : refuse(value);
+  if (typeof value === "number") return Number.isNaN(value) ? ranks.nan : ranks.number;
+  if (typeof value === "bigint") return ranks.bigint;
+  if (typeof value !== "object") return value === undefined ? ranks.undefined : refuse(value);
   if (value === null) return ranks.null;
   if (Array.isArray(value)) return ranks.list;
   if (value instanceof FiniteSet) return ranks.set;
-  return isPlain(value) ? ranks.record : refuse(value);
+  if (isPlain(value)) return ranks.record;
+  if (!isCollection(value)) return refuse(value);
+  return value instanceof Map ? ranks.map : ranks.nativeSet;
 }
 
 /**
@@ -199,11 +240,19 @@ function rankOf(value: Value): number {
  */
 function compare(one: Value, other: Value): number {
   if (one === other) return 0;
-  if (typeof one === "number" && typeof other === "number") return one - other;
+  if (typeof one === "number" && typeof other === "number") return one - other || rankOf(one) - rankOf(other);
   if (typeof one === "string" && typeof other === "string") return one < other ? -1 : 1;
   if (Array.isArray(one) && Array.isArray(other)) return compareLists(one, other);
   if (one instanceof FiniteSet && other instanceof FiniteSet) return compareLists(listOf(one), listOf(other));
-  return rankOf(one) - rankOf(other) || compareRecords(one as Fields, other as Fields);
+  const rank = rankOf(one);
+  const order = rank - rankOf(other);
+  if (order !== 0) return order;
+  if (rank === ranks.record) return compareRecords(one as Fields, other as Fields);
+  if (rank === ranks.bigint) return (one as bigint) < (other as bigint) ? -1 : 1;
+  return compareLists(
+    [...(one as Collection<Value>)].sort(compare),
+    [...(other as Collection<Value>)].sort(compare),
+  );
 }
 
 function compareLists(one: readonly Value[], other: readonly Value[]): number {
@@ -280,6 +329,8 @@ const scannedMax = 128;
 /** An immutable set of values. Sets with the same elements are equal. Elements are iterated in ascending order. */
 export class FiniteSet<T extends Value> implements Iterable<T> {
   #elements: readonly T[] = none;
+  /** The same array, for `isDeepStrictEqual` and its relatives. They see no private fields, and would find all sets equal. */
+  protected "#contents": readonly T[] = none;
   /** Half of each element's hash, once `has` has needed them. */
   #hashes: readonly number[] | undefined;
   /**
@@ -292,14 +343,14 @@ export class FiniteSet<T extends Value> implements Iterable<T> {
     listOf = (set) => set.#elements;
     inOrder = <U extends Value>(elements: readonly U[]): FiniteSet<U> => {
       const set = new FiniteSet<U>();
-      set.#elements = elements;
+      set.#elements = set["#contents"] = elements;
       return set;
     };
   }
 
   constructor(elements: Iterable<T> = none) {
     if (elements === none) return;
-    this.#elements = ascending([...elements]);
+    this.#elements = this["#contents"] = ascending([...elements]);
   }
 
   get size(): number {
@@ -315,16 +366,21 @@ export class FiniteSet<T extends Value> implements Iterable<T> {
     return this.#elements.values();
   }
 
+  /** Without this, all sets would be the same in a template, in `join` and as the key of a record. */
+  toString(): string {
+    return canonical(this);
+  }
+
   has(element: T): boolean {
     const elements = this.#elements;
-    if (elements.length > scannedMax && element !== undefined) return search(elements, element) >= 0;
+    if (elements.length > scannedMax) return search(elements, element) >= 0;
     if (typeof element !== "object") return elements.includes(element);
     const hashes = (this.#hashes ??= elements.map(lowHalf));
     const hash = lowHalf(element);
     for (let i = 0; i < hashes.length; i++) {
       if (hashes[i] === hash && equal(elements[i] as T, element)) return true;
     }
-    return false;
+    return !equalValuesHashAlike && search(elements, element) >= 0;
   }
 
   isSubsetOf(other: FiniteSet<T>): boolean {
@@ -412,7 +468,9 @@ export function setInOrder<T extends Value>(elements: readonly T[]): FiniteSet<T
   return inOrder(elements);
 }
 
-/** The elements of a list or a set, or the values of a record's fields. */
+/** The elements of a list or a set, or the values of a record's fields. For a Map, see `contentsOf`. */
 export function partsOf(value: Value & object): readonly Value[] {
-  return Array.isArray(value) ? value : value instanceof FiniteSet ? listOf(value) : Object.values(value);
+  if (Array.isArray(value)) return value;
+  if (value instanceof FiniteSet) return listOf(value);
+  return isCollection(value) ? contentsOf(value) : Object.values(value);
 }

@@ -16,8 +16,9 @@ import {
   type PerServer,
 } from "../../../model/index.ts";
 import { models } from "../../../model/registry.ts";
-import { zabModel } from "../../../model/zab/index.ts";
-import { buildModel, explore } from "../explore.ts";
+import { publishedZab } from "../../../model/zab-published/index.ts";
+import { buildModel } from "../explore.ts";
+import { exploreSampled as explore } from "../testing/sampled-audit.ts";
 import { outcome, Outcomes } from "../properties/outcomes.ts";
 import { Projections } from "../properties/judged-projections.ts";
 import { Fingerprints } from "../states/fingerprints.ts";
@@ -33,7 +34,7 @@ describe("the audit reports an engine that", () => {
   const { insert } = Trie.prototype;
   const { find } = Outcomes.prototype;
   const { flip } = Fingerprints.prototype;
-  const unread = layoutOf(buildModel(zabModel, {})).components.findIndex(
+  const unread = layoutOf(buildModel(publishedZab, {})).components.findIndex(
     ({ name }) => name === "msgs[s1][s2]",
   );
   let calls = 0;
@@ -112,7 +113,7 @@ describe("the audit reports an engine that", () => {
     ],
   ])("%s, on zab with default options", async (_, sabotage) => {
     using _spy = sabotage();
-    const error: unknown = await explore(zabModel).catch((thrown: unknown) => thrown);
+    const error: unknown = await explore(publishedZab).catch((thrown: unknown) => thrown);
     expect(error).toBeInstanceOf(OperationError);
     expect(error).toMatchObject({ code: "audit-failed" });
   });

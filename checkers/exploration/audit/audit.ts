@@ -73,8 +73,12 @@ export class Audit {
   readonly #constants: Constants;
   readonly #kept: Check[] = [];
 
-  constructor({ initial, identities, actions }: Model<unknown>, symmetry: boolean) {
-    this.#tables = tablesOf(initial[0] as Fields);
+  constructor(
+    { initial, identities, actions }: Model<unknown>,
+    symmetry: boolean,
+    tableDepths: Readonly<Record<string, number>>,
+  ) {
+    this.#tables = tablesOf(initial[0] as Fields, (variable) => tableDepths[variable] ?? Infinity);
     this.#constants = new Constants([
       ...initial.flatMap((state) => Object.values(state as Fields)),
       ...actions.flatMap(fixedLists).flat(),

@@ -1,4 +1,4 @@
-import { FiniteSet, type Value } from "../../../model/specification/index.ts";
+import { FiniteSet, isCollection, mapCollection, type Value } from "../../../model/specification/index.ts";
 import { ValueTexts, type Fields } from "./plain-values.ts";
 
 /** A cache in the model can make any number of long-lived objects. */
@@ -48,18 +48,24 @@ export class Constants {
     const replaced = (value: Value & object): Value => {
       const constant = this.#byText.get(texts.of(value));
       // The order of fields is another question.
-      if (
-        constant === value ||
-        (constant !== undefined && JSON.stringify(constant) === JSON.stringify(value))
-      )
+      if (constant === value || (constant !== undefined && spelling(constant) === spelling(value)))
         return constant;
+      if (isCollection(value)) return mapCollection(value, put);
       const isRecord = !Array.isArray(value) && !(value instanceof FiniteSet);
       const parts = isRecord ? (Object.values(value) as Value[]) : [...(value as Iterable<Value>)];
       const others = parts.map(put);
-      if (others.every((part, i) => part === parts[i])) return value;
+      if (others.every((part, i) => Object.is(part, parts[i]))) return value;
       if (isRecord) return Object.fromEntries(Object.keys(value).map((key, i) => [key, others[i] as Value]));
       return Array.isArray(value) ? others : new FiniteSet(others);
     };
     return put(state) as Fields;
   }
+}
+
+/** A text that shows the order of a value's fields. */
+function spelling(value: Value): string {
+  return JSON.stringify(value, (_, part: unknown) => {
+    if (typeof part === "bigint") return String(part);
+    return part instanceof Map ? [...part] : (part ?? null);
+  });
 }

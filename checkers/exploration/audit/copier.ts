@@ -1,4 +1,13 @@
-import { FiniteSet, type Value } from "../../../model/specification/index.ts";
+import {
+  FiniteSet,
+  isCollection,
+  isChangedSinceFreeze,
+  literalOf,
+  mapCollection,
+  mutatorsOf,
+  type Atom,
+  type Value,
+} from "../../../model/specification/index.ts";
 import { arranged, unchanged, type Fields, type Rename } from "./plain-values.ts";
 
 /** One way to copy a state. The engine treats all such copies as the same state, so the model must, too. */
@@ -30,6 +39,7 @@ export class Copier {
   readonly #copies: Map<Value, Value> = new Map();
   /** For each kind of record with several fields: how many were copied. */
   readonly kinds: Map<string, number> = new Map();
+  #isOriginalChanged = false;
 
   constructor(variation: Variation) {
     this.#variation = variation;
@@ -40,13 +50,13 @@ export class Copier {
     return this.#made.size;
   }
 
-  /** True if no copy has been changed. */
+  /** True if no value has been changed. */
   get isIntact(): boolean {
     for (const [copy, parts] of this.#made) {
       const now = partsOf(copy);
-      if (now.length !== parts.length || now.some((part, i) => part !== parts[i])) return false;
+      if (now.length !== parts.length || now.some((part, i) => !Object.is(part, parts[i]))) return false;
     }
-    return true;
+    return !this.#isOriginalChanged;
   }
 
   state(state: Fields): Fields {
@@ -58,9 +68,9 @@ export class Copier {
 
   copy(value: Value, rename: Rename): Value {
     if (typeof value === "string") return rename(value);
-    // A clone may contain a Map or a Date, which are not values.
-    if (typeof value !== "object" || value === null || Symbol.toStringTag in value || value instanceof Date)
-      return value;
+    if (typeof value !== "object" || value === null) return value;
+    // A clone may contain a typed array or a Date, which are not values.
+    if ((Symbol.toStringTag in value && !isCollection(value)) || value instanceof Date) return value;
     if (this.#made.size > unsharedMax && this.#copies.has(value)) return this.#copies.get(value)!;
     const copy = this.#copyObject(value, rename);
     this.#copies.set(value, copy);
@@ -71,6 +81,10 @@ export class Copier {
     const part = (each: Value): Value => this.copy(each, rename);
     if (value instanceof FiniteSet) return this.#share(value.map(part));
     if (Array.isArray(value)) return this.#share(this.#finish(Array.from(value, part)));
+    if (isCollection(value)) {
+      this.#isOriginalChanged ||= isChangedSinceFreeze(value);
+      return this.#share(this.#finish(mapCollection(value, part)));
+    }
     const keys = Object.keys(value);
     const fields = new Map<string, Value>(keys.map((key) => [rename(key), part((value as Fields)[key]!)]));
     // A renamed table still lists its identities in their usual order.
@@ -104,12 +118,12 @@ export class Copier {
 
   #share(copy: Value & object): Value {
     if (!this.#variation.isShared) return copy;
-    let key = copy instanceof FiniteSet ? "set" : Array.isArray(copy) ? "list" : "record";
+    let key = copy instanceof FiniteSet ? "set" : Object.prototype.toString.call(copy);
     for (const part of this.#made.get(copy) ?? (copy as FiniteSet<Value>))
       key +=
         typeof part === "object" && part !== null
           ? `#${this.#numbers.get(part)}`
-          : `,${JSON.stringify(part)}`;
+          : `,${literalOf(part as Atom)}`;
     const known = this.#shared.get(key);
     if (known !== undefined) return known;
     this.#shared.set(key, copy);
@@ -119,10 +133,17 @@ export class Copier {
 }
 
 function partsOf(copy: object): readonly Value[] {
-  return Array.isArray(copy) ? copy.slice() : [...Object.keys(copy), ...(Object.values(copy) as Value[])];
+  if (Array.isArray(copy)) return copy.slice();
+  if (copy instanceof Map || copy instanceof Set) return [...copy.keys(), ...copy.values()];
+  return [...Object.keys(copy), ...(Object.values(copy) as Value[])];
 }
 
 function watched<T extends object>(target: T, onChange: () => void): T {
+  // The methods of a Map or a Set do not work on a proxy.
+  if (target instanceof Map || target instanceof Set) {
+    for (const name of mutatorsOf(target)) Object.defineProperty(target, name, { value: onChange });
+    return target;
+  }
   return new Proxy(target, {
     defineProperty: (it, key, descriptor) => (onChange(), Reflect.defineProperty(it, key, descriptor)),
     deleteProperty: (it, key) => (onChange(), Reflect.deleteProperty(it, key)),

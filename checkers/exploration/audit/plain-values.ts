@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { FiniteSet, ModelError, type Value } from "../../../model/specification/index.ts";
+import { FiniteSet, isCollection, ModelError, type Value } from "../../../model/specification/index.ts";
 
 /* The audit handles values with its own code, so that it shares no mistake with the engine's hashes, ids and layouts. */
 
@@ -44,7 +44,8 @@ export class ValueTexts {
 
   readonly of = (value: Value): string => {
     if (typeof value === "string") return JSON.stringify(this.rename(value));
-    if (typeof value !== "object" || value === null) return String(value);
+    if (typeof value === "bigint") return `${value}n`;
+    if (typeof value !== "object" || value === null) return Object.is(value, -0) ? "-0" : String(value);
     let text = this.known.get(value);
     if (text !== undefined) return text;
     text = this.#ofObject(value);
@@ -63,6 +64,7 @@ export class ValueTexts {
       throw new ModelError("uses a symbol as a key, which a state cannot keep: use a text");
     if (Array.isArray(value)) return `[${[...(value as Value[])].map(this.of).join()}]`;
     if (value instanceof FiniteSet) return `{${[...value].map(this.of).sort().join()}}`;
+    if (isCollection(value)) return `${value.constructor.name}(${[...value].map(this.of).join()})`;
     const fields = Object.keys(value).map(
       (name) => `${this.rename(name)}:${this.of((value as Fields)[name]!)}`,
     );
@@ -73,14 +75,14 @@ export class ValueTexts {
 /** Where a state has tables: for each key that holds one, where that has tables. */
 export type Tables = ReadonlyMap<string, Tables>;
 
-/** The tables of a state: variables, and entries of tables, whose keys are all identities. */
-export function tablesOf(state: Fields): Tables {
+/** The tables of a state: variables, and entries of tables, whose keys are all identities. `depthOf` limits their nesting. */
+export function tablesOf(state: Fields, depthOf: (key: string) => number): Tables {
   const isTable = (value: Value): boolean => {
     const keys = typeof value === "object" && value !== null ? Object.keys(value) : [];
     return keys.length > 0 && keys.every((key) => /^<[^<>]+>$/.test(key));
   };
-  const inner = Object.entries(state).filter(([, value]) => isTable(value));
-  return new Map(inner.map(([key, table]) => [key, tablesOf(table as Fields)]));
+  const inner = Object.entries(state).filter(([key, value]) => depthOf(key) !== 0 && isTable(value));
+  return new Map(inner.map(([key, table]) => [key, tablesOf(table as Fields, () => depthOf(key) - 1)]));
 }
 
 /** Makes what `next` is in plain JavaScript: a copy of a state that has its own tables, and shares all other values. */
@@ -107,7 +109,7 @@ export function changesOf(
   for (const key in before) {
     const old: Value = before[key]!;
     const value: Value = after[key]!;
-    if (old === value) continue;
+    if (Object.is(old, value)) continue;
     const name = path === "" ? key : `${path}[${texts.rename(key)}]`;
     const inner = tables.get(key);
     if (inner !== undefined) changes.push(...changesOf(old as Fields, value as Fields, inner, texts, name));

@@ -25,6 +25,7 @@ const methods = {
       "lastIndexOf map reduce reduceRight slice some toReversed toSorted with",
   ),
   set: names("difference every filter find has intersection isSubsetOf map some union with without"),
+  collection: names("get has"),
 } as const;
 
 /** Functions that every expression can use. */
@@ -51,6 +52,13 @@ const operators: { readonly [operator: string]: (left: never, right: never) => u
   "/": (left: number, right: number) => left / right,
   "%": (left: number, right: number) => left % right,
 };
+
+function kindOf(object: unknown): keyof typeof methods | undefined {
+  if (object instanceof FiniteSet) return "set";
+  if (object instanceof Map || object instanceof Set) return "collection";
+  if (Array.isArray(object)) return "array";
+  return typeof object === "string" ? "string" : undefined;
+}
 
 function names(text: string): ReadonlySet<string> {
   return new Set(text.split(" "));
@@ -130,6 +138,7 @@ class Evaluation {
       if (key === "size" || key === "length") return object[key];
       throw new Error(`a set has no ${key}`);
     }
+    if (key === "size" && kindOf(object) === "collection") return (object as Set<unknown>).size;
     const isReadable = typeof object === "object" || typeof object === "string";
     return isReadable && Object.hasOwn(object as object, key)
       ? (object as { readonly [name: string]: unknown })[key]
@@ -152,14 +161,7 @@ class Evaluation {
     const object = this.of(owner, scope);
     if (callee["optional"] === true && (object === null || object === undefined)) return undefined;
     const method = this.#key(callee, scope);
-    const kind =
-      object instanceof FiniteSet
-        ? "set"
-        : Array.isArray(object)
-          ? "array"
-          : typeof object === "string"
-            ? "string"
-            : undefined;
+    const kind = kindOf(object);
     if (kind === undefined || !methods[kind].has(method)) throw new Error(`${method} cannot be called here`);
     return (object as { readonly [method: string]: (...given: never[]) => unknown })[method]!(...given);
   }
@@ -188,7 +190,7 @@ class Evaluation {
     return elements.flatMap((element) => {
       if (element.type !== "SpreadElement") return [this.of(element, scope)];
       const spread = this.of(childOf(element, "argument"), scope);
-      if (!Array.isArray(spread) && !(spread instanceof FiniteSet))
+      if (typeof spread !== "object" || kindOf(spread) === undefined)
         throw new Error("only lists and sets can be spread");
       return [...(spread as Iterable<unknown>)];
     });

@@ -65,6 +65,8 @@ function ofSet(
   const without = (these: readonly unknown[], others: readonly unknown[]): readonly unknown[] =>
     these.filter((one) => !others.some((other) => same(one, other)));
   const [added, removed] = [without(after, before), without(before, after)];
+  // Only the order of a Set has changed.
+  if (added.length + removed.length === 0) return undefined;
   if (before.length > 0 && added.length === after.length) return undefined;
   return [
     ...(added.length === 0 ? [] : [[entry, `add  ${list(added)}`] as const]),

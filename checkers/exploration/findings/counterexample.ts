@@ -1,5 +1,5 @@
 import {
-  equal,
+  canonical,
   isIdentity,
   ModelError,
   nameOf,
@@ -9,7 +9,7 @@ import {
   type Value,
 } from "../../../model/specification/index.ts";
 import { encodeValue, type EncodedValue } from "../states/value-codec.ts";
-import { entriesOf, type Layout } from "../states/layout.ts";
+import { hasKeysOf, type Layout, type Shape } from "../states/layout.ts";
 import { showCall } from "../states/show-value.ts";
 import type { Instance } from "../steps/transitions.ts";
 
@@ -149,12 +149,12 @@ function firstIdentity(parameters: readonly Value[]): Identity | undefined {
 }
 
 export function changesBetween(layout: Layout, before: unknown, after: unknown): EntryChange[] {
-  const olds = entriesOf(layout, before);
-  return entriesOf(layout, after).flatMap((entry, component) => {
-    const old = olds[component]!;
-    if (equal(old, entry)) return [];
-    return [
-      { entry: layout.components[component]!.name, before: encodeValue(old), after: encodeValue(entry) },
-    ];
-  });
+  return changesIn(layout.shape, before as Value, after as Value);
+}
+
+function changesIn(shape: Shape, before: Value, after: Value): EntryChange[] {
+  if (shape.kind === "table" && hasKeysOf(shape, before) && hasKeysOf(shape, after))
+    return [...shape.entries].flatMap(([key, inner]) => changesIn(inner, before[key], after[key]));
+  if (canonical(before) === canonical(after)) return [];
+  return [{ entry: shape.name, before: encodeValue(before), after: encodeValue(after) }];
 }

@@ -12,15 +12,15 @@ async function detailsFor(
   definition: ModelDefinition,
   choice: { readonly variant?: string },
 ): Promise<PathDetails> {
-  const { counterexample } = await explore(definition, choice);
+  const { counterexample } = await explore(definition, { ...choice, symmetry: definition === zabModel });
   return detailsOf(buildModel(definition, choice), counterexample!);
 }
 
-it("names the two leaders of an epoch, and the picture shows them", async () => {
+it("names the two orders, and the picture shows the two leaders", async () => {
   const { finding, pictures } = await detailsFor(zabModel, { variant: "half-quorum" });
-  expect(finding).toEqual({ sentence: "s1 and s4 both lead epoch 1", marked: ["s1", "s4"] });
+  expect(finding?.sentence).toBe("s3 delivers 1:1 (w2) where 1:1 (w1) had been delivered: two orders");
   const leaders = pictures?.at(-1)?.filter(({ role, epoch }) => role === "leader" && epoch === 1);
-  expect(leaders?.map(({ name }) => name)).toEqual(["s1", "s4"]);
+  expect(leaders?.map(({ name }) => name)).toEqual(["s2", "s4"]);
 });
 
 it("names the znode that blocks an election, from the step that creates it", async () => {

@@ -1,6 +1,6 @@
 import { inWords } from "../../../model/plural.ts";
 import {
-  judgementOf,
+  vacuous,
   type BreachDescription,
   type Model,
   type Now,
@@ -46,6 +46,18 @@ export function findingOf(
   );
 }
 
+/**
+ * What a property says on a path; `vacuous` if it throws. The search stops at the first false property, so the others may make
+ * no sense in that state. The counterexample must not be lost.
+ */
+export function unlessFailing<T>(judge: () => T): T | typeof vacuous {
+  try {
+    return judge();
+  } catch {
+    return vacuous;
+  }
+}
+
 /** The properties that are false in the last state or for the last step, each with its first false parameter list. */
 function brokenAtEnd(
   { invariants = [], stepProperties = [] }: Model<unknown>,
@@ -60,7 +72,7 @@ function brokenAtEnd(
     lists: readonly (readonly Value[])[],
     holds: (list: readonly Value[]) => unknown,
   ) => {
-    const parameters = lists.find((list) => judgementOf(holds(list)) === false);
+    const parameters = lists.find((list) => unlessFailing(() => holds(list)) === false);
     return parameters === undefined ? [] : [{ property, parameters }];
   };
   return [

@@ -4,7 +4,6 @@ import {
   type BreachDescription,
   type Judgement,
   type Model,
-  type Now,
   type Picture,
   type Source,
   type Value,
@@ -12,9 +11,10 @@ import {
 import { guardsOf } from "../conditions/guards.ts";
 import { whyFalse, type FalsePart } from "../conditions/why-false.ts";
 import { showValue } from "../states/show-value.ts";
-import { decodeValue, encodeValue } from "../states/value-codec.ts";
+import { encodeValue } from "../states/value-codec.ts";
 import type { Counterexample } from "./counterexample.ts";
-import { findingOf } from "./finding.ts";
+import { decodePath, departureOf, type Departure } from "./departures.ts";
+import { findingOf, unlessFailing } from "./finding.ts";
 
 /** Why a property is false in a state: for whom, and what is false if that can be said. */
 export interface BrokenFor extends Partial<FalsePart> {
@@ -51,6 +51,7 @@ export interface PathDetails {
   readonly pictures?: readonly Picture[];
   /** What happened; absent for a walk that breaks nothing. */
   readonly finding?: BreachDescription;
+  readonly departure?: Departure;
 }
 
 type Condition = (...given: readonly unknown[]) => unknown;
@@ -58,11 +59,8 @@ type Lists = readonly (readonly Value[])[];
 
 /** Judges every state of a path, and says why each step was possible. */
 export function detailsOf(model: Model<unknown>, path: Counterexample): PathDetails {
-  const { initial, steps } = path;
-  const states = [initial, ...steps.map(({ state }) => state)].map(
-    (state) => decodeValue(state) as Now<unknown>,
-  );
-  const taken = steps.map(({ action, parameters }) => ({ action, parameters: parameters.map(decodeValue) }));
+  const { states, taken } = decodePath(path);
+  const departure = departureOf(model, path);
   const { explanation, picture, sources = {} } = model.presentation ?? {};
   const stepDetails = taken.map((step, index) => {
     const action = model.actions.find(({ name }) => name === step.action);
@@ -79,7 +77,7 @@ export function detailsOf(model: Model<unknown>, path: Counterexample): PathDeta
   ): JudgedProperty => {
     const broken: { [step: number]: BrokenFor } = {};
     const values = states.map((_, step) => {
-      const judgement = judge(step);
+      const judgement = unlessFailing(() => judge(step));
       if (typeof judgement !== "object") return typeof judgement === "boolean" ? judgement : null;
       broken[step] = judgement;
       return false;
@@ -99,6 +97,7 @@ export function detailsOf(model: Model<unknown>, path: Counterexample): PathDeta
       ? {}
       : { pictures: states.map((now, step) => picture(now, states.slice(0, step))) }),
     ...(finding === undefined ? {} : { finding }),
+    ...(departure === undefined ? {} : { departure }),
     steps: stepDetails,
     properties: [
       ...invariants.map((each) =>

@@ -3,6 +3,7 @@ import type { EncodedValue } from "../states/value-codec.ts";
 import { describeReturn } from "./broken-promise.ts";
 import { changeLines } from "./changes.ts";
 import type { Counterexample, CounterexampleStep } from "./counterexample.ts";
+import type { Departure } from "./departures.ts";
 
 /** What is watched in a state: "now.log[s1].length = 2". */
 export type ShownExpressions = (state: EncodedValue) => readonly string[];
@@ -42,6 +43,7 @@ export function pathRows(
   { initial, length, steps, trap, loop, property }: Counterexample,
   words: readonly (string | null)[],
   { watch, ...details }: StepDetails & { readonly watch: ShownExpressions },
+  departure?: Departure,
 ): readonly PathRow[] {
   const watched = (state: Counterexample["initial"]): readonly PathRow[] => watch(state).map(valueRow);
   const showsValues = details.changes || (words[0] ?? null) === null;
@@ -63,6 +65,7 @@ export function pathRows(
     ...(repeats === 0 ? [again] : []),
     ...steps.flatMap((step, index) => [
       ...stepRows(step, index, words[index] ?? null, details),
+      ...(departure?.step === index + 1 ? [remark(`^ ${departure.sentence}`)] : []),
       ...watched(step.state),
       ...(trap !== undefined && index + 2 === length && steps.length >= length ? [lost] : []),
       ...(repeats === index + 1 ? [again] : []),
@@ -88,7 +91,7 @@ const ends: { readonly [end in NonNullable<Counterexample["trap"]>]: string } = 
   cut: "too many states follow to show why",
 };
 
-/** "  3. FollowerProcessNEWEPOCH(s2, s1)" and what it changed; or only its words, if the model has any. */
+/** "  3. Follow(s2, s1)" and what it changed; or only its words, if the model has any. */
 export function stepLines(...step: Parameters<typeof stepRows>): string[] {
   return stepRows(...step).map((row) => rowHead(row) + row.text);
 }

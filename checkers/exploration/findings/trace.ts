@@ -233,18 +233,24 @@ function successorOfLast({ loop, steps }: Counterexample): number {
 }
 
 function itfValue(encoded: EncodedValue): unknown {
-  if (typeof encoded === "number") return { "#bigint": String(encoded) };
+  if (typeof encoded === "number") return itfLiteral(String(encoded));
   if (encoded === null) return "null";
   if (typeof encoded !== "object") return encoded;
   if (Array.isArray(encoded)) return (encoded as readonly EncodedValue[]).map(itfValue);
   const record = encoded as { readonly [name: string]: EncodedValue };
   if (typeof record["#id"] === "string") return record["#id"];
+  if (typeof record["#literal"] === "string") return itfLiteral(record["#literal"]);
   if (Array.isArray(record["#set"])) return { "#set": (record["#set"] as EncodedValue[]).map(itfValue) };
   if (Array.isArray(record["#map"])) {
     const entries = record["#map"] as readonly (readonly [EncodedValue, EncodedValue])[];
     return { "#map": entries.map(([key, value]) => [itfValue(key), itfValue(value)]) };
   }
   return itfRecord(record);
+}
+
+/** The format's only numbers are integers. */
+function itfLiteral(literal: string): object {
+  return /^-?\d+n?$/.test(literal) ? { "#bigint": literal.replace("n", "") } : { "#unserializable": literal };
 }
 
 function itfRecord(record: { readonly [name: string]: EncodedValue }): object {

@@ -15,6 +15,7 @@ import {
   type Model,
   type ModelDefinition,
   type ParameterDeclaration,
+  type PathHistory,
   type Presentation,
   type Recoverable,
   type TemporalProperty,
@@ -72,6 +73,7 @@ const fields = {
     name: "text?",
     parameters: "record?",
     variant: "text?",
+    original: "function?",
     identities: "list?",
     initial: "list?",
     actions: "list?",
@@ -84,6 +86,7 @@ const fields = {
     fairness: "list?",
     measures: "list?",
     history: "record?",
+    pathHistory: "record?",
     ghosts: "list?",
     presentation: "record?",
   } satisfies Fields<Model<unknown>>,
@@ -108,6 +111,7 @@ const fields = {
   fairness: { kind: "text", actions: "list", each: "function?" } satisfies Fields<Fairness>,
   measure: { name: "text", most: "integer", of: "function" } satisfies Fields<Measure<unknown>>,
   history: { variable: "text", promises: "list" } satisfies Fields<HistoryDeclaration<unknown>>,
+  pathHistory: { as: "text", of: "function" } satisfies Fields<PathHistory<unknown>>,
   promise: {
     ...property,
     as: "text",
@@ -174,6 +178,7 @@ export function checkModel(model: Model<unknown>): void {
     refuse(`two of its sets of identities contain ${twice}: give one of them another prefix`);
   for (const action of actions) checkAction(action);
   if (history !== undefined) checkFields("its history", history, fields.history);
+  if (model.pathHistory !== undefined) checkFields("its pathHistory", model.pathHistory, fields.pathHistory);
   checkFields("its presentation", model.presentation ?? {}, fields.presentation);
   checkVariables(model, "ghosts", model.ghosts ?? []);
   checkVariables(model, "its history", history === undefined ? [] : [history.variable]);

@@ -15,7 +15,7 @@ import type { Knowledge } from "../properties/property-knowledge.ts";
 import type { StepProperties } from "../properties/step-properties.ts";
 import { numberOfPair, pairNumbers, pairsOf, type FieldPair } from "../states/field-orders.ts";
 import type { Fingerprints } from "../states/fingerprints.ts";
-import type { Layout } from "../states/layout.ts";
+import { tableDepthsOf, type Layout } from "../states/layout.ts";
 import type { Ids, Packing } from "../states/packing.ts";
 import { changesInPlace, dependsOnMore, failureOf } from "../steps/attempt.ts";
 import { field } from "../steps/effect-record.ts";
@@ -58,6 +58,8 @@ const rowsPerWork = 200;
 export class Auditor {
   /** The position of the row that is being audited. */
   row = 0;
+  /** The work (see `PlainRun.work`) that whole states have taken. */
+  stateWork = 0;
   readonly #program: Audited;
   readonly #scope: AuditScope;
   readonly #audit: Audit;
@@ -75,7 +77,7 @@ export class Auditor {
   constructor(program: Audited, scope: AuditScope, symmetry: boolean, firstFlag: number) {
     this.#program = program;
     this.#scope = scope;
-    this.#audit = new Audit(program.model, symmetry);
+    this.#audit = new Audit(program.model, symmetry, tableDepthsOf(program.model));
     this.#revisits = symmetry ? new Revisits(program.layout) : undefined;
     this.#firstFlag = firstFlag;
   }
@@ -109,7 +111,9 @@ export class Auditor {
     const { actions } = this.#program.model;
     let count = 0;
     const audit = (): void => this.#check(rows, (start + count) % rows.count, steps, actions, true);
+    const before = this.#audit.work;
     while (count < rows.count && this.#spend("state", audit)) count++;
+    this.stateWork += this.#audit.work - before;
     return count;
   }
 

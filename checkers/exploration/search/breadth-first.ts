@@ -99,8 +99,11 @@ export class BreadthFirst {
   }
 
   /** Explores on the calling thread, and lets other code run now and then. For one worker. */
-  async run(): Promise<void> {
-    for (const breathe = breathing(); this.control[word.done] === 0; await breathe()) this.#step();
+  async run(afterChunk?: () => void): Promise<void> {
+    for (const breathe = breathing(); this.control[word.done] === 0; await breathe()) {
+      this.#step();
+      afterChunk?.();
+    }
   }
 
   /** Explores until all workers are done. */

@@ -3,6 +3,7 @@ import { fileURLToPath } from "node:url";
 import { Worker } from "node:worker_threads";
 import { OperationError, type OperationErrorCode } from "../../../model/errors.ts";
 import { ModelError, type Parameters } from "../../../model/specification/index.ts";
+import type { TableDepths } from "../states/layout.ts";
 import type { ExplorationIdentity } from "../storage/exploration-identity.ts";
 import type { SharedMemory } from "../storage/shared-memory.ts";
 import type { AuditScope } from "./auditor.ts";
@@ -17,6 +18,7 @@ export interface ModelReference {
   readonly variant: string | null;
   /** The properties to judge; undefined for all. */
   readonly properties: readonly string[] | undefined;
+  readonly tableDepths: TableDepths;
 }
 
 /** What a worker gets when it starts. */
@@ -50,6 +52,7 @@ export type WorkerReport =
       readonly message: string;
       readonly place: string | undefined;
       readonly state: readonly string[];
+      readonly cause: { readonly tableDepths: TableDepths | undefined };
     }
   | {
       readonly type: "failed";

@@ -3,7 +3,9 @@ import { OperationError, messageOf } from "../../../model/errors.ts";
 import { ModelError, type Model, type ModelDefinition } from "../../../model/specification/index.ts";
 import { definitionsOf } from "../input/definitions.ts";
 import { selectProperties } from "../input/select-properties.ts";
+import { depthsAvoiding, tableDepths } from "../states/layout.ts";
 import { symmetriesOf } from "../states/symmetry.ts";
+import { failureOf } from "../steps/attempt.ts";
 import { Checkpoints } from "../storage/checkpoint.ts";
 import { engineVersion } from "../storage/exploration-identity.ts";
 import type { Frontier } from "../storage/frontier.ts";
@@ -20,7 +22,14 @@ try {
     report({ type: "failed", kind: "operation", code: error.code, message, hint: error.hint });
   } else if (error instanceof ModelError) {
     const { place, state } = error;
-    report({ type: "failed", kind: "model", message, place, state });
+    report({
+      type: "failed",
+      kind: "model",
+      message,
+      place,
+      state,
+      cause: { tableDepths: depthsAvoiding(error) },
+    });
   } else report({ type: "failed", kind: "other", message });
 }
 
@@ -31,7 +40,10 @@ function report(message: WorkerReport): void {
 async function work(order: WorkerOrder): Promise<WorkerReport> {
   if (order.engine !== engineVersion)
     throw new Error("the compiled code is from another version: run npm run build");
-  const model = await find(order.model);
+  const found = await find(order.model).catch((error: unknown) => {
+    throw failureOf(error, "building it in a worker", undefined);
+  });
+  const model = { ...found, [tableDepths]: order.model.tableDepths };
   const program = new Program(model, order.memory.values, {
     view: order.view,
     audit: order.audit,

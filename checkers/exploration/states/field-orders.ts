@@ -23,7 +23,7 @@ export function pairsOf(keys: readonly string[]): FieldPair[] {
 /** The pairs of fields that come in different orders in two equal values. */
 export function swappedFields(one: Value, other: Value): FieldPair[] {
   if (typeof one !== "object" || one === null || fieldOrderOf(one) === fieldOrderOf(other)) return [];
-  if (Array.isArray(one) || one instanceof FiniteSet) {
+  if (Array.isArray(one) || one instanceof FiniteSet || one instanceof Map) {
     const others = partsOf(other as Value & object);
     return partsOf(one).flatMap((part, at) => swappedFields(part, others[at]!));
   }

@@ -1,4 +1,6 @@
+import { isRecord } from "../../../model/json.ts";
 import {
+  equal,
   isTable,
   ModelError,
   nameOf,
@@ -23,6 +25,8 @@ interface Part {
 export interface TableShape extends Part {
   readonly kind: "table";
   readonly entries: ReadonlyMap<string, Shape>;
+  /** All members of the sets of identities that its keys come from. */
+  readonly domain: readonly unknown[];
 }
 
 /** A variable's structure: a single entry, or a table. */
@@ -56,6 +60,25 @@ export interface Layout {
   readonly components: readonly Component[];
 }
 
+/** For each variable whose keys have changed in some state: how many levels of it are tables. Below them it is one entry. */
+export type TableDepths = { readonly [variable: string]: number };
+
+/** The key under which a model that is being explored has its `TableDepths`. */
+export const tableDepths: unique symbol = Symbol("tableDepths");
+
+export function tableDepthsOf(model: Model<unknown>): TableDepths {
+  return (model as { readonly [tableDepths]?: TableDepths })[tableDepths] ?? {};
+}
+
+/** The depths with which an error would not have happened; undefined if no change of a table's keys has caused it. */
+export function depthsAvoiding(error: unknown): TableDepths | undefined {
+  if (!(error instanceof ModelError)) return undefined;
+  return (
+    (error.cause as { readonly tableDepths?: TableDepths } | undefined)?.tableDepths ??
+    depthsAvoiding(error.cause)
+  );
+}
+
 /**
  * The layout of a model's states, taken from the first initial state. A `view` hides the ghosts. Throws ModelError if there
  * is no initial state.
@@ -67,7 +90,7 @@ export function layoutOf(model: Model<unknown>, view: boolean = false): Layout {
   const shapeOf = (variable: Variable, path: readonly Identity[], position: number, value: Value): Shape => {
     const name = componentName(variable.name, path);
     const part = { name, position, variable: variable.index, isGhost: variable.isGhost };
-    if (!isTable(value))
+    if (!isTable(value) || path.length === tableDepthsOf(model)[variable.name])
       return {
         kind: "entry",
         ...part,
@@ -77,7 +100,13 @@ export function layoutOf(model: Model<unknown>, view: boolean = false): Layout {
       ([key, entry], at) =>
         [key, shapeOf(variable, [...path, key as unknown as Identity], at, entry)] as const,
     );
-    return { kind: "table", ...part, entries: new Map(inner) };
+    const sets = model.identities.filter(({ members }) => members.some((member) => member in value));
+    return {
+      kind: "table",
+      ...part,
+      entries: new Map(inner),
+      domain: sets.flatMap(({ members }) => members),
+    };
   };
   const variables = Object.keys(first).map((name, index): Variable => {
     const isGhost = model.ghosts?.includes(name as never) === true;
@@ -86,7 +115,15 @@ export function layoutOf(model: Model<unknown>, view: boolean = false): Layout {
   if (variables.length === 0) throw new ModelError("the model's state has no variables");
   const values = Object.values(first) as Value[];
   const entries = new Map(variables.map((each, at) => [each.name, shapeOf(each, [], at, values[at]!)]));
-  const shape = { kind: "table", name: "", position: 0, variable: -1, isGhost: false, entries } as const;
+  const shape = {
+    kind: "table",
+    name: "",
+    position: 0,
+    variable: -1,
+    isGhost: false,
+    entries,
+    domain: [],
+  } as const;
   return { shape, variables, components };
 }
 
@@ -107,16 +144,25 @@ export function forEachEntry(
     visit(shape.component, value);
     return;
   }
-  const table = (typeof value === "object" && value !== null ? value : {}) as Record<string, Value>;
-  const keys = Object.keys(table);
-  if (keys.length !== shape.entries.size || !keys.every((key) => shape.entries.has(key))) {
-    throw new ModelError(
-      shape.name === ""
-        ? "initial states must all have the same variables"
-        : `${shape.name} must have an entry for each of its identities, as in the initial state`,
-    );
-  }
-  for (const [key, inner] of shape.entries) forEachEntry(inner, table[key]!, visit);
+  if (!hasKeysOf(shape, value)) throw otherKeysError(shape, value);
+  for (const [key, inner] of shape.entries) forEachEntry(inner, value[key], visit);
+}
+
+/** True if a value has exactly the keys of a table. */
+export function hasKeysOf({ entries }: TableShape, value: unknown): value is Record<string, Value> {
+  const keys = isRecord(value) ? Object.keys(value) : [];
+  return keys.length === entries.size && keys.every((key) => entries.has(key));
+}
+
+function otherKeysError({ name }: TableShape, value: Value): ModelError {
+  if (name === "") return new ModelError("initial states must all have the same variables");
+  const [variable = "", ...path] = name.split("[");
+  // Anything else is probably a forgotten index: `next.role = "leader"`.
+  const isMeant = isTable(value) || equal(value ?? {}, {});
+  return new ModelError(
+    `${name} must have an entry for each of its identities, as in the initial state: give absent ones the entry null, or use a Map`,
+    isMeant ? { cause: { tableDepths: { [variable]: path.length } } } : {},
+  );
 }
 
 /** Calls `visit` with a state or a table, and with each table inside it. The value must have this shape. */

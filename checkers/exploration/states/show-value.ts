@@ -6,6 +6,7 @@ export function showValue(encoded: unknown): string {
   if (Array.isArray(encoded)) return `<<${encoded.map(showValue).join(", ")}>>`;
   const record = encoded as { readonly [name: string]: unknown };
   if (typeof record["#id"] === "string") return record["#id"];
+  if (typeof record["#literal"] === "string") return record["#literal"];
   if (Array.isArray(record["#set"])) return `{${record["#set"].map(showValue).join(", ")}}`;
   if (Array.isArray(record["#map"])) {
     const entries = record["#map"] as readonly (readonly [unknown, unknown])[];

@@ -1,14 +1,22 @@
-import { FiniteSet, partsOf, setInOrder, type Value } from "../../../model/specification/index.ts";
+import {
+  FiniteSet,
+  literalOf,
+  parseLiteral,
+  partsOf,
+  setInOrder,
+  type Atom,
+  type Value,
+} from "../../../model/specification/index.ts";
 
 /*
  * How a value is written in the log. A body begins with an int that holds a form and a number:
  *
  * - integer: the integer itself
  * - part: the id of a value that has an entry of its own
- * - atom (a text, a large number, a boolean or null): the length of its JSON, whose 16-bit units follow
- * - list, set, record: the number of parts, whose bodies follow. A record has its names first.
+ * - atom (any other value without parts): the length of its literal, whose 16-bit units follow
+ * - list, set, record, Set, Map: the number of parts, whose bodies follow. A record and a Map have their keys first.
  */
-const forms = { integer: 0, part: 1, atom: 2, list: 3, set: 4, record: 5 } as const;
+const forms = { integer: 0, part: 1, atom: 2, list: 3, set: 4, record: 5, nativeSet: 6, map: 7 } as const;
 const formBits = 3;
 
 function head(form: number, number: number): number {
@@ -16,14 +24,21 @@ function head(form: number, number: number): number {
 }
 
 function fitsIntoHead(value: Value): value is number {
-  return typeof value === "number" && (value << formBits) >> formBits === value;
+  return typeof value === "number" && Object.is((value << formBits) >> formBits, value);
+}
+
+function formOf(value: object): number {
+  if (Array.isArray(value)) return forms.list;
+  if (value instanceof FiniteSet) return forms.set;
+  if (value instanceof Set) return forms.nativeSet;
+  return value instanceof Map ? forms.map : forms.record;
 }
 
 /** Appends a value to a body, and returns the body. `idOf` returns the id of a part; -1 if it must be written out. */
 export function writeBody(value: Value, idOf: (part: Value) => number, body: number[] = []): number[] {
   if (fitsIntoHead(value)) body.push(head(forms.integer, value));
   else if (typeof value === "object" && value !== null) {
-    const form = Array.isArray(value) ? forms.list : value instanceof FiniteSet ? forms.set : forms.record;
+    const form = formOf(value);
     const parts = form === forms.record ? [...Object.keys(value), ...partsOf(value)] : partsOf(value);
     body.push(head(form, parts.length));
     for (let i = 0; i < parts.length; i++) {
@@ -32,7 +47,7 @@ export function writeBody(value: Value, idOf: (part: Value) => number, body: num
       else writeBody(parts[i]!, idOf, body);
     }
   } else {
-    const text = JSON.stringify(value);
+    const text = literalOf(value as Atom);
     body.push(head(forms.atom, text.length));
     for (let i = 0; i < text.length; i++) body.push(text.charCodeAt(i));
   }
@@ -47,15 +62,17 @@ export function readBody(ints: Int32Array, cursor: { at: number }, partOf: (id: 
   if (form === forms.part) return partOf(number);
   if (form === forms.atom) {
     const units = ints.subarray(cursor.at, (cursor.at += number));
-    return JSON.parse(Array.from(units, (unit) => String.fromCharCode(unit)).join("")) as Value;
+    return parseLiteral(Array.from(units, (unit) => String.fromCharCode(unit)).join(""));
   }
   const parts: Value[] = [];
   for (let i = 0; i < number; i++) parts.push(readBody(ints, cursor, partOf));
   // A copy takes less memory than an array that has grown.
   if (form === forms.list) return parts.slice();
   if (form === forms.set) return setInOrder(parts.slice());
-  const names = parts.splice(0, number / 2) as string[];
-  return Object.fromEntries(names.map((name, i) => [name, parts[i]!]));
+  if (form === forms.nativeSet) return new Set(parts);
+  const keys = parts.splice(0, number / 2);
+  const entries = keys.map((key, i) => [key, parts[i]] as const);
+  return form === forms.map ? new Map(entries) : (Object.fromEntries(entries) as Value);
 }
 
 /** The first element of a list that begins with a small integer, from the place of its body. */

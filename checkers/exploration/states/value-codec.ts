@@ -2,11 +2,16 @@ import {
   FiniteSet,
   identityNamed,
   isIdentity,
+  literalOf,
   nameOf,
+  parseLiteral,
   type Value,
 } from "../../../model/specification/index.ts";
 
-/** A value as JSON: identities `{"#id": "s1"}`, sets `{"#set": [...]}`, tables of identities `{"#map": [[key, value], ...]}`. */
+/**
+ * A value as JSON: identities `{"#id": "s1"}`, sets `{"#set": [...]}`, tables of identities `{"#map": [[key, value], ...]}`.
+ * JavaScript's own Set and Map also have a `"#class"`. What JSON would lose is written as `{"#literal": "1n"}`.
+ */
 export type EncodedValue =
   | null
   | boolean
@@ -17,8 +22,13 @@ export type EncodedValue =
 
 export function encodeValue(value: Value): EncodedValue {
   if (isIdentity(value)) return { "#id": nameOf(value) };
+  if (value === undefined || typeof value === "bigint") return { "#literal": literalOf(value) };
+  if (typeof value === "number" && (!Number.isFinite(value) || Object.is(value, -0)))
+    return { "#literal": literalOf(value) };
   if (typeof value !== "object" || value === null) return value;
   if (value instanceof FiniteSet) return { "#set": [...value].map(encodeValue) };
+  if (value instanceof Set) return { "#class": "Set", "#set": [...value].map(encodeValue) };
+  if (value instanceof Map) return { "#class": "Map", "#map": [...value].map(encodeValue) };
   if (Array.isArray(value)) return (value as readonly Value[]).map(encodeValue);
   const result: Record<string, EncodedValue> = {};
   const map: [EncodedValue, EncodedValue][] = [];
@@ -34,6 +44,9 @@ export function decodeValue(encoded: EncodedValue): Value {
   if (Array.isArray(encoded)) return (encoded as readonly EncodedValue[]).map(decodeValue);
   const record = encoded as { readonly [name: string]: EncodedValue };
   if (typeof record["#id"] === "string") return identityNamed(record["#id"]);
+  if (typeof record["#literal"] === "string") return parseLiteral(record["#literal"]);
+  if (record["#class"] === "Set") return new Set(decodeValue(record["#set"]!) as Value[]);
+  if (record["#class"] === "Map") return new Map(decodeValue(record["#map"]!) as [Value, Value][]);
   if (Array.isArray(record["#set"])) return new FiniteSet(record["#set"].map(decodeValue));
   const result: Record<string, Value> = {};
   for (const [name, field] of Object.entries(record)) {

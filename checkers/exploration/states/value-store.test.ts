@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, it, vi } from "vitest";
 import { canonical, freeze, setOf, type Value } from "../../../model/index.ts";
-import { valuesOf } from "../testing/random-values.ts";
+import { awkwardAtoms, valuesOf } from "../testing/random-values.ts";
 import { IdTable } from "./id-table.ts";
 import { makeValueLog } from "./value-log.ts";
 import { ValueStore } from "./value-store.ts";
@@ -9,7 +9,7 @@ import { ValueStore } from "./value-store.ts";
 const deaf = { added() {}, reordered() {} };
 
 const value = valuesOf(
-  [null, true, false, 0, -1, 2 ** 28 - 1, 2 ** 28, -(2 ** 28) - 1, 2 ** 40, "", "0", "\ud800", "🦓"],
+  [...awkwardAtoms, true, false, -1, 2 ** 28 - 1, 2 ** 28, -(2 ** 28) - 1, 2 ** 40, "", "0", "\ud800", "🦓"],
   ["x", "0", "__proto__"],
 );
 

@@ -19,7 +19,7 @@ export interface StoreListener {
 export class ValueStore {
   readonly #log: ValueLog;
   /** A value from another worker is undefined until it is needed. `#places` has its position in the log. */
-  readonly #values: (Value | undefined)[][];
+  readonly #values: Value[][];
   readonly #places: number[][];
   readonly #ids: IdTable[];
   /** One more kind, for the atoms that values in the log refer to. */
@@ -64,7 +64,10 @@ export class ValueStore {
   value(kind: number, id: number): Value {
     const value = this.#values[kind]![id];
     if (value !== undefined) return value;
-    const built = readBody(this.#log.ints, { at: this.#places[kind]![id]! }, this.#atomOf);
+    const at = this.#places[kind]![id];
+    // A value that is not in the log cannot be missing, so it is `undefined` itself.
+    if (at === undefined) return undefined;
+    const built = readBody(this.#log.ints, { at }, this.#atomOf);
     return (this.#values[kind]![id] = freeze(built));
   }
 
@@ -100,7 +103,7 @@ export class ValueStore {
   }
 
   /** `place` is -1 for a value that is not in the log. */
-  #add(kind: number, hash: Hash, place: number, value: Value | undefined): number {
+  #add(kind: number, hash: Hash, place: number, value: Value): number {
     const id = this.#ids[kind]!.add(hash);
     this.#values[kind]!.push(value);
     if (place >= 0) this.#places[kind]!.push(place);

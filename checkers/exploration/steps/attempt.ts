@@ -1,3 +1,5 @@
+import { inspect } from "node:util";
+import { InputError, OperationError } from "../../../model/errors.ts";
 import { ModelError, type Value } from "../../../model/specification/index.ts";
 import { PackingOutgrown } from "../states/packing.ts";
 import { showCall } from "../states/show-value.ts";
@@ -35,8 +37,29 @@ export function failureOf(
   return new ModelError(`${call}: ${reasonOf(error)}`, { cause: error, place });
 }
 
+/**
+ * Turns an error for which a model is to blame into an InputError: "lock.js:14: Release(c1): ...", with the state below. Returns
+ * any other error unchanged. It also knows errors from outside of `attempt`: by the user's bundled module in their stack, or
+ * because zabcheck itself throws only instances of Error, with a stack.
+ */
+export function blameModel(model: string, error: unknown): unknown {
+  if (error instanceof InputError || error instanceof OperationError) return error;
+  const isKnown = error instanceof ModelError;
+  if (!isKnown && error instanceof Error && error.stack && !error.stack.includes("data:text/javascript"))
+    return error;
+  const place = isKnown ? (error.place ?? placeOfError(error.cause)) : placeOfError(error);
+  const details = isKnown && error.state.length > 0 ? ["the state there:", ...error.state] : [];
+  return new InputError(
+    `${place ?? `the model ${model}`}: ${reasonOf(error)}`,
+    "correct the model",
+    error,
+    details,
+  );
+}
+
 function reasonOf(error: unknown): string {
-  if (!(error instanceof Error)) return `threw ${String(error)}`;
+  if (!(error instanceof Error))
+    return `threw ${typeof error === "string" ? error : inspect(error, { breakLength: Infinity })}`;
   if (error instanceof TrieConflict) return dependsOnMore;
   const mutates = /read only property|not extensible|Cannot (?:delete|define|redefine) property/.test(
     error.message,

@@ -1,7 +1,7 @@
 import { expect, it, vi } from "vitest";
 import { disabled, opaque, servers, table, vocabulary, type Model } from "../../../model/index.ts";
 import { AuditBudget } from "../audit/budget.ts";
-import { explore } from "../explore.ts";
+import { exploreSampled as explore } from "../testing/sampled-audit.ts";
 import { ActionNovelty } from "./novelty.ts";
 import { Transitions } from "./transitions.ts";
 

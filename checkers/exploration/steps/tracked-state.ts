@@ -1,8 +1,10 @@
 import { inspect } from "node:util";
 import {
   FiniteSet,
+  isCollection,
   isFrozen,
   isIdentity,
+  mapCollection,
   nameOf,
   updating,
   type Value,
@@ -37,6 +39,9 @@ const self: unique symbol = Symbol("tracked");
 /** Names that JavaScript itself looks up: when it awaits a value, and when it converts one to JSON. */
 const lookedUp: readonly string[] = ["then", "toJSON"];
 
+/** What a variable holds while it names no identity. A table may be asked for it: `now.up[now.leader]`. */
+const nobody = /^(?:null|undefined|none|nil|nobody|false|-1|)$/i;
+
 /**
  * A state or one of its tables, for one call of a model's function. `object` behaves like a plain object, and reports which entries
  * are read. Each call gets new objects, so a cache that is keyed by `now` or by a table cannot hide a read.
@@ -51,8 +56,8 @@ export class Tracked {
   readonly #call: number;
   readonly #offset: number;
   readonly #isDraft: boolean;
-  /** By position: the tables that were handed out, and the values that were assigned. */
-  #slots: (Value | undefined)[] | undefined;
+  /** By position: the tables that were handed out, and the values that were assigned. Other positions are holes. */
+  #slots: Value[] | undefined;
 
   constructor(shape: TableShape, tracker: Tracker, offset: number, isDraft: boolean) {
     this.#shape = shape;
@@ -94,7 +99,7 @@ export class Tracked {
     if (slots === undefined) return;
     for (const shape of this.#shape.entries.values()) {
       const value = slots[shape.position];
-      if (value === undefined) continue;
+      if (!(shape.position in slots)) continue;
       if (shape.kind === "entry") this.#tracker.write(shape.component, untracked(value));
       else this.#settleTable(shape, value);
     }
@@ -128,8 +133,8 @@ export class Tracked {
     this.#checkCall();
     const shape = this.#shape.entries.get(key as string);
     if (shape === undefined) return this.#inherited(key);
-    const slot = this.#slots?.[shape.position];
-    if (slot !== undefined) {
+    if (this.#slots !== undefined && shape.position in this.#slots) {
+      const slot = this.#slots[shape.position];
       if (shape.isGhost && trackedOf(slot) === undefined) this.#tracker.checkAssigned(shape.variable);
       return slot;
     }
@@ -149,20 +154,21 @@ export class Tracked {
         `changes ${shape.name} in the state that it reads: an action writes only to next${hint}`,
       );
     }
-    if (value === undefined) this.#tracker.refuse(`${shape.name}: undefined cannot be part of a state`);
     this.#keep(shape, value);
     return true;
   }
 
   #keep({ position }: Shape, value: Value): Value {
-    return ((this.#slots ??= Array<Value | undefined>(this.#shape.entries.size))[position] = value);
+    return ((this.#slots ??= Array<Value>(this.#shape.entries.size))[position] = value);
   }
 
   #has(key: string | symbol): boolean {
     if (this.#shape.entries.has(key as string) || key in Object.prototype) return true;
+    // A failed `assert` asks whether its arguments are errors.
+    if (key === "stack") return false;
     // A table has no entry for the name "s1", but the model's author surely means the identity.
     const isMistake =
-      typeof key === "string" && this.#shape.name !== "" && !isIdentity(key) && !lookedUp.includes(key);
+      typeof key === "string" && this.#shape.name !== "" && !isIdentity(key) && !this.#mayLack(key);
     return isMistake && this.#refuseName(key);
   }
 
@@ -171,9 +177,14 @@ export class Tracked {
       return (name: string, run: () => Value): Value =>
         this.#tracker.permit(this.#shape.entries.get(name)?.variable ?? -1, run);
     }
-    if (typeof key === "string" && !(key in Object.prototype) && !lookedUp.includes(key))
-      this.#refuseName(key);
+    if (typeof key === "string" && !(key in Object.prototype) && !this.#mayLack(key)) this.#refuseName(key);
     return Reflect.get(Object.prototype, key, this.object);
+  }
+
+  /** True if reading this missing key is no sign of a mistake. */
+  #mayLack(key: string): boolean {
+    const { name, domain } = this.#shape;
+    return lookedUp.includes(key) || domain.includes(key) || (name !== "" && nobody.test(key));
   }
 
   #checkCall(): void {
@@ -185,7 +196,11 @@ export class Tracked {
   }
 
   #refuseName(key: string): never {
-    const { name, entries } = this.#shape;
+    const { name, entries, domain } = this.#shape;
+    if (domain.includes(key))
+      this.#tracker.refuse(
+        `adds an entry to ${name} in place: assign { ...now.${name}, [key]: value } instead`,
+      );
     const names = [...entries.keys()].map((each) => (isIdentity(each) ? nameOf(each) : each)).join(", ");
     const wanted = isIdentity(key) ? nameOf(key) : `'${key}'`;
     return this.#tracker.refuse(
@@ -224,6 +239,7 @@ function trackedOf(value: Value): Tracked | undefined {
 export function untracked(value: Value): Value {
   if (!hasTracked(value)) return value;
   if (Array.isArray(value) || value instanceof FiniteSet) return (value as readonly Value[]).map(untracked);
+  if (value instanceof Map) return mapCollection(value, untracked);
   return Object.fromEntries(
     Object.entries(value as object).map(([name, entry]) => [name, untracked(entry as Value)]),
   );
@@ -233,6 +249,7 @@ function hasTracked(value: Value): boolean {
   if (typeof value !== "object" || value === null || isFrozen(value)) return false;
   if (Array.isArray(value) || value instanceof FiniteSet) return (value as readonly Value[]).some(hasTracked);
   if (trackedOf(value) !== undefined) return true;
+  if (isCollection(value)) return [...value.values()].some(hasTracked);
   // An instance of a class is not a value. The store will refuse it.
   if (Object.getPrototypeOf(value) !== Object.prototype && Object.getPrototypeOf(value) !== null)
     return false;

@@ -1,13 +1,20 @@
 import { isDeepStrictEqual } from "node:util";
 import { InputError } from "../../../model/errors.ts";
-import { fixedLists, hashText, parameterFunctions, type Model } from "../../../model/specification/index.ts";
+import {
+  fixedLists,
+  hashText,
+  parameterFunctions,
+  type Model,
+  type Value,
+} from "../../../model/specification/index.ts";
+import { encodeValue } from "../states/value-codec.ts";
 import { attempt } from "../steps/attempt.ts";
 
 /**
  * Changed with every change of the engine that affects workers or checkpoints. A worker or a checkpoint from another
  * version is then recognised.
  */
-export const engineVersion = "13";
+export const engineVersion = "14";
 
 /** What identifies an exploration. A checkpoint of another exploration cannot be resumed. */
 export interface ExplorationIdentity {
@@ -73,7 +80,11 @@ function structureOf(model: Model<unknown>): string {
     ghosts,
     identities,
   ];
-  return digestOf(attempt("an initial state or a parameter", undefined, () => JSON.stringify(declared)));
+  return digestOf(
+    attempt("an initial state or a parameter", undefined, () =>
+      JSON.stringify(encodeValue(declared as Value)),
+    ),
+  );
 }
 
 function digestOf(text: string): string {

@@ -126,10 +126,12 @@ function isTable(value: unknown): value is State {
   return keys.length > 0 && keys.every((key) => key.startsWith("<"));
 }
 
-/** A deep copy with the same order of fields and the same aliasing. Sets are immutable, so they are shared. */
+/** A deep copy with the same order of fields and the same aliasing. Finite sets are immutable, so they are shared. */
 function clone<T>(value: T, copies = new Map<unknown, unknown>()): T {
   if (typeof value !== "object" || value === null || value instanceof FiniteSet) return value;
   if (copies.has(value)) return copies.get(value) as T;
+  if (value instanceof Set) return copies.set(value, new Set(value)).get(value) as T;
+  if (value instanceof Map) return copies.set(value, new Map(clone([...value], copies))).get(value) as T;
   const copy = (Array.isArray(value) ? value.map((part) => clone(part, copies)) : { ...value }) as State;
   if (!Array.isArray(copy)) for (const name in copy) copy[name] = clone(copy[name]!, copies);
   copies.set(value, copy);
@@ -139,12 +141,14 @@ function clone<T>(value: T, copies = new Map<unknown, unknown>()): T {
 /** A value as a text. With `met`, an object that occurs again is written as a reference to its first occurrence. */
 function spell(value: unknown, fieldsOf: (record: object) => string[], met?: object[]): string {
   if (typeof value === "string") return JSON.stringify(value);
-  if (typeof value !== "object" || value === null) return String(value);
+  if (typeof value === "bigint") return `${value}n`;
+  if (typeof value !== "object" || value === null) return Object.is(value, -0) ? "-0" : String(value);
   if (met?.includes(value) === true) return `#${met.indexOf(value)}`;
   met?.push(value);
   const inner = (part: unknown): string => spell(part, fieldsOf, met);
   if (Array.isArray(value)) return `[${value.map(inner).join()}]`;
   if (value instanceof FiniteSet) return `{${[...value].map(inner).join()}}`;
+  if (value instanceof Set || value instanceof Map) return value.constructor.name + inner([...value]);
   let text = "(";
   for (const name of fieldsOf(value)) text += `${name}:${inner((value as State)[name])},`;
   return `${text})`;

@@ -33,6 +33,10 @@ export const variables: Readonly<Record<string, string>> = {
   last: "[0]",
   kept: "[1]",
   group: "setOf()",
+  voters: "new Set()",
+  recent: "new Map()",
+  atom: "undefined",
+  roster: "table(S, () => 0)",
   owner: "null",
   ghost: "0",
   trail: "table(S, () => 0)",
@@ -58,7 +62,7 @@ export const helpers: Readonly<Record<string, string>> = {
     "((key, n) => (row) => { if (row !== key) [key, n] = [row, Object.values(row).filter(Boolean).length]; return n; })()",
   // It depends neither on the names of servers nor on the order of fields, so it is no reason for a refusal.
   hash: `(value) => {
-  if (typeof value !== "object" || value === null) return typeof value === "number" ? value + 2 : Number(value === null);
+  if (typeof value !== "object" || value === null) return Number.isInteger(value) ? value + 2 : Number(value === null);
   if (Array.isArray(value)) return value.reduce((all, part) => (all * 31 + hash(part)) % 10007, 7);
   return [...(Symbol.iterator in value ? value : Object.values(value))].reduce((all, part) => (all + hash(part) ** 3) % 10007, 11);
 }`,
@@ -250,6 +254,30 @@ const history: Theme = {
   oddStatements: ["next.x = $STATE.ghost;", "try { next.$A[s] = now.trail[s]; } catch {}"],
 };
 
+const natives: Theme = {
+  statements: [
+    "next.voters = new Set($STATE.voters).add(s);",
+    "next.voters = structuredClone(now.voters); next.voters.delete(t);",
+    "next.recent = new Map([...$STATE.recent].slice(-1)).set(s, [$BIT]);",
+    "next.recent = new Map([[NaN, next.$A]]); next.$A[s] = 1;",
+    "next.atom = [undefined, NaN, -0, 0n][now.x + $BIT];",
+    "next.atom = $BIT / now.x;",
+    "next.roster = { ...$STATE.roster, [s]: $BIT };",
+    "{ const { [t]: gone, ...rest } = now.roster; next.roster = rest; }",
+  ],
+  readings: [
+    "([...$STATE.voters].indexOf(s) + 1)",
+    "([...$STATE.recent.keys()].indexOf(s) + 1)",
+    "($STATE.recent.get(s)?.[0] ?? 2)",
+    "Number(equal($STATE.voters, new Set(now.recent.keys())))",
+    "([NaN, -0, 0n, 0.5].findIndex((one) => Object.is(one, $STATE.atom)) + 1)",
+    "($STATE.$A[[...now.voters][0]] ?? 2)",
+    "($STATE.roster[s] ?? 2)",
+  ],
+  oddStatements: ["next.voters.add(s);", "try { next.recent.set(s, [1]); } catch {}"],
+  oddReadings: ["Number($STATE.voters !== now.voters)"],
+};
+
 /** All themes. */
 export const themes: readonly Theme[] = [
   tables,
@@ -261,4 +289,5 @@ export const themes: readonly Theme[] = [
   caches,
   choosing,
   history,
+  natives,
 ];
