@@ -98,7 +98,11 @@ export function assert(condition: boolean, expected: string): asserts condition 
 
 /** The message of anything that was thrown. */
 export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  try {
+    return String(error instanceof Error ? error.message : error);
+  } catch {
+    return "an object without a message";
+  }
 }
 
 /** Runs `work`. An InputError that it throws gets `where` in front of its message: a file, or a place in one. */

@@ -4,7 +4,6 @@ import {
   paxos,
   raft,
   redlock,
-  replicatedService,
   threePhaseCommit,
   twoPhaseCommit,
 } from "./examples/index.ts";
@@ -21,6 +20,7 @@ import {
 import type { ModelDefinition } from "./specification/index.ts";
 import { fastLeaderElection } from "./fast-leader-election/index.ts";
 import { zabModel } from "./zab/index.ts";
+import { publishedZab } from "./zab-published/index.ts";
 import { zookeeperModel } from "./zookeeper/index.ts";
 
 /** The recipe models. Real clients run the same decisions. */
@@ -48,5 +48,5 @@ export const models: readonly ModelDefinition[] = [
   raft,
   redlock,
   fencingLock,
-  replicatedService,
+  publishedZab,
 ];

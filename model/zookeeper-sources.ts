@@ -13,19 +13,16 @@ export function javaSource(method: string, line: number): Source {
   return { title: method.slice(method.lastIndexOf("/") + 1), url: `${server}/${file}.java#L${line}` };
 }
 
-/** An action of a specification that comes with ZooKeeper, such as "protocol-spec/Zab.tla". */
-export function tlaSource(file: string, line: number): Source {
-  const name = file.slice(file.lastIndexOf("/") + 1);
-  return { title: `${name}, line ${line}`, url: `${release}/zookeeper-specifications/${file}#L${line}` };
-}
-
 const paper = (phase: string): Source => ({
   title: `Zab, DSN 2011, ${phase}`,
   url: "https://doi.org/10.1109/DSN.2011.5958223",
 });
 
 /** The phases of Zab in the paper (Junqueira, Reed, Serafini, DSN 2011). */
-export const zabPaper: { readonly [phase in "discovery" | "synchronization" | "broadcast"]: Source } = {
+export const zabPaper: {
+  readonly [phase in "discovery" | "synchronization" | "broadcast" | "failures"]: Source;
+} = {
+  failures: paper("System Model"),
   discovery: paper("Phase 1: Discovery"),
   synchronization: paper("Phase 2: Synchronization"),
   broadcast: paper("Phase 3: Broadcast"),

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { largeTest, sampled } from "../../model/testing/index.ts";
-import { replicatedService } from "../../model/examples/index.ts";
+import { zabModel } from "../../model/zab/index.ts";
 import {
   successors,
   type Model,
@@ -15,7 +15,7 @@ import { exploreHistories, type HistoryExploration } from "./explore-histories.t
 import { observer, withPromises } from "./tally.ts";
 
 function modelOf(parameters: ModelParameters, variant?: string): Model<unknown> {
-  return buildModel(replicatedService, { parameters, ...(variant === undefined ? {} : { variant }) });
+  return buildModel(zabModel, { parameters, ...(variant === undefined ? {} : { variant }) });
 }
 
 function said({ result }: HistoryExploration): { readonly [name: string]: string } {
@@ -32,53 +32,43 @@ function found({ examples }: HistoryExploration): { readonly [name: string]: num
 
 const symmetric: ExplorationOptions = { symmetry: true };
 
-describe("the histories of the replicated service", () => {
-  largeTest(
-    "are linearizable in their writes, not in their reads; syncs may be stale, sessions run forwards",
-    async () => {
-      const exploration = await exploreHistories(modelOf({ operations: 2 }), symmetric);
-      expect(exploration.coverage).toBe("every");
-      expect(said(exploration)).toEqual({
-        WritesLinearizable: "holds",
-        ReadsLinearizable: "violated",
-        SessionOrder: "holds",
-        SingleSystemImage: "holds",
-        SyncedReads: "holds",
-      });
-      expect(found(exploration)).toEqual({ "ReadsLinearizable violation": 7, "SyncedReads anomaly": 8 });
-      const [read, sync] = exploration.examples;
-      expect(read?.events.at(-1)).toMatchObject({ type: "ok", f: "getData", value: { data: "" } });
-      expect(read?.violation?.summary).toContain("can't be explained");
-      expect(sync?.events.at(-1)).toMatchObject({ type: "ok", f: "sync+getData", value: { data: "" } });
-    },
-  );
+const oneRead = { transactions: 1, failures: 0, reads: 1 };
 
-  largeTest("are linearizable in their reads, too, and never stale, if reads ask a quorum", async () => {
-    const exploration = await exploreHistories(modelOf({ operations: 2 }, "quorum-reads"), symmetric);
-    expect(new Set(Object.values(said(exploration)))).toEqual(new Set(["holds"]));
+describe("the histories of ZAB", () => {
+  largeTest("keep every guarantee, although a sync at a deposed leader is stale", async () => {
+    const exploration = await exploreHistories(modelOf({ transactions: 1, reads: 2 }), symmetric);
+    expect(exploration.coverage).toBe("every");
+    expect(said(exploration)).toMatchObject({
+      WritesLinearizable: "holds",
+      ConsistentReads: "holds",
+      SessionOrder: "holds",
+      SingleSystemImage: "holds",
+      SyncedReads: "holds",
+    });
+    expect(Object.keys(found(exploration))).toEqual(["SyncedReads anomaly"]);
+    expect(exploration.examples[0]?.events.at(-1)).toMatchObject({ f: "sync+getData", value: { data: "" } });
+  });
+
+  largeTest("are linearizable in their reads, too, if reads ask a quorum", async () => {
+    const exploration = await exploreHistories(modelOf({}, "quorum-reads"), symmetric);
+    expect(said(exploration)).toMatchObject({ ReadsLinearizable: "holds", SyncsLinearizable: "holds" });
     expect(exploration.examples).toEqual([]);
   });
 
   it.each(
     sampled(
       [
-        ["lost-write", "WritesLinearizable", 9],
-        ["takes-anybody", "SingleSystemImage", 8],
-        ["old-snapshot", "SessionOrder", 8],
+        ["old-snapshot", "SessionOrder", { servers: 2 }],
+        ["takes-anybody", "SingleSystemImage", {}],
+        ["stale-sync", "SyncsLinearizable", {}],
+        ["corrupted-proposal", "ConsistentReads", oneRead],
+        ["own-history", "WritesLinearizable", { reads: 1 }],
       ] as const,
-      ([variant]) => variant === "old-snapshot",
+      (_, at) => at === 0,
     ),
-  )("break with %s the promise %s, in %d states", async (variant, promise, states) => {
-    expect(replicatedService.variants?.[variant]?.property).toBe(promise);
-    const exploration = await exploreHistories(modelOf({}, variant), symmetric);
-    expect(said(exploration)[promise]).toBe("violated");
-    expect(found(exploration)[`${promise} violation`]).toBe(states);
-  });
-
-  it("break every promise in some variant, or show the anomaly that it is about", () => {
-    const promises = modelOf({}).history?.promises.map(({ name }) => name) ?? [];
-    const broken = Object.values(replicatedService.variants ?? {}).map(({ property }) => property);
-    expect(promises.filter((name) => !broken.includes(name))).toEqual(["ReadsLinearizable", "SyncedReads"]);
+  )("break with %s the guarantee %s", async (variant, guarantee, bounds) => {
+    const exploration = await exploreHistories({ ...modelOf(bounds, variant), invariants: [] }, symmetric);
+    expect(said(exploration)[guarantee]).toBe("violated");
   });
 });
 
@@ -86,18 +76,15 @@ describe("what is covered", () => {
   it("is not every history after a checkpoint, which does not keep what was judged", async () => {
     const checkpoint = mkdtempSync(join(tmpdir(), "zabcheck-histories-"));
     onTestFinished(() => rmSync(checkpoint, { recursive: true, force: true }));
-    const model = modelOf({ operations: 2, moves: 0, depositions: 0, servers: 1 });
+    const model = modelOf({ ...oneRead, servers: 2 });
     await exploreHistories(model, { checkpoint, depthMax: 3 });
     const { result } = await exploreHistories(model, { resume: checkpoint });
     const promised = result.verdicts.filter(({ counts }) => counts !== undefined);
     expect(new Set(promised.map(({ verdict }) => verdict))).toEqual(new Set(["unknown"]));
   });
 
-  it.each([
-    { operations: 2, moves: 0, depositions: 0, servers: 1 },
-    { operations: 1, moves: 1, depositions: 1, servers: 2 },
-  ])("is every history of every run within %j, as enumerating all paths shows", async (bounds) => {
-    const model = modelOf(bounds);
+  it("is every history of every run, as enumerating all paths shows", async () => {
+    const model = modelOf({ ...oneRead, servers: 2 });
     const seen = new Set<string>();
     await explore(model, { observe: observer(model, (events) => seen.add(JSON.stringify(events))) });
     const met = new Set<string>();
@@ -110,24 +97,24 @@ describe("what is covered", () => {
   largeTest(
     "is one history per state if states exclude the history, so finding nothing gives unknown",
     async () => {
-      const model = modelOf({ servers: 2, operations: 3, moves: 0 });
+      const model = modelOf({ servers: 2, reads: 2 }, "stale-read");
       const exploration = await exploreHistories(model, { ...symmetric, view: true });
       expect(exploration.coverage).toBe("one a state");
-      expect(said(exploration)).toMatchObject({ ReadsLinearizable: "violated", SessionOrder: "unknown" });
+      expect(said(exploration)).toMatchObject({ SessionOrder: "unknown" });
       expect(exploration.result.distinct).toBeLessThan(5_000);
     },
   );
 
   largeTest("is what random walks visit, so finding nothing gives unknown", async () => {
     const options: ExplorationOptions = { mode: "simulation", walksMax: 300, seed: 1 };
-    const exploration = await exploreHistories(modelOf({ operations: 4 }), options);
+    const exploration = await exploreHistories(modelOf({ reads: 4 }, "stale-read"), options);
     expect(exploration.coverage).toBe("walks");
     expect(said(exploration)).toMatchObject({ ReadsLinearizable: "violated", WritesLinearizable: "unknown" });
     expect(found(exploration)["ReadsLinearizable violation"]).toBeGreaterThanOrEqual(7);
   });
 
   it("is uncertain if the exploration ended early", async () => {
-    const exploration = await exploreHistories(modelOf({ operations: 2 }), { ...symmetric, depthMax: 5 });
+    const exploration = await exploreHistories(modelOf(oneRead), { ...symmetric, depthMax: 5 });
     expect(exploration.coverage).toBe("some");
     expect(new Set(Object.values(said(exploration)))).toEqual(new Set(["unknown"]));
   });
@@ -135,26 +122,28 @@ describe("what is covered", () => {
 
 describe("a model that records histories", () => {
   it("has counterexamples that can be run again, and break the promise again", async () => {
-    const model = modelOf({ operations: 2, moves: 0, depositions: 0 });
+    const model = modelOf({ servers: 2 }, "stale-read");
     const { examples } = await exploreHistories(model, symmetric);
     const counterexample = examples[0]?.counterexample;
     if (counterexample === undefined) throw new Error("no counterexample");
     const judging: ModelDefinition = {
-      ...replicatedService,
-      build: (...given) => withPromises(replicatedService.build(...given)),
+      ...zabModel,
+      build: (...given) => withPromises(zabModel.build(...given)),
     };
     const again = replay(judging, traceOf(withPromises(model), null, counterexample));
     expect(again).toMatchObject({ outcome: "broken", differs: false });
   });
 
   it("is refused with several workers, or if it records nothing", async () => {
-    await expect(exploreHistories(modelOf({}), { workers: 2 })).rejects.toThrow("2 workers and histories");
-    const { history: _history, ...without } = modelOf({});
+    await expect(exploreHistories(modelOf(oneRead), { workers: 2 })).rejects.toThrow(
+      "2 workers and histories",
+    );
+    const { history: _history, ...without } = modelOf(oneRead);
     await expect(exploreHistories(without)).rejects.toThrow("records no history");
   });
 
   it("reports its promises as unknown if its checker is unavailable", async () => {
-    const model = modelOf({ operations: 1 });
+    const model = { ...modelOf({ ...oneRead, servers: 2 }), invariants: [] };
     const promises = [{ name: "NoSuch", as: "zookeeper", verdict: "no-such-verdict" }];
     const exploration = await exploreHistories({
       ...model,

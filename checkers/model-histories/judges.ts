@@ -15,9 +15,12 @@ export function judgeOf(promise: HistoryPromise): Judge {
   return (events) => check(judgedEvents(promise, events));
 }
 
-/** The part of a history that a promise is about. */
-export function judgedEvents({ only }: HistoryPromise, events: readonly Event[]): readonly Event[] {
-  return only === undefined ? events : events.filter(({ f }) => only.includes(f));
+/** The part of a history that a promise is about. To a data type, a read after a sync is just a read. */
+export function judgedEvents({ as, only }: HistoryPromise, events: readonly Event[]): readonly Event[] {
+  if (only === undefined) return events;
+  const judged = events.filter(({ f }) => only.includes(f));
+  if (namedChecks.some(({ name }) => name === as)) return judged;
+  return judged.map((event) => ({ ...event, f: event.f.replace(/^sync\+/, "") }));
 }
 
 function checkOf({ name, as, verdict: wanted, initial }: HistoryPromise): Judge {

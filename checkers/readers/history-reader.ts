@@ -1,4 +1,4 @@
-import type { Event, TornLine, Partiality } from "../../model/index.ts";
+import type { DeclaredType, Event, TornLine, Partiality } from "../../model/index.ts";
 
 /** The formats that histories come in. */
 export const formats = ["zabcheck", "jepsen-edn", "jepsen-json", "jepsen-log", "etcd-report"] as const;
@@ -18,6 +18,8 @@ export interface ParsedHistory {
   readonly format: Format | "pcap";
   /** Present if the history may lack writes. */
   readonly partial?: Partiality | undefined;
+  /** Present if the file names its own type. */
+  readonly declared?: DeclaredType;
   /** The indexes are the file's own if it has any; otherwise they count from 0. */
   readonly events: readonly Event[];
   readonly warnings: readonly string[];

@@ -43,8 +43,8 @@ export class ZabcheckReader implements HistoryReader {
 
   end(): ParsedHistory {
     const warnings = tornWarnings(this.#file, this.#lines.end());
-    const { partial } = this.#lines;
-    const more = partial === undefined ? {} : { partial };
+    const { partial, declared } = this.#lines;
+    const more = { ...(partial && { partial }), ...(declared && { declared }) };
     if (this.#excerpt !== undefined) return { ...this.#excerpt.end("zabcheck", warnings), ...more };
     const [events, places] = [this.#events, this.#places];
     const locate = ({ index }: Pick<Event, "index">): string => {

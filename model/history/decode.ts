@@ -1,10 +1,11 @@
 import { InputError } from "../errors.ts";
-import { isRecord } from "../json.ts";
+import { isRecord, type Json } from "../json.ts";
 import {
   encodeHeader,
   historyFormat,
   historyLineBytesMax,
   historyVersion,
+  type DeclaredType,
   type Partiality,
 } from "./encode.ts";
 import { isStat, type Event, type EventType } from "./events.ts";
@@ -48,6 +49,8 @@ const lineFeed = 10;
 export class HistoryLines {
   /** Known after the header; undefined if the history has all writes. */
   partial: Partiality | undefined;
+  /** Known after the header; undefined if the header names no type. */
+  declared: DeclaredType | undefined;
   readonly #file: string;
   readonly #lineBytesMax: number;
   readonly #sink: LineSink;
@@ -216,6 +219,8 @@ export class HistoryLines {
       throw this.#broken(1, `version ${shown} of the format; expected version ${historyVersion}`);
     }
     if (header["partial"] === true) this.partial = { hasOneClock: header["clocks"] === undefined };
+    const { as, initial } = header;
+    if (typeof as === "string") this.declared = { as, initial: initial as Json | undefined };
   }
 
   #noHeader(): InputError {

@@ -1,3 +1,4 @@
+import type { Json } from "../json.ts";
 import type { Event } from "./events.ts";
 
 /*
@@ -16,11 +17,18 @@ export interface Partiality {
   readonly hasOneClock: boolean;
 }
 
+/** How a history asks to be checked, in its header: the defaults of `zabcheck check --as` and `--initial`. */
+export interface DeclaredType {
+  readonly as: string;
+  readonly initial?: Json | undefined;
+}
+
 /** The first line, with its line feed. */
-export function encodeHeader(partial?: Partiality): string {
+export function encodeHeader(partial?: Partiality, type?: DeclaredType): string {
   const more =
     partial === undefined ? {} : { partial: true, ...(partial.hasOneClock ? {} : { clocks: "per-server" }) };
-  return `${JSON.stringify({ format: historyFormat, version: historyVersion, ...more })}\n`;
+  const header = { format: historyFormat, version: historyVersion, as: type?.as, initial: type?.initial };
+  return `${JSON.stringify({ ...header, ...more })}\n`;
 }
 
 /** An event's line, with its line feed. */

@@ -1,80 +1,70 @@
-import type { Action, Fairness, Server, TemporalProperty } from "../specification/index.ts";
-import type { Constants } from "./constants.ts";
-import { zab, type Read, type Zab } from "./state.ts";
+import { vocabulary, type Action, type Model, type Server } from "../specification/index.ts";
+import { isInSync } from "./clients.ts";
+import { afterFork } from "./properties.ts";
+import { offeredLog } from "./protocol/failures.ts";
+import type { Rules } from "./protocol/rules.ts";
+import type { Zab } from "./protocol/state.ts";
 
-/**
- * What no server puts off forever: it follows the oracle, and processes and sends its messages. Nothing makes the oracle name
- * anybody, clients send requests, or connections fail.
- */
-export function fairness(actions: readonly Action<Zab>[]): readonly Fairness[] {
-  const free = ["UpdateLeader", "LeaderProcessRequest"];
-  return actions
-    .filter(({ name, fault }) => fault !== true && !free.includes(name))
-    .map((action) => zab.weakFairness([action], (...parameters) => parameters));
+const { leadsTo, weakFairness, witness } = vocabulary<Zab>();
+
+type Liveness = Pick<Model<Zab>, "fairness" | "temporalProperties" | "recoverable">;
+
+/** What must happen in the end. Servers may pick bad leaders forever, so a quorum need not form; it must only stay possible. */
+export function liveness({ servers, quorum }: Rules, actions: readonly Action<Zab>[]): Liveness {
+  const eachServer = servers.map((server) => [server] as const);
+  return {
+    fairness: actions
+      .filter(({ name, fault }) => fault !== true && name !== "Follow" && name !== "Propose")
+      .map((action) => weakFairness([action], (...parameters) => parameters)),
+    temporalProperties: [
+      leadsTo(
+        { name: "FollowerServes", meaning: "A server that keeps its leader begins to serve clients." },
+        eachServer,
+        (zab, server) => zab.leader[server] !== null && zab.delivered[server] === null,
+        (zab, server) => zab.leader[server] === null || zab.delivered[server] !== null,
+      ),
+      leadsTo(
+        {
+          name: "RequestCommits",
+          meaning: "A server that keeps its leader delivers all proposals of that leader.",
+        },
+        eachServer,
+        isBehind,
+        (zab, server) => !isBehind(zab, server),
+      ),
+    ],
+    recoverable: [
+      {
+        name: "QuorumRecovers",
+        meaning: "Whatever has happened, a quorum can serve clients again.",
+        to: (zab) => servers.some((leader) => servingFor(zab, servers, leader) >= quorum),
+      },
+    ],
+  };
 }
 
-/** What must happen after the last failure. */
-export function temporalProperties(constants: Constants): TemporalProperty<Zab>[] {
-  const { eachServer, isQuorum, maxEpoch, maxTimeoutFailures, maxRestarts, separateBudgets, seeded } =
-    constants;
+/** States that must occur, so that the properties do not hold only because nothing happens. */
+export function witnesses({ servers }: Rules): NonNullable<Model<Zab>["witnesses"]> {
+  return [
+    witness(
+      { name: "TwoEpochsCommit", meaning: "A server delivers transactions of two epochs." },
+      ({ everDelivered }) => everDelivered.at(0)?.zxid[0] !== everDelivered.at(-1)?.zxid[0],
+    ),
+    witness(
+      { name: "LogIsTruncated", meaning: "A server must drop a transaction that was never committed." },
+      (zab) => servers.some((each) => afterFork(zab.log[each], offeredLog(zab, each)).length > 0),
+    ),
+    witness(
+      { name: "TwoLeaders", meaning: "A deposed leader still serves beside the new one." },
+      (zab) => servers.filter((each) => zab.leader[each] === each && zab.delivered[each] !== null).length > 1,
+    ),
+  ];
+}
 
-  const failuresSpent = (now: Read): boolean =>
-    now.nTimeout >= maxTimeoutFailures && (!separateBudgets || now.nRestart >= maxRestarts);
+function isBehind(zab: Zab, server: Server): boolean {
+  return zab.delivered[server] !== null && !isInSync(zab, server);
+}
 
-  const leadsQuorum = (now: Read, i: Server): boolean =>
-    now.role[i] === "LEADING" && isQuorum(now.learners[i]);
-
-  /** A quorum has adopted the leader's history. */
-  const isEstablished = (now: Read, i: Server): boolean =>
-    leadsQuorum(now, i) && isQuorum(now.learners[i].filter((each) => now.zabState[each] === "BROADCAST"));
-
-  const allCommitted = (now: Read, i: Server): boolean =>
-    isQuorum(now.learners[i].filter((each) => now.lastCommitted[each].index === now.history[i].length));
-
-  const LeaderIsEstablished = zab.leadsTo(
-    {
-      name: "LeaderIsEstablished",
-      meaning: "After the last failure, a leader to which a quorum is connected is established.",
-    },
-    eachServer,
-    (now, i) => failuresSpent(now) && now.maxEpoch < maxEpoch && leadsQuorum(now, i),
-    isEstablished,
-  );
-
-  const RequestCommits = zab.leadsTo(
-    {
-      name: "RequestCommits",
-      meaning:
-        "After the last failure, a quorum commits each request that an established leader takes when all earlier ones are committed.",
-    },
-    eachServer,
-    (now, i) =>
-      failuresSpent(now) &&
-      isEstablished(now, i) &&
-      now.pc[0] === "LeaderProcessRequest" &&
-      now.pc[1] === i &&
-      now.lastCommitted[i].index + 1 === now.history[i].length,
-    allCommitted,
-  );
-
-  /**
-   * Not so in Zab.tla. A follower that joins late can get a request with the leader's history, in NEWLEADER. Its
-   * acknowledgement, ACKLD, counts for the request. But the leader commits only when it gets an ACK, and none comes. Later
-   * requests wait for this one. ZooKeeper sends such a follower the open proposals, and gets an ACK for each.
-   */
-  const EveryRequestCommits = zab.leadsTo(
-    {
-      name: "EveryRequestCommits",
-      meaning: "After the last failure, a quorum commits every request that its leader has taken.",
-    },
-    eachServer,
-    (now, i) =>
-      failuresSpent(now) &&
-      leadsQuorum(now, i) &&
-      now.zabState[i] === "BROADCAST" &&
-      now.lastCommitted[i].index < now.history[i].length,
-    allCommitted,
-  );
-
-  return [LeaderIsEstablished, RequestCommits, ...(seeded("late-follower") ? [EveryRequestCommits] : [])];
+function servingFor(zab: Zab, servers: readonly Server[], leader: Server): number {
+  return servers.filter((each) => zab.leader[each] === leader && zab.delivered[each] !== null).length;
 }

@@ -1,223 +1,114 @@
-import {
-  at,
-  each,
-  forAll,
-  product,
-  vacuous,
-  type Invariant,
-  type Judgement,
-  type Server,
-} from "../specification/index.ts";
-import { zab, type Proposal, type Read, type Zab } from "./state.ts";
-import { prefix, txnEqual, zxidGreater, type History } from "./zxid.ts";
-import type { Constants } from "./constants.ts";
+import { vacuous, type Judgement, type Server } from "../specification/index.ts";
+import { commonLength, isSameTransaction, type Log, type Transaction } from "./protocol/log.ts";
+import { deliveredBy, type Zab } from "./protocol/state.ts";
+
+/** What must be true of each server in every state. It takes time in proportion to the length of the logs. */
+export interface Guarantee {
+  readonly name: string;
+  readonly meaning: string;
+  readonly holds: (zab: Zab, server: Server) => Judgement;
+}
 
 /**
- * The ten invariants of Zab.tla. A property whose premise no state satisfies is vacuous there.
- * Differs: LocalPrimaryOrder is published as "there are txn1, txn2 such that", which txn1 = txn2 always satisfies, so
- * that it checks nothing; it is kept as LocalPrimaryOrderAsPublished and is always vacuous. LocalPrimaryOrder here
- * says "for all".
+ * The six safety properties of DSN 2011, section III, and the fact on which their proofs rest. Each server is compared with
+ * `everDelivered`, and thereby with all others, even with those that have crashed since.
  */
-export function invariants({ servers }: Constants): Invariant<Zab>[] {
-  const every = each(servers);
-  const everyTwo = product(servers, servers);
-
-  const ShouldNotBeTriggered = zab.invariant(
-    {
-      name: "ShouldNotBeTriggered",
-      meaning: "No server meets a message or a state that the protocol's authors consider impossible.",
+export const guarantees: readonly Guarantee[] = [
+  {
+    name: "Integrity",
+    meaning: "A server delivers only transactions that a leader has proposed.",
+    holds: (zab, server) => {
+      const delivered = [...deliveredBy(zab, server)];
+      if (delivered.length === 0) return vacuous;
+      return delivered.every((each) => isSameTransaction(each, zab.everProposed.at(each.value - 1)));
     },
-    (now) => {
-      const violated = now.violatedInvariants;
-      return !(
-        violated.stateInconsistent ||
-        violated.proposalInconsistent ||
-        violated.commitInconsistent ||
-        violated.ackInconsistent ||
-        violated.messageIllegal
-      );
+  },
+  {
+    name: "TotalOrder",
+    meaning: "A server that delivers a transaction has first delivered all that others delivered before it.",
+    holds: (zab, server) => {
+      const delivered = deliveredBy(zab, server);
+      if (delivered.length === 0 || zab.everDelivered.length < 2) return vacuous;
+      return !afterFork(delivered, zab.everDelivered).some((each) => contains(zab.everDelivered, each));
     },
-  );
-
-  const Leadership1 = zab.invariant(
-    { name: "Leadership1", meaning: "No epoch has two established leaders at the same time." },
-    everyTwo,
-    (now, i, j) => {
-      if (!isEstablished(now, i) || !isEstablished(now, j)) return vacuous;
-      return i === j || now.currentEpoch[i] !== now.currentEpoch[j];
+  },
+  {
+    name: "Agreement",
+    meaning: "Of any two servers, one has delivered everything that the other has delivered.",
+    holds: (zab, server) => {
+      const delivered = deliveredBy(zab, server);
+      if (delivered.length === 0) return vacuous;
+      // Of two servers that disagree, at least one has left the common order.
+      if (afterFork(delivered, zab.everDelivered).length === 0) return true;
+      const others = [zab.everDelivered, ...serversOf(zab).map((each) => deliveredBy(zab, each))];
+      return others.every((other) => containsAll(delivered, other) || containsAll(other, delivered));
     },
-  );
-
-  const Leadership2 = zab.invariant(
-    { name: "Leadership2", meaning: "No epoch ever has two established leaders." },
-    (now) => forAll(now.epochLeader, (leaders) => (leaders.size === 0 ? vacuous : leaders.size === 1)),
-  );
-
-  const PrefixConsistency = zab.invariant(
-    {
-      name: "PrefixConsistency",
-      meaning: "Any two servers agree on the transactions that both have committed, and on their order.",
+  },
+  {
+    name: "LocalPrimaryOrder",
+    meaning: "A server delivers the transactions of one leader in their order, without gaps.",
+    holds: (zab, server) => {
+      const zxids = Array.from(deliveredBy(zab, server), ({ zxid }) => zxid);
+      if (zxids.every(([, counter]) => counter === 1)) return vacuous;
+      const lastCounter = new Map<number, number>();
+      for (const [epoch, counter] of zxids) {
+        if (counter !== (lastCounter.get(epoch) ?? 0) + 1) return false;
+        lastCounter.set(epoch, counter);
+      }
+      return true;
     },
-    everyTwo,
-    (now, i, j) => {
-      const smaller = Math.min(now.lastCommitted[i].index, now.lastCommitted[j].index);
-      if (smaller === 0) return vacuous;
-      const other = prefix(now.history[j], smaller);
-      const same = prefix(now.history[i], smaller).every((txn, index) => txnEqual(txn, at(other, index + 1)));
-      return i === j ? vacuous : same;
-    },
-  );
-
-  const Integrity = zab.invariant(
-    { name: "Integrity", meaning: "A follower delivers only transactions that some leader has broadcast." },
-    every,
-    (now, i) => {
-      if (now.lastCommitted[i].index === 0 || now.role[i] !== "FOLLOWING") return vacuous;
-      return delivered(now, i).every((txn) =>
-        now.proposalMsgsLog.some(({ zxid, data }) => txnEqual(txn, { zxid, value: data })),
-      );
-    },
-  );
-
-  const Agreement = zab.invariant(
-    {
-      name: "Agreement",
-      meaning: "Of any two followers, one has delivered everything that the other has delivered.",
-    },
-    everyTwo,
-    (now, i, j) => {
-      if (i === j || now.lastCommitted[i].index === 0 || now.lastCommitted[j].index === 0) return vacuous;
-      if (now.role[i] !== "FOLLOWING" || now.role[j] !== "FOLLOWING") return vacuous;
-      const ofI = delivered(now, i);
-      const ofJ = delivered(now, j);
-      return ofI.every((a) => position(ofJ, a) > 0) || ofJ.every((b) => position(ofI, b) > 0);
-    },
-  );
-
-  const TotalOrder = zab.invariant(
-    { name: "TotalOrder", meaning: "All servers deliver transactions in the same order." },
-    everyTwo,
-    (now, i, j) => {
-      if (i === j || now.lastCommitted[i].index < 2 || now.lastCommitted[j].index < 2) return vacuous;
-      const ofJ = delivered(now, j);
-      return inOrder(delivered(now, i), (a, b) => precedes(ofJ, a, b));
-    },
-  );
-
-  /** Differs: also checked for a server that has delivered only one transaction; the published text asks for two. */
-  const LocalPrimaryOrder = zab.invariant(
-    {
-      name: "LocalPrimaryOrder",
-      meaning:
-        "A server that delivers a leader's transaction has delivered all that this leader broadcast before it.",
-    },
-    every,
-    (now, j) => {
-      if (now.lastCommitted[j].index === 0) return vacuous;
-      const ofJ = now.history[j].slice(0, now.lastCommitted[j].index);
-      return forAll(primaries(now), (broadcast) =>
-        broadcast.length < 2 ? vacuous : inOrder(broadcast, (a, b) => precedes(ofJ, a, b)),
-      );
-    },
-  );
-
-  const LocalPrimaryOrderAsPublished = zab.invariant(
-    {
-      name: "LocalPrimaryOrderAsPublished",
-      meaning: "The published form of LocalPrimaryOrder, which every state satisfies.",
-    },
-    () => vacuous,
-  );
-
-  const GlobalPrimaryOrder = zab.invariant(
-    { name: "GlobalPrimaryOrder", meaning: "A server delivers transactions of earlier epochs first." },
-    every,
-    (now, i) => {
-      if (now.lastCommitted[i].index < 2) return vacuous;
-      const epochs = delivered(now, i).map((txn) => txn.zxid[0]);
+  },
+  {
+    name: "GlobalPrimaryOrder",
+    meaning: "A server delivers the transactions of earlier epochs first.",
+    holds: (zab, server) => {
+      const epochs = Array.from(deliveredBy(zab, server), ({ zxid }) => zxid[0]);
       if (epochs.every((epoch) => epoch === epochs[0])) return vacuous;
-      return epochs.every((epoch, index) => index === 0 || epoch >= (epochs[index - 1] as number));
+      return epochs.every((epoch, at) => at === 0 || epochs[at - 1]! <= epoch);
     },
-  );
-
-  const PrimaryIntegrity = zab.invariant(
-    {
-      name: "PrimaryIntegrity",
-      meaning:
-        "A leader that broadcasts has delivered every transaction of earlier epochs that its followers have delivered.",
-    },
-    everyTwo,
-    (now, i, j) => {
-      if (now.role[i] !== "LEADING" || now.connectInfo[j] !== i || now.zabState[i] !== "BROADCAST")
-        return vacuous;
-      if (now.role[j] !== "FOLLOWING" || now.zabState[j] !== "BROADCAST") return vacuous;
-      if (now.lastCommitted[j].index === 0 || !now.learners[i].has(j)) return vacuous;
-      const earlier = delivered(now, j).filter((txn) => txn.zxid[0] < now.currentEpoch[i]);
+  },
+  {
+    name: "PrimaryIntegrity",
+    meaning:
+      "No write is lost: a leader that serves has delivered what anybody delivers from earlier epochs.",
+    holds: (zab, server) => {
+      if (zab.leader[server] !== server || zab.delivered[server] === null) return vacuous;
+      const earlier = [...zab.everDelivered].filter(({ zxid }) => zxid[0] < zab.currentEpoch[server]);
       if (earlier.length === 0) return vacuous;
-      const ofI = delivered(now, i);
-      return earlier.every((txn) => position(ofI, txn) > 0);
+      return containsAll(deliveredBy(zab, server), earlier);
     },
-  );
+  },
+  {
+    name: "OneLeaderPerEpoch",
+    meaning: "All servers that serve in one epoch at the same time follow the same leader.",
+    holds: (zab, server) => {
+      if (zab.delivered[server] === null) return vacuous;
+      return rivalOf(zab, server) === undefined;
+    },
+  },
+];
 
-  return [
-    ShouldNotBeTriggered,
-    Leadership1,
-    Leadership2,
-    PrefixConsistency,
-    Integrity,
-    Agreement,
-    TotalOrder,
-    LocalPrimaryOrder,
-    LocalPrimaryOrderAsPublished,
-    GlobalPrimaryOrder,
-    PrimaryIntegrity,
-  ];
+/** Another leader whom somebody follows and serves for, in the epoch of this server. */
+export function rivalOf(zab: Zab, server: Server): Server | undefined {
+  return serversOf(zab)
+    .filter((each) => zab.currentEpoch[each] === zab.currentEpoch[server] && zab.delivered[each] !== null)
+    .map((each) => zab.leader[each]!)
+    .find((leader) => leader !== zab.leader[server]);
 }
 
-function isEstablished(now: Read, i: Server): boolean {
-  const phase = now.zabState[i];
-  return now.role[i] === "LEADING" && (phase === "SYNCHRONIZATION" || phase === "BROADCAST");
+export function serversOf(zab: Zab): readonly Server[] {
+  return Object.keys(zab.leader) as unknown as readonly Server[];
 }
 
-/** The transactions that a server has delivered. Throws ModelError when it committed more than it has. */
-function delivered(now: Read, i: Server): History {
-  return prefix(now.history[i], now.lastCommitted[i].index);
+/** The transactions of a log from the first position at which the other log differs. */
+export function afterFork(log: Log, other: Log): readonly Transaction[] {
+  return [...log].slice(commonLength(log, other));
 }
 
-type Txn = Pick<History[number], "zxid" | "value">;
-
-/** From 1; 0 when it is not there. */
-function position(txns: readonly Txn[], txn: Txn): number {
-  return txns.findIndex((each) => txnEqual(each, txn)) + 1;
+export function contains(log: Log, transaction: Transaction): boolean {
+  return [...log].some((each) => isSameTransaction(each, transaction));
 }
 
-/** Whether b is absent, or a comes before it. */
-function precedes(txns: readonly Txn[], a: Txn, b: Txn): Judgement {
-  const atB = position(txns, b);
-  if (atB === 0) return vacuous;
-  const atA = position(txns, a);
-  return atA > 0 && atA < atB;
-}
-
-/** Whether it holds for every a before b. */
-function inOrder(txns: readonly Txn[], holds: (a: Txn, b: Txn) => Judgement): Judgement {
-  return forAll(
-    txns.flatMap((a, index) => txns.slice(index + 1).map((b) => [a, b] as const)),
-    ([a, b]) => holds(a, b),
-  );
-}
-
-/** What each primary (a server in an epoch) has broadcast, in the order of the zxids. */
-function primaries(now: Read): readonly (readonly Txn[])[] {
-  const broadcasts = new Map<string, Proposal[]>();
-  for (const proposal of now.proposalMsgsLog) {
-    if (proposal.epoch > now.currentEpoch[proposal.source]) continue;
-    const primary = `${proposal.epoch} ${String(proposal.source)}`;
-    broadcasts.set(primary, [...(broadcasts.get(primary) ?? []), proposal]);
-  }
-  return [...broadcasts.values()].map((proposals) =>
-    proposals
-      .toSorted((a, b) => (zxidGreater(a.zxid, b.zxid) ? 1 : -1))
-      .map(({ zxid, data }) => ({ zxid, value: data })),
-  );
+function containsAll(log: Log, part: Log): boolean {
+  return afterFork(part, log).every((each) => contains(log, each));
 }

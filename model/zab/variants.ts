@@ -1,158 +1,264 @@
-import type { VariantDeclaration } from "../specification/index.ts";
+import {
+  disabled,
+  type HistoryPromise,
+  type Server,
+  type VariantDeclaration,
+} from "../specification/index.ts";
+import { isInSync, linearizable, localRead, type ReadRule } from "./clients.ts";
+import { deliverUpTo } from "./protocol/broadcast.ts";
+import { emptyLog, isLater, lastZxid, type Transaction } from "./protocol/log.ts";
+import { isMoreRecent, rulesOfZab, type Rules } from "./protocol/rules.ts";
+import { deliveredBy, type ToFollower, type Zab } from "./protocol/state.ts";
+import { steps, type Protocol, type StepName, type StepParameters, type Steps } from "./protocol/steps.ts";
 
-export type ZabVariant =
-  | "weak-quorum"
-  | "unadopted-history"
-  | "least-recent-history"
-  | "reused-epoch"
-  | "early-commit"
-  | "stale-epoch"
-  | "half-quorum"
-  | "own-epoch"
-  | "own-history"
-  | "corrupted-proposal"
-  | "corrupted-history"
-  | "reversed-history"
-  | "half-adopted-history"
-  | "prepending-follower"
-  | "uncommitted-initial-history"
-  | "volatile-epoch"
-  | "forgotten-commits"
-  | "uncounted-leader"
-  | "silent-leader"
-  | "silent-commits"
-  | "late-follower";
+/** ZAB with one change. The files of the protocol know nothing of variants. */
+export interface Variant {
+  readonly summary: string;
+  /** The property that shows the harm; absent if the change does none within its bounds. */
+  readonly breaks?: string;
+  readonly parameters?: NonNullable<VariantDeclaration["parameters"]>;
+  readonly rules?: (right: Rules) => Partial<Rules>;
+  readonly steps?: Partial<Steps>;
+  readonly read?: ReadRule;
+  /** What clients may hope for, although ZooKeeper does not guarantee it. */
+  readonly expects?: readonly HistoryPromise[];
+}
 
-/** Defects seeded into the specification, each of which some property must find. */
-export const zabVariants: { readonly [name in ZabVariant]: VariantDeclaration } = {
-  "weak-quorum": {
-    summary: "any floor(N/2) servers are a quorum",
-    holds: false,
-    property: "ShouldNotBeTriggered",
-  },
-  "unadopted-history": {
-    summary: "FollowerProcessNEWLEADER acknowledges the leader's history and keeps its own",
-    holds: false,
-    property: "ShouldNotBeTriggered",
-  },
-  "least-recent-history": {
-    summary: "DetermineInitialHistory takes the least recent history of a quorum",
-    holds: false,
-    property: "PrefixConsistency",
-  },
-  "reused-epoch": {
-    summary: "DetermineNewEpoch takes the highest epoch received, without the plus one",
-    holds: false,
-    property: "ShouldNotBeTriggered",
-  },
-  "early-commit": {
-    summary: "the leader advances its lastCommitted as it takes the request",
-    holds: false,
-    property: "Integrity",
-  },
-  // With one timeout, no stale epoch is ever offered, and the states are identical (witness StaleEpochOffered). With two,
-  // one is offered: a server that led a higher epoch, which nobody else heard of, joins a leader late. A follower then
-  // goes back to an earlier epoch. Still, none of the ten invariants needs the guard at any bounds. A leader is connected
-  // to a quorum while it leads, so leaders with a quorum follow one another. A leader that established the higher epoch
-  // had acknowledgements from a quorum, and one of its members reports that epoch to the next leader in its CEPOCH.
-  "stale-epoch": {
-    summary:
-      "FollowerProcessNEWEPOCH accepts any epoch: needed against going back only, from two timeouts on",
-    holds: false,
-    property: "EpochsMonotone",
-    parameters: { transactions: 0, timeouts: 2 },
-  },
+const readsLinearizable = linearizable(
+  "ReadsLinearizable",
+  "A read sees every write that was acknowledged before it.",
+  "getData",
+);
+const syncsLinearizable = linearizable(
+  "SyncsLinearizable",
+  "A read after a sync sees every write that was acknowledged before it.",
+  "sync+getData",
+);
+
+/** No client has written this. */
+const garbage = 0;
+
+export const variants: { readonly [name: string]: Variant } = {
+  // Quorums
   "half-quorum": {
-    summary: "half of the servers are a quorum",
-    holds: false,
-    property: "Leadership1",
-    parameters: { servers: 4, transactions: 0, timeouts: 0 },
+    summary: "exactly half of the servers count as a quorum",
+    breaks: "Agreement",
+    parameters: { servers: 4, failures: 0 },
+    rules: ({ servers }) => ({ quorum: Math.ceil(servers.length / 2) }),
+  },
+  "weak-quorum": {
+    summary: "one server fewer than a majority counts as a quorum",
+    breaks: "PrimaryIntegrity",
+    rules: ({ quorum }) => ({ quorum: quorum - 1 }),
+  },
+
+  // Discovery
+  "reused-epoch": {
+    summary: "a new leader continues the highest epoch instead of beginning the next one",
+    breaks: "Agreement",
+    parameters: { failures: 2 },
+    rules: () => ({ newEpoch: (highest) => Math.max(1, highest), isPromise: () => true }),
   },
   "own-epoch": {
-    summary: "DetermineNewEpoch takes the leader's own epoch plus one, whatever its followers have accepted",
-    holds: false,
-    property: "Leadership2",
+    summary: "a leader proposes the epoch after its own, whatever its followers have accepted",
+    parameters: { failures: 2 },
+    rules: () => ({ newEpoch: (_, own) => own + 1 }),
   },
-  "own-history": {
-    summary: "DetermineInitialHistory takes the leader's own history",
-    holds: false,
-    property: "CommittedPrefixNeverTruncated",
-    alone: true,
+  "stale-epoch": {
+    summary: "a follower breaks its promise, and follows the leader of an older epoch",
+    breaks: "Agreement",
+    parameters: { failures: 2 },
+    rules: () => ({ isStale: () => false }),
   },
-  "corrupted-proposal": {
-    summary: "FollowerProcessPROPOSE keeps a different value from the one proposed",
-    holds: false,
-    property: "PrefixConsistency",
-    parameters: { timeouts: 0 },
-  },
-  "corrupted-history": {
-    summary: "FollowerProcessNEWLEADER adopts the leader's history with other values",
-    holds: false,
-    property: "Agreement",
-    alone: true,
-    parameters: { timeouts: 0 },
-  },
-  "reversed-history": {
-    summary: "FollowerProcessNEWLEADER adopts the leader's history in reverse",
-    holds: false,
-    property: "TotalOrder",
-    alone: true,
-    parameters: { timeouts: 0 },
-  },
-  "half-adopted-history": {
-    summary: "FollowerProcessNEWLEADER adopts only the last transaction of the leader's history",
-    holds: false,
-    property: "LocalPrimaryOrder",
-    alone: true,
-    parameters: { timeouts: 0 },
-  },
-  "prepending-follower": {
-    summary: "FollowerProcessPROPOSE puts the transaction before those that it has",
-    holds: false,
-    property: "GlobalPrimaryOrder",
-    alone: true,
-  },
-  "uncommitted-initial-history": {
-    summary: "LeaderProcessACKLD has its followers commit the initial history, and does not itself",
-    holds: false,
-    property: "PrimaryIntegrity",
+  "repeated-promise": {
+    summary: "a follower promises one epoch to two leaders",
+    breaks: "Agreement",
+    parameters: { failures: 3 },
+    rules: () => ({ isPromise: () => true }),
   },
   "volatile-epoch": {
-    summary: "Restart forgets the accepted epoch",
-    holds: false,
-    property: "EpochsMonotone",
-    parameters: { restarts: 1 },
+    summary: "a server that crashes forgets which epoch it has accepted",
+    breaks: "Agreement",
+    parameters: { failures: 2 },
+    steps: after("Crash", (zab, _, server) => {
+      zab.acceptedEpoch[server] = 0;
+    }),
   },
-  "forgotten-commits": {
-    summary: "a server that goes back to the election forgets what it knew to be committed",
-    holds: false,
-    property: "CommitIndexMonotone",
+  "own-history": {
+    summary: "a new leader keeps its own history, even if a follower has a more recent one",
+    breaks: "PrimaryIntegrity",
+    rules: () => ({ isMoreRecent: () => false }),
+  },
+  "least-recent-history": {
+    summary: "a new leader picks the least recent history of its quorum",
+    breaks: "PrimaryIntegrity",
+    rules: () => ({ isMoreRecent: (one, other) => isMoreRecent(other, one) }),
+  },
+  "highest-zxid": {
+    summary: "a new leader picks the history with the highest zxid, whichever leader it came from",
+    breaks: "PrimaryIntegrity",
+    parameters: { failures: 3 },
+    rules: () => ({ isMoreRecent: (one, other) => isLater(lastZxid(one.log), lastZxid(other.log)) }),
+  },
+
+  // Synchronization
+  "unadopted-history": {
+    summary: "a follower acknowledges its leader's history, but keeps its own log",
+    breaks: "PrimaryIntegrity",
+    steps: logging("AcceptHistory", (_, old) => old),
+  },
+  "corrupted-history": {
+    summary: "a follower adopts its leader's history with other values",
+    breaks: "Integrity",
+    steps: logging("AcceptHistory", (log) => log.map(({ zxid }) => ({ zxid, value: garbage }))),
+  },
+  "reversed-history": {
+    summary: "a follower adopts its leader's history in reverse order",
+    breaks: "TotalOrder",
+    parameters: { failures: 0 },
+    steps: logging("AcceptHistory", (log) => log.toReversed()),
+  },
+  "half-adopted-history": {
+    summary: "a follower adopts only the last transaction of its leader's history",
+    breaks: "LocalPrimaryOrder",
+    parameters: { failures: 0 },
+    steps: logging("AcceptHistory", (log) => log.slice(-1)),
+  },
+  "epoch-before-history": {
+    summary: "a follower writes the new epoch before its leader's history, as in ZOOKEEPER-4643",
+    breaks: "PrimaryIntegrity",
+    parameters: { transactions: 1, failures: 2 },
+    steps: after("CrashInSync", (zab, _, follower) => {
+      zab.currentEpoch[follower] = zab.acceptedEpoch[follower];
+    }),
+  },
+  "uncommitted-initial-history": {
+    summary: "a new leader serves clients without having delivered its initial history",
+    breaks: "PrimaryIntegrity",
+    steps: after("StartServing", (zab, _, server) => {
+      if (zab.leader[server] === server) zab.delivered[server] = 0;
+    }),
   },
   "uncounted-leader": {
-    summary: "SwitchToLeader does not count the leader's own acknowledgement of the initial history",
-    holds: false,
-    property: "EstablishedLeader",
+    summary: "a leader does not count itself among those who have adopted its history",
+    breaks: "FollowerServes",
+    parameters: { transactions: 0, failures: 0 },
+    steps: {
+      CountSynced(zab, rules, leader, follower) {
+        const term = zab.term[leader];
+        const countsItself = follower === leader || (term?.awaits === "ACK-LD" && term.answered.has(leader));
+        return steps.CountSynced(
+          zab,
+          { ...rules, quorum: rules.quorum + Number(countsItself) },
+          leader,
+          follower,
+        );
+      },
+    },
   },
   "silent-leader": {
-    summary: "a leader that is established tells nobody: its followers wait for COMMITLD forever",
-    holds: false,
-    property: "LeaderIsEstablished",
-    alone: true,
-    parameters: { transactions: 0, timeouts: 0 },
+    summary: "a leader never sends COMMIT-LD, so nobody learns that it is established",
+    breaks: "QuorumRecovers",
+    parameters: { transactions: 0, failures: 0 },
+    steps: withholding("CountSynced", "COMMIT-LD"),
+  },
+
+  // Broadcast
+  "early-commit": {
+    summary: "a leader answers a write as soon as it has logged it",
+    breaks: "PrimaryIntegrity",
+    steps: after("AcceptProposal", (zab, _, server) => {
+      if (zab.leader[server] === server) deliverUpTo(zab, server, lastZxid(zab.log[server]));
+    }),
+  },
+  "corrupted-proposal": {
+    summary: "a follower logs another value than the proposed one",
+    breaks: "Integrity",
+    steps: logging("AcceptProposal", (log, old) => [...old, { zxid: lastZxid(log), value: garbage }]),
+  },
+  "prepending-follower": {
+    summary: "a follower puts each proposal at the beginning of its log",
+    breaks: "GlobalPrimaryOrder",
+    steps: logging("AcceptProposal", (log, old) => [log.at(-1)!, ...old]),
   },
   "silent-commits": {
-    summary: "the leader commits a request and tells nobody: its followers wait for COMMIT forever",
-    holds: false,
-    property: "RequestCommits",
-    alone: true,
-    parameters: { transactions: 1, timeouts: 0 },
+    summary: "a leader never sends COMMIT, so nobody delivers a write",
+    breaks: "RequestCommits",
+    parameters: { transactions: 1, failures: 0 },
+    steps: withholding("CountAck", "COMMIT"),
   },
-  "late-follower": {
+
+  // Reads
+  "stale-read": {
     summary:
-      "nothing is changed: as published, a request that a late follower gets in NEWLEADER can stay open",
-    holds: false,
-    property: "EveryRequestCommits",
-    alone: true,
-    parameters: { transactions: 1, timeouts: 1 },
+      "nothing is changed, but a client expects linearizable reads, which ZooKeeper does not guarantee",
+    breaks: "ReadsLinearizable",
+    parameters: { transactions: 1, failures: 0, reads: 1 },
+    expects: [readsLinearizable],
+  },
+  "stale-sync": {
+    summary:
+      "nothing is changed, but a client expects that a sync makes a read linearizable (ZOOKEEPER-1675)",
+    breaks: "SyncsLinearizable",
+    parameters: { transactions: 1, reads: 1 },
+    expects: [syncsLinearizable],
+  },
+  "quorum-reads": {
+    summary: "each read syncs, and asks a quorum whether its leader still leads: then reads are linearizable",
+    parameters: { transactions: 1, reads: 1 },
+    expects: [readsLinearizable, syncsLinearizable],
+    read(zab, rules, server) {
+      const loyal = rules.servers.filter((each) => zab.acceptedEpoch[each] === zab.currentEpoch[server]);
+      return isInSync(zab, server) && loyal.length >= rules.quorum
+        ? localRead(zab, rules, server)
+        : undefined;
+    },
+  },
+  "takes-anybody": {
+    summary: "a server answers a client that has seen more than the server has delivered",
+    breaks: "SingleSystemImage",
+    parameters: { transactions: 1, failures: 0, reads: 2 },
+    read: (zab, _, server) => deliveredBy(zab, server),
+  },
+  "old-snapshot": {
+    summary: "a server answers a client's second read from an old snapshot",
+    breaks: "SessionOrder",
+    parameters: { transactions: 1, failures: 0, reads: 2 },
+    read: (zab, rules, server) => (zab.reads === 0 ? localRead(zab, rules, server) : emptyLog),
   },
 };
+
+/** ZAB for these servers, with the change of a variant if there is one. */
+export function protocolOf(servers: readonly Server[], variant?: Variant): Protocol {
+  const rules = rulesOfZab(servers);
+  return { rules: { ...rules, ...variant?.rules?.(rules) }, steps: { ...steps, ...variant?.steps } };
+}
+
+/** The step, and then a mistake. */
+function after<Name extends StepName>(name: Name, mistake: Steps[Name]): Partial<Steps> {
+  return {
+    [name]: (zab: Zab, rules: Rules, ...parameters: StepParameters[Name]) =>
+      steps[name](zab, rules, ...parameters) ?? mistake(zab, rules, ...parameters),
+  };
+}
+
+/** The step leaves another log on the disk of a server that does not lead. */
+function logging(
+  name: "AcceptHistory" | "AcceptProposal",
+  wrong: (right: readonly Transaction[], old: readonly Transaction[]) => readonly Transaction[],
+): Partial<Steps> {
+  const step: Steps[typeof name] = (zab, rules, follower) => {
+    const old = zab.log[follower];
+    if (steps[name](zab, rules, follower) === disabled) return disabled;
+    if (zab.leader[follower] !== follower) zab.log[follower] = wrong([...zab.log[follower]], [...old]);
+  };
+  return { [name]: step };
+}
+
+/** The step sends no message of this type. */
+function withholding(name: "CountSynced" | "CountAck", type: ToFollower["type"]): Partial<Steps> {
+  return after(name, (zab, { servers }) => {
+    for (const each of servers)
+      zab.toFollower[each] = zab.toFollower[each].filter((sent) => sent.type !== type);
+  });
+}

@@ -1,82 +1,118 @@
-import { opaque, type Model, type ModelDefinition, type Value } from "../specification/index.ts";
-import { broadcasting } from "./broadcast.ts";
-import { constantsOf } from "./constants.ts";
-import { discovery } from "./discovery.ts";
-import { election } from "./election.ts";
-import { explanation, sources } from "./explanations.ts";
-import { cuts, faults } from "./faults.ts";
-import { fairness, temporalProperties } from "./liveness.ts";
-import { describeMessage, type Message } from "./messages.ts";
-import { finding, picture } from "./picture.ts";
-import { invariants } from "./properties.ts";
-import { redundantMessages } from "./redundant-messages.ts";
-import { init, type Zab } from "./state.ts";
-import { stepProperties } from "./step-properties.ts";
-import { synchronization } from "./synchronization.ts";
-import { zabVariants, type ZabVariant } from "./variants.ts";
-import { recoverables, witnesses } from "./witnesses.ts";
+import {
+  each,
+  opaque,
+  servers as serverSet,
+  vocabulary,
+  withProperties,
+  type Model,
+  type ModelDefinition,
+  type Parameters,
+  type VariantDeclaration,
+} from "../specification/index.ts";
+import { actionsOf, type Setting } from "./actions.ts";
+import {
+  clientGuarantees,
+  localRead,
+  observedHistory,
+  setupHistory,
+  withReader,
+  workload,
+  type WithReader,
+} from "./clients.ts";
+import { liveness, witnesses } from "./liveness.ts";
+import { presentationOf } from "./presentation.ts";
+import { guarantees } from "./properties.ts";
+import { initialState, type Zab } from "./protocol/state.ts";
+import { mergedSteps } from "./reduction.ts";
+import { protocolOf, variants, type Variant } from "./variants.ts";
+
+const { invariant } = vocabulary<Zab>();
 
 /**
- * ZAB, ZooKeeper's atomic broadcast, at the level of the paper: Junqueira, Reed and Serafini, "Zab: High-performance
- * broadcast for primary-backup systems", DSN 2011. Actions, messages and invariants are those of the specification
- * Zab.tla by Huang, Ouyang and others (ZooKeeper's zookeeper-specifications/protocol-spec), state for state: TLC
- * counts the same.
+ * ZAB, ZooKeeper's atomic broadcast: Junqueira, Reed and Serafini, "Zab: High-performance broadcast for primary-backup systems",
+ * DSN 2011. README.md says where to begin reading.
  */
 export const zabModel: ModelDefinition = {
   kind: "model",
   name: "zab",
-  summary: "ZAB as in the paper: discovery, synchronization and broadcast with an oracle for leader election",
-  source: "apache/zookeeper, zookeeper-specifications/protocol-spec/Zab.tla; Junqueira et al., DSN 2011",
+  summary: "ZAB: discovery, synchronization and broadcast, with crashes, deposed leaders and clients",
+  source: "Junqueira, Reed and Serafini, DSN 2011",
   parameters: {
-    servers: { kind: "integer", summary: "servers", default: 3, minimum: 1, maximum: 7 },
-    transactions: { kind: "integer", summary: "MaxTransactionNum", default: 2, minimum: 0, maximum: 10 },
-    timeouts: { kind: "integer", summary: "MaxTimeoutFailures", default: 1, minimum: 0, maximum: 10 },
-    restarts: { kind: "integer", summary: "MaxRestarts", default: 0, minimum: 0, maximum: 10 },
-    epochs: { kind: "integer", summary: "MaxEpoch", default: 3, minimum: 1, maximum: 10 },
-    separateBudgets: {
+    servers: { kind: "integer", summary: "servers", default: 3, minimum: 2, maximum: 7 },
+    transactions: { kind: "integer", summary: "writes of clients", default: 2, minimum: 0, maximum: 10 },
+    failures: {
+      kind: "integer",
+      summary: "crashes and timeouts, of leaders or followers",
+      default: 1,
+      minimum: 0,
+      maximum: 10,
+    },
+    reads: {
+      kind: "integer",
+      summary: "reads of a client; with any, every history is checked",
+      default: 0,
+      minimum: 0,
+      maximum: 10,
+    },
+    merge: {
       kind: "flag",
-      summary: "allow restarts even after the budget of timeouts is used up",
-      default: false,
+      summary: "merge each step with the handling of its replies and commits",
+      default: true,
     },
   },
-  variants: zabVariants,
-  build(parameters, variant) {
-    const constants = constantsOf(parameters, variant);
-    const declared = variant === undefined ? undefined : zabVariants[variant as ZabVariant];
-    const checked = <P extends { readonly name: string }>(properties: readonly P[]): readonly P[] =>
-      declared?.alone === true ? properties.filter(({ name }) => name === declared.property) : properties;
-    const actions = [
-      ...election(constants),
-      ...faults(constants),
-      ...discovery(constants),
-      ...synchronization(constants),
-      ...broadcasting(constants),
-      ...redundantMessages(constants),
-    ];
-    const model: Model<Zab> = {
-      name: "zab",
-      parameters,
-      ...(variant === undefined ? {} : { variant }),
-      identities: [constants.servers],
-      initial: [init(constants)],
-      actions,
-      invariants: checked(invariants(constants)),
-      stepProperties: checked(stepProperties(constants)),
-      witnesses: witnesses(constants),
-      recoverable: checked(recoverables(constants)),
-      temporalProperties: checked(temporalProperties(constants)),
-      fairness: fairness(actions),
-      ghosts: ["pc"],
-      presentation: {
-        channel: "msgs",
-        message: (message: Value) => describeMessage(message as unknown as Message),
-        traffic: cuts,
-        explanation,
-        picture,
-        finding,
-        sources,
-      },
-    };
-    return opaque(model);
+  variants: Object.fromEntries(Object.entries(variants).map(([name, variant]) => [name, declared(variant)])),
+  exploration: { symmetry: true },
+  build(parameters, name) {
+    const variant = name === undefined ? undefined : variants[name];
+    // A variant is checked for its harm alone. Otherwise the search could stop at a broken rule, before anybody is harmed.
+    return withProperties(
+      build(parameters, variant),
+      (property) => property === (variant?.breaks ?? property),
+    );
   },
 };
+
+function build(parameters: Parameters, variant: Variant | undefined): Model<unknown> {
+  const servers = serverSet(Number(parameters["servers"]), { symmetric: true });
+  const reads = Number(parameters["reads"]);
+  const setting: Setting = {
+    ...protocolOf(servers.members, variant),
+    transactionsMax: Number(parameters["transactions"]),
+    failuresMax: Number(parameters["failures"]),
+    merged: mergedSteps(parameters["merge"] === true, reads),
+  };
+  const actions = actionsOf(setting);
+  const common = {
+    name: "zab",
+    parameters,
+    identities: [servers],
+    invariants: guarantees.map(({ name, meaning, holds }) =>
+      invariant({ name, meaning }, each(servers), holds),
+    ),
+    witnesses: witnesses(setting.rules),
+    presentation: presentationOf(setting),
+  };
+  if (reads === 0) {
+    return opaque<Zab>({
+      ...common,
+      ...liveness(setting.rules, actions),
+      initial: [initialState(servers)],
+      actions,
+      pathHistory: { as: workload, of: observedHistory },
+    });
+  }
+  // A reader changes nothing for the servers, so their liveness needs no second check among its many histories.
+  return opaque<WithReader>({
+    ...common,
+    initial: [{ ...initialState(servers), reads: 0, seen: 0, history: setupHistory() }],
+    actions: withReader(actions, setting.rules, reads, variant?.read ?? localRead),
+    ghosts: ["history"],
+    history: { variable: "history", promises: [...clientGuarantees, ...(variant?.expects ?? [])] },
+    pathHistory: { as: workload, of: (states) => states.at(-1)!.history },
+  });
+}
+
+function declared({ summary, breaks, parameters = {} }: Variant): VariantDeclaration {
+  if (breaks === undefined) return { summary, parameters, holds: true };
+  return { summary, parameters, holds: false, property: breaks, alone: true };
+}

@@ -2,19 +2,12 @@ import { disabled, type Action } from "../specification/index.ts";
 import { broadcast, clean, discard, pending, reply } from "./channels.ts";
 import { connectedSids, sids, updateRecv, violate, zab, type Zab } from "./state.ts";
 import { followerShutdown, removeLearner } from "./switching.ts";
-import { lastZxidOfHistory, updateAcksid, zxidToIndex, type History } from "./zxid.ts";
+import { lastZxidOfHistory, updateAcksid, zxidToIndex } from "./zxid.ts";
 import type { Constants } from "./constants.ts";
 
 /** Phase 2: the followers adopt the leader's initial history, and a quorum of them establishes the leader. */
 export function synchronization(constants: Constants): Action<Zab>[] {
-  const { eachPair, isQuorum, seeded } = constants;
-
-  const adopted = (own: History, leaders: History): History => {
-    if (seeded("unadopted-history")) return own;
-    if (seeded("half-adopted-history")) return leaders.slice(-1);
-    if (seeded("corrupted-history")) return leaders.map((txn) => ({ ...txn, value: -1 }));
-    return seeded("reversed-history") ? leaders.toReversed() : leaders;
-  };
+  const { eachPair, isQuorum } = constants;
 
   /** The follower makes the leader's epoch and history its own. */
   const FollowerProcessNEWLEADER = zab.action("FollowerProcessNEWLEADER", eachPair, (now, next, i, j) => {
@@ -23,12 +16,12 @@ export function synchronization(constants: Constants): Action<Zab>[] {
     if (msg === undefined || now.connectInfo[i] !== j) return disabled;
     if (now.acceptedEpoch[i] === msg.mepoch) {
       if (now.zabState[i] !== "SYNCHRONIZATION") violate(now, next, "stateInconsistent");
-      const history = adopted(now.history[i], msg.mhistory);
+      const history = msg.mhistory;
       next.currentEpoch[i] = msg.mepoch;
       next.history[i] = history;
       reply(next, i, j, { mtype: "ACKLD", mzxid: lastZxidOfHistory(history) });
     } else {
-      followerShutdown(constants, next, i);
+      followerShutdown(next, i);
       clean(next, i, j);
       removeLearner(now, next, j, i);
     }
@@ -44,17 +37,16 @@ export function synchronization(constants: Constants): Action<Zab>[] {
     const history = now.history[i];
     if (isQuorum(sids(now.ackldRecv[i]))) {
       if (now.zabState[i] !== "BROADCAST") violate(now, next, "stateInconsistent");
-      if (seeded("silent-leader")) discard(next, j, i);
-      else reply(next, i, j, { mtype: "COMMITLD", mzxid: now.lastCommitted[i].zxid });
+      reply(next, i, j, { mtype: "COMMITLD", mzxid: now.lastCommitted[i].zxid });
     } else {
       if (now.zabState[i] !== "SYNCHRONIZATION") violate(now, next, "stateInconsistent");
       discard(next, j, i);
       if (isQuorum(sids(ackldRecv))) {
         const zxid = lastZxidOfHistory(history);
-        if (!seeded("uncommitted-initial-history")) next.lastCommitted[i] = { index: history.length, zxid };
+        next.lastCommitted[i] = { index: history.length, zxid };
         next.zabState[i] = "BROADCAST";
-        if (!seeded("silent-leader"))
-          broadcast(now, next, i, connectedSids(ackldRecv), { mtype: "COMMITLD", mzxid: zxid });
+
+        broadcast(now, next, i, connectedSids(ackldRecv), { mtype: "COMMITLD", mzxid: zxid });
       }
     }
     next.ackldRecv[i] = ackldRecv;

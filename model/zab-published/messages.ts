@@ -18,24 +18,3 @@ export type Message =
 export type ZabMessageType = Message["mtype"];
 /** What one server has sent to another and the other has not processed, in order. */
 export type Channel = readonly Message[];
-
-/** A message in a few words: "NEWLEADER epoch 2, history 1:1 2:1". */
-export function describeMessage(message: Message): string {
-  switch (message.mtype) {
-    case "CEPOCH":
-    case "NEWEPOCH":
-      return `${message.mtype} epoch ${message.mepoch}`;
-    case "ACKEPOCH":
-    case "NEWLEADER":
-      return `${message.mtype} epoch ${message.mepoch}, history ${
-        message.mhistory.map((transaction) => describeZxid(transaction.zxid)).join(" ") || "empty"
-      }`;
-    default:
-      return `${message.mtype} ${describeZxid(message.mzxid)}`;
-  }
-}
-
-/** A zxid as messages and pictures show it. */
-export function describeZxid(zxid: ZabZxid): string {
-  return `${zxid[0]}:${zxid[1]}`;
-}

@@ -1,11 +1,4 @@
-import {
-  disabled,
-  nameOf,
-  type Action,
-  type Server,
-  type Taken,
-  type Traffic,
-} from "../specification/index.ts";
+import { disabled, type Action } from "../specification/index.ts";
 import { followerShutdown, leaderShutdown, loseLearner } from "./switching.ts";
 import { zab, type Zab } from "./state.ts";
 import { zxidZero } from "./zxid.ts";
@@ -13,8 +6,7 @@ import type { Constants } from "./constants.ts";
 
 /** What happens to servers. There is a Restart but no crash: a crashed server is one that does nothing after its restart. */
 export function faults(constants: Constants): Action<Zab>[] {
-  const { eachServer, eachPair, servers, maxTimeoutFailures, maxRestarts, separateBudgets, seeded } =
-    constants;
+  const { eachServer, eachPair, servers, maxTimeoutFailures, maxRestarts, separateBudgets } = constants;
 
   /** Leader i and follower j lose their connection. */
   const Timeout = zab.action(
@@ -43,12 +35,11 @@ export function faults(constants: Constants): Action<Zab>[] {
         const leader = now.connectInfo[i];
         if (leader !== null) loseLearner(constants, now, next, leader, i);
         else {
-          followerShutdown(constants, next, i);
+          followerShutdown(next, i);
           for (const sender of servers.members) next.msgs[sender][i] = [];
         }
       }
       next.lastCommitted[i] = { index: 0, zxid: zxidZero };
-      if (seeded("volatile-epoch")) next.acceptedEpoch[i] = 0;
       next.nTimeout = now.nTimeout + 1;
       next.nRestart = now.nRestart + 1;
       next.pc = ["Restart", i];
@@ -57,10 +48,4 @@ export function faults(constants: Constants): Action<Zab>[] {
   );
 
   return [Timeout, Restart];
-}
-
-/** Diagrams draw a timeout as a cut between its two servers. */
-export function cuts(_before: unknown, _after: unknown, { action, parameters }: Taken): readonly Traffic[] {
-  const [i, j] = parameters as readonly [Server, Server];
-  return action === "Timeout" ? [{ kind: "cut", from: nameOf(i), to: nameOf(j) }] : [];
 }

@@ -11,14 +11,14 @@ export function election(constants: Constants): Action<Zab>[] {
   const UpdateLeader = zab.action("UpdateLeader", eachServer, (now, next, i) => {
     if (now.role[i] !== "LOOKING" || now.leaderOracle === i) return disabled;
     next.leaderOracle = i;
-    switchToLeader(constants, now, next, i);
+    switchToLeader(now, next, i);
     next.pc = ["UpdateLeader", i];
   });
 
   /** A looking server obeys the oracle. */
   const FollowLeader = zab.action("FollowLeader", eachServer, (now, next, i) => {
     if (now.role[i] !== "LOOKING" || now.leaderOracle === null) return disabled;
-    if (now.leaderOracle === i) switchToLeader(constants, now, next, i);
+    if (now.leaderOracle === i) switchToLeader(now, next, i);
     else switchToFollower(next, i);
     next.pc = ["FollowLeader", i];
   });

@@ -19,14 +19,11 @@ import type { Constants } from "./constants.ts";
 
 /** Phase 1: a prospective leader learns its followers' epochs and histories, and proposes a new epoch. */
 export function discovery(constants: Constants): Action<Zab>[] {
-  const { eachPair, servers, isQuorum, maxEpoch, seeded } = constants;
+  const { eachPair, servers, isQuorum, maxEpoch } = constants;
 
   /** `DetermineNewEpoch` */
-  const newEpoch = (leader: Server, cepochRecv: FiniteSet<CepochEntry>): number => {
-    const heard = seeded("own-epoch") ? cepochRecv.filter((entry) => entry.sid === leader) : cepochRecv;
-    const highest = Math.max(...[...heard].map((entry) => entry.epoch));
-    return seeded("reused-epoch") ? highest : highest + 1;
-  };
+  const newEpoch = (cepochRecv: FiniteSet<CepochEntry>): number =>
+    Math.max(...[...cepochRecv].map((entry) => entry.epoch)) + 1;
 
   /** Follower j connects to the leader i that the oracle names, and sends f.p. */
   const ConnectAndFollowerSendCEPOCH = zab.action(
@@ -57,7 +54,7 @@ export function discovery(constants: Constants): Action<Zab>[] {
       if (now.zabState[i] !== "DISCOVERY") violate(now, next, "stateInconsistent");
       discard(next, j, i);
       if (isQuorum(sids(cepochRecv))) {
-        acceptedEpoch = newEpoch(i, cepochRecv);
+        acceptedEpoch = newEpoch(cepochRecv);
         next.acceptedEpoch[i] = acceptedEpoch;
         broadcast(now, next, i, connectedSids(cepochRecv), { mtype: "NEWEPOCH", mepoch: acceptedEpoch });
       }
@@ -72,7 +69,7 @@ export function discovery(constants: Constants): Action<Zab>[] {
     if (now.role[i] !== "FOLLOWING") return disabled;
     const msg = pending(now, j, i, "NEWEPOCH");
     if (msg === undefined || now.connectInfo[i] !== j) return disabled;
-    if (seeded("stale-epoch") || msg.mepoch >= now.acceptedEpoch[i]) {
+    if (msg.mepoch >= now.acceptedEpoch[i]) {
       if (now.zabState[i] === "DISCOVERY") {
         next.acceptedEpoch[i] = msg.mepoch;
         next.zabState[i] = "SYNCHRONIZATION";
@@ -86,7 +83,7 @@ export function discovery(constants: Constants): Action<Zab>[] {
         discard(next, j, i);
       }
     } else {
-      followerShutdown(constants, next, i);
+      followerShutdown(next, i);
       clean(next, i, j);
       removeLearner(now, next, j, i);
     }
@@ -116,7 +113,7 @@ export function discovery(constants: Constants): Action<Zab>[] {
       discard(next, j, i);
       if (isQuorum(heard.with(j))) {
         const ackeRecv = updateRecv(now.ackeRecv[i], entry);
-        const history = initAcksid(determineInitialHistory(constants, i, ackeRecv), setOf(i));
+        const history = initAcksid(determineInitialHistory(ackeRecv), setOf(i));
         next.currentEpoch[i] = epoch;
         next.epochLeader = now.epochLeader.map((leaders, at) =>
           at + 1 === epoch ? leaders.with(i) : leaders,
@@ -138,21 +135,12 @@ export function discovery(constants: Constants): Action<Zab>[] {
 }
 
 /** `DetermineInitialHistory`: a most recent one, by the epoch f.a and then by the last zxid. */
-function determineInitialHistory(
-  { seeded }: Constants,
-  leader: Server,
-  ackeRecv: FiniteSet<AckeEntry>,
-): History {
+function determineInitialHistory(ackeRecv: FiniteSet<AckeEntry>): History {
   const moreRecentOrEqual = (one: AckeEntry, other: AckeEntry): boolean =>
     one.peerLastEpoch > other.peerLastEpoch ||
     (one.peerLastEpoch === other.peerLastEpoch &&
       !zxidGreater(lastZxidOfHistory(other.peerHistory), lastZxidOfHistory(one.peerHistory)));
-  const candidates = seeded("own-history") ? ackeRecv.filter((entry) => entry.sid === leader) : ackeRecv;
-  const selected = candidates.find((one) =>
-    candidates.every((other) =>
-      seeded("least-recent-history") ? moreRecentOrEqual(other, one) : moreRecentOrEqual(one, other),
-    ),
-  );
+  const selected = ackeRecv.find((one) => ackeRecv.every((other) => moreRecentOrEqual(one, other)));
   return (selected as AckeEntry).peerHistory;
 }
 

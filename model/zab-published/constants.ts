@@ -7,9 +7,8 @@ import {
   type Parameters,
   type Server,
 } from "../specification/index.ts";
-import type { ZabVariant } from "./variants.ts";
 
-/** What stays the same during one exploration: TLA+'s CONSTANTS, the bounds, and the seeded defect if there is one. */
+/** What stays the same during one exploration: TLA+'s CONSTANTS and the bounds. */
 export interface Constants {
   readonly servers: IdentitySet<Server>;
   /** `\E i \in Server` */
@@ -24,12 +23,10 @@ export interface Constants {
   readonly maxEpoch: number;
   /** A restart uses only the restart budget, as in the version that produced the published table. */
   readonly separateBudgets: boolean;
-  /** Whether this defect is seeded. */
-  readonly seeded: (variant: ZabVariant) => boolean;
 }
 
 /** The constants that a model's parameters stand for. */
-export function constantsOf(parameters: Parameters, variant: string | undefined): Constants {
+export function constantsOf(parameters: Parameters): Constants {
   const {
     servers: count,
     transactions,
@@ -41,9 +38,7 @@ export function constantsOf(parameters: Parameters, variant: string | undefined)
     readonly [name: string]: number;
   } & { readonly separateBudgets: boolean };
   const all = servers(count as number, { symmetric: true });
-  const seeded = (name: ZabVariant): boolean => name === variant;
-  const half = Math.floor((count as number) / 2);
-  const quorumSize = seeded("weak-quorum") || seeded("half-quorum") ? half : half + 1;
+  const quorumSize = Math.floor((count as number) / 2) + 1;
   return {
     servers: all,
     eachServer: each(all),
@@ -54,6 +49,5 @@ export function constantsOf(parameters: Parameters, variant: string | undefined)
     maxRestarts: restarts as number,
     maxEpoch: epochs as number,
     separateBudgets,
-    seeded,
   };
 }

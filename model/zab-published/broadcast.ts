@@ -15,7 +15,7 @@ import type { Constants } from "./constants.ts";
 
 /** Phase 3: an established leader broadcasts transactions, a two-phase commit without aborts. */
 export function broadcasting(constants: Constants): Action<Zab>[] {
-  const { eachServer, eachPair, servers, maxTransactionNum, seeded } = constants;
+  const { eachServer, eachPair, servers, maxTransactionNum } = constants;
 
   /** A client's request; its value is unique. */
   const LeaderProcessRequest = zab.action("LeaderProcessRequest", eachServer, (now, next, i) => {
@@ -26,7 +26,6 @@ export function broadcasting(constants: Constants): Action<Zab>[] {
     const zxid: ZabZxid = lastEpoch === epoch ? [epoch, lastCounter + 1] : [epoch, 1];
     const history = [...now.history[i], { zxid, value: now.nClientRequest, ackSid: setOf(i), epoch }];
     next.history[i] = history;
-    if (seeded("early-commit")) next.lastCommitted[i] = { index: history.length, zxid };
     next.nClientRequest = now.nClientRequest + 1;
     next.nTransaction = Math.max(
       ...servers.members.map((s) => (s === i ? history.length : now.history[s].length)),
@@ -58,10 +57,8 @@ export function broadcasting(constants: Constants): Action<Zab>[] {
     const history = now.history[i];
     if (isNextZxid(lastZxidOfHistory(history), msg.mzxid)) {
       const epoch = now.currentEpoch[i];
-      const value = seeded("corrupted-proposal") ? -1 : msg.mdata;
-      const txn: ZabTransaction = { zxid: msg.mzxid, value, ackSid: setOf(), epoch };
-      if (seeded("prepending-follower")) next.history[i] = [txn, ...history];
-      else next.history[i] = [...history, txn];
+      const txn: ZabTransaction = { zxid: msg.mzxid, value: msg.mdata, ackSid: setOf(), epoch };
+      next.history[i] = [...history, txn];
       reply(next, i, j, { mtype: "ACK", mzxid: msg.mzxid });
     } else {
       const index = zxidToIndex(history, msg.mzxid);
@@ -128,7 +125,7 @@ export function broadcasting(constants: Constants): Action<Zab>[] {
 
 /** `LeaderTryToCommit`: the number of its disjuncts that are satisfied. */
 function tryToCommit(
-  { isQuorum, seeded }: Constants,
+  { isQuorum }: Constants,
   now: Read,
   next: Draft,
   leader: Server,
@@ -144,7 +141,7 @@ function tryToCommit(
   if (committed + 1 !== index) violate(now, next, "commitInconsistent");
   next.lastCommitted[leader] = { index, zxid };
   const recipients = connectedSids(now.ackldRecv[leader]);
-  if (!seeded("silent-commits")) broadcast(now, next, leader, recipients, { mtype: "COMMIT", mzxid: zxid });
+  broadcast(now, next, leader, recipients, { mtype: "COMMIT", mzxid: zxid });
   return 1;
 }
 

@@ -1,7 +1,6 @@
 import { setOf, type Server } from "../specification/index.ts";
 import { clean } from "./channels.ts";
 import { disconnectRecv, type Draft, type Read } from "./state.ts";
-import { zxidZero } from "./zxid.ts";
 import type { Constants } from "./constants.ts";
 
 export function switchToFollower(next: Draft, i: Server): void {
@@ -9,7 +8,7 @@ export function switchToFollower(next: Draft, i: Server): void {
   next.zabState[i] = "DISCOVERY";
 }
 
-export function switchToLeader({ seeded }: Constants, now: Read, next: Draft, i: Server): void {
+export function switchToLeader(now: Read, next: Draft, i: Server): void {
   next.role[i] = "LEADING";
   next.zabState[i] = "DISCOVERY";
   next.learners[i] = setOf(i);
@@ -20,21 +19,20 @@ export function switchToLeader({ seeded }: Constants, now: Read, next: Draft, i:
     peerLastEpoch: now.currentEpoch[i],
     peerHistory: now.history[i],
   });
-  next.ackldRecv[i] = seeded("uncounted-leader") ? setOf() : setOf({ sid: i, connected: true });
+  next.ackldRecv[i] = setOf({ sid: i, connected: true });
   next.sendCounter[i] = 0;
 }
 
-export function followerShutdown({ seeded }: Constants, next: Draft, i: Server): void {
+export function followerShutdown(next: Draft, i: Server): void {
   next.role[i] = "LOOKING";
   next.zabState[i] = "ELECTION";
   next.connectInfo[i] = null;
-  if (seeded("forgotten-commits")) next.lastCommitted[i] = { index: 0, zxid: zxidZero };
 }
 
 /** The leader and all its learners go back to the election; whatever was sent to them is lost. */
 export function leaderShutdown(constants: Constants, now: Read, next: Draft, i: Server): void {
   for (const learner of now.learners[i]) {
-    followerShutdown(constants, next, learner);
+    followerShutdown(next, learner);
     for (const sender of constants.servers.members) next.msgs[sender][learner] = [];
   }
   next.learners[i] = setOf();
@@ -57,7 +55,7 @@ export function loseLearner(
 ): void {
   if (constants.isQuorum(now.learners[leader].without(learner))) {
     removeLearner(now, next, leader, learner);
-    followerShutdown(constants, next, learner);
+    followerShutdown(next, learner);
     clean(next, leader, learner);
   } else {
     leaderShutdown(constants, now, next, leader);

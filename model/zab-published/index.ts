@@ -1,0 +1,1 @@
+export { publishedZab } from "./zab.ts";

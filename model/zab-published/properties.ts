@@ -1,0 +1,213 @@
+import {
+  at,
+  each,
+  forAll,
+  product,
+  vacuous,
+  type Invariant,
+  type Judgement,
+  type Server,
+} from "../specification/index.ts";
+import { zab, type Proposal, type Read, type Zab } from "./state.ts";
+import { prefix, txnEqual, zxidGreater, type History } from "./zxid.ts";
+import type { Constants } from "./constants.ts";
+
+/**
+ * The ten invariants of Zab.tla. A property whose premise no state satisfies is vacuous there.
+ * Differs: LocalPrimaryOrder is published as "there are txn1, txn2 such that", which txn1 = txn2 always satisfies, so
+ * that it checks nothing. Here it says "for all".
+ */
+export function invariants({ servers }: Constants): Invariant<Zab>[] {
+  const every = each(servers);
+  const everyTwo = product(servers, servers);
+
+  const ShouldNotBeTriggered = zab.invariant(
+    {
+      name: "ShouldNotBeTriggered",
+      meaning: "No server meets a message or a state that the protocol's authors consider impossible.",
+    },
+    (now) => {
+      const violated = now.violatedInvariants;
+      return !(
+        violated.stateInconsistent ||
+        violated.proposalInconsistent ||
+        violated.commitInconsistent ||
+        violated.ackInconsistent ||
+        violated.messageIllegal
+      );
+    },
+  );
+
+  const Leadership1 = zab.invariant(
+    { name: "Leadership1", meaning: "No epoch has two established leaders at the same time." },
+    everyTwo,
+    (now, i, j) => {
+      if (!isEstablished(now, i) || !isEstablished(now, j)) return vacuous;
+      return i === j || now.currentEpoch[i] !== now.currentEpoch[j];
+    },
+  );
+
+  const Leadership2 = zab.invariant(
+    { name: "Leadership2", meaning: "No epoch ever has two established leaders." },
+    (now) => forAll(now.epochLeader, (leaders) => (leaders.size === 0 ? vacuous : leaders.size === 1)),
+  );
+
+  const PrefixConsistency = zab.invariant(
+    {
+      name: "PrefixConsistency",
+      meaning: "Any two servers agree on the transactions that both have committed, and on their order.",
+    },
+    everyTwo,
+    (now, i, j) => {
+      const smaller = Math.min(now.lastCommitted[i].index, now.lastCommitted[j].index);
+      if (smaller === 0) return vacuous;
+      const other = prefix(now.history[j], smaller);
+      const same = prefix(now.history[i], smaller).every((txn, index) => txnEqual(txn, at(other, index + 1)));
+      return i === j ? vacuous : same;
+    },
+  );
+
+  const Integrity = zab.invariant(
+    { name: "Integrity", meaning: "A follower delivers only transactions that some leader has broadcast." },
+    every,
+    (now, i) => {
+      if (now.lastCommitted[i].index === 0 || now.role[i] !== "FOLLOWING") return vacuous;
+      return delivered(now, i).every((txn) =>
+        now.proposalMsgsLog.some(({ zxid, data }) => txnEqual(txn, { zxid, value: data })),
+      );
+    },
+  );
+
+  const Agreement = zab.invariant(
+    {
+      name: "Agreement",
+      meaning: "Of any two followers, one has delivered everything that the other has delivered.",
+    },
+    everyTwo,
+    (now, i, j) => {
+      if (i === j || now.lastCommitted[i].index === 0 || now.lastCommitted[j].index === 0) return vacuous;
+      if (now.role[i] !== "FOLLOWING" || now.role[j] !== "FOLLOWING") return vacuous;
+      const ofI = delivered(now, i);
+      const ofJ = delivered(now, j);
+      return ofI.every((a) => position(ofJ, a) > 0) || ofJ.every((b) => position(ofI, b) > 0);
+    },
+  );
+
+  const TotalOrder = zab.invariant(
+    { name: "TotalOrder", meaning: "All servers deliver transactions in the same order." },
+    everyTwo,
+    (now, i, j) => {
+      if (i === j || now.lastCommitted[i].index < 2 || now.lastCommitted[j].index < 2) return vacuous;
+      const ofJ = delivered(now, j);
+      return inOrder(delivered(now, i), (a, b) => precedes(ofJ, a, b));
+    },
+  );
+
+  /** Differs: also checked for a server that has delivered only one transaction; the published text asks for two. */
+  const LocalPrimaryOrder = zab.invariant(
+    {
+      name: "LocalPrimaryOrder",
+      meaning:
+        "A server that delivers a leader's transaction has delivered all that this leader broadcast before it.",
+    },
+    every,
+    (now, j) => {
+      if (now.lastCommitted[j].index === 0) return vacuous;
+      const ofJ = now.history[j].slice(0, now.lastCommitted[j].index);
+      return forAll(primaries(now), (broadcast) =>
+        broadcast.length < 2 ? vacuous : inOrder(broadcast, (a, b) => precedes(ofJ, a, b)),
+      );
+    },
+  );
+
+  const GlobalPrimaryOrder = zab.invariant(
+    { name: "GlobalPrimaryOrder", meaning: "A server delivers transactions of earlier epochs first." },
+    every,
+    (now, i) => {
+      if (now.lastCommitted[i].index < 2) return vacuous;
+      const epochs = delivered(now, i).map((txn) => txn.zxid[0]);
+      if (epochs.every((epoch) => epoch === epochs[0])) return vacuous;
+      return epochs.every((epoch, index) => index === 0 || epoch >= (epochs[index - 1] as number));
+    },
+  );
+
+  const PrimaryIntegrity = zab.invariant(
+    {
+      name: "PrimaryIntegrity",
+      meaning:
+        "A leader that broadcasts has delivered every transaction of earlier epochs that its followers have delivered.",
+    },
+    everyTwo,
+    (now, i, j) => {
+      if (now.role[i] !== "LEADING" || now.connectInfo[j] !== i || now.zabState[i] !== "BROADCAST")
+        return vacuous;
+      if (now.role[j] !== "FOLLOWING" || now.zabState[j] !== "BROADCAST") return vacuous;
+      if (now.lastCommitted[j].index === 0 || !now.learners[i].has(j)) return vacuous;
+      const earlier = delivered(now, j).filter((txn) => txn.zxid[0] < now.currentEpoch[i]);
+      if (earlier.length === 0) return vacuous;
+      const ofI = delivered(now, i);
+      return earlier.every((txn) => position(ofI, txn) > 0);
+    },
+  );
+
+  return [
+    ShouldNotBeTriggered,
+    Leadership1,
+    Leadership2,
+    PrefixConsistency,
+    Integrity,
+    Agreement,
+    TotalOrder,
+    LocalPrimaryOrder,
+    GlobalPrimaryOrder,
+    PrimaryIntegrity,
+  ];
+}
+
+function isEstablished(now: Read, i: Server): boolean {
+  const phase = now.zabState[i];
+  return now.role[i] === "LEADING" && (phase === "SYNCHRONIZATION" || phase === "BROADCAST");
+}
+
+/** The transactions that a server has delivered. Throws ModelError when it committed more than it has. */
+function delivered(now: Read, i: Server): History {
+  return prefix(now.history[i], now.lastCommitted[i].index);
+}
+
+type Txn = Pick<History[number], "zxid" | "value">;
+
+/** From 1; 0 when it is not there. */
+function position(txns: readonly Txn[], txn: Txn): number {
+  return txns.findIndex((each) => txnEqual(each, txn)) + 1;
+}
+
+/** Whether b is absent, or a comes before it. */
+function precedes(txns: readonly Txn[], a: Txn, b: Txn): Judgement {
+  const atB = position(txns, b);
+  if (atB === 0) return vacuous;
+  const atA = position(txns, a);
+  return atA > 0 && atA < atB;
+}
+
+/** Whether it holds for every a before b. */
+function inOrder(txns: readonly Txn[], holds: (a: Txn, b: Txn) => Judgement): Judgement {
+  return forAll(
+    txns.flatMap((a, index) => txns.slice(index + 1).map((b) => [a, b] as const)),
+    ([a, b]) => holds(a, b),
+  );
+}
+
+/** What each primary (a server in an epoch) has broadcast, in the order of the zxids. */
+function primaries(now: Read): readonly (readonly Txn[])[] {
+  const broadcasts = new Map<string, Proposal[]>();
+  for (const proposal of now.proposalMsgsLog) {
+    if (proposal.epoch > now.currentEpoch[proposal.source]) continue;
+    const primary = `${proposal.epoch} ${String(proposal.source)}`;
+    broadcasts.set(primary, [...(broadcasts.get(primary) ?? []), proposal]);
+  }
+  return [...broadcasts.values()].map((proposals) =>
+    proposals
+      .toSorted((a, b) => (zxidGreater(a.zxid, b.zxid) ? 1 : -1))
+      .map(({ zxid, data }) => ({ zxid, value: data })),
+  );
+}

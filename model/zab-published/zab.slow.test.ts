@@ -1,0 +1,36 @@
+import { expect, it } from "vitest";
+import { sampled } from "../testing/index.ts";
+import { publishedZab } from "./index.ts";
+import { exploreNaively } from "../../checkers/exploration/testing/slow-twin.ts";
+import { completeParameters } from "../../checkers/exploration/input/parameters.ts";
+import { explore } from "../../checkers/exploration/explore.ts";
+
+/** With a restart that needs only its own budget: the published table's rows. */
+const separate = [
+  {
+    parameters: { servers: 2, transactions: 2, timeouts: 0, restarts: 2, epochs: 3 },
+    counts: [25_959, 18_626, 38],
+  },
+  {
+    parameters: { servers: 2, transactions: 2, timeouts: 1, restarts: 1, epochs: 10 },
+    counts: [26_865, 19_572, 38],
+  },
+] as const;
+
+it.each(sampled(separate, (_, at) => at === 0))(
+  "counts Zab with separate budgets as published: $parameters",
+  async (row) => {
+    const parameters = { ...row.parameters, separateBudgets: true };
+    const result = await explore(publishedZab, { parameters, symmetry: true });
+    expect([result.generated, result.distinct, result.depth]).toEqual(row.counts);
+  },
+);
+
+it("agrees with the slow twin", async () => {
+  const parameters = { servers: 2, transactions: 1, timeouts: 1, restarts: 1, epochs: 3 };
+  const fast = await explore(publishedZab, { parameters });
+  const slow = exploreNaively(publishedZab.build(completeParameters(publishedZab, parameters)));
+  expect([fast.generated, fast.distinct, fast.depth]).toEqual([slow.generated, slow.distinct, slow.depth]);
+  for (const { name, generated } of fast.actions)
+    expect([name, generated]).toEqual([name, slow.perAction.get(name) ?? 0]);
+});

@@ -1,0 +1,81 @@
+import { disabled, type Action, type Server, type Taken } from "../specification/index.ts";
+import type { Zab } from "./protocol/state.ts";
+import type { Protocol, StepName, StepParameters } from "./protocol/steps.ts";
+import { takeMerged, type Merged, type Take } from "./reduction.ts";
+
+/** A protocol, and what limits its exploration. Each new epoch needs a failure, so epochs need no bound. */
+export interface Setting extends Protocol {
+  readonly transactionsMax: number;
+  readonly failuresMax: number;
+  readonly merged: Merged;
+}
+
+const failures: readonly StepName[] = ["Crash", "CrashInSync", "DropFollower"];
+
+/** The steps of the protocol as actions for the model checker. */
+export function actionsOf(setting: Setting): readonly Action<Zab>[] {
+  const { steps, merged, transactionsMax, failuresMax } = setting;
+  const lists = parameterLists(setting);
+  const isMerged = new Set<StepName>([...merged.ofLeader, ...merged.ofFollower]);
+  const names = (Object.keys(steps) as StepName[]).filter((name) => !isMerged.has(name));
+  return names.map((name) => {
+    const fault = failures.includes(name);
+    return {
+      name,
+      fault,
+      parameters: lists[name],
+      wrapped: steps[name] as never,
+      effect(now, next, ...parameters) {
+        if (fault && now.failures === failuresMax) return disabled;
+        if (name === "Propose" && now.everProposed.length === transactionsMax) return disabled;
+        if (!perform(setting, next, { action: name, parameters })) return disabled;
+        if (fault) next.failures++;
+      },
+    };
+  });
+}
+
+/** Takes a step, and those that are merged with it. `onStep` is called after each. False if the step is not possible. */
+export function perform(setting: Setting, zab: Zab, taken: Taken, onStep?: (step: Taken) => void): boolean {
+  const { steps, rules, merged } = setting;
+  const take: Take = (name, ...parameters) => {
+    if (steps[name](zab, rules, ...parameters) === disabled) return false;
+    onStep?.({ action: name, parameters });
+    return true;
+  };
+  const parameters = taken.parameters as StepParameters[StepName];
+  const [actor] = parameters;
+  const leaderBefore = zab.leader[actor];
+  if (!take(taken.action as StepName, ...parameters)) return false;
+  takeMerged(zab, rules.servers, merged, take, leaderBefore ?? zab.leader[actor]!, actor);
+  return true;
+}
+
+function parameterLists({ rules: { servers }, transactionsMax }: Setting): {
+  readonly [Name in StepName]: readonly StepParameters[Name][];
+} {
+  const withEach = <T>(seconds: readonly T[]): [Server, T][] =>
+    servers.flatMap((server) => seconds.map((second): [Server, T] => [server, second]));
+  const one = servers.map((server): [Server] => [server]);
+  const anyTwo = withEach(servers);
+  const two = anyTwo.filter(([first, second]) => first !== second);
+  return {
+    Follow: two,
+    CountEpoch: two,
+    AcceptEpoch: one,
+    CountPromise: two,
+    AcceptHistory: one,
+    CountSynced: anyTwo,
+    StartServing: one,
+    Propose: one,
+    AcceptProposal: one,
+    CountAck: anyTwo,
+    Deliver: one,
+    Crash: one,
+    CrashInSync: withEach(Array.from({ length: transactionsMax + 1 }, (_, length) => length)),
+    DropFollower: two,
+    LoseFollower: two,
+    LoseLeader: one,
+    StepDown: one,
+  };
+}

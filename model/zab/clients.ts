@@ -1,0 +1,221 @@
+/*
+ * The clients share one znode. Each write comes from a client of its own, which is connected to the leader. It gets its answer
+ * when the leader delivers the write, or loses its connection when the leader stops. A server answers reads from what it has
+ * delivered, without asking anybody (Hunt et al., USENIX ATC 2010, section 4.4).
+ */
+import {
+  complete,
+  disabled,
+  invoke,
+  plainStat,
+  update,
+  vocabulary,
+  type Action,
+  type HistoryPromise,
+  type RecordedEvidence,
+  type RecordedHistory,
+  type Server,
+  type Taken,
+  type Value,
+} from "../specification/index.ts";
+import { makeZxid, type Zxid } from "../zxid.ts";
+import { serversOf } from "./properties.ts";
+import { isSameZxid, lastZxid, type Log } from "./protocol/log.ts";
+import type { Rules } from "./protocol/rules.ts";
+import { deliveredBy, type Zab } from "./protocol/state.ts";
+
+/** The ensemble, and one more client, which reads at any server. The history is in the state, so a search finds every history. */
+export interface WithReader extends Zab {
+  reads: number;
+  /** The newest zxid that the reader has seen. */
+  seen: Zxid;
+  history: RecordedHistory;
+}
+
+/** What a server may answer to the reader; undefined if it must not answer now. A variant replaces this. */
+export type ReadRule = (zab: WithReader, rules: Rules, server: Server) => Log | undefined;
+
+type ReadOperation = "getData" | "sync+getData";
+
+/** The workload of real runs that has the same operations, and its first znode. */
+export const workload = "register";
+const root = "/zabcheck";
+const path = `${root}/register-0`;
+/** The two znodes are older than the first epoch. */
+const createdAt: Zxid = makeZxid(0, 2);
+
+/** Writers have the numbers of their writes, from 1. */
+const setupProcess = 0;
+const readerProcess = 100;
+
+/** A server refuses a client that has seen more than the server has delivered. */
+export const localRead: ReadRule = (zab, _, server) => {
+  const delivered = deliveredBy(zab, server);
+  return zxidOf(delivered) < zab.seen ? undefined : delivered;
+};
+
+/** The protocol's actions, which now record the writes, and the actions of the reader. A read is answered at once. */
+export function withReader(
+  actions: readonly Action<Zab>[],
+  rules: Rules,
+  readsMax: number,
+  readRule: ReadRule,
+): readonly Action<WithReader>[] {
+  const { action } = vocabulary<WithReader>();
+  const eachServer = rules.servers.map((server) => [server] as const);
+  const reading = (name: string, operation: ReadOperation): Action<WithReader> =>
+    action(name, eachServer, (now, next, server) => {
+      if (now.reads === readsMax || now.delivered[server] === null) return disabled;
+      if (operation === "sync+getData" && !isInSync(now, server)) return disabled;
+      const visible = readRule(now, rules, server);
+      if (visible === undefined) return disabled;
+      next.reads = now.reads + 1;
+      next.seen = zxidOf(visible);
+      update(next, "history", recordRead, readerProcess, operation, server, visible, next.seen);
+    });
+  const recording = actions.map((each): Action<WithReader> => ({
+    ...each,
+    effect(now, next, ...parameters) {
+      if (each.effect(now, next, ...parameters) === disabled) return disabled;
+      update(next, "history", recordWrites, next, { action: each.name, parameters });
+    },
+  }));
+  return [...recording, reading("Read", "getData"), reading("SyncAndRead", "sync+getData")];
+}
+
+/** A sync waits until the server has delivered all that its leader has proposed. It asks no quorum (ZOOKEEPER-1675). */
+export function isInSync(zab: Zab, server: Server): boolean {
+  const leader = zab.leader[server]!;
+  const term = zab.term[leader];
+  if (zab.progress[leader][server] === null || term?.awaits !== "ACK") return false;
+  return zab.delivered[server] === term.committed.length + term.open.length;
+}
+
+/**
+ * The history of a path without a reader. Whenever a server shows something new, a new client reads it there. `states` begins with
+ * the initial state.
+ */
+export function observedHistory(states: readonly Zab[], steps: readonly Taken[]): RecordedHistory {
+  let history = setupHistory();
+  let process = readerProcess;
+  for (const [at, taken] of steps.entries()) {
+    const [before, after] = [states[at]!, states[at + 1]!];
+    history = recordWrites(history, after, taken);
+    for (const server of serversOf(after)) {
+      if (after.delivered[server] === null || after.delivered[server] === before.delivered[server]) continue;
+      const visible = deliveredBy(after, server);
+      // Until its first write, a real leader answers with the start of its epoch. That dates a read after all earlier epochs.
+      const start = after.leader[server] === server ? makeZxid(after.currentEpoch[server], 0) : 0;
+      history = recordRead(history, process++, "getData", server, visible, Math.max(start, zxidOf(visible)));
+    }
+  }
+  return history;
+}
+
+/** The creation of the znodes. */
+export function setupHistory(): RecordedHistory {
+  return [root, path].reduce<RecordedHistory>((history, created, at) => {
+    const request = { path: created, data: "", mode: "persistent" };
+    const begun = invoke(history, setupProcess, "create", request);
+    return complete(begun, setupProcess, "ok", request, { zxid: at + 1, session: sessionOf(setupProcess) });
+  }, []);
+}
+
+/** Records the write that a step has begun, and those that it has ended. `zab` is the state after the step. */
+function recordWrites(before: RecordedHistory, zab: Zab, { action, parameters }: Taken): RecordedHistory {
+  let history = before;
+  if (action === "Propose") {
+    const value = zab.everProposed.length;
+    history = invoke(history, value, "setData", writeRequest(value), { server: parameters[0] as Server });
+  }
+  const lastEvents = new Map(history.flatMap((events) => [...events]).map((event) => [event.process, event]));
+  for (const { type, process, server } of lastEvents.values()) {
+    if (type === "invoke") history = recordAnswer(history, zab, process as number, server as Server);
+  }
+  return history;
+}
+
+function recordAnswer(history: RecordedHistory, zab: Zab, value: number, server: Server): RecordedHistory {
+  const request = writeRequest(value);
+  const evidence: RecordedEvidence = { server, session: sessionOf(value) };
+  if (zab.delivered[server] === null)
+    return complete(history, value, "info", request, { ...evidence, error: "the connection was lost" });
+  const { zxid } = zab.everProposed.at(value - 1)!;
+  const version = [...deliveredBy(zab, server)].findIndex((each) => isSameZxid(each.zxid, zxid)) + 1;
+  if (version === 0) return history;
+  const stat = statOf(makeZxid(...zxid), version, request.data);
+  return complete(history, value, "ok", { ...request, stat }, { ...evidence, zxid: makeZxid(...zxid) });
+}
+
+function recordRead(
+  history: RecordedHistory,
+  process: number,
+  operation: ReadOperation,
+  server: Server,
+  visible: Log,
+  zxid: Zxid,
+): RecordedHistory {
+  const data = visible.length === 0 ? "" : writeRequest(visible.at(-1)!.value).data;
+  const result: Value = { path, data, stat: statOf(zxidOf(visible), visible.length, data) };
+  const begun = invoke(history, process, operation, { path });
+  return complete(begun, process, "ok", result, { zxid, server, session: sessionOf(process) });
+}
+
+function writeRequest(value: number): { path: string; data: string; version: number } {
+  return { path, data: `w${value}`, version: -1 };
+}
+
+function statOf(mzxid: Zxid, version: number, data: string): Value {
+  return { ...plainStat(createdAt, mzxid, version, data.length) };
+}
+
+function zxidOf(visible: Log): Zxid {
+  return Math.max(createdAt, makeZxid(...lastZxid(visible)));
+}
+
+/** Session 0 would mean "no session". */
+function sessionOf(process: number): number {
+  return process + 1;
+}
+
+/** The writes and these reads take effect one at a time, in an order that agrees with real time. */
+export function linearizable(
+  name: string,
+  meaning: string,
+  ...reads: readonly ReadOperation[]
+): HistoryPromise {
+  return { name, meaning, as: "versioned-register", initial: null, only: ["create", "setData", ...reads] };
+}
+
+/** What ZooKeeper guarantees its clients. The checkers of real runs judge it. */
+export const clientGuarantees: readonly HistoryPromise[] = [
+  linearizable(
+    "WritesLinearizable",
+    "Writes take effect one at a time, in an order that agrees with real time.",
+  ),
+  {
+    name: "ConsistentReads",
+    meaning: "A read shows exactly the writes up to its zxid.",
+    as: "zookeeper",
+    verdict: "reads-from-snapshot",
+  },
+  {
+    name: "SessionOrder",
+    meaning: "A client never sees older data than before on one server.",
+    as: "zookeeper",
+    verdict: "session-order",
+  },
+  {
+    name: "SingleSystemImage",
+    meaning: "A client never sees older data than before, even if it changes servers.",
+    as: "zookeeper",
+    verdict: "single-system-image",
+  },
+  {
+    name: "SyncedReads",
+    meaning: "A read after a sync sees every earlier write, unless its server's leader is deposed.",
+    as: "zookeeper",
+    verdict: "synced-reads",
+    anomaly: "stale-sync",
+  },
+];

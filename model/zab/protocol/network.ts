@@ -1,0 +1,58 @@
+/*
+ * A connection is like one of TCP: it keeps its messages in order, and each end closes by itself. What a server has sent can
+ * still arrive after it has closed its end. What is sent to a closed end is lost.
+ */
+import type { Server } from "../../specification/index.ts";
+import type { Rules } from "./rules.ts";
+import type { Progress, ToFollower, ToLeader, Zab } from "./state.ts";
+
+/** A leader sends a message to these followers. */
+export function send(zab: Zab, leader: Server, followers: readonly Server[], message: ToFollower): void {
+  for (const follower of followers) {
+    if (zab.leader[follower] === leader) zab.toFollower[follower] = [...zab.toFollower[follower], message];
+  }
+}
+
+/** A follower sends a message to its leader. */
+export function reply(zab: Zab, follower: Server, message: ToLeader): void {
+  const leader = zab.leader[follower]!;
+  if (zab.progress[leader][follower] === null) return;
+  zab.toLeader[leader][follower] = [...zab.toLeader[leader][follower], message];
+}
+
+/** Takes the oldest message from one of these queues, if it has this type. */
+export function receive<Message extends ToFollower | ToLeader, Type extends Message["type"]>(
+  queues: { [follower in Server]: readonly Message[] },
+  follower: Server,
+  type: Type,
+): Extract<Message, { type: Type }> | undefined {
+  const queue = queues[follower];
+  if (queue[0]?.type !== type) return undefined;
+  queues[follower] = queue.slice(1);
+  return queue[0] as Extract<Message, { type: Type }>;
+}
+
+/** The followers that have come exactly this far in their handshake with the leader. */
+export function followersAt(
+  zab: Zab,
+  rules: Rules,
+  leader: Server,
+  ...stages: Progress[]
+): readonly Server[] {
+  return rules.servers.filter((follower) => stages.includes(zab.progress[leader][follower]!));
+}
+
+/** The leader closes its end of a connection. */
+export function disconnect(zab: Zab, leader: Server, follower: Server): void {
+  zab.progress[leader][follower] = null;
+  zab.toLeader[leader][follower] = [];
+}
+
+/** The server closes its connections, forgets everything but its disk, and looks for a leader again. */
+export function leave(zab: Zab, rules: Rules, server: Server): void {
+  zab.leader[server] = null;
+  zab.delivered[server] = null;
+  zab.toFollower[server] = [];
+  zab.term[server] = null;
+  for (const follower of rules.servers) disconnect(zab, server, follower);
+}

@@ -1,0 +1,45 @@
+/*
+ * Most states of ZAB differ only in which messages are still under way. So a search interleaves only the steps in which a server
+ * connects, proposes, fails, steps down, or writes to its disk as a follower. The other steps follow at once (Lipton,
+ * "Reduction", CACM 18(12), 1975). Each merged step is a sequence of real steps, so every counterexample is real.
+ * reduction.slow.test.ts compares the disks, deliveries and histories that both ways reach, in small bounds.
+ * `--no-merge` explores every step by itself.
+ */
+import type { Server } from "../specification/index.ts";
+import type { Zab } from "./protocol/state.ts";
+import type { StepName, StepParameters } from "./protocol/steps.ts";
+
+/** Takes a step if it is possible, and says whether it was. */
+export type Take = <Name extends StepName>(name: Name, ...parameters: StepParameters[Name]) => boolean;
+
+const ofLeader = ["CountEpoch", "CountPromise", "CountSynced", "CountAck", "LoseFollower"] as const;
+const ofFollower = ["StartServing", "Deliver", "LoseLeader"] as const;
+
+/** Which steps follow at once. */
+export interface Merged {
+  readonly ofLeader: readonly (typeof ofLeader)[number][];
+  readonly ofFollower: readonly (typeof ofFollower)[number][];
+}
+
+/** A client that reads can tell when a follower delivers and when it stops serving, so those steps then stay apart. */
+export function mergedSteps(merge: boolean, reads: number): Merged {
+  return { ofLeader: merge ? ofLeader : [], ofFollower: merge && reads === 0 ? ofFollower : [] };
+}
+
+/** Takes the steps that follow at once, after `actor` has taken one under this leader. */
+export function takeMerged(
+  zab: Zab,
+  servers: readonly Server[],
+  merged: Merged,
+  take: Take,
+  leader: Server,
+  actor: Server,
+): void {
+  for (const name of merged.ofLeader) take(name, leader, actor);
+  if (merged.ofFollower.length === 0) return;
+  // If a variant lets servers deliver different transactions, their names must not decide who does so first.
+  for (const follower of new Set<Server>([leader, actor, ...servers])) {
+    // Each of these steps takes a message or ends the connection, so the loop ends.
+    while (zab.leader[follower] === leader && merged.ofFollower.some((name) => take(name, follower)));
+  }
+}

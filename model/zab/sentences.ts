@@ -1,0 +1,229 @@
+/* Each sentence comes from the difference between two states. So it stays true if a variant does something else than ZAB. */
+import { inWords } from "../plural.ts";
+import {
+  nameOf,
+  type Breach,
+  type BreachDescription,
+  type Server,
+  type Taken,
+} from "../specification/index.ts";
+import { counterOf, epochOf } from "../zxid.ts";
+import type { WithReader } from "./clients.ts";
+import { afterFork, contains, rivalOf, serversOf } from "./properties.ts";
+import { offeredLog } from "./protocol/failures.ts";
+import { commonLength, isSameZxid, showZxid, type Log, type Transaction } from "./protocol/log.ts";
+import { deliveredBy, type ToFollower, type ToLeader, type Zab } from "./protocol/state.ts";
+
+/** What a step did, for readers who do not know ZAB. */
+export function describeStep(before: Zab, after: Zab, taken: Taken): string {
+  const servers = serversOf(before);
+  const actor = taken.parameters[0] as Server;
+  const left = servers.filter(
+    (each) => each !== actor && before.leader[each] !== null && after.leader[each] === null,
+  );
+  const sentences = [
+    ownPart(before, after, taken),
+    ...servers.map((leader) => termChange(before, after, leader)),
+    ...deliveries(before, after),
+    left.length === 0 ? undefined : `${theyDo(left, "look")} for a leader again`,
+  ].filter((sentence) => sentence !== undefined);
+  return sentences.length === 0
+    ? `${nameOf(actor)} has nothing to do for this message.`
+    : `${sentences.join(". ")}.`;
+}
+
+/** What the server that takes the step does to its connection and its disk. */
+function ownPart(before: Zab, after: Zab, { action, parameters }: Taken): string | undefined {
+  const [actor, other] = parameters as readonly [Server, Server];
+  const name = nameOf(actor);
+  const written = inWords(diskChanges(before, after, actor));
+  switch (action) {
+    case "Follow":
+      return `${name} follows ${nameOf(other)}`;
+    case "AcceptEpoch":
+      return `${name} ${answerToEpoch(before, after, actor)}`;
+    case "AcceptHistory":
+      return `${name} ${written || "changes nothing"}; its log is ${showLog(after.log[actor])}`;
+    case "AcceptProposal":
+      return `${name} ${written}`;
+    case "Crash":
+      return written === "" ? `${name} crashes and restarts` : `${name} crashes, and ${written}`;
+    case "CrashInSync":
+      return `${name} ${written || "writes nothing"}, and crashes before it has finished its synchronization`;
+    case "DropFollower":
+      return `${name} gives up on ${nameOf(other)} after a timeout`;
+    case "LoseFollower":
+      return `${name} notices that ${nameOf(other)} is gone`;
+    case "LoseLeader":
+      return `${name} notices that its leader is gone`;
+    case "StepDown":
+      return `${name} has no quorum, and steps down`;
+    case "Read":
+    case "SyncAndRead": {
+      const { seen } = after as WithReader;
+      const data = epochOf(seen) === 0 ? "no write" : showZxid([epochOf(seen), counterOf(seen)]);
+      return `A client ${action === "Read" ? "reads" : "syncs and reads"} at ${name}, and sees ${data}`;
+    }
+    case "Propose":
+    case "StartServing":
+    case "Deliver":
+      return undefined;
+    default: {
+      const sender = other === actor ? "itself" : nameOf(other);
+      return `${name} gets ${describeMessage(before.toLeader[actor][other][0]!)} from ${sender}`;
+    }
+  }
+}
+
+function answerToEpoch(before: Zab, after: Zab, follower: Server): string {
+  const [old, epoch] = [before.acceptedEpoch[follower], after.acceptedEpoch[follower]];
+  if (after.leader[follower] === null) return `refuses, because it has accepted epoch ${old}`;
+  if (epoch < old) return `goes back from epoch ${old} to epoch ${epoch}`;
+  return `accepts epoch ${epoch}${epoch === old ? " again" : ""}; its log is ${showLog(after.log[follower])}`;
+}
+
+function diskChanges(before: Zab, after: Zab, server: Server): readonly string[] {
+  const [old, log] = [before.log[server], after.log[server]];
+  const dropped = [...old].filter((each) => !contains(log, each));
+  const logged = [...log].filter((each) => !contains(old, each));
+  const changes: string[] = [];
+  if (dropped.length > 0) changes.push(`drops ${showTransactions(after, dropped)}`);
+  if (logged.length > 0) {
+    const isPrepended = dropped.length === 0 && commonLength(old, log) < old.length;
+    changes.push(`logs ${showTransactions(after, logged)}${isPrepended ? ` before ${showLog(old)}` : ""}`);
+  }
+  if (after.currentEpoch[server] !== before.currentEpoch[server])
+    changes.push(`enters epoch ${after.currentEpoch[server]}`);
+  if (after.acceptedEpoch[server] < before.acceptedEpoch[server])
+    changes.push(`forgets that it has accepted epoch ${before.acceptedEpoch[server]}`);
+  return changes;
+}
+
+function termChange(before: Zab, after: Zab, leader: Server): string | undefined {
+  const [old, term] = [before.term[leader], after.term[leader]];
+  const name = nameOf(leader);
+  if (old?.awaits === "ACK" && term?.awaits === "ACK") {
+    if (term.committed.length > old.committed.length)
+      return `${name} commits ${showTransactions(after, [term.committed.at(-1)!])}`;
+    if (term.open.length === old.open.length) return undefined;
+    const { zxid, value } = term.open.at(-1)!.transaction;
+    return `A client writes w${value}, and ${name} proposes it as ${showZxid(zxid)}`;
+  }
+  if (term === null || term.awaits === old?.awaits || term.awaits === "CEPOCH") return undefined;
+  if (term.awaits === "ACK-E")
+    return `${name} counts a quorum, and proposes epoch ${after.acceptedEpoch[leader]}`;
+  if (term.awaits === "ACK-LD") return `${name} picks the history ${showLog(term.initial)}`;
+  return `${name} is established`;
+}
+
+/** Servers that do the same share a sentence. */
+function deliveries(before: Zab, after: Zab): readonly string[] {
+  const groups = new Map<string, readonly Server[]>();
+  for (const server of serversOf(after)) {
+    if (after.delivered[server] === null || after.delivered[server] === before.delivered[server]) continue;
+    const what = showTransactions(
+      after,
+      [...deliveredBy(after, server)].slice(before.delivered[server] ?? 0),
+    );
+    groups.set(what, [...(groups.get(what) ?? []), server]);
+  }
+  return [...groups].map(([what, servers]) =>
+    what === "" ? `${theyDo(servers, "serve")} clients` : `${theyDo(servers, "deliver")} ${what}`,
+  );
+}
+
+/** The harm at the end of a counterexample. */
+export function describeHarm({ property, parameters, now: zab }: Breach<Zab>): BreachDescription | undefined {
+  if (property === "QuorumRecovers") return { sentence: "No quorum can ever serve clients" };
+  const [server] = parameters as readonly (Server | undefined)[];
+  if (server === undefined) return undefined;
+  const delivered = deliveredBy(zab, server);
+  const show = (transactions: Log): string => showTransactions(zab, transactions);
+  const harm = (rest: string, about: Iterable<Transaction> = []): BreachDescription => ({
+    sentence: `${nameOf(server)} ${rest}`,
+    marked: [nameOf(server), ...Array.from(about, ({ zxid }) => showZxid(zxid))],
+  });
+  switch (property) {
+    case "Integrity": {
+      const invented = [...delivered].filter((each) => !contains(zab.everProposed, each));
+      return harm(`delivers ${show(invented)}, which no leader has proposed`, invented);
+    }
+    case "TotalOrder":
+    case "Agreement": {
+      const [own, earlier] = [
+        afterFork(delivered, zab.everDelivered),
+        afterFork(zab.everDelivered, delivered),
+      ];
+      return harm(`delivers ${show(own)} where ${show(earlier)} had been delivered: two orders`, [
+        ...own,
+        ...earlier,
+      ]);
+    }
+    case "LocalPrimaryOrder":
+    case "GlobalPrimaryOrder":
+      return harm(
+        `delivers ${showLog(delivered)}, but the proposals were ${showLog(zab.everProposed)}`,
+        delivered,
+      );
+    case "PrimaryIntegrity": {
+      const lost = [...zab.everDelivered].filter((each) => !contains(delivered, each));
+      return harm(`leads without ${show(lost)}, which clients have seen: a lost write`, lost);
+    }
+    case "OneLeaderPerEpoch": {
+      const marked = [nameOf(zab.leader[server]!), nameOf(rivalOf(zab, server)!)];
+      return { sentence: `${inWords(marked)} both lead epoch ${zab.currentEpoch[server]}`, marked };
+    }
+    case "FollowerServes":
+      return harm("is part of a quorum, but never serves clients");
+    case "RequestCommits": {
+      const waiting = afterFork(offeredLog(zab, server), delivered);
+      return harm(`is part of a quorum, but never delivers ${show(waiting)}`, waiting);
+    }
+    default:
+      return undefined;
+  }
+}
+
+/** A message in a few words: "NEWLEADER [1:1 2:1]". */
+export function describeMessage(message: ToFollower | ToLeader): string {
+  switch (message.type) {
+    case "CEPOCH":
+    case "NEWEPOCH":
+      return `${message.type} ${message.epoch}`;
+    case "ACK-E":
+      return `ACK-E ${message.promise === null ? "without a promise" : showLog(message.promise.log)}`;
+    case "NEWLEADER":
+      return `NEWLEADER ${showLog(message.history)}`;
+    case "ACK-LD":
+    case "COMMIT-LD":
+      return message.type;
+    case "PROPOSE":
+      return `PROPOSE ${showZxid(message.transaction.zxid)}`;
+    default:
+      return `${message.type} ${showZxid(message.zxid)}`;
+  }
+}
+
+/** The value of a transaction, if its zxid does not identify it. */
+export function distinction(zab: Zab, transaction: Transaction): string | undefined {
+  if (!contains(zab.everProposed, transaction)) return "garbage";
+  const namesakes = [...zab.everProposed].filter(({ zxid }) => isSameZxid(zxid, transaction.zxid));
+  return namesakes.length > 1 ? `w${transaction.value}` : undefined;
+}
+
+function showTransactions(zab: Zab, transactions: Log): string {
+  const texts = Array.from(transactions, (each) => {
+    const value = distinction(zab, each);
+    return value === undefined ? showZxid(each.zxid) : `${showZxid(each.zxid)} (${value})`;
+  });
+  return inWords(texts);
+}
+
+function showLog(log: Log): string {
+  return `[${Array.from(log, ({ zxid }) => showZxid(zxid)).join(" ")}]`;
+}
+
+/** "s1 serves", "s1 and s2 serve" */
+function theyDo(servers: readonly Server[], verb: string): string {
+  return `${inWords(servers.map(nameOf))} ${verb}${servers.length === 1 ? "s" : ""}`;
+}
