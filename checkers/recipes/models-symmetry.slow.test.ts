@@ -2,20 +2,15 @@ import { expect, it } from "vitest";
 import { sampled } from "../../model/testing/index.ts";
 import { mention, type ModelDefinition } from "../../model/index.ts";
 import { recipeModels } from "../../model/registry.ts";
-import { replicatedService } from "../../model/examples/index.ts";
 import { buildModel } from "../exploration/index.ts";
 import { exchangeIdentities } from "./testing/models-symmetry.ts";
 
-const symmetric: readonly ModelDefinition[] = [
-  ...recipeModels.filter(({ name }) => name !== "double-barrier"),
-  replicatedService,
-];
+const symmetric: readonly ModelDefinition[] = recipeModels.filter(({ name }) => name !== "double-barrier");
 
 it.each(sampled(symmetric, (_, at) => at === 0).map((definition) => ({ name: definition.name, definition })))(
   "$name does not tell its clients apart",
-  async ({ name, definition }) => {
-    const failures = { clients: 3, "sessions-expire": 2, "connection-losses": 2 };
-    const parameters = name === replicatedService.name ? { operations: 6, moves: 2 } : failures;
+  async ({ definition }) => {
+    const parameters = { clients: 3, "sessions-expire": 2, "connection-losses": 2 };
     expect(await exchangeIdentities(buildModel(definition, { parameters }))).toBeGreaterThan(40);
   },
 );

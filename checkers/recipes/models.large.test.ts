@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { greatest, isMeasuring } from "../../model/index.ts";
+import type { ModelDefinition, Parameters } from "../../model/index.ts";
 import { recipeModels } from "../../model/registry.ts";
 import { buildModel, explore } from "../exploration/index.ts";
 import { sayings } from "./testing/models.ts";
@@ -15,29 +15,10 @@ const subjects = recipeModels.flatMap((definition) =>
   })),
 );
 
-describe("within its default bounds", () => {
-  it.each(
-    subjects.filter(({ definition, variant }) => definition.variants?.[variant ?? ""]?.holds !== false),
-  )(
-    "$name keeps its promises, each of them exercised",
-    { timeout: slowMs },
-    async ({ definition, variant }) => {
-      const options = variant === undefined ? {} : { variant };
-      const result = await explore(definition, {
-        ...options,
-        symmetry: true,
-        recoverability: true,
-        liveness: false,
-      });
-      expect(result.ending).toBe("complete");
-      expect(result.verdicts.filter(({ verdict, vacuous }) => verdict !== "holds" || vacuous)).toEqual([]);
-      const { measures = [] } = buildModel(definition, options);
-      const unseen = result.witnesses.filter(({ name, seen }) => !seen && !isMeasuring(measures, name));
-      expect(unseen.map(({ name }) => name)).toEqual([]);
-      expect(measures.map((measure) => greatest(measure, result.witnesses))).toEqual(measures.map(() => 1));
-    },
-  );
-});
+/** By default, a candidate stands for election only once. */
+function standingTwice({ parameters }: ModelDefinition): Parameters {
+  return "candidacies" in parameters ? { candidacies: 2 } : {};
+}
 
 describe("a recipe that is correct except for its herd effect", () => {
   const herds = subjects.filter(
@@ -48,10 +29,9 @@ describe("a recipe that is correct except for its herd effect", () => {
     { timeout: slowMs },
     async ({ definition, variant }) => {
       const parameters = { clients: 3, "sessions-expire": 1, "connection-losses": 1, "allow-herd": true };
-      const bounds = "candidacies" in definition.parameters ? { ...parameters, candidacies: 1 } : parameters;
       const result = await explore(definition, {
         ...(variant === undefined ? {} : { variant }),
-        parameters: bounds,
+        parameters,
         symmetry: true,
         recoverability: true,
         liveness: false,
@@ -66,7 +46,12 @@ describe("symmetry", () => {
   it.each(subjects.filter(({ definition }) => definition.name !== "double-barrier"))(
     "of $name does not tell clients apart",
     async ({ definition, variant }) => {
-      const parameters = { clients: 3, "sessions-expire": 2, "connection-losses": 2 };
+      const parameters = {
+        clients: 3,
+        "sessions-expire": 2,
+        "connection-losses": 2,
+        ...standingTwice(definition),
+      };
       const model = buildModel(definition, { parameters, ...(variant === undefined ? {} : { variant }) });
       expect(await exchangeIdentities(model)).toBeGreaterThan(20);
     },
@@ -97,7 +82,12 @@ describe("the service's reductions", () => {
         [0, 1],
         [1, 1],
       ] as const) {
-        const bounds = { clients: 2, "sessions-expire": expiries, "connection-losses": losses };
+        const bounds = {
+          clients: 2,
+          "sessions-expire": expiries,
+          "connection-losses": losses,
+          ...standingTwice(definition),
+        };
         const said = await sayings(definition, variant, bounds);
         expect(said).toEqual(await sayings(definition, variant, { ...bounds, plain: true }));
       }

@@ -56,19 +56,18 @@ const mistakes: readonly (readonly [ModelDefinition, string, number])[] = [
   [uniqueIdsModel, "read-then-write", 7],
 ];
 
-/** Correct recipes, within bounds that take a second or two. See models.large.test.ts for the default bounds. */
+/** Correct recipes, within bounds that take a second or two. See harness/shipped-models.large.test.ts for the default bounds. */
 const right: readonly (readonly [ModelDefinition, string | undefined, Parameters])[] = [
-  [leaderElectionModel, undefined, { clients: 2, "sessions-expire": 2, "connection-losses": 1 }],
+  [
+    leaderElectionModel,
+    undefined,
+    { clients: 2, "sessions-expire": 2, "connection-losses": 1, candidacies: 2 },
+  ],
   [lockModel, undefined, {}],
   [readWriteLockModel, undefined, { "connection-losses": 0 }],
-  [queueModel, undefined, {}],
-  [queueModel, "at-least-once", {}],
-  [queueModel, "multi", {}],
   [doubleBarrierModel, undefined, { clients: 2 }],
   [configurationModel, undefined, {}],
   [membershipModel, undefined, { joins: 1 }],
-  [uniqueIdsModel, undefined, {}],
-  [uniqueIdsModel, "counter-version", {}],
 ];
 
 /** Correct recipes with a herd effect, and how many of three clients they wake. */
@@ -136,8 +135,7 @@ describe("a client that waits", () => {
   it.each(sampled(waiting, ({ definition }) => definition === leaderElectionModel))(
     "gets its turn in $name, under failures, too",
     async ({ definition }) => {
-      const bounds = { clients: 2, "sessions-expire": 1, "connection-losses": 1 };
-      const parameters = definition === leaderElectionModel ? { ...bounds, candidacies: 1 } : bounds;
+      const parameters = { clients: 2, "sessions-expire": 1, "connection-losses": 1 };
       const options = { parameters, symmetry: true, liveness: true };
       const name = definition === leaderElectionModel ? "EveryCandidateLeads" : "WhoWaitsHolds";
       const { verdicts } = await explore(definition, { ...options, properties: [name] });

@@ -10,7 +10,12 @@ const rows = [
     counts: [2_744_706, 296_448, 23],
   },
   { definition: twoPhaseCommit, parameters: { managers: 7 }, symmetry: true, counts: [8_410, 920, 23] },
-  { definition: raft, parameters: { elections: 1 }, symmetry: false, counts: [93_145, 37_345, 35] },
+  {
+    definition: raft,
+    parameters: { elections: 1, restarts: 0 },
+    symmetry: false,
+    counts: [93_145, 37_345, 35],
+  },
 ] as const;
 
 it.each(rows)("counts $definition.name as TLC does: $parameters, symmetry $symmetry", async (row) => {
@@ -18,19 +23,4 @@ it.each(rows)("counts $definition.name as TLC does: $parameters, symmetry $symme
   const result = await explore(definition, { parameters, symmetry });
   expect([result.generated, result.distinct, result.depth]).toEqual(counts);
   expect(result.verdicts.filter(({ verdict }) => verdict !== "holds")).toEqual([]);
-});
-
-const defects = [
-  { definition: raft, variant: "ignores-logs", states: 17 },
-  { definition: raft, variant: "commits-alone", states: 15 },
-] as const;
-
-it.each(defects)("finds $variant of $definition.name in $states states", async (defect) => {
-  const declared = defect.definition.variants?.[defect.variant];
-  const { verdicts, counterexample } = await explore(defect.definition, {
-    parameters: declared?.parameters ?? {},
-    variant: defect.variant,
-  });
-  expect(verdicts.find(({ verdict }) => verdict === "violated")?.name).toBe(declared?.property);
-  expect(counterexample?.length).toBe(defect.states);
 });

@@ -24,12 +24,12 @@ const rows: readonly Row[] = [
   [paxos, { acceptors: 3 }, "no symmetry", [23_563, 3_921, 17]],
   [paxos, { acceptors: 3 }, "symmetry", [2_697, 443, 17]],
   [threePhaseCommit, {}, "no symmetry", [408, 185, 23]],
-  [raft, { servers: 2, elections: 2 }, "no symmetry", [3_277, 2_224, 28]],
+  [raft, { servers: 2, elections: 2, restarts: 0 }, "no symmetry", [3_277, 2_224, 28]],
   [fencingLock, {}, "no symmetry", [4_648, 1_867, 16]],
   [fencingLock, {}, "symmetry", [799, 321, 16]],
-  [fastLeaderElection, {}, "no symmetry", [2_408, 782, 26]],
-  [fastLeaderElection, { notifications: 2 }, "no symmetry", [5_812, 1_825, 35]],
-  [fastLeaderElection, { messages: 2 }, "no symmetry", [9_199, 2_947, 32]],
+  [fastLeaderElection, { servers: 2, plain: true }, "no symmetry", [2_408, 782, 26]],
+  [fastLeaderElection, { servers: 2, plain: true, notifications: 2 }, "no symmetry", [5_812, 1_825, 35]],
+  [fastLeaderElection, { servers: 2, plain: true, messages: 2 }, "no symmetry", [9_199, 2_947, 32]],
 ];
 
 it.each(
@@ -55,8 +55,8 @@ const lengths: readonly (readonly [ModelDefinition, string, number])[] = [
   [raft, "votes-twice", 9],
   [fencingLock, "no-fencing", 9],
   [fencingLock, "concurrent-storage", 8],
-  [fastLeaderElection, "half-quorum", 6],
-  [fastLeaderElection, "any-vote", 5],
+  [fastLeaderElection, "half-quorum", 4],
+  [fastLeaderElection, "any-vote", 3],
 ];
 
 describe("a seeded defect", () => {

@@ -187,7 +187,7 @@ export const fencingLock: ModelDefinition = {
   },
   variants: {
     "no-fencing": {
-      summary: "the storage accepts any token",
+      summary: "the storage does not check the lock's token, so it accepts a late write from a former holder",
       holds: false,
       property: "TokensInOrder",
       source: "Kleppmann 2016",
@@ -198,5 +198,6 @@ export const fencingLock: ModelDefinition = {
       property: "OneWriter",
     },
   },
+  exploration: { symmetry: true },
   build: (parameters, variant) => opaque(build(parameters["clients"] as number, variant)),
 };

@@ -197,16 +197,18 @@ export const paxos: ModelDefinition = {
   },
   variants: {
     "ignored-votes": {
-      summary: "a new ballot proposes any value, whatever was voted for before",
+      summary:
+        "a proposer picks any value, though an earlier round of voting may already have chosen another",
       holds: false,
       property: "Consistency",
     },
     "broken-promise": {
-      summary: "acceptors vote in a ballot lower than the one that they have joined",
+      summary: "an acceptor votes in an old round, though it has promised to take part only in newer ones",
       holds: false,
       property: "Consistency",
     },
   },
+  exploration: { symmetry: true },
   build(parameters, variant) {
     const { acceptors, ballots, values } = parameters as {
       acceptors: number;

@@ -437,29 +437,30 @@ export const raft: ModelDefinition = {
     servers: { kind: "integer", summary: "servers", default: 3, minimum: 1, maximum: 5 },
     values: { kind: "integer", summary: "values that clients submit", default: 1, minimum: 1, maximum: 4 },
     elections: { kind: "integer", summary: "MaxElections", default: 1, minimum: 0, maximum: 5 },
-    restarts: { kind: "integer", summary: "MaxRestarts", default: 0, minimum: 0, maximum: 5 },
+    restarts: { kind: "integer", summary: "MaxRestarts", default: 1, minimum: 0, maximum: 5 },
   },
   variants: {
     "votes-twice": {
       summary: "a server votes for every candidate, even twice in one term",
       holds: false,
       property: "OneLeaderPerTerm",
-      parameters: { elections: 2 },
+      parameters: { elections: 2, restarts: 0 },
     },
     "commits-alone": {
       summary: "a leader commits entries without waiting for a quorum",
       holds: false,
       property: "NoLogDivergence",
       alone: true,
-      parameters: { values: 2, elections: 2 },
+      parameters: { values: 2, elections: 2, restarts: 0 },
     },
     "ignores-logs": {
       summary: "a server votes for a candidate whose log is behind its own",
       holds: false,
       property: "LeaderHasAllAckedValues",
-      parameters: { elections: 2 },
+      parameters: { elections: 2, restarts: 0 },
     },
   },
+  exploration: { symmetry: true },
   build(parameters, variant) {
     const { servers: count, values, elections, restarts } = parameters as { readonly [name: string]: number };
     return opaque(

@@ -186,12 +186,14 @@ export const redlock: ModelDefinition = {
   },
   variants: {
     "as-published": {
-      summary: "the algorithm as it is: a client that was paused still believes to hold the lock",
+      summary:
+        "the unchanged algorithm: a client pauses until its lock has expired, and still believes that it holds it",
       holds: false,
       property: "MutualExclusion",
       source: "Kleppmann 2016",
     },
   },
+  exploration: { symmetry: true },
   build(parameters, variant) {
     const { instances, clients: count, ttl, maxTime } = parameters as { [name: string]: number };
     return opaque(

@@ -260,13 +260,14 @@ export const threePhaseCommit: ModelDefinition = {
   },
   variants: {
     partitions: {
-      summary: "managers may be cut off for a while",
+      summary: "the network may cut a manager off for a while, so that one commits and another aborts",
       holds: false,
       property: "Inv",
       source: "FedericoPonzi/tla-plus-specs",
       parameters: { partitions: true },
     },
   },
+  exploration: { symmetry: true },
   build(parameters, variant) {
     const { managers, partitions } = parameters as { managers: number; partitions: boolean };
     return opaque({ ...build(managers, partitions), ...(variant === undefined ? {} : { variant }) });

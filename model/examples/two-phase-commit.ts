@@ -175,7 +175,8 @@ export const twoPhaseCommit: ModelDefinition = {
   },
   variants: {
     "manager-crashes": {
-      summary: "the transaction manager may crash before it decides",
+      summary:
+        "the transaction manager may crash before it decides, and those who are prepared then wait forever",
       holds: false,
       property: "EveryManagerDecides",
       source: "Gray 1978",
@@ -186,5 +187,6 @@ export const twoPhaseCommit: ModelDefinition = {
       property: "TCConsistent",
     },
   },
+  exploration: { symmetry: true },
   build: (parameters, variant) => opaque(build(parameters["managers"] as number, variant)),
 };

@@ -1,3 +1,4 @@
+import { InputError } from "../errors.ts";
 import {
   each,
   forAll,
@@ -12,6 +13,7 @@ import {
 } from "../specification/index.ts";
 import { lookForLeader } from "./look-for-leader.ts";
 import { presentation } from "./presentation.ts";
+import { reduced } from "./reduction.ts";
 import { fle, initialState, type Fle } from "./state.ts";
 import { terms } from "./terms.ts";
 import { countingOf } from "./votes.ts";
@@ -23,6 +25,10 @@ function build(parameters: Parameters, variant: string | undefined): Model<Fle> 
   const all = servers(bound["servers"]!, { symmetric: false });
   const counting = countingOf(all, variant);
   const { members } = all;
+  const election = [...lookForLeader(all, counting), workerReceiver(all)];
+  const isPlain = parameters["plain"] === true;
+  if (!isPlain && bound["notifications"] !== 1)
+    throw new InputError("--notifications limits only the plain model", "add --plain");
 
   return {
     name: "fast-leader-election",
@@ -30,7 +36,7 @@ function build(parameters: Parameters, variant: string | undefined): Model<Fle> 
     ...(variant === undefined ? {} : { variant }),
     identities: [all],
     initial: [initialState(all)],
-    actions: [...lookForLeader(all, counting), workerReceiver(all), ...terms(all)],
+    actions: [...(isPlain ? election : reduced(all, election)), ...terms(all)],
     constraint: (now) =>
       members.every(
         (i) =>
@@ -100,21 +106,35 @@ export const fastLeaderElection: ModelDefinition = {
   summary: "how ZooKeeper's servers find a leader: votes, rounds and notifications",
   source: "apache/zookeeper, zookeeper-specifications/system-spec/zk-3.7/FastLeaderElection.tla",
   parameters: {
-    servers: { ...bound("servers", 2, 5), minimum: 1 },
-    rounds: bound("rounds of the election (logicalClock)", 1, 9),
+    servers: { ...bound("servers", 3, 5), minimum: 1 },
+    rounds: bound("rounds of the election after the first (logicalClock)", 1, 9),
     epochs: bound("epochs that leaders begin", 0, 9),
     transactions: bound("transactions in a history", 0, 9),
-    notifications: bound("notifications of one round that a server counts from another one", 1, 9),
-    messages: bound("notifications under way from one server to another, and waiting at a server", 1, 9),
+    notifications: bound(
+      "with --plain: notifications of one round that a server counts from another one",
+      1,
+      9,
+    ),
+    messages: bound(
+      "notifications under way from one server to another, and with --plain also waiting at a server",
+      1,
+      9,
+    ),
+    plain: {
+      kind: "flag",
+      summary: "the published specification state for state, without reductions",
+      default: false,
+    },
   },
   variants: {
     "half-quorum": {
-      summary: "half of the servers are a quorum",
+      summary: "the votes of exactly half of the servers elect a leader, though that needs a majority",
       holds: false,
       property: "QuorumElects",
+      parameters: { servers: 2 },
     },
     "any-vote": {
-      summary: "a server takes over every vote that it hears of, instead of the best one",
+      summary: "a server adopts every vote that it receives, even one for a worse candidate",
       holds: false,
       property: "VotesImprove",
     },

@@ -268,7 +268,7 @@ export const leaderElectionModel: ModelDefinition = {
   source: "ZooKeeper Recipes and Solutions, Leader Election; Hunt et al., USENIX ATC 2010, §2.4",
   parameters: {
     ...serviceParameters({ clients: 3, expiries: 2, losses: 1 }),
-    candidacies: integer("how often each client may stand for election", 2, 1, 9),
+    candidacies: integer("how often each client may stand for election", 1, 1, 9),
     ...allowHerd,
   },
   variants: declared(elections),

@@ -36,11 +36,12 @@ export const elections: Variants<ElectionChange> = {
     holds: false,
     property: "SomebodyWillLead",
     source: "ZooKeeper FAQ, recoverable errors; Curator's protected create",
-    parameters: { clients: 2, "sessions-expire": 0, "connection-losses": 1 },
+    parameters: { clients: 2, "sessions-expire": 0, "connection-losses": 1, candidacies: 2 },
     change: { candidate: deciding(createsAgain) },
   },
   "watch-leader": {
-    summary: "everybody watches the lowest candidate: right, but its departure wakes them all",
+    summary:
+      "every candidate watches the leader's znode: safe, but all of them are woken when the leader leaves",
     holds: false,
     property: "NoHerd",
     source: "ZooKeeper Recipes and Solutions, Leader Election: herd effect",
@@ -48,7 +49,8 @@ export const elections: Variants<ElectionChange> = {
     change: { candidate: deciding(watchesLeader) },
   },
   "watch-parent": {
-    summary: "everybody watches the list of candidates: right, but each departure wakes them all",
+    summary:
+      "every candidate watches the whole list of candidates: safe, but all are woken whenever one leaves",
     holds: false,
     property: "NoHerd",
     source: "ZooKeeper Recipes and Solutions, Leader Election: herd effect",
@@ -56,7 +58,7 @@ export const elections: Variants<ElectionChange> = {
     change: { candidate: deciding(watchesParent) },
   },
   "single-node": {
-    summary: "one ephemeral znode, who creates it leads: right, but its departure wakes everybody",
+    summary: "whoever creates one fixed znode leads: safe, but all others are woken when the leader leaves",
     holds: false,
     property: "NoHerd",
     source: "Junqueira & Reed, ZooKeeper: Distributed Process Coordination, ch. 3",
@@ -78,7 +80,8 @@ export const elections: Variants<ElectionChange> = {
     },
   },
   "lead-when-notified": {
-    summary: "a candidate leads when its predecessor goes, without reading the candidates again",
+    summary:
+      "a candidate leads as soon as the one before it leaves, without checking that it is now the first",
     holds: false,
     property: "OneLeader",
     source: "ZooKeeper Recipes and Solutions, Leader Election, step 3 of the notification",
@@ -86,7 +89,8 @@ export const elections: Variants<ElectionChange> = {
     change: { candidate: deciding(leadsWhenNotified) },
   },
   "lost-wake-up": {
-    summary: "a candidate waits for a predecessor that went before it could be watched",
+    summary:
+      "the candidate ahead leaves just before the watch on it is set, and the next one waits for it forever",
     holds: false,
     property: "SomebodyWillLead",
     source: "ZooKeeper Recipes and Solutions, Locks, step 5: if exists returns null, go to step 2",
@@ -94,7 +98,8 @@ export const elections: Variants<ElectionChange> = {
     change: { candidate: deciding(waitsForNobody) },
   },
   "no-fencing": {
-    summary: "the guarded resource takes writes under any token, also those of a zombie",
+    summary:
+      "the resource that leaders write to does not check who is the newest, so a former leader can still write",
     holds: false,
     property: "OneMayWrite",
     source: "Hunt et al., USENIX ATC 2010; Burrows, OSDI 2006, §2.4 (sequencers)",
@@ -102,8 +107,7 @@ export const elections: Variants<ElectionChange> = {
     change: { candidate: unchanged, guard: "nobody" },
   },
   "asks-before-it-writes": {
-    summary:
-      "a leader asks whether it still leads and then writes: it stalls in between, and writes as a zombie",
+    summary: "a leader checks that it still leads and then writes, but may be replaced between the two steps",
     holds: false,
     property: "ZombieWritesRefused",
     alone: true,
@@ -112,11 +116,11 @@ export const elections: Variants<ElectionChange> = {
     change: { candidate: unchanged, guard: "client" },
   },
   "guid-of-closing-session": {
-    summary: "a protected create takes the znode of its own expired session for the new one",
+    summary: "after a lost reply, a candidate mistakes the znode of its expired session for its new one",
     holds: false,
     property: "OnlyZombiesOverlap",
     source: "CURATOR-498",
-    parameters: { clients: 2, "sessions-expire": 1, "connection-losses": 1 },
+    parameters: { clients: 2, "sessions-expire": 1, "connection-losses": 1, candidacies: 2 },
     change: { candidate: deciding(keepsGuid) },
   },
   "keeps-leadership": {
@@ -124,7 +128,7 @@ export const elections: Variants<ElectionChange> = {
     holds: false,
     property: "OnlyZombiesOverlap",
     source: "CURATOR-444, CURATOR-653, CURATOR-696",
-    parameters: { clients: 2, "sessions-expire": 1, "connection-losses": 0 },
+    parameters: { clients: 2, "sessions-expire": 1, "connection-losses": 0, candidacies: 2 },
     change: { candidate: deciding(keepsLeadership) },
   },
   "takes-leadership-back": {
@@ -132,7 +136,7 @@ export const elections: Variants<ElectionChange> = {
     holds: false,
     property: "OnlyZombiesOverlap",
     source: "CURATOR-644, CURATOR-645",
-    parameters: { clients: 2, "sessions-expire": 1, "connection-losses": 0 },
+    parameters: { clients: 2, "sessions-expire": 1, "connection-losses": 0, candidacies: 2 },
     change: { candidate: deciding(takesLeadershipBack) },
   },
   "lock-in-memory": {

@@ -9,7 +9,8 @@ export type LockChange = (path: string) => Decisions<LockState>;
 const both: readonly LockMode[] = ["read", "write"];
 
 const lostWakeUp = {
-  summary: "a client waits for a predecessor that went before it could be watched",
+  summary:
+    "the client ahead leaves just before the watch on it is set, and the next one waits for it forever",
   holds: false,
   property: "SomebodyWillHold",
   source: "ZooKeeper Recipes and Solutions, Locks, step 5: if exists returns null, go to step 2",
@@ -28,7 +29,8 @@ const neverReleased = {
 export const locks: Variants<LockChange> = {
   recipe: { summary: "the recipe", holds: true, change: (path) => lockDecisions(path) },
   "fixed-path": {
-    summary: "released by deleting a fixed path: after an expired session that is the next holder's znode",
+    summary:
+      "a client unlocks by deleting a fixed path; if its session has expired, that deletes the next holder's lock",
     holds: false,
     property: "Exclusion",
     source: "locks that are released without asking who owns them",
@@ -36,7 +38,7 @@ export const locks: Variants<LockChange> = {
     change: (path) => fixedPath(path, false),
   },
   "fixed-path-never-held": {
-    summary: "released by deleting a fixed path, also by a client that gave up waiting and never held it",
+    summary: "a client that gives up waiting deletes the lock's znode, though another client holds the lock",
     holds: false,
     property: "Exclusion",
     source: "locks that are released in a finally block",
@@ -44,7 +46,7 @@ export const locks: Variants<LockChange> = {
     change: (path) => fixedPath(path, true),
   },
   "watch-all": {
-    summary: "everybody watches all those before it: right, but each departure wakes all that wait",
+    summary: "every client watches all clients ahead of it: safe, but one release wakes all that wait",
     holds: false,
     property: "NoHerd",
     source: "ZooKeeper Recipes and Solutions, Locks: no herd effect",
@@ -58,7 +60,8 @@ export const locks: Variants<LockChange> = {
 export const readWriteLocks: Variants<LockChange> = {
   recipe: { summary: "the recipe", holds: true, change: (path) => lockDecisions(path, both) },
   "readers-watch-all": {
-    summary: "readers watch every predecessor, readers too: right, but a herd",
+    summary:
+      "a reader watches all clients ahead of it, not just the last writer: safe, but it is woken needlessly",
     holds: false,
     property: "NoHerd",
     source: "ZooKeeper Recipes and Solutions, Shared Locks: herd effect",
@@ -70,7 +73,7 @@ export const readWriteLocks: Variants<LockChange> = {
       }),
   },
   "writers-ignore-readers": {
-    summary: "a writer waits for writers alone",
+    summary: "a writer waits only for other writers, so it gets the lock while readers hold it",
     holds: false,
     property: "Exclusion",
     source: "the reader's rule, used for writers too",

@@ -57,7 +57,7 @@ const variants: Variants<MembershipChange> = {
   recipe: { summary: "the recipe", holds: true, change: { consumer: (recipe) => recipe } },
   "watch-after-read": {
     summary:
-      "a consumer caches the list and sets its watch after it read: what changed in between it never learns",
+      "a client reads the list of members and only then sets its watch, so it misses a change in between",
     holds: false,
     property: "ListIsRight",
     source: "address lists with a watch as an afterthought",

@@ -131,17 +131,20 @@ const variants: Variants<QueueChange> = {
     change: { delivery: "at-most-once", promises: ["NothingTwice", "FirstInFirstOut"] },
   },
   "at-least-once": {
-    summary: "processed, then deleted: nothing is lost, an element may be processed twice",
+    summary:
+      "a consumer processes an element and then deletes it: none is lost, but one may be processed twice",
     holds: true,
     change: { delivery: "at-least-once", promises: ["NothingLost"] },
   },
   multi: {
-    summary: "moved to the done in one multi: exactly once",
+    summary:
+      "a consumer removes an element and records it as done in one transaction: each is processed exactly once",
     holds: true,
     change: { delivery: "multi", promises: ["NothingTwice", "NothingLost"] },
   },
   careless: {
-    summary: "takes any element of an unordered list, and does not look at what its deletion answers",
+    summary:
+      "a consumer processes an element without checking that its delete succeeded, so two may process the same one",
     holds: false,
     property: "NothingTwice",
     source: "queues over an unordered list of children, deleted without a check",
@@ -149,7 +152,7 @@ const variants: Variants<QueueChange> = {
     change: { delivery: "at-most-once", promises: ["NothingTwice"], mistake: takesAny },
   },
   "last-first": {
-    summary: "takes an element as a server happened to list it",
+    summary: "a consumer does not sort the list of elements, so it may take a newer one before an older one",
     holds: false,
     property: "FirstInFirstOut",
     source: "getChildren promises no order",
@@ -157,7 +160,8 @@ const variants: Variants<QueueChange> = {
     change: { delivery: "at-most-once", promises: ["FirstInFirstOut"], mistake: takesAny },
   },
   "exactly-once-by-deletion": {
-    summary: "deletes first and expects that nothing is lost: a crash or a lost reply loses an element",
+    summary:
+      "a consumer deletes an element before processing it, so a crash or a lost reply loses the element",
     holds: false,
     property: "NothingLost",
     source: "ZooKeeper Recipes and Solutions, Queues, read as exactly once",
@@ -165,7 +169,7 @@ const variants: Variants<QueueChange> = {
     change: { delivery: "at-most-once", promises: ["NothingTwice", "NothingLost"] },
   },
   "exactly-once-by-processing": {
-    summary: "processes first and expects that nothing is processed twice",
+    summary: "a consumer processes an element before deleting it, so after a crash it is processed again",
     holds: false,
     property: "NothingTwice",
     source: "ZooKeeper Recipes and Solutions, Queues, read as exactly once",

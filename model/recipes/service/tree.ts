@@ -29,7 +29,7 @@ export type RecipeZnode = {
 
 /**
  * Znodes in creation order, which does not depend on the clients' names. If `zxid` is null, they have no czxids and are
- * sorted by path, for recipes that use neither czxids nor creation order.
+ * sorted by path, and `created` stays 0. That is for recipes that use no czxids, creation order or sequential znodes.
  */
 export type Tree = { readonly zxid: number | null; readonly nodes: readonly RecipeZnode[] };
 
@@ -155,13 +155,16 @@ export function apply(tree: Tree, transaction: TreeChanges): Tree {
 function applyChange(tree: Tree, change: TreeChange): Tree {
   switch (change.op) {
     case "create": {
+      if (tree.zxid === null)
+        return {
+          zxid: null,
+          nodes: [...tree.nodes, change.node].toSorted((a, b) => (a.path < b.path ? -1 : 1)),
+        };
       const parent = parentPath(change.node.path);
       const others = tree.nodes.map((node) =>
         node.path === parent ? { ...node, created: node.created + 1 } : node,
       );
-      const nodes = [...others, change.node];
-      if (tree.zxid !== null) return { zxid: change.node.czxid, nodes };
-      return { zxid: null, nodes: nodes.toSorted((a, b) => (a.path < b.path ? -1 : 1)) };
+      return { zxid: change.node.czxid, nodes: [...others, change.node] };
     }
     case "delete":
       return { ...tree, nodes: tree.nodes.filter((node) => node.path !== change.path) };

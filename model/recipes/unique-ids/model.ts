@@ -41,12 +41,14 @@ const variants: Variants<() => TakerDecisions> = {
     change: () => sequentialIds(parent),
   },
   "counter-version": {
-    summary: "ids from the versions of a counter",
+    summary:
+      "each client writes to one shared znode and takes its new version as the id, which is also correct",
     holds: true,
     change: () => versionIds(counter),
   },
   "read-then-write": {
-    summary: "ids from a counter that is read and then written, whatever its version is by then",
+    summary:
+      "a client reads a counter and writes it back without checking its version, so two can get the same id",
     holds: false,
     property: "Unique",
     source: "a read and an unconditional write as one operation",

@@ -1,0 +1,50 @@
+import { disabled, each, type Action, type IdentitySet, type Server } from "../specification/index.ts";
+import { fle, noVotes, type Fle } from "./state.ts";
+
+/**
+ * The actions of an election with far fewer states, so that three servers can be explored.
+ *
+ * Differs from FastLeaderElection.tla: a server handles a notification or a timeout in the step in which it arrives, and
+ * forgets what it will never read. Since nothing waits at a server, the same bound `messages` leaves room for fewer
+ * notifications. `reduction.large.test.ts` compares the results in small bounds; there is no proof.
+ */
+export function reduced(
+  servers: IdentitySet<Server>,
+  actions: readonly Action<Fle>[],
+): readonly Action<Fle>[] {
+  const handle = actions.find(({ name }) => name === "HandleNotmsg")!;
+  const wait = actions.find(({ name }) => name === "WaitNewNotmsg")!;
+  // The specification lets votes arrive between a timeout and its handling. As these are one step here, votes that are under
+  // way must not prevent it. Otherwise two servers could never repeat their votes at the same time.
+  const timeout = fle.action("NotmsgTimeout", each(servers), (now, next, i) => {
+    if (now.state[i] !== "LOOKING") return disabled;
+    next.recvQueue[i] = [{ mtype: "NONE" }];
+  });
+  return actions
+    .filter((action) => action !== handle)
+    .map((action) => (action.name === timeout.name ? timeout : action))
+    .map((action) => ({
+      ...action,
+      wrapped: action.effect,
+      effect(now, next, ...parameters) {
+        if (action.effect(now, next, ...parameters) === disabled) return disabled;
+        const i = parameters[0] as Server;
+        // Each does nothing if it is disabled. A better vote ends the wait, and is then handled.
+        if (next.recvQueue[i].length > 0) wait.effect(next, next, i);
+        handle.effect(next, next, i);
+        forget(servers, next, i);
+      },
+    }));
+}
+
+/** No decision depends on a vote's `version`, or on what a server has collected in an election that it has ended. */
+function forget(servers: IdentitySet<Server>, next: Fle, i: Server): void {
+  const isLooking = next.state[i] === "LOOKING";
+  for (const votes of [next.receiveVotes[i], next.outOfElection[i]]) {
+    const kept = isLooking ? votes : noVotes(servers);
+    for (const j of servers.members) votes[j] = { ...kept[j], version: 0 };
+  }
+  if (isLooking) return;
+  next.recvQueue[i] = [];
+  next.waitNotmsg[i] = false;
+}
