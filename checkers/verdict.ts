@@ -10,7 +10,7 @@ export type Outcome = "holds" | "violated" | "known-defect" | "unknown";
 
 /** What a checker or an exploration says about one property, with its reasons. */
 export interface Verdict {
-  /** The property: "linearizable", "session-order", "PrefixConsistency". */
+  /** The property: "linearizable", "session-order", "TotalOrder". */
   readonly name: string;
   readonly verdict: Outcome;
   /** What the property promises, in one sentence, regardless of the outcome: "Every acknowledged write survives." */

@@ -67,6 +67,7 @@ test("a symptom alone resembles the defects of its release, and changes nothing 
   expect(resembles?.map(({ issue }) => issue).toSorted()).toEqual([
     "ZOOKEEPER-2846",
     defect,
+    "snapshot-in-place",
     "sync-disk-error",
     "torn-record",
   ]);

@@ -1,8 +1,8 @@
 import type { MessageEvent } from "../../model/quorum/index.ts";
-import type { ZabZxid } from "../../model/zab/index.ts";
+import { isLater, type ZabZxid } from "../../model/zab/index.ts";
 import type { Deviation, WrongMessage } from "./deviation.ts";
 import { type LearnerConnection, endOf, linksOf } from "./links.ts";
-import { later, zxidOf } from "./zxids.ts";
+import { zxidOf } from "./zxids.ts";
 
 /**
  * Judges messages from position `from` on by the rules of the broadcast alone. They need no history of the servers, so they
@@ -31,13 +31,13 @@ export function checkBroadcast(
     if (type === "UPTODATE") link.upToDate = true;
     if (type === "ACK") {
       const newest = zxid[1] === 0 ? endOf(link) : zxid;
-      if (later(newest, acknowledged.get(link.learner) ?? [0, 0])) acknowledged.set(link.learner, newest);
+      if (isLater(newest, acknowledged.get(link.learner) ?? [0, 0])) acknowledged.set(link.learner, newest);
       return zxid[1] === 0 ? undefined : link.order.acknowledged(zxid);
     }
     if (type !== "COMMIT") return undefined;
     const wrong = link.order.committed(zxid);
     if (wrong !== undefined) return wrong;
-    const followers = [...acknowledged.values()].filter((newest) => !later(zxid, newest)).length;
+    const followers = [...acknowledged.values()].filter((newest) => !isLater(zxid, newest)).length;
     const lacksQuorum = link.upToDate && zxid[0] === epoch && followers < followersMin;
     return lacksQuorum ? { kind: "commit-without-quorum", details: { zxid } } : undefined;
   };

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { parseMessageLine, type MessageEvent, readMessages } from "../../model/index.ts";
 import { checkConformance } from "./check.ts";
-import { SaidHistories } from "./said-histories.ts";
+import { Hindsight } from "./hindsight.ts";
 import { checkSyncedAcks } from "./synced-acks.ts";
 import { oneIsOpen, recordOf } from "./testing/records.ts";
 import { walk } from "./walk.ts";
@@ -22,6 +22,31 @@ function indexOf(matches: (event: MessageEvent, at: number) => boolean): number 
   expect(at).not.toBe(-1);
   return at;
 }
+
+/** Votes and the messages about sessions are not checked. */
+function protocolMessagesIn(events: readonly MessageEvent[]): number {
+  const others = [undefined, "GREETING", "NOTIFICATION", "REVALIDATE", "SYNC"];
+  return events.filter(({ type }) => !others.includes(type)).length;
+}
+
+function kindAfter(edit: (event: MessageEvent) => MessageEvent["details"]): string | undefined {
+  const edited = recorded.map((event) => ({ ...event, details: { ...event.details, ...edit(event) } }));
+  return checkConformance(edited, { voters: 3 }).findings?.[0]?.kind;
+}
+
+it.each(["session", "cxid", "op", "checksum"])("rejects proposals to s1 with another %s", (field) => {
+  const kind = kindAfter(({ type, to }) => (type === "PROPOSAL" && to === 1 ? { [field]: "77" } : {}));
+  expect(kind).toBe("conflicting-proposals");
+});
+
+it("rejects followers that all name epoch 99 in ACKEPOCH", () => {
+  expect(kindAfter(({ type }) => (type === "ACKEPOCH" ? { epoch: "99" } : {}))).toBe("wrong-current-epoch");
+});
+
+it("rejects a proposal with an absurd counter without proposing up to it", () => {
+  const record = recordOf([...oneIsOpen, "2>3 2.1 PROPOSAL 1ffffffff"]);
+  expect(walk(record, 3).deviation?.wrong.kind).toBe("impossible-message");
+});
 
 it("explains a run on healthy servers to its end", () => {
   const verdict = checkConformance(recorded, { voters: 3 });
@@ -78,8 +103,9 @@ it("judges up to the first message that was dropped on purpose", () => {
   const at = indexOf(({ type }, at) => type === "PROPOSAL" && at > recorded.length / 2);
   const verdict = checkConformance(recorded.with(at, { ...recorded[at]!, action: "drop" }), { voters: 3 });
   expect(verdict.verdict).toBe("holds");
-  const examined = indexOf(({ timeMs }) => timeMs === recorded[at]!.timeMs);
-  expect(verdict.coverage).toEqual({ examined, skipped: recorded.length - examined });
+  const examined = protocolMessagesIn(recorded.filter(({ timeMs }) => timeMs < recorded[at]!.timeMs));
+  const passed = recorded.filter(({ action }) => action === "pass").length - 1;
+  expect(verdict.coverage).toEqual({ examined, skipped: passed - examined });
 });
 
 it("cannot judge what it cannot decode", () => {
@@ -94,7 +120,7 @@ it("judges up to the point where the ensemble changes", () => {
   expect(checkConformance(wrong, { voters: 3 }).verdict).toBe("violated");
   expect(checkConformance(wrong, { voters: 3, end })).toMatchObject({
     verdict: "holds",
-    counts: { messages: at },
+    counts: { messages: protocolMessagesIn(recorded.slice(0, at)) },
   });
 });
 
@@ -114,7 +140,7 @@ it("lets a learner lose what was still open when it was synchronized, and nothin
       "1>2 2.2 close",
       "1>2 2.3 FOLLOWERINFO 100000000 server=1",
       "2>1 2.3 LEADERINFO 100000000",
-      `1>2 2.3 ACKEPOCH ${end} epoch=1`,
+      `1>2 2.3 ACKEPOCH ${end} epoch=-1`,
     ]);
     return walk(record, 3).deviation?.wrong.kind;
   };
@@ -133,7 +159,7 @@ it("lets a leader continue if its learner leaves and returns before it notices",
       "3>2 2.1 close",
       "3>2 2.2 FOLLOWERINFO 100000000 server=3",
       "2>3 2.2 LEADERINFO 100000000",
-      "3>2 2.2 ACKEPOCH 100000001 epoch=1",
+      "3>2 2.2 ACKEPOCH 100000001 epoch=-1",
       "2>3 2.2 DIFF 100000001",
       "2>3 2.2 PROPOSAL 100000002",
       "2>3 2.2 NEWLEADER 100000000",
@@ -163,7 +189,7 @@ it("lets a learner accept an epoch and lose its leader before it says so", () =>
       "1>2 2.2 close",
       `1>2 2.3 FOLLOWERINFO ${accepted} server=1`,
       "2>1 2.3 LEADERINFO 100000000",
-      "1>2 2.3 ACKEPOCH 0 epoch=0",
+      `1>2 2.3 ACKEPOCH 0 epoch=${accepted === "0" ? 0 : -1}`,
     ]);
     return walk(record, 3).deviation?.wrong.kind;
   };
@@ -220,7 +246,7 @@ it("takes from its next vote whether a server wrote the epoch of a synchronizati
   };
   expect(deviationWith(2, 0)).toBeUndefined();
   expect(deviationWith(2, 3)).toBe("phase-without-quorum");
-  expect(deviationWith(1, 1)).toBe("phase-without-quorum");
+  expect(deviationWith(1, 1)).toBe("wrong-current-epoch");
 });
 
 /** A learner joins server 5 in epoch 1, up to its acknowledgement of NEWLEADER. */
@@ -361,16 +387,16 @@ it("identifies a history by its epoch alone if a server has led in it or got its
     ...oneIsOpen,
     "3>2 2.1 ACK 100000002",
     "3>2 2.1 close",
-    ...joins(2, 3, "3.1", "FOLLOWERINFO 100000000", "LEADERINFO 200000000", "ACKEPOCH 100000002"),
+    ...joins(2, 3, "3.1", "FOLLOWERINFO 100000000", "LEADERINFO 200000000", "ACKEPOCH 100000002 epoch=1"),
     ...joins(2, 3, "3.1", "DIFF 100000002", "NEWLEADER 200000000", "ACK 200000000"),
-    ...joins(1, 3, "3.2", "FOLLOWERINFO 0", "LEADERINFO 200000000", "ACKEPOCH 0"),
+    ...joins(1, 3, "3.2", "FOLLOWERINFO 0", "LEADERINFO 200000000", "ACKEPOCH 0 epoch=0"),
     ...joins(1, 3, "3.2", ...synchronization, "NEWLEADER 200000000"),
     "3>1 3.2 close",
     "3>2 3.1 close",
   ];
   const deviationOf = (server: number, synchronization: readonly string[]): string | undefined => {
     const leader = server === 2 ? 1 : 2;
-    const next = ["FOLLOWERINFO 200000000", "LEADERINFO 300000000", "ACKEPOCH 200000000"];
+    const next = ["FOLLOWERINFO 200000000", "LEADERINFO 300000000", "ACKEPOCH 200000000 epoch=2"];
     const lines = [...ended(...synchronization), ...joins(server, leader, "9.9", ...next)];
     return walk(recordOf(lines), 3).deviation?.wrong.kind;
   };
@@ -385,10 +411,10 @@ it("identifies a history by its epoch alone if a server has led in it or got its
 
 it("ignores the old vote that a server sends to an observer", () => {
   const events = recordOf([
-    "1>4 1.4 NOTIFICATION 0 state=LOOKING leader=1 round=2 epoch=1",
     "1>2 1.2 NOTIFICATION 100000007 state=LOOKING leader=1 round=2 epoch=1",
+    "1>4 1.4 NOTIFICATION 0 state=LOOKING leader=1 round=2 epoch=1",
   ]);
-  expect(new SaidHistories(events, 3).next(1, 0)).toEqual([1, 7]);
+  expect(new Hindsight(events, new Map(), 3).diskAfter(1, -1)?.zxid).toEqual([1, 7]);
 });
 
 it("accepts a transaction that a leader of 3.4 sends twice in one synchronization", () => {

@@ -3,14 +3,16 @@ import { describeFinding, completed } from "../sentences/index.ts";
 import { type Verdict, violatedWith } from "../verdict.ts";
 import { checkBroadcast, isBroadcast } from "./broadcast-rules.ts";
 import { type Deviation, messagesAround } from "./deviation.ts";
-import { walk } from "./walk.ts";
+import { withGreetingsInOrder } from "./late-greetings.ts";
+import { walk, type WalkOptions } from "./walk.ts";
 import { zxidOf } from "./zxids.ts";
 
 const name = "follows-zab";
-const meaning = "Every message between the servers is one that the model of Zab allows there.";
+const meaning =
+  "The model of ZAB can send the same messages as the leaders and followers, and keeps its invariants.";
 
 /** What is known about an ensemble besides its messages. */
-export interface ConformanceOptions {
+export interface ConformanceOptions extends WalkOptions {
   /** The number of voting servers; they are numbered from 1. */
   readonly voters: number;
   /** The start of the run on the messages' clock, in ms; the time of the first message by default. */
@@ -31,31 +33,34 @@ export interface RecordEnd {
 /**
  * Judges whether the recorded messages of a run are a behaviour of the Zab model. The model cannot continue after a
  * deviation, so later messages are judged by the rules of the broadcast alone.
- * `events` may be in any order. The model has no observers. For them, it only checks when a leader sends its new epoch.
+ * `events` may be in any order. The model has no observers. For them, it only checks when a leader sends its new
+ * epoch, and the mode of the synchronization.
+ * Votes, pings and the messages about sessions are not checked.
  */
 export function checkConformance(events: readonly MessageEvent[], options: ConformanceOptions): Verdict {
-  const sorted = events.toSorted((one, other) => one.timeMs - other.timeMs);
+  const sorted = withGreetingsInOrder(events.toSorted((one, other) => one.timeMs - other.timeMs));
   const zeroMs = options.zeroMs ?? sorted[0]?.timeMs ?? 0;
   const when = (timeMs: number): string => `${((timeMs - zeroMs) / 1000).toFixed(1)} s`;
   const end = [endOfSense(sorted), options.end]
     .filter((each) => each !== undefined)
     .toSorted((one, other) => one.timeMs - other.timeMs)[0];
   const judged = end === undefined ? sorted : sorted.filter(({ timeMs }) => timeMs < end.timeMs);
-  const walked = walk(judged, options.voters);
-  const { steps, tolerated } = walked;
+  const walked = walk(judged, options.voters, options);
+  const steps = [...walked.taken.values()].reduce((sum, count) => sum + count, 0);
+  const recorded = sorted.filter(({ action }) => action === "pass").length;
   const readable = endOfSense(sorted)?.timeMs ?? Infinity;
   const modelled = walked.deviation === undefined ? judged.length : walked.deviation.at + 1;
   const legible = sorted.filter(({ timeMs }) => timeMs < readable);
   const later = modelled < legible.length ? checkBroadcast(legible, modelled, options.voters) : undefined;
   const deviations = [walked.deviation ?? [], later?.deviations ?? []].flat();
-  const examined = modelled + (later?.judged ?? 0);
-  const coverage = { examined, skipped: sorted.length - examined };
+  const examined = walked.checked + (later?.judged ?? 0);
+  const coverage = { examined, skipped: recorded - examined };
   const counts = {
-    messages: judged.length,
+    messages: walked.checked,
     steps,
+    "choices of DIFF, TRUNC or SNAP": walked.syncModes,
     ...(later === undefined ? {} : { "by the rules of the broadcast": later.judged }),
-    ...(end === undefined ? {} : { recorded: sorted.length }),
-    ...Object.fromEntries(tolerated),
+    "not checked": coverage.skipped,
   };
   const [deviation] = deviations;
   if (deviation !== undefined) {
@@ -71,13 +76,12 @@ export function checkConformance(events: readonly MessageEvent[], options: Confo
     };
   }
   const until = end === undefined ? "" : `, up to ${when(end.timeMs)}, when ${end.reason}`;
-  const percent = (count: number): string => `${Math.floor((100 * count) / sorted.length)} %`;
-  const share = judged.length === sorted.length ? "" : ` That is ${percent(judged.length)} of all.`;
   const rest =
     later === undefined || later.judged === 0
       ? ""
-      : ` Another ${percent(later.judged)} keep the rules of the broadcast: order, and a quorum for each commit.`;
-  const detail = `${steps} steps of the model explain ${judged.length} messages between the servers${until}.${share}${rest}`;
+      : ` Another ${later.judged} keep the rules of the broadcast: order, and a quorum for each commit.`;
+  const unchecked = coverage.skipped === 0 ? "" : ` Not checked: ${coverage.skipped} others, such as votes.`;
+  const detail = `${steps} steps of the model explain ${walked.checked} messages between the servers${until}.${rest}${unchecked}`;
   if (end?.isUnreadable === true) return { name, verdict: "unknown", meaning, detail, coverage, counts };
   return {
     name,

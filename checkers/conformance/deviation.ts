@@ -1,7 +1,8 @@
 import { type MessageEvent, serverName } from "../../model/index.ts";
+import { showZxid } from "../../model/zab/index.ts";
 import type { ReportWithout } from "../sentences/index.ts";
 import type { ServerMessage } from "../verdict.ts";
-import { showZxid, zxidOf } from "./zxids.ts";
+import { zxidOf } from "./zxids.ts";
 
 /** An event that the Zab model does not explain. */
 export interface Deviation {

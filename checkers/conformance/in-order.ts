@@ -1,6 +1,18 @@
-import type { ZabZxid } from "../../model/zab/index.ts";
+import type { MessageType } from "../../model/index.ts";
+import { isSameZxid, type ZabZxid } from "../../model/zab/index.ts";
 import type { WrongMessage } from "./deviation.ts";
-import { same } from "./zxids.ts";
+
+/** The handshake has one message for each of these numbers, in their order. */
+const handshake: { readonly [type in MessageType]?: number } = {
+  FOLLOWERINFO: 1,
+  LEADERINFO: 2,
+  ACKEPOCH: 3,
+  DIFF: 4,
+  TRUNC: 4,
+  SNAP: 4,
+  NEWLEADER: 5,
+  UPTODATE: 6,
+};
 
 /**
  * The order of one learner's stream. A follower exits if a COMMIT does not name its first pending transaction
@@ -12,6 +24,13 @@ export class InOrder {
   /** Proposed after the last one that it acknowledged; everything until its first acknowledgement. */
   readonly #unacknowledged: ZabZxid[] = [];
   #hasAcknowledged = false;
+  #handshake = 0;
+
+  /** False if a message of this type cannot come now. */
+  takes(type: MessageType): boolean {
+    if (type === "PROPOSAL" || type === "COMMIT") return this.#handshake >= handshake.DIFF!;
+    return handshake[type] === undefined || handshake[type] === ++this.#handshake;
+  }
 
   proposed(zxid: ZabZxid): void {
     this.#uncommitted.push(zxid);
@@ -21,18 +40,13 @@ export class InOrder {
   /** What is wrong with a COMMIT of this transaction; undefined if nothing is. */
   committed(zxid: ZabZxid): WrongMessage | undefined {
     const first = this.#uncommitted.shift();
-    if (first !== undefined && same(first, zxid)) return undefined;
+    if (first !== undefined && isSameZxid(first, zxid)) return undefined;
     return { kind: "commit-out-of-order", details: { zxid, first } };
-  }
-
-  /** True if the learner has not acknowledged this transaction individually. */
-  isOpen(zxid: ZabZxid): boolean {
-    return this.#unacknowledged.some((each) => same(each, zxid));
   }
 
   /** What is wrong with an ACK of this transaction; undefined if nothing is. */
   acknowledged(zxid: ZabZxid): WrongMessage | undefined {
-    const at = this.#unacknowledged.findIndex((each) => same(each, zxid));
+    const at = this.#unacknowledged.findIndex((each) => isSameZxid(each, zxid));
     // The release determines which transactions of its synchronization a learner acknowledges.
     const isNext = at === 0 || (at > 0 && !this.#hasAcknowledged);
     if (!isNext) return { kind: "ack-out-of-order", details: { zxid, next: this.#unacknowledged[0] } };

@@ -1,70 +1,121 @@
 import type { MessageEvent } from "../../model/index.ts";
-import type { ZabZxid } from "../../model/zab/index.ts";
+import { isLater, type ZabZxid } from "../../model/zab/index.ts";
 import { InOrder } from "./in-order.ts";
-import { later, zxidOf } from "./zxids.ts";
+import { zxidOf } from "./zxids.ts";
 
-/**
- * One learner's connection to one leader, with what the record later reveals about it. A server does not report everything
- * when it happens. For example, only a follower's next history shows which proposals it logged before it died.
- */
+/** One learner's connection to one leader. Moments are positions among the events. */
 export interface LearnerConnection {
+  // What the whole record shows.
+
   readonly leader: number;
   readonly learner: number;
-  /** The position of FOLLOWERINFO among the events. */
+  /** Counts the connections to this leader, in the order in which they were opened. */
+  readonly number: number;
+  /** The learner's first and last message. */
   readonly begin: number;
-  /** From LEADERINFO; undefined if the leader never answered, so that the connection had no effect. */
+  end: number;
+  /** The epoch in its greeting, and the last transaction that it acknowledges. */
+  readonly accepted: number;
+  finalAck: ZabZxid;
+  /** From LEADERINFO; undefined if the leader never answered. */
   epoch?: number;
-  /** What the leader sent between ACKEPOCH and NEWLEADER. */
   readonly sync: Sync;
+
+  // What a check has seen so far.
+
   readonly order: InOrder;
+  /** From ACKEPOCH on: the end of the leader's history at that moment. The synchronization must reach it. */
+  due?: ZabZxid;
+  /** From NEWLEADER on: the newest transaction that the leader has sent. */
+  lastProposal?: ZabZxid;
+  lastAck: ZabZxid;
+  /** When an end has closed: what the learner had logged then, and what the leader had committed. */
+  loggedAtEnd?: ZabZxid;
+  committedAtEnd?: ZabZxid;
   /** The learner has acknowledged NEWLEADER. */
   acknowledged: boolean;
   /** The leader has sent UPTODATE. */
   upToDate: boolean;
 }
 
-export interface Sync {
+/** The messages from ACKEPOCH to the acknowledgement of NEWLEADER. */
+interface Sync {
+  /** Where the learner's log ended before. */
+  peerLastZxid: ZabZxid;
+  /** The leader's first packet. */
   mode?: "DIFF" | "TRUNC" | "SNAP";
-  /** The zxid of the packet that starts the synchronization. */
+  begin?: number;
   zxid: ZabZxid;
   readonly proposals: ZabZxid[];
-  /** The last of these transactions that the leader commits before NEWLEADER. */
+  /** The newest transaction that it names as committed. */
   committed: ZabZxid;
+  isComplete: boolean;
+  isAcknowledged: boolean;
 }
 
-/** The recorded connections between leaders and learners, without observers. */
-export function linksOf(events: readonly MessageEvent[]): ReadonlyMap<string, LearnerConnection> {
+/** The recorded connections of followers, or those of observers. */
+export function linksOf(
+  events: readonly MessageEvent[],
+  greeting: "FOLLOWERINFO" | "OBSERVERINFO" = "FOLLOWERINFO",
+): ReadonlyMap<string, LearnerConnection> {
   const links = new Map<string, LearnerConnection>();
-  const done = new Set<string>();
-  for (const [begin, event] of events.entries()) {
-    const { action, type, from, to, link: name, port, zxid = "0" } = event;
+  for (const [at, event] of events.entries()) {
+    const { action, type, port, zxid = "0" } = event;
     // The leader has the new epoch when it sends it, even if a fault holds the message until the connection ends.
     const isSent = action === "pass" || (action === "hold" && type === "LEADERINFO");
-    if (port !== 2888 || !isSent || type === undefined) continue;
-    if (type === "FOLLOWERINFO") {
-      const sync: Sync = { zxid: [0, 0], proposals: [], committed: [0, 0] };
-      const order = new InOrder();
-      const said = { acknowledged: false, upToDate: false };
-      links.set(name, { leader: to, learner: from, begin, sync, order, ...said });
-    }
-    const link = links.get(name);
-    if (link === undefined || done.has(name) || from !== link.leader) continue;
-    if (type === "LEADERINFO") [link.epoch] = zxidOf(zxid);
-    if (type === "DIFF" || type === "TRUNC" || type === "SNAP") {
-      link.sync.mode = type;
-      link.sync.zxid = zxidOf(zxid);
-    }
-    // 3.4 repeats the transaction that it is about to apply.
-    const last = link.sync.proposals.at(-1);
-    if (type === "PROPOSAL" && (last === undefined || later(zxidOf(zxid), last)))
-      link.sync.proposals.push(zxidOf(zxid));
-    if (type === "COMMIT") link.sync.committed = zxidOf(zxid);
-    if (type === "NEWLEADER") done.add(name);
+    if (port !== 2888 || !isSent) continue;
+    if (type === greeting && !links.has(event.link)) links.set(event.link, newLink(event, at));
+    const link = links.get(event.link);
+    if (link === undefined) continue;
+    if (event.from === link.learner) link.end = at;
+    if (type === "ACK" && zxidOf(zxid)[1] > 0) link.finalAck = zxidOf(zxid);
+    if (!link.sync.isAcknowledged) takeHandshake(link, event, at);
   }
   return links;
 }
 
-/** Where the leader's history ended when it began to synchronize a learner. */
+function newLink({ from, to, link, zxid = "0" }: MessageEvent, begin: number): LearnerConnection {
+  const none: ZabZxid = [0, 0];
+  return {
+    leader: to,
+    learner: from,
+    number: Number(link.split(".").at(-1)),
+    begin,
+    end: begin,
+    accepted: zxidOf(zxid)[0],
+    finalAck: none,
+    sync: {
+      peerLastZxid: none,
+      zxid: none,
+      proposals: [],
+      committed: none,
+      isComplete: false,
+      isAcknowledged: false,
+    },
+    order: new InOrder(),
+    lastAck: none,
+    acknowledged: false,
+    upToDate: false,
+  };
+}
+
+function takeHandshake(link: LearnerConnection, { type, zxid: hex = "0" }: MessageEvent, at: number): void {
+  const { sync } = link;
+  const zxid = zxidOf(hex);
+  if (type === "ACK") sync.isAcknowledged = sync.isComplete;
+  if (sync.isComplete) return;
+  if (type === "LEADERINFO") [link.epoch] = zxid;
+  if (type === "ACKEPOCH") sync.peerLastZxid = zxid;
+  if (type === "DIFF" || type === "TRUNC" || type === "SNAP")
+    Object.assign(sync, { mode: type, begin: at, zxid, committed: zxid });
+  // 3.4 repeats the transaction that it is about to apply.
+  if (type === "PROPOSAL" && isLater(zxid, sync.proposals.at(-1) ?? [0, 0])) sync.proposals.push(zxid);
+  if (type === "COMMIT" && isLater(zxid, sync.committed)) sync.committed = zxid;
+  if (type === "NEWLEADER") sync.isComplete = true;
+}
+
+/** The newest transaction of a learner's synchronization. */
 export function endOf({ sync }: LearnerConnection): ZabZxid {
-  return sync.proposals.at(-1) ?? sync.zxid;
+  const last = sync.proposals.at(-1) ?? sync.zxid;
+  return isLater(last, sync.zxid) ? last : sync.zxid;
 }

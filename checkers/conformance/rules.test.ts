@@ -11,6 +11,8 @@ interface Rule {
   readonly blame: Finding["blame"];
 }
 
+const ensemble = { voters: 3, releases: ["3.9.6"] };
+
 const leader = { all: ["s2"] };
 const follower = { all: ["s3"] };
 const either = { oneOf: ["s2", "s3"] };
@@ -24,10 +26,51 @@ function before(type: string): readonly string[] {
 /** s3 has logged 1:1, and connects again. */
 const left = [...oneIsOpen, "3>2 2.1 close"];
 const returned = [...left, "3>2 2.2 FOLLOWERINFO 100000000", "2>3 2.2 LEADERINFO 100000000"];
-const waitsForSync = [...returned, "3>2 2.2 ACKEPOCH 100000001 epoch=1"];
+const waitsForSync = [...returned, "3>2 2.2 ACKEPOCH 100000001 epoch=-1"];
 
-/** `unsynced-ack` needs a record of the disk, too. Its cases are in check.test.ts. */
-const rules: Record<Exclude<MessageFindingKind, "unsynced-ack">, Rule> = {
+/** `unsynced-ack` needs a record of the disk, too. Its cases are in check.test.ts. The right model cannot break an invariant: see seeded-defects.test.ts. */
+const rules: Record<Exclude<MessageFindingKind, "unsynced-ack" | "invariant-broken">, Rule> = {
+  "conflicting-proposals": {
+    after: [...waitsForSync, "2>3 2.2 DIFF 100000001"],
+    breaks: ["2>3 2.2 PROPOSAL 100000002 cxid=7"],
+    passes: ["2>3 2.2 PROPOSAL 100000002 checksum=7"],
+    blame: leader,
+  },
+  "counted-ack-truncated": {
+    after: [
+      ...oneIsOpen,
+      "3>2 2.1 ACK 100000002",
+      ...returned.slice(oneIsOpen.length),
+      "3>2 2.2 ACKEPOCH 100000002 epoch=-1",
+      "2>3 2.2 TRUNC 100000001",
+      "2>3 2.2 PROPOSAL 100000002",
+      "2>3 2.2 NEWLEADER 100000000",
+      "2>3 2.2 COMMIT 100000002",
+      "3>1 1.1 FOLLOWERINFO 100000000",
+      "1>3 1.1 LEADERINFO 200000000",
+    ],
+    breaks: ["3>1 1.1 ACKEPOCH 100000001 epoch=1"],
+    passes: ["3>1 1.1 ACKEPOCH 100000002 epoch=1"],
+    blame: leader,
+  },
+  "handshake-out-of-order": {
+    after: oneIsOpen,
+    breaks: ["2>3 2.1 TRUNC 100000001"],
+    passes: [],
+    blame: leader,
+  },
+  "wrong-sync-mode": {
+    after: waitsForSync,
+    breaks: ["2>3 2.2 SNAP 100000001", "2>3 2.2 PROPOSAL 100000002", "2>3 2.2 NEWLEADER 100000000"],
+    passes: ["2>3 2.2 DIFF 100000001", "2>3 2.2 PROPOSAL 100000002", "2>3 2.2 NEWLEADER 100000000"],
+    blame: leader,
+  },
+  "wrong-current-epoch": {
+    after: returned,
+    breaks: ["3>2 2.2 ACKEPOCH 100000001 epoch=1"],
+    passes: ["3>2 2.2 ACKEPOCH 100000001 epoch=-1"],
+    blame: follower,
+  },
   "accepted-epoch-forgotten": {
     after: left,
     breaks: ["3>2 2.2 FOLLOWERINFO 0", "2>3 2.2 LEADERINFO 100000000"],
@@ -60,8 +103,8 @@ const rules: Record<Exclude<MessageFindingKind, "unsynced-ack">, Rule> = {
   },
   "history-changed": {
     after: returned,
-    breaks: ["3>2 2.2 ACKEPOCH 0 epoch=1"],
-    passes: ["3>2 2.2 ACKEPOCH 100000001 epoch=1"],
+    breaks: ["3>2 2.2 ACKEPOCH 0 epoch=-1"],
+    passes: ["3>2 2.2 ACKEPOCH 100000001 epoch=-1"],
     blame: follower,
   },
   "sync-omits-transactions": {
@@ -148,7 +191,7 @@ function testRule(kind: string, { after, breaks, passes, blame }: Rule, options:
   });
 }
 
-describe.each(Object.entries(rules))("%s", (kind, rule) => testRule(kind, rule, { voters: 3 }));
+describe.each(Object.entries(rules))("%s", (kind, rule) => testRule(kind, rule, ensemble));
 
 describe.each(["ack-out-of-order", "commit-out-of-order", "commit-without-quorum"] as const)(
   "%s, by the rules of the broadcast alone",
@@ -163,7 +206,7 @@ test("a finding has the time and the zxid of its message", () => {
 test("the findings of all rows have their details", async () => {
   const rows = Object.entries(rules).map(([kind, { after, breaks }]): RowFindings => [
     kind,
-    checkConformance(recordOf([...after, ...breaks]), { voters: 3 }).findings!,
+    checkConformance(recordOf([...after, ...breaks]), ensemble).findings!,
   ]);
   await expectDetails("rules", rows);
 });

@@ -1,34 +1,118 @@
-import type { ZabZxid } from "../../model/zab/index.ts";
-import { Impossible } from "./deviation.ts";
+import { makeZxid, type Zxid } from "../../model/index.ts";
+import { isLater, isSameZxid, lastZxid, type Log, type ZabZxid } from "../../model/zab/index.ts";
+import { firstSyncPacket } from "../../model/zookeeper/index.ts";
+import { Impossible, type WrongMessage } from "./deviation.ts";
 import type { LearnerConnection } from "./links.ts";
-import type { ModelServers } from "./model-servers.ts";
-import { later, same } from "./zxids.ts";
+import { lengthUpTo } from "./zxids.ts";
 
-/** Throws Impossible if the learner, whose history ended with `last`, does not get its leader's history. */
-export function refuseWrongSync(servers: ModelServers, link: LearnerConnection, last: ZabZxid): void {
-  const { leader: i, learner: j, sync } = link;
-  const { mode, zxid, proposals } = sync;
-  if (mode === "SNAP") return;
-  const kept = mode === "TRUNC" ? servers.lastBefore(i, zxid) : last;
-  const wanted = servers.historyFrom(i, kept);
-  if (wanted === undefined) {
-    throw new Impossible(i, {
-      kind: "sync-keeps-transactions",
-      details: { zxid: kept, learner: j, mode: mode! },
-    });
+/**
+ * A leader keeps at least its last 500 transactions in memory (`ZKDatabase.commitLogCount`). A learner that lacks fewer than this
+ * many is among them for certain.
+ */
+const rememberedMin = 490;
+
+/** The first packet must name a part of the leader's history, and must not truncate its initial history. Undefined if so. */
+export function wrongSyncStart(
+  history: Log,
+  { learner, sync, epoch }: LearnerConnection,
+): WrongMessage | undefined {
+  const { mode = "DIFF", zxid, peerLastZxid } = sync;
+  if (!isIn(history, zxid)) return { kind: "sync-keeps-transactions", details: { zxid, learner, mode } };
+  const next = history.at(lengthUpTo(history, zxid))?.zxid;
+  const isTruncated =
+    mode === "TRUNC" &&
+    next !== undefined &&
+    next[0] !== epoch &&
+    next[0] === zxid[0] &&
+    !isLater(next, peerLastZxid);
+  return isTruncated
+    ? { kind: "sync-omits-transactions", details: { zxid: next, learner, mode } }
+    : undefined;
+}
+
+/** The start of an epoch names all that came before it. */
+function isIn(history: Log, zxid: ZabZxid): boolean {
+  return zxid[1] === 0 || isSameZxid(zxid, lastZxid(history.slice(0, lengthUpTo(history, zxid))));
+}
+
+/**
+ * A learner's log ends with `zxid` in place of `known`. That is its last leader's fault if it only lacks open proposals which it
+ * had acknowledged, and then had to truncate.
+ */
+export function changedHistory(
+  learner: number,
+  zxid: ZabZxid,
+  known: ZabZxid,
+  last: LearnerConnection | undefined,
+): Impossible {
+  if (last?.sync.mode === "TRUNC" && known[0] === last.epoch && isLater(known, zxid)) {
+    const { sync, finalAck, leader } = last;
+    const hasAllElse = !isLater(sync.committed, zxid) && !isLater(finalAck, zxid);
+    if (hasAllElse && !isLater(known, sync.peerLastZxid))
+      return new Impossible(leader, { kind: "counted-ack-truncated", details: { zxid: known, learner } });
   }
-  const given = proposals.filter((each) => later(each, kept));
-  const lacking = wanted.find((each, at) => given[at] === undefined || !same(each, given[at]));
-  if (lacking !== undefined) {
-    throw new Impossible(i, {
-      kind: "sync-omits-transactions",
-      details: { zxid: lacking, learner: j, mode: mode! },
-    });
+  return new Impossible(learner, { kind: "history-changed", details: { zxid, known } });
+}
+
+/** The learner must end up with a prefix of its leader's history, with all of the initial history and all up to `due`. Undefined if it does. */
+export function wrongSyncContents(
+  history: Log,
+  { learner, sync, epoch = 0, due = [0, 0] }: LearnerConnection,
+): WrongMessage | undefined {
+  const mode = sync.mode!;
+  const kept = mode === "DIFF" ? sync.peerLastZxid : sync.zxid;
+  let length = lengthUpTo(history, kept);
+  if (!isIn(history, kept))
+    return { kind: "sync-keeps-transactions", details: { zxid: kept, learner, mode } };
+  for (const zxid of sync.proposals.filter((each) => isLater(each, kept))) {
+    const wanted = history.at(length++)?.zxid;
+    if (wanted === undefined || isLater(wanted, zxid))
+      return { kind: "sync-keeps-transactions", details: { case: "gives-unknown", zxid, learner } };
+    if (isLater(zxid, wanted))
+      return { kind: "sync-omits-transactions", details: { zxid: wanted, learner, mode } };
   }
-  if (given.length > wanted.length) {
-    throw new Impossible(i, {
-      kind: "sync-keeps-transactions",
-      details: { case: "gives-unknown", zxid: given[wanted.length]!, learner: j },
-    });
-  }
+  const lacking = history.at(length)?.zxid;
+  const ends: readonly ZabZxid[] = [[epoch, 0], due, sync.zxid];
+  const isDue = lacking !== undefined && ends.some((end) => !isLater(lacking, end));
+  return isDue ? { kind: "sync-omits-transactions", details: { zxid: lacking, learner, mode } } : undefined;
+}
+
+/**
+ * Compares a leader's choice of DIFF, TRUNC or SNAP with that of `model/zookeeper`. No message shows how much of its history the
+ * leader could read, so each amount that makes a difference is tried. Undefined if one gives the real choice.
+ */
+export function wrongSyncMode(
+  releases: readonly string[],
+  history: Log,
+  epoch: number,
+  { learner, sync }: LearnerConnection,
+): WrongMessage | undefined {
+  const { mode = "DIFF", zxid, peerLastZxid } = sync;
+  // TRUNC names where the learner's log must end, and not how far the leader is.
+  const lastApplied = mode === "TRUNC" ? [zxid, sync.committed] : [zxid];
+  const choices = lastApplied.flatMap((applied) => {
+    const logs = committedLogs(history.slice(0, lengthUpTo(history, applied)), epoch, peerLastZxid);
+    const [last, peerLast] = [makeZxid(...applied), makeZxid(...peerLastZxid)];
+    return releases.flatMap((release) => logs.map((log) => firstSyncPacket(release, log, last, peerLast)));
+  });
+  if (
+    choices.some((choice) => choice.type === mode && (mode !== "TRUNC" || choice.zxid === makeZxid(...zxid)))
+  )
+    return undefined;
+  return {
+    kind: "wrong-sync-mode",
+    details: { learner, mode, zxid, peerLastZxid, expected: choices[0]!.type },
+  };
+}
+
+/** What the leader may have had at hand. Only the transactions around the learner's last one matter, and its own last one. */
+function committedLogs(applied: Log, epoch: number, peerLastZxid: ZabZxid): readonly (readonly Zxid[])[] {
+  const shared = lengthUpTo(applied, peerLastZxid);
+  const positions = [...new Set([shared - 1, shared, applied.length - 1])].filter(
+    (at) => at >= 0 && at < applied.length,
+  );
+  const whole = positions.map((at) => makeZxid(...applied.at(at)!.zxid));
+  const isRecent =
+    peerLastZxid[0] === epoch && peerLastZxid[1] > 0 && applied.length - shared < rememberedMin;
+  return isRecent && applied.at(shared - 1)?.zxid[0] === epoch ? [whole] : [whole, []];
 }

@@ -1,467 +1,380 @@
-import type { MessageEvent } from "../../model/index.ts";
-import type { ZabZxid } from "../../model/zab/index.ts";
+import type { MessageEvent, Server } from "../../model/index.ts";
+import {
+  isLater,
+  isSameZxid,
+  lastZxid,
+  ZabExecution,
+  type StepName,
+  type ZabZxid,
+} from "../../model/zab/index.ts";
+import { ProposalContents } from "./contents.ts";
 import { type Deviation, Impossible, type WrongMessage } from "./deviation.ts";
 import { Discoveries } from "./discoveries.ts";
+import { Hindsight } from "./hindsight.ts";
 import { endOf, type LearnerConnection, linksOf } from "./links.ts";
-import { ModelServers } from "./model-servers.ts";
-import { RecordedMoments } from "./recorded-moments.ts";
-import { SaidHistories } from "./said-histories.ts";
-import { refuseWrongSync } from "./synchronization.ts";
-import { UnheardEpochs } from "./unheard-epochs.ts";
-import { later, same, zxidOf } from "./zxids.ts";
+import { checkInvariants, leaveLeader, logUpTo, serverAt } from "./model-follower.ts";
+import { ModelLeader } from "./model-leader.ts";
+import { changedHistory, wrongSyncContents, wrongSyncMode, wrongSyncStart } from "./synchronization.ts";
+import { zxidOf } from "./zxids.ts";
 
-export interface WalkResult {
-  readonly steps: number;
-  readonly deviation: Deviation | undefined;
-  /** Tolerated steps outside the protocol's abstraction, by name, with their counts. */
-  readonly tolerated: ReadonlyMap<string, number>;
+export interface WalkOptions {
+  /** The releases that the servers ran. Without any, the choice of DIFF, TRUNC or SNAP is not checked. */
+  readonly releases?: readonly string[] | undefined;
+  /** A seeded defect of the model. Records of right servers should then deviate. */
+  readonly variant?: string;
 }
 
-/** The number of committed transactions that the model's histories keep. */
-const rememberedMax = 64;
+export interface WalkResult {
+  /** How often the model took each step. */
+  readonly taken: ReadonlyMap<StepName, number>;
+  /** The number of messages that were compared with the model. */
+  readonly checked: number;
+  /** The number of choices of DIFF, TRUNC or SNAP that were compared with the model of ZooKeeper. */
+  readonly syncModes: number;
+  readonly deviation: Deviation | undefined;
+}
 
 /**
- * Runs the Zab model alongside the recorded messages of real servers. For each message that a real server sends, enabled
- * steps must make the model's server send it, too. Each history must end where the model's does.
- *
- * A server's steps are taken as late as possible: when it sends a message that requires the step. Unobserved actions, such
- * as logging proposals just before a connection closed, are inferred from the history that the server reports next. Each end
- * of a connection fails separately (model/zab/one-sided.ts). `events` are sorted by time.
+ * Runs the model of ZAB beside the recorded messages of real servers. For each message that a real server sends, steps of the model
+ * must make its server send the same (Cirstea et al., "Validating Traces of Distributed Programs Against TLA+ Specifications",
+ * SEFM 2024). Differs: there is no search. A step that writes to a disk is taken as late as possible, and `Hindsight` says which
+ * steps a server took before it died. `events` are sorted by time.
  */
-export function walk(events: readonly MessageEvent[], voters: number): WalkResult {
-  return new Walker(events, voters).run();
+export function walk(events: readonly MessageEvent[], voters: number, options: WalkOptions = {}): WalkResult {
+  return new Walker(events, voters, options).run();
 }
 
 /** Messages whose zxid is an epoch alone. */
 const namesEpoch: ReadonlySet<MessageEvent["type"]> = new Set(["FOLLOWERINFO", "LEADERINFO", "NEWLEADER"]);
 
+/** The epoch in an ACKEPOCH that is not a promise. */
+const noPromise = -1;
+
 class Walker {
   readonly #events: readonly MessageEvent[];
-  readonly #links: ReadonlyMap<string, LearnerConnection>;
-  readonly #record: RecordedMoments;
-  readonly #said: SaidHistories;
-  readonly #servers: ModelServers;
+  readonly #releases: readonly string[];
   readonly #quorum: number;
-  /** Learners that are connected, by leader. */
-  readonly #open = new Map<string, LearnerConnection>();
-  /** The last connection of each learner. */
-  readonly #latest = new Map<number, LearnerConnection>();
-  readonly #tolerated = new Map<string, number>();
-  /** The last transaction that each leader has told a learner to commit. */
-  readonly #toldToCommit = new Map<number, ZabZxid>();
-  /** By server: the position of the last message that it sent to its leader or a learner. */
-  readonly #lastSent = new Map<number, number>();
-  readonly #unheard = new UnheardEpochs();
+  readonly #model: ZabExecution;
+  readonly #links: ReadonlyMap<string, LearnerConnection>;
+  readonly #observers: ReadonlyMap<string, LearnerConnection>;
+  readonly #hindsight: Hindsight;
   readonly #discoveries: Discoveries;
+  readonly #contents = new ProposalContents();
+  /** By server: its term, or its connection to a leader. */
+  readonly #leaders = new Map<number, ModelLeader>();
+  readonly #following = new Map<number, LearnerConnection>();
+  /** By follower: the connection of its last synchronization. */
+  readonly #lastSync = new Map<number, LearnerConnection>();
   #at = 0;
+  #syncModes = 0;
 
-  constructor(events: readonly MessageEvent[], voters: number) {
+  constructor(events: readonly MessageEvent[], voters: number, { releases = [], variant }: WalkOptions) {
+    const isVoter = (server: number): boolean => server >= 1 && server <= voters;
     this.#events = events;
-    this.#links = linksOf(events);
-    this.#record = new RecordedMoments(events, this.#links);
-    this.#said = new SaidHistories(events, voters);
-    this.#servers = new ModelServers(voters);
+    this.#releases = releases;
     this.#quorum = Math.floor(voters / 2) + 1;
+    this.#model = new ZabExecution(voters, variant);
+    this.#links = new Map(
+      [...linksOf(events)].filter(([, link]) => isVoter(link.leader) && isVoter(link.learner)),
+    );
+    this.#observers = linksOf(events, "OBSERVERINFO");
+    this.#hindsight = new Hindsight(events, this.#links, voters);
     this.#discoveries = new Discoveries(this.#links, this.#quorum);
   }
 
   run(): WalkResult {
+    let checked = 0;
     let deviation: Deviation | undefined;
-    for (const [at, event] of this.#events.entries()) {
-      this.#at = at;
-      try {
-        this.#follow(event);
-      } catch (error) {
-        if (!(error instanceof Impossible)) throw error;
-        deviation = { at, event, server: error.server, wrong: error.wrong };
-        break;
+    try {
+      for (const [at, event] of this.#events.entries()) {
+        this.#at = at;
+        if (event.port === 2888 && this.#check(event) && event.action === "pass") checked++;
       }
+      for (const server of this.#model.servers) checkInvariants(this.#model, server);
+    } catch (error) {
+      if (!(error instanceof Impossible)) throw error;
+      deviation = { at: this.#at, event: this.#events[this.#at]!, server: error.server, wrong: error.wrong };
     }
-    return { steps: this.#servers.steps, deviation, tolerated: this.#tolerated };
+    return { taken: this.#model.taken, checked, syncModes: this.#syncModes, deviation };
   }
 
-  #follow(event: MessageEvent): void {
-    if (event.port !== 2888) return;
+  /** True if the event was compared with the model. Throws Impossible. */
+  #check(event: MessageEvent): boolean {
+    const { action, type, from, to } = event;
+    if (type === "LEADERINFO") this.#discoveries.told(event, this.#at);
     const link = this.#links.get(event.link);
-    if (event.type === "LEADERINFO") this.#discoveries.told(event, this.#at);
-    if (link === undefined) return;
-    if (link.epoch === undefined) return this.#ignore(event, link);
-    if (event.action === "close" || event.action === "cut") return this.#close(event.link, link);
-    // A fault delays these messages, but they were sent. So the sender has a new epoch, or leads a quorum.
-    if (event.action === "hold" && event.type === "LEADERINFO") return this.#newEpoch(link);
-    if (event.action === "hold" && event.type === "UPTODATE") return this.#upToDate(link);
-    if (event.action !== "pass") return;
-    this.#lastSent.set(event.from, this.#at);
+    if (link === undefined) return action === "pass" && this.#toObserver(event);
+    if ((action === "close" || action === "cut") && this.#isFollowing(link)) this.#leave(link.learner);
+    // A leader has its new epoch, even if a fault holds the message that says so.
+    if (action !== "pass" && !(action === "hold" && type === "LEADERINFO")) return false;
     const zxid = zxidOf(event.zxid ?? "0");
-    if (namesEpoch.has(event.type) && zxid[1] !== 0) {
-      throw new Impossible(event.from, { kind: "malformed-epoch", details: { type: event.type!, zxid } });
-    }
-    switch (event.type) {
-      case "FOLLOWERINFO":
-        return this.#connect(event.link, link, zxid[0]);
-      case "LEADERINFO":
-        return this.#newEpoch(link);
-      case "ACKEPOCH":
-        return this.#acknowledgeEpoch(link, zxid);
-      case "NEWLEADER":
-        return this.#newLeader(link, zxid[0]);
-      case "UPTODATE":
-        link.upToDate = true;
-        return this.#upToDate(link);
-      case "PROPOSAL":
-        link.order.proposed(zxid);
-        if (later(zxid, this.#endAt(link))) this.#reach(link.leader, zxid);
-        return;
-      case "ACK":
-        return zxid[1] === 0 ? this.#acknowledgeLeader(link) : this.#acknowledge(link, zxid);
-      case "COMMIT":
-        this.#refuse(link.leader, link.order.committed(zxid));
-        if (link.upToDate) this.#commit(link, zxid);
-        this.#toldToCommit.set(link.leader, zxid);
-        return;
-      default:
-    }
+    if (namesEpoch.has(type) && zxid[1] !== 0)
+      refuse(from, { kind: "malformed-epoch", details: { type: type!, zxid } });
+    if (type === "NEWLEADER" && link.sync.mode === undefined)
+      refuse(from, { kind: "newleader-before-sync", details: { learner: link.learner } });
+    if (action === "pass" && !link.order.takes(type!))
+      refuse(from, { kind: "handshake-out-of-order", details: { type: type!, to } });
+    return from === link.learner
+      ? this.#fromFollower(event, link, zxid)
+      : this.#fromLeader(event, link, zxid);
+  }
+
+  /** A message can arrive after its sender has left. Then only its receiver takes a step. */
+  #fromFollower({ type, details }: MessageEvent, link: LearnerConnection, zxid: ZabZxid): boolean {
+    if (type === "FOLLOWERINFO") this.#connect(link, zxid[0]);
+    else if (type === "ACKEPOCH") this.#acknowledgeEpoch(link, zxid, Number(details?.["epoch"]));
+    else if (type !== "ACK") return false;
+    else if (zxid[1] === 0) this.#acknowledgeLeader(link, zxid[0]);
+    else this.#acknowledgeProposal(link, zxid);
+    return this.#isFollowing(link);
+  }
+
+  #fromLeader(event: MessageEvent, link: LearnerConnection, zxid: ZabZxid): boolean {
+    const { type } = event;
+    if (type === "PROPOSAL") link.order.proposed(zxid);
+    if (type === "COMMIT") refuse(link.leader, link.order.committed(zxid));
+    if (type === "UPTODATE") link.upToDate = true;
+    const leader = this.#leaderOf(link);
+    if (type === "COMMIT" && isLater(zxid, link.committedAtEnd ?? zxid))
+      refuse(link.leader, { kind: "commit-without-quorum", details: { zxid } });
+    if (leader === undefined) return false;
+    if (type === "LEADERINFO") this.#newEpoch(leader, link, zxid[0]);
+    else if (type === "DIFF" || type === "TRUNC" || type === "SNAP") this.#beginSync(leader, link, zxid);
+    else if (type === "NEWLEADER") this.#newLeader(leader, link, zxid[0]);
+    else if (type === "UPTODATE") this.#upToDate(leader, link);
+    else if (type === "PROPOSAL") this.#propose(leader, link, event, zxid);
+    else if (type === "COMMIT") this.#commit(leader, link, zxid);
+    else return false;
+    return true;
+  }
+
+  /** The model has no observers, but a leader chooses their synchronization as it does a follower's. */
+  #toObserver({ type, link: name }: MessageEvent): boolean {
+    const link = type === "NEWLEADER" ? this.#observers.get(name) : undefined;
+    const leader = link && this.#leaders.get(link.leader);
+    if (link === undefined || leader === undefined || leader.epoch !== link.epoch) return false;
+    return leader.propose(endOf(link)) && this.#compareSyncMode(leader, link);
   }
 
   // Discovery
 
-  /** A connection on which the leader never answers has no other effect. */
-  #ignore({ type, action, zxid = "0" }: MessageEvent, { leader }: LearnerConnection): void {
-    if (type !== "FOLLOWERINFO" || action !== "pass") return;
-    this.#unheard.unanswered(leader, this.#servers.epochOf(leader), zxidOf(zxid)[0]);
-  }
-
-  /** The server now reports that it has accepted this epoch. It may have done so as a leader that nobody heard. */
-  #names(s: number, accepted: number): void {
-    const isExplained = this.#unheard.explains(s, accepted);
-    if (!isExplained || accepted <= this.#servers.epochOf(s)) return;
-    this.#tolerate("a leader lost its learners before it told them the new epoch");
-    this.#servers.accepts(s, accepted);
-  }
-
-  #connect(name: string, link: LearnerConnection, accepted: number): void {
-    const { leader: i, learner: j } = link;
-    // A learner that reconnects has abandoned its previous connection, whether or not the leader has noticed.
-    for (const [before, old] of this.#open) if (old.learner === j) this.#close(before, old);
-    this.#leave(j);
-    this.#names(j, accepted);
-    if (!this.#leadsIn(i, link.epoch!)) {
-      this.#leave(i);
-      this.#names(i, link.epoch! - 1);
-      this.#servers.ask(null);
-      this.#servers.must(i, "UpdateLeader", i);
+  #connect(link: LearnerConnection, accepted: number): void {
+    if (this.#isStray(link)) return;
+    const recorded = this.#hindsight.termOf(link);
+    this.#leave(link.learner);
+    let leader = this.#leaders.get(link.leader);
+    if (leader === undefined || (leader.awaits !== "CEPOCH" && leader.epoch !== link.epoch)) {
+      this.#leave(link.leader);
+      leader = new ModelLeader(this.#model, link.leader);
+      this.#leaders.set(link.leader, leader);
     }
-    this.#servers.ask(this.#servers.id(i));
-    this.#servers.must(j, "FollowLeader", j);
-    this.#servers.must(j, "ConnectAndFollowerSendCEPOCH", i, j);
-    this.#open.set(name, link);
-    this.#latest.set(j, link);
-    const known = this.#servers.state.acceptedEpoch[this.#servers.id(j)];
+    if (recorded !== undefined) {
+      leader.recorded = recorded;
+      leader.disk = this.#hindsight.diskAfter(link.leader, recorded.begin);
+    }
+    if (!leader.accept(link)) impossible("Follow", link.learner, link.leader);
+    this.#following.set(link.learner, link);
+    const known = this.#model.state.acceptedEpoch[this.#followerOf(link)];
     if (known !== accepted) {
       const kind = accepted < known ? "accepted-epoch-forgotten" : "accepted-epoch-invented";
-      throw new Impossible(j, { kind, details: { accepted, known } });
+      refuse(link.learner, { kind, details: { accepted, known } });
     }
+    if (leader.recorded === undefined) this.#chooseUnheardEpoch(leader, link.leader);
   }
 
-  /** True if a server already leads in this epoch, or has yet to choose an epoch. */
-  #leadsIn(i: number, epoch: number): boolean {
-    const id = this.#servers.id(i);
-    if (this.#servers.state.role[id] !== "LEADING") return false;
-    // Its first learner may have left and returned before a quorum formed.
-    if (this.#servers.state.acceptedEpoch[id] === epoch) return true;
-    return this.#servers.state.zabState[id] === "DISCOVERY" && this.#learnersOf(i).length > 0;
+  /** True for a connection that has no effect: it gets nowhere, and its servers go on with what they were doing. */
+  #isStray(link: LearnerConnection): boolean {
+    const isBusy = (server: number): boolean => {
+      const leader = this.#leaders.get(server);
+      const end = leader?.awaits === "CEPOCH" ? undefined : leader?.recorded?.end;
+      return (end ?? this.#following.get(server)?.end ?? 0) > this.#at;
+    };
+    if (link.epoch === undefined) return isBusy(link.leader) || isBusy(link.learner);
+    return link.end === link.begin && isBusy(link.leader) && isBusy(link.learner);
   }
 
-  #newEpoch(link: LearnerConnection): void {
-    const { leader: i, learner: j, epoch } = link;
-    this.#deliver(i, j, "NEWEPOCH", "LeaderProcessCEPOCH", "CEPOCH");
-    const proposed = this.#servers.state.acceptedEpoch[this.#servers.id(i)];
-    if (proposed !== epoch) {
-      throw new Impossible(i, { kind: "wrong-new-epoch", details: { epoch: epoch!, expected: proposed } });
-    }
+  /** A leader writes its new epoch before it sends it, and its term can end in between. */
+  #chooseUnheardEpoch(leader: ModelLeader, server: number): void {
+    const epochMax = this.#hindsight.acceptedMax(server, this.#at);
+    if (leader.epoch >= epochMax || leader.followersBelow(epochMax).length + 1 < this.#quorum) return;
+    leader.countEpochs(epochMax);
+    this.#leave(server);
   }
 
-  #acknowledgeEpoch(link: LearnerConnection, zxid: ZabZxid): void {
-    const { leader: i, learner: j } = link;
-    this.#servers.must(j, "FollowerProcessNEWEPOCH", j, i);
-    const known = this.#servers.last(j);
-    const isEpochAlone = this.#record.hasBegun(j, zxid, this.#at);
-    if (!same(known, isEpochAlone ? this.#servers.lastBefore(j, zxid) : zxid)) {
-      throw new Impossible(j, { kind: "history-changed", details: { zxid, known } });
+  #newEpoch(leader: ModelLeader, link: LearnerConnection, epoch: number): void {
+    const isFirst = leader.awaits === "CEPOCH";
+    leader.countEpochs(epoch);
+    // A real leader also stays above the epoch of an observer (`Leader.getEpochToPropose`). The model gets there by starting again.
+    if (isFirst && this.#hasObserverWith(link.leader, epoch - 1))
+      for (let skipped = leader.epoch; skipped < epoch; skipped++) leader.skipEpoch();
+    if ((leader.awaits ?? "CEPOCH") === "CEPOCH") lacksQuorum(link, "LEADERINFO");
+    if (leader.epoch !== epoch)
+      refuse(link.leader, { kind: "wrong-new-epoch", details: { epoch, expected: leader.epoch } });
+  }
+
+  /** True if an observer has greeted this leader with an epoch that some voter has reached, too. */
+  #hasObserverWith(leader: number, epoch: number): boolean {
+    const observers = [...this.#observers.values()].filter(
+      (link) => link.leader === leader && link.begin < this.#at,
+    );
+    const isReached = this.#model.servers.some((server) => this.#model.state.acceptedEpoch[server] >= epoch);
+    return isReached && observers.some(({ accepted }) => accepted === epoch);
+  }
+
+  #acknowledgeEpoch(link: LearnerConnection, zxid: ZabZxid, epoch: number): void {
+    const leader = this.#leaderOf(link);
+    link.due = leader?.history?.at(-1)?.zxid ?? [0, 0];
+    if (this.#isFollowing(link)) {
+      const { state } = this.#model;
+      const follower = this.#followerOf(link);
+      if (!this.#model.take("AcceptEpoch", follower) || state.leader[follower] === null)
+        impossible("AcceptEpoch", link.learner);
+      const known = lastZxid(state.log[follower]);
+      const namesStart =
+        zxid[1] === 0 && isLater(zxid, known) && this.#hindsight.mayName(link.learner, zxid, this.#at);
+      if (!namesStart && !isSameZxid(zxid, known))
+        throw changedHistory(link.learner, zxid, known, this.#lastSync.get(link.learner));
+      const sent = state.toLeader[serverAt(this.#model, link.leader)][follower].at(-1);
+      const expected = sent?.type === "ACK-E" ? (sent.promise?.currentEpoch ?? noPromise) : epoch;
+      if (epoch !== expected)
+        refuse(link.learner, { kind: "wrong-current-epoch", details: { epoch, expected } });
     }
+    leader?.countPromises();
   }
 
   // Synchronization
 
-  #newLeader(link: LearnerConnection, epoch: number): void {
-    if (epoch !== link.epoch) {
-      throw new Impossible(link.leader, {
-        kind: "wrong-leader-epoch",
-        details: { epoch, proposed: link.epoch! },
-      });
-    }
-    if (link.sync.mode === undefined) {
-      throw new Impossible(link.leader, {
-        kind: "newleader-before-sync",
-        details: { learner: link.learner },
-      });
-    }
-    this.#reach(link.leader, this.#endAt(link));
-    this.#synchronize(link);
+  /** DIFF, TRUNC and SNAP name a transaction that the leader has committed. */
+  #beginSync(leader: ModelLeader, link: LearnerConnection, zxid: ZabZxid): void {
+    if (leader.history === undefined) lacksQuorum(link, link.sync.mode!);
+    if (!leader.propose(zxid)) impossible("Propose", link.leader);
+    if (!leader.commit(zxid)) refuse(link.leader, { kind: "commit-without-quorum", details: { zxid } });
+    refuse(link.leader, wrongSyncStart(leader.history, link));
+    this.#lastSync.set(link.learner, link);
   }
 
-  /** The leader takes a learner's ACKEPOCH and sends its history. */
-  #synchronize(link: LearnerConnection): void {
-    const { leader: i, learner: j } = link;
-    if (!this.#learnersOf(i).includes(link) || this.#servers.find(i, j, "NEWLEADER")) return;
-    const last = this.#servers.last(j);
-    this.#deliver(i, j, "NEWLEADER", "LeaderProcessACKEPOCH", "ACKEPOCH");
-    refuseWrongSync(this.#servers, link, last);
+  #newLeader(leader: ModelLeader, link: LearnerConnection, epoch: number): void {
+    if (epoch !== leader.epoch)
+      refuse(link.leader, { kind: "wrong-leader-epoch", details: { epoch, proposed: leader.epoch } });
+    refuse(link.leader, wrongSyncContents(leader.history!, link));
+    this.#compareSyncMode(leader, link);
+    link.lastProposal = endOf(link);
   }
 
-  /** The first ACK of the new epoch follows NEWLEADER, the second UPTODATE. */
-  #acknowledgeLeader(link: LearnerConnection): void {
-    const { leader: i, learner: j } = link;
-    if (!link.acknowledged) {
-      link.acknowledged = true;
-      this.#servers.must(j, "FollowerProcessNEWLEADER", j, i);
-      // Positions are relative to the remembered part of the leader's history. COMMITLD says what is committed.
-      this.#servers.commits(j, { index: 0, zxid: [0, 0] });
+  #compareSyncMode({ history, epoch }: ModelLeader, link: LearnerConnection): boolean {
+    if (this.#releases.length === 0 || history === undefined) return false;
+    refuse(link.leader, wrongSyncMode(this.#releases, history, epoch, link));
+    this.#syncModes++;
+    return true;
+  }
+
+  /** The first ACK without a counter answers NEWLEADER, the second UPTODATE. */
+  #acknowledgeLeader(link: LearnerConnection, epoch: number): void {
+    const follower = this.#followerOf(link);
+    if (epoch !== link.epoch)
+      refuse(link.learner, { kind: "wrong-current-epoch", details: { epoch, expected: link.epoch ?? 0 } });
+    if (link.acknowledged) {
+      if (!link.upToDate) refuse(link.learner, { kind: "ack-before-uptodate", details: {} });
       return;
     }
-    this.#servers.process(j, i, () => this.#servers.state.zabState[this.#servers.id(j)] === "BROADCAST");
-    if (this.#servers.state.zabState[this.#servers.id(j)] !== "BROADCAST") {
-      throw new Impossible(j, { kind: "ack-before-uptodate", details: {} });
+    link.acknowledged = true;
+    const isConnected = this.#leaderOf(link) !== undefined;
+    if (this.#isFollowing(link)) {
+      const isEarly = isConnected && link.lastProposal === undefined;
+      if (isEarly || !this.#model.take("AcceptHistory", follower)) impossible("AcceptHistory", link.learner);
+      // The real leader may have committed more than the model's when it began this synchronization.
+      logUpTo(this.#model, follower, link.sync.committed);
     }
+    if (isConnected) this.#model.take("CountSynced", serverAt(this.#model, link.leader), follower);
   }
 
-  #upToDate({ leader: i, learner: j }: LearnerConnection): void {
-    this.#deliver(i, j, "COMMITLD", "LeaderProcessACKLD", "ACKLD");
+  #upToDate(leader: ModelLeader, link: LearnerConnection): void {
+    if (!link.acknowledged || !leader.serve()) lacksQuorum(link, "UPTODATE");
+    if (this.#isFollowing(link)) logUpTo(this.#model, this.#followerOf(link), link.lastAck);
   }
 
   // Broadcast
 
-  /** The leader's history grows to this zxid. Learners whose synchronization ended before a request get the history before it. */
-  #reach(i: number, zxid: ZabZxid): void {
-    // A learner that has not acknowledged NEWLEADER yet gets proposals before any learner gets UPTODATE.
-    if (later(zxid, this.#servers.last(i)) && zxid[0] === this.#servers.epochOf(i)) this.#serveUntold(i);
-    while (later(zxid, this.#servers.last(i))) {
-      if (zxid[0] !== this.#servers.epochOf(i)) {
-        throw new Impossible(i, {
-          kind: "sync-keeps-transactions",
-          details: { case: "names-unknown", zxid, last: this.#servers.last(i) },
-        });
-      }
-      for (const link of this.#learnersOf(i)) {
-        if (this.#waitsFor(link) && same(this.#endAt(link), this.#servers.last(i))) this.#synchronize(link);
-      }
-      this.#servers.must(i, "LeaderProcessRequest", i);
-      this.#servers.must(i, "LeaderBroadcastPROPOSE", i);
-    }
+  #propose(leader: ModelLeader, link: LearnerConnection, event: MessageEvent, zxid: ZabZxid): void {
+    if (!leader.propose(zxid)) impossible("Propose", link.leader);
+    const { lastProposal, learner, sync } = link;
+    refuse(link.leader, this.#contents.compare(event, lastProposal !== undefined));
+    // NEWLEADER checks the proposals before it. After a snapshot, a leader repeats some that the snapshot contains.
+    if (
+      lastProposal === undefined ||
+      (sync.mode === "SNAP" && zxid[0] === leader.epoch && !isLater(zxid, sync.zxid))
+    )
+      return;
+    if (!isLater(zxid, lastProposal) || zxid[0] !== leader.epoch) impossible("Propose", link.leader);
+    const next: ZabZxid = [leader.epoch, lastProposal[0] === leader.epoch ? lastProposal[1] + 1 : 1];
+    if (!isSameZxid(zxid, next))
+      refuse(link.leader, {
+        kind: "sync-omits-transactions",
+        details: { zxid: next, learner, mode: sync.mode! },
+      });
+    link.lastProposal = zxid;
   }
 
-  /** Where the leader's history ended when it began to synchronize a learner. */
-  #endAt(link: LearnerConnection): ZabZxid {
-    return this.#servers.lastBefore(link.leader, endOf(link));
-  }
-
-  /** True if the learner's ACKEPOCH is in flight and is answered later in the record. */
-  #waitsFor({ leader, learner, sync }: LearnerConnection): boolean {
-    return sync.mode !== undefined && this.#servers.find(learner, leader, "ACKEPOCH");
-  }
-
-  #refuse(server: number, wrong: WrongMessage | undefined): void {
-    if (wrong !== undefined) throw new Impossible(server, wrong);
-  }
-
-  #acknowledge({ leader: i, learner: j, order, acknowledged }: LearnerConnection, zxid: ZabZxid): void {
-    if (!acknowledged) throw new Impossible(j, { kind: "ack-before-newleader", details: { zxid } });
-    this.#refuse(j, order.acknowledged(zxid));
-    this.#servers.process(j, i, () => !later(zxid, this.#servers.last(j)));
-    if (later(zxid, this.#servers.last(j))) {
-      throw new Impossible(j, {
+  #acknowledgeProposal(link: LearnerConnection, zxid: ZabZxid): void {
+    if (!link.acknowledged) refuse(link.learner, { kind: "ack-before-newleader", details: { zxid } });
+    refuse(link.learner, link.order.acknowledged(zxid));
+    link.lastAck = zxid;
+    const follower = this.#followerOf(link);
+    if (this.#isFollowing(link)) logUpTo(this.#model, follower, zxid);
+    const last = link.loggedAtEnd ?? lastZxid(this.#model.state.log[follower]);
+    if (isLater(zxid, last))
+      refuse(link.learner, {
         kind: "ack-out-of-order",
-        details: { case: "acknowledges-unknown", zxid, last: this.#servers.last(j) },
+        details: { case: "acknowledges-unknown", zxid, last },
       });
-    }
   }
 
-  #commit({ leader: i }: LearnerConnection, zxid: ZabZxid): void {
-    const committed = (): ZabZxid => this.#servers.state.lastCommitted[this.#servers.id(i)].zxid;
-    for (const { learner } of this.#learnersOf(i)) {
-      while (later(zxid, committed()) && this.#servers.takes("LeaderProcessACK", i, learner, 1));
-    }
-    if (later(zxid, committed())) this.#commitSynchronized(i, zxid);
-    if (later(zxid, committed())) {
-      throw new Impossible(i, { kind: "commit-without-quorum", details: { zxid } });
-    }
-    if (this.#servers.state.lastCommitted[this.#servers.id(i)].index > rememberedMax) this.#servers.forget(i);
+  #commit(leader: ModelLeader, link: LearnerConnection, zxid: ZabZxid): void {
+    if (!leader.commit(zxid)) refuse(link.leader, { kind: "commit-without-quorum", details: { zxid } });
+    if (!link.upToDate || !this.#isFollowing(link)) return;
+    const follower = this.#followerOf(link);
+    const { toFollower, log, delivered } = this.#model.state;
+    const underWay = toFollower[follower].findLast((message) => "zxid" in message)?.zxid;
+    const announced = underWay ?? lastZxid(log[follower].slice(0, delivered[follower] ?? 0));
+    if (isLater(zxid, announced)) impossible("Deliver", link.learner);
+    logUpTo(this.#model, follower, link.lastAck);
   }
 
-  /**
-   * A learner that returns within the leader's term gets uncommitted transactions with its synchronization. In Zab.tla its
-   * acknowledgement covers them, but the leader commits in answer to an ACK of each proposal only. A real learner
-   * acknowledges each of them later, too.
-   */
-  #commitSynchronized(i: number, zxid: ZabZxid): void {
-    const id = this.#servers.id(i);
-    const history = this.#servers.state.history[id];
-    const { index } = this.#servers.state.lastCommitted[id];
-    const end = history.findIndex((transaction) => same(transaction.zxid, zxid)) + 1;
-    if (history.slice(index, end).some(({ ackSid }) => ackSid.size < this.#quorum)) return;
-    const acknowledged = this.#learnersOf(i).filter(({ order }) => !order.isOpen(zxid));
-    if (acknowledged.length + 1 < this.#quorum) return;
-    this.#tolerate("a leader commits what a learner acknowledged with its synchronization");
-    this.#servers.commits(i, { index: end, zxid });
+  // Connections
+
+  /** The server looks for a leader again, unless it does so already. */
+  #leave(server: number): void {
+    const link = this.#following.get(server);
+    if (link !== undefined) leaveLeader(this.#model, this.#hindsight, link, this.#at);
+    this.#leaders.get(server)?.leave();
+    this.#following.delete(server);
+    this.#leaders.delete(server);
   }
 
-  // Failures
-
-  #close(name: string, link: LearnerConnection): void {
-    if (!this.#open.delete(name)) return;
-    const { leader: i, learner: j } = link;
-    // It may have accepted the epoch without getting to report it.
-    if (this.#record.hasAccepted(j, link.epoch!, this.#at))
-      this.#servers.takes("FollowerProcessNEWEPOCH", j, i);
-    const before = this.#servers.currentEpochOf(j);
-    this.#settle(j);
-    if (!link.acknowledged) this.#settleEpoch(j, [before, link.epoch!]);
-    while (this.#servers.takes("LeaderProcessACK", i, j, 1));
-    // A leader takes time to notice that it has lost its quorum. Until then it serves its remaining learners, and then logs
-    // requests that it sends to nobody.
-    const left = this.#learnersOf(i).length;
-    // An acknowledgement of NEWLEADER counts even if its sender leaves before UPTODATE (`Leader.waitForNewLeaderAck`).
-    if (this.#record.continues(i, this.#servers.epochOf(i), this.#at) || left + 1 >= this.#quorum)
-      this.#servers.takes("LeaderProcessACKLD", i, j);
-    else {
-      this.#serveUntold(i);
-      if (left === 0) this.#settle(i);
-      if (left === 0 && this.#servers.find(j, i, "ACKEPOCH")) this.#settleEpoch(i, [link.epoch!]);
-    }
-    this.#servers.takes("LeaderTimeout", i, j);
-    this.#servers.takes("FollowerTimeout", j);
+  /** Undefined if the leader has closed its end. */
+  #leaderOf(link: LearnerConnection): ModelLeader | undefined {
+    const leader = this.#leaders.get(link.leader);
+    return leader?.has(link) === true ? leader : undefined;
   }
 
-  /** The server starts looking for a leader again, unless it is already looking. */
-  #leave(s: number): void {
-    if (this.#servers.state.role[this.#servers.id(s)] === "LOOKING") return;
-    this.#settle(s);
-    this.#servers.must(s, "Restart", s);
+  /** False if the follower has closed its end. */
+  #isFollowing(link: LearnerConnection): boolean {
+    return this.#following.get(link.learner) === link;
   }
 
-  /** A leader may have started serving before it could notify its learners. */
-  #serveUntold(i: number): void {
-    for (const learner of this.#servers.numbers) this.#servers.takes("LeaderProcessACKLD", i, learner);
+  #followerOf({ learner }: LearnerConnection): Server {
+    return serverAt(this.#model, learner);
   }
+}
 
-  /** Before a server leaves, infers what it last logged from the history that it reports next. */
-  #settle(s: number): void {
-    // Its vote may appear before the end of the connection that it has abandoned.
-    const named = this.#said.next(s, (this.#lastSent.get(s) ?? -1) + 1);
-    if (named === undefined) return;
-    const id = this.#servers.id(s);
-    const connected = this.#servers.state.connectInfo[id];
-    const leader = connected === null ? undefined : this.#servers.numberOf(connected);
-    if (leader !== undefined && same(named, [this.#servers.epochOf(leader), 0])) {
-      // It has its leader's snapshot.
-      this.#servers.process(s, leader, () => !this.#servers.find(leader, s, "NEWLEADER"));
-    }
-    const said = this.#servers.lastBefore(s, named);
-    if (same(said, this.#servers.last(s))) return;
-    if (this.#servers.state.role[id] === "FOLLOWING") {
-      if (leader !== undefined) this.#servers.process(s, leader, () => !later(said, this.#servers.last(s)));
-      if (later(this.#servers.last(s), said)) this.#loseOpen(s, said);
-    } else if (later(said, this.#servers.last(s))) {
-      this.#serveUntold(s);
-      while (
-        said[0] === this.#servers.epochOf(s) &&
-        later(said, this.#servers.last(s)) &&
-        this.#servers.takes("LeaderProcessRequest", s)
-      );
-    } else this.#loseTail(s, said);
-  }
+function refuse(server: number, wrong: WrongMessage | undefined): void {
+  if (wrong !== undefined) throw new Impossible(server, wrong);
+}
 
-  /** No message shows whether a server wrote the new epoch before a synchronization broke off. Its next vote does. */
-  #settleEpoch(s: number, possible: readonly number[]): void {
-    const said = this.#said.nextEpoch(s, (this.#lastSent.get(s) ?? -1) + 1);
-    if (said !== undefined && possible.includes(said)) this.#servers.writesEpoch(s, said);
-  }
+function impossible(action: StepName, ...parameters: readonly [number, ...number[]]): never {
+  throw new Impossible(parameters[0], { kind: "impossible-message", details: { action, parameters } });
+}
 
-  /**
-   * The model's follower takes the leader's whole history with NEWLEADER. A real follower has logged only the committed part
-   * when it acknowledges NEWLEADER, and each open proposal when it acknowledges that proposal. The rest can be lost with the
-   * connection.
-   */
-  #loseOpen(s: number, said: ZabZxid): void {
-    const { sync, order, acknowledged } = this.#latest.get(s)!;
-    const lost = this.#servers.state.history[this.#servers.id(s)].filter(({ zxid }) => later(zxid, said));
-    const wereOpen = lost.every(({ zxid }) => later(zxid, sync.committed) && order.isOpen(zxid));
-    if (acknowledged && !wereOpen) return;
-    this.#tolerate("a learner had not logged all of its synchronization when it lost its leader");
-    this.#servers.cut(s, said);
-  }
-
-  /**
-   * A leader proposes before it logs. Proposals that it has not logged are lost when it stops. It sends no COMMIT before a
-   * quorum has logged the transaction; the model's leader may have committed earlier, because it logs as it proposes.
-   */
-  #loseTail(s: number, said: ZabZxid): void {
-    const id = this.#servers.id(s);
-    const history = this.#servers.state.history[id];
-    const told = this.#toldToCommit.get(s) ?? [0, 0];
-    const kept = history.filter(({ zxid }) => !later(zxid, said));
-    const lost = history.slice(kept.length);
-    const committed = lost.find(
-      ({ zxid, ackSid }) => !later(zxid, told) && ackSid.without(id).size < this.#quorum,
-    );
-    if (committed !== undefined) {
-      throw new Impossible(s, {
-        kind: "history-changed",
-        details: { case: "lost-commit", zxid: committed.zxid },
-      });
-    }
-    this.#tolerate("a leader had not logged its last proposals when it ended");
-    this.#servers.cut(s, said);
-  }
-
-  /** The leader processes its learners' messages until it has sent `wanted` to this one. */
-  #deliver(i: number, j: number, wanted: string, action: string, waiting: string): void {
-    const sent = (): boolean => this.#servers.find(i, j, wanted);
-    // `StateSummary.isMoreRecentThan`: a later zxid counts for nothing in an older epoch.
-    const isAhead = (learner: number): number =>
-      Number(
-        this.#servers.currentEpochOf(learner) >= this.#servers.currentEpochOf(i) &&
-          later(this.#servers.last(learner), this.#servers.last(i)),
-      );
-    const learners = [j, ...this.#learnersOf(i).map((link) => link.learner)];
-    // Learners that are ahead come last: their history is truncated once a quorum has formed.
-    for (const learner of learners.toSorted((one, other) => isAhead(one) - isAhead(other))) {
-      // A leader does not start with such a learner in its quorum (`Leader.waitForEpochAck`).
-      if (
-        waiting === "ACKEPOCH" &&
-        isAhead(learner) &&
-        this.#servers.state.zabState[this.#servers.id(i)] === "DISCOVERY"
-      )
-        break;
-      if (sent()) return;
-      // Earlier acknowledgements precede it in the channel.
-      while (this.#servers.find(learner, i, waiting) && !sent()) {
-        if (
-          !this.#servers.takes(action, i, learner) &&
-          !this.#servers.takes("LeaderProcessACK", i, learner, 1)
-        )
-          break;
-      }
-    }
-    if (!sent())
-      throw new Impossible(i, { kind: "phase-without-quorum", details: { type: wanted, learner: j } });
-  }
-
-  #tolerate(name: string): void {
-    this.#tolerated.set(name, (this.#tolerated.get(name) ?? 0) + 1);
-  }
-
-  #learnersOf(i: number): readonly LearnerConnection[] {
-    return [...this.#open.values()].filter(({ leader }) => leader === i);
-  }
+function lacksQuorum({ leader, learner }: LearnerConnection, type: string): never {
+  throw new Impossible(leader, { kind: "phase-without-quorum", details: { type, learner } });
 }

@@ -1,5 +1,5 @@
 import { serverName } from "../../model/server-names.ts";
-import type { ZabZxid } from "../../model/zab/index.ts";
+import { showZxid as show, type ZabZxid } from "../../model/zab/index.ts";
 import { type Sentences, seconds } from "./words.ts";
 
 /** The server at fault, and the time of the message since the run's start. */
@@ -25,11 +25,22 @@ export interface MessageDetails {
   "wrong-leader-epoch": { sender: Sent; epoch: number; proposed: number };
   "newleader-before-sync": { sender: Sent; learner: number };
   "ack-before-uptodate": { sender: Sent };
-  "names-unknown": { sender: Sent; zxid: ZabZxid; last: ZabZxid };
   "ack-before-newleader": { sender: Sent; zxid: ZabZxid };
   "acknowledges-unknown": { sender: Sent; zxid: ZabZxid; last: ZabZxid };
   "commit-without-quorum": { sender: Sent; zxid: ZabZxid };
-  "lost-commit": { sender: Sent; zxid: ZabZxid };
+  "conflicting-proposals": { sender: Sent; zxid: ZabZxid; learner: number; other: number; field: string };
+  "counted-ack-truncated": { sender: Sent; zxid: ZabZxid; learner: number };
+  "handshake-out-of-order": { sender: Sent; type: string; to: number };
+  "invariant-broken": { sender: Sent; invariant: string };
+  "wrong-sync-mode": {
+    sender: Sent;
+    learner: number;
+    mode: string;
+    zxid: ZabZxid;
+    peerLastZxid: ZabZxid;
+    expected: string;
+  };
+  "wrong-current-epoch": { sender: Sent; epoch: number; expected: number };
   "phase-without-quorum": { sender: Sent; type: string; learner: number };
 }
 
@@ -48,7 +59,7 @@ export const messageSentences: Sentences<MessageDetails> = {
   "sync-omits-transactions": ({ sender, zxid, learner, mode }) =>
     `${who(sender)} synchronizes ${serverName(learner)} by ${mode} without ${show(zxid)}, which is in its own history`,
   "impossible-message": ({ sender, action, parameters }) =>
-    `${who(sender)} does ${action}(${parameters.join(", ")}), which is not possible here`,
+    `${who(sender)} does ${action}(${parameters.map(serverName).join(", ")}), which is not possible here`,
   "observer-in-quorum": ({ sender, epoch, observer }) =>
     `${who(sender)} proposes epoch ${epoch} to the observer ${serverName(observer)} before a quorum of voters has connected`,
   "malformed-epoch": ({ sender, type, zxid }) =>
@@ -64,26 +75,31 @@ export const messageSentences: Sentences<MessageDetails> = {
   "newleader-before-sync": ({ sender, learner }) =>
     `${who(sender)} sends NEWLEADER without having synchronized ${serverName(learner)}`,
   "ack-before-uptodate": ({ sender }) => `${who(sender)} acknowledges UPTODATE, which was not sent to it`,
-  "names-unknown": ({ sender, zxid, last }) =>
-    `${who(sender)} names ${show(zxid)}; its own history ends with ${show(last)}`,
   "ack-before-newleader": ({ sender, zxid }) =>
     `${who(sender)} acknowledges ${show(zxid)} before the new leader, which takes it for the acknowledgement of NEWLEADER`,
   "acknowledges-unknown": ({ sender, zxid, last }) =>
     `${who(sender)} acknowledges ${show(zxid)}; its history ends with ${show(last)}`,
   "commit-without-quorum": ({ sender, zxid }) =>
     `${who(sender)} commits ${show(zxid)}, which no quorum has acknowledged`,
-  "lost-commit": ({ sender, zxid }) =>
-    `${who(sender)} has lost ${show(zxid)}, which was committed by its own acknowledgement`,
+  "conflicting-proposals": ({ sender, zxid, learner, other, field }) =>
+    `${who(sender)} proposes ${show(zxid)} to ${serverName(learner)} with another ${field} than ${serverName(other)} got for that zxid`,
+  "counted-ack-truncated": ({ sender, zxid, learner }) =>
+    `${who(sender)} has made ${serverName(learner)} truncate ${show(zxid)}, although it kept that server's acknowledgement of it`,
+  "handshake-out-of-order": ({ sender, type, to }) =>
+    `${who(sender)} sends ${type} to ${serverName(to)} at the wrong point of their handshake`,
+  "invariant-broken": ({ sender, invariant }) =>
+    `${who(sender)} breaks the invariant ${invariant} of the model`,
+  "wrong-sync-mode": ({ sender, learner, mode, zxid, peerLastZxid, expected }) =>
+    `${who(sender)} sends ${mode} ${show(zxid)} to ${serverName(learner)}, whose log ends with ${show(peerLastZxid)}; ` +
+    `the model of its release sends ${expected === mode ? "another zxid" : expected}`,
+  "wrong-current-epoch": ({ sender, epoch, expected }) =>
+    `${who(sender)} acknowledges with epoch ${epoch}; by its own answers that must be ${expected}`,
   "phase-without-quorum": ({ sender, type, learner }) =>
     `${who(sender)} sends ${type} to ${serverName(learner)} without a quorum`,
 };
 
 function who({ server, timeMs }: Sent): string {
   return `At ${seconds(timeMs)}, ${serverName(server)}`;
-}
-
-function show(zxid: ZabZxid): string {
-  return zxid.join(":");
 }
 
 function otherEpoch({ sender, accepted, known }: OtherEpoch): string {

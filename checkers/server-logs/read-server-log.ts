@@ -4,6 +4,7 @@ import { Complaints, type Complaint, type Explains } from "./complaints.ts";
 import { LogEntries } from "./log-entries.ts";
 import { LogFacts } from "./log-facts.ts";
 import type { Cause } from "./ordinary.ts";
+import { OverwrittenSnapshots } from "./overwritten-snapshots.ts";
 import type { LogPattern } from "./patterns.ts";
 import { DiffsFromFiles } from "./diffs-from-files.ts";
 import { EmbeddedEvents, ZookeeperEvents, type ServerEvent } from "./server-events.ts";
@@ -63,6 +64,7 @@ export async function readServerLines(
   const facts = new LogFacts();
   const diffs = new DiffsFromFiles();
   const syncs = new UnfinishedSyncs();
+  const snapshots = new OverwrittenSnapshots();
   const terms = new TermTriggers();
   const complaints = new Complaints(explains, patterns);
   const entries = new LogEntries((entry) => {
@@ -70,6 +72,7 @@ export async function readServerLines(
     facts.take(entry);
     diffs.take(entry);
     syncs.take(entry);
+    snapshots.take(entry);
     complaints.take(entry);
   });
   for await (const line of lines) entries.write(line);
@@ -79,7 +82,7 @@ export async function readServerLines(
     server,
     releases: [...events.releases],
     events: events.events,
-    triggers: [...terms.all, ...diffs.all, ...syncs.all],
+    triggers: [...terms.all, ...diffs.all, ...syncs.all, ...snapshots.all],
     facts,
     complaints: complaints.all,
     ordinary: complaints.ordinary,

@@ -2,7 +2,14 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { AnswersInput, CauseEvidence, ReadServerLog, Verdict } from "../../checkers/index.ts";
 import { timingOf } from "../../clusters/index.ts";
-import { type Event, type Repair, type ServerName, ensembleTraits, faultEvents } from "../../model/index.ts";
+import {
+  type Event,
+  type Repair,
+  type ServerName,
+  ensembleTraits,
+  faultEvents,
+  knownRelease,
+} from "../../model/index.ts";
 import { programOf } from "../../model/recipes/index.ts";
 import { type RunManifest, runFiles } from "../../results/index.ts";
 import { type Schedule, scriptedClientsIn } from "../faults/schedule.ts";
@@ -140,7 +147,7 @@ export function evidenceInRun(
         ? withCommonLog(disks, { traits: ensembleTraits(cluster.version, build), foreign })
         : history.commonLog,
     watchLists: control && { folder, servers: cluster.servers },
-    messages: recordedMessages(run),
+    messages: recordedMessages(run, logs),
     serverLogs: control && { logs, zeroMs, unread },
   };
 }
@@ -159,7 +166,10 @@ function neverEnded({ error }: RunManifest): Missing {
   return new Missing(`The run did not reach its end. ${why}.`);
 }
 
-function recordedMessages({ directory, manifest, events }: StoredRun): AvailableEvidence["messages"] {
+function recordedMessages(
+  { directory, manifest, events }: StoredRun,
+  logs: readonly ReadServerLog[],
+): AvailableEvidence["messages"] {
   const { cluster, spec, messagesZeroMs: zeroMs } = manifest;
   if (zeroMs === undefined) return undefined;
   const emptied = (manifest.repairs ?? []).filter(({ isEmptied }) => isEmptied).map(({ server }) => server);
@@ -167,11 +177,15 @@ function recordedMessages({ directory, manifest, events }: StoredRun): Available
   if (!existsSync(path))
     return new Missing(`The run recorded the servers' messages, but ${runFiles.messages} is gone.`);
   const firstId = Number(spec["firstId"] ?? 1);
+  const releases = new Set(logs.flatMap((log) => log.releases).flatMap((each) => knownRelease(each) ?? []));
+  // The model of ZooKeeper lacks this switch, which can be a setting or a flag of the JVM.
+  const forcesSnap = JSON.stringify(manifest.build ?? {}).includes("forceSnapshotSync");
   return {
     path,
     disks: join(directory, runFiles.disks),
     events,
     emptied,
+    releases: forcesSnap ? [] : [...releases],
     voters: cluster.voters.length,
     firstId,
     zeroMs,

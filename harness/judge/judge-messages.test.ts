@@ -124,6 +124,6 @@ test("a server may forget its epoch only if a repair has emptied its disk", () =
   ];
   writeFileSync(forgetful, `${lines.join("\n")}\n`);
   const after = (server: string) => judgeMessages({ ...input, path: forgetful, emptied: [server] });
-  expect(after("s3")).toMatchObject([{ verdict: "holds", coverage: { examined: 4, skipped: 2 } }]);
+  expect(after("s3")).toMatchObject([{ verdict: "holds", coverage: { examined: 3, skipped: 2 } }]);
   expect(after("s2")).toMatchObject([{ findings: [{ kind: "accepted-epoch-forgotten" }] }]);
 });

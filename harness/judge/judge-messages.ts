@@ -26,6 +26,8 @@ export interface MessageInput {
   readonly events: readonly Event[];
   /** The servers that a repair has given an empty disk. */
   readonly emptied?: readonly string[];
+  /** The releases whose choice of DIFF, TRUNC or SNAP the leaders must make. */
+  readonly releases?: readonly string[];
   readonly voters: number;
   /** The myid of s1; 1 by default. */
   readonly firstId?: number;
@@ -35,7 +37,7 @@ export interface MessageInput {
 
 /** Judges whether the servers followed Zab. */
 export function judgeMessages(input: MessageInput): readonly Verdict[] {
-  const { path, disks, events, emptied = [], voters, firstId = 1, zeroMs } = input;
+  const { path, disks, events, emptied = [], releases, voters, firstId = 1, zeroMs } = input;
   try {
     const messages = readMessageRecord(path).map((message) => byPosition(message, firstId));
     const ends = [
@@ -44,7 +46,7 @@ export function judgeMessages(input: MessageInput): readonly Verdict[] {
     ];
     const [end] = ends.toSorted((one, other) => one.timeMs - other.timeMs);
     return [
-      checkConformance(messages, { voters, zeroMs, ...(end === undefined ? {} : { end }) }),
+      checkConformance(messages, { voters, zeroMs, releases, ...(end === undefined ? {} : { end }) }),
       ...(disks !== undefined && existsSync(disks)
         ? [checkSyncedAcks(messages, readDiskRecord(disks), zeroMs)]
         : []),

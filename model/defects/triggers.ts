@@ -7,6 +7,8 @@ import type { FindingKind } from "../findings/index.ts";
 export const triggerKinds = [
   /** After a disk error, it appended records behind a torn one. */
   "append-after-torn-record",
+  /** It died while it wrote a snapshot over its only copy of some transactions. */
+  "snapshot-overwritten",
   /** It could not log the transactions of a synchronization. */
   "disk-error-in-sync",
   /** It could not write an epoch file. */

@@ -103,7 +103,7 @@ export const guaranteeKinds = {
   "reordered-watch-events": "conduct",
   /** A response is older than an event that came before its request. */
   "response-behind-watch-event": "conduct",
-  /** The optimized watch manager sent NodeDeleted to the wrong watches. */
+  /** A child watch misses the deletion of its znode, or repeats what a data watch has reported. */
   "wrong-child-watch": "conduct",
   /** A request to remove a one-shot watch removed half of a persistent one. */
   "half-removed-watch": "conduct",

@@ -62,6 +62,18 @@ const messageKinds = {
   "sync-omits-transactions": "data",
   /** A leader gives or leaves a learner transactions that its own history lacks. */
   "sync-keeps-transactions": "data",
+  /** A follower lacks a transaction that it had to truncate, although its leader counted on its acknowledgement. */
+  "counted-ack-truncated": "conduct",
+  /** A message of the handshake comes twice, too early or too late. */
+  "handshake-out-of-order": "conduct",
+  /** Two proposals have one zxid and different contents. */
+  "conflicting-proposals": "data",
+  /** The steps that explain the messages break an invariant of the model of ZAB. */
+  "invariant-broken": "data",
+  /** A leader chooses between DIFF, TRUNC and SNAP otherwise than the model of its release. */
+  "wrong-sync-mode": "conduct",
+  /** A follower's acknowledgement names another epoch than its own messages imply. */
+  "wrong-current-epoch": "conduct",
   /** A follower acknowledges a proposal before it acknowledges NEWLEADER. */
   "ack-before-newleader": "conduct",
   /** A server names an older accepted epoch than before. */

@@ -1,7 +1,9 @@
+import { counterOf as realCounterOf, epochOf as realEpochOf } from "../zxid.ts";
+import { codeOf } from "./code.ts";
 import type { Constants } from "./constants.ts";
 import type { Packet } from "./packets.ts";
 import type { Database, Disk } from "./state.ts";
-import { epochOf, isStartOfEpoch, type Transactions, type Zxid } from "./zxid.ts";
+import { epochOf, isStartOfEpoch, makeZxid, type Transactions, type Zxid } from "./zxid.ts";
 
 /** The packets that bring a learner up to a committed transaction, the last one queued. */
 interface Sync {
@@ -16,9 +18,9 @@ interface Sync {
  * files.
  */
 export function syncFollower(
-  { code, bounds }: Constants,
-  leader: Database,
-  { log }: Disk,
+  { code, bounds }: Pick<Constants, "code"> & { readonly bounds: { readonly logSync: number } },
+  leader: Pick<Database, "lastProcessedZxid" | "committedLog" | "dataTree">,
+  { log }: Pick<Disk, "log">,
   peerLastZxid: Zxid,
 ): Sync {
   const { lastProcessedZxid, committedLog } = leader;
@@ -41,6 +43,29 @@ export function syncFollower(
   // There must be no gap between the end of the log files and the start of committedLog.
   if (!edits.some((zxid) => zxid >= minCommittedLog)) return snap;
   return queueCommittedProposals([...edits, ...committedLog], peerLastZxid, maxCommittedLog) ?? snap;
+}
+
+/**
+ * The packet with which `syncFollower` begins, for the zxids of real servers. `committedLog` has at most seven of them, because the
+ * model's zxids have one digit for their counter.
+ */
+export function firstSyncPacket(
+  release: string,
+  committedLog: readonly number[],
+  lastProcessedZxid: number,
+  peerLastZxid: number,
+): { readonly type: string; readonly zxid: number | undefined } {
+  const real = [...new Set([...committedLog, lastProcessedZxid, peerLastZxid])].toSorted((a, b) => a - b);
+  const small = (zxid: number): Zxid =>
+    makeZxid(realEpochOf(zxid), realCounterOf(zxid) === 0 ? 0 : real.indexOf(zxid) + 1);
+  const leader = {
+    committedLog: committedLog.map(small),
+    lastProcessedZxid: small(lastProcessedZxid),
+    dataTree: [],
+  };
+  const constants = { code: codeOf(release), bounds: { logSync: 0 } };
+  const packet = syncFollower(constants, leader, { log: [] }, small(peerLastZxid)).packets[0]!;
+  return { type: packet.type, zxid: real.find((zxid) => "zxid" in packet && small(zxid) === packet.zxid) };
 }
 
 /**

@@ -44,6 +44,8 @@ class ConnectionWatches {
   readonly lastEvent = new Map<string, Zxid>();
   /** The watches of requests without an answer yet, with the number of these requests. */
   readonly asked = new Map<string, number>();
+  /** The path of the last event, if it was a deletion that ended both a data watch and a child watch. */
+  endedBoth: string | undefined;
 
   constructor(isWhole: boolean) {
     this.isWhole = isWhole;
@@ -134,12 +136,14 @@ class KnownWatches {
       pathsUpwards(path).some((above) => own.persistent.has(above));
     if (own.isWhole && keys.length > 0 && !isExplained)
       this.#promise.broken({
-        kind: "unexpected-watch-event",
+        kind:
+          type === "NodeDeleted" && own.endedBoth === path ? "wrong-child-watch" : "unexpected-watch-event",
         details: { case: "unwatched-event", event: placeOfEvent(this.#history.events.at(index)), type, path },
         at: new EventReference(this.#history.events, index),
         path,
       });
     if (own.isWhole || keys.some((key) => own.owed.has(key))) this.#promise.checked();
+    own.endedBoth = keys.filter((key) => own.armed.has(key)).length === 2 ? path : undefined;
     for (const key of keys) own.owed.delete(key);
     for (const key of keys) own.armed.delete(key);
     const key = `${type} ${path}`;

@@ -1,4 +1,5 @@
 import type { ServerDefect } from "../defect.ts";
+import { selfEvident } from "../triggers.ts";
 
 export const keptAck: ServerDefect = {
   id: "kept-ack",
@@ -9,6 +10,7 @@ export const keptAck: ServerDefect = {
   method: "Leader.startForwarding",
   fixedIn: [],
   proposal: "a leader that has a follower truncate its log forgets what that follower has acknowledged",
+  mechanisms: [selfEvident("counted-ack-truncated")],
   explorations: [
     {
       release: "3.9.5",

@@ -1,5 +1,6 @@
 import type { ServerDefect } from "../defect.ts";
 import { leaderIsLeftAlone, lostByQuorum } from "../fragments.ts";
+import { lostTransactions } from "../triggers.ts";
 
 export const snapshotInPlace: ServerDefect = {
   id: "snapshot-in-place",
@@ -11,6 +12,7 @@ export const snapshotInPlace: ServerDefect = {
   method: "SnapStream.getOutputStream",
   fixedIn: [],
   proposal: "every snapshot is written to another file, synced and renamed, as one that a leader sent",
+  mechanisms: [{ trigger: "snapshot-overwritten", symptoms: lostTransactions }],
   explorations: [
     {
       release: "3.9.5",

@@ -11,7 +11,12 @@ export const unsyncedEpoch: ServerDefect = {
   mechanisms: [
     {
       trigger: "power-cut",
-      symptoms: ["accepted-epoch-forgotten", "current-epoch-behind", "refuses-current-epoch"],
+      symptoms: [
+        "accepted-epoch-forgotten",
+        "wrong-current-epoch",
+        "current-epoch-behind",
+        "refuses-current-epoch",
+      ],
     },
   ],
   reproductions: [

@@ -10,7 +10,9 @@ export const unwrittenEpoch: ServerDefect = {
   method: "Leader.getEpochToPropose",
   fixedIn: [],
   proposal: "the leader writes the epoch before it sets waitingForNewEpoch to false",
-  mechanisms: [{ trigger: "disk-error-in-election", symptoms: ["accepted-epoch-forgotten"] }],
+  mechanisms: [
+    { trigger: "disk-error-in-election", symptoms: ["accepted-epoch-forgotten", "conflicting-proposals"] },
+  ],
   explorations: [
     {
       release: "3.9.5",

@@ -1,0 +1,143 @@
+import type { MessageEvent } from "../../model/index.ts";
+import { isLater, isSameZxid, type ZabZxid } from "../../model/zab/index.ts";
+import type { LearnerConnection } from "./links.ts";
+import { zxidOf } from "./zxids.ts";
+
+/** What a server says is on its disk. */
+export interface DiskReport {
+  readonly zxid: ZabZxid;
+  /** Undefined if it does not say. */
+  readonly currentEpoch: number | undefined;
+}
+
+/** What the record shows of one leader in one epoch. Moments are positions among the events. */
+export interface RecordedTerm {
+  readonly epoch: number;
+  /** Its first LEADERINFO, and the last message to or from it. */
+  readonly begin: number;
+  end: number;
+  lastProposed: ZabZxid;
+  lastCommitted: ZabZxid;
+}
+
+/** A report, or the moment from which a disk can change again. */
+type DiskMark =
+  | { readonly at: number; readonly kind: "vote" | "ACKEPOCH"; readonly report: DiskReport }
+  | { readonly at: number; readonly kind: "changes" };
+
+/**
+ * What later messages reveal. No message shows what a server wrote just before it died, but its next vote does. This only chooses
+ * among steps that the model allows, so it cannot make a wrong record pass.
+ */
+export class Hindsight {
+  readonly #links: readonly LearnerConnection[];
+  readonly #terms = new Map<string, RecordedTerm>();
+  /** These three are by server. */
+  readonly #disks = new Map<number, DiskMark[]>();
+  readonly #accepted = new Map<number, { readonly at: number; readonly epochMax: number }[]>();
+  readonly #currentEpochs = new Map<number, number>();
+
+  constructor(
+    events: readonly MessageEvent[],
+    links: ReadonlyMap<string, LearnerConnection>,
+    voters: number,
+  ) {
+    this.#links = [...links.values()];
+    for (const [at, event] of events.entries()) {
+      const link = links.get(event.link);
+      if (link !== undefined) this.#takeTerm(event, at, link);
+      if (event.action !== "pass") continue;
+      if (link !== undefined) this.#takeHandshake(event, at);
+      // An observer receives the vote of the previous election (`FastLeaderElection.WorkerReceiver`).
+      if (event.type === "NOTIFICATION" && event.to <= voters) this.#takeVote(event, at);
+    }
+  }
+
+  /** Undefined if the leader never answered on this connection. */
+  termOf({ leader, epoch }: LearnerConnection): RecordedTerm | undefined {
+    return this.#terms.get(`${leader} ${epoch}`);
+  }
+
+  /** What was on a server's disk at the end of the synchronization or term that began at this moment. */
+  diskAfter(server: number, begin: number): DiskReport | undefined {
+    let vote: DiskReport | undefined;
+    for (const mark of this.#disks.get(server) ?? []) {
+      if (mark.at <= begin) continue;
+      if (mark.kind === "changes") break;
+      const { zxid, currentEpoch = vote?.currentEpoch } = mark.report;
+      if (mark.kind === "ACKEPOCH") return { zxid, currentEpoch };
+      // The last vote counts. An earlier one can name transactions that were only in memory, and that a restart has lost.
+      vote = mark.report;
+    }
+    return vote;
+  }
+
+  /** The highest epoch that a server can have accepted at this moment, by what it says next; 0 if it says no more. */
+  acceptedMax(server: number, at: number): number {
+    return this.#accepted.get(server)?.find((mark) => mark.at >= at)?.epochMax ?? 0;
+  }
+
+  /** Whether a server may name its history by the start of an epoch: it has led in it, or its leader's snapshot had that name. */
+  mayName(server: number, start: ZabZxid, at: number): boolean {
+    return this.#links.some(({ leader, learner, epoch, sync, begin }) => {
+      const hasLed = leader === server && epoch === start[0];
+      const hasReceived = learner === server && sync.mode !== "DIFF" && isSameZxid(sync.zxid, start);
+      return begin < at && (hasLed || hasReceived);
+    });
+  }
+
+  #takeTerm({ type, zxid: hex }: MessageEvent, at: number, link: LearnerConnection): void {
+    const { leader, epoch } = link;
+    if (epoch === undefined || hex === undefined) return;
+    const term = this.termOf(link);
+    if (term !== undefined) {
+      const zxid = zxidOf(hex);
+      term.end = at;
+      if (type === "PROPOSAL" && isLater(zxid, term.lastProposed)) term.lastProposed = zxid;
+      if ((type === "COMMIT" || at === link.sync.begin) && isLater(zxid, term.lastCommitted))
+        term.lastCommitted = zxid;
+    } else if (type === "LEADERINFO") {
+      const start: ZabZxid = [epoch, 0];
+      this.#terms.set(`${leader} ${epoch}`, {
+        epoch,
+        begin: at,
+        end: at,
+        lastProposed: start,
+        lastCommitted: start,
+      });
+      add(this.#disks, leader, { at, kind: "changes" });
+      add(this.#accepted, leader, { at, epochMax: epoch - 1 });
+    }
+  }
+
+  #takeHandshake(event: MessageEvent, at: number): void {
+    const { type, from, to, zxid = "0" } = event;
+    const [epoch, counter] = zxidOf(zxid);
+    if (type === "FOLLOWERINFO") add(this.#accepted, from, { at, epochMax: epoch });
+    if (type === "ACKEPOCH") add(this.#disks, from, { at, kind: type, report: reportIn(event) });
+    if (type === "DIFF" || type === "TRUNC" || type === "SNAP") add(this.#disks, to, { at, kind: "changes" });
+    if (type === "ACK" && counter === 0) this.#currentEpochs.set(from, epoch);
+  }
+
+  #takeVote(event: MessageEvent, at: number): void {
+    const { from, details } = event;
+    if (details?.["state"] !== "LOOKING" || details["leader"] !== String(from)) return;
+    const report = reportIn(event);
+    const currentEpoch = report.currentEpoch ?? 0;
+    // A vote that could not be sent arrives after reconnecting, and may be stale.
+    if (currentEpoch < (this.#currentEpochs.get(from) ?? 0)) return;
+    this.#currentEpochs.set(from, currentEpoch);
+    add(this.#disks, from, { at, kind: "vote", report });
+  }
+}
+
+/** An ACKEPOCH has the epoch -1 if it is not a promise. */
+function reportIn({ zxid = "0", details }: MessageEvent): DiskReport {
+  const epoch = Number(details?.["epoch"]);
+  return { zxid: zxidOf(zxid), currentEpoch: epoch >= 0 ? epoch : undefined };
+}
+
+function add<Mark>(marks: Map<number, Mark[]>, server: number, mark: Mark): void {
+  if (!marks.has(server)) marks.set(server, []);
+  marks.get(server)!.push(mark);
+}

@@ -1,0 +1,39 @@
+import type { MessageEvent } from "../../model/index.ts";
+import { type LearnerConnection, linksOf } from "./links.ts";
+
+/**
+ * The record shows a message when it arrives. After a partition, a FOLLOWERINFO can arrive although its sender has long joined
+ * somebody else. This moves such a message back to where it can have been sent.
+ */
+export function withGreetingsInOrder(events: readonly MessageEvent[]): readonly MessageEvent[] {
+  const links = [...linksOf(events).values()];
+  const ordered = [...events];
+  for (const [at, link] of links.entries()) {
+    const overtaking = isAbandoned(link) ? firstOvertaking(link, links.slice(0, at)) : undefined;
+    if (overtaking === undefined) continue;
+    const greeting = ordered.splice(link.begin, 1);
+    ordered.splice(ordered.indexOf(events[overtaking.begin]!), 0, ...greeting);
+  }
+  return ordered;
+}
+
+/** The first connection that the learner must have made after this one, although the record shows it before. */
+function firstOvertaking(
+  late: LearnerConnection,
+  before: readonly LearnerConnection[],
+): LearnerConnection | undefined {
+  // The learner cannot have connected before the leader's term, or before its own previous connection to that leader.
+  const barrier = before.findLastIndex(({ leader, learner, number, epoch = late.epoch }) => {
+    if (leader !== late.leader) return learner === late.leader;
+    return epoch !== late.epoch || (learner === late.learner && number < late.number);
+  });
+  return before.slice(barrier + 1).find((link) => {
+    const isOfLearner = link.learner === late.learner || link.leader === late.learner;
+    return isOfLearner && !isAbandoned(link) && (link.end > late.begin || (link.epoch ?? 0) > late.accepted);
+  });
+}
+
+/** The learner sends nothing but its greeting. */
+function isAbandoned({ begin, end }: LearnerConnection): boolean {
+  return begin === end;
+}

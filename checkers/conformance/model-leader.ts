@@ -1,0 +1,185 @@
+import type { Server } from "../../model/index.ts";
+import {
+  candidateOf,
+  isLater,
+  isMoreRecent,
+  lastZxid,
+  type Log,
+  type ToLeader,
+  type ZabExecution,
+  type ZabZxid,
+} from "../../model/zab/index.ts";
+import type { DiskReport, RecordedTerm } from "./hindsight.ts";
+import type { LearnerConnection } from "./links.ts";
+import { checkInvariants, logUpTo, serverAt } from "./model-follower.ts";
+
+/**
+ * The most proposals that are inferred at once. ZooKeeper accepts 1,000 open requests by default. Without a limit, one wrong
+ * zxid would make the model take billions of steps.
+ */
+const unseenProposalsMax = 20_000;
+
+/**
+ * One term of a leader in the model. It counts a follower's message only after the record has shown it. Its methods take the steps
+ * that are possible; the caller compares the result with the record.
+ */
+export class ModelLeader {
+  /** Known when a follower has connected that the leader will answer. */
+  recorded: RecordedTerm | undefined;
+  /** What is on its disk after the term, if it ever says. */
+  disk: DiskReport | undefined;
+  readonly #model: ZabExecution;
+  readonly #server: Server;
+  /** The connections whose end it has not closed. */
+  readonly #links = new Map<Server, LearnerConnection>();
+
+  constructor(model: ZabExecution, server: number) {
+    this.#model = model;
+    this.#server = serverAt(model, server);
+  }
+
+  get awaits(): ToLeader["type"] | undefined {
+    return this.#model.state.term[this.#server]?.awaits;
+  }
+
+  get epoch(): number {
+    return this.#model.state.acceptedEpoch[this.#server];
+  }
+
+  /** Its initial history and all its proposals; undefined until a quorum has promised. */
+  get history(): Log | undefined {
+    const term = this.#model.state.term[this.#server];
+    if (term?.awaits === "ACK") return term.committed.concat(term.open.map(({ transaction }) => transaction));
+    return term?.awaits === "ACK-LD" ? term.initial : undefined;
+  }
+
+  has(link: LearnerConnection): boolean {
+    return this.#links.get(serverAt(this.#model, link.learner)) === link;
+  }
+
+  /** A follower connects. What it sent on its previous connection still counts, as far as the leader will need it. */
+  accept(link: LearnerConnection): boolean {
+    const follower = serverAt(this.#model, link.learner);
+    const previous = this.#links.get(follower);
+    if (previous !== undefined) {
+      if (link.accepted >= (link.epoch ?? Infinity)) this.countEpochs(link.epoch!);
+      previous.lastAck = previous.finalAck;
+      this.#countAcks(follower, this.recorded?.lastCommitted ?? [0, 0]);
+      this.#model.take("LoseFollower", this.#server, follower);
+    }
+    this.#links.set(follower, link);
+    return this.#model.take("Follow", follower, this.#server);
+  }
+
+  /** The followers whose CEPOCH waits and names a lower epoch than this one, the highest first. */
+  followersBelow(epoch: number): readonly Server[] {
+    const named = (follower: Server): number => {
+      const message = this.#nextFrom(follower);
+      return message?.type === "CEPOCH" ? message.epoch : Infinity;
+    };
+    return [...this.#links.keys()]
+      .filter((each) => named(each) < epoch)
+      .toSorted((a, b) => named(b) - named(a));
+  }
+
+  /** No message shows which followers were the leader's quorum. So it first counts those that lead to the epoch that it chose. */
+  countEpochs(chosen: number): void {
+    for (const follower of [...this.followersBelow(chosen), ...this.#links.keys()])
+      this.#model.take("CountEpoch", this.#server, follower);
+  }
+
+  /** Gives up the epoch that it has just chosen, and chooses the next one with the same followers. */
+  skipEpoch(): void {
+    this.#model.take("Crash", this.#server);
+    for (const follower of this.#links.keys()) {
+      if (this.#model.state.leader[follower] !== this.#server) continue;
+      this.#model.take("LoseLeader", follower);
+      this.#model.take("Follow", follower, this.#server);
+    }
+    this.countEpochs(this.epoch + 1);
+  }
+
+  /** A real leader never takes a follower's history, so one that is ahead is not part of its quorum (`Leader.waitForEpochAck`). */
+  countPromises(): void {
+    const own = candidateOf(this.#model.state, this.#server);
+    const ahead: Server[] = [];
+    for (const [follower, link] of this.#links) {
+      const message = this.#nextFrom(follower);
+      if (message?.type !== "ACK-E" || link.due === undefined) continue;
+      if (message.promise !== null && isMoreRecent(message.promise, own)) ahead.push(follower);
+      else this.#model.take("CountPromise", this.#server, follower);
+    }
+    if (this.awaits !== "ACK-E")
+      for (const follower of ahead) this.#model.take("CountPromise", this.#server, follower);
+  }
+
+  /** The leader writes its own epoch, and serves if a quorum has done so. True if it serves. */
+  serve(): boolean {
+    if (this.#model.state.delivered[this.#server] !== null) return true;
+    this.#model.take("AcceptHistory", this.#server);
+    this.#model.take("CountSynced", this.#server, this.#server);
+    logUpTo(this.#model, this.#server, [0, 0]);
+    return this.#model.state.delivered[this.#server] !== null;
+  }
+
+  /** Proposes up to this zxid of its epoch. False if it cannot. A zxid of an earlier epoch needs no step. */
+  propose([epoch, counter]: ZabZxid): boolean {
+    if (epoch !== this.epoch || counter === 0) return epoch <= this.epoch;
+    if (!this.serve()) return false;
+    const missing = counter - this.#counters().proposed;
+    if (missing > unseenProposalsMax) return false;
+    for (let count = 0; count < missing; count++) this.#model.take("Propose", this.#server);
+    return this.#counters().proposed >= counter;
+  }
+
+  /** Commits up to this zxid of its epoch. False if no quorum has acknowledged it. */
+  commit(zxid: ZabZxid): boolean {
+    const isCommitted = (): boolean => zxid[0] < this.epoch || this.#counters().committed >= zxid[1];
+    if (isCommitted()) return true;
+    for (const follower of this.#links.keys()) this.#countAcks(follower, zxid);
+    // Its followers can be a quorum without it. It may then die before it has logged the transaction.
+    if (!isCommitted() || !isLater(zxid, this.disk?.zxid ?? zxid)) this.#logAndCount(zxid);
+    return isCommitted();
+  }
+
+  /** Takes the steps that it had no time to report, and ends the term. */
+  leave(): void {
+    const proposed = this.recorded?.lastProposed ?? [0, 0];
+    const logged = this.disk?.zxid ?? proposed;
+    this.propose(proposed);
+    if (this.disk?.currentEpoch === this.epoch) this.serve();
+    for (const [follower, link] of this.#links) this.#countAcks(follower, link.lastAck);
+    if (this.propose(logged)) this.#logAndCount(logged);
+    for (const link of this.#links.values()) link.committedAtEnd = [this.epoch, this.#counters().committed];
+    checkInvariants(this.#model, this.#server);
+    this.#model.take("Crash", this.#server);
+  }
+
+  #logAndCount(zxid: ZabZxid): void {
+    logUpTo(this.#model, this.#server, zxid);
+    while (this.#model.take("CountAck", this.#server, this.#server));
+    // That may have committed something, which it now delivers.
+    logUpTo(this.#model, this.#server, zxid);
+  }
+
+  #countAcks(follower: Server, upTo: ZabZxid): void {
+    const { lastAck } = this.#links.get(follower)!;
+    for (const message of this.#model.state.toLeader[this.#server][follower]) {
+      if (message.type !== "ACK" || isLater(message.zxid, upTo) || isLater(message.zxid, lastAck)) return;
+      this.#model.take("CountAck", this.#server, follower);
+    }
+  }
+
+  /** How many transactions of its own epoch it has. */
+  #counters(): { readonly committed: number; readonly proposed: number } {
+    const term = this.#model.state.term[this.#server];
+    if (term?.awaits !== "ACK") return { committed: 0, proposed: 0 };
+    const [epoch, counter] = lastZxid(term.committed);
+    const committed = epoch === this.epoch ? counter : 0;
+    return { committed, proposed: committed + term.open.length };
+  }
+
+  #nextFrom(follower: Server): ToLeader | undefined {
+    return this.#model.state.toLeader[this.#server][follower][0];
+  }
+}
