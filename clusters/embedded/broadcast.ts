@@ -29,11 +29,11 @@ export interface Learners {
 const waitingMax = 100_000;
 
 /**
- * An established leader's broadcast (Zab.tla, DSN 2011 §IV phase 3): requests become transactions, which are logged,
+ * An established leader's broadcast (model/zab, DSN 2011 §IV phase 3): requests become transactions, which are logged,
  * proposed, acknowledged and committed.
  *
  * Differs: the leader logs a transaction before it proposes it, whereas ZooKeeper does both at once. So the action
- * LeaderProcessRequest, which includes the leader's own acknowledgement, is the moment at which the transaction is on
+ * Propose is the moment at which the transaction is on
  * disk.
  */
 export class Broadcast {
@@ -92,7 +92,7 @@ export class Broadcast {
     });
   }
 
-  leaderProcessACK(link: LearnerLink, transactions: readonly Logged[]): void {
+  countAck(link: LearnerLink, transactions: readonly Logged[]): void {
     const { zab, id } = this.#server;
     const learner = link.learner.id;
     const committed: Logged[] = [];
@@ -103,7 +103,7 @@ export class Broadcast {
         zab.lastCommitted = position;
         committed.push(transaction);
       }
-      this.#server.took("LeaderProcessACK", id, learner);
+      this.#server.took("CountAck", id, learner);
     }
     if (committed.length > 0) this.#leader.committed(committed);
   }
@@ -211,12 +211,7 @@ export class Broadcast {
   }
 
   #propose(transactions: readonly Logged[]): void {
-    const { zab, id } = this.#server;
-    for (let i = 0; i < transactions.length; i++) {
-      zab.sendCounter++;
-      this.#server.took("LeaderBroadcastPROPOSE", id);
-    }
-    this.#leader.send(zab.ackeRecv, { type: "PROPOSE", transactions });
+    this.#leader.send(this.#server.zab.ackeRecv, { type: "PROPOSE", transactions });
   }
 
   #commitAll(): void {
@@ -253,7 +248,7 @@ export class Broadcast {
     this.#busy = undefined;
     for (let i = 0; i < count; i++) {
       zab.history.push(written[i] as Logged);
-      this.#server.took("LeaderProcessRequest", id);
+      this.#server.took("Propose", id);
     }
   }
 

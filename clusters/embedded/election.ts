@@ -21,8 +21,8 @@ const resendMinMs = 200;
 const resendMaxMs = 1600;
 
 /**
- * One server's part in an election: ZooKeeper's FastLeaderElection (lookForLeader), driven by events. It corresponds
- * to the oracle of Zab.tla: it ends with UpdateLeader for the elected server and FollowLeader for the others.
+ * One server's part in an election: ZooKeeper's FastLeaderElection (lookForLeader), driven by events.
+ * The model of ZAB allows any result.
  *
  * Differs: notifications are datagrams, which are repeated until the election ends. ZooKeeper keeps the last one for
  * each peer in a queue of length one, and sends it when there is a connection.

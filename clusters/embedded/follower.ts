@@ -9,11 +9,11 @@ const dialMs = 100;
 type NewLeader = Extract<ZabMessage, { type: "NEWLEADER" }>;
 
 /**
- * The follower's side of discovery, synchronization and broadcast (Zab.tla, DSN 2011 §IV). Each method named after an action
- * in the specification does exactly that step.
+ * The follower's side of discovery, synchronization and broadcast (model/zab, DSN 2011 §IV). Each method named after an action
+ * in the model does exactly that step.
  *
  * Messages are processed strictly in order. While one is being written to disk, those after it wait. So the action
- * FollowerProcessPROPOSE is the moment at which the transaction is on disk, and the acknowledgement is sent then.
+ * AcceptProposal is the moment at which the transaction is on disk, and the acknowledgement is sent then.
  */
 export class Follower extends Learner {
   /** Transactions that are being written to disk. */
@@ -28,10 +28,8 @@ export class Follower extends Learner {
     return this.server.zab.zabState === "BROADCAST";
   }
 
-  /** This is part of ConnectAndFollowerSendCEPOCH, which the leader's side reports. */
   protected override introduce(link: LearnerLink): void {
     const { zab } = this.server;
-    zab.connectInfo = this.leaderId;
     link.toLeader.send({ type: "CEPOCH", epoch: zab.acceptedEpoch });
   }
 
@@ -40,10 +38,10 @@ export class Follower extends Learner {
     else this.link?.inbox.push(message);
   }
 
-  /** FollowerTimeout. The current write is completed. */
+  /** The current write is completed. */
   protected override leave(): void {
     super.leave();
-    this.server.took("FollowerTimeout", this.server.id);
+    this.server.took("leaves", this.server.id);
   }
 
   /** Ends the current write. `written` returns how many of its transactions reached the disk. */
@@ -52,22 +50,22 @@ export class Follower extends Learner {
     const onDisk = this.#logging.slice(0, count);
     this.#logging = [];
     this.#busy = undefined;
-    for (const transaction of onDisk) this.#followerProcessPROPOSE(transaction);
+    for (const transaction of onDisk) this.#acceptProposal(transaction);
     if (onDisk.length > 0) this.link?.toLeader.send({ type: "ACK", transactions: onDisk });
   }
 
   #step(message: LinkMessage): void {
     switch (message.type) {
       case "NEWEPOCH":
-        return this.#followerProcessNEWEPOCH(message.epoch);
+        return this.#acceptEpoch(message.epoch);
       case "NEWLEADER":
         return this.#beginNEWLEADER(message);
       case "COMMITLD":
-        return this.#followerProcessCOMMITLD(message.zxid);
+        return this.#startServing(message.zxid);
       case "PROPOSE":
         return this.#beginPROPOSE(message.transactions);
       case "COMMIT":
-        return this.#followerProcessCOMMIT(message.transactions);
+        return this.#deliver(message.transactions);
       default:
         return this.processCommon(message);
     }
@@ -84,26 +82,28 @@ export class Follower extends Learner {
   }
 
   /** Accepts the new epoch, and sends its own last epoch and history. */
-  #followerProcessNEWEPOCH(epoch: number): void {
+  #acceptEpoch(epoch: number): void {
     const { zab } = this.server;
     if (epoch < zab.acceptedEpoch) return this.shutdown(`epoch ${epoch} is older than ${zab.acceptedEpoch}`);
+    // Two leaders can propose one epoch, and only the first may count this server.
+    const isPromise = epoch > zab.acceptedEpoch || this.server.variant === "reused-epoch";
     zab.acceptedEpoch = epoch;
     zab.zabState = "SYNCHRONIZATION";
-    this.link?.toLeader.send({ type: "ACKEPOCH", epoch: zab.currentEpoch, history: zab.captured });
-    this.server.took("FollowerProcessNEWEPOCH", this.server.id, this.leaderId);
+    this.link?.toLeader.send({ type: "ACKEPOCH", epoch: zab.currentEpoch, history: zab.captured, isPromise });
+    this.server.took("AcceptEpoch", this.server.id);
   }
 
   #beginNEWLEADER(message: NewLeader): void {
     const { zab } = this.server;
     if (message.epoch !== zab.acceptedEpoch) return this.shutdown(`epoch ${message.epoch} was not accepted`);
     this.#write(message, () => {
-      this.#followerProcessNEWLEADER(message);
+      this.#acceptHistory(message);
       this.link?.toLeader.send({ type: "ACKLD", zxid: lastZxid(zab.captured) });
     });
   }
 
   /** Adopts the leader's epoch and history. Both reach the disk at once. */
-  #followerProcessNEWLEADER({ sync }: NewLeader): void {
+  #acceptHistory({ sync }: NewLeader): void {
     const { zab, variant } = this.server;
     zab.currentEpoch = zab.acceptedEpoch;
     if (variant !== "unadopted-history") {
@@ -114,14 +114,14 @@ export class Follower extends Learner {
     this.server.note(
       `synchronized by ${sync.kind}, epoch ${zab.currentEpoch}, ${zab.history.length} transactions`,
     );
-    this.server.took("FollowerProcessNEWLEADER", this.server.id, this.leaderId);
+    this.server.took("AcceptHistory", this.server.id);
   }
 
-  #followerProcessCOMMITLD(zxid: number): void {
+  #startServing(zxid: number): void {
     const { zab } = this.server;
     zab.lastCommitted = positionUpTo(zab.captured, zxid);
     zab.zabState = "BROADCAST";
-    this.server.took("FollowerProcessCOMMITLD", this.server.id, this.leaderId);
+    this.server.took("StartServing", this.server.id);
     this.server.applyCommitted();
     this.server.note(`follows ${this.server.nameOf(this.leaderId)} in epoch ${zab.currentEpoch}`);
     this.server.service.start();
@@ -140,13 +140,13 @@ export class Follower extends Learner {
     this.#write({ type: "PROPOSE", transactions: batch }, () => this.endWrite((pending) => pending));
   }
 
-  #followerProcessPROPOSE(transaction: Logged): void {
+  #acceptProposal(transaction: Logged): void {
     const { zab, id } = this.server;
     zab.history.push(transaction);
-    this.server.took("FollowerProcessPROPOSE", id, this.leaderId);
+    this.server.took("AcceptProposal", id);
   }
 
-  #followerProcessCOMMIT(transactions: readonly Logged[]): void {
+  #deliver(transactions: readonly Logged[]): void {
     const { zab, id } = this.server;
     for (const { zxid } of transactions) {
       if (zab.history[zab.lastCommitted]?.zxid !== zxid) {
@@ -154,7 +154,7 @@ export class Follower extends Learner {
         return this.shutdown("a commit out of order");
       }
       zab.lastCommitted++;
-      this.server.took("FollowerProcessCOMMIT", id, this.leaderId);
+      this.server.took("Deliver", id);
     }
     this.server.applyCommitted();
   }

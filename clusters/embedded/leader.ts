@@ -6,13 +6,15 @@ import type { Replica } from "./replica.ts";
 import { acknowledge, lastZxid, type Captured, type Logged, type ServerId } from "./zab-state.ts";
 
 /**
- * A server that leads or tries to: the leader's side of discovery, synchronization and broadcast (Zab.tla, DSN 2011 §IV).
- * The broadcast itself is in Broadcast. Each method named after an action in the specification does exactly that step.
+ * A server that leads or tries to: the leader's side of discovery, synchronization and broadcast (model/zab, DSN 2011 §IV).
+ * The broadcast itself is in Broadcast. Each method named after an action in the model does exactly that step.
  */
 export class Leader {
   readonly #server: Replica;
   readonly #links: Map<ServerId, LearnerLink> = new Map();
   readonly #observers: Map<ServerId, LearnerLink> = new Map();
+  /** The servers whose ACKEPOCH was a promise. */
+  readonly #promised: Set<ServerId> = new Set();
   #over = false;
   #ticks = 0;
   /** Exists once the leader is established. */
@@ -23,17 +25,15 @@ export class Leader {
   constructor(server: Replica) {
     this.#server = server;
     const { id, zab } = server;
-    zab.learners.clear();
-    zab.learners.add(id);
     zab.cepochRecv.clear();
     zab.cepochRecv.set(id, { connected: true, epoch: zab.acceptedEpoch });
     zab.ackeRecv.clear();
     const peerHistory = zab.captured;
     zab.ackeRecv.set(id, { connected: true, peerLastEpoch: zab.currentEpoch, peerHistory });
+    this.#promised.add(id);
     zab.ackldRecv.clear();
     zab.ackldRecv.set(id, { connected: true });
     zab.ackIndex.clear();
-    zab.sendCounter = 0;
   }
 
   /** The connection with a learner was reset. */
@@ -47,7 +47,7 @@ export class Leader {
     return this.#joining.size > 0;
   }
 
-  /** An ensemble with one server has nobody to discover or synchronize. Differs: Zab.tla has no such ensemble. */
+  /** An ensemble with one server has nobody to discover or synchronize. Differs: model/zab has no such ensemble. */
   leadAlone(): void {
     const { zab } = this.#server;
     zab.acceptedEpoch++;
@@ -55,14 +55,13 @@ export class Leader {
     this.#establish();
   }
 
-  /** ConnectAndFollowerSendCEPOCH: a follower has connected. An earlier connection with it is closed first. */
+  /** A follower has connected. An earlier connection with it is closed first. */
   accept(link: LearnerLink): void {
     const { learner } = link;
     const old = this.#links.get(learner.id);
     if (old !== undefined) this.#removeLearner(old, "it has connected again");
     this.#links.set(learner.id, link);
-    this.#server.zab.learners.add(learner.id);
-    this.#server.took("ConnectAndFollowerSendCEPOCH", this.#server.id, learner.id);
+    this.#server.took("Follow", learner.id, this.#server.id);
   }
 
   /** Only established leaders serve observers. */
@@ -127,14 +126,13 @@ export class Leader {
     this.#broadcast?.applied(transaction);
   }
 
-  /** LeaderShutdown: returns to the election. The current write is completed. */
+  /** Returns to the election. The current write is completed. */
   shutdown(reason: string): void {
     if (this.#over) return;
     this.#over = true;
     this.#broadcast?.end((pending) => pending);
     this.#closeLinks();
-    this.#server.zab.learners.clear();
-    this.#server.took("LeaderShutdown", this.#server.id);
+    this.#server.took("leaves", this.#server.id);
     this.#server.look(reason);
   }
 
@@ -143,7 +141,6 @@ export class Leader {
     this.#over = true;
     this.#broadcast?.end(written);
     this.#closeLinks();
-    this.#server.zab.learners.clear();
   }
 
   #closeLinks(): void {
@@ -155,13 +152,13 @@ export class Leader {
   #process(link: LearnerLink, message: LinkMessage): void {
     switch (message.type) {
       case "CEPOCH":
-        return this.#leaderProcessCEPOCH(link, message.epoch);
+        return this.#countEpoch(link, message.epoch);
       case "ACKEPOCH":
-        return this.#leaderProcessACKEPOCH(link, message);
+        return this.#countPromise(link, message);
       case "ACKLD":
-        return this.#leaderProcessACKLD(link, message.zxid);
+        return this.#countSynced(link, message.zxid);
       case "ACK":
-        return this.#broadcast?.leaderProcessACK(link, message.transactions);
+        return this.#broadcast?.countAck(link, message.transactions);
       case "PONG":
         return this.#broadcast?.touch(message.sessions);
       case "REQUEST":
@@ -183,7 +180,7 @@ export class Leader {
   // ---- discovery
 
   /** When the epochs of a quorum are known, the new one is greater than all of them. */
-  #leaderProcessCEPOCH(link: LearnerLink, epoch: number): void {
+  #countEpoch(link: LearnerLink, epoch: number): void {
     const { zab, id, variant } = this.#server;
     const formed = this.#server.isQuorum(zab.cepochRecv.size);
     zab.cepochRecv.set(link.learner.id, { connected: true, epoch });
@@ -193,7 +190,7 @@ export class Leader {
       zab.acceptedEpoch = variant === "reused-epoch" ? Math.max(1, highest) : highest + 1;
       this.send(zab.cepochRecv, { type: "NEWEPOCH", epoch: zab.acceptedEpoch });
     }
-    this.#server.took("LeaderProcessCEPOCH", id, link.learner.id);
+    this.#server.took("CountEpoch", id, link.learner.id);
   }
 
   // ---- synchronization
@@ -202,13 +199,11 @@ export class Leader {
    * When the histories of a quorum are known, everyone adopts the most recent one.
    *
    * A learner that comes later waits until everything that was proposed is committed, and new requests wait in the meantime.
-   * In the specification, such a learner may acknowledge pending proposals together with the history. Then nobody tries to
-   * commit them, and the ensemble is stuck once the others have left.
    */
-  #leaderProcessACKEPOCH(link: LearnerLink, message: Extract<ZabMessage, { type: "ACKEPOCH" }>): void {
+  #countPromise(link: LearnerLink, message: Extract<ZabMessage, { type: "ACKEPOCH" }>): void {
     const { zab, id } = this.#server;
     this.#broadcast?.proposeLate();
-    const formed = this.#server.isQuorum(zab.ackeRecv.size);
+    const formed = this.#server.isQuorum(this.#promised.size);
     if (formed && this.#broadcast !== undefined && zab.lastCommitted < zab.history.length) {
       this.#joining.add(link);
       link.deferred.push(message);
@@ -216,8 +211,9 @@ export class Leader {
     }
     const entry = { connected: true, peerLastEpoch: message.epoch, peerHistory: message.history };
     zab.ackeRecv.set(link.learner.id, entry);
+    if (message.isPromise) this.#promised.add(link.learner.id);
     if (formed) this.#sendNEWLEADER(link);
-    else if (this.#server.isQuorum(zab.ackeRecv.size)) {
+    else if (this.#server.isQuorum(this.#promised.size)) {
       zab.currentEpoch = zab.acceptedEpoch;
       this.#adopt(this.#initialHistory());
       zab.zabState = "SYNCHRONIZATION";
@@ -226,12 +222,12 @@ export class Leader {
         if (connected && other !== undefined) this.#sendNEWLEADER(other);
       }
     }
-    this.#server.took("LeaderProcessACKEPOCH", id, link.learner.id);
+    this.#server.took("CountPromise", id, link.learner.id);
   }
 
-  /** DetermineInitialHistory: the latest epoch, then the longest log. */
+  /** The latest epoch, then the longest log. */
   #initialHistory(): Captured {
-    const candidates = [...this.#server.zab.ackeRecv.values()];
+    const candidates = [...this.#promised].map((id) => this.#server.zab.ackeRecv.get(id)!);
     const best = candidates.reduce((one, other) => {
       if (one.peerLastEpoch !== other.peerLastEpoch)
         return one.peerLastEpoch > other.peerLastEpoch ? one : other;
@@ -257,7 +253,7 @@ export class Leader {
   }
 
   /** When a quorum has the initial history, it is committed and the leader is established. */
-  #leaderProcessACKLD(link: LearnerLink, zxid: number): void {
+  #countSynced(link: LearnerLink, zxid: number): void {
     const { zab, id } = this.#server;
     const formed = this.#server.isQuorum(zab.ackldRecv.size);
     zab.ackldRecv.set(link.learner.id, { connected: true });
@@ -268,7 +264,7 @@ export class Leader {
       this.#establish();
       this.send(zab.ackldRecv, { type: "COMMITLD", zxid: this.#committedZxid() });
     }
-    this.#server.took("LeaderProcessACKLD", id, link.learner.id);
+    this.#server.took("CountSynced", id, link.learner.id);
   }
 
   #establish(): void {
@@ -314,7 +310,7 @@ export class Leader {
 
   // ---- learners
 
-  /** LeaderTimeout: the connection is closed and removed from the leader's tables. */
+  /** The connection is closed and removed from the leader's tables. */
   #removeLearner(link: LearnerLink, reason: string): void {
     const { zab, id } = this.#server;
     const learner = link.learner.id;
@@ -322,13 +318,12 @@ export class Leader {
     link.closeByLeader();
     this.#links.delete(learner);
     this.#joining.delete(link);
-    zab.learners.delete(learner);
     for (const book of [zab.cepochRecv, zab.ackeRecv, zab.ackldRecv]) {
       const entry = book.get(learner);
       if (entry !== undefined) entry.connected = false;
     }
     this.#server.note(`loses ${link.learner.name}: ${reason}`);
-    this.#server.took("LeaderTimeout", id, learner);
+    this.#server.took("disconnects", id, learner);
     if (this.#joining.size === 0) this.#broadcast?.takeRequests();
   }
 

@@ -33,8 +33,7 @@ export type SeeMessage = (
  * in both directions (a reset). The other end notices it when the reset arrives, or after a period of silence.
  *
  * Differs from TCP, where data that has arrived can still be read after the peer has closed: here, it never arrived.
- * An asynchronous network can behave like that, and it keeps the two directions of a connection together, like the
- * channels in the specification.
+ * An asynchronous network can behave like that.
  */
 export class LearnerLink {
   readonly leader: LinkEnd;

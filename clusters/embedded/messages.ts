@@ -4,14 +4,19 @@ import type { Captured, Logged, ServerId } from "./zab-state.ts";
 import type { Synchronization } from "./learner-sync.ts";
 
 /**
- * The messages of Zab.tla. Differs: PROPOSE, ACK and COMMIT contain one or more transactions, each of which
+ * The messages of model/zab. Differs: PROPOSE, ACK and COMMIT contain one or more transactions, each of which
  * corresponds to one message there. Histories are passed as references to logs. `sync` contains what a learner lacks,
  * as DIFF, TRUNC or SNAP.
  */
 export type ZabMessage =
   | { readonly type: "CEPOCH"; readonly epoch: number }
   | { readonly type: "NEWEPOCH"; readonly epoch: number }
-  | { readonly type: "ACKEPOCH"; readonly epoch: number; readonly history: Captured }
+  | {
+      readonly type: "ACKEPOCH";
+      readonly epoch: number;
+      readonly history: Captured;
+      readonly isPromise: boolean;
+    }
   | {
       readonly type: "NEWLEADER";
       readonly epoch: number;
@@ -24,7 +29,7 @@ export type ZabMessage =
   | { readonly type: "ACK"; readonly transactions: readonly Logged[] }
   | { readonly type: "COMMIT"; readonly transactions: readonly Logged[] };
 
-/** All other messages between a leader and its learners. The specification does not have them. */
+/** All other messages between a leader and its learners. The model does not have them. */
 export type ServiceMessage =
   | { readonly type: "PING" }
   /** A learner's answer, with the sessions that its clients kept alive. */

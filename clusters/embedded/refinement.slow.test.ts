@@ -10,7 +10,6 @@ import { Refinement } from "./testing/refinement.ts";
 
 interface Walked {
   readonly failure: string | undefined;
-  readonly judged: number;
   readonly taken: ReadonlyMap<string, number>;
   readonly counts: Readonly<Record<string, number>>;
 }
@@ -25,17 +24,13 @@ interface WalkOptions {
   readonly story?: (cluster: EmbeddedCluster) => Promise<void>;
 }
 
-/** Runs the ensemble beside the model. The model's invariants are evaluated at regular intervals. */
+/** Runs the ensemble beside the model. */
 async function walk(seed: number, options: WalkOptions = {}): Promise<Walked> {
   const { variant, servers = 3, durationMs = 15_000, story } = options;
   const seeded = variant === undefined ? {} : { variant };
   const cluster = new EmbeddedCluster({ seed, servers, snapshotBeyond: 8, ...seeded });
   const refinement = new Refinement(cluster.ensemble);
-  let events = 0;
-  cluster.ensemble.trace((steps) => {
-    refinement.walk(steps);
-    if (++events % 40 === 0) refinement.checkInvariants();
-  });
+  cluster.ensemble.trace((steps) => refinement.walk(steps));
   await cluster.start();
   if (story === undefined) {
     const faults =
@@ -44,11 +39,10 @@ async function walk(seed: number, options: WalkOptions = {}): Promise<Walked> {
     // An ensemble with a defect need not recover.
     await (variant === undefined ? driven : driven.catch(() => undefined));
   } else await story(cluster);
-  refinement.compare();
-  refinement.checkInvariants();
+  refinement.walk([]);
   await cluster.stop();
-  const { failure, taken, judged } = refinement;
-  return { failure, taken, judged, counts: cluster.counts() };
+  const { failure, taken } = refinement;
+  return { failure, taken, counts: cluster.counts() };
 }
 
 /** The leader logs transactions that nobody acknowledges. The others elect another leader and continue. */
@@ -68,12 +62,11 @@ async function deposeWithUncommitted(cluster: EmbeddedCluster): Promise<void> {
   await cluster.awaitQuorum(20_000);
 }
 
+/** An embedded server adopts a history in one write, so CrashInSync cannot happen. */
 const actions = [
-  ...["UpdateLeader", "FollowLeader", "FollowerTimeout", "LeaderTimeout", "LeaderShutdown", "Restart"],
-  ...["ConnectAndFollowerSendCEPOCH", "LeaderProcessCEPOCH", "FollowerProcessNEWEPOCH"],
-  ...["LeaderProcessACKEPOCH", "FollowerProcessNEWLEADER", "LeaderProcessACKLD", "FollowerProcessCOMMITLD"],
-  ...["LeaderProcessRequest", "LeaderBroadcastPROPOSE", "FollowerProcessPROPOSE"],
-  ...["LeaderProcessACK", "FollowerProcessCOMMIT"],
+  ...["Follow", "CountEpoch", "AcceptEpoch", "CountPromise", "AcceptHistory", "CountSynced", "StartServing"],
+  ...["Propose", "AcceptProposal", "CountAck", "Deliver"],
+  ...["Crash", "DropFollower", "LoseFollower", "LoseLeader", "StepDown"],
 ];
 
 describe("the embedded ensemble refines the model of Zab", () => {
@@ -83,7 +76,6 @@ describe("the embedded ensemble refines the model of Zab", () => {
     for (const seed of [1, 2, 3, 4, 5, 6]) {
       const walked = await walk(seed);
       expect(walked.failure).toBeUndefined();
-      expect(walked.judged).toBeGreaterThan(0);
       for (const name of walked.taken.keys()) taken.add(name);
       for (const [kind, count] of Object.entries(walked.counts)) if (count > 0) synchronizations.add(kind);
     }

@@ -228,7 +228,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
     return this.variant === "ack-before-log" || this.variant === "unsynced-log";
   }
 
-  /** Reports a step of the specification by its name. */
+  /** Reports a step of the model by its name. */
   took(name: TracedName, first: ServerId, second?: ServerId): void {
     if (!this.#ensemble.tracing) return;
     this.#ensemble.took(second === undefined ? [name, first] : [name, first, second]);
@@ -280,7 +280,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
     this.zab.lastCommitted = 0;
     this.#applied = 0;
     this.#tree = this.service.makeTree();
-    this.took("Restart", this.id);
+    this.took("leaves", this.id);
   }
 
   /**
@@ -319,7 +319,6 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
     this.zab.role = "LEADING";
     this.zab.zabState = "DISCOVERY";
     this.#leader = new Leader(this);
-    this.took("UpdateLeader", this.id);
     this.note("was elected");
     if (this.settings.voters === 1) this.#leader.leadAlone();
   }
@@ -328,10 +327,7 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
     this.#election.stop();
     this.zab.role = "FOLLOWING";
     this.zab.zabState = "DISCOVERY";
-    if (this.isVoter(this.id)) {
-      this.#learner = new Follower(this, leader);
-      this.took("FollowLeader", this.id);
-    } else this.#learner = new Observer(this, leader);
+    this.#learner = this.isVoter(this.id) ? new Follower(this, leader) : new Observer(this, leader);
   }
 
   /** A learner wants to connect. Returns false if the leader refuses. */
@@ -435,7 +431,6 @@ export class EmbeddedServer implements LearnerProcess, LinkEnd, ElectingServer, 
   #lookingState(): void {
     this.zab.role = "LOOKING";
     this.zab.zabState = "ELECTION";
-    this.zab.connectInfo = undefined;
   }
 
   #halfTick(): void {

@@ -1,4 +1,3 @@
-import type { Phase } from "../../model/zab/index.ts";
 import type { Transaction, Zxid } from "../../model/index.ts";
 import type { PendingRequest } from "./client-connection.ts";
 
@@ -30,30 +29,25 @@ export function lastZxid({ log, length }: Captured): Zxid {
 }
 
 /**
- * The variables of Zab.tla for one server, with the same names. `acceptedEpoch`, `currentEpoch` and `history` are on
+ * One server's part of the protocol. `acceptedEpoch`, `currentEpoch` and `history` are on
  * disk and survive a crash. `lastCommitted` starts from 0 again.
  *
- * Differs: the specification keeps `ackSid` in each transaction. Here, `ackIndex` has a number for each learner,
+ * Differs: the model keeps the acknowledgements with each proposal. Here, `ackIndex` has a number for each learner,
  * because acknowledgements come in order: a learner has acknowledged exactly the transactions up to one position.
  */
 export class ZabState {
   role: "LOOKING" | "FOLLOWING" | "LEADING" = "LOOKING";
-  zabState: Phase = "ELECTION";
+  zabState: "ELECTION" | "DISCOVERY" | "SYNCHRONIZATION" | "BROADCAST" = "ELECTION";
   acceptedEpoch = 0;
   currentEpoch = 0;
   history: Logged[] = [];
   /** The number of transactions known to be committed. */
   lastCommitted = 0;
-  /** For a leader: itself and the connected learners. */
-  readonly learners: Set<ServerId> = new Set();
   readonly cepochRecv: Map<ServerId, { connected: boolean; epoch: number }> = new Map();
   readonly ackeRecv: Map<ServerId, { connected: boolean; peerLastEpoch: number; peerHistory: Captured }> =
     new Map();
   readonly ackldRecv: Map<ServerId, { connected: boolean }> = new Map();
   readonly ackIndex: Map<ServerId, number> = new Map();
-  sendCounter = 0;
-  /** For a follower: the leader to which it is connected. */
-  connectInfo: ServerId | undefined;
 
   get lastZxid(): Zxid {
     return lastZxid(this.captured);
@@ -65,8 +59,7 @@ export class ZabState {
 }
 
 /**
- * Notes that a learner has acknowledged every transaction up to this position (UpdateAcksid, or another
- * acknowledgement).
+ * Notes that a learner has acknowledged every transaction up to this position.
  */
 export function acknowledge({ ackIndex }: ZabState, learner: ServerId, position: number): void {
   ackIndex.set(learner, Math.max(position, ackIndex.get(learner) ?? 0));
