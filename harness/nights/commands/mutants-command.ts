@@ -35,7 +35,8 @@ const usualMs = 15 * 60_000;
 export async function mutantsCommand(flags: MutantsFlags): Promise<void> {
   const { time = usualMs, processors = availableParallelism() } = flags;
   const mutants = findMutants(flags.mutants);
-  const written = await shippedPlans["docker"]!(time, 1, [defaultRelease]);
+  // A model cannot catch a mutant of the servers.
+  const { explorations: _, ...written } = await shippedPlans["docker"]!(time, 1, [defaultRelease]);
   if (flags.print === true) return print(formatPlan(written));
   const { results, fresh = false } = flags;
   const sheet = openScoreSheet({ results, name: "mutants", written, seed: flags.seed, fresh }, mutants);

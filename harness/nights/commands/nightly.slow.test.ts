@@ -171,7 +171,7 @@ test("gives the user's build and settings to every run of the plan docker", asyn
   );
 });
 
-test("random walks of a model fail a night if they find a counterexample, and prove nothing otherwise", async () => {
+test("random walks of a model fail a night if they find a counterexample, and pass otherwise", async () => {
   const options = { simulate: true, walks: 200 };
   const plan = planFile({
     explorations: ["die-hard", "two-phase-commit"].map((model) => ({ model, options })),
@@ -181,6 +181,6 @@ test("random walks of a model fail a night if they find a counterexample, and pr
   expect(code).toBe(1);
   expect(summary.jobs).toMatchObject([
     { status: "done", verdict: "violated" },
-    { status: "done", verdict: "unknown" },
+    { status: "done", verdict: "holds" },
   ]);
 });

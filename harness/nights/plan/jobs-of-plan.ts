@@ -144,13 +144,19 @@ export function jobId(...words: readonly string[]): string {
   return words.join("-").replaceAll(/[^\w.+-]+/g, "-");
 }
 
+/** An id names files, so it cannot hold any number of options. */
+const idLengthMax = 80;
+
 /** The job for an exploration. Random walks without a seed of their own take that of the night. */
 function explorationJob({ model, options, time, memory, limit }: PlannedExploration, nightSeed: number): Job {
   const words = wordsOfOptions(options);
   const { variant, processors, simulate, seed } = options;
   const seeding = simulate === true && seed === undefined ? ["--seed", String(nightSeed)] : [];
   return {
-    id: jobId("explore", basename(model), ...words.map((word) => word.replace(/^--/, ""))),
+    id: jobId("explore", basename(model), ...words.map((word) => word.replace(/^--/, ""))).slice(
+      0,
+      idLengthMax,
+    ),
     topic: {
       kind: "exploration",
       name: typeof variant === "string" ? `${model} (${variant})` : model,

@@ -2,6 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { recipeModels } from "../../../model/registry.ts";
+import { defaultRelease } from "../../../model/releases.ts";
+import { repairs } from "../../../model/zookeeper/index.ts";
 import type { NightSummary } from "../../../results/nights/index.ts";
 import { reproductions } from "../../defects/reproductions.ts";
 import { families } from "../../faults/families/index.ts";
@@ -311,7 +314,7 @@ test("the docker plan is three releases with every workload and every fault, as 
     jobsOf(plan, 1).reduce((sum, { expectedMs }) => sum + expectedMs, 0) / 3_600_000;
   for (const hours of [1, 5, 8]) {
     const plan = await of(hours);
-    const expanded = jobsOf(plan, 1);
+    const expanded = jobsOf(plan, 1).filter(({ topic }) => topic.kind === "run");
     const pairs = new Set(expanded.map(({ topic }) => `${topic.name} ${topic.where}`));
     if (hours > 1) expect(pairs.size).toBe(3 * workloadNames.length);
     expect(new Set(expanded.map(({ topic }) => topic.faults))).toEqual(
@@ -328,6 +331,20 @@ test("the docker plan is three releases with every workload and every fault, as 
   const first = jobsOf(short, 1).map(({ topic }) => topic.name);
   const next = jobsOf(short, 2, ({ name }) => Number(first.includes(name))).map(({ topic }) => topic.name);
   expect(next.filter((name) => !first.includes(name)).length).toBeGreaterThan(0);
+});
+
+test("a longer night explores more models, and begins with walks of a ZooKeeper without known defects", async () => {
+  const of = async (minutes: number): Promise<NightlyPlan> =>
+    parsePlan(await shippedPlans["embedded"]!(minutes * 60_000, 1), "shipped");
+  expect((await of(5)).explorations).toEqual([]);
+  const short = await of(8);
+  expect(short.explorations).toMatchObject([
+    { model: "zookeeper", options: { simulate: true, with: repairs(defaultRelease) } },
+  ]);
+  // The id is the name of a folder.
+  expect(jobsOf(short, 1)[0]!.id.length).toBeLessThan(100);
+  const explored = (await of(480)).explorations.map(({ model }) => model);
+  for (const { name } of recipeModels) expect(explored).toContain(name);
 });
 
 test("the plan defects makes the harness find every known defect again", async () => {

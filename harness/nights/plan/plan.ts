@@ -294,9 +294,10 @@ export function wordsOfOptions(options: OptionValues): readonly string[] {
 /** A plan as the text of a file, with each run and exploration on its own line. */
 export function formatPlan(written: WrittenPlan): string {
   const field = ([name, value]: readonly [string, Json]): string => {
-    const lines = Array.isArray(value)
-      ? `[\n${value.map((item) => `    ${oneLine(item)}`).join(",\n")}\n  ]`
-      : oneLine(value);
+    const lines =
+      Array.isArray(value) && value.length > 0
+        ? `[\n${value.map((item) => `    ${oneLine(item)}`).join(",\n")}\n  ]`
+        : oneLine(value);
     return `  ${JSON.stringify(name)}: ${lines}`;
   };
   return `{\n${Object.entries(written).map(field).join(",\n")}\n}`;

@@ -6,6 +6,7 @@ import { formatDuration } from "../../terminal/command-line.ts";
 import { workloadNames } from "../../workloads/index.ts";
 import { dockerOverheadMs } from "./jobs-of-plan.ts";
 import type { WrittenPlan } from "./plan.ts";
+import { explorationsWithin } from "./shipped-explorations.ts";
 
 /** Makes a built-in plan. `parallel` is the number of Docker runs at a time; `docker` takes releases. */
 type PlanMaker = (
@@ -30,7 +31,7 @@ const kindsTogether = 3;
 /**
  * Twenty runs of the embedded ensemble, which together take less than a minute on two processors. They cover every
  * workload and every fault that the ensemble supports. Each run has three kinds of faults, so that each kind meets
- * several workloads.
+ * several workloads. If the plan is given a time, up to half of it goes to models.
  */
 async function embeddedPlan(timeMs: number | undefined): Promise<WrittenPlan> {
   const cluster: Cluster = new EmbeddedCluster({ seed: 0 });
@@ -42,7 +43,8 @@ async function embeddedPlan(timeMs: number | undefined): Promise<WrittenPlan> {
     seeds: 1,
     ...embedded,
   }));
-  return { name: "embedded", ...budget(timeMs), keep: { days: 30, size: "4g" }, runs };
+  const { explorations } = explorationsWithin((timeMs ?? 0) / 2);
+  return { name: "embedded", ...budget(timeMs), keep: { days: 30, size: "4g" }, runs, explorations };
 }
 
 /** This run's kinds of faults. Each run begins at a different kind, and each round has a different order. */
@@ -63,6 +65,8 @@ const aimedMs = 90_000;
 const quietMs = 6000;
 /** The share of the time for runs without faults. */
 const quietShare = 0.2;
+/** The largest share of the time for models. It comes out of `quietShare`, so that no workload loses its runs with faults. */
+const modelShare = 0.1;
 
 /** Each of these gets one run without faults. */
 const specialRuns = [
@@ -116,8 +120,10 @@ async function dockerPlan(
   releases: readonly string[] = usualReleases,
 ): Promise<WrittenPlan> {
   const common = { releases, cluster: "docker", vary: true };
+  const { explorations, totalMs } = explorationsWithin(modelShare * timeMs);
   // Most defects need no fault, and a busy machine does not hide them in a run without one.
-  const quietRuns = Math.max(1, Math.floor((quietShare * timeMs * parallel) / (quietMs + dockerOverheadMs)));
+  const allQuietMs = quietShare * timeMs * parallel - totalMs;
+  const quietRuns = Math.max(1, Math.floor(allQuietMs / (quietMs + dockerOverheadMs)));
   const quiet = {
     workloads: ["api"],
     faults: ["none"],
@@ -129,7 +135,7 @@ async function dockerPlan(
     { ...quiet, seeds: seedsFor(quietRuns, releases.length), runsMax: quietRuns - special.length },
     ...special.map((options) => ({ ...quiet, ...options, seeds: 1, runsMax: 1 })),
   ];
-  const leftMs = timeMs - (quietRuns / parallel) * (quietMs + dockerOverheadMs);
+  const leftMs = timeMs - totalMs / parallel - (quietRuns / parallel) * (quietMs + dockerOverheadMs);
   let [dueMs, plannedMs] = [0, 0];
   const runs = dockerParts.flatMap(({ share, fromMs = 0, ...part }) => {
     if (timeMs < fromMs) return [];
@@ -154,6 +160,7 @@ async function dockerPlan(
     fillsTime: true,
     keep: { days: 30, size: "40g" },
     runs: [...quietParts, ...runs],
+    explorations,
   };
 }
 

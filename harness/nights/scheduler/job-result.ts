@@ -98,7 +98,7 @@ function resultOf(
 ): JobResult {
   const machineLimits = run?.manifest.kind === "run" ? run.manifest.machineLimits : undefined;
   const found = run?.manifest.verdicts ?? [];
-  const verdicts = job.topic.kind === "run" ? asNews(found) : found;
+  const verdicts = job.topic.kind === "run" ? asNews(found) : withPassedWalks(job, status, found);
   const outcomes: readonly Outcome[] = [
     ...verdicts.map(({ verdict }) => verdict),
     ...(status === "done" && verdicts.length > 0 ? [] : (["unknown"] as const)),
@@ -131,6 +131,17 @@ function resultOf(
     seconds: Math.max(0, ms / 1000),
     evidence: (run?.manifest.kind === "run" ? run.manifest.evidence : undefined) ?? null,
   };
+}
+
+/** Random walks decide no property. But they are a test, like a run, and pass if they end without a violation. */
+function withPassedWalks(
+  { words }: Job,
+  status: Ended["status"],
+  found: readonly Verdict[],
+): readonly Verdict[] {
+  const hasPassed =
+    words.includes("--simulate") && status === "done" && found.every(({ verdict }) => verdict !== "violated");
+  return hasPassed ? [{ name: "random-walks", verdict: "holds", detail: "no walk broke a property" }] : found;
 }
 
 /**
