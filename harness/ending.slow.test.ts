@@ -93,10 +93,10 @@ describe.concurrent("a stopped command does not report a verdict that it has not
   test.each(
     sampled(
       [
-        ["explore replicated-service --json --no-keep", /exploring/, "SIGTERM"],
-        ["explore zab --servers 4 --processors 2 --no-keep", /exploring/, "SIGTERM"],
-        ["explore zab --servers 4 --no-keep", /exploring/, "SIGINT"],
-        ["explore zab --servers 4 --no-keep", /exploring/, "SIGHUP"],
+        ["explore zab --reads 3 --json --no-keep", /exploring/, "SIGTERM"],
+        ["explore zab --failures 6 --processors 2 --no-keep", /exploring/, "SIGTERM"],
+        ["explore zab --failures 6 --no-keep", /exploring/, "SIGINT"],
+        ["explore zab --failures 6 --no-keep", /exploring/, "SIGHUP"],
         ["nightly long.json --results nights", /1 jobs?/, "SIGTERM"],
         ["demo --results demos", /running register/, "SIGTERM"],
       ] as const,

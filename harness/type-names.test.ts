@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 
 const repository = join(import.meta.dirname, "..");
 /** The models of servers use the same names, taken from their sources. Each model keeps them private. */
-const ownWords = /^model\/(?:zab|zookeeper)\//;
+const ownWords = /^model\/(?:zab|zab-published|zookeeper)\//;
 const rooms = ["model", "checkers", "clusters", "results", "harness"];
 
 test("an exported type's name has one meaning in all rooms", () => {

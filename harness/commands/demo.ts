@@ -49,8 +49,8 @@ interface Part {
   readonly directory?: string;
 }
 
-/** Bounds with which the exploration takes a second or two on an idle machine. */
-const bounds = { servers: 3, transactions: 1, timeouts: 1, restarts: 0 };
+/** The smallest bounds that exercise every property. */
+const bounds = { servers: 3, transactions: 2, failures: 1 };
 
 /** The duration of each run in virtual time, which costs little. */
 const time = { embedded: "30s", docker: "12s" };
@@ -126,7 +126,7 @@ function partsOf(
 
 async function exploration(progress: Progress): Promise<Part> {
   progress.stage("exploring the model of ZAB");
-  const result = await explore(zabModel, { parameters: bounds });
+  const result = await explore(zabModel, { parameters: bounds, symmetry: true });
   const verdict = worst(result.verdicts.map((each) => each.verdict));
   return {
     name: "the model of ZAB (DSN 2011), explored in full",
@@ -134,7 +134,7 @@ async function exploration(progress: Progress): Promise<Part> {
     checks: result.verdicts,
     lines: linesOf(
       result.verdicts,
-      `in all ${plural(result.distinct, "state")} of ${bounds.servers} servers, ${bounds.transactions} transaction and ${bounds.timeouts} timeout`,
+      `in all ${plural(result.distinct, "state")} of ${bounds.servers} servers, ${bounds.transactions} transactions and ${bounds.failures} failure`,
     ),
     details: result.verdicts,
   };

@@ -11,7 +11,7 @@ test.each([
   ["undo disk-full B", { do: "undo", kinds: ["disk-full"], server: "B" }],
   ["hold PROPOSAL,COMMIT from L to all", { do: "hold", types: ["PROPOSAL", "COMMIT"], from: "L", to: "all" }],
   ["wait for NEWLEADER from L to A", { do: "await message", types: ["NEWLEADER"], from: "L", to: "A" }],
-  ["hold FollowerProcessCOMMITLD at A", { do: "hold", types: ["UPTODATE"], from: "all", to: "A" }],
+  ["hold StartServing at A", { do: "hold", types: ["UPTODATE"], from: "all", to: "A" }],
   [
     "cut at ACK 2:10 from A to L",
     { do: "hold", instead: "cut", types: ["ACK"], zxid: "20000000a", from: "A", to: "L" },

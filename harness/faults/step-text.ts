@@ -135,15 +135,15 @@ const forms: readonly (readonly [example: string, pattern: string, parse: (parts
 
 /** The actions of the model of Zab, and the message that makes a server take each. */
 const triggers: ReadonlyMap<string, MessageType> = new Map([
-  ["LeaderProcessCEPOCH", "FOLLOWERINFO"],
-  ["FollowerProcessNEWEPOCH", "LEADERINFO"],
-  ["LeaderProcessACKEPOCH", "ACKEPOCH"],
-  ["FollowerProcessNEWLEADER", "NEWLEADER"],
-  ["LeaderProcessACKLD", "ACK"],
-  ["FollowerProcessCOMMITLD", "UPTODATE"],
-  ["FollowerProcessPROPOSE", "PROPOSAL"],
-  ["LeaderProcessACK", "ACK"],
-  ["FollowerProcessCOMMIT", "COMMIT"],
+  ["CountEpoch", "FOLLOWERINFO"],
+  ["AcceptEpoch", "LEADERINFO"],
+  ["CountPromise", "ACKEPOCH"],
+  ["AcceptHistory", "NEWLEADER"],
+  ["CountSynced", "ACK"],
+  ["StartServing", "UPTODATE"],
+  ["AcceptProposal", "PROPOSAL"],
+  ["CountAck", "ACK"],
+  ["Deliver", "COMMIT"],
 ]);
 
 /** Reads a step in the notation of docs/schedules.md. Throws InputError with the forms that begin like this text. */

@@ -27,7 +27,7 @@ async function run(code: string, file: string): Promise<ImportedModule["exported
   try {
     return (await import(code)) as ImportedModule["exported"];
   } catch (error) {
-    const reason = messageOf(error);
+    const reason = messageOf(error).replaceAll(code, path);
     const [, entry, name] =
       /'[^']*\/(\w+)\/public\.js' does not provide an export named '(.*)'/.exec(reason) ?? [];
     if (name !== undefined) {

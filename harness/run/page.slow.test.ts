@@ -45,15 +45,11 @@ async function explored(options: string): Promise<string> {
   return `#/exploration/${relative(store, realpathSync(join(store, "explore-zab", "latest")))}`;
 }
 
-test("the page of a witness claims no proof, and draws a timeout as a cut", async () => {
-  await served(
-    { hash: await explored("--servers 2 --restarts 0 --show TwoEpochsCommit") },
-    async ({ page, text }) => {
-      await text("A server commits transactions of two epochs");
-      await page.locator(".space-time .cut.link").waitFor();
-      expect(await page.title()).not.toContain("holds");
-    },
-  );
+test("the page of a witness claims no proof", async () => {
+  await served({ hash: await explored("--servers 2 --show TwoEpochsCommit") }, async ({ page, text }) => {
+    await text("A server delivers transactions of two epochs");
+    expect(await page.title()).not.toContain("holds");
+  });
 });
 
 test("the page of a simulation shows an ordinary walk", async () => {

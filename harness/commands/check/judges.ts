@@ -31,7 +31,11 @@ export async function judge(history: FileHistory, flags: CheckFlags): Promise<Hi
       `--logs: ${history.file} has all writes`,
       "to compare it with the servers' disks, use zabcheck diagnose",
     );
-  const name = flags.as ?? (history.format === "etcd-report" ? "etcd" : workloadOfRun(dirname(history.file)));
+  const declared = flags.as === undefined ? history.declared : undefined;
+  const name =
+    flags.as ??
+    declared?.as ??
+    (history.format === "etcd-report" ? "etcd" : workloadOfRun(dirname(history.file)));
   if (name === undefined) {
     throw new InputError(
       `${history.file}: the type of this history is unknown`,
@@ -40,13 +44,14 @@ export async function judge(history: FileHistory, flags: CheckFlags): Promise<Hi
   }
   if (flags.as === undefined && isModule(name))
     throw new InputError(
-      `${history.file}: its run names the module ${name}`,
+      `${history.file}: it names the module ${name}`,
       "if you trust that code, give it with --as",
     );
   const check = await checkNamed(name, history.events);
   if (check === undefined) {
     const { judgeObject } = await import("./judge-object.ts");
-    return judgeObject(history, name, flags);
+    if (declared?.initial === undefined) return judgeObject(history, name, flags);
+    return judgeObject(history, name, { initial: JSON.stringify(declared.initial), ...flags });
   }
   if (flags.initial !== undefined)
     throw new InputError(`--initial: ${name} has no initial value`, "leave --initial out");

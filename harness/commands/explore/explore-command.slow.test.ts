@@ -27,32 +27,21 @@ async function zabcheck(
   return { code, text: stdout };
 }
 
-const small = ["--operations", "2", "--moves", "0"];
+const small = ["--variant", "stale-read", "--servers", "2"];
+const deposed = ["--variant", "stale-read", "--failures", "1"];
 
-describe("zabcheck explore replicated-service", () => {
+describe("zabcheck explore zab", () => {
   test("reports a verdict for each promise, and shows histories as steps and as clients saw them", async () => {
-    const { code, text } = await zabcheck(
-      "explore",
-      "replicated-service",
-      ...small,
-      "--results",
-      folder,
-      "-v",
-    );
+    const { code, text } = await zabcheck("explore", "zab", ...small, "--results", folder, "-v");
     expect(code).toBe(1);
     expect(text).toMatch(/^holds {5}WritesLinearizable +holds in all \d+ histories \(beginnings included/m);
     expect(text).toMatch(/^VIOLATED {2}ReadsLinearizable/m);
-    expect(text).toMatch(/^holds {5}SessionOrder/m);
-    expect(text).toMatch(/^holds {5}SyncedReads .*\d+ of them show the known anomaly stale-sync/m);
-    expect(text).toContain(
-      "a history breaks ReadsLinearizable: a shortest path there, of 6 steps\n  1. c1: setData",
-    );
-    expect(text).toContain("a history shows the anomaly stale-sync: a shortest path there, of 7 steps");
-    expect(text).toContain('ok      getData  {"path":"/x","data":""}');
+    expect(text).toContain("a history breaks ReadsLinearizable: a shortest path there, of 11 steps");
+    expect(text).toContain('ok      getData  {"path":"/zabcheck/register-0","data":""}');
   });
 
   largeTest("keeps histories that zabcheck check judges the same", async () => {
-    await zabcheck("explore", "replicated-service", ...small, "--results", folder, "-v");
+    await zabcheck("explore", "zab", ...deposed, "--results", folder, "-v");
     const again = /again: zabcheck (check .*ReadsLinearizable.*)$/m.exec(stdout)?.[1] ?? "";
     const directory = findRun("latest", folder);
     expect(readdirSync(directory)).toEqual(
@@ -76,39 +65,53 @@ describe("zabcheck explore replicated-service", () => {
 
   test("writes a history to the given path, and a trace that can be replayed", async () => {
     const [history, trace] = [join(folder, "history.jsonl"), join(folder, "trace.json")];
-    await zabcheck(
-      "explore",
-      "replicated-service",
-      ...small,
-      "--no-keep",
-      "--history",
-      history,
-      "--trace",
-      trace,
-    );
+    await zabcheck("explore", "zab", ...small, "--no-keep", "--history", history, "--trace", trace);
     expect(stdout).toContain(`history: ${history}, of ReadsLinearizable`);
-    expect((await zabcheck("check", history, "--as", "versioned-register", "--initial", "null")).code).toBe(
-      1,
-    );
+    expect((await zabcheck("check", history)).code).toBe(1);
     const replayed = await zabcheck("replay", trace);
     expect(replayed.code).toBe(1);
-    expect(replayed.text).toContain("ReadsLinearizable is broken after 6 steps");
-    expect(replayed.text).toContain('1. c1: setData("<c1>.1")');
+    expect(replayed.text).toContain("ReadsLinearizable is broken after 11 steps");
   });
 
   largeTest("prints one object with the histories in it", async () => {
-    const { text } = await zabcheck("explore", "replicated-service", ...small, "--no-keep", "--json");
+    const { text } = await zabcheck("explore", "zab", ...deposed, "--no-keep", "--json");
     const output = JSON.parse(text) as { histories: { property: string; kind: string; events: unknown[] }[] };
     expect(exploreOutput.safeParse(output).error).toBeUndefined();
     expect(output.histories.map(({ property, kind }) => `${property} ${kind}`)).toEqual([
-      "ReadsLinearizable violation",
       "SyncedReads anomaly",
+      "ReadsLinearizable violation",
     ]);
-    expect(output.histories[0]?.events).toHaveLength(6);
+    expect(output.histories[0]?.events).toHaveLength(8);
+  });
+
+  test("shows where a variant departs, and check finds the lost write in its history", async () => {
+    const history = join(folder, "history.jsonl");
+    const { text } = await zabcheck(
+      "explore",
+      "zab",
+      "--variant",
+      "own-history",
+      "--no-keep",
+      "--history",
+      history,
+    );
+    expect(text).toMatch(/ 10\. .* picks the history \[\]\.\n +\^ The variant departs here\./);
+    expect(await zabcheck("check", history)).toMatchObject({
+      code: 1,
+      text: expect.stringMatching(/VIOLATED +acknowledged-writes/),
+    });
+  });
+
+  test("says if a variant does no harm, and writes the history of a walk", async () => {
+    const history = join(folder, "history.jsonl");
+    const harmless = ["--variant", "stale-epoch", "--failures", "0"];
+    const { text } = await zabcheck("explore", "zab", ...harmless, "--no-keep", "--history", history);
+    expect(text).toContain("the variant stale-epoch does no harm within these bounds");
+    expect((await zabcheck("check", history)).code).toBe(0);
   });
 
   test("refuses several workers in one line", async () => {
-    expect((await zabcheck("explore", "replicated-service", "--processors", "2", "--no-keep")).code).toBe(64);
+    expect((await zabcheck("explore", "zab", ...small, "--processors", "2", "--no-keep")).code).toBe(64);
     expect(stderr).toContain("zabcheck: 2 workers and histories (histories are judged by one worker)\n");
   });
 });
@@ -196,20 +199,19 @@ describe("zabcheck explore without a model", () => {
 
   test("explains what breaks in a variant, and where that is known from", async () => {
     const { text } = await zabcheck("explore");
-    expect(text).toContain("--variant guid-of-closing-session: a protected create takes");
+    expect(text).toContain("--variant guid-of-closing-session: after a lost reply,");
     expect(text).toContain("        breaks OnlyZombiesOverlap; known from: CURATOR-498\n");
     expect(text).toContain("        all holds\n");
   });
 });
 
-largeTest("of a long path, the story has the steps that matter, and --verbose has all", async () => {
+largeTest("the terminal shows every step of a long path", async () => {
   const words = ["explore", "zookeeper", "--defect", "4925", "--results", folder];
   const { text } = await zabcheck(...words);
   const stepsIn = (output: string): readonly string[] => output.match(/^ *[\d-]+(?=\. )/gm) ?? [];
-  expect(text.trimEnd().split("\n").length).toBeLessThanOrEqual(18);
   const ranges = stepsIn(text).map((head) => head.split("-").map(Number));
   const shown = ranges.reduce((sum, [first = 0, last = first]) => sum + last - first + 1, 0);
-  expect(text).toContain(`${shown} of 18 steps; --verbose shows all`);
+  expect(shown).toBe(18);
   expect(text).toMatch(
     /a client writes 1:2.*is killed.*without adding that to its DIFF cache.*DIFF leaves out 1:2.* 18\. /s,
   );

@@ -1,5 +1,6 @@
 import { Command } from "commander";
 import {
+  blameModel,
   buildModel,
   type Counterexample,
   type ExplorationOptions,
@@ -36,6 +37,15 @@ export async function exploreCommand(words: readonly string[]): Promise<void> {
     generalCommand().parse(words, { from: "user" });
     throw new InputError(`expected a model before '${name}'`, "such as: zabcheck explore zab --servers 3");
   }
+  try {
+    await exploreNamed(name, rest);
+  } catch (error) {
+    throw blameModel(name, error);
+  }
+}
+
+async function exploreNamed(name: string, rest: readonly string[]): Promise<void> {
+  const words = [name, ...rest];
   const found = await loadModel(name);
   const command = commandFor(name, found.definition);
   command.parse(rest, { from: "user" });
@@ -123,7 +133,7 @@ async function exploreWithProgress(
     deadlock: flags.deadlock === true,
     workers: flags.processors,
     seed: flags.seed,
-    audit: flags.audit,
+    ...(flags.audit === undefined ? {} : { audit: flags.audit }),
     ...(flags.memory === undefined ? {} : { memoryBytesMax: memoryLeft(flags.memory) }),
     ...(timeMs === undefined ? {} : { timeMs }),
     ...(flags.depth === undefined ? {} : { depthMax: flags.depth }),

@@ -10,7 +10,7 @@ import {
 } from "../../terminal/command-line.ts";
 import { GivenOptions } from "../../terminal/given-options.ts";
 import { hintOfNames } from "../../terminal/names.ts";
-import { addVerbosity, type Verbosity } from "../../terminal/story.ts";
+import { addVerbosity, type Verbosity, wrap } from "../../terminal/story.ts";
 import { addParameters } from "./parameter-options.ts";
 
 /** The options of `zabcheck explore NAME`, other than the model's parameters. */
@@ -20,7 +20,7 @@ export interface Flags extends Verbosity {
   readonly symmetry?: boolean;
   readonly view?: boolean;
   readonly deadlock?: boolean;
-  readonly audit: "sample" | "all";
+  readonly audit?: "sample" | "all";
   readonly processors: number;
   readonly memory?: number;
   readonly time?: number;
@@ -55,6 +55,7 @@ export function commandFor(name: string, definition: ModelDefinition): Command {
   const command = throwsWrongUsage(new Command(`zabcheck explore ${name}`), `explore ${name}`);
   command.description(definition.summary);
   addParameters(command, definition);
+  command.addHelpText("after", () => variantsHelp(definition));
   try {
     return addVerbosity(addOptions(command, definition));
   } catch (error) {
@@ -68,17 +69,32 @@ export function commandFor(name: string, definition: ModelDefinition): Command {
   }
 }
 
+/** What each variant changes, and what comes of it. */
+function variantsHelp({ variants = {} }: ModelDefinition): string {
+  const width = Math.max(0, ...Object.keys(variants).map((name) => name.length));
+  const lines = Object.entries(variants).flatMap(([name, { summary, holds, property }]) => {
+    const result = holds ? "holds" : `breaks ${property ?? "a property"}`;
+    return wrap(`  ${name.padEnd(width)}  `, `${summary ?? ""} (${result})`);
+  });
+  return lines.length === 0 ? "" : ["", "Variants:", ...lines].join("\n");
+}
+
 /** Throws InputError for an option that this kind of exploration would ignore. The command must have parsed its arguments. */
 export function refuseIgnored(command: Command, definition: ModelDefinition): void {
   const given = new GivenOptions(command);
-  const { simulate, tests, show } = command.opts<Flags>();
+  const { simulate, tests, show, history } = command.opts<Flags>();
   if (tests !== undefined) {
     const ofModel = new Command();
     addParameters(ofModel, definition);
     const parameters = ofModel.options.flatMap(({ long }) => long ?? []);
     given.allowOnly([...parameters, ...optionsOfTests], "--tests, which does not explore");
   } else if (simulate === true) given.refuse(["--spill", "--liveness", "--recoverability"], "random walks");
-  else given.refuse(["--walks", "--seed"], "a search of all states", "add --simulate");
+  else
+    given.refuse(
+      history === undefined ? ["--walks", "--seed"] : ["--walks"],
+      "a search of all states",
+      "add --simulate",
+    );
   if (show !== undefined) given.refuse(["--continue"], "--show");
 }
 
@@ -110,7 +126,7 @@ function addOptions(command: Command, definition: ModelDefinition): Command {
   return command
     .option(
       "--variant <name>",
-      `a seeded defect: ${variants.join(", ") || "there is none"}`,
+      variants.length === 0 ? "a seeded defect; this model has none" : "one of the variants below",
       variantParser(variants),
     )
     .option(
@@ -145,10 +161,8 @@ function addOptions(command: Command, definition: ModelDefinition): Command {
     .addOption(
       new Option(
         "--audit <states>",
-        "which states to execute again in plain JavaScript, as a check of the engine and the model",
-      )
-        .choices(["sample", "all"])
-        .default("sample"),
+        "which states to execute again in plain JavaScript, as a check of the engine and the model (default: all of your own model if that takes only seconds, else a sample)",
+      ).choices(["sample", "all"]),
     )
     .option("--processors <n>", "number of threads that search", integerBetween(1, 64), 1)
     .option("--memory <size>", "memory limit: 8g; the answer is 'unknown' when it is reached", parseSizeBytes)
@@ -175,7 +189,7 @@ function addOptions(command: Command, definition: ModelDefinition): Command {
     .option("--hide <variables>", "leave variables out of what steps change: a,b", namesIn)
     .option(
       "--watch <expression>",
-      "show its value in every state: 'now.history[s1].length'; can be repeated",
+      "show its value in every state: 'now.log[s1].length'; can be repeated",
       oneMore,
     )
     .option(
@@ -187,7 +201,10 @@ function addOptions(command: Command, definition: ModelDefinition): Command {
       "--trace <file>",
       "write a counterexample to this file, and in Apalache's format next to it (.itf.json)",
     )
-    .option("--history <file>", "write the history of a counterexample to this file, for zabcheck check")
+    .option(
+      "--history <file>",
+      "write what clients see in the counterexample, or else in a random walk, for zabcheck check",
+    )
     .option(
       "--write-schedule <file>",
       "model zookeeper only: write a counterexample as a schedule for zabcheck run on unmodified servers",

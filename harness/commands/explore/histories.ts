@@ -2,7 +2,15 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ExplorationResult } from "../../../checkers/exploration/index.ts";
 import type { HistoryExample, HistoryExploration } from "../../../checkers/model-histories/index.ts";
-import { OperationError, encodeEvent, encodeHeader, type Model, messageOf } from "../../../model/index.ts";
+import {
+  OperationError,
+  encodeEvent,
+  encodeHeader,
+  type DeclaredType,
+  type Event,
+  type Model,
+  messageOf,
+} from "../../../model/index.ts";
 import type { KeptExploration } from "../../../results/index.ts";
 
 /** An exploration, with the histories that are worth showing, if the model records any. */
@@ -41,21 +49,16 @@ export function keptHistories({ examples }: ShownExploration): NonNullable<KeptE
 
 /** Throws OperationError if a file cannot be written. */
 export function writeHistories(files: readonly HistoryFile[]): void {
-  for (const { path, example } of files) {
-    try {
-      writeFileSync(path, encodeHeader() + example.events.map(encodeEvent).join(""));
-    } catch (error) {
-      const reason = messageOf(error);
-      throw new OperationError("unwritable", `${path}: ${reason}`, "choose another file", error);
-    }
-  }
+  for (const { path, example } of files) writeHistory(path, example.events, example.promise);
 }
 
-/** The command that judges a history by itself. */
-export function checkCommand({ path, example }: HistoryFile): string {
-  const { as, initial } = example.promise;
-  const chosen = initial === undefined ? "" : ` --initial ${JSON.stringify(initial)}`;
-  return `zabcheck check ${path} --as ${as}${chosen}`;
+/** Writes a history that names its type, so that `zabcheck check` needs no option. Throws OperationError. */
+export function writeHistory(path: string, events: readonly Event[], type: DeclaredType): void {
+  try {
+    writeFileSync(path, encodeHeader(undefined, type) + events.map(encodeEvent).join(""));
+  } catch (error) {
+    throw new OperationError("unwritable", `${path}: ${messageOf(error)}`, "choose another file", error);
+  }
 }
 
 /** Adds the promises about a model's histories to its invariants. Loads the checkers only if there are any. */

@@ -66,6 +66,10 @@ export async function exploreInThread(words: readonly string[]): Promise<number>
         }),
       () => undefined,
     );
+  } catch (error) {
+    // A timer or a promise of the model can throw where nothing in the thread catches it.
+    const { blameModel } = await import("../../../checkers/exploration/index.ts");
+    throw blameModel(words[0]!, error);
   } finally {
     clearInterval(watching);
     await thread.terminate();
@@ -73,7 +77,7 @@ export async function exploreInThread(words: readonly string[]): Promise<number>
 }
 
 function reasonOf(error: NodeJS.ErrnoException): Error {
-  return error.code === "ERR_WORKER_OUT_OF_MEMORY"
+  return error?.code === "ERR_WORKER_OUT_OF_MEMORY"
     ? new OperationError(
         "memory",
         "the model's values do not fit into memory",

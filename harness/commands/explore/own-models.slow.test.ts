@@ -135,9 +135,37 @@ test("an error in a model names file and line, and shows the state", async () =>
   expect(await refusal(counter().replace("now.n < 4", "now.m < 4"))).toMatch(
     /^zabcheck: model\.js:12: Small: the state has no variable 'm'.*in an initial state/,
   );
-  expect(await refusal(counter().replace("now.n + 1", "[now.n / 0]"))).toMatch(
-    /^zabcheck: model\.js:3: Count\(\): n: NaN is not a safe integer/,
+  expect(await refusal(counter().replace("now.n + 1", "[new Date(now.n)]"))).toMatch(
+    /^zabcheck: model\.js:3: Count\(\): n: an instance of Date cannot be part of a state/,
   );
+});
+
+describe("an exception is no stack trace", () => {
+  const broken = (parts: string): string => counter(parts).replace("now.n < 4", "now.n < 2");
+
+  test.each([
+    ["in a presentation", "presentation: { step: (now) => now.a.b }", "model.js:13: Cannot read"],
+    ["in a promise that nobody awaits", "variant: void Promise.reject(null)", "threw null"],
+  ])("%s", async (_, parts, message) => {
+    write("model.js", broken(parts));
+    const { code, stderr } = await explore("./model.js", "--processors", "2");
+    expect(code).toBe(64);
+    expect(stderr).toContain(message);
+    expect(stderr).not.toContain("base64");
+  });
+
+  test("in a property that was not judged, and the counterexample is kept", async () => {
+    write("model.js", broken('recoverable: [{ name: "Back", to: (now) => now.a.b }]'));
+    expect((await startProcess(command, ["explore", "./model.js", "--no-keep"], folder).ended).code).toBe(1);
+  });
+});
+
+test("several workers share a Map, and start again when a table loses its entries", async () => {
+  const text = counter()
+    .replace("{ n: 0 }", '{ n: 0, seen: new Map(), up: { "<s1>": true } }')
+    .replace("next.n =", "next.seen = new Map(now.seen).set(1n, undefined); next.up = {}; next.n =");
+  write("model.js", text);
+  expect((await explore("./model.js", "--processors", "2")).stdout).toContain("4 distinct");
 });
 
 test("values that cannot be part of a state are refused, also in an initial state", async () => {

@@ -4,7 +4,6 @@ import {
   detailsOf,
   findingOf,
   pathRows,
-  type PathRow,
   type Counterexample,
   type ExplorationResult,
 } from "../../../checkers/exploration/index.ts";
@@ -23,7 +22,6 @@ import {
 } from "../../terminal/story.ts";
 import type { ShownExploration } from "./histories.ts";
 import { joinSteps } from "./joined-steps.ts";
-import { rankSteps } from "./key-steps.ts";
 import { type DefectChoice, defectLines } from "./known-defects.ts";
 import { counterexamplesOf, linesOf, pathHeading, type ShownDetails, whyLines } from "./text.ts";
 
@@ -33,7 +31,7 @@ export interface ToldExploration {
   readonly model: Model<unknown>;
   readonly explored: ShownExploration;
   readonly shown: ShownDetails;
-  /** True if the user asked for changes or watched values, and so wants every step. */
+  /** True if the user asked for changes or watched values. */
   readonly wantsValues: boolean;
   /** Lines about the files that were written. */
   readonly written: readonly string[];
@@ -44,11 +42,6 @@ export interface ToldExploration {
   /** For the model `zookeeper`. */
   readonly choice: DefectChoice | undefined;
 }
-
-/** A story has about this many lines above its verdict. */
-const linesMax = 12;
-/** A path gets at least this many lines. */
-const pathLinesMin = 8;
 
 /** What an exploration tells at its end. */
 export function explorationStory(told: ToldExploration): Story {
@@ -64,13 +57,16 @@ export function explorationStory(told: ToldExploration): Story {
         : commandOf("serve", shortPath(directory), "--open");
   const defects = (isBrief: boolean): readonly string[] =>
     choice === undefined ? [] : defectLines(choice, result, isBrief);
+  const outcome = worst(result.verdicts.map(({ verdict }) => verdict));
+  const isHarmless = result.variant !== null && outcome === "holds";
+  const subject = isHarmless ? `the variant ${result.variant} does no harm` : result.model;
   return {
     brief: () => briefLines(told, [...defects(true), ...written]),
     full: () => [...linesOf(explored, shown, directory), ...defects(false), ...written],
-    outcome: worst(result.verdicts.map(({ verdict }) => verdict)),
+    outcome,
     about:
       counterexample === null
-        ? `${result.model} within these bounds; explored ${states}`
+        ? `${subject} within these bounds; explored ${states}`
         : `${describeKind(counterexample)}; ${plural(counterexample.steps.length, "step")}; explored ${states}`,
     next: [
       ...(directory === null ? [] : [fileLine("report", `${directory}/report.html`)]),
@@ -112,13 +108,12 @@ function briefLines(told: ToldExploration, last: readonly string[]): readonly st
       : [...othersLine(verdicts, result), ...briefVerdictLines(violated, why)]),
     ...last,
   ];
-  const room = Math.max(pathLinesMin, linesMax - head.length - tail.length);
   return [
     ...head,
     ...paths.flatMap((path, index) => [
       ...(index === 0 ? [] : [""]),
       ...(paths.length > 1 || path.kind === "witness" ? wrap("", pathHeading(path, result.mode)) : []),
-      ...briefPath(path, told, room),
+      ...briefPath(path, told),
     ]),
     ...tail,
   ];
@@ -177,34 +172,18 @@ function coverageLines({ explored: { result }, shown: { measures } }: ToldExplor
   ];
 }
 
-/** A sentence for each step. If that takes more than `room` lines, only the steps that tell the most. */
-function briefPath(
-  path: Counterexample,
-  { model, shown, wantsValues }: ToldExploration,
-  room: number,
-): readonly string[] {
+/** A sentence for each step. None is left out: a shortest path needs every one of them. */
+function briefPath(path: Counterexample, { model, shown, wantsValues }: ToldExploration): readonly string[] {
   const words = shown.wordsOf(path);
   const details = detailsOf(model, path);
   const sentences = details.steps.map(({ explanation }, index) => explanation ?? words[index] ?? null);
-  const all = pathRows(path, sentences, { ...shown, isCompact: !wantsValues });
+  const all = pathRows(path, sentences, { ...shown, isCompact: !wantsValues }, shown.departureOf(path));
   // An explanation is a full sentence, and a step without words has its changes beside it.
   const actorOf = (step: number): string | undefined =>
     wantsValues || details.steps[step - 1]?.explanation !== null || sentences[step - 1] === null
       ? undefined
       : JSON.stringify(path.steps[step - 1]!.parameters[0]);
-  const wrapped = (rows: readonly PathRow[]): readonly string[] =>
-    joinSteps(rows, actorOf).flatMap(([head, text]) => wrap(head, text, wantsValues ? Infinity : 2));
-  const whole = wrapped(all);
-  // Gaps make a path harder to follow, so one extra line is allowed.
-  if (wantsValues || whole.length <= room + 1) return whole;
-  const { needed, others } = rankSteps(model, path, details);
-  const linesWith = (count: number): readonly string[] => {
-    const left = new Set(others.slice(count));
-    const kept = all.filter((row) => row.kind !== "step" || !left.has(row.number));
-    const text = `${needed.length + count} of ${path.steps.length} steps; --verbose shows all`;
-    return wrapped(left.size === 0 ? kept : [{ kind: "remark", text }, ...kept]);
-  };
-  let count = 0;
-  while (count < others.length && linesWith(count + 1).length <= room) count++;
-  return linesWith(count);
+  // The changes that stand in for a missing sentence can fill a screen.
+  const linesMax = wantsValues || sentences.every((each) => each !== null) ? Infinity : 2;
+  return joinSteps(all, actorOf).flatMap(([head, text]) => wrap(head, text, linesMax));
 }

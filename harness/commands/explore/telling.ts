@@ -1,4 +1,10 @@
-import { wordsOf, type Counterexample, type ExplorationResult } from "../../../checkers/exploration/index.ts";
+import {
+  departureOf,
+  wordsOf,
+  type Counterexample,
+  type Departure,
+  type ExplorationResult,
+} from "../../../checkers/exploration/index.ts";
 import { greatest, type Measure, type Model } from "../../../model/index.ts";
 
 /** The model's own descriptions and measures for an exploration. */
@@ -8,6 +14,7 @@ export interface Telling {
   readonly measures: readonly Measured[];
   /** The same for any other counterexample. */
   readonly wordsOf: (counterexample: Counterexample) => readonly (string | null)[];
+  readonly departureOf: (counterexample: Counterexample) => Departure | undefined;
 }
 
 export interface Measured {
@@ -23,6 +30,7 @@ export function tellingOf(model: Model<unknown>, result: ExplorationResult): Tel
     words: counterexample === null ? [] : wordsOf(model, counterexample),
     measures: (model.measures ?? []).map((measure) => measured(measure, witnesses)),
     wordsOf: (other) => wordsOf(model, other),
+    departureOf: (path) => departureOf(model, path),
   };
 }
 

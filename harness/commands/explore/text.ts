@@ -11,7 +11,7 @@ import {
 import type { Verdict } from "../../../checkers/verdict.ts";
 import { isMeasuring, type Event, formatZxid, plural } from "../../../model/index.ts";
 import { allVerdictLines } from "../../terminal/verdicts.ts";
-import { checkCommand, historyFiles, type ShownExploration } from "./histories.ts";
+import { historyFiles, type ShownExploration } from "./histories.ts";
 import type { Telling } from "./telling.ts";
 import type { Why } from "./why-broken.ts";
 
@@ -136,7 +136,7 @@ function counterexampleLines(
     "",
     pathHeading(counterexample, mode),
     ...whyLines(shown.whyOf(counterexample)),
-    ...pathLines(counterexample, shown.wordsOf(counterexample), shown),
+    ...pathLines(counterexample, shown.wordsOf(counterexample), shown, shown.departureOf(counterexample)),
   ];
 }
 
@@ -172,10 +172,10 @@ function exampleLines(
     return [
       "",
       `a history ${what}: ${wayThere(counterexample, result.mode)}`,
-      ...pathLines(counterexample, shown.wordsOf(counterexample), shown),
+      ...pathLines(counterexample, shown.wordsOf(counterexample), shown, shown.departureOf(counterexample)),
       `     the history${file === undefined ? " (--history FILE writes it)" : ""}:`,
       ...events.map(eventLine),
-      ...(file === undefined ? [] : [`     again: ${checkCommand(file)}`]),
+      ...(file === undefined ? [] : [`     again: zabcheck check ${file.path}`]),
     ];
   });
 }

@@ -21,6 +21,11 @@ const onSignal = (signal: NodeJS.Signals): void => {
 };
 parentPort?.on("message", onSignal).unref();
 
+// Node would wrap a reason that is not an Error, and so hide that the model is to blame.
+process.on("unhandledRejection", (reason) => {
+  throw reason;
+});
+
 const code = await exitCodeOfCommand(async () =>
   (await import("./explore-command.ts")).exploreCommand(words),
 );

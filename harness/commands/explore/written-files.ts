@@ -1,5 +1,6 @@
 import { writeFileSync } from "node:fs";
 import {
+  decodePath,
   dotOf,
   itfOf,
   traceOf,
@@ -7,14 +8,14 @@ import {
   type Counterexample,
   type ExplorationResult,
 } from "../../../checkers/exploration/index.ts";
-import { InputError, ModelError, OperationError, type Model, messageOf } from "../../../model/index.ts";
+import { InputError, OperationError, type Model, eventsOf, messageOf } from "../../../model/index.ts";
 import { zookeeperModel } from "../../../model/zookeeper/index.ts";
 import { scheduleNear, translate } from "../../defects/translation/index.ts";
 import { performingCommand } from "../../defects/translation/run-options.ts";
 import { formatStep } from "../../faults/step-text.ts";
-import { commandLines } from "../../terminal/story.ts";
+import { commandLines, commandOf } from "../../terminal/story.ts";
 import type { Flags } from "./flags.ts";
-import { writeHistories, type ShownExploration, withItsPromises } from "./histories.ts";
+import { writeHistory, type ShownExploration, withItsPromises } from "./histories.ts";
 import type { FoundModel } from "./load-model.ts";
 
 /** The most states in a graph that Graphviz can still draw. */
@@ -26,20 +27,13 @@ const walkStepsMax = 30;
 export async function writeFiles(
   found: FoundModel,
   model: Model<unknown>,
-  { result, examples }: ShownExploration,
+  explored: ShownExploration,
   flags: Flags,
 ): Promise<string[]> {
   const lines: string[] = [];
+  const { result } = explored;
   const { counterexample } = result;
-  if (flags.history !== undefined) {
-    const [example] = examples;
-    if (example === undefined)
-      lines.push(`no history was written to ${flags.history}: none is worth showing`);
-    else {
-      writeHistories([{ path: flags.history, example }]);
-      lines.push(`history: ${flags.history}, of ${example.promise.name}`);
-    }
-  }
+  if (flags.history !== undefined) lines.push(...writeShownHistory(model, explored, flags, flags.history));
   if (flags.trace !== undefined) {
     const [walk] = flags.simulate === true ? drawn(model, flags, 1) : [];
     const path = counterexample ?? walk;
@@ -58,6 +52,28 @@ export async function writeFiles(
     );
   }
   return lines;
+}
+
+/** Writes the history of the counterexample; without one, that of a known anomaly or of a random walk. */
+function writeShownHistory(
+  model: Model<unknown>,
+  { result, examples }: ShownExploration,
+  flags: Flags,
+  file: string,
+): readonly string[] {
+  const { counterexample } = result;
+  const example = examples.find((each) => counterexample === null || each.counterexample === counterexample);
+  const check = commandLines(commandOf("check", file), "check it: ");
+  if (example !== undefined) {
+    writeHistory(file, example.events, example.promise);
+    return [`history: ${file}, of ${example.promise.name}`, ...check];
+  }
+  if (model.pathHistory === undefined)
+    return [`no history was written to ${file}: the model ${model.name} has none for this result`];
+  const path = counterexample ?? drawn(model, flags, 1)[0]!;
+  const { states, taken } = decodePath(path);
+  writeHistory(file, eventsOf(model.pathHistory.of(states, taken)), model.pathHistory);
+  return [`history: ${file}, of ${path.property}`, ...check];
 }
 
 /** Throws InputError for a model whose steps no real server takes. */
@@ -117,12 +133,7 @@ export function sampleWalk(
 }
 
 function drawn(model: Model<unknown>, { seed, depth }: Flags, count: number): readonly Counterexample[] {
-  try {
-    return walksOf(model, { count, seed, depthMax: depth ?? walkStepsMax });
-  } catch (error) {
-    if (!(error instanceof ModelError)) throw error;
-    throw new InputError(`the model ${model.name}: ${error.message}`, "correct the model", error);
-  }
+  return walksOf(model, { count, seed, depthMax: depth ?? walkStepsMax });
 }
 
 function writeTrace(found: FoundModel, model: Model<unknown>, path: Counterexample, file: string): string {

@@ -1,6 +1,7 @@
 import { fileURLToPath } from "node:url";
 import {
   asTrace,
+  blameModel,
   buildModel,
   replay,
   stepLines,
@@ -19,18 +20,23 @@ import { loadModule } from "../explore/load-model.ts";
 
 const expected = "expected a file that zabcheck explore --trace FILE has written, or the directory of a run";
 
+type Flags = { readonly yes?: boolean; readonly json?: boolean; readonly changes?: boolean };
 type BuildArguments = Parameters<ModelDefinition["build"]>;
 
 /**
  * `zabcheck replay TRACE`. The exit code is 1 if the property is violated again, and 2 if the model has changed so
  * that the trace is not possible.
  */
-export async function replayCommand(
-  path: string,
-  { json, changes, yes }: { readonly yes?: boolean; readonly json?: boolean; readonly changes?: boolean },
-): Promise<void> {
+export async function replayCommand(path: string, flags: Flags): Promise<void> {
   const trace = asTrace(readJsonFile(path, expected), path);
-  const definition = await definitionOf(trace, path, yes);
+  try {
+    printReplay(await definitionOf(trace, path, flags.yes), trace, flags);
+  } catch (error) {
+    throw blameModel(trace.model, error);
+  }
+}
+
+function printReplay(definition: ModelDefinition, trace: Trace, { json, changes }: Flags): void {
   // If the model records histories, their promises are also properties.
   const judging = {
     ...definition,

@@ -119,7 +119,9 @@ const linesMax = 20;
 function expectOneScreen(output: string): void {
   const lines = output.trimEnd().split("\n");
   expect(lines.filter(({ length }) => length > columnsMax)).toEqual([]);
-  expect(lines.length, output).toBeLessThanOrEqual(linesMax);
+  // A counterexample shows all its steps, however many they are.
+  const others = lines.filter((line) => !/^ +\d+\. /.test(line));
+  expect(others.length, output).toBeLessThanOrEqual(linesMax);
 }
 
 async function takePicture(report: string | undefined, path: string): Promise<void> {

@@ -46,19 +46,19 @@ beforeAll(async () => {
 
 test("keys, the slider and clicks walk along a counterexample, and the address remembers the step", async () => {
   await served({ hash: `#/exploration/${halfQuorum}?pane=step` }, async ({ page, text }) => {
-    await text("s1 and s4 both lead epoch 1");
+    await text("two orders");
     const now = page.locator(".path-now");
-    expect(await now.innerText()).toBe("LeaderProcessACKEPOCH(s4, s3)");
+    expect(await now.innerText()).toBe("AcceptProposal(s3)");
     await page.keyboard.press("ArrowLeft");
-    expect(await now.innerText()).toBe("LeaderProcessACKEPOCH(s1, s2)");
+    expect(await now.innerText()).toBe("AcceptProposal(s4)");
     await page.keyboard.press("Home");
     expect(await now.innerText()).toBe("The initial state");
     await page.getByRole("slider").fill("3");
-    expect(await now.innerText()).toBe("ConnectAndFollowerSendCEPOCH(s1, s2)");
-    expect(await page.locator(".changes").innerText()).toMatch(/connectInfo\[s2\]\s+null → s1/);
+    expect(await now.innerText()).toBe("AcceptHistory(s1)");
+    expect(await page.locator(".changes").innerText()).toMatch(/currentEpoch\[s1\]\s+0 → 1/);
     expect(page.url()).toMatch(/step=3$/);
-    await page.getByRole("button", { name: "The election chooses s4" }).click();
-    expect(await now.innerText()).toBe("UpdateLeader(s4)");
+    await page.getByRole("button", { name: "s3 follows s4" }).click();
+    expect(await now.innerText()).toBe("Follow(s3, s4)");
   });
 });
 
@@ -68,31 +68,31 @@ test("the diagram has a lane for each server and an arrow for each message", asy
     await diagram.waitFor();
     expect(await page.locator(".lanes b").allTextContents()).toEqual(["s1", "s2", "s3", "s4"]);
     expect(await page.locator(".lanes .role").allInnerTexts()).toEqual([
-      "leader",
       "follower",
+      "leader",
       "follower",
       "leader",
     ]);
-    expect(await diagram.locator(".epoch text").allTextContents()).toEqual(["1", "1"]);
-    expect(await page.locator(".part.marked .part-head > b").allInnerTexts()).toEqual(["s1", "s4"]);
-    expect(await diagram.locator(".message.received").count()).toBe(6);
-    expect(await diagram.locator(".message.waiting").count()).toBe(2);
+    expect(await diagram.locator(".epoch text").allTextContents()).toEqual(["1", "1", "1", "1"]);
+    expect(await page.locator(".part.marked .part-head > b").allInnerTexts()).toEqual(["s3"]);
+    expect(await diagram.locator(".message.received").count()).toBe(18);
+    expect(await diagram.locator(".message.waiting").count()).toBe(0);
   });
 });
 
 test("the page alone explains the defect: what is expected, what happens instead, and why", async () => {
   await served({ hash: `#/exploration/${halfQuorum}` }, async ({ page, text }) => {
-    const all = await text("half of the servers are a quorum");
-    expect(all).toContain("No epoch has two established leaders at the same time.");
-    expect(all).toContain("s4 has promises from s3 and s4 (2 of 4 servers): a quorum.");
-    const source = page.getByRole("link", { name: "Leader.waitForEpochAck" });
-    expect(await source.getAttribute("href")).toContain("/quorum/Leader.java#L");
+    const all = await text("half of the servers count as a quorum");
+    expect(all).toContain("one has delivered everything that the other has delivered.");
+    expect(all).toContain("The variant departs here, and again at 2, 4");
+    const source = page.getByRole("link", { name: "Follower.processPacket" });
+    expect(await source.getAttribute("href")).toContain("/quorum/Follower.java#L");
     await page.getByRole("tab", { name: "Properties" }).click();
     const broken = await page.locator(".property.broken").first().innerText();
-    expect(broken).toMatch(/Leadership1 broken/);
-    expect(broken).toMatch(/now\.currentEpoch\[i\]\s+1\s+now\.currentEpoch\[j\]\s+1/);
+    expect(broken).toMatch(/Agreement broken/);
+    expect(broken).toMatch(/containsAll/);
     await page.getByRole("tab", { name: "Changes" }).click();
-    expect(await page.locator(".guards").innerText()).toContain('now.role[s4] === "LEADING"');
+    expect(await page.locator(".guards").innerText()).toContain('receive(zab.toFollower, s3, "PROPOSE")');
   });
   await served(
     { hash: `#/exploration/${noProtection}?step=2`, width: 390, scheme: "dark" },
@@ -107,15 +107,15 @@ test("the page alone explains the defect: what is expected, what happens instead
 
 test("variables can be hidden, and an expression has a value in every state", async () => {
   await served({ hash: `#/exploration/${halfQuorum}` }, async ({ page, text }) => {
-    await text("s1 and s4 both lead epoch 1");
+    await text("two orders");
     await page.getByRole("tab", { name: "Variables" }).click();
     await page.getByText("Variables (").click();
-    expect(await page.locator(".state").innerText()).toContain("pc");
-    await page.getByRole("checkbox", { name: "pc", exact: true }).uncheck();
-    expect(await page.locator(".state").innerText()).not.toContain("pc");
+    expect(await page.locator(".state").innerText()).toContain("everProposed");
+    await page.getByRole("checkbox", { name: "everProposed", exact: true }).uncheck();
+    expect(await page.locator(".state").innerText()).not.toContain("everProposed");
     await page
       .getByLabel("Evaluate in every state")
-      .fill("Object.values(now.role).filter((role) => role === 'LEADING').length");
+      .fill("Object.values(now.term).filter((term) => term !== null).length");
     await page.getByRole("button", { name: "Evaluate" }).click();
     expect(
       (await page.locator(".expression li").allInnerTexts()).map((line) => line.replace(/\s+/, " ")),
@@ -128,7 +128,7 @@ test("variables can be hidden, and an expression has a value in every state", as
 
 test("a path is saved as a picture, a text and a test, also from a file on the disk", async () => {
   await inlined(halfQuorum, { hash: `#/exploration/${halfQuorum}` }, async ({ page, text }) => {
-    await text("s1 and s4 both lead epoch 1");
+    await text("two orders");
     await page.getByRole("tab", { name: "Repeat and save" }).click();
     const saved = async (name: string): Promise<string> => {
       const download = page.waitForEvent("download");
@@ -137,12 +137,10 @@ test("a path is saved as a picture, a text and a test, also from a file on the d
     };
     const picture = await saved("picture (SVG)");
     expect(picture).toMatch(/^<svg .*xmlns="http:\/\/www.w3.org\/2000\/svg"/);
-    expect(picture).toContain("12. s4 has promises from s3 and s4");
-    expect(await saved("text")).toMatch(
-      /^ {2}1\. UpdateLeader\(s1\)\n {7}role\[s1\] +"LOOKING" {2}-> {2}"LEADING"/,
-    );
+    expect(picture).toContain("9. s2 logs 1:1");
+    expect(await saved("text")).toMatch(/^ {2}1\. Follow\(s1, s2\)\n {7}acceptedEpoch\[s2\] +0 {2}-> {2}1/);
     const skeleton = await saved("test skeleton");
-    expect(skeleton).toContain('await system.take("LeaderProcessACKEPOCH", "s4", "s3");');
+    expect(skeleton).toContain('await system.take("Follow", "s3", "s4");');
     expect(skeleton).toContain('expect(await system.read("currentEpoch[s4]")).toEqual(1);');
   });
 });
@@ -152,12 +150,12 @@ test("two counterexamples appear side by side, and matching steps share a row", 
   await served(
     { hash: `#/exploration/${halfQuorum}?tab=compare&with=${other}&row=3` },
     async ({ page, text, go }) => {
-      await text("12 steps agree.");
+      await text("14 steps agree.");
       await text("Here both are in the same state.");
       await page.getByLabel("Compare with").selectOption(noProtection);
       expect(await text("0 steps agree.")).toContain("Where the two states differ");
       await go(`#/exploration/${halfQuorum}`);
-      await text("s1 and s4 both lead epoch 1");
+      await text("two orders");
     },
   );
 });
@@ -195,7 +193,7 @@ test("hostile text in a model's sentences and pictures stays text", async () => 
   writeFileSync(file, kept.replaceAll(/s4|leader|NEWEPOCH/g, JSON.stringify(hostile).slice(1, -1)));
   try {
     await served({ hash: `#/exploration/${halfQuorum}` }, async ({ page, text }) => {
-      expect(await text("both lead epoch 1")).not.toContain("\u202E");
+      expect(await text("two orders")).not.toContain("\u202E");
       expect(await page.locator(".picture").innerText()).toContain("<img src=x");
       expect(await page.locator("img").count()).toBe(0);
     });

@@ -12,14 +12,15 @@ test("a model is explored by hand: steps, back, branches, and the address is the
     await text("Choose a model");
     await page.getByRole("link", { name: "zab", exact: true }).click();
     await text("What can happen next");
-    await page.locator('.next a[title="UpdateLeader(s1)"]').click();
-    await page.locator('.next a[title="FollowLeader(s2)"]').click();
+    await page.locator('.next a[title="Follow(s2, s1)"]').click();
+    await page.locator('.next a[title="DropFollower(s1, s2)"]').click();
     await text("2 of 2");
-    expect(await page.locator(".steps [aria-current]").innerText()).toContain("s2 hears that s1 was elected");
+    expect(await page.locator(".steps [aria-current]").innerText()).toContain("s1 gives up on s2");
+    await page.locator(".space-time .cut.link").waitFor();
     // From an earlier state another step begins another branch, and the first one is not lost.
     await page.keyboard.press("ArrowLeft");
     await text("this path takes it");
-    await page.locator('.next a[title="FollowLeader(s3)"]').click();
+    await page.locator('.next a[title="Follow(s3, s1)"]').click();
     await text("Paths that you left");
     const shared = new URL(page.url()).hash;
     await page.getByRole("button", { name: "Undo" }).click();
@@ -33,15 +34,15 @@ test("a model is explored by hand: steps, back, branches, and the address is the
 
 test("properties are judged, and a path to a violation is found and saved as a trace", async () => {
   await served({ hash: "#/explore/zab?variant=half-quorum&pane=properties" }, async ({ page, text }) => {
-    await text("half of the servers are a quorum");
-    await page.getByLabel("what to look for").selectOption("Leadership1");
+    await text("half of the servers count as a quorum");
+    await page.getByLabel("what to look for").selectOption("Agreement");
     await page.getByRole("button", { name: "Find" }).click();
     const broken = page.locator(".property.broken").first();
-    expect(await broken.innerText()).toContain("Leadership1 broken");
-    expect(await page.locator("h1").innerText()).toMatch(/^s\d and s\d both lead epoch 1$/);
+    expect(await broken.innerText()).toContain("Agreement broken");
+    expect(await page.locator("h1").innerText()).toMatch(/: two orders$/);
     await page.getByRole("button", { name: "Undo" }).click();
-    await page.getByRole("link", { name: "breaks Leadership1" }).click();
-    expect(await broken.innerText()).toContain("Leadership1 broken");
+    await page.getByRole("link", { name: "breaks Agreement" }).click();
+    expect(await broken.innerText()).toContain("Agreement broken");
     await page.getByRole("tab", { name: "Save" }).click();
     const download = page.waitForEvent("download");
     await page.getByRole("button", { name: "trace" }).click();
@@ -58,6 +59,6 @@ test("an address that does not fit the model says so", async () => {
     await go("#/explore/nothing");
     await text("The model nothing is not part of zabcheck");
     await go("#/explore/zab?p.servers=99");
-    await text("expected a whole number from 1 to 7");
+    await text("expected a whole number from 2 to 7");
   });
 });

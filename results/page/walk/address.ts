@@ -6,7 +6,7 @@ import type { Offered, ChosenPath } from "./walk.ts";
 /** Further parameters of the address, such as the hidden variables. */
 export type WalkParameters = { readonly [name: string]: string | number | undefined };
 
-/** The address holds the whole path: `#/explore/zab?variant=half-quorum&p.servers=4&steps=UpdateLeader(s1)`. */
+/** The address holds the whole path: `#/explore/zab?variant=half-quorum&p.servers=4&steps=Follow(s2,s1)`. */
 export function hrefOfWalk(
   { model, variant, parameters, initial, steps }: ChosenPath,
   more: WalkParameters = {},

@@ -31,7 +31,7 @@ export interface ChosenModel {
   readonly parameters: Parameters;
 }
 
-/** A path through a model. A step is known by its name and parameters: "LeaderProcessCEPOCH(s1, s2)". */
+/** A path through a model. A step is known by its name and parameters: "CountEpoch(s1, s2)". */
 export interface ChosenPath extends ChosenModel {
   /** The number of the initial state, from 0. */
   readonly initial: number;

@@ -26,6 +26,7 @@ export function rowsOf({ path, details }: ShownPath): readonly DiagramRow[] {
   const rows: DiagramRow[] = [];
   for (let step = 0; step <= steps.length; step++) {
     rows.push({ step });
+    if (details?.departure?.step === step) rows.push({ remark: details.departure.sentence, tone: "loop" });
     if (trap !== undefined && step === length - 1 && step < steps.length) {
       rows.push({ remark: "From here on, there is no way out. The next steps show why.", tone: "bad" });
     }
@@ -72,7 +73,7 @@ function collect(name: string, value: EncodedValue, into: Map<string, EncodedVal
   const table = (value as { readonly "#map"?: readonly (readonly [EncodedValue, EncodedValue])[] } | null)?.[
     "#map"
   ];
-  if (table === undefined) {
+  if (table === undefined || "#class" in (value as object)) {
     into.set(name, value);
     return;
   }

@@ -40,11 +40,14 @@ function plain(value: EncodedValue): unknown {
   if (Array.isArray(value)) return (value as readonly EncodedValue[]).map(plain);
   const {
     "#id": id,
+    "#literal": atom,
+    "#class": _,
     "#set": set,
     "#map": map = [],
     ...fields
   } = value as { readonly [name: string]: EncodedValue };
   if (id !== undefined) return id;
+  if (atom !== undefined) return atom;
   if (set !== undefined) return (set as readonly EncodedValue[]).map(plain);
   const entries = (map as readonly (readonly [EncodedValue, EncodedValue])[]).map(
     ([key, entry]) => [String(plain(key)), plain(entry)] as const,
