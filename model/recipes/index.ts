@@ -1,3 +1,4 @@
+export * from "./claims.ts";
 export * from "./barrier/index.ts";
 export * from "./client-operations.ts";
 export * from "./configuration/index.ts";

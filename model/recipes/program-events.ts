@@ -6,11 +6,12 @@ import type { Json } from "../json.ts";
  * received are under "client-N" (client-operations.ts).
  *
  *   program           it has started; value: {command, sessionMs, system}
- *   believes          it says that it leads, or holds the lock; value: {token}, null if it offers no fencing token
+ *   believes          it says that it leads, or holds the lock; value: a Claim (claims.ts), or null
  *   believes-no-more  it says that it has lost that, or it was asked to give it back
  *   frozen, awake     its process was stopped, and was resumed
  *   cut, mended       it lost its network, and has it again
  *   session           a ZooKeeper server has granted it a session, or accepted it again; value: its id
+ *   session-ended     a fault, or a step of a model, has ended its session; value: its id
  *   killed            its process has ended, and it believes nothing
  *   unanswered        the run is over, and it has not answered a request; value: that line
  */
@@ -25,6 +26,7 @@ export type ProgramEvent =
   /** A server got a write of the program, and hung up instead of answering. */
   | "reply-lost"
   | "session"
+  | "session-ended"
   | "killed"
   | "unanswered";
 
