@@ -46,6 +46,11 @@ export class Recording {
     this.options = options;
   }
 
+  /** The process that the events of sessions and watches name. */
+  get firstProcess(): number {
+    return this.options.processes?.first ?? 0;
+  }
+
   /** A process that has no operation in flight. */
   takeProcess(): number {
     const { first = 0, step = 1 } = this.options.processes ?? {};
@@ -151,7 +156,13 @@ export class Dialogue {
       this.#complete(each, { outcome: "unknown", reason, xid: each.xid });
     if (this.#isOpen)
       this.#recording.options.record(
-        sessionEventDraft({ f: "disconnect", session, process: 0, server, reason }),
+        sessionEventDraft({
+          f: "disconnect",
+          session,
+          process: this.#recording.firstProcess,
+          server,
+          reason,
+        }),
       );
     this.#isOpen = false;
     this.#requests = this.#replies = this.#handshake = undefined;
@@ -201,7 +212,11 @@ export class Dialogue {
       const event = this.#disguised(readWatchEvent(reader, header.zxid));
       this.#isOpen = true;
       return this.#recording.options.record(
-        watchEventDraft(event, { session: this.#session, server: this.#server, process: 0 }),
+        watchEventDraft(event, {
+          session: this.#session,
+          server: this.#server,
+          process: this.#recording.firstProcess,
+        }),
       );
     }
     if (header.xid === specialXid.ping) return this.#pinged(header.zxid);
@@ -246,7 +261,9 @@ export class Dialogue {
     if (timeoutMs <= 0) {
       // A wrong password gets the same answer as an expired session.
       if (passwords.get(asked) === given)
-        options.record(sessionEventDraft({ f: "session-expired", session: asked, process: 0 }));
+        options.record(
+          sessionEventDraft({ f: "session-expired", session: asked, process: this.#recording.firstProcess }),
+        );
       return;
     }
     passwords.set(session, password);
@@ -256,7 +273,7 @@ export class Dialogue {
       sessionEventDraft({
         f: "connect",
         session,
-        process: 0,
+        process: this.#recording.firstProcess,
         server: this.#server,
         resumed: asked !== "0x0",
         timeoutMs,

@@ -17,7 +17,7 @@ export interface RunContextOptions {
   readonly rate: number;
   readonly sessionTimeoutMs: number;
   readonly requestTimeoutMs: number;
-  /** True if the clients are programs. Then their operations count, because their requests are not visible. */
+  /** True if the clients are programs. Then their operations count, and not their requests. */
   readonly hasPrograms?: boolean;
   /** Present if clients do only what the schedule asks for. */
   readonly scripted?: ScriptedOperations;
@@ -121,7 +121,7 @@ export class RunContext {
     // Notes and failures of programs and faults quote commands. Checks need the other events as they are.
     const mayQuote = typeof event.process === "string" && (event.type === "info" || event.type === "fail");
     this.tally.add(this.recorder.append({ time: this.now(), ...(mayQuote ? redactData(event) : event) }));
-    if (typeof event.process !== "number" && this.options.hasPrograms !== true) return;
+    if ((typeof event.process === "number") === (this.options.hasPrograms === true)) return;
     if (event.type === "invoke") this.#operations++;
   }
 

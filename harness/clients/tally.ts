@@ -19,7 +19,7 @@ export class HistoryTally {
   hasWatchEvents = false;
   hasClockFaults = false;
   readonly #clients: number;
-  /** Programs do not reveal their requests, only what they do with them. */
+  /** For programs, the operations that they were asked for count, and not their requests. */
   readonly #programs: readonly string[];
 
   constructor(clients: number, hasPrograms: boolean) {
@@ -43,7 +43,7 @@ export class HistoryTally {
 
   #isWorker(process: Event["process"]): boolean {
     return typeof process === "number"
-      ? workerOf(process, this.#clients) !== undefined
+      ? this.#programs.length === 0 && workerOf(process, this.#clients) !== undefined
       : this.#programs.includes(process);
   }
 }

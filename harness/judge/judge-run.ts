@@ -200,6 +200,6 @@ function keptVerdicts(
 function countOperations(events: readonly Event[]): number {
   const hasPrograms = programOf(events) !== undefined;
   return events.filter(
-    ({ type, process }) => type === "invoke" && (hasPrograms || typeof process === "number"),
+    ({ type, process }) => type === "invoke" && typeof process === (hasPrograms ? "string" : "number"),
   ).length;
 }

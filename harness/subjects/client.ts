@@ -1,5 +1,5 @@
 import { dirname, join } from "node:path";
-import type { Endpoint } from "../../clusters/cluster.ts";
+import { Dialogue, type Endpoint, Recording } from "../../clusters/index.ts";
 import { OperationError, type Json, type ServerName, nameOfClient } from "../../model/index.ts";
 import { type ProgramEvent, programProcess } from "../../model/recipes/index.ts";
 import { ClientOperations } from "../clients/client-operations.ts";
@@ -69,7 +69,18 @@ export class SubjectClient {
   }
 
   static async open(worker: Worker, options: SubjectOptions): Promise<SubjectClient> {
-    return new SubjectClient(worker, options, await ClientNetwork.open(options.endpoints));
+    const { context, number } = worker;
+    const recording = new Recording({
+      record: (event) => context.record(event),
+      processes: { first: number, step: context.options.workers + 1 },
+    });
+    const record = (server: ServerName): Dialogue =>
+      new Dialogue(recording, nameOfClient(number), server, true);
+    const network = await ClientNetwork.open(
+      options.endpoints,
+      context.cluster.kind === "system" ? undefined : record,
+    );
+    return new SubjectClient(worker, options, network);
   }
 
   /** The operation that waits for its answer. `start` does not count, because nobody requested it. */
@@ -288,6 +299,7 @@ export class SubjectClient {
         ...own,
       },
       transcript: join(dirname(context.recorder.path), `${nameOfClient(number)}.txt`),
+      now: () => context.now(),
       onEvent: ({ value, token }) => this.#believe(value, token),
       onFailure: (error, hasEnded) => {
         // A program may end when it has lost its session. It is started again, as a supervisor would.

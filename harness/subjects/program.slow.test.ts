@@ -27,6 +27,7 @@ async function start(script: string, image?: string): Promise<Started> {
     ...(image === undefined ? {} : { image }),
     environment: {},
     transcript,
+    now: () => 0,
     onEvent: (event) => events.push(event),
     onFailure: (error) => fail(error),
   });

@@ -25,6 +25,8 @@ const transcriptMebibytesMax = 64;
 export interface SubjectProgramOptions extends BodyOptions {
   /** A file that records everything the program writes and everything it was sent. */
   readonly transcript: string;
+  /** The time of the history in ns, with which each line of the transcript begins. */
+  readonly now: () => number;
   readonly onEvent: (event: SubjectEvent) => void;
   /** Called once if the program ends without being asked to, or breaks the contract. */
   readonly onFailure: (error: OperationError, hasEnded: boolean) => void;
@@ -132,8 +134,11 @@ export class SubjectProgram {
   }
 
   #note(text: string): void {
+    if (text === "") return;
+    const time = (this.#options.now() / 1e9).toFixed(3).padStart(8);
+    const lines = redact(text).replace(/\n$/, "").split("\n");
     try {
-      appendFileSync(this.#options.transcript, redact(text));
+      appendFileSync(this.#options.transcript, lines.map((line) => `${time} ${line}\n`).join(""));
     } catch (error) {
       this.#fail(`its output cannot be stored: ${String(error)}`, "free some disk space");
     }
@@ -141,15 +146,17 @@ export class SubjectProgram {
 
   #end(): void {
     this.#isOver = true;
+    this.#note(this.#rest);
+    this.#rest = "";
     for (const { resolve } of this.#waiting.values()) resolve(undefined);
     this.#waiting.clear();
   }
 
   #read(text: string): void {
     if (this.#isOver) return;
-    this.#note(text);
     const lines = (this.#rest + text).split("\n");
     this.#rest = lines.pop() ?? "";
+    this.#note(lines.join("\n"));
     if (this.#rest.length > lineMax)
       return this.#fail("it wrote a line of over a million characters", expected);
     for (const line of lines) {

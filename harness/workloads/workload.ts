@@ -55,7 +55,7 @@ export interface Workload<Options extends object = object> {
   readonly functions?: readonly string[];
   /** Its own checks. ZooKeeper's promises are always checked as well. */
   readonly checks?: readonly Check[];
-  /** How copies of a third-party program take part (docs/programs.md). Their requests to the servers are not visible. */
+  /** How copies of a third-party program take part (docs/programs.md). */
   readonly programs?: {
     readonly task: SubjectTask;
     readonly functions: readonly string[];
