@@ -59,7 +59,7 @@ describe("a received run", () => {
   });
 
   test.each(
-    "subject app subjectImage image distribution config set jvm mutant connect credentials faultCommand".split(
+    "program app programImage image distribution config set jvm mutant connect credentials faultCommand".split(
       " ",
     ),
   )("needs consent for %s", async (name) => {
@@ -70,8 +70,8 @@ describe("a received run", () => {
     }
   });
 
-  test.each(["password=x$(evil)", "password=\nevil"])("cannot hide %j from the question", async (subject) => {
-    expect(await zabcheck("replay", runWith({ subject }), "--yes")).toBe(64);
+  test.each(["password=x$(evil)", "password=\nevil"])("cannot hide %j from the question", async (program) => {
+    expect(await zabcheck("replay", runWith({ program }), "--yes")).toBe(64);
     expect(stderr).toContain("a secret");
   });
 
@@ -143,7 +143,7 @@ describe("a planted secret is in no file and no output", () => {
   });
 
   test("of a night with a failing program", async () => {
-    const run = { workload: "lock", time: "1s", clients: 1, subject: echoing("planted-10") };
+    const run = { workload: "lock", time: "1s", clients: 1, program: echoing("planted-10") };
     await zabcheck("nightly", fileWith("plan.json", JSON.stringify({ name: "p", runs: [run] })), "--verbose");
     expect(readFileSync(join(results, "nightly-p/latest/junit.xml"), "utf8")).toContain("REDACTED");
   });

@@ -4,7 +4,7 @@ import org.apache.curator.framework.recipes.leader.LeaderLatch;
 import org.apache.curator.framework.recipes.leader.LeaderLatchListener;
 import org.apache.curator.retry.RetryForever;
 
-/** A candidate of Curator's LeaderLatch, for `zabcheck run leader-election --subject`. */
+/** A candidate of Curator's LeaderLatch, for `zabcheck run leader-election --program`. */
 public class CuratorElection {
     public static void main(String[] args) throws Exception {
         var servers = System.getenv("ZABCHECK_SERVERS");

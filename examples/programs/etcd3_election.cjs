@@ -1,4 +1,4 @@
-// A candidate of etcd3's election, for `zabcheck run leader-election --system etcd --subject`.
+// A candidate of etcd3's election, for `zabcheck run leader-election --system etcd --program`.
 const { createInterface } = require("node:readline");
 const { Etcd3 } = require("etcd3");
 

@@ -1,4 +1,4 @@
-"""A candidate of kazoo's leader election, for `zabcheck run leader-election --subject`."""
+"""A candidate of kazoo's leader election, for `zabcheck run leader-election --program`."""
 import json, os, sys, threading
 from kazoo.client import KazooClient, KazooState
 from kazoo.exceptions import KazooException

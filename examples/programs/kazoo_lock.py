@@ -1,4 +1,4 @@
-"""A client of kazoo's lock, for `zabcheck run lock --subject`."""
+"""A client of kazoo's lock, for `zabcheck run lock --program`."""
 import json, os, sys, threading
 from kazoo.client import KazooClient, KazooState
 

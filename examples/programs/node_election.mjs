@@ -1,4 +1,4 @@
-// A candidate for `zabcheck run leader-election --subject`, with the client node-zookeeper-client.
+// A candidate for `zabcheck run leader-election --program`, with the client node-zookeeper-client.
 import { createInterface } from "node:readline";
 import { promisify } from "node:util";
 import zookeeper from "node-zookeeper-client";

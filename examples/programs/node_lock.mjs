@@ -1,4 +1,4 @@
-// A hand-written lock for `zabcheck run lock --subject`, with the client node-zookeeper-client.
+// A hand-written lock for `zabcheck run lock --program`, with the client node-zookeeper-client.
 // With the argument `repeats-create`, it makes the classic mistake (docs/guides/lock.md).
 import { randomUUID } from "node:crypto";
 import { createInterface } from "node:readline";

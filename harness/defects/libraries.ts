@@ -34,7 +34,7 @@ export const libraryPrograms: {
 export async function javaApplication(
   script: string,
   tell: ProgressListener,
-): Promise<{ readonly app: string; readonly subjectImage: string }> {
+): Promise<{ readonly app: string; readonly programImage: string }> {
   const version = "3.9.6";
   const folder = packagePath("examples/applications");
   const installation = {
@@ -45,7 +45,7 @@ export async function javaApplication(
   };
   return {
     app: `CLIENT_JARS='/opt/system/lib/*' exec sh /opt/system/${script}`,
-    subjectImage: await imageOfSystem(
+    programImage: await imageOfSystem(
       await connectEngine(),
       { name: "java-client", version, installation },
       tell,
@@ -55,7 +55,7 @@ export async function javaApplication(
 
 async function curatorElection(version: string, tell: ProgressListener): Promise<string> {
   const artifacts = [`org.apache.curator:curator-recipes:${version}`];
-  const wanted = { name: `Curator ${version}`, artifacts, otherwise: "use --subject (docs/programs.md)" };
+  const wanted = { name: `Curator ${version}`, artifacts, otherwise: "use --program (docs/programs.md)" };
   const folder = await cachedFolder(`curator-${version}`, tell, (into) => copyJars(wanted, into, tell));
   const java = "java -Xmx128m -XX:TieredStopAtLevel=1";
   return `${java} -cp ${quoted(`${folder}/lib/*`)} ${program("CuratorElection.java")}`;

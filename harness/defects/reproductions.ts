@@ -126,7 +126,7 @@ export async function specOfReproduction(
         : {
             faults: "none",
             options: fieldsOf(options),
-            subject: await libraryPrograms[compares](choice, tell),
+            program: await libraryPrograms[compares](choice, tell),
           };
   return {
     workload: String(workload),

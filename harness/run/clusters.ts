@@ -40,7 +40,7 @@ export async function makeCluster(
   if (connect !== undefined) return connected(spec, connect);
   if (clusterKindOf(spec) === "embedded") {
     const options = { seed, servers, observers, ...(isServerVariant(variant) ? { variant } : {}) };
-    return (spec.subject ?? spec.app) === undefined
+    return (spec.program ?? spec.app) === undefined
       ? new EmbeddedCluster(options)
       : new ServedCluster({ ...options, port: 0 });
   }

@@ -78,8 +78,8 @@ test("a program gets a path in the run's own folder", async () => {
   const served = new ServedCluster({ seed: 1, port: 0 });
   await served.start();
   const { host, port } = served.endpoints().get("s1")!;
-  const subject = ["--subject", "echo $ZABCHECK_PATH; cat", "--clients", "1"];
-  const { text } = await run("--connect", `${host}:${port}`, ...subject);
+  const program = ["--program", "echo $ZABCHECK_PATH; cat", "--clients", "1"];
+  const { text } = await run("--connect", `${host}:${port}`, ...program);
   await served.stop();
   expect(text).toMatch(/\/zabcheck-runs\/\w+\/zabcheck\/programs/);
 });

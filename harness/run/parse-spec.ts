@@ -89,13 +89,13 @@ function withoutConflicts(spec: RunSpec, spell: (name: string) => string): RunSp
           `${spell("app")} replaces the workload ${spec.workload}`,
           "leave the workload out, or name it app",
         );
-  if (spec.app !== undefined && spec.subject !== undefined) throw exclude("app", "subject");
+  if (spec.app !== undefined && spec.program !== undefined) throw exclude("app", "program");
   if (spec.app !== undefined && spec.clients !== 1) throw exclude("app", "clients");
   if (spec.schedule !== undefined && families.length > 0) throw exclude("schedule", "faults");
   if (!isOpen && clientFaults.length > 0 && !hasPrograms(spec))
     throw new InputError(
       `${spell("faults")}: ${clientFaults[0]} strikes programs`,
-      `add ${spell("subject")}, or leave it out`,
+      `add ${spell("program")}, or leave it out`,
     );
   if (!isOpen && clientFaults.includes("lose-reply") && spec.system !== undefined)
     throw new InputError(`${spell("faults")}: lose-reply needs ZooKeeper's protocol`, "leave it out");
@@ -104,17 +104,17 @@ function withoutConflicts(spec: RunSpec, spell: (name: string) => string): RunSp
       `${spell("system")} does not apply to the embedded ensemble`,
       `leave ${spell("cluster")} out`,
     );
-  if (spec.subjectImage !== undefined && (spec.subject ?? spec.app) === undefined)
+  if (spec.programImage !== undefined && (spec.program ?? spec.app) === undefined)
     throw new InputError(
-      `${spell("subjectImage")} is for programs`,
-      `add ${spell("subject")}, or leave it out`,
+      `${spell("programImage")} is for programs`,
+      `add ${spell("program")}, or leave it out`,
     );
   return spec;
 }
 
 /** True if the clients are copies of a program: the user's, or our client for another system. */
-export function hasPrograms({ subject, system }: RunSpec): boolean {
-  return (subject ?? system) !== undefined;
+export function hasPrograms({ program, system }: RunSpec): boolean {
+  return (program ?? system) !== undefined;
 }
 
 /** The inverse of `parseRunSpec`. It includes defaults, so that it means the same run to a later version. */

@@ -83,7 +83,7 @@ export async function prepareRun(
   };
   const clients = prepareClients(spec, workload);
   requireMemory(spec, given);
-  if (spec.subjectImage !== undefined) await prepareProgramImage(spec.subjectImage, progress.note);
+  if (spec.programImage !== undefined) await prepareProgramImage(spec.programImage, progress.note);
   const breakpoints = given?.steps.flatMap((step) => (step.do === "break" ? [step.breakpoint] : []));
   const cluster = await makeCluster(spec, progress.note, breakpoints);
   progress.note(`seed ${spec.seed}`);
@@ -163,7 +163,7 @@ export function prepareClients(spec: RunSpec, workload: Workload): PreparedWorkl
       "choose another workload",
     );
   if (spec.app !== undefined)
-    return withApplication({ command: spec.app, image: spec.subjectImage }, options);
+    return withApplication({ command: spec.app, image: spec.programImage }, options);
   if (!hasPrograms(spec))
     return { ...prepareWorkload(workload, options), variant: own.find((name) => name === variant) };
   const system = spec.system === undefined ? undefined : named("system", spec.system, systems);
@@ -173,8 +173,8 @@ export function prepareClients(spec: RunSpec, workload: Workload): PreparedWorkl
       `its workloads are: ${system.workloads.join(", ")}`,
     );
   return withPrograms(workload, {
-    command: spec.subject,
-    image: spec.subjectImage,
+    command: spec.program,
+    image: spec.programImage,
     system,
     options,
   });
@@ -253,7 +253,7 @@ async function prepareSteps(cluster: Cluster, steps: readonly ScheduleStep[]): P
     if ("session" in step && !(cluster instanceof ServedCluster))
       throw new InputError(
         `the step '${formatStep(step)}' is for programs on the embedded ensemble`,
-        "use --subject, without --cluster docker",
+        "use --program, without --cluster docker",
       );
   }
 }

@@ -50,11 +50,11 @@ export class RunOptionTable {
     help: "comma-separated faults (see zabcheck docker faults), all, disks, no-disks, aimed (at moments of the protocol), or none",
     isHarmless: true,
     default: {
-      described: "none; command with --fault-command; lose-reply with --subject",
-      derive({ faultCommand, subject, schedule }, kind) {
+      described: "none; command with --fault-command; lose-reply with --program",
+      derive({ faultCommand, program, schedule }, kind) {
         if (schedule !== undefined) return "none";
         if (faultCommand !== undefined) return "command";
-        return subject === undefined || kind === "system" ? "none" : "lose-reply";
+        return program === undefined || kind === "system" ? "none" : "lose-reply";
       },
     },
   };
@@ -94,7 +94,7 @@ export class RunOptionTable {
     default: {
       described: "10; 3 programs",
       derive: (spec) =>
-        spec["app"] !== undefined ? 1 : (spec.subject ?? spec.system) === undefined ? 10 : 3,
+        spec["app"] !== undefined ? 1 : (spec.program ?? spec.system) === undefined ? 10 : 3,
     },
   };
   readonly rate: RunOption<number> = {
@@ -126,7 +126,7 @@ export class RunOptionTable {
     isHarmless: true,
     default: {},
   };
-  readonly subject: RunOption<string | undefined> = {
+  readonly program: RunOption<string | undefined> = {
     ...text("command"),
     group: "Clients",
     help: "clients are copies of this program, such as 'python my_election.py' (docs/programs.md)",
@@ -139,7 +139,7 @@ export class RunOptionTable {
     mayHoldSecret: true,
     clusters: ["embedded", "docker"],
   };
-  readonly subjectImage: RunOption<string | undefined> = {
+  readonly programImage: RunOption<string | undefined> = {
     ...text("name"),
     group: "Clients",
     help: "run the copies, or the application, in containers of this image, not as processes",

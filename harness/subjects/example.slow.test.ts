@@ -12,7 +12,7 @@ const root = join(import.meta.dirname, "..", "..");
 async function runOf(command: string, workload: string, ...flags: readonly string[]): Promise<string> {
   const results = mkdtempSync(join(tmpdir(), "zabcheck-programs-"));
   const [zabcheck = "", ...words] = await installedCommand();
-  const given = ["--subject", command, "--results", results, "--verbose", ...flags];
+  const given = ["--program", command, "--results", results, "--verbose", ...flags];
   return new Promise((resolve) => {
     execFile(zabcheck, [...words, "run", workload, ...given], (_, stdout, stderr) => {
       rmSync(results, { recursive: true });

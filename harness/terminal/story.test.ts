@@ -48,7 +48,7 @@ test("a shell reads the same arguments from a command that is continued", () => 
   const words = [
     "run",
     "lock",
-    "--subject",
+    "--program",
     "python it's --mine  too.py",
     "--yes",
     "--faults",

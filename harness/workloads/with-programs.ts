@@ -44,7 +44,7 @@ export function withPrograms({ name, programs }: Workload, given: ProgramClients
   const command = own === undefined ? (given.command ?? "") : clientCommand(own);
   if (programs === undefined)
     throw new InputError(
-      `--subject: no program can take part in '${name}'`,
+      `--program: no program can take part in '${name}'`,
       "docs/programs.md lists the workloads for programs",
     );
   const { task } = programs;

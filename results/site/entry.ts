@@ -75,7 +75,7 @@ function setupOf(manifest: Manifest): string {
   );
   return [
     ...(origin === undefined ? [] : [`${origin.kind} of ${basename(origin.of)}`]),
-    ...[told("subject", "program"), told("app", "application")].flat(),
+    ...[told("program", "program"), told("app", "application")].flat(),
     ...(spec["schedule"] === undefined ? told("faults", "faults:") : ["a fixed schedule"]),
     ...options,
     `seed ${seed}`,

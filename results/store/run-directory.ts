@@ -157,12 +157,19 @@ export function readManifest(directory: string): Manifest {
     throw new InputError(`${path}: expected JSON`, hint, error);
   }
   const manifest = manifestSchema.safeParse(parsed);
-  if (manifest.success) return manifest.data;
+  if (manifest.success) return withCurrentNames(manifest.data);
   const issue = manifest.error.issues[0];
   throw new InputError(
     `${path}: ${issue?.path.join(".") ?? ""}: ${issue?.message ?? "not a manifest"}`,
     hint,
   );
+}
+
+/** The options `program` and `programImage` were called `subject` and `subjectImage`. */
+function withCurrentNames(manifest: Manifest): Manifest {
+  if (manifest.kind !== "run") return manifest;
+  const options = Object.entries(manifest.spec).map(([name, value]) => [name.replace(/^subject/, "program"), value] as const);
+  return { ...manifest, spec: { ...Object.fromEntries(options), workload: manifest.spec.workload } };
 }
 
 /** Like `readManifest`. Also throws InputError if the directory holds an exploration or a reproduction. */

@@ -11,6 +11,7 @@ export function addRunFlags(command: Command, only?: readonly RunOptionName[]): 
   for (const [name, flag] of flags) {
     const { group } = runOptions.find(([each]) => each === name)![1];
     command.addOption(only === undefined ? flag.helpGroup(`${group}:`) : flag);
+    if (name === "program" || name === "programImage") addFormerName(command, flag);
   }
   return () =>
     Object.fromEntries(
@@ -20,6 +21,14 @@ export function addRunFlags(command: Command, only?: readonly RunOptionName[]): 
           : [],
       ),
     );
+}
+
+/** `--program` was called `--subject`. */
+function addFormerName(command: Command, flag: Option): void {
+  const former = new Option(flag.flags.replace("--program", "--subject")).hideHelp();
+  command.addOption(former).on(`option:${former.name()}`, (value: string) => {
+    command.setOptionValueWithSource(flag.attributeName(), value, "cli");
+  });
 }
 
 function flagFor(name: RunOptionName, option: AnyRunOption): Option {

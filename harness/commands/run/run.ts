@@ -70,7 +70,7 @@ Examples:
   zabcheck run register --servers 5 --observers 2 --faults all
   zabcheck run leader-election --cluster docker --release ${previousRelease}+${defaultRelease} --faults disk-full,power-cut
   zabcheck run register --variant commit-without-quorum --faults partition
-  zabcheck run leader-election --subject 'python my_election.py' --faults partition,freeze-client
+  zabcheck run leader-election --program 'python my_election.py' --faults partition,freeze-client
   zabcheck run --app './start-my-cluster.sh' --cluster docker --faults kill,partition
   zabcheck run ./my-workload.ts --faults all`;
 }

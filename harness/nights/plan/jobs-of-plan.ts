@@ -126,7 +126,7 @@ export function runJob(name: string, spec: RunSpec, limitMs?: number): Job {
     memoryBytes: processBytes + (hasContainers ? (servers + observers) * serverBytes : 0),
     processBytes,
     processors: isVirtual ? 1 : 2,
-    usesDocker: hasContainers || spec.subjectImage !== undefined,
+    usesDocker: hasContainers || spec.programImage !== undefined,
   };
 }
 
