@@ -1,12 +1,11 @@
 import { expect, test } from "vitest";
 import type { Json } from "../../model/index.ts";
-import { leadershipDraft, settlingDraft } from "../../model/recipes/index.ts";
+import { settlingDraft } from "../../model/recipes/index.ts";
 import {
   checkAccounts,
   checkAppendLists,
   checkConfiguration,
   checkExchangesBySearch,
-  checkLeadership,
   checkOwnEphemerals,
   checkProgress,
   checkSetBySearch,
@@ -44,53 +43,6 @@ test.each<readonly [string, RecipeCheck, RecipeScript, RecipeScript]>([
     });
   },
 );
-
-/** "a+" begins to lead, and "a-" steps down. Word n has the time n ms. */
-test.each([
-  ["a+ a- b+ b-", 0, []],
-  ["a+ b+ b- a-", 2, [{ zombie: "a", by: "b", from: 1, until: 3, ms: 2 }]],
-  ["a+ b+ x- b-", 2, [{ zombie: "a", until: null, ms: 2 }]],
-  [
-    "a+ b+ b- c+ x- x- c- a-",
-    6,
-    [
-      { by: "b", ms: 6 },
-      { by: "c", ms: 4 },
-    ],
-  ],
-  [
-    "a+ b+ b- c+ x- x- c-",
-    3,
-    [
-      { by: "b", ms: 1 },
-      { by: "c", ms: 3 },
-    ],
-  ],
-  ["a+ b+", 0, [{ ms: 0 }]],
-  [
-    "a+ a- b+ c+ c- d+ d- b-",
-    4,
-    [
-      { zombie: "b", by: "c", ms: 4 },
-      { zombie: "b", by: "d", ms: 2 },
-    ],
-  ],
-])("the leaders %s overlap for at most %i ms", (words, longestMs, evidence) => {
-  const lines = words.split(" ").map(([candidate = "", sign], at) => {
-    const who = { process: 1, session: "0x1", candidate, token: 1 };
-    return {
-      ...leadershipDraft(sign === "+" ? { f: "lead", ...who } : { f: "step", ...who, reason: "resigned" }),
-      time: at * 1e6,
-    };
-  });
-  const counts = { zombies: evidence.length, "longest ms": longestMs };
-  expect(checkLeadership(numbered([lines])).at(-1)).toMatchObject({
-    name: "zombie-leaders",
-    verdict: "holds",
-    counts,
-    evidence,
-  });
-});
 
 const note = (process: string, f: string, value: Json): RecipeScript => [{ process, type: "info", f, value }];
 const program = note("program-8", "program", { command: "MINE", sessionMs: 1 });
@@ -142,7 +94,7 @@ test.for<readonly [object, ...RecipeScript[]]>([
 
 test.each([
   ["zookeeper", "getData", "watches"],
-  ["election", "getData", "zombie-leaders"],
+  ["election", "getData", "OneLeader"],
   ["lock", "acquire release", "mutual-exclusion"],
   ["recipe-queue", "enqueue dequeue drain", "queue-order"],
   ["barrier", "enter leave", "double-barrier"],

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { HistoryBuilder, type Json } from "../../model/index.ts";
-import type { ProgramEvent } from "../../model/recipes/index.ts";
+import { oneLeader, type ProgramEvent } from "../../model/recipes/index.ts";
+import { checkClaimedTokens } from "./claimed-tokens.ts";
 import { checkHolders } from "./holders.ts";
 import { outcome } from "./testing/histories.ts";
 
@@ -23,18 +24,19 @@ function history(...told: readonly Told[]): HistoryBuilder {
 }
 
 function judge(name: string, ...told: readonly Told[]): string {
-  return outcome(checkHolders(history(...told).events), name);
+  const { events } = history(...told);
+  return outcome([checkHolders(events, oneLeader), checkClaimedTokens(events)], name);
 }
 
-describe("one holder", () => {
+describe("a system without sessions", () => {
   test("holders may take turns, and a program that does not notice its loss is found", () => {
-    expect(judge("one-holder", [1, 0, "believes"], [2, 0, "believes-no-more"], [2, 1, "believes"])).toBe(
+    expect(judge("OneLeader", [1, 0, "believes"], [2, 0, "believes-no-more"], [2, 1, "believes"])).toBe(
       "holds",
     );
     const both = history([1, 0, "believes"], [2, 1, "believes"], [9, 1, "believes-no-more"]).events;
-    const [verdict] = checkHolders(both);
-    expect(verdict?.verdict).toBe("violated");
-    expect(verdict?.findings).toMatchObject([{ kind: "unaware-holder", timeNs: 2e9 }]);
+    const verdict = checkHolders(both, oneLeader);
+    expect(verdict.verdict).toBe("violated");
+    expect(verdict.findings).toMatchObject([{ kind: "unaware-holder", timeNs: 2e9 }]);
   });
 
   test("a program cannot know while it is frozen, and gets some time after it wakes", () => {
@@ -44,22 +46,19 @@ describe("one holder", () => {
       [5, 1, "believes"],
       [60, 0, "awake"],
     ];
-    const [verdict] = checkHolders(history(...frozen, [61, 0, "believes-no-more"]).events);
-    expect(verdict?.verdict).toBe("holds");
-    expect(verdict?.counts).toMatchObject({ "brief overlaps while awake": 1, "overlaps while frozen": 0 });
-    expect(checkHolders(history(...frozen).events)[0]?.counts).toMatchObject({
-      "brief overlaps while awake": 0,
-      "overlaps while frozen": 1,
-    });
-    expect(judge("one-holder", ...frozen, [66, 0, "believes-no-more"])).toBe("violated");
+    const verdict = checkHolders(history(...frozen, [61, 0, "believes-no-more"]).events, oneLeader);
+    expect(verdict.verdict).toBe("holds");
+    expect(verdict.counts).toMatchObject({ "tolerated overlaps": 1 });
+    expect(judge("OneLeader", ...frozen, [66, 0, "believes-no-more"])).toBe("violated");
   });
 
   test("two holders are found if no session can have expired, however short the overlap", () => {
-    const [verdict] = checkHolders(
+    const verdict = checkHolders(
       history([1, 0, "believes"], [1.1, 1, "believes"], [1.2, 0, "believes-no-more"]).events,
+      oneLeader,
     );
-    expect(verdict?.verdict).toBe("violated");
-    expect(verdict?.findings).toMatchObject([{ kind: "two-holders" }]);
+    expect(verdict.verdict).toBe("violated");
+    expect(verdict.findings).toMatchObject([{ kind: "two-holders" }]);
   });
 
   test.each([
@@ -71,17 +70,17 @@ describe("one holder", () => {
       [5, 0, ends],
       [5, 0, "believes"],
     ];
-    expect(judge("one-holder", ...late, [5.1, 1, "believes"], [5.2, 0, "believes-no-more"])).toBe("holds");
+    expect(judge("OneLeader", ...late, [5.1, 1, "believes"], [5.2, 0, "believes-no-more"])).toBe("holds");
   });
 
   test("a program that was killed no longer holds anything", () => {
     expect(
-      judge("one-holder", [1, 0, "believes"], [2, 0, "killed"], [3, 1, "believes"], [90, 1, "killed"]),
+      judge("OneLeader", [1, 0, "believes"], [2, 0, "killed"], [3, 1, "believes"], [90, 1, "killed"]),
     ).toBe("holds");
   });
 
   test("nobody held anything", () => {
-    expect(judge("one-holder", [1, 0, "ask"])).toBe("vacuous");
+    expect(judge("OneLeader", [1, 0, "ask"])).toBe("vacuous");
   });
 });
 

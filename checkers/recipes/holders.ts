@@ -1,205 +1,196 @@
-import { clientOfProgram, programOf, type ProgramEvent } from "../../model/recipes/index.ts";
-import type { Event, Json } from "../../model/index.ts";
+import { type Event, parentPath, sessionsProcess } from "../../model/index.ts";
+import {
+  oneLeader,
+  programOf,
+  type ProgramStart,
+  type Tenure,
+  tenuresIn,
+} from "../../model/recipes/index.ts";
 import { unknownBlame } from "../blame.ts";
+import { type BrokenPromise, PromiseCheck } from "../promise-check.ts";
+import type { NamedOverlap, RuleReport } from "../sentences/index.ts";
 import type { Verdict } from "../verdict.ts";
-import { PromiseCheck } from "../promise-check.ts";
+import { awakeFor, pausesOf } from "./program-pauses.ts";
+import { SessionEnds } from "./session-ends.ts";
 
-/** An interval in which a program claimed to lead or to hold the lock. */
-interface Belief {
-  readonly program: number | string;
-  readonly begin: Event;
-  /** Undefined if it lasted until the end of the history. */
-  end: Event | undefined;
-}
+/**
+ * How long a program that is awake may keep its role beside a successor, in session timeouts: if it hears nothing from the
+ * servers, and after they have told it that its session has ended.
+ */
+const graceTimeouts = { silence: 2, told: 1 };
 
-/** How long a program may take to notice that its session has expired, in session timeouts. */
-const graceTimeouts = 2;
-
-/** Times in ns. */
-interface Span {
-  readonly from: number;
-  readonly to: number;
+/** Two tenures that should exclude each other. It begins with the newer one. */
+interface Overlap {
+  readonly older: Tenure;
+  readonly newer: Tenure;
+  /** Undefined if both last until the end of the history. */
+  readonly end: Event | undefined;
 }
 
 /**
- * Judges programs that should lead, or hold a lock, one at a time. Two can overlap without a defect, as a client cannot know
- * that its session has expired. So overlaps have four grades:
+ * Checks that one client at a time leads, or holds a lock: in a model, a run or a program (model/recipes/claims.ts).
  *
- * - the older holder was frozen the whole time: no client can prevent it;
- * - it was awake for less than two session timeouts: only a fencing token protects what is guarded;
- * - it was awake for longer, or indefinitely: the program does not notice its loss. This is a violation;
- * - its session cannot have expired yet: the two do not exclude each other at all. This is a violation, however short.
- *
- * If programs offer fencing tokens, later holders must have greater ones. O(n log n) if few beliefs overlap.
+ * A client cannot know at once that its session has expired. So an overlap is tolerated if the history shows that one of the two
+ * sessions had ended before, and its client steps down when it can know. Only a fencing token prevents harm in that time. A system
+ * without sessions shows nothing of the kind, so durations decide there. O(n log n) if few tenures overlap.
  */
-export function checkHolders(events: readonly Event[]): Verdict[] {
-  const { command = "the program", sessionMs = 0, system } = programOf(events) ?? {};
-  const frozen = spansOf(events, "frozen", "awake");
-  const cut = spansOf(events, "cut", "mended");
-  const endNs = events.at(-1)?.time ?? 0;
-  const promise = new PromiseCheck(
-    "one-holder",
-    "One program at a time leads, or holds the lock, as far as programs can know.",
-  );
-  let [unaware, brief, longestMs] = [0, 0, 0];
-  let open: Belief[] = [];
-  for (const by of beliefsOf(events)) {
-    promise.checked();
-    open = open.filter(({ end }) => end === undefined || end.time > by.begin.time);
-    for (const older of open) {
-      const { program, begin, end } = older;
-      if (program === by.program) continue;
-      const span = { from: by.begin.time, to: Math.min(end?.time ?? endNs, by.end?.time ?? endNs) };
-      const awakeMs = awakeFor(span, frozen.get(program) ?? []) / 1e6;
-      const overlap = { older: program, newer: by.program, command, system };
-      const hindered = [...(frozen.get(program) ?? []), ...(cut.get(program) ?? [])];
-      if (isTooSoon(begin.time, by.begin.time, sessionMs * 1e6, hindered)) {
-        const afterMs = Math.round((by.begin.time - begin.time) / 1e6);
-        promise.broken({
-          kind: "two-holders",
-          details: { case: "role-within-session", overlap, afterMs, sessionMs },
-          at: by.begin,
-          with: [begin, end],
-          blame: unknownBlame,
-        });
-      } else if (awakeMs > graceTimeouts * sessionMs) {
-        const isEndless = end === undefined && by.end === undefined;
-        promise.broken({
-          kind: "unaware-holder",
-          details: { overlap, awakeMs, sessionMs, isEndless },
-          at: by.begin,
-          with: [begin, end],
-          blame: unknownBlame,
-        });
-      } else if (awakeMs > 0) {
-        brief++;
-        longestMs = Math.max(longestMs, awakeMs);
-      } else unaware++;
-    }
-    open.push(by);
-  }
-  promise.count("overlaps while frozen", unaware);
-  promise.count("brief overlaps while awake", brief);
-  const verdict = promise.verdict("one at a time, as far as clients can know", "acquisitions");
-  const times = (count: number): string => (count === 1 ? "1 time" : `${count} times`);
-  const grades = [
-    unaware === 0
-      ? ""
-      : `${times(unaware)} the older holder was frozen and could not know that it was succeeded`,
-    brief === 0
-      ? ""
-      : `${times(brief)} both were awake, for ${Math.ceil(longestMs)} ms at most: only a fencing token prevents harm`,
-  ].filter((text) => text !== "");
-  const detail = [verdict.detail, ...grades].join("; ");
-  return [verdict.verdict === "holds" ? { ...verdict, detail } : verdict, checkTokens(events)];
-}
-
-/**
- * True if the older holder's session cannot have expired when the next holder began. The older holder was in contact when it
- * got the role. Unless it was frozen or cut off, it learned that within two thirds of its timeout, after which clients
- * abandon a connection.
- */
-function isTooSoon(olderNs: number, nextNs: number, sessionNs: number, hindered: readonly Span[]): boolean {
-  if (nextNs - olderNs >= sessionNs / 4) return false;
-  return hindered.every(({ from, to }) => to < olderNs - sessionNs || from > nextNs);
-}
-
-/**
- * A token belongs to one period of possession. A client that asks after a token was seen gets a greater one. The order in
- * which tokens are seen proves nothing, because a program may be frozen before it shows its own.
- */
-function checkTokens(events: readonly Event[]): Verdict {
-  const promise = new PromiseCheck(
-    "tokens-rise",
-    "A client that asks later for leadership or for the lock gets a greater fencing token.",
-  );
-  const seen = new Map<number, Event>();
-  let greatest = -Infinity;
-  /** The greatest token at the time of each client's last request. */
-  const known = new Map<Event["process"] | undefined, number>();
-  for (const event of events) {
-    const { process, type, f } = event;
-    if (type === "invoke" && (f === "lead" || f === "acquire")) known.set(process, greatest);
-    const token = f === "believes" ? tokenOf(event) : undefined;
-    if (token === undefined) continue;
-    promise.checked();
-    const floor = known.get(clientOfProgram(process)) ?? -Infinity;
-    const same = seen.get(token);
-    if (same !== undefined)
-      promise.broken({
-        kind: "repeated-token",
-        details: { process, other: same.process, token },
-        at: event,
-        with: [same],
-        blame: unknownBlame,
-      });
-    else if (token < floor)
-      promise.broken({
-        kind: "falling-token",
-        details: { process, token, floor },
-        at: event,
-        with: [seen.get(floor)],
-        blame: unknownBlame,
-      });
-    seen.set(token, event);
-    greatest = Math.max(greatest, token);
-  }
-  return promise.verdict("later holders have greater fencing tokens", "tokens");
-}
-
-function tokenOf({ value }: Event): number | undefined {
-  const { token } = (value ?? {}) as { readonly [name: string]: Json };
-  return typeof token === "number" ? token : undefined;
-}
-
-function beliefsOf(events: readonly Event[]): readonly Belief[] {
-  const beliefs: Belief[] = [];
-  const open = new Map<number | string, Belief>();
-  for (const event of events) {
-    if (event.type !== "info") continue;
-    const { process: program, f } = event;
-    const what = f as ProgramEvent;
-    if (what === "believes" && !open.has(program)) {
-      const belief: Belief = { program, begin: event, end: undefined };
-      beliefs.push(belief);
-      open.set(program, belief);
-    } else if (what === "believes-no-more" || what === "killed") {
-      const belief = open.get(program);
-      if (belief !== undefined) belief.end = event;
-      open.delete(program);
-    }
-  }
-  return beliefs;
-}
-
-/** By program: the intervals between two of its events. The end of the program ends them, too. */
-function spansOf(
+export function checkHolders(
   events: readonly Event[],
-  begins: ProgramEvent,
-  ends: ProgramEvent,
-): ReadonlyMap<number | string, readonly Span[]> {
-  const spans = new Map<number | string, Span[]>();
-  const since = new Map<number | string, number>();
-  const add = (program: number | string, to: number): void => {
-    const from = since.get(program);
-    if (from === undefined) return;
-    since.delete(program);
-    spans.set(program, [...(spans.get(program) ?? []), { from, to }]);
-  };
-  for (const { type, process: program, f, time } of events) {
-    if (type !== "info") continue;
-    if (f === begins) since.set(program, time);
-    else if (f === ends || f === "killed") add(program, time);
+  { name, meaning }: { readonly name: string; readonly meaning: string },
+): Verdict {
+  const promise = new PromiseCheck(name, meaning);
+  const tenures = tenuresIn(events);
+  promise.checked(tenures.length);
+  let judge: OverlapJudge | undefined;
+  let [tolerated, longestMs] = [0, 0];
+  for (const overlap of overlapsOf(tenures)) {
+    judge ??= new OverlapJudge(events, name === oneLeader.name ? "leader" : "lock");
+    const finding = judge.findingFor(overlap);
+    if (finding === undefined) {
+      tolerated++;
+      longestMs = Math.max(longestMs, judge.durationMs(overlap));
+    } else promise.broken(finding);
   }
-  for (const program of since.keys()) add(program, Infinity);
-  return spans;
+  promise.count("tolerated overlaps", tolerated);
+  const verdict = promise.verdict("one at a time", "claims");
+  if (verdict.verdict !== "holds" || tolerated === 0) return verdict;
+  const overlaps = `${tolerated} overlapped with a client that had expired unawares, for up to ${Math.ceil(longestMs)} ms`;
+  return { ...verdict, detail: `${verdict.detail}; ${overlaps}: only a fencing token prevents harm then` };
 }
 
-/** How long a client was awake during a span, in ns. */
-function awakeFor({ from, to }: Span, frozen: readonly Span[]): number {
-  const asleep = frozen.reduce(
-    (sum, span) => sum + Math.max(0, Math.min(to, span.to) - Math.max(from, span.from)),
-    0,
-  );
-  return Math.max(0, to - from - asleep);
+function* overlapsOf(tenures: readonly Tenure[]): Generator<Overlap> {
+  let open: Tenure[] = [];
+  for (const newer of tenures) {
+    open = open.filter((older) => endOf(older) > newer.begin.index);
+    for (const older of open) {
+      if (older.key !== newer.key || (older.shared === true && newer.shared === true)) continue;
+      yield { older, newer, end: endOf(older) < endOf(newer) ? older.end : newer.end };
+    }
+    open.push(newer);
+  }
+}
+
+function endOf({ end }: { readonly end?: Event | undefined }): number {
+  return end?.index ?? Infinity;
+}
+
+class OverlapJudge {
+  readonly #events: readonly Event[];
+  readonly #role: "leader" | "lock";
+  readonly #program: ProgramStart | undefined;
+  /** Undefined for a system without sessions. */
+  readonly #ends: SessionEnds | undefined;
+  readonly #frozen: ReturnType<typeof pausesOf>;
+  readonly #cut: ReturnType<typeof pausesOf>;
+
+  constructor(events: readonly Event[], role: "leader" | "lock") {
+    this.#events = events;
+    this.#role = role;
+    this.#program = programOf(events);
+    const hasSessions =
+      this.#program === undefined || events.some(({ process }) => process === sessionsProcess);
+    this.#ends = hasSessions ? new SessionEnds(events) : undefined;
+    this.#frozen = pausesOf(events, "frozen", "awake");
+    this.#cut = pausesOf(events, "cut", "mended");
+  }
+
+  durationMs(overlap: Overlap): number {
+    return (this.#endNs(overlap) - overlap.newer.begin.time) / 1e6;
+  }
+
+  /** Undefined if the overlap is tolerated. */
+  findingFor(overlap: Overlap): BrokenPromise | undefined {
+    const { older, newer } = overlap;
+    const ends = this.#ends;
+    if (ends === undefined) return this.#tooSoon(overlap) ?? this.#tooLong(overlap, older);
+    const states = [older, newer].map(({ session }) => ends.stateAt(session, newer.begin));
+    const zombies = [older, newer].filter((_, i) => states[i] === "ended");
+    if (zombies.length > 0) {
+      const findings = zombies.map(
+        (zombie) => this.#ignoresEnd(overlap, zombie) ?? this.#tooLong(overlap, zombie),
+      );
+      return findings.includes(undefined) ? undefined : findings[0];
+    }
+    const details = { case: "live-sessions", overlap: this.#named(overlap, older) } as const;
+    const finding = located(overlap, { kind: "two-holders", details });
+    const isUnseen =
+      this.#program !== undefined && [older, newer].some(({ session }) => !ends.isRecorded(session));
+    return isUnseen || states.includes("perhaps ended") ? { ...finding, doubt: "session-unseen" } : finding;
+  }
+
+  /** The client keeps its claim, although it was told that its session has ended. */
+  #ignoresEnd(overlap: Overlap, zombie: Tenure): BrokenPromise | undefined {
+    const told = this.#ends?.noticeOf(zombie.session);
+    if (told === undefined || told.index > endOf(overlap)) return undefined;
+    const isInTime =
+      this.#program === undefined
+        ? this.#isWithdrawnAtOnce(zombie, told)
+        : this.#awakeMs(overlap, zombie, told.time) <= graceTimeouts.told * this.#program.sessionMs;
+    if (isInTime) return undefined;
+    const details = { case: "ignored-expiry", overlap: this.#named(overlap, zombie) } as const;
+    return located(overlap, { kind: "unaware-holder", details }, told);
+  }
+
+  /** A model's client, or one of ours, needs no time to react: nobody acts in between. */
+  #isWithdrawnAtOnce({ end }: Tenure, told: Event): boolean {
+    const acts = ({ type, f }: Event): boolean => type === "invoke" || f === "believes";
+    const next = this.#events.find((event) => event.index > told.index && acts(event));
+    return end !== undefined && end.index < (next?.index ?? Infinity);
+  }
+
+  /** The program keeps its claim for longer than any client library takes to give up a silent connection. */
+  #tooLong(overlap: Overlap, zombie: Tenure): BrokenPromise | undefined {
+    if (this.#program === undefined) return undefined;
+    const { sessionMs } = this.#program;
+    const awakeMs = this.#awakeMs(overlap, zombie, 0);
+    if (awakeMs <= graceTimeouts.silence * sessionMs) return undefined;
+    const details = {
+      overlap: this.#named(overlap, zombie),
+      awakeMs,
+      sessionMs,
+      isEndless: overlap.end === undefined,
+    };
+    return located(overlap, { kind: "unaware-holder", details });
+  }
+
+  /**
+   * The older holder's lease cannot have expired yet. It was in contact when it got the role. Unless it was frozen or cut off, it
+   * learned that within two thirds of its timeout, after which clients abandon a connection. So a quarter is left at least.
+   */
+  #tooSoon(overlap: Overlap): BrokenPromise | undefined {
+    const { older, newer } = overlap;
+    const sessionMs = this.#program?.sessionMs ?? 0;
+    const afterMs = Math.round((newer.begin.time - older.begin.time) / 1e6);
+    const pauses = [this.#frozen, this.#cut].flatMap((each) => each.get(older.process) ?? []);
+    const wasPaused = pauses.some(
+      ({ from, to }) => to >= older.begin.time - sessionMs * 1e6 && from <= newer.begin.time,
+    );
+    if (afterMs >= sessionMs / 4 || wasPaused) return undefined;
+    const details = {
+      case: "role-within-session",
+      overlap: this.#named(overlap, older),
+      afterMs,
+      sessionMs,
+    } as const;
+    return located(overlap, { kind: "two-holders", details });
+  }
+
+  #awakeMs(overlap: Overlap, { process }: Tenure, sinceNs: number): number {
+    const from = Math.max(sinceNs, overlap.newer.begin.time);
+    return awakeFor({ from, to: this.#endNs(overlap) }, this.#frozen.get(process) ?? []) / 1e6;
+  }
+
+  #endNs({ end }: Overlap): number {
+    return (end ?? this.#events.at(-1))!.time;
+  }
+
+  /** `first` is the client that a sentence speaks about. */
+  #named({ older, newer }: Overlap, first: Tenure): NamedOverlap {
+    return { older: first.process, newer: (first === older ? newer : older).process, role: this.#role };
+  }
+}
+
+function located({ older, newer }: Overlap, report: RuleReport, notice?: Event): BrokenPromise {
+  const path = newer.znode === undefined ? undefined : parentPath(newer.znode);
+  return { ...report, at: newer.begin, with: [older.begin, older.end, notice], path, blame: unknownBlame };
 }

@@ -5,6 +5,7 @@ export { checkExchangesBySearch, checkSetBySearch, checkWritesBySearch, withOrig
 export { checkQueue, checkUniqueIds } from "./collections.ts";
 export { checkCurrentMembers } from "./current-members.ts";
 export { checkCurrentReads } from "./current-reads.ts";
+export { checkClaimedTokens } from "./claimed-tokens.ts";
 export { checkHolders } from "./holders.ts";
 export { checkLeadership } from "./leadership.ts";
 export { checkLocks } from "./locks.ts";

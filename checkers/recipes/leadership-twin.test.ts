@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { candidatesPath, guardPath, parseLeadership } from "../../model/recipes/index.ts";
+import { candidatesPath, guardPath } from "../../model/recipes/index.ts";
 import { type Event, type Json, nodeName, sequenceNumber, type Zxid } from "../../model/index.ts";
 import { simulatedHistory } from "../zookeeper/testing/simulated-history.ts";
 import { election, outcome } from "./testing/histories.ts";
@@ -8,7 +8,7 @@ import { checkLeadership } from "./leadership.ts";
 
 /*
  * The slow twin of checkLeadership. It checks each definition zxid by zxid and pair by pair, on elections whose clients act
- * and believe at random.
+ * at random.
  */
 interface Life {
   readonly path: string;
@@ -40,21 +40,6 @@ function zxidsUpTo(zxid: Zxid): Zxid[] {
   return Array.from({ length: zxid }, (_, i) => i + 1);
 }
 
-function believesRightly(events: readonly Event[], lives: readonly Life[], newest: Zxid): boolean {
-  return events.every((event) => {
-    const what = parseLeadership(event);
-    if (what?.f !== "lead") return true;
-    const seen = events
-      .filter(
-        ({ type, index, session }) => type !== "invoke" && index < event.index && session === what.session,
-      )
-      .flatMap(({ zxid }) => zxid ?? []);
-    const life = lives.find(({ path, born }) => path === what.candidate && born === what.token);
-    const until = seen.length === 0 ? newest : Math.max(...seen);
-    return life !== undefined && zxidsUpTo(until).some((zxid) => isLowest(life, lives, zxid));
-  });
-}
-
 function acceptsInOrder(events: readonly Event[], lives: readonly Life[], newest: Zxid): boolean {
   const shown = events.filter(({ type, f }) => type === "ok" && (f === "setData" || f === "getData"));
   const lists = shown.map((event) => {
@@ -79,34 +64,16 @@ function acceptsInOrder(events: readonly Event[], lives: readonly Life[], newest
   return rises && owned && inTurn;
 }
 
-/** How many pairs of beliefs overlap, and for how many ms at most. */
-function zombiesOf(events: readonly Event[]): readonly [count: number, longestMs: number] {
-  const told = events.map((event) => ({ event, what: parseLeadership(event) }));
-  const beliefs = told
-    .filter(({ what }) => what?.f === "lead")
-    .map(({ event, what }) => {
-      const later = told.filter((each) => each.event.index > event.index);
-      const own = later.find((each) => each.what?.candidate === what?.candidate);
-      return { begin: event, end: own?.what?.f === "step" ? own.event : undefined };
-    });
-  const overlaps = beliefs.flatMap((old) =>
-    beliefs
-      .filter(({ begin }) => begin.index > old.begin.index && begin.index < (old.end?.index ?? Infinity))
-      .map((young) => ((old.end ?? young.end ?? young.begin).time - young.begin.time) / 1e6),
-  );
-  return [overlaps.length, Math.max(0, ...overlaps)];
-}
-
 const moves = fc.array(
   fc.record({
     client: fc.integer({ min: 1, max: 3 }),
-    does: fc.constantFrom("join", "join", "resign", "look", "lead", "step", "fence", "fence"),
+    does: fc.constantFrom("join", "join", "resign", "look", "fence", "fence"),
     wrong: fc.integer({ min: 0, max: 5 }),
   }),
   { maxLength: 24 },
 );
 
-/** Clients join, resign, look, believe at any time, and append tokens that may be another's. */
+/** Clients join, resign, look, and append tokens that may be another's. */
 function electionOf(list: typeof moves extends fc.Arbitrary<infer Moves> ? Moves : never): readonly Event[] {
   const recorder = election();
   const own = new Map<number, { readonly node: string; readonly token: Zxid }>();
@@ -121,8 +88,7 @@ function electionOf(list: typeof moves extends fc.Arbitrary<infer Moves> ? Moves
     else if (does === "resign") {
       recorder.act(client, { op: "delete", path: `${candidatesPath}/${mine.node}`, version: -1 });
       own.delete(client);
-    } else if (does === "lead" || does === "step") recorder.believe(does, client, mine.node, mine.token);
-    else if (does === "fence") {
+    } else if (does === "fence") {
       const last = wrong === 0 ? 1 : mine.token;
       if (last === tokens.at(-1) || (wrong > 2 && last < (tokens.at(-1) ?? 0))) continue;
       tokens = [...tokens, last];
@@ -141,27 +107,14 @@ test("leadership is judged as by trying every zxid and every pair", () => {
       const lives = livesOf(events);
       const newest = Math.max(...events.map(({ zxid }) => zxid ?? 0));
       const verdicts = checkLeadership(events);
-      const slow = {
-        "leader-was-lowest": believesRightly(events, lives, newest),
-        "fencing-tokens": acceptsInOrder(events, lives, newest),
-      };
-      for (const [name, holds] of Object.entries(slow)) {
-        const fast = outcome(verdicts, name);
-        expect([name, fast === "violated"]).toEqual([name, !holds]);
-        note(`${name} ${fast}`);
-      }
-      const zombies = verdicts.find(({ name }) => name === "zombie-leaders");
-      const [count, longestMs] = zombiesOf(events);
-      if (zombies?.vacuous !== true)
-        expect(zombies?.counts).toMatchObject({ zombies: count, "longest ms": longestMs });
-      if (count > 0) note("zombies");
+      const fast = outcome(verdicts, "fencing-tokens");
+      expect(fast === "violated").toBe(!acceptsInOrder(events, lives, newest));
+      note(fast);
       expect(outcome(verdicts, "one-lowest-candidate")).not.toBe("violated");
     }),
     { numRuns: 250, seed: 3 },
   );
-  for (const what of ["leader-was-lowest", "fencing-tokens"])
-    for (const each of ["holds", "violated"]) expect(seen.get(`${what} ${each}`)).toBeGreaterThan(4);
-  expect(seen.get("zombies")).toBeGreaterThan(4);
+  for (const each of ["holds", "violated"]) expect(seen.get(each)).toBeGreaterThan(4);
 });
 
 test("a number that was given to a candidate before is found, and no other", () => {

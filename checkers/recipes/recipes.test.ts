@@ -13,42 +13,30 @@ import { checkMembership } from "./membership.ts";
 import { namedChecks } from "./named.ts";
 
 describe("leadership", () => {
-  const first = "a-candidate-0000000000";
-  const second = "b-candidate-0000000001";
-
   function handOver(early: boolean): ElectionRecorder {
     const r = election();
     const one = r.create(1, `${candidatesPath}/a-candidate-`, "ephemeral-sequential");
     const two = r.create(2, `${candidatesPath}/b-candidate-`, "ephemeral-sequential");
-    r.believe("lead", 1, first, one);
+    r.claim(1, true);
     r.act(1, { op: "setData", path: guardPath, data: `${one}`, version: -1 });
-    if (!early) r.act(1, { op: "delete", path: `${candidatesPath}/${first}`, version: -1 });
+    if (!early) {
+      r.claim(1, false);
+      r.act(1, { op: "delete", path: `${candidatesPath}/a-candidate-0000000000`, version: -1 });
+    }
     r.act(2, { op: "getChildren", path: candidatesPath });
-    r.believe("lead", 2, second, two);
+    r.claim(2, true);
     r.act(2, { op: "setData", path: guardPath, data: `${one} ${two}`, version: -1 });
-    r.believe("step", 1, first, one);
     return r;
   }
 
-  test("a hand-over keeps the promises, and the older leader is reported as a zombie", () => {
+  test("a hand-over keeps the promises", () => {
     const verdicts = checkLeadership(handOver(false).builder.events);
     for (const { verdict } of verdicts) expect(verdict).toBe("holds");
-    expect(verdicts.find(({ name }) => name === "zombie-leaders")?.counts?.["zombies"]).toBe(1);
   });
 
   test("a leader that was not the lowest when it began to lead is found", () => {
     const verdicts = checkLeadership(handOver(true).builder.events);
-    expect(outcome(verdicts, "leader-was-lowest")).toBe("violated");
-  });
-
-  test("a leader that had not seen its predecessor leave is found", () => {
-    const r = election();
-    const one = r.create(1, `${candidatesPath}/a-candidate-`, "ephemeral-sequential");
-    const two = r.create(2, `${candidatesPath}/b-candidate-`, "ephemeral-sequential");
-    expect(one).toBeLessThan(two);
-    r.act(1, { op: "delete", path: `${candidatesPath}/${first}`, version: -1 });
-    r.believe("lead", 2, second, two);
-    expect(outcome(checkLeadership(r.builder.events), "leader-was-lowest")).toBe("violated");
+    expect(outcome(verdicts, "OneLeader")).toBe("violated");
   });
 
   test("an older token after a newer one is found", () => {

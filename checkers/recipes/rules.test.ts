@@ -1,8 +1,9 @@
 import type { RecipeKind } from "../../model/findings/index.ts";
 import { type Event, type Json, watchEventDraft } from "../../model/index.ts";
-import { candidatesPath, guardPath, settlingDraft } from "../../model/recipes/index.ts";
+import { candidatesPath, guardPath, oneLeader, settlingDraft } from "../../model/recipes/index.ts";
 import {
   checkBarriers,
+  checkClaimedTokens,
   checkCurrentMembers,
   checkExchangesBySearch,
   checkFinalMembers,
@@ -39,10 +40,6 @@ function elected(...steps: readonly Move[]): RecipeScript {
   return recorder.builder.events;
 }
 type Move = (recorder: ElectionRecorder) => unknown;
-const leads =
-  (process: number): Move =>
-  (r) =>
-    r.believe("lead", process, `n-000000000${process - 1}`, 4 + process);
 const resigns: Move = (r) => r.act(1, { op: "delete", path: `${candidatesPath}/n-0000000000`, version: -1 });
 const looks: Move = (r) => r.act(2, { op: "getData", path: guardPath });
 const writes =
@@ -81,20 +78,20 @@ const gone = says(10, 0, "gone", "a");
 const rules: Record<RecipeKind, RecipeRule> = {
   ...dataRules,
   "two-holders": [
-    checkHolders,
+    (events) => checkHolders(events, oneLeader),
     [
       "before a session can expire",
-      "one-holder: two-holders 1,2,3",
+      "OneLeader: two-holders 1,2,3",
       started,
       holds(9, 0),
       holds(9.9, 1),
       ends(10),
     ],
-    ["after a quarter of its timeout", "ok 2,0", started, holds(9, 0), holds(10, 1), ends(11)],
-    ["in turn", "ok 2,0", started, holds(9, 0), ends(9), holds(9, 1), holds(9, 1)],
+    ["after a quarter of its timeout", "ok 2", started, holds(9, 0), holds(10, 1), ends(11)],
+    ["in turn", "ok 2", started, holds(9, 0), ends(9), holds(9, 1), holds(9, 1)],
     [
       "it was cut off just before",
-      "ok 2,0",
+      "ok 2",
       started,
       says(1, 0, "cut"),
       says(5, 0, "mended"),
@@ -103,7 +100,7 @@ const rules: Record<RecipeKind, RecipeRule> = {
     ],
     [
       "long before, or afterwards",
-      "one-holder: two-holders 3,4",
+      "OneLeader: two-holders 3,4",
       started,
       says(1, 0, "cut"),
       says(4, 0, "killed"),
@@ -113,7 +110,7 @@ const rules: Record<RecipeKind, RecipeRule> = {
     ],
     [
       "its link was mended long before",
-      "one-holder: two-holders 3,4",
+      "OneLeader: two-holders 3,4",
       started,
       says(1, 0, "cut"),
       says(2, 0, "mended"),
@@ -122,7 +119,7 @@ const rules: Record<RecipeKind, RecipeRule> = {
     ],
     [
       "it was killed while it was frozen",
-      "one-holder: two-holders 3,4",
+      "OneLeader: two-holders 3,4",
       started,
       says(1, 0, "frozen"),
       says(2, 0, "killed"),
@@ -131,20 +128,20 @@ const rules: Record<RecipeKind, RecipeRule> = {
     ],
   ],
   "unaware-holder": [
-    checkHolders,
+    (events) => checkHolders(events, oneLeader),
     [
       "for more than two timeouts",
-      "one-holder: unaware-holder 1,2,3",
+      "OneLeader: unaware-holder 1,2,3",
       started,
       holds(1, 0),
       holds(3, 1),
       ends(12),
     ],
-    ["for two", "ok 2,0", started, holds(1, 0), holds(3, 1), ends(11, 1), ends(30)],
-    ["frozen to the end", "ok 2,0", started, holds(1, 0), holds(3, 1), says(4, 0, "frozen"), ends(30, 1)],
+    ["for two", "ok 2", started, holds(1, 0), holds(3, 1), ends(11, 1), ends(30)],
+    ["frozen to the end", "ok 2", started, holds(1, 0), holds(3, 1), says(4, 0, "frozen"), ends(30, 1)],
     [
       "frozen before",
-      "one-holder: unaware-holder 1,4",
+      "OneLeader: unaware-holder 1,4",
       started,
       holds(1, 0),
       says(1, 0, "frozen"),
@@ -154,14 +151,15 @@ const rules: Record<RecipeKind, RecipeRule> = {
     ],
   ],
   "repeated-token": [
-    checkHolders,
-    ["the same", "tokens-rise: repeated-token 0,1", token(1), token(1)],
-    ["another", "ok 1,2", token(1), token(2), says(0, 0, "other", { token: 1 })],
+    checkClaimedTokens,
+    ["the same", "tokens-rise: repeated-token 0,1", token(1), says(0, 1, "believes", { token: 1 })],
+    ["the same client again", "ok 2", token(1), token(1)],
+    ["another", "ok 2", token(1), token(2), says(0, 0, "other", { token: 1 })],
   ],
   "falling-token": [
-    checkHolders,
+    checkClaimedTokens,
     ["it asked later", "tokens-rise: falling-token 0,3", token(2), call("acquire"), token(1)],
-    ["it asked before", "ok 1,2", call("acquire").toSpliced(1, 0, ...token(2)), call("other"), token(1)],
+    ["it asked before", "ok 2", call("acquire").toSpliced(1, 0, ...token(2)), call("other"), token(1)],
   ],
   "overlapping-writers": [
     (events) => checkGuardWriters(events, (path) => path === guardPath),
@@ -207,40 +205,21 @@ const rules: Record<RecipeKind, RecipeRule> = {
     ["one read", "ok 0", elected(locks("acquire-read"), looks, lives)],
     ["under a write lock", "ok 0", elected(locks("acquire-write"), looks, writes("5"), looks, lives)],
   ],
-  "leader-never-lowest": [
-    checkLeadership,
-    ["the second", "leader-was-lowest: leader-never-lowest 12", elected(leads(2))],
-    ["the first", "ok 2,1,0,1", elected(leads(1))],
-    [
-      "a write does not remove the first",
-      "leader-was-lowest: leader-never-lowest 14",
-      elected(writes("x", `${candidatesPath}/n-0000000000`), leads(2)),
-    ],
-  ],
-  "leader-too-early": [
-    checkLeadership,
-    [
-      "before it has looked",
-      "leader-was-lowest: leader-too-early 10,11,14",
-      elected(resigns, leads(2), looks),
-    ],
-    ["afterwards", "ok 2,1,1,1", elected(resigns, looks, leads(2))],
-  ],
   "malformed-tokens": [
     checkLeadership,
     ["other text", "fencing-tokens: malformed-tokens 13", elected(writes("x"))],
-    ["refused, or elsewhere", "ok 2,0,0,0", elected(writes("x", guardPath, 9), writes("x", "/zabcheck"))],
+    ["refused, or elsewhere", "ok 2,0,0", elected(writes("x", guardPath, 9), writes("x", "/zabcheck"))],
   ],
   "tokens-out-of-order": [
     checkLeadership,
     ["equal", "fencing-tokens: tokens-out-of-order 12,13", elected(writes("5 5"))],
-    ["none", "ok 2,0,1,0", elected(writes(""))],
-    ["rising", "ok 2,0,1,0", elected(writes("4 5"))],
+    ["none", "ok 2,0,1", elected(writes(""))],
+    ["rising", "ok 2,0,1", elected(writes("4 5"))],
   ],
   "token-without-leader": [
     checkLeadership,
     ["a waiting candidate", "fencing-tokens: token-without-leader 13", elected(writes("6"), looks)],
-    ["its turn has come", "ok 2,0,1,0", elected(resigns, writes("6"))],
+    ["its turn has come", "ok 2,0,1", elected(resigns, writes("6"))],
   ],
   "guard-goes-back": [
     checkLeadership,
@@ -249,10 +228,10 @@ const rules: Record<RecipeKind, RecipeRule> = {
       "fencing-tokens: guard-goes-back 14,15,17",
       elected(resigns, writes("6"), writes("5")),
     ],
-    ["it stays", "ok 2,0,2,0", elected(writes("5"), writes("5"))],
+    ["it stays", "ok 2,0,2", elected(writes("5"), writes("5"))],
     [
       "a stale read",
-      "ok 2,0,3,0",
+      "ok 2,0,3",
       elected(writes("5"), resigns, writes("6")),
       call(
         "getData",

@@ -4,16 +4,8 @@ import { type Zxid, formatZxid } from "../../model/zxid.ts";
 import { type EventPlace, eventName } from "../event-names.ts";
 import { type Sentences, type Pair, type OperationReference, nameOf, seconds } from "./words.ts";
 
-/** Two programs that had one role. */
-type Overlap = {
-  older: number | string;
-  newer: number | string;
-  command: string;
-  system?: string | undefined;
-};
-
-/** A client's belief that it leads. */
-type Claim = { session: string; candidate: string; token: Zxid };
+/** Two clients that had one role. */
+export type NamedOverlap = { older: number | string; newer: number | string; role: "leader" | "lock" };
 
 /** What a program has not answered. Without a request, it has not said that it leads. */
 export type OwedAnswer = { command: string; request?: string | undefined };
@@ -33,14 +25,14 @@ export interface CoordinationDetails {
   "overlapping-writers": { write: OperationReference; token: number; earlier: number };
   "write-under-read-lock": { read: OperationReference; version: number; earlier: number };
   herd: { path: string; sessions: Pair<string> };
-  "role-within-session": { overlap: Overlap; afterMs: number; sessionMs: number };
-  "unaware-holder": { overlap: Overlap; awakeMs: number; sessionMs: number; isEndless: boolean };
+  "live-sessions": { overlap: NamedOverlap };
+  "ignored-expiry": { overlap: NamedOverlap };
+  "role-within-session": { overlap: NamedOverlap; afterMs: number; sessionMs: number };
+  "unaware-holder": { overlap: NamedOverlap; awakeMs: number; sessionMs: number; isEndless: boolean };
   "repeated-token": { process: number | string; other: number | string; token: number };
   "falling-token": { process: number | string; token: number; floor: number };
   "equal-candidates": { path: string; earlier: string };
   "falling-candidates": { path: string; earlier: string };
-  "leader-never-lowest": { claim: Claim };
-  "leader-too-early": { claim: Claim; seen: Zxid; lowestFrom: Zxid };
   "malformed-tokens": { operation: OperationReference; data: string };
   "tokens-out-of-order": { operation: OperationReference; token: Zxid };
   "token-without-leader": { write: OperationReference; token: Zxid };
@@ -77,18 +69,15 @@ export const coordinationSentences: Sentences<CoordinationDetails> = {
   "write-under-read-lock": ({ read, version, earlier }) =>
     `${nameOf(read)} shows version ${version}, and before, under the same lock, ${earlier}`,
   herd: ({ path, sessions }) => `the departure of ${path} woke two sessions, ${sessions.join(" and ")}`,
+  "live-sessions": ({ overlap }) => `${both(overlap)}, and nothing shows that either session has ended`,
+  "ignored-expiry": ({ overlap }) =>
+    `${both(overlap)}: ${nameOfProcess(overlap.older)} was told that its session has ended, and does not step down`,
   "role-within-session": ({ overlap, afterMs, sessionMs }) =>
-    `${hadRole(overlap)}; it had got the role ${afterMs} ms before, so its session of ${seconds(sessionMs)} ` +
-    `cannot have expired. ${overlap.system ?? `'${overlap.command}'`} lets in two at a time`,
-  "unaware-holder": ({ overlap, awakeMs, sessionMs, isEndless }) => {
-    const { older, command, system } = overlap;
-    const how = `${seconds(awakeMs)}${isEndless ? " and to the end" : ""}, with ${nameOfProcess(older)} awake`;
-    const hint =
-      system === undefined
-        ? `'${command}' does not notice that it has lost its session, or ignores it`
-        : `${system} has confirmed both, again and again`;
-    return `${hadRole(overlap)}: both believed it for ${how}; its session timeout is ${seconds(sessionMs)}. ${hint}`;
-  },
+    `${both(overlap)}: ${nameOfProcess(overlap.older)} began ${afterMs} ms before, so its lease of ${seconds(sessionMs)} ` +
+    "cannot have expired",
+  "unaware-holder": ({ overlap, awakeMs, sessionMs, isEndless }) =>
+    `${both(overlap)} for ${seconds(awakeMs)}${isEndless ? " and to the end" : ""}: ${nameOfProcess(overlap.older)} is awake, ` +
+    `and does not step down after its timeout of ${seconds(sessionMs)}`,
   "repeated-token": ({ process, other, token }) =>
     `${nameOfProcess(process)} and ${nameOfProcess(other)} have the token ${token}`,
   "falling-token": ({ process, token, floor }) =>
@@ -97,9 +86,6 @@ export const coordinationSentences: Sentences<CoordinationDetails> = {
     `${path} and ${earlier} have the same number: both can be the lowest`,
   "falling-candidates": ({ path, earlier }) =>
     `${path} was created after ${earlier}, and its number is not greater`,
-  "leader-never-lowest": ({ claim }) => `${believes(claim)}, which never was the lowest candidate`,
-  "leader-too-early": ({ claim, seen, lowestFrom }) =>
-    `${believes(claim)}; it has seen zxid ${formatZxid(seen)}, and is the lowest from ${formatZxid(lowestFrom)} on`,
   "malformed-tokens": ({ operation, data }) =>
     `${nameOf(operation)} holds ${JSON.stringify(data)}, which is not a list of tokens`,
   "tokens-out-of-order": ({ operation, token }) =>
@@ -121,12 +107,8 @@ export const coordinationSentences: Sentences<CoordinationDetails> = {
     (znodes.length === 0 ? "" : `. Ephemeral znodes at the end: ${withOwners(znodes)}`),
 };
 
-function hadRole({ older, newer }: Overlap): string {
-  return `${nameOfProcess(older)} still had the role when ${nameOfProcess(newer)} got it`;
-}
-
-function believes({ session, candidate, token }: Claim): string {
-  return `session ${session} believes that it leads with ${candidate} (token ${formatZxid(token)})`;
+function both({ older, newer, role }: NamedOverlap): string {
+  return `${nameOfProcess(older)} and ${nameOfProcess(newer)} both ${role === "leader" ? "lead" : "hold the lock"}`;
 }
 
 function waitsFor(client: string, awaited: string | OwedAnswer): string {

@@ -10,6 +10,7 @@ type PlainDoubt =
   | "reused-barrier"
   | "unclear-values"
   | "partly-released"
+  | "session-unseen"
   | "still-busy";
 
 /** Why a finding may have an explanation after all. A hindrance is quoted from the history. */
@@ -31,6 +32,7 @@ const doubts: { readonly [doubt in PlainDoubt]: string } = {
   "reused-barrier": "the barrier was reused, and no size is given",
   "unclear-values": unclearValues,
   "partly-released": "it had released it before, though not as often as acquired",
+  "session-unseen": "the history lacks requests or replies that might show it",
   "still-busy": "its client was still busy when the time was up",
 };
 

@@ -7,12 +7,15 @@ import {
   type ZnodeRequest,
   type ZnodeResult,
 } from "../../model/index.ts";
-import type {
-  Decisions,
-  RecipeAnswer,
-  RecipeError,
-  RecipeEvent,
-  RecipeRequest,
+import {
+  type Claim,
+  claimDraft,
+  clientSessionDraft,
+  type Decisions,
+  type RecipeAnswer,
+  type RecipeError,
+  type RecipeEvent,
+  type RecipeRequest,
 } from "../../model/recipes/index.ts";
 import type { Performed, Session } from "./session.ts";
 import type { Worker } from "./worker.ts";
@@ -26,6 +29,8 @@ const requestsMax = 10_000;
 export interface RecipeClientOptions<State extends Value, Command extends string> {
   /** The recipe's decisions, from model/recipes. */
   readonly decisions: Decisions<State, Command>;
+  /** For an election or a lock: what the client claims in a state. The history then has its claims and sessions. */
+  readonly claimIn?: (state: State) => Claim | undefined;
   /** Called for each decision when it is taken. */
   readonly onDecision?: (state: State, before: State, event: RecipeEvent<Command>) => void;
   /** The worker's number; after an earlier session, the process number with which that session ended. */
@@ -60,6 +65,8 @@ export class RecipeClient<State extends Value, Command extends string> {
   #isLeaving = false;
   /** Watch events that wait until the current request is answered. */
   #events: WatchEvent[] = [];
+  /** What the history says about it so far. */
+  #recorded: { readonly session?: string | undefined; readonly claims: boolean } = { claims: false };
 
   constructor(worker: Worker, options: RecipeClientOptions<State, Command>) {
     this.#worker = worker;
@@ -69,6 +76,7 @@ export class RecipeClient<State extends Value, Command extends string> {
       pausesAtExpiry: true,
       ...(options.process === undefined ? {} : { process: options.process }),
       onWatch: (event) => {
+        if (this.#isLeaving) return;
         this.#events.push(event);
         this.#tellEvents();
       },
@@ -132,18 +140,35 @@ export class RecipeClient<State extends Value, Command extends string> {
 
   /** As if its machine died: it forgets everything, and its session has to expire. */
   crash(): void {
-    this.#isLeaving = true;
+    this.#leave();
     this.session.crash();
     this.#isLeaving = false;
+  }
+
+  /** Forgets everything, and closes its session. A later command opens another one. */
+  async close(): Promise<void> {
+    this.#leave();
+    await this.session.close();
+    this.#isLeaving = false;
+  }
+
+  #leave(): void {
+    this.#isLeaving = true;
     this.#events = [];
     this.#request = null;
     this.#state = this.#options.decisions.start;
+    this.#recordClaim();
   }
 
-  async close(): Promise<void> {
-    this.#request = null;
-    this.#isLeaving = true;
-    await this.session.close();
+  #recordClaim(): void {
+    if (this.#options.claimIn === undefined) return;
+    const { context, number } = this.#worker;
+    const claim = this.#options.claimIn(this.#state);
+    const [session, claims] = [this.session.id, claim !== undefined];
+    if (session !== undefined && session !== this.#recorded.session)
+      context.record(clientSessionDraft(number, "session", session));
+    if (claims !== this.#recorded.claims) context.record(claimDraft(number, claim));
+    this.#recorded = { session, claims };
   }
 
   async #send(request: RecipeRequest): Promise<void> {
@@ -171,6 +196,7 @@ export class RecipeClient<State extends Value, Command extends string> {
     const { state, request } = this.#options.decisions.decide(before, event);
     this.#state = state;
     this.#request = request;
+    this.#recordClaim();
     this.#options.onDecision?.(state, before, event);
     this.#wake();
     this.#tellEvents();

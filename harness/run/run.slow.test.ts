@@ -83,9 +83,9 @@ test("elects leaders under faults, and fencing tokens never decrease", async () 
   expect(await zabcheck("run", "leader-election", ...short, "--json")).toBe(0);
   const { history } = JSON.parse(stdout) as { history: string };
   const { events } = await readHistory(history);
-  const led = events.filter(({ process, f }) => process === "leaders" && f === "lead");
+  const led = events.filter(({ f }) => f === "believes");
   expect(led.length).toBeGreaterThan(5);
-  expect(new Set(led.map(({ value }) => (value as { candidate: string }).candidate)).size).toBeGreaterThan(5);
+  expect(new Set(led.map(({ value }) => (value as { znode: string }).znode)).size).toBeGreaterThan(5);
 });
 
 test("finds a seeded defect, prints it, and exits 1", async () => {

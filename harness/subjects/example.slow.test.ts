@@ -36,9 +36,9 @@ test("the example leads as it should, and one that does not wait for its turn is
   const wrong = right.replace("await look();\n  },", "lead(true);\n  },");
   expect(wrong).not.toBe(right);
   const [first, second] = await Promise.all([verdictOn(right, 1), verdictOn(wrong, 2)]);
-  expect(first).toMatch(/^holds {5}one-holder /m);
+  expect(first).toMatch(/^holds {5}OneLeader /m);
   expect(first).toMatch(/^holds {5}progress /m);
-  expect(second).toMatch(/^VIOLATED {2}one-holder /m);
+  expect(second).toMatch(/^VIOLATED {2}OneLeader /m);
 });
 
 const recipes = join(import.meta.dirname, "testing", "recipes.mjs");
@@ -47,7 +47,7 @@ const recipes = join(import.meta.dirname, "testing", "recipes.mjs");
 test.each(
   sampled<[string, string]>(
     [
-      ["lock", "one-holder"],
+      ["lock", "Exclusion"],
       ["queue", "queue-order"],
       ["double-barrier", "double-barrier"],
       ["membership", "final-members"],

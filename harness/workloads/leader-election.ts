@@ -1,5 +1,4 @@
-import { checkHolders, checkLeadership } from "../../checkers/index.ts";
-import type { Zxid } from "../../model/index.ts";
+import { checkClaimedTokens, checkHerd, checkHolders, checkLeadership } from "../../checkers/index.ts";
 import {
   acceptToken,
   candidateDecisions,
@@ -7,18 +6,19 @@ import {
   electionRoot,
   formatTokens,
   guardPath,
-  leadershipDraft,
+  electionVariants,
+  oneLeader,
   parseTokens,
   type CandidateCommand,
   type CandidateState,
-  type RecipeEvent,
-  type StepReason,
+  type Guard,
 } from "../../model/recipes/index.ts";
+import { ClientOperations } from "../clients/client-operations.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
 import { RecipeClient } from "../clients/recipe-client.ts";
 import type { Worker } from "../clients/worker.ts";
 import { oneAtATime } from "../subjects/one-at-a-time.ts";
-import { writesLinearizable } from "./checks.ts";
+import { progress, writesLinearizable } from "./checks.ts";
 import { count, milliseconds, probability } from "./options.ts";
 import { type Workload, type Check, root } from "./workload.ts";
 
@@ -27,15 +27,19 @@ export interface LeaderElectionOptions {
   readonly leadMs: number;
   /** The longest pause between two candidacies, in ms. */
   readonly restMs: number;
-  /** The probability that a leader crashes instead of resigning. */
+  /** The probability that a leader stalls until its session has expired, instead of resigning. */
   readonly crash: number;
+  /** The probability that a candidate does not wait for its turn, and closes its session. */
+  readonly quit: number;
 }
 
-/** There is one lowest candidate at each zxid, and fencing tokens increase. Overlapping leaderships are classified. */
+/** One client leads at a time, there is one lowest candidate at each zxid, and fencing tokens increase. */
 const leadership: Check = {
   name: "leadership",
   run: (history) => checkLeadership(history),
 };
+
+const noHerd: Check = { name: "no-herd", run: (history) => checkHerd(history, () => true) };
 
 /**
  * The leader election recipe, in which each candidate watches the one before it. Clients join, lead, resign and
@@ -51,7 +55,9 @@ export const leaderElection: Workload<LeaderElectionOptions> = {
     leadMs: count(150, 1, 3_600_000),
     restMs: milliseconds(100),
     crash: probability(0.05),
+    quit: probability(0.1),
   },
+  variants: Object.keys(electionVariants).filter((name) => name !== "recipe"),
 
   async setup(session) {
     for (const path of [root, electionRoot, candidatesPath, guardPath])
@@ -59,9 +65,13 @@ export const leaderElection: Workload<LeaderElectionOptions> = {
   },
 
   async work(worker, options) {
-    const candidate = new Candidate(worker, options);
-    while (await worker.pace()) await candidate.standOnce();
-    await candidate.close();
+    const candidate = new Candidate(worker);
+    while (await worker.pace()) await candidate.standOnce(options);
+    return async () => {
+      // It finishes its candidacy, and leads once more.
+      for (let turn = 0; turn < 2; turn++) await candidate.standOnce(undisturbed);
+      await candidate.close();
+    };
   },
 
   async read(session) {
@@ -70,126 +80,122 @@ export const leaderElection: Workload<LeaderElectionOptions> = {
     await session.perform({ op: "getChildren", path: candidatesPath }, { synced: true });
   },
 
-  checks: [leadership, writesLinearizable((path) => path === guardPath)],
+  functions: ["lead"],
+  checks: [leadership, noHerd, progress, writesLinearizable((path) => path === guardPath)],
   programs: {
     task: oneAtATime("lead", "leave"),
     functions: ["lead", "leave"],
-    check: { name: "one-holder", run: checkHolders },
+    check: {
+      name: oneLeader.name,
+      run: (history) => [checkHolders(history, oneLeader), checkClaimedTokens(history)],
+    },
   },
 };
 
-/** The longest delay before a leader notices that it has lost the leadership. */
-const sliceMs = 20;
+const undisturbed: LeaderElectionOptions = { leadMs: 1, restMs: 0, crash: 0, quit: 0 };
 
 const appendAttemptsMax = 20;
 
-interface Belief {
-  readonly candidate: string;
-  readonly token: Zxid;
-  readonly session: string;
-}
+/** How long a leader stalls, in session timeouts. Its successor has written by then. */
+const stallTimeouts = 2;
 
 type Leading = Extract<CandidateState, { phase: "leading" }>;
+
+/** The guarded znode's new data, and the version that it replaces. */
+type GuardedWrite = { readonly data: string; readonly version: number };
 
 /** One client that stands for election repeatedly. */
 class Candidate {
   readonly #worker: Worker;
-  readonly #options: LeaderElectionOptions;
   readonly #client: RecipeClient<CandidateState, CandidateCommand>;
-  #belief: Belief | undefined;
+  readonly #operations: ClientOperations;
+  readonly #guard: Guard;
 
-  constructor(worker: Worker, options: LeaderElectionOptions) {
+  constructor(worker: Worker) {
+    const { candidate, guard = "resource" } = electionVariants[worker.variant ?? "recipe"]!.change;
     this.#worker = worker;
-    this.#options = options;
+    this.#guard = guard;
+    this.#operations = new ClientOperations(worker);
     this.#client = new RecipeClient(worker, {
-      decisions: candidateDecisions(candidatesPath),
-      onDecision: ({ phase }, _, event) => {
-        if (phase !== "leading") this.#stopBelieving(reasonOf(event));
-      },
+      decisions: candidate(candidateDecisions(candidatesPath), candidatesPath),
+      claimIn: (state) =>
+        state.phase === "leading"
+          ? { token: state.token, znode: `${candidatesPath}/${state.node}` }
+          : undefined,
+      onDecision: (state) => this.#note(state),
     });
   }
 
   /** One candidacy, from joining to leaving. */
-  async standOnce(): Promise<void> {
+  async standOnce(options: LeaderElectionOptions): Promise<void> {
     const { random, context } = this.#worker;
-    await context.sleep(random.between(0, this.#options.restMs));
+    await context.sleep(random.between(0, options.restMs));
     if (this.#client.commands.includes("join")) this.#client.command("join", random.hex(16));
-    while (await this.#client.run(({ phase }) => phase === "leading" || phase === "out")) {
+    const patienceMs = random.chance(options.quit) ? random.between(1, options.leadMs) : Infinity;
+    while (await this.#client.run(({ phase }) => phase === "leading" || phase === "out", patienceMs)) {
       const { state } = this.#client;
-      if (state.phase !== "leading") return;
-      await this.#lead(state);
+      if (state.phase !== "leading" || context.stopping) return;
+      await this.#lead(state, options);
     }
+    if (context.stopping) return;
+    if (this.#operations.open !== undefined) this.#operations.fail("it did not wait any longer");
+    await this.close();
   }
 
-  async close(): Promise<void> {
-    this.#stopBelieving("resigned");
-    await this.#client.close();
+  close(): Promise<void> {
+    return this.#client.close();
   }
 
-  /** Leads until it resigns, crashes, is deposed, or no longer believes that it leads. */
-  async #lead(leading: Leading): Promise<void> {
+  /** Leads until it resigns, stalls, is deposed, or no longer believes that it leads. */
+  async #lead(leading: Leading, { leadMs, crash }: LeaderElectionOptions): Promise<void> {
     const { random, context } = this.#worker;
-    const isAccepted = await this.#append(leading);
-    if (this.#client.state !== leading) return;
-    if (isAccepted) {
-      this.#believe(leading);
-      const untilNs = context.cluster.clock.now() + 1e6 * random.between(1, this.#options.leadMs);
-      while (this.#believing && !context.stopping && context.cluster.clock.now() < untilNs)
-        await context.sleep(sliceMs);
-      if (this.#client.state !== leading) return;
-      if (!context.stopping && random.chance(this.#options.crash)) {
-        this.#stopBelieving("crashed");
-        this.#client.crash();
-        return;
-      }
-    }
-    this.#client.command("resign", "");
+    const isOver = (state: CandidateState): boolean => state !== leading;
+    const written = await this.#append(leading);
+    if (await this.#client.run(isOver, random.between(1, leadMs))) return;
+    if (!context.stopping && random.chance(crash)) await this.#stall(written);
+    else if (this.#client.commands.includes("resign")) this.#client.command("resign", "");
+    else await this.#client.run(isOver);
   }
 
-  /** Appends the token to the guarded znode. Returns false if there was a later leader, or if that is unknown. */
-  async #append(leading: Leading): Promise<boolean> {
-    const { session } = this.#client;
+  /** It is about to write again, and stops for so long that its session expires. Only the guarded znode can refuse the write. */
+  async #stall(write: GuardedWrite | undefined): Promise<void> {
+    const { context } = this.#worker;
+    this.#client.crash();
+    await this.#client.run(() => false, stallTimeouts * context.options.sessionTimeoutMs);
+    if (write !== undefined) await this.#write({ ...write, version: write.version + 1 });
+  }
+
+  /** Appends the token to the guarded znode. Returns the write, if it was acknowledged. */
+  async #append(leading: Leading): Promise<GuardedWrite | undefined> {
     for (let attempt = 0; attempt < appendAttemptsMax && this.#client.state === leading; attempt++) {
-      const read = await session.perform({ op: "getData", path: guardPath });
+      const read = await this.#client.session.perform({ op: "getData", path: guardPath });
       if (read.type !== "ok") continue;
       const { data, stat } = read.answer.result;
       const accepted = acceptToken(parseTokens(data ?? null) ?? [], leading.token);
-      if (typeof accepted === "string") return accepted === "accepted";
-      const version = stat?.version ?? -1;
-      const write = await session.perform({
-        op: "setData",
-        path: guardPath,
-        data: formatTokens(accepted),
-        version,
-      });
-      if (write.type === "ok") return true;
+      if (typeof accepted === "string") return undefined;
+      const write = { data: formatTokens(accepted), version: stat?.version ?? -1 };
+      if (await this.#write(write)) return write;
     }
-    return false;
+    return undefined;
   }
 
-  /** A getter, because the value can change while an operation is awaited. */
-  get #believing(): boolean {
-    return this.#belief !== undefined;
+  async #write({ data, version }: GuardedWrite): Promise<boolean> {
+    const expected = this.#guard === "resource" ? version : -1;
+    const { type } = await this.#client.session.perform({
+      op: "setData",
+      path: guardPath,
+      data,
+      version: expected,
+    });
+    return type === "ok";
   }
 
-  #believe({ node, token }: Leading): void {
-    const { session } = this.#client;
-    if (session.id === undefined) return;
-    this.#belief = { candidate: `${candidatesPath}/${node}`, token, session: session.id };
-    this.#worker.context.record(leadershipDraft({ f: "lead", process: session.process, ...this.#belief }));
+  /** The operation `lead` lasts while it waits for its turn. */
+  #note({ phase }: CandidateState): void {
+    const operations = this.#operations;
+    if (operations.open === undefined) {
+      if (phase !== "leading" && phase !== "leaving" && phase !== "out") operations.invoke("lead");
+    } else if (phase === "leading") operations.ok(this.#client.session.id);
+    else if (phase === "out") operations.info("the session expired");
   }
-
-  #stopBelieving(reason: StepReason): void {
-    const belief = this.#belief;
-    if (belief === undefined) return;
-    this.#belief = undefined;
-    this.#worker.context.record(
-      leadershipDraft({ f: "step", process: this.#client.session.process, ...belief, reason }),
-    );
-  }
-}
-
-/** The reason why a leader no longer leads. */
-function reasonOf({ type }: RecipeEvent): StepReason {
-  return type === "expired" || type === "disconnected" ? type : "resigned";
 }

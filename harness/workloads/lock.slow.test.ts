@@ -7,14 +7,14 @@ describe("lock", () => {
   test("is taken in turn under faults, and everybody gets it in the end", async () => {
     const { violated, outcome } = await trial("lock", { faults: trouble });
     expect(violated).toEqual([]);
-    for (const name of ["mutual-exclusion", "guard-writers", "no-herd", "progress"])
+    for (const name of ["Exclusion", "guard-writers", "no-herd", "progress"])
       expect([name, outcome(name)]).toEqual([name, "holds"]);
   });
 
   test("is held by two clients if one releases it after giving up, which the guarded znode also shows", async () => {
     const seeded = { variant: "fixed-path-never-held" };
     const { violated } = await trial("lock", { ...seeded, clients: 10, seed: 2 });
-    expect(violated).toEqual(expect.arrayContaining(["mutual-exclusion", "guard-writers"]));
+    expect(violated).toEqual(expect.arrayContaining(["Exclusion", "guard-writers"]));
   });
 
   test("wakes a herd if clients watch everyone before them", async () => {
@@ -33,14 +33,14 @@ describe("read/write lock", () => {
   test("is shared by readers and taken in turn by writers under faults", async () => {
     const { violated, outcome } = await trial("read-write-lock", { faults: trouble });
     expect(violated).toEqual([]);
-    for (const name of ["mutual-exclusion", "guard-writers", "guard-readers", "no-herd", "progress"])
+    for (const name of ["Exclusion", "guard-writers", "guard-readers", "no-herd", "progress"])
       expect([name, outcome(name)]).toEqual([name, "holds"]);
   });
 
   test("is violated if writers ignore readers, by possession and by changes that readers see", async () => {
     const seeded = { variant: "writers-ignore-readers" };
     const { violated } = await trial("read-write-lock", { ...seeded, time: "3s" });
-    expect(violated).toEqual(["mutual-exclusion", "guard-readers"]);
+    expect(violated).toEqual(["Exclusion", "guard-readers"]);
   });
 
   test("wakes a herd if readers watch each other", async () => {

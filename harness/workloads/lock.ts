@@ -3,10 +3,11 @@ import {
   checkGuardWriters,
   checkHerd,
   checkHolders,
-  checkLocks,
+  checkClaimedTokens,
 } from "../../checkers/index.ts";
 import { nodeName } from "../../model/index.ts";
 import {
+  exclusion,
   lockVariants,
   readWriteLockVariants,
   type Decisions,
@@ -61,17 +62,7 @@ const common = {
   crash: probability(0.01),
 };
 
-/**
- * The mistakes that a workload's clients can make. `fixed-path` needs a client that learns about the end of its session
- * while it believes that it holds the lock; here, it learns about the disconnection first. These clients also do release the
- * lock.
- */
-function mistakesOf(variants: Variants): readonly string[] {
-  const others = ["recipe", "fixed-path", "never-released"];
-  return Object.keys(variants).filter((name) => !others.includes(name));
-}
-
-const exclusion: Check = { name: "mutual-exclusion", run: (history) => checkLocks(history) };
+const oneHolder: Check = { name: exclusion.name, run: (history) => checkHolders(history, exclusion) };
 
 const guardWriters: Check = {
   name: "guard-writers",
@@ -100,11 +91,14 @@ export const lock: Workload<LockOptions> = {
   options: common,
   ...workOf("lock", lockVariants),
   functions: ["acquire-write", "release-write"],
-  checks: [exclusion, guardWriters, noHerd, progress],
+  checks: [oneHolder, guardWriters, noHerd, progress],
   programs: {
     task: oneAtATime("acquire", "release"),
     functions: ["acquire", "release"],
-    check: { name: "one-holder", run: checkHolders },
+    check: {
+      name: exclusion.name,
+      run: (history) => [checkHolders(history, exclusion), checkClaimedTokens(history)],
+    },
   },
 };
 
@@ -115,7 +109,7 @@ export const readWriteLock: Workload<LockOptions> = {
   options: { ...common, reads: probability(0.7) },
   ...workOf("read-write-lock", readWriteLockVariants),
   functions: ["acquire-read", "acquire-write", "release-read", "release-write"],
-  checks: [exclusion, guardWriters, guardReaders, noHerd, progress],
+  checks: [oneHolder, guardWriters, guardReaders, noHerd, progress],
 };
 
 function workOf(
@@ -123,7 +117,7 @@ function workOf(
   variants: Variants,
 ): Pick<Workload<LockOptions>, "variants" | "setup" | "work" | "read"> {
   return {
-    variants: mistakesOf(variants),
+    variants: Object.keys(variants).filter((name) => name !== "recipe"),
 
     async setup(session, { keys }) {
       await createIfAbsent(session, root, "");
@@ -177,6 +171,10 @@ class Locker {
     this.#operations = new ClientOperations(worker);
     this.#client = new RecipeClient(worker, {
       decisions,
+      claimIn: (state) =>
+        state.phase === "holding"
+          ? { key: name, znode: `${lockPath(name)}/${state.node}`, shared: state.mode === "read" }
+          : undefined,
       onDecision: (state, before, event) => this.#note(state, before, event),
     });
   }
@@ -211,7 +209,8 @@ class Locker {
         this.#client.crash();
         return;
       }
-      this.#client.command("release", random.hex(16));
+      if (this.#client.commands.includes("release")) this.#client.command("release", random.hex(16));
+      else if (!(await this.#client.run((now) => now !== state))) return;
     }
   }
 

@@ -3,7 +3,7 @@ export const recipeKinds = {
   // Locks and elections.
   /** Two clients held a lock, or led, at the same time. */
   "two-holders": "data",
-  /** A program kept its role long after another one had got it. */
+  /** A client kept its role beside another one, although it could know that its session had ended. */
   "unaware-holder": "data",
   /** A guarded znode was written with an older token after a newer one. */
   "overlapping-writers": "data",
@@ -13,10 +13,6 @@ export const recipeKinds = {
   "repeated-token": "data",
   /** A later holder did not get a greater fencing token. */
   "falling-token": "data",
-  /** A client led with a candidate that never had the lowest number. */
-  "leader-never-lowest": "data",
-  /** A client led before it had seen its candidate become the lowest. */
-  "leader-too-early": "data",
   /** The guarded znode does not hold a list of tokens. */
   "malformed-tokens": "conduct",
   /** The tokens in the guarded znode do not increase. */

@@ -1,7 +1,7 @@
 import type { Event } from "../history/events.ts";
 import { fieldsOf } from "../json.ts";
 import type { EventDraft } from "../sequential/index.ts";
-import { type ProgramEvent, programProcess } from "./program-events.ts";
+import { clientOfProgram, type ProgramEvent, programProcess } from "./program-events.ts";
 
 /*
  * THE HISTORY OF AN ELECTION OR A LOCK is the same for a model, for our own clients and for somebody else's program. It has
@@ -11,6 +11,18 @@ import { type ProgramEvent, programProcess } from "./program-events.ts";
  *   `believes` that it claims to lead or to hold the lock, and `believes-no-more` that it has withdrawn that claim;
  * - operations of the process "client-N" (client-operations.ts), which last while it waits for its turn.
  */
+
+/** The guarantee of an election, in the model and in the checker. */
+export const oneLeader = {
+  name: "OneLeader",
+  meaning: "Two clients lead at once only if the session of one has ended, and it cannot know that yet.",
+} as const;
+
+/** The same for a lock. */
+export const exclusion = {
+  name: "Exclusion",
+  meaning: "While one client holds the lock for writing, no other client with a live session holds it.",
+} as const;
 
 /** What a client says when it claims to lead, or to hold a lock. A program need not say any of it. */
 export type Claim = {
@@ -31,7 +43,11 @@ export function claimDraft(client: number, claim: Claim | undefined): EventDraft
 }
 
 /** Client `client` uses this session from here on; or whoever ended the session says so, although the client may not know. */
-export function clientSessionDraft(client: number, f: "session" | "session-ended", session: string): EventDraft {
+export function clientSessionDraft(
+  client: number,
+  f: "session" | "session-ended",
+  session: string,
+): EventDraft {
   return { process: programProcess(client), type: "info", f, value: session };
 }
 
@@ -44,4 +60,46 @@ export function claimOf({ value }: Event): Claim {
     ...(typeof key === "string" && { key }),
     ...(shared === true && { shared }),
   };
+}
+
+/** The interval in which one client claims to lead, or to hold a lock. */
+export interface Tenure extends Claim {
+  readonly process: Event["process"];
+  /** The session on which it last heard from a server before its claim; undefined if it has none. */
+  readonly session: string | undefined;
+  readonly begin: Event;
+  /** Undefined if it lasts until the end of the history. */
+  end?: Event;
+}
+
+/** All tenures, in the order in which they begin. O(n). */
+export function tenuresIn(events: readonly Event[]): readonly Tenure[] {
+  const tenures: Tenure[] = [];
+  const open = new Map<Event["process"], Tenure>();
+  const clients = clientsOfSessions(events);
+  const sessions = new Map<Event["process"] | undefined, string>();
+  for (const event of events) {
+    const { process, type, f, value, session } = event;
+    if (type === "ok" && f !== "ping" && session !== undefined) sessions.set(clients.get(session), session);
+    if (type !== "info") continue;
+    const current = open.get(process);
+    if (f === "session" && typeof value === "string") sessions.set(process, value);
+    else if (f === "believes" && current === undefined) {
+      const tenure = { ...claimOf(event), process, session: sessions.get(process), begin: event };
+      tenures.push(tenure);
+      open.set(process, tenure);
+    } else if ((f === "believes-no-more" || f === "killed") && current !== undefined) {
+      current.end = event;
+      open.delete(process);
+    }
+  }
+  return tenures;
+}
+
+/** The process "program-N" of each session that belongs to a client of the election. */
+export function clientsOfSessions(events: readonly Event[]): ReadonlyMap<string, Event["process"]> {
+  const granted = events.filter(
+    ({ process, f }) => f === "session" && clientOfProgram(process) !== undefined,
+  );
+  return new Map(granted.map(({ process, value }) => [String(value), process]));
 }

@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { candidatesPath, guardPath, leadershipDraft } from "../../../model/recipes/index.ts";
+import { candidatesPath, guardPath, claimDraft, clientSessionDraft } from "../../../model/recipes/index.ts";
 import {
   type Event,
   HistoryBuilder,
@@ -7,6 +7,7 @@ import {
   type Json,
   RequestPreparation,
   type WriteRequest,
+  type ZnodeAnswer,
   znodeCompletion,
   znodeInvocation,
   type ZnodeRequest,
@@ -81,25 +82,43 @@ export class ElectionRecorder {
   act(process: number, request: ZnodeRequest): number {
     const session = `0x${process + 1}`;
     this.builder.add(znodeInvocation(process, request));
-    let answer;
-    if (isWrite(request)) {
-      const header = { session, cxid: 0, zxid: ++this.#zxid, timeMs: 0 };
-      answer = this.#server.apply(header, this.#leader.prepare(header, request as WriteRequest));
-      this.#leader.applied(this.#zxid);
-    } else answer = this.#server.answer(request as never, session);
+    const answer = this.#answer(session, request);
     const where = { session, server: "s1" };
     this.builder.add(znodeCompletion(process, request, { outcome: "answered", answer, xid: 1 }, where));
     return answer.error === null ? (answer.result.stat?.czxid ?? 0) : 0;
   }
 
-  create(process: number, path: string, mode: "persistent" | "ephemeral-sequential" = "persistent"): number {
+  create(
+    process: number,
+    path: string,
+    mode: "persistent" | "ephemeral" | "ephemeral-sequential" = "persistent",
+  ): number {
     return this.act(process, { op: "create", path, data: "", mode });
   }
 
-  believe(f: "lead" | "step", process: number, node: string, token: number): void {
-    const candidate = `${candidatesPath}/${node}`;
-    const shared = { process, session: `0x${process + 1}`, candidate, token };
-    this.builder.add(leadershipDraft(f === "lead" ? { f, ...shared } : { f, ...shared, reason: "resigned" }));
+  claim(process: number, claims: boolean): void {
+    this.builder.add(clientSessionDraft(process, "session", `0x${process + 1}`));
+    this.builder.add(claimDraft(process, claims ? {} : undefined));
+  }
+
+  /** The session ends, and the history does not say so. */
+  expire(process: number): void {
+    this.#answer(`0x${process + 1}`, { op: "closeSession" });
+  }
+
+  /** The request takes effect, and its reply is lost. */
+  actUnanswered(process: number, request: ZnodeRequest): void {
+    const session = `0x${process + 1}`;
+    this.builder.add({ ...znodeInvocation(1000 + this.#zxid, request), session });
+    this.#answer(session, request);
+  }
+
+  #answer(session: string, request: ZnodeRequest): ZnodeAnswer {
+    if (!isWrite(request)) return this.#server.answer(request as never, session);
+    const header = { session, cxid: 0, zxid: ++this.#zxid, timeMs: 0 };
+    const answer = this.#server.apply(header, this.#leader.prepare(header, request as WriteRequest));
+    this.#leader.applied(this.#zxid);
+    return answer;
   }
 }
 

@@ -10,7 +10,7 @@ export const curator696: OtherDefect = {
       compares: "curator",
       affected: ["5.5.0", "5.4.0", "5.6.0"],
       unaffected: ["5.7.0", "5.3.0", "5.8.0", "5.9.0"],
-      shows: { violates: "one-holder" },
+      shows: { violates: "OneLeader" },
       run: { workload: "leader-election", ...twoCandidates, time: "60s" },
       steps: ["wait 3s", "kill s1", "kill s2", "kill s3", "wait 6s", "heal", "wait 18s", "end"],
     },

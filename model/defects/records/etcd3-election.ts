@@ -9,7 +9,7 @@ export const etcd3Election: OtherDefect = {
       compares: "etcd3",
       affected: ["1.1.1", "1.1.0"],
       unaffected: ["1.1.2"],
-      shows: { violates: "one-holder" },
+      shows: { violates: "OneLeader" },
       run: { workload: "leader-election", system: "etcd", clients: 5, sessionTimeout: "500ms", time: "40s" },
     },
   ],

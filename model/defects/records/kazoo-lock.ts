@@ -9,7 +9,7 @@ export const kazooLock: OtherDefect = {
       compares: "kazoo",
       affected: ["ignores-lost"],
       unaffected: ["listens"],
-      shows: { violates: "one-holder" },
+      shows: { violates: "Exclusion" },
       run: {
         workload: "lock",
         clients: 2,

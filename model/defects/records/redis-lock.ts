@@ -10,7 +10,7 @@ export const redisLock: OtherDefect = {
       compares: "option",
       affected: ["wait=none"],
       unaffected: ["wait=all"],
-      shows: { violates: "one-holder" },
+      shows: { violates: "Exclusion" },
       run: { workload: "lock", system: "redis" },
       steps: cutLeader,
     },

@@ -29,6 +29,7 @@ import {
   type Players,
   type ServiceState,
 } from "../service/index.ts";
+import { oneLeader } from "../claims.ts";
 import { fairness } from "../liveness.ts";
 import {
   allowHerd,
@@ -152,23 +153,10 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
     actions: steps,
     fairness: fairness(steps, ["resign"]),
     invariants: [
-      invariant(
-        { name: "OneLeader", meaning: "At most one client leads whose session is alive." },
-        couples(all),
-        (now, a, b) => {
-          if (leads(now, a) && leads(now, b)) return false;
-          return leads(now, a) || leads(now, b) ? true : vacuous;
-        },
-      ),
-      invariant(
-        {
-          name: "OnlyZombiesOverlap",
-          meaning: "Two clients believe that they lead only if the session of one of them has expired.",
-        },
-        couples(all),
-        (now, a, b) =>
-          believes(now, a) && believes(now, b) ? isZombie(now, a) || isZombie(now, b) : vacuous,
-      ),
+      invariant(oneLeader, couples(all), (now, a, b) => {
+        if (!believes(now, a) && !believes(now, b)) return vacuous;
+        return !believes(now, a) || !believes(now, b) || isZombie(now, a) || isZombie(now, b);
+      }),
       invariant(
         {
           name: "OneMayWrite",

@@ -118,7 +118,7 @@ export const elections: Variants<ElectionChange> = {
   "guid-of-closing-session": {
     summary: "after a lost reply, a candidate mistakes the znode of its expired session for its new one",
     holds: false,
-    property: "OnlyZombiesOverlap",
+    property: "OneLeader",
     source: "CURATOR-498",
     parameters: { clients: 2, "sessions-expire": 1, "connection-losses": 1, candidacies: 2 },
     change: { candidate: deciding(keepsGuid) },
@@ -126,7 +126,7 @@ export const elections: Variants<ElectionChange> = {
   "keeps-leadership": {
     summary: "a leader keeps leading after a disconnection has ended its session",
     holds: false,
-    property: "OnlyZombiesOverlap",
+    property: "OneLeader",
     source: "CURATOR-444, CURATOR-653, CURATOR-696",
     parameters: { clients: 2, "sessions-expire": 1, "connection-losses": 0, candidacies: 2 },
     change: { candidate: deciding(keepsLeadership) },
@@ -134,7 +134,7 @@ export const elections: Variants<ElectionChange> = {
   "takes-leadership-back": {
     summary: "with a new session a candidate finds its old znode on a server that lags, and leads with it",
     holds: false,
-    property: "OnlyZombiesOverlap",
+    property: "OneLeader",
     source: "CURATOR-644, CURATOR-645",
     parameters: { clients: 2, "sessions-expire": 1, "connection-losses": 0, candidacies: 2 },
     change: { candidate: deciding(takesLeadershipBack) },
@@ -142,7 +142,7 @@ export const elections: Variants<ElectionChange> = {
   "lock-in-memory": {
     summary: "a lock in each process's own memory: a second process never sees it",
     holds: false,
-    property: "OnlyZombiesOverlap",
+    property: "OneLeader",
     source: "tutorials that show leader election within one process",
     parameters: { clients: 2, "sessions-expire": 0, "connection-losses": 0 },
     change: { candidate: inMemory },

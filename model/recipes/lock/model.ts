@@ -27,6 +27,7 @@ import {
   wakesOne,
   type Variants,
 } from "../recipe.ts";
+import { exclusion } from "../claims.ts";
 import { fairness } from "../liveness.ts";
 import { clientsOf, recipePresentation, treeOf, type Players, type ServiceState } from "../service/index.ts";
 import { modeOf, type LockState } from "./decisions.ts";
@@ -87,18 +88,10 @@ function build(
     fairness: fairness(steps, ["release"]),
     invariants: [
       // A writer excludes everybody. A zombie is a holder that does not know that its session expired.
-      invariant(
-        {
-          name: "Exclusion",
-          meaning:
-            "While one client holds the lock for writing, no other client with a live session holds it.",
-        },
-        couples(all),
-        (now, a, b) => {
-          if (!writes(now, a) && !writes(now, b)) return vacuous;
-          return !holds(now, a) || !holds(now, b) || isZombie(now, a) || isZombie(now, b);
-        },
-      ),
+      invariant(exclusion, couples(all), (now, a, b) => {
+        if (!writes(now, a) && !writes(now, b)) return vacuous;
+        return !holds(now, a) || !holds(now, b) || isZombie(now, a) || isZombie(now, b);
+      }),
     ],
     stepProperties: [
       stepProperty(

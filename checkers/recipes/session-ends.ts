@@ -1,0 +1,164 @@
+import {
+  childPath,
+  type Event,
+  noOwner,
+  nodeName,
+  parentPath,
+  parseWatchEvent,
+  sequenceNumber,
+} from "../../model/index.ts";
+import { readEvents } from "../zookeeper/history/read-events.ts";
+import type { Step } from "../zookeeper/history/steps.ts";
+
+/** An ephemeral znode, and the first operation that shows it. */
+interface Ephemeral {
+  readonly path: string;
+  readonly session: string;
+  readonly since: Step;
+}
+
+/** How many digits a server appends to the name of a sequential znode. */
+const sequenceDigits = 10;
+
+/**
+ * What a history shows about the ends of sessions. A session has ended if somebody ended it, if a server said so, or if one of its
+ * ephemeral znodes is gone although nobody deleted it. The history must have the deletes of all clients.
+ */
+export class SessionEnds {
+  readonly #events: readonly Event[];
+  readonly #connected = new Set<string | undefined>();
+  readonly #notices = new Map<string | undefined, Event>();
+  /** By session: the index of an event at which it had ended, may have ended, and was still alive. */
+  readonly #ended = new Map<string | undefined, number>();
+  readonly #perhapsEnded = new Map<string | undefined, number>();
+  readonly #alive = new Map<string | undefined, number>();
+  /** The deletes that succeeded or stayed unanswered, by path. */
+  readonly #deletes = new Map<string, Step[]>();
+  /** The sessions of unanswered creates, by the path that they asked for. */
+  readonly #creators = new Map<string, Set<string>>();
+  /** The ephemeral znodes at the zxid that the replay has reached, and all that it has met. */
+  readonly #present = new Map<string, Ephemeral>();
+  readonly #met = new Map<string, Ephemeral>();
+
+  constructor(events: readonly Event[]) {
+    this.#events = events;
+    const { steps } = readEvents(events);
+    for (const step of steps) this.#noteRequest(step);
+    const answered = steps.filter((step) => step.isAnswered && step.zxid > 0);
+    // A read with the zxid of a write comes after it.
+    answered.sort((a, b) => a.zxid - b.zxid || Number(b.isWrite) - Number(a.isWrite));
+    for (const step of answered) this.#replay(step);
+    for (const event of events) this.#noteEvent(event);
+  }
+
+  /** "perhaps ended" means that an unanswered delete explains the evidence just as well. */
+  stateAt(session: string | undefined, { index }: Event): "ended" | "perhaps ended" | "not ended" {
+    if ((this.#alive.get(session) ?? -1) > index) return "not ended";
+    if ((this.#ended.get(session) ?? Infinity) < index) return "ended";
+    return (this.#perhapsEnded.get(session) ?? Infinity) < index ? "perhaps ended" : "not ended";
+  }
+
+  /** The event from which the session's own client knows of its end. */
+  noticeOf(session: string | undefined): Event | undefined {
+    return this.#notices.get(session);
+  }
+
+  /** False if the history lacks the session's traffic. */
+  isRecorded(session: string | undefined): boolean {
+    return this.#connected.has(session);
+  }
+
+  #noteRequest(step: Step): void {
+    const { session, outcome } = step;
+    if (outcome === "ok" && step.hasPosition && step.op !== "closeSession")
+      this.#alive.set(session, step.invokedAt);
+    if (outcome !== "ok" && outcome !== "unknown") return;
+    for (const { op, path, mode } of partsOf(step)) {
+      if (op === "delete") {
+        if (!this.#deletes.has(path)) this.#deletes.set(path, []);
+        this.#deletes.get(path)!.push(step);
+      }
+      if (outcome === "unknown" && mode === "ephemeral-sequential")
+        this.#creators.set(path, (this.#creators.get(path) ?? new Set<string>()).add(session));
+    }
+  }
+
+  #noteEvent(event: Event): void {
+    const { f, session, index, value } = event;
+    if (f === "session-ended") lower(this.#ended, String(value), index);
+    if (session === undefined) return;
+    if (f === "connect") this.#connected.add(session);
+    if (f === "session-expired" || f === "closeSession" || event.error === "SessionExpired") {
+      lower(this.#ended, session, index);
+      if (!this.#notices.has(session)) this.#notices.set(session, event);
+    }
+    // Old servers send no zxid with a watch event. So it counts only for a path that no other znode can have had.
+    const watch = parseWatchEvent(event);
+    if (watch?.type !== "NodeDeleted" || sequenceNumber(nodeName(watch.path)) === undefined) return;
+    const znode = this.#met.get(watch.path);
+    if (znode !== undefined && !this.#deletes.has(watch.path)) lower(this.#ended, znode.session, index);
+  }
+
+  #replay(step: Step): void {
+    const { path, stat, children } = step;
+    if (step.error === "NoNode" && step.op !== "create") this.#isAbsent(path, step);
+    if (step.outcome !== "ok") return;
+    for (const [i, part] of partsOf(step).entries()) {
+      if (part.op === "delete") this.#present.delete(part.path);
+      if (part.op !== "create") continue;
+      const result = step.results?.[i];
+      const created = result?.op === "create" ? result.path : step.created;
+      this.#isAbsent(created, step);
+      if (part.mode?.startsWith("ephemeral") === true) this.#isOwned(created, step.session, step);
+    }
+    if (step.readsTree && stat !== undefined && stat.ephemeralOwner !== noOwner)
+      this.#isOwned(path, stat.ephemeralOwner, step);
+    if (children !== undefined) this.#isListed(new Set(children.map((name) => childPath(path, name))), step);
+  }
+
+  #isListed(paths: ReadonlySet<string>, list: Step): void {
+    for (const path of this.#present.keys())
+      if (parentPath(path) === list.path && !paths.has(path)) this.#isAbsent(path, list);
+    for (const path of paths) {
+      const [creator, other] = this.#creators.get(path.slice(0, -sequenceDigits)) ?? [];
+      if (!this.#present.has(path) && creator !== undefined && other === undefined)
+        this.#isOwned(path, creator, list);
+    }
+  }
+
+  #isOwned(path: string, session: string, since: Step): void {
+    if (this.#present.get(path)?.session === session) return;
+    this.#isAbsent(path, since);
+    for (const znodes of [this.#present, this.#met]) znodes.set(path, { path, session, since });
+  }
+
+  #isAbsent(path: string, seen: Step): void {
+    const znode = this.#present.get(path);
+    if (znode === undefined) return;
+    this.#present.delete(path);
+    const unanswered = (this.#deletes.get(path) ?? []).filter(
+      (each) =>
+        !each.isAnswered && each.completedAt > znode.since.invokedAt && each.invokedAt < seen.completedAt,
+    );
+    // Its owner has given it up.
+    if (unanswered.some(({ session }) => session === znode.session)) return;
+    // This reply may have been delayed, but the znode was gone as soon as anybody saw its zxid.
+    const first = this.#events.find(({ zxid = 0 }) => zxid >= seen.zxid);
+    lower(
+      unanswered.length === 0 ? this.#ended : this.#perhapsEnded,
+      znode.session,
+      first?.index ?? seen.completedAt,
+    );
+  }
+}
+
+/** The operations of a multi, or else the request itself. */
+function partsOf(
+  step: Step,
+): readonly { readonly op: string; readonly path: string; readonly mode?: string | undefined }[] {
+  return step.op === "multi" ? step.operations : [step];
+}
+
+function lower(indexes: Map<string | undefined, number>, session: string, index: number): void {
+  indexes.set(session, Math.min(index, indexes.get(session) ?? Infinity));
+}
