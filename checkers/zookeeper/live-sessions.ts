@@ -39,6 +39,8 @@ export function checkLiveSessions(events: readonly Event[]): Verdict {
   const closed = new Set(
     events.flatMap(({ f, type, session }) => (f === "closeSession" && type !== "invoke" ? [session] : [])),
   );
+  for (const { f, value } of events)
+    if (f === "session-ended" && typeof value === "string") closed.add(value);
   const faults = faultPeriods(events);
   const timeouts = new Map<string, number>();
   let from = 0;

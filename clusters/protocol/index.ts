@@ -4,6 +4,6 @@ export { ProtocolError } from "./errors.ts";
 export { askServer, parseServerStatus, type ServerStatus } from "./four-letter-words.ts";
 export * from "./disk/index.ts";
 
-export { grantedSession, writeDetector, type WriteKind } from "./write-detector.ts";
+export { grantedSession, type Packet, PacketSplitter, type Piece, requestNames } from "./packet-splitter.ts";
 
 export { sendLoneCheck } from "./lone-check.ts";

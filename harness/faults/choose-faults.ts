@@ -24,6 +24,7 @@ const groups: ReadonlyMap<string, readonly Family[]> = new Map<string, readonly 
   ["disks", families.filter(breaksDisks)],
   ["no-disks", families.filter((family) => !breaksDisks(family))],
   ["aimed", aimedFamilies],
+  ["systematic", []],
   ["none", []],
 ]);
 
@@ -38,12 +39,12 @@ export function chooseFaults(list: string): ChosenFaults {
       clientFaults: ofClients,
       isOpen: false,
     };
-  if (names.size > 1)
+  if (names.size > 1 || (word === "systematic" && list !== word))
     throw new InputError(
       `the faults '${word}' cannot be part of a list`,
       `use ${word} alone, or name single faults`,
     );
-  return { families: groups.get(word)!, clientFaults: ofClients, isOpen: word !== "none" };
+  return { families: groups.get(word)!, clientFaults: ofClients, isOpen: groups.get(word)!.length > 0 };
 }
 
 /** A family, and whether an ensemble supports it. */

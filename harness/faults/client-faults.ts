@@ -31,7 +31,7 @@ export interface TimedClientFault {
   readonly startMs: number;
   readonly holdMs: number;
   readonly family: ClientFault;
-  readonly plan: { readonly target?: string; readonly write?: "create" | "other" };
+  readonly plan: { readonly target?: string; readonly request?: "create" | "read" | "other" };
 }
 
 /** Applies such a fault for `holdMs`, and calls `begun` if and when it takes effect. */
@@ -67,18 +67,18 @@ export function drawClientFaults(
     for (let startMs = Math.min(drawn(pauses), Math.round(time / 3)); chosen.length > 0 && startMs < time;) {
       const family = random.pick(chosen);
       const isLoss = family === "lose-reply";
-      // A lost reply waits for the client's next write, until the next one is due.
+      // A lost reply waits for the client's next request, until the next one is due.
       const holdMs =
         family === "kill-client"
           ? 0
           : drawn(isLoss ? pauses : family === "freeze-clients" ? allFrozen : lengths);
-      // A client mostly waits for something that it holds or will hold, so its next write would rarely be a create.
-      const write = isLoss ? { write: random.chance(0.6) ? ("create" as const) : ("other" as const) } : {};
+      // A client mostly waits for something that it holds or will hold, so its next request would rarely be a create.
+      const request = isLoss ? { request: random.pick(["create", "create", "read", "other"] as const) } : {};
       faults.push({
         startMs,
         holdMs,
         family,
-        plan: { ...(target === undefined ? {} : { target }), ...write },
+        plan: { ...(target === undefined ? {} : { target }), ...request },
       });
       startMs += holdMs + (isLoss ? 1 : drawn(pauses));
     }

@@ -14,6 +14,7 @@ import { type StrikeClients, isClientFault } from "./client-faults.ts";
 import type { AimedFamily } from "./families/fault-family.ts";
 import { plainFamilies } from "./families/index.ts";
 import { aimedFamily, faultsMax, type Schedule, type TimedFault, stepFamily } from "./schedule.ts";
+import type { TakeProgramStep } from "./program-steps.ts";
 import { Script } from "./script.ts";
 import type { SeenMessages } from "./seen-messages.ts";
 import { formatStep } from "./step-text.ts";
@@ -54,6 +55,7 @@ interface FaultClients {
   readonly scripted?: ScriptedOperations | undefined;
   /** Absent unless they are programs. */
   readonly strike?: StrikeClients | undefined;
+  readonly direct?: TakeProgramStep | undefined;
 }
 
 interface Resolved {
@@ -168,6 +170,12 @@ export class FaultRunner {
         await this.#conclude(id);
         await this.#undo(entryOf(id), id, handles.get(id)!);
       },
+      direct: async (id, step) =>
+        this.#clients.direct?.(step, () => {
+          this.#applied++;
+          for (const action of ["apply", "applied", "undone"] as const)
+            this.#record({ id, action, ...entryOf(id) });
+        }),
       taken: (id) => this.#record({ id, action: "applied", ...entryOf(id) }),
     });
     const stop = await script.run(steps, faults.length);
@@ -224,7 +232,7 @@ export class FaultRunner {
       this.#record({ family, id, action: "apply", plan });
       this.#record({ family, id, action: "applied" });
     });
-    const error = family === "lose-reply" ? "the client sent no such write" : "no such program was running";
+    const error = family === "lose-reply" ? "the client sent no such request" : "no such program was running";
     this.#record(
       hasBegun ? { family, id, action: "undone" } : { family, id, action: "skipped", plan, error },
     );

@@ -61,7 +61,7 @@ export class RequestedFaults {
   take(texts: readonly string[]): Promise<void> {
     const steps = texts.map(parseStep);
     const impossible = steps.find(
-      (step) => needsInterposer(step) || step.do === "write" || step.do === "read",
+      (step) => needsInterposer(step) || ["write", "read", "program"].includes(step.do),
     );
     if (impossible !== undefined)
       throw new InputError(`the step '${formatStep(impossible)}' is only for a run`, "leave it out");

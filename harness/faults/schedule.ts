@@ -9,7 +9,7 @@ import { aimedFamilies } from "./families/aimed.ts";
 import { type AimedFamily, type FaultPlan, kindsOf } from "./families/fault-family.ts";
 import { allFamilies } from "./families/index.ts";
 import { formatStep, parseStep } from "./step-text.ts";
-import { type ScheduleStep, kindOfStep } from "./step.ts";
+import { type ScheduleStep, isFaultStep, kindOfStep } from "./step.ts";
 
 /** What happens to the servers in a run: faults at their own times, and beside them a script. */
 export interface Schedule {
@@ -51,9 +51,9 @@ export function faultsIn({
   return [
     ...faults.map(({ family, plan }, id) => ({ id, family, plan })),
     ...steps.flatMap((step, i) =>
-      kindOfStep(step) === undefined
-        ? []
-        : [{ id: faults.length + i, family: stepFamily, plan: { step: formatStep(step) } }],
+      isFaultStep(step)
+        ? [{ id: faults.length + i, family: stepFamily, plan: { step: formatStep(step) } }]
+        : [],
     ),
   ];
 }

@@ -16,11 +16,12 @@ import type { MessageLog, SeenMessages } from "./seen-messages.ts";
 import {
   faultOfStep,
   isSelected,
-  kindOfStep,
+  isFaultStep,
   type AwaitedRole,
   type MessageSelection,
   type ScheduleStep,
 } from "./step.ts";
+import type { ProgramStep } from "./program-steps.ts";
 
 /** How long a step waits for the servers. Starved ones can take half a minute to start. */
 const awaitedMs = 60_000;
@@ -38,6 +39,8 @@ export interface ScriptContext {
   readonly scripted?: ScriptedOperations | undefined;
   /** Applies a fault for the step with this id, and records it. Returns false if it could not be applied. */
   apply(id: number, fault: Fault, leader?: ServerName): Promise<boolean>;
+  /** Takes a step for copies of a program, and records it if it is a fault. */
+  direct?(id: number, step: ProgramStep): Promise<void>;
   /** Undoes the fault of the step with this id. */
   undo(id: number): Promise<void>;
   /** True when no more steps should be taken, although the run continues. */
@@ -83,7 +86,7 @@ export class Script {
       for (const step of steps) {
         if (this.#context.isOver?.() === true) return { stoppedAt: id, reason: "its time was up" };
         await this.#take(id, step);
-        if (kindOfStep(step) === undefined) this.#context.taken?.(id);
+        if (!isFaultStep(step)) this.#context.taken?.(id);
         id++;
       }
       return undefined;
@@ -185,6 +188,8 @@ export class Script {
             hit.some((each) => named.includes(each)),
         );
       }
+      case "program":
+        return this.#context.direct?.(id, step);
       case "pass":
         return this.#pass(step);
       case "expire":

@@ -15,6 +15,7 @@ import {
 } from "../../model/index.ts";
 import { formatDuration, parseDurationMs } from "../terminal/command-line.ts";
 import { nearest } from "../terminal/names.ts";
+import { formatProgramStep, parseProgramStep } from "./program-steps.ts";
 import type { AwaitedRole, FaultStep, MessageSelection, ScheduleStep, StepFault } from "./step.ts";
 
 /** What may follow the server in the step of a fault: a time, a percentage within bounds, or one of some words. */
@@ -148,6 +149,8 @@ const triggers: ReadonlyMap<string, MessageType> = new Map([
 
 /** Reads a step in the notation of docs/schedules.md. Throws InputError with the forms that begin like this text. */
 export function parseStep(text: string): ScheduleStep {
+  const ofProgram = parseProgramStep(text.trim());
+  if (ofProgram !== undefined) return ofProgram;
   const inMessages = text
     .trim()
     // Older schedules say "server-1".
@@ -180,6 +183,8 @@ export function parseStep(text: string): ScheduleStep {
 export function formatStep(given: ScheduleStep): string {
   const or = "orMs" in given ? ` or ${formatDuration(given.orMs)}` : "";
   switch (given.do) {
+    case "program":
+      return formatProgramStep(given);
     case "fault":
       return formatFault(given);
     case "undo":

@@ -8,6 +8,7 @@ import type {
   MessageEvent,
 } from "../../model/index.ts";
 import { between, linksBetween } from "./links.ts";
+import { type ProgramStep, isProgramFault } from "./program-steps.ts";
 
 /**
  * One step of a script, which takes its steps in sequence and can wait for the servers to act. step-text.ts reads and writes
@@ -18,6 +19,7 @@ import { between, linksBetween } from "./links.ts";
  */
 export type ScheduleStep =
   | FaultStep
+  | ProgramStep
   | { readonly do: "undo"; readonly kinds: readonly StepFault[]; readonly server: string }
   | ({ readonly do: "hold"; readonly instead?: "drop" | "cut" } & MessageSelection)
   | ({ readonly do: "release" | "pass" } & MessageSelection)
@@ -86,6 +88,11 @@ export function kindOfStep(step: ScheduleStep): FaultKind | undefined {
   if (step.do === "hold thread") return "hold-thread";
   if (step.do === "break") return "breakpoint";
   return step.do === "hold" ? "hold" : undefined;
+}
+
+/** True if the step strikes servers or programs. */
+export function isFaultStep(step: ScheduleStep): boolean {
+  return step.do === "program" ? isProgramFault(step) : kindOfStep(step) !== undefined;
 }
 
 /** The fault that a step means, once the servers that it hits are known. */

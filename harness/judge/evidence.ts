@@ -157,7 +157,8 @@ function steadyWrites({
   schedule,
   stoppedNs,
 }: StoredRun): AvailableEvidence["steadyWrites"] {
-  if (build === undefined || scriptedClientsIn(schedule) > 0) return undefined;
+  const isScenario = schedule.steps.some((step) => step.do === "program");
+  if (build === undefined || isScenario || scriptedClientsIn(schedule) > 0) return undefined;
   return { voters: cluster.voters, electionMs: timingOf(build.settings).electionMs, untilNs: stoppedNs };
 }
 

@@ -174,6 +174,8 @@ function checkTested(run: StoredRun, evidence: AvailableEvidence, byCheck: Verdi
     requestedFaults,
     machineLimits,
     durationMs,
+    search: manifest.search,
+    isViolated: [...byCheck.values()].flat().some(({ verdict }) => verdict === "violated"),
     workedMs: stoppedNs / 1e6,
     interrupted: manifest.status === "interrupted" || manifest.recovery === undefined,
     writeGap: isSteady ? longestWriteGap(events, stoppedNs) : undefined,

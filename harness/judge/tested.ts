@@ -2,7 +2,7 @@ import type { Verdict } from "../../checkers/index.ts";
 import { plural, type Event } from "../../model/index.ts";
 import { programOf } from "../../model/recipes/index.ts";
 import type { RunManifest, WriteGap } from "../../results/index.ts";
-import { describeMachineLimits } from "../../results/text/index.ts";
+import { describeMachineLimits, describeSearch } from "../../results/text/index.ts";
 import { type Answers, HistoryTally } from "../clients/tally.ts";
 import { type Schedule, faultsIn, stepFamily } from "../faults/schedule.ts";
 import { formatStep } from "../faults/step-text.ts";
@@ -17,6 +17,9 @@ export interface RunToTest {
   readonly schedule: Schedule;
   readonly requestedFaults: RunManifest["requestedFaults"];
   readonly machineLimits?: RunManifest["machineLimits"];
+  readonly search?: RunManifest["search"];
+  /** A search ends at its first violation. */
+  readonly isViolated?: boolean;
   readonly durationMs: number;
   /** How long the clients really worked, if that is known. */
   readonly workedMs?: number;
@@ -42,6 +45,7 @@ export function testedVerdict(run: RunToTest): Verdict {
   const reasons = [
     ...missingAnswers(operations),
     ...missingWork(run),
+    ...missingTrials(run),
     ...missingByMachine(run),
     ...missingFaults(run, faults),
     ...missingOwnProperties(run),
@@ -56,6 +60,8 @@ export function testedVerdict(run: RunToTest): Verdict {
   const limits = describeMachineLimits([run]);
   if (reasons.length > 0)
     return { ...named, verdict: "unknown", detail: [...reasons, ...limits].join(" "), counts };
+  if (run.search !== undefined)
+    return { ...named, verdict: "holds", detail: describeSearch(run.search), counts };
   const struck =
     planned.length === 0 ? "" : `, and ${applied} of ${plural(planned.length, "fault")} took effect`;
   return {
@@ -64,6 +70,17 @@ export function testedVerdict(run: RunToTest): Verdict {
     detail: `${answered.toLocaleString("en")} of ${plural(invoked, "operation")} ${invoked === 1 ? "was" : "were"} answered${struck}${limits.length === 0 ? "" : `. ${limits.join(" ")}`}`,
     counts,
   };
+}
+
+function missingTrials({ search, isViolated }: RunToTest): readonly string[] {
+  if (search === undefined || isViolated === true) return [];
+  const { scenarios, singles, unconfirmed } = search;
+  if (unconfirmed > 0)
+    return [
+      `${plural(unconfirmed, "trial")} failed, but not again with fresh copies: see the folder unconfirmed-1 beside the report.`,
+    ];
+  const isTooLittle = scenarios.tried < scenarios.of || singles.tried === 0;
+  return isTooLittle ? [`Only ${describeSearch(search)} were tried: increase --time.`] : [];
 }
 
 function countOperations({ events, clients }: RunToTest): ReadonlyMap<string, Answers> {
@@ -174,7 +191,8 @@ function reasonOf(ids: readonly number[], faults: ReadonlyMap<number, FaultResul
   return `${reason ?? "the run ended before"}.`;
 }
 
-function missingOwnProperties({ own }: RunToTest): readonly string[] {
+function missingOwnProperties({ own, search, isViolated }: RunToTest): readonly string[] {
+  if (search !== undefined && isViolated === true) return [];
   const isIdle =
     own.length > 0 && own.every(({ verdict, vacuous }) => verdict === "holds" && vacuous === true);
   if (!isIdle) return [];

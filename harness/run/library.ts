@@ -8,7 +8,8 @@ import { workloadNames } from "../workloads/index.ts";
 import type { Workload } from "../workloads/workload.ts";
 import { parseRunSpec } from "./parse-spec.ts";
 import { prepareRun } from "./prepare.ts";
-import { type RunResult, performRun } from "./run.ts";
+import type { RunResult } from "./run.ts";
+import { runOrSearch } from "./search.ts";
 import type { RunOptions } from "./spec.ts";
 
 /** A run as a program asks for it: the options of `zabcheck run`, with a workload or its name. */
@@ -50,7 +51,7 @@ export async function run({
   if (typeof workload !== "string" && workloadNames.includes(name))
     throw new InputError(`a built-in workload is named '${name}'`, "give yours another name");
   const prepared = await prepareRun(parseRunSpec(name, options, String), noProgress, overrides);
-  return runOutputOf(await performRun(prepared, { results, progress: noProgress, signal }));
+  return runOutputOf(await runOrSearch(prepared, { results, progress: noProgress, signal }));
 }
 
 /** Also the object that `zabcheck run --json` prints. */

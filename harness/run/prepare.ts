@@ -9,6 +9,7 @@ import { drawSchedule } from "../faults/draw-schedule.ts";
 import { type Family, kindsOf } from "../faults/families/fault-family.ts";
 import { allFamilies } from "../faults/families/index.ts";
 import { type Schedule, kindsOfFaults, scriptedClientsIn } from "../faults/schedule.ts";
+import { copiesIn } from "../faults/program-steps.ts";
 import { formatStep } from "../faults/step-text.ts";
 import { type ScheduleStep, needsInterposer } from "../faults/step.ts";
 import { named } from "../terminal/named.ts";
@@ -77,11 +78,14 @@ export async function prepareRun(
     given === undefined &&
     ["all", "no-disks"].includes(asked.faults) &&
     new Random(asked.seed).fork("upgrade").chance(upgradeShare);
+  const copies = copiesIn(given?.steps.filter((step) => step.do === "program") ?? []);
   const spec = {
     ...(drawsUpgrade ? await withReadyUpgrade(fitted) : fitted),
     schedule: asked.schedule && given,
+    clients: Math.max(fitted.clients, copies),
   };
-  const clients = prepareClients(spec, workload);
+  const clients = prepareClients(spec, workload, copies > 0);
+  if (copies > 0 || spec.faults === "systematic") requireScenarios(spec, workload);
   requireMemory(spec, given);
   if (spec.programImage !== undefined) await prepareProgramImage(spec.programImage, progress.note);
   const breakpoints = given?.steps.flatMap((step) => (step.do === "break" ? [step.breakpoint] : []));
@@ -141,8 +145,26 @@ export async function prepareRun(
   }
 }
 
+function requireScenarios(spec: RunSpec, { programs }: Workload): void {
+  if (
+    spec.program === undefined ||
+    programs?.task.turns === undefined ||
+    (spec.system ?? spec.connect) !== undefined
+  )
+    throw new InputError(
+      "systematic faults, and steps such as 'c0 joins', are for programs in an election or at a lock",
+      "run leader-election or lock with --program, and without --system and --connect",
+    );
+  if (spec.faults === "systematic" && spec.clients < 2)
+    throw new InputError("systematic faults need at least two copies", "leave --clients out");
+}
+
 /** The clients of a run: the workload's own, or copies of a program. Throws InputError if they do not fit the spec. */
-export function prepareClients(spec: RunSpec, workload: Workload): PreparedWorkload {
+export function prepareClients(
+  spec: RunSpec,
+  workload: Workload,
+  isDirected: boolean = false,
+): PreparedWorkload {
   const { variant, options } = spec;
   const own = hasPrograms(spec) ? [] : (workload.variants ?? []);
   if (variant !== undefined && !own.includes(variant)) {
@@ -176,6 +198,7 @@ export function prepareClients(spec: RunSpec, workload: Workload): PreparedWorkl
     command: spec.program,
     image: spec.programImage,
     system,
+    isDirected,
     options,
   });
 }

@@ -19,6 +19,8 @@ const failuresOfServers: ReadonlySet<string> = new Set(["no-quorum", "server-die
 
 /** How long clients may take to finish their operations after the ensemble serves again. */
 const settleMs = 30_000;
+/** The same after a scenario, whose last step has already waited for them. */
+const settleDirectedMs = 10_000;
 /**
  * Additional time in session timeouts, because clients that wait for a dead client or for a lost answer wait that
  * long.
@@ -84,7 +86,7 @@ export async function recover(
     };
   }
   const tookMs = (context.now() - healedNs) / 1e6;
-  await settle(context, settles);
+  await settle(context, settles, workload.direct === undefined ? settleMs : settleDirectedMs);
   const silent: string[] = [];
   const readable = cluster.kind === "system" ? [] : cluster.servers;
   for (const [i, server] of readable.entries()) {
@@ -133,10 +135,14 @@ async function undoAll(cluster: Cluster): Promise<string | undefined> {
   }
 }
 
-async function settle(context: RunContext, settles: readonly (Settle | void)[]): Promise<void> {
+async function settle(
+  context: RunContext,
+  settles: readonly (Settle | void)[],
+  forMs: number,
+): Promise<void> {
   const some = settles.filter((each) => each !== undefined);
   if (some.length === 0) return;
-  context.settle(settleMs + settleTimeouts * context.options.sessionTimeoutMs);
+  context.settle(forMs + settleTimeouts * context.options.sessionTimeoutMs);
   await Promise.all(some.map((each) => each()));
   // If the context is stopping again, the time was up.
   context.settled(context.stopping ? await context.cluster.hindrance() : undefined);

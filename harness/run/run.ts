@@ -55,6 +55,8 @@ export interface RunEnvironment {
   readonly origin?: RunManifest["origin"];
   /** The end of the counterexample that the run's steps follow. The page shows it beside the servers' logs. */
   readonly model?: ModelPicture | undefined;
+  /** The search that has chosen this run. It links the run if it keeps it. */
+  readonly search?: RunManifest["search"];
   /** False if nobody will look at the run, as for the trials of a search. */
   readonly report?: boolean;
 }
@@ -65,13 +67,14 @@ export interface RunEnvironment {
  */
 export async function performRun(
   request: PreparedRun,
-  { results, progress, signal, origin, model, report = true }: RunEnvironment,
+  { results, progress, signal, origin, model, search, report = true }: RunEnvironment,
 ): Promise<RunResult> {
   const { cluster, workload } = request;
   try {
     const directory = RunDirectory.create(results, {
       ...manifestOf(request),
       ...(origin === undefined ? {} : { origin }),
+      ...(search === undefined ? {} : { search }),
     });
     directory.update({ command: repeatingCommand(request.spec, directory) });
     const seen = needsMessages(request.schedule) ? new SeenMessages(cluster) : undefined;
@@ -91,7 +94,7 @@ export async function performRun(
       progress.stage("writing the report");
       await renderRun(directory.path);
     }
-    directory.link();
+    if (search === undefined) directory.link();
     return { directory: directory.path, history: directory.file("history"), manifest: directory.manifest };
   } finally {
     await cluster.stop();
@@ -169,7 +172,7 @@ async function record(
     endingWhen(context, () => isTimeUp),
     request.schedule,
     seen,
-    { scripted: context.options.scripted, strike: workload.strike },
+    { scripted: context.options.scripted, strike: workload.strike, direct: workload.direct },
   );
   const interrupted = (): void => context.stop();
   interruption.addEventListener("abort", interrupted);
@@ -197,7 +200,8 @@ async function record(
       const faulting = faults.run();
       // In virtual time, every workload writes often enough. A user's own ensemble gets only the requested load, and a
       // schedule may ask for silence.
-      const isSteady = cluster.kind === "docker" && context.options.scripted === undefined;
+      const isSteady =
+        cluster.kind === "docker" && (context.options.scripted ?? workload.direct) === undefined;
       const besides = isSteady ? [writeSteadily(context), ...(spec.vary ? [monitor(context)] : [])] : [];
       const failure = firstFailure([...workers, ...besides, faulting]);
       await Promise.race([

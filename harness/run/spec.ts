@@ -47,14 +47,17 @@ export class RunOptionTable {
   readonly faults: RunOption<string> = {
     ...text("list"),
     group: "Faults",
-    help: "comma-separated faults (see zabcheck docker faults), all, disks, no-disks, aimed (at moments of the protocol), or none",
+    help: "comma-separated faults (see zabcheck docker faults), all, disks, no-disks, aimed (at moments of the protocol), systematic (at each request of a program), or none",
     isHarmless: true,
     default: {
-      described: "none; command with --fault-command; lose-reply with --program",
-      derive({ faultCommand, program, schedule }, kind) {
+      described:
+        "none; command with --fault-command; with --program, systematic for elections and locks, else lose-reply",
+      derive({ faultCommand, program, schedule, workload, clients }, kind) {
         if (schedule !== undefined) return "none";
         if (faultCommand !== undefined) return "command";
-        return program === undefined || kind === "system" ? "none" : "lose-reply";
+        if (program === undefined || kind === "system") return "none";
+        const hasScenarios = workload === "leader-election" || workload === "lock";
+        return hasScenarios && kind !== "connected" && clients !== 1 ? "systematic" : "lose-reply";
       },
     },
   };
@@ -69,7 +72,7 @@ export class RunOptionTable {
     group: "Faults",
     help: "duration of the workload, such as 30s or 5m",
     isHarmless: true,
-    default: "60s",
+    default: { described: "60s; 80s with systematic faults", derive: ({ faults }) => (faults === "systematic" ? "80s" : "60s") },
   };
   readonly seed: RunOption<number> = {
     ...whole(0, 2 ** 32 - 1),

@@ -1,6 +1,6 @@
 import { createServer, connect, type AddressInfo, type Socket } from "node:net";
 import { afterEach, expect, test } from "vitest";
-import { ServedCluster, connectToServer } from "../../clusters/index.ts";
+import { Dialogue, Recording, ServedCluster, connectToServer } from "../../clusters/index.ts";
 import type { ZnodeRequest } from "../../model/index.ts";
 import { ClientNetwork } from "./client-network.ts";
 
@@ -63,7 +63,12 @@ test("the other clients keep their network", async () => {
 test("a lost reply: the write is applied, and its client cannot know", async () => {
   const served = new ServedCluster({ seed: 1, port: 0 });
   await served.start();
-  const network = await ClientNetwork.open(served.endpoints());
+  const creates: string[] = [];
+  const recording = new Recording({ record: ({ f, type }) => void (f === "create" && creates.push(type)) });
+  const network = await ClientNetwork.open(
+    served.endpoints(),
+    (server) => new Dialogue(recording, "c0", server, true),
+  );
   ending.push(
     () => served.stop(),
     () => network.close(),
@@ -78,9 +83,16 @@ test("a lost reply: the write is applied, and its client cannot know", async () 
     });
     return connection.connected && connection.client.request(request);
   };
-  network.loseNextReply("create", () => {});
+  network.interceptors.add(({ kind, op }) => (kind === "reply" && op === "create" ? "lose" : "pass"));
   expect(await ask({ op: "exists", path: "/a" })).toMatchObject({ answer: { error: "NoNode" } });
   const create = { op: "create", path: "/a", data: "", mode: "persistent" } as const;
   expect(await ask(create)).toMatchObject({ outcome: "unknown" });
-  expect(await ask(create)).toMatchObject({ answer: { error: "NodeExists" } });
+  network.interceptors.clear();
+  network.interceptors.add(({ kind }) => (kind === "reply" ? "delay" : "pass"));
+  const again = ask(create);
+  await expect.poll(() => network.isHindered).toBe(true);
+  expect(creates).toEqual(["invoke", "info", "invoke"]);
+  network.resume();
+  expect(await again).toMatchObject({ answer: { error: "NodeExists" } });
+  expect(creates.at(-1)).toBe("fail");
 });

@@ -1,18 +1,32 @@
 import { createServer, connect, type Server, type Socket } from "node:net";
 import {
   type Endpoint,
-  writeDetector,
-  type WriteKind,
+  type Packet,
+  PacketSplitter,
+  type Piece,
+  type SessionCredentials,
   grantedSession,
   Dialogue,
 } from "../../clusters/index.ts";
 import type { ServerName } from "../../model/index.ts";
 
-/** A client's connection, and the connection that forwards it to the server. */
-type Pair = readonly [client: Socket, server: Socket];
+type Side = "client" | "server";
+const sides = ["client", "server"] as const;
 
-/** A server drops the requests of a connection that has closed, so it gets this long to apply the write. */
-const applyingMs = 100;
+/** A client's connection, and the connection that forwards it to the server. */
+interface Link {
+  readonly client: Socket;
+  readonly server: Socket;
+  /** Both are absent for other protocols than ZooKeeper's. */
+  readonly dialogue: Dialogue | undefined;
+  readonly splitter: PacketSplitter | undefined;
+  /** By sender: a delayed packet, and all that came after it. */
+  readonly held: { readonly [from in Side]: Piece[] };
+  state: "new" | "in session" | "without session";
+}
+
+/** What happens to a packet. TCP loses one only together with its connection. A delay lasts until `resume`. */
+export type Fate = "pass" | "lose" | "delay";
 
 /**
  * The network of one client. The client connects to one loopback port per server, and its bytes are forwarded to that
@@ -21,11 +35,15 @@ const applyingMs = 100;
 export class ClientNetwork {
   readonly #listeners: Server[] = [];
   readonly #ports: number[] = [];
-  readonly #pairs = new Set<Pair>();
+  readonly #links = new Set<Link>();
   /** Called with the id of each session that a server grants. */
   onSession: ((session: string) => void) | undefined;
+  /** They decide about each packet of a recorded connection. */
+  readonly interceptors: Set<(packet: Packet) => Fate> = new Set();
+  /** Of the session that was granted last. */
+  credentials: SessionCredentials | undefined;
   #isCut = false;
-  #losing: { readonly kind: WriteKind; readonly onLost: () => void } | undefined;
+  #isRefusing = false;
 
   /** `record` makes the dialogue that records a new connection. */
   static async open(
@@ -50,82 +68,117 @@ export class ClientNetwork {
     return this.#ports.map((port) => `127.0.0.1:${port}`).join(",");
   }
 
+  get isConnected(): boolean {
+    return [...this.#links].some(({ state }) => state === "in session");
+  }
+
+  /** True if the client has lost its connection, or waits for a reply. */
+  get isWaiting(): boolean {
+    if (this.credentials === undefined) return false;
+    return !this.isConnected || [...this.#links].some(({ splitter }) => splitter?.awaitsReply);
+  }
+
+  get isRefusing(): boolean {
+    return this.#isRefusing;
+  }
+
+  /** True if something waits for `resume`. */
+  get isHindered(): boolean {
+    return (
+      this.#isRefusing || [...this.#links].some(({ held }) => held.client.length + held.server.length > 0)
+    );
+  }
+
   /** From now on no byte passes. Connections stay open, as they do when a cable is pulled. */
   cut(): void {
     this.#isCut = true;
-    for (const pair of this.#pairs) for (const socket of pair) socket.pause();
+    for (const link of this.#links) for (const side of sides) link[side].pause();
   }
 
   /** Lets bytes pass again, including those that were held, and notifies each end if the other one has closed. */
   mend(): void {
     this.#isCut = false;
-    for (const pair of this.#pairs) {
-      if (pair.some(({ destroyed }) => destroyed)) this.#end(pair);
-      else for (const socket of pair) socket.resume();
+    for (const link of this.#links) {
+      if (sides.some((side) => link[side].destroyed)) this.#end(link);
+      else for (const side of sides) link[side].resume();
     }
   }
 
-  /** The client's next write of this kind reaches its server, and then the connection ends without the reply. */
-  loseNextReply(kind: WriteKind, onLost: () => void): void {
-    this.#losing = { kind, onLost };
+  /** Closes the client's connections, and each new one until `resume`. */
+  disconnect(): void {
+    this.#isRefusing = true;
+    for (const link of this.#links) this.#end(link);
   }
 
-  /** Cancels that, unless a later call has replaced it. */
-  keepReplies(onLost: () => void): void {
-    if (this.#losing?.onLost === onLost) this.#losing = undefined;
+  /** Accepts connections again, and delivers what was delayed. */
+  resume(): void {
+    this.#isRefusing = false;
+    for (const link of this.#links)
+      for (const from of sides) {
+        const [delayed, ...later] = link.held[from].splice(0);
+        if (delayed !== undefined) this.#deliver(link, from, delayed.bytes);
+        for (const piece of later) this.#route(link, from, piece);
+      }
   }
 
   async close(): Promise<void> {
-    const open = [...this.#pairs].flat().filter(({ closed }) => !closed);
-    await Promise.all(
-      open.map((socket) => new Promise((resolve) => socket.destroy().once("close", resolve))),
-    );
+    this.disconnect();
     await Promise.all(this.#listeners.map((listener) => new Promise((resolve) => listener.close(resolve))));
   }
 
   #forward(client: Socket, { host, port }: Endpoint, dialogue: Dialogue | undefined): void {
-    const pair: Pair = [client, connect({ host, port })];
-    this.#pairs.add(pair);
-    const writesIn = writeDetector();
-    pair[1].once("data", (bytes: Buffer) => {
-      const session = grantedSession(bytes);
-      if (session !== undefined) this.onSession?.(session);
-    });
-    let isLosing = false;
-    client.on("data", (bytes: Buffer) => {
-      if (!writesIn(bytes).some((kind) => kind === this.#losing?.kind)) return;
-      this.#losing?.onLost();
-      this.#losing = undefined;
-      isLosing = true;
-      setTimeout(() => this.#end(pair), applyingMs);
-    });
-    for (const [i, from] of pair.entries()) {
-      const to = pair[1 - i] as Socket;
+    if (this.#isRefusing) return void client.destroy();
+    const [server, splitter] = [connect({ host, port }), dialogue && new PacketSplitter()];
+    const link: Link = { client, server, dialogue, splitter, held: { client: [], server: [] }, state: "new" };
+    this.#links.add(link);
+    for (const side of sides) {
+      const [from, to] = side === "client" ? [client, server] : [server, client];
       from.setNoDelay(true);
-      from.on("data", (bytes) => {
-        if (isLosing && to === client) return;
+      from.on("data", (bytes: Buffer) => {
         // A request is in the history before a server has it.
-        if (to === client) dialogue?.fromServer(bytes);
-        else dialogue?.fromClient(bytes);
-        if (!to.write(bytes)) from.pause();
+        if (side === "client") dialogue?.fromClient(bytes);
+        for (const piece of splitter?.split(side, bytes) ?? [{ bytes }]) this.#route(link, side, piece);
       });
       to.on("drain", () => {
         if (!this.#isCut) from.resume();
       });
       from.on("error", () => from.destroy());
       from.on("close", () => {
-        dialogue?.end("the connection was closed");
-        if (!this.#isCut) this.#end(pair);
+        if (this.#isCut) dialogue?.end(closed);
+        else this.#end(link);
       });
       if (this.#isCut) from.pause();
     }
   }
 
-  #end(pair: Pair): void {
-    this.#pairs.delete(pair);
-    for (const socket of pair) socket.destroy();
+  #route(link: Link, from: Side, piece: Piece): void {
+    if (!this.#links.has(link)) return;
+    if (link.held[from].length > 0) return void link.held[from].push(piece);
+    const fates = [...this.interceptors].map((intercept) => piece.packet && intercept(piece.packet));
+    if (fates.includes("lose")) this.#end(link);
+    else if (fates.includes("delay")) link.held[from].push(piece);
+    else this.#deliver(link, from, piece.bytes);
+  }
+
+  #deliver(link: Link, from: Side, bytes: Buffer): void {
+    if (from === "server" && link.state === "new") {
+      const granted = grantedSession(bytes);
+      link.state = granted === undefined ? "without session" : "in session";
+      this.credentials = granted ?? this.credentials;
+      if (granted !== undefined) this.onSession?.(granted.session);
+    }
+    if (from === "server") link.dialogue?.fromServer(bytes);
+    if (!link[from === "client" ? "server" : "client"].write(bytes)) link[from].pause();
+  }
+
+  #end(link: Link): void {
+    this.#links.delete(link);
+    link.dialogue?.end(closed);
+    for (const side of sides) link[side].destroy();
   }
 }
+
+const closed = "the connection was closed";
 
 async function listen(server: Server): Promise<number> {
   await new Promise<void>((resolve, reject) => {

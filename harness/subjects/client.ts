@@ -4,7 +4,6 @@ import { OperationError, type Json, type ServerName, nameOfClient } from "../../
 import { type ProgramEvent, programProcess } from "../../model/recipes/index.ts";
 import { ClientOperations } from "../clients/client-operations.ts";
 import type { Worker } from "../clients/worker.ts";
-import type { StrikeClients } from "../faults/client-faults.ts";
 import { ClientNetwork } from "./client-network.ts";
 import type { AnswerShape, SubjectAnswer } from "./lines.ts";
 import { SubjectProgram } from "./program.ts";
@@ -41,7 +40,7 @@ export class SubjectClient {
   readonly #worker: Worker;
   readonly #options: SubjectOptions;
   readonly #operations: ClientOperations;
-  readonly #network: ClientNetwork;
+  readonly network: ClientNetwork;
   #program: SubjectProgram | undefined;
   /** The answer that the current operation waits for. */
   #answer: Promise<SubjectAnswer | undefined> | undefined;
@@ -52,6 +51,8 @@ export class SubjectClient {
   #isCandidate = false;
   /** True between `acquire` and `release`, even if the program has said that it lost the lock. */
   #hasAcquired = false;
+  /** True if the program withdraws its claim by itself before it answers `leave`. */
+  #withdraws = false;
   #counted = 0;
   #copy = 0;
   #done = 0;
@@ -63,8 +64,8 @@ export class SubjectClient {
   private constructor(worker: Worker, options: SubjectOptions, network: ClientNetwork) {
     this.#worker = worker;
     this.#options = options;
-    this.#network = network;
-    network.onSession = (session) => this.#tell("session", session);
+    this.network = network;
+    network.onSession = (session) => this.tell("session", session);
     this.#operations = new ClientOperations(worker);
   }
 
@@ -97,6 +98,22 @@ export class SubjectClient {
     return this.#hasStarted;
   }
 
+  get isRunning(): boolean {
+    return this.#program !== undefined;
+  }
+
+  get isReady(): boolean {
+    return this.isRunning && this.#operations.open !== "start";
+  }
+
+  get believes(): boolean {
+    return this.#believes;
+  }
+
+  get isCandidate(): boolean {
+    return this.#isCandidate;
+  }
+
   get keepMs(): number {
     return this.#options.keepMs;
   }
@@ -127,16 +144,22 @@ export class SubjectClient {
   perform(op: string, value: Json = null, shape?: AnswerShape): Promise<Done | undefined> {
     return this.#perform(op, value, shape, (program) =>
       op === "lead"
-        ? this.#lead(program, Infinity)
+        ? this.#lead(program, () => false)
         : program.request(op, value, ({ ok, token }) => {
             if (op === "acquire" && ok === true) this.#believe(true, token);
           }),
     );
   }
 
-  /** Takes part in an election, and leaves it if it does not lead within this time. */
-  leadWithin(patienceMs: number): Promise<Done | undefined> {
-    return this.#perform("lead", null, undefined, (program) => this.#lead(program, patienceMs));
+  /** Takes part in an election, and leaves it if it `givesUp` before it leads. */
+  leadUnless(givesUp: () => boolean): Promise<Done | undefined> {
+    return this.#perform("lead", null, undefined, (program) => this.#lead(program, givesUp));
+  }
+
+  /** Starts a copy unless one is ready, and tries again until the run ends. */
+  async start(): Promise<void> {
+    while (!this.#worker.context.stopping && (await this.#running()) === undefined)
+      await this.pause(catchUpPauseMs);
   }
 
   async #perform(
@@ -160,8 +183,8 @@ export class SubjectClient {
     if (answer?.ok === true) {
       const value = this.#shaped(this.#operations.open ?? "", answer, this.#shape);
       const op = this.#operations.open;
-      if (op === "acquire" || op === "release") this.#hasAcquired = op === "acquire";
-      if (op === "lead" || op === "leave") this.#isCandidate = op === "lead";
+      if (op === "acquire" || op === "release") this.#hasAcquired = op === "acquire" && this.isRunning;
+      if (op === "lead" || op === "leave") this.#isCandidate = op === "lead" && this.isRunning;
       this.#operations.ok(this.#nextSession(), value);
       return { value: value ?? null };
     }
@@ -220,42 +243,20 @@ export class SubjectClient {
     await program?.kill();
   }
 
-  /** Applies a fault to this client, and undoes it after its time or at the end of the run. */
-  readonly suffer: StrikeClients = async ({ family, holdMs, plan }, begun) => {
+  /** Stops its process for this time, or until the end of the run. */
+  async freeze(ms: number): Promise<void> {
     const program = this.#program;
-    if (program === undefined) return;
-    if (family === "lose-reply") {
-      let isLost = false;
-      const onLost = (): void => {
-        isLost = true;
-        begun();
-        this.#tell("reply-lost");
-      };
-      this.#network.loseNextReply(plan["write"] === "other" ? "other" : "create", onLost);
-      await this.pause(holdMs, () => isLost);
-      this.#network.keepReplies(onLost);
-      return;
-    }
-    begun();
-    if (family === "kill-client") return this.restart();
-    if (family === "cut-client") {
-      this.#network.cut();
-      this.#tell("cut");
-      await this.pause(holdMs);
-      this.#network.mend();
-      return this.#tell("mended");
-    }
-    program.freeze();
-    this.#tell("frozen");
-    await this.pause(holdMs);
-    this.#tell("awake");
-    program.thaw();
-  };
+    program?.freeze();
+    this.tell("frozen");
+    await this.pause(ms);
+    this.tell("awake");
+    program?.thaw();
+  }
 
   /** Records the request that the program has not answered, if there is one. */
   noteUnanswered(): void {
     const line = this.#program?.unanswered;
-    if (line !== undefined) this.#tell("unanswered", line);
+    if (line !== undefined) this.tell("unanswered", line);
   }
 
   /** Ends the program and its network. Idempotent. */
@@ -263,7 +264,7 @@ export class SubjectClient {
     const program = this.#program;
     this.#program = undefined;
     await program?.close();
-    await this.#network.close();
+    await this.network.close();
   }
 
   /** The program has died. */
@@ -274,7 +275,7 @@ export class SubjectClient {
     this.#believes = false;
     this.#isCandidate = false;
     this.#hasAcquired = false;
-    this.#tell("killed");
+    this.tell("killed");
   }
 
   /** The running program; starts one if there is none. Undefined if the run ends before it is ready. */
@@ -290,9 +291,9 @@ export class SubjectClient {
     const copy = this.#copy;
     const program = await SubjectProgram.start({
       command,
-      ...(image === undefined ? {} : { image, ports: this.#network.ports }),
+      ...(image === undefined ? {} : { image, ports: this.network.ports }),
       environment: {
-        ZABCHECK_SERVERS: this.#network.addresses,
+        ZABCHECK_SERVERS: this.network.addresses,
         ZABCHECK_PATH: path,
         ZABCHECK_CLIENT: nameOfClient(number),
         ZABCHECK_SESSION_MS: String(sessionMs),
@@ -300,7 +301,10 @@ export class SubjectClient {
       },
       transcript: join(dirname(context.recorder.path), `${nameOfClient(number)}.txt`),
       now: () => context.now(),
-      onEvent: ({ value, token }) => this.#believe(value, token),
+      onEvent: ({ value, token }) => {
+        this.#withdraws ||= !value && this.operation === "leave";
+        this.#believe(value, token);
+      },
       onFailure: (error, hasEnded) => {
         // A program may end when it has lost its session. It is started again, as a supervisor would.
         if (!hasEnded || !this.#hasStarted) this.#failure ??= error;
@@ -308,7 +312,7 @@ export class SubjectClient {
       },
     });
     this.#program = program;
-    this.#tell("program", { command, sessionMs, ...(system === undefined ? {} : { system: system.name }) });
+    this.tell("program", { command, sessionMs, ...(system === undefined ? {} : { system: system.name }) });
     this.#shape = undefined;
     const answer = this.#hasStarted ? program.request("start") : this.#firstAnswer(program);
     return (await this.#begin("start", null, answer)) === undefined ? this.#notStarted() : program;
@@ -349,16 +353,15 @@ export class SubjectClient {
   }
 
   /** A candidate joins immediately. It leads once it says so. */
-  async #lead(program: SubjectProgram, patienceMs: number): Promise<SubjectAnswer | undefined> {
+  async #lead(program: SubjectProgram, givesUp: () => boolean): Promise<SubjectAnswer | undefined> {
     const joined = this.#isCandidate ? { id: 0, ok: true } : await program.request("join");
     if (joined?.ok !== true) return joined;
-    const { cluster } = this.#worker.context;
-    const untilNs = cluster.clock.now() + patienceMs * 1e6;
     while (!this.#believes && this.#program === program) {
       await this.#worker.context.sleep(sliceMs);
-      if (this.#believes || cluster.clock.now() < untilNs || this.#worker.context.stopping) continue;
+      if (this.#believes || !givesUp() || this.#worker.context.stopping) continue;
       const left = await program.request("leave");
-      this.#believe(false);
+      if (!this.#withdraws) this.#believe(false);
+      this.#isCandidate = left !== undefined && left.ok !== true;
       return left?.ok === true ? { id: 0, ok: false, error: "did not wait any longer" } : left;
     }
     return this.#program === program ? joined : undefined;
@@ -367,10 +370,10 @@ export class SubjectClient {
   #believe(believes: boolean, token?: number): void {
     if (believes === this.#believes) return;
     this.#believes = believes;
-    this.#tell(believes ? "believes" : "believes-no-more", token === undefined ? null : { token });
+    this.tell(believes ? "believes" : "believes-no-more", token === undefined ? null : { token });
   }
 
-  #tell(f: ProgramEvent, value: Json = null): void {
+  tell(f: ProgramEvent, value: Json = null): void {
     const { number, context } = this.#worker;
     context.record({ process: programProcess(number), type: "info", f, value });
   }

@@ -19,6 +19,7 @@ export function oneAtATime(take: "acquire" | "lead", give: "release" | "leave"):
     await client.perform(give);
   };
   return {
+    turns: { take, give },
     async turn(client, { random, context }) {
       const isFast = (context.now() / 1e6 / context.options.sessionTimeoutMs) % phases.both >= phases.slow;
       if (!isFast) await context.sleep(random.between(0, turnRestMs));
@@ -27,7 +28,8 @@ export function oneAtATime(take: "acquire" | "lead", give: "release" | "leave"):
         isFast ? 1 : random.between(1, random.chance(longHolds) ? longMs : holdMs);
       const forMs = client.keepMs === 0 ? someMs() : client.keepMs;
       const isImpatient = take === "lead" && !isFast && client.keepMs === 0 && random.chance(impatience);
-      const taken = isImpatient ? client.leadWithin(someMs()) : client.perform(take);
+      const untilNs = isImpatient ? context.now() + someMs() * 1e6 : Infinity;
+      const taken = isImpatient ? client.leadUnless(() => context.now() >= untilNs) : client.perform(take);
       if ((await taken) === undefined) return;
       // A client that has lost it may get it back.
       await client.pause(forMs);

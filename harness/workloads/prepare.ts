@@ -3,6 +3,7 @@ import { RunContext } from "../clients/run-context.ts";
 import { Session } from "../clients/session.ts";
 import type { Worker } from "../clients/worker.ts";
 import type { StrikeClients } from "../faults/client-faults.ts";
+import type { TakeProgramStep } from "../faults/program-steps.ts";
 import { fields, firstIssue } from "../input/json-file.ts";
 import type { Settle, Workload } from "./workload.ts";
 
@@ -18,6 +19,8 @@ export interface PreparedWorkload {
   readonly hasPrograms?: true;
   /** Applies the faults that strike such programs. */
   readonly strike?: StrikeClients;
+  /** Present if such programs do only what the steps of the schedule say. */
+  readonly direct?: TakeProgramStep;
   /** Resolves when all workers have begun, if that takes time. Faults wait for it. */
   begun?(context: RunContext): Promise<void>;
   /** Ends what the workload has started besides sessions. Called no matter how the run ends. */

@@ -2,7 +2,9 @@ import { z } from "zod";
 import { clientCommand, type System } from "../../clusters/index.ts";
 import { InputError } from "../../model/index.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
+import { Stage } from "../scenarios/stage.ts";
 import { SubjectClient } from "../subjects/client.ts";
+import { strike } from "../subjects/strike.ts";
 import { milliseconds, choice } from "./options.ts";
 import { type PreparedWorkload, prepareWorkload } from "./prepare.ts";
 import { root, type Workload } from "./workload.ts";
@@ -30,6 +32,8 @@ export interface ProgramClients {
   readonly image?: string | undefined;
   /** What the program is a client of; by default, ZooKeeper. */
   readonly system?: System | undefined;
+  /** True if the copies do only what the steps of the schedule say. */
+  readonly isDirected?: boolean;
   /** The texts of `--option name=value`. */
   readonly options: Readonly<Record<string, string>>;
 }
@@ -50,6 +54,9 @@ export function withPrograms({ name, programs }: Workload, given: ProgramClients
   const { task } = programs;
   const path = `${root}/programs`;
   const clients: SubjectClient[] = [];
+  const turns = given.isDirected === true ? task.turns : undefined;
+  let stage: Stage | undefined;
+  let draining: Promise<void> | undefined;
   const workload: Workload<ProgramOptions> = {
     name,
     options: optionsFor(own),
@@ -68,9 +75,10 @@ export function withPrograms({ name, programs }: Workload, given: ProgramClients
         ...(own === undefined ? {} : { system: { name: own.name, settings } }),
       });
       clients.push(client);
-      while (!worker.context.stopping) await task.turn(client, worker);
+      if (turns !== undefined) await client.start();
+      else while (!worker.context.stopping) await task.turn(client, worker);
       return async () => {
-        await task.settle(client, worker);
+        await (turns === undefined ? task.settle(client, worker) : (draining ??= stage?.drain(Infinity)));
         client.noteUnanswered();
       };
     },
@@ -87,15 +95,19 @@ export function withPrograms({ name, programs }: Workload, given: ProgramClients
   return {
     ...prepareWorkload(workload, given.options),
     hasPrograms: true,
+    ...(turns && { direct: async (step, struck) => stage?.take(step, struck) }),
     async strike(fault, begun) {
       const { target } = fault.plan;
       const hit = clients.filter(({ name: client }) => target === undefined || client === target);
-      await Promise.all(hit.map((client) => client.suffer(fault, begun)));
+      await Promise.all(hit.map((client) => strike(client, fault, begun)));
     },
     async begun(context) {
       const isReady = (): boolean =>
-        clients.length === context.options.workers && clients.every(({ hasStarted }) => hasStarted);
+        clients.length === context.options.workers &&
+        clients.every((client) => (turns ? client.isReady : client.hasStarted));
       while (!isReady() && !context.stopping) await context.sleep(pollMs);
+      clients.sort((one, other) => one.name.localeCompare(other.name, "en", { numeric: true }));
+      stage = turns && new Stage(clients, turns, context);
     },
     async end() {
       await Promise.all(clients.map((client) => client.close()));

@@ -23,7 +23,7 @@ export type ProgramEvent =
   | "awake"
   | "cut"
   | "mended"
-  /** A server got a write of the program, and hung up instead of answering. */
+  /** A server got a request of the program, and hung up instead of answering. */
   | "reply-lost"
   | "session"
   | "session-ended"

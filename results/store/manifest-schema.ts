@@ -30,6 +30,7 @@ const base = {
 };
 
 const count = z.int().nonnegative();
+const share = z.object({ tried: count, of: count });
 const names = z.array(z.string());
 /** A server's name is also that of its folder. */
 const servers = z.array(
@@ -70,6 +71,17 @@ export const manifestSchema: z.ZodType<Manifest> = z.discriminatedUnion("kind", 
     logsZeroMs: z.number().exactOptional(),
     messagesZeroMs: z.number().exactOptional(),
     stoppedNs: z.number().exactOptional(),
+    search: z
+      .object({
+        scenarios: share,
+        singles: share,
+        pairs: share,
+        missed: count,
+        unconfirmed: count,
+        scenario: z.string(),
+        faults: z.array(z.string()),
+      })
+      .exactOptional(),
     stoppedAt: z.string().exactOptional(),
     recovery: verdictSchema.exactOptional(),
     repairs: z

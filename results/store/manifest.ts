@@ -82,6 +82,18 @@ export interface RunManifest extends ManifestBase {
   readonly stoppedNs?: number;
   /** The first step of the schedule that was not taken. */
   readonly stoppedAt?: string;
+  /** What `--faults systematic` has tried. This run is one of its trials. */
+  readonly search?: {
+    readonly [trials in "scenarios" | "singles" | "pairs"]: { readonly tried: number; readonly of: number };
+  } & {
+    /** Trials whose fault waited for a packet that did not come again. They do not count as tried. */
+    readonly missed: number;
+    /** Trials that failed, but not with fresh copies. */
+    readonly unconfirmed: number;
+    /** The scenario of this run, and the faults that were added to it. */
+    readonly scenario: string;
+    readonly faults: readonly string[];
+  };
   /** Whether the servers served again at the end. */
   readonly recovery?: Verdict;
   /** The servers that needed a repair after a fault. */

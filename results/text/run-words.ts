@@ -29,3 +29,10 @@ export function workSentence({
     cluster.kind === "embedded" && spec["app"] === undefined && evidence?.hasPrograms !== true;
   return `${who} sent ${plural(operations, "operation")} to ${servers} in ${time}${isVirtual ? " of virtual time" : ""}.`;
 }
+
+/** "10 of 10 scenarios, 180 of 180 single faults, 95 of 7,000 pairs" */
+export function describeSearch({ scenarios, singles, pairs }: NonNullable<RunManifest["search"]>): string {
+  const share = ({ tried, of }: typeof pairs, what: string): string =>
+    `${tried.toLocaleString("en")} of ${plural(of, what)}`;
+  return `${share(scenarios, "scenario")}, ${share(singles, "single fault")}, ${share(pairs, "pair")}`;
+}

@@ -88,7 +88,9 @@ export async function replayRun(directory: string, flags: ReplayFlags, supplied:
 
 function repetitionOf(directory: string, before: RunManifest, result: RunResult): Repetition {
   const now = result.manifest.verdicts;
-  const embedded = before.cluster.kind === "embedded";
+  // Programs run in real time.
+  const embedded =
+    before.cluster.kind === "embedded" && (before.spec["program"] ?? before.spec["app"]) === undefined;
   return {
     history: embedded ? compareHistories(join(directory, runFiles.history), result.history) : null,
     before: before.verdicts,

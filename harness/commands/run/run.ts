@@ -7,7 +7,7 @@ import { formatSchedule, kindsOfFaults } from "../../faults/schedule.ts";
 import { runOutputOf } from "../../run/library.ts";
 import { parseRunSpec } from "../../run/parse-spec.ts";
 import { prepareRun } from "../../run/prepare.ts";
-import { performRun } from "../../run/run.ts";
+import { runOrSearch } from "../../run/search.ts";
 import type { RunOptions, RunSpec } from "../../run/spec.ts";
 import { exitWith, printJson, resultsOption, print } from "../../terminal/command-line.ts";
 import { GivenOptions } from "../../terminal/given-options.ts";
@@ -70,7 +70,7 @@ Examples:
   zabcheck run register --servers 5 --observers 2 --faults all
   zabcheck run leader-election --cluster docker --release ${previousRelease}+${defaultRelease} --faults disk-full,power-cut
   zabcheck run register --variant commit-without-quorum --faults partition
-  zabcheck run leader-election --program 'python my_election.py' --faults partition,freeze-client
+  zabcheck run leader-election --program 'python my_election.py'
   zabcheck run --app './start-my-cluster.sh' --cluster docker --faults kill,partition
   zabcheck run ./my-workload.ts --faults all`;
 }
@@ -81,6 +81,11 @@ async function runCommand(workload: string, options: RunOptions, flags: RunFlags
   const progress = await makeProgress(flags);
   const spec = parseRunSpec(workload, { ...options, schedule });
   refuseIgnored(spec, options);
+  if (flags.printSchedule === true && spec.faults === "systematic")
+    throw new InputError(
+      "--print-schedule does not apply to systematic faults, which depend on the program's requests",
+      "give other --faults",
+    );
   const prepared = await prepareRun(spec, progress);
   if (flags.printSchedule === true) {
     await prepared.cluster.stop();
@@ -88,7 +93,7 @@ async function runCommand(workload: string, options: RunOptions, flags: RunFlags
     return;
   }
   const result = await withInterruption(
-    (signal) => performRun(prepared, { results, progress, signal }),
+    (signal) => runOrSearch(prepared, { results, progress, signal }),
     progress.note,
   );
   if (flags.json === true) printJson(runOutputOf(result));

@@ -22,7 +22,7 @@ import { isModule } from "../../terminal/names.ts";
 import { duration } from "../../terminal/progress.ts";
 import { commandLines, commandOf, fileLine, shortPath, type Story, wrap } from "../../terminal/story.ts";
 import { allVerdictLines, observationLines } from "../../terminal/verdicts.ts";
-import { describeMachineLimits } from "../../../results/text/index.ts";
+import { describeMachineLimits, describeSearch } from "../../../results/text/index.ts";
 
 /** What a run has exercised, for people: a line of figures, and the faults that had no effect. */
 export function evidenceLines(evidence: RunEvidence): readonly string[] {
@@ -81,7 +81,7 @@ export function exitOutcome({ outcome, verdicts }: RunManifest, how?: KnownDefec
 
 /** What a run tells at its end. */
 export function runStory({ manifest, directory }: RunResult): Story {
-  const { verdicts, observations, seed, status, evidence, command, cluster } = manifest;
+  const { verdicts, observations, seed, status, evidence, command, cluster, search } = manifest;
   const outcome = worst(verdicts.map(({ verdict }) => verdict));
   const folder = shortPath(directory);
   const module = isModule(manifest.spec.workload) ? ["--workload", shortPath(manifest.spec.workload)] : [];
@@ -90,10 +90,11 @@ export function runStory({ manifest, directory }: RunResult): Story {
   const isOfRun = ({ name }: Verdict): number => Number(name === "tested" || name === "recovery");
   return {
     brief: () => [
-      ...wrap(
-        "",
-        [workSentence(manifest), ...faultSentences(evidence), ...effectSentences(evidence)].join(" "),
-      ),
+      ...(searchLines(manifest) ??
+        wrap(
+          "",
+          [workSentence(manifest), ...faultSentences(evidence), ...effectSentences(evidence)].join(" "),
+        )),
       "",
       ...describeMachineLimits([manifest]).flatMap((sentence) => marked("skipped", sentence)),
       ...briefObservationLines(observations),
@@ -106,19 +107,43 @@ export function runStory({ manifest, directory }: RunResult): Story {
       ...observationLines(observations),
       ...allVerdictLines(verdicts),
       "",
+      ...(searchLines(manifest) ?? []),
       workSentence(manifest),
       ...(evidence === undefined ? [] : evidenceLines(evidence)),
       ...(command === null ? [] : [`again:  ${command}`]),
     ],
     outcome,
-    about: `${titleOf(manifest)}, seed ${seed}${status === "interrupted" ? "; ended early" : ""}`,
+    about: `${titleOf(manifest)}, ${search === undefined ? `seed ${seed}` : describeSearch(search)}${status === "interrupted" ? "; ended early" : ""}`,
     next: [
       fileLine("report", `${directory}/report.html`),
       ...commandLines(
-        canShrink ? commandOf("shrink", folder) : commandOf("check", folder, ...module, "--verbose"),
+        canShrink
+          ? commandOf(search === undefined ? "shrink" : "replay", folder)
+          : commandOf("check", folder, ...module, "--verbose"),
       ),
     ],
   };
+}
+
+/** Which trial of a search this run is; undefined for any other run. */
+function searchLines({ search, schedule, outcome }: RunManifest): readonly string[] | undefined {
+  if (search === undefined) return undefined;
+  const { scenario, faults, singles, pairs, missed } = search;
+  if (outcome === "violated")
+    return [
+      ...wrap("scenario  ", scenario),
+      ...faults.flatMap((fault) => wrap("fault     ", fault)),
+      ...wrap("schedule  ", schedule.filter((step) => typeof step === "string").join(", ")),
+    ];
+  const sentences = [
+    `The program passed ${describeSearch(search)}.`,
+    ...(missed === 0 ? [] : [`In ${plural(missed, "other trial")}, the packet to strike did not come.`]),
+    ...(pairs.tried === 0 && singles.tried + missed < singles.of
+      ? ["Increase --time to try every single fault."]
+      : []),
+    `The report and the figures below show one scenario: ${scenario}.`,
+  ];
+  return wrap("", sentences.join(" "));
 }
 
 /** Which faults were applied, and how many of the others were not, or did nothing that could be seen. */

@@ -1,0 +1,132 @@
+import { mkdirSync } from "node:fs";
+import { join } from "node:path";
+import type { Event } from "../../model/index.ts";
+import { HistoryRecorder, type Recorded, runFiles } from "../../results/index.ts";
+import { RunContext } from "../clients/run-context.ts";
+import { makeWorker } from "../clients/worker.ts";
+import type { ProgramStep } from "../faults/program-steps.ts";
+import { Stage } from "../scenarios/stage.ts";
+import type { Place, Trial } from "../scenarios/trials.ts";
+import { SubjectClient } from "../subjects/client.ts";
+import { runCheck } from "../workloads/checks.ts";
+import { createIfAbsent } from "../clients/create-if-absent.ts";
+import { Session } from "../clients/session.ts";
+import { root } from "../workloads/workload.ts";
+import type { PreparedRun } from "./prepare.ts";
+import { recoveryMs } from "./recovery.ts";
+
+/** What a trial has shown. */
+export interface Played {
+  /** `missed`: nothing went wrong, but the packet at which a fault should strike never came. */
+  readonly outcome: "passed" | "missed" | "stuck" | "violated";
+  /** The packets after its last fault. */
+  readonly places: readonly Place[];
+}
+
+/** How many trials a lane remembers, because they may have prepared a failure. */
+const recentMax = 3;
+
+/** Also keeps the events of the current trial, and what earlier trials say about sessions. */
+class TrialRecorder extends HistoryRecorder {
+  events: Event[] = [];
+
+  override append(recorded: Recorded): Event {
+    this.events.push({ ...recorded, index: this.events.length });
+    return super.append(recorded);
+  }
+
+  beginTrial(): void {
+    const kept = ["program", "connect", "session", "session-ended", "session-expired"];
+    this.events = this.events
+      .filter(({ f }) => kept.includes(f))
+      .map((event, index) => ({ ...event, index }));
+  }
+}
+
+/** Copies of a program that play one trial after the other, below a znode of their own. Several lanes share an ensemble. */
+export class Lane {
+  /** Has its history, and what its copies wrote. */
+  readonly folder: string;
+  /** The steps of its last trials. */
+  recent: readonly (readonly ProgramStep[])[] = [];
+  readonly #run: PreparedRun;
+  readonly #path: string;
+  readonly #recorder: TrialRecorder;
+  readonly #context: RunContext;
+  readonly #clients: SubjectClient[] = [];
+  #stage!: Stage;
+
+  constructor(run: PreparedRun, parent: string, number: number) {
+    const { seed, clients: workers, rate, sessionTimeout } = run.spec;
+    this.#run = run;
+    this.#path = `${root}/programs-${number}`;
+    this.folder = join(parent, String(number));
+    mkdirSync(this.folder);
+    const recorder = (this.#recorder = new TrialRecorder(join(this.folder, runFiles.history), false));
+    const times = { sessionTimeoutMs: sessionTimeout, requestTimeoutMs: sessionTimeout };
+    this.#context = new RunContext({ cluster: run.cluster, recorder, seed, workers, rate, ...times });
+  }
+
+  /** Throws OperationError if the program does not start. */
+  async start(): Promise<void> {
+    const [{ spec, cluster, workload }, context] = [this.#run, this.#context];
+    const session = new Session(context, {
+      process: spec.clients,
+      random: context.random("setup"),
+      untilNs: cluster.clock.now() + recoveryMs * 1e6,
+    });
+    for (const path of [root, this.#path]) await createIfAbsent(session, path, "");
+    await session.close();
+    const options = {
+      command: spec.program!,
+      ...(spec.programImage !== undefined && { image: spec.programImage }),
+      path: this.#path,
+      endpoints: cluster.endpoints!(),
+      keepMs: Number(spec.options["keepMs"] ?? 0),
+    };
+    for (let i = 0; i < spec.clients; i++)
+      this.#clients.push(await SubjectClient.open(makeWorker(context, i), options));
+    this.#stage = new Stage(this.#clients, workload.programs!.task.turns!, context);
+    await Promise.all(this.#clients.map((client) => client.start()));
+  }
+
+  async play({ steps, faults }: Trial): Promise<Played> {
+    this.#recorder.beginTrial();
+    this.recent = [...this.recent, steps].slice(-recentMax);
+    const places: Place[] = [];
+    const waiting = new Set(faults);
+    for (const [at, step] of steps.entries()) {
+      const counts = new Map<string, number>();
+      this.#stage.onPacket = (client, packet) => {
+        const nth = (counts.get(client + packet) ?? 0) + 1;
+        counts.set(client + packet, nth);
+        if (waiting.size === 0) places.push({ at, client, packet, nth });
+      };
+      await this.#stage.take(step, () => waiting.delete(step));
+    }
+    return { outcome: (await this.#failure()) ?? (waiting.size === 0 ? "passed" : "missed"), places };
+  }
+
+  /** Gives the copies more time, and returns true if the last trial has then ended well. */
+  async recovers(patienceMs: number): Promise<boolean> {
+    await this.#stage.drain(patienceMs);
+    return (await this.#failure()) === undefined;
+  }
+
+  async #failure(): Promise<"violated" | "stuck" | undefined> {
+    const verdicts = await runCheck(this.#run.workload.programs!.check, [...this.#recorder.events]);
+    if (verdicts.some(({ verdict }) => verdict !== "holds")) return "violated";
+    return this.#stage.isEmpty ? undefined : "stuck";
+  }
+
+  /** Makes the other methods return soon. Their results then mean nothing. */
+  stop(): void {
+    this.#context.stop();
+  }
+
+  async close(): Promise<void> {
+    this.stop();
+    this.#context.close();
+    await Promise.all(this.#clients.map((client) => client.restart().then(() => client.close())));
+  }
+}

@@ -1,0 +1,222 @@
+import { cpSync, mkdtempSync, rmSync } from "node:fs";
+import { availableParallelism, freemem, tmpdir } from "node:os";
+import { join } from "node:path";
+import { RunDirectory, type RunManifest, renderRun } from "../../results/index.ts";
+import { describeSearch } from "../../results/text/index.ts";
+import { type ProgramStep, copiesIn, formatProgramStep } from "../faults/program-steps.ts";
+import { type Trial, TrialQueue, scenariosFor, takeTurns, withOneMoreFault } from "../scenarios/trials.ts";
+import { duration, noProgress } from "../terminal/progress.ts";
+import { type PreparedRun, prepareRun } from "./prepare.ts";
+import { type RunEnvironment, type RunResult, performRun } from "./run.ts";
+import { Lane, type Played } from "./search-lane.ts";
+
+type FaultSearch = NonNullable<RunManifest["search"]>;
+
+/** Trials mostly wait, for a reconnection or a timeout. */
+const lanesMax = Math.min(12, 4 * availableParallelism());
+/** No lane is added with less free memory, or after this share of the time. */
+const growth = { freeBytesMin: 2 ** 30, share: 0.4 };
+const pollMs = 50;
+/** Up to this much of the time for confirmations is not taken from the search. */
+const pausedMsMax = 20_000;
+/** A bound for the run of one trial, which ends with its last step. */
+const trialMsMax = 600_000;
+
+/** The first requests of a copy differ from later ones, so a lane begins with this. */
+const warmUp: Trial = {
+  scenario: "all join at once",
+  steps: [takeTurns],
+  faults: [],
+  from: Infinity,
+  key: "",
+};
+
+/** `performRun`, or with `--faults systematic` a search for a failing run. Throws what `performRun` throws. */
+export async function runOrSearch(run: PreparedRun, environment: RunEnvironment): Promise<RunResult> {
+  if (run.spec.faults !== "systematic") return performRun(run, environment);
+  try {
+    return await new Search(run, environment).perform();
+  } finally {
+    await run.cluster.stop();
+    environment.progress.done();
+  }
+}
+
+/**
+ * Plays trials side by side, with copies that are used again and again. That only raises suspicions. The result is always an
+ * ordinary run of one schedule with fresh copies and servers: the first that fails, or else the first scenario.
+ */
+class Search {
+  readonly #run: PreparedRun;
+  readonly #environment: RunEnvironment;
+  readonly #folder = mkdtempSync(join(tmpdir(), "zabcheck-search-"));
+  readonly #queue = new TrialQueue();
+  readonly #lanes: Lane[] = [];
+  /** By the number of faults. */
+  readonly #tried = [0, 0, 0];
+  readonly #unconfirmed: Lane[] = [];
+  #missed = 0;
+  #playing = 0;
+  #working = 0;
+  #isStarting = false;
+  /** When the first copies were ready. */
+  #startMs = Infinity;
+  /** While a suspicion is examined, no trial begins. */
+  #isConfirming = false;
+  #pausedMs = 0;
+  #found: RunResult | undefined;
+  #failure: { readonly error: unknown } | undefined;
+
+  constructor(run: PreparedRun, environment: RunEnvironment) {
+    this.#run = run;
+    this.#environment = environment;
+  }
+
+  async perform(): Promise<RunResult> {
+    const { cluster, spec, workload } = this.#run;
+    const { progress, report = true } = this.#environment;
+    const scenarios = scenariosFor(workload.programs!.task.turns!, spec.clients);
+    this.#queue.add(scenarios);
+    progress.stage(`starting ${cluster.servers.length} servers`);
+    await cluster.start();
+    progress.stage(`trying each fault at each request for ${duration(spec.time)}`);
+    await this.#runLanes();
+    // Its message may name a file in the folder, which therefore stays.
+    if (this.#failure !== undefined && this.#found === undefined) throw this.#failure.error;
+    await cluster.stop();
+    progress.stage("writing the report");
+    const result = this.#found ?? (await this.#runAfresh(scenarios[0]!, scenarios[0]!.steps, this.#tried));
+    for (const [i, { folder }] of this.#unconfirmed.entries())
+      cpSync(folder, join(result.directory, `unconfirmed-${i + 1}`), { recursive: true });
+    rmSync(this.#folder, { recursive: true });
+    if (report) await renderRun(result.directory);
+    RunDirectory.open(result.directory).link();
+    return result;
+  }
+
+  /** The share of the time that has passed. */
+  get #elapsed(): number {
+    return Math.max(0, performance.now() - this.#startMs - this.#pausedMs) / this.#run.spec.time;
+  }
+
+  get #isAborted(): boolean {
+    return (this.#found ?? this.#failure) !== undefined || this.#environment.signal.aborted;
+  }
+
+  get #isOver(): boolean {
+    return this.#isAborted || this.#elapsed >= 1 || (this.#queue.isEmpty && this.#playing === 0);
+  }
+
+  /** Lanes start one after the other, so a slow program or a busy machine gets fewer. Trials that have begun are finished. */
+  async #runLanes(): Promise<void> {
+    while (!this.#isOver || this.#working > 0) {
+      const hasRoom =
+        this.#working < lanesMax && this.#elapsed < growth.share && freemem() > growth.freeBytesMin;
+      if (!this.#isOver && !this.#isStarting && !this.#isConfirming && (hasRoom || this.#working === 0))
+        this.#addLane();
+      if (this.#isAborted) for (const lane of this.#lanes) lane.stop();
+      this.#environment.progress.update(
+        Math.min(1, this.#elapsed),
+        describeSearch(this.#summary(warmUp, this.#tried)),
+      );
+      await this.#run.cluster.clock.sleep(pollMs);
+      if (this.#isConfirming && !this.#isOver && this.#pausedMs < pausedMsMax) this.#pausedMs += pollMs;
+    }
+  }
+
+  #addLane(): void {
+    const lane = new Lane(this.#run, this.#folder, this.#lanes.length);
+    this.#lanes.push(lane);
+    this.#working++;
+    void this.#work(lane)
+      .finally(() => lane.close())
+      .catch((error: unknown) => (this.#failure ??= { error }))
+      .finally(() => this.#working--);
+  }
+
+  async #work(lane: Lane): Promise<void> {
+    this.#isStarting = true;
+    await lane.start();
+    this.#startMs = Math.min(this.#startMs, performance.now());
+    let isUsable = await this.#passes(lane, warmUp, await lane.play(warmUp));
+    this.#isStarting = false;
+    while (isUsable && !this.#isOver) {
+      const trial = this.#isConfirming ? undefined : this.#queue.take();
+      if (trial === undefined) await this.#run.cluster.clock.sleep(pollMs);
+      else isUsable = await this.#try(lane, trial);
+    }
+  }
+
+  async #try(lane: Lane, trial: Trial): Promise<boolean> {
+    this.#playing++;
+    let played = await lane.play(trial);
+    if (played.outcome === "missed") played = await lane.play(trial);
+    const passes = await this.#passes(lane, trial, played);
+    if (passes && played.outcome === "missed") this.#missed++;
+    else if (passes) {
+      this.#tried[trial.faults.length]!++;
+      if (trial.faults.length < 2) this.#queue.add(withOneMoreFault(trial, played.places));
+    }
+    this.#playing--;
+    return passes;
+  }
+
+  /** Examines a suspicion, if there is one. Copies that were only slow have finished in the meantime. */
+  async #passes(lane: Lane, trial: Trial, { outcome }: Played): Promise<boolean> {
+    if (outcome === "passed" || outcome === "missed") return !this.#isAborted;
+    const { cluster, spec } = this.#run;
+    const recovers = async (): Promise<boolean> =>
+      outcome === "stuck" && (await lane.recovers(spec.sessionTimeout));
+    const attempts = [trial.steps, [takeTurns, ...trial.steps], [takeTurns, ...lane.recent.flat()]];
+    for (const steps of attempts) {
+      if (await recovers()) return !this.#isAborted;
+      while (this.#isConfirming && !this.#isAborted) await cluster.clock.sleep(pollMs);
+      if (this.#isAborted || (this.#isOver && this.#unconfirmed.length > 0)) break;
+      await this.#confirm(trial, steps);
+    }
+    if (await recovers()) return !this.#isAborted;
+    if (!this.#isAborted) this.#unconfirmed.push(lane);
+    return false;
+  }
+
+  async #confirm(trial: Trial, steps: readonly ProgramStep[]): Promise<void> {
+    this.#isConfirming = true;
+    const what = [trial.scenario, ...trial.faults.map(formatProgramStep)].join("; ");
+    this.#environment.progress.note(`repeating a suspicious trial with fresh copies: ${what}`);
+    const tried = this.#tried.map((count, faults) => count + Number(faults === trial.faults.length));
+    const result = await this.#runAfresh(trial, steps, tried);
+    if (result.manifest.outcome === "violated") this.#found = result;
+    else RunDirectory.open(result.directory).discard();
+    this.#isConfirming = false;
+  }
+
+  async #runAfresh(
+    trial: Trial,
+    steps: readonly ProgramStep[],
+    tried: readonly number[],
+  ): Promise<RunResult> {
+    const { spec, workload } = this.#run;
+    const schedule = { faults: [], steps: [...steps, { do: "end" } as const] };
+    const clients = steps[0] === takeTurns ? spec.clients : copiesIn(steps);
+    const run = await prepareRun(
+      { ...spec, faults: "none", schedule, clients, time: trialMsMax },
+      noProgress,
+      { workload },
+    );
+    const search = this.#summary(trial, tried);
+    return performRun(run, { ...this.#environment, progress: noProgress, report: false, search });
+  }
+
+  #summary({ scenario, faults }: Trial, tried: readonly number[]): FaultSearch {
+    const share = (i: number): FaultSearch["pairs"] => ({ tried: tried[i]!, of: this.#queue.totals[i]! });
+    return {
+      scenarios: share(0),
+      singles: share(1),
+      pairs: share(2),
+      missed: this.#missed,
+      unconfirmed: this.#unconfirmed.length,
+      scenario,
+      faults: faults.map(formatProgramStep),
+    };
+  }
+}

@@ -1,0 +1,134 @@
+import { type PacketFault, type ProgramStep, copiesIn, parseProgramStep } from "../faults/program-steps.ts";
+import type { Turns } from "../subjects/task.ts";
+
+/*
+ * Which faults to try where. As in CHESS (Musuvathi and Qadeer, PLDI 2007), all executions with fewer disturbances come first.
+ * As in LDFI (Alvaro et al., SIGMOD 2015), the places for one more fault come from an execution that succeeded, so a second
+ * fault can strike the recovery from the first. Differs: there is no lineage, so every packet is a place.
+ */
+
+/** A scenario with some faults among its steps. */
+export interface Trial {
+  readonly scenario: string;
+  readonly steps: readonly ProgramStep[];
+  /** The steps that were added to the scenario as faults. */
+  readonly faults: readonly ProgramStep[];
+  /** The first step at which another fault may strike. */
+  readonly from: number;
+  /** Trials with the same key probably run the same code of the program. */
+  readonly key: string;
+}
+
+/** A packet that was seen during the step `at`. */
+export interface Place extends Omit<PacketFault, "act"> {
+  readonly at: number;
+}
+
+/** The last step of every trial. */
+export const takeTurns: ProgramStep = { do: "program", act: "all take turns" };
+
+/** The scenarios for at most this many copies, without faults. */
+export function scenariosFor({ take }: Turns, copies: number): readonly Trial[] {
+  const [two, three] = ["c0 joins, c1 joins", "c0 joins, c1 joins, c2 joins"];
+  // Nobody can be asked to stop waiting for a lock.
+  const middleGoes = take === "lead" ? "c1 leaves" : "expire c1";
+  // Those that take seconds get no further faults.
+  const table: readonly (readonly [name: string, steps: string, from?: number])[] = [
+    ["hand-over and rejoin", `${two}, c0 leaves, c0 joins, c1 leaves`, 0],
+    ["a waiter in the middle goes", `${three}, ${middleGoes}, c0 leaves`, 2],
+    ["the holder's session expires", `${two}, expire c0, c1 leaves`, 1],
+    ["all servers are down", `${two}, outage, time passes`],
+    ["a long hold", `${two}, time passes, time passes, time passes`],
+    ["the holder is cut off", `${two}, disconnect c0, expire c0, time passes, resume c0`],
+    ["the holder dies", `${two}, c0 dies, time passes`],
+    ["a waiter in the middle dies", `${three}, c1 dies, time passes`],
+    [
+      "all sessions expire",
+      `${two}, disconnect c0, disconnect c1, expire c1, expire c0, time passes, resume c0, resume c1`,
+    ],
+    ["all servers are down, with two waiters", `${three}, outage, time passes`],
+  ];
+  return table
+    .map(([scenario, texts, from = Infinity]) => {
+      const steps = [...texts.split(", ").map((text) => parseProgramStep(text)!), takeTurns];
+      return { scenario, steps, faults: [], from, key: "" };
+    })
+    .filter(({ steps }) => copiesIn(steps) <= copies);
+}
+
+/** A program that polls repeats its requests without end. */
+const repetitionsMax = 3;
+
+/** Every trial with one more fault: at each of these packets, and between any two steps. */
+export function withOneMoreFault(trial: Trial, places: readonly Place[]): readonly Trial[] {
+  const atPackets = places
+    .filter(({ at, nth }) => at >= trial.from && at < trial.steps.length - 1 && nth <= repetitionsMax)
+    .flatMap(({ at, ...place }) => {
+      const fault = (act: PacketFault["act"]): ProgramStep => ({ do: "program", act, ...place });
+      return [
+        inserted(trial, at, fault("lose")),
+        inserted(trial, at, fault("delay"), 2),
+        ...(place.packet.endsWith("request") ? [inserted(trial, at, fault("expire at"))] : []),
+      ];
+    });
+  const whileIdle = [...trial.steps.keys()]
+    .filter((at) => at > trial.from)
+    .flatMap((at) =>
+      Array.from({ length: copiesIn(trial.steps.slice(0, at)) }, (_, client) => [
+        inserted(trial, at, { do: "program", act: "expire", client }),
+        ...(trial.steps[at] === takeTurns ? [0] : [0, 1]).map((span) =>
+          inserted(trial, at, { do: "program", act: "disconnect", client }, span),
+        ),
+      ]).flat(),
+    );
+  return [...atPackets, ...whileIdle];
+}
+
+/** Puts a fault before the step `at`. One that lasts is ended after `span` steps. */
+function inserted(trial: Trial, at: number, fault: ProgramStep, span?: number): Trial {
+  const steps = [...trial.steps];
+  if (span !== undefined && "client" in fault)
+    steps.splice(Math.min(at + span, steps.length - 1), 0, {
+      do: "program",
+      act: "resume",
+      client: fault.client,
+    });
+  steps.splice(at, 0, fault);
+  const where = "packet" in fault ? [fault.packet, trial.steps[at]!.act] : [span, at > 1];
+  const key = [trial.key, fault.act, ...where, "client" in fault && fault.client > 0].join();
+  return { ...trial, steps, faults: [...trial.faults, fault], from: "packet" in fault ? at + 1 : at, key };
+}
+
+/** The trials that remain. Those with fewer faults come first, and among them those that are least like earlier ones. */
+export class TrialQueue {
+  /** How many trials with no, one and two faults were ever added. */
+  readonly totals: number[] = [0, 0, 0];
+  #turn = 0;
+  readonly #alike = new Map<string, number>();
+  readonly #waiting: { readonly trial: Trial; readonly rank: number }[][] = [[], [], []];
+
+  add(trials: readonly Trial[]): void {
+    for (const [i, trial] of trials.entries()) {
+      const alike = this.#alike.get(trial.key) ?? 0;
+      this.#alike.set(trial.key, alike + 1);
+      this.totals[trial.faults.length]!++;
+      // A second fault is most promising soon after the first.
+      this.#waiting[trial.faults.length]!.push({
+        trial,
+        rank: alike + (trial.faults.length > 1 ? i / 4 : 0),
+      });
+    }
+  }
+
+  get isEmpty(): boolean {
+    return this.#waiting.every(({ length }) => length === 0);
+  }
+
+  take(): Trial | undefined {
+    const [scenarios = [], singles = []] = this.#waiting;
+    // The slow scenarios must not use up a short search.
+    const yields = scenarios[0]?.trial.from === Infinity && singles.length > 0 && ++this.#turn % 3 !== 0;
+    const waiting = yields ? singles : this.#waiting.find(({ length }) => length > 0);
+    return waiting?.sort((one, other) => one.rank - other.rank).shift()?.trial;
+  }
+}
