@@ -26,7 +26,7 @@ export interface Played {
 /** How many trials a lane remembers, because they may have prepared a failure. */
 const recentMax = 3;
 
-/** Also keeps the events of the current trial, and what earlier trials say about sessions. */
+/** Also keeps the events of the current trial, and from earlier trials their sessions and open requests. */
 class TrialRecorder extends HistoryRecorder {
   events: Event[] = [];
 
@@ -37,8 +37,10 @@ class TrialRecorder extends HistoryRecorder {
 
   beginTrial(): void {
     const kept = ["program", "connect", "session", "session-ended", "session-expired"];
+    const last = new Map(this.events.map((event) => [event.process, event]));
+    const isOpen = (event: Event): boolean => event.type === "invoke" && last.get(event.process) === event;
     this.events = this.events
-      .filter(({ f }) => kept.includes(f))
+      .filter((event) => kept.includes(event.f) || isOpen(event))
       .map((event, index) => ({ ...event, index }));
   }
 }
