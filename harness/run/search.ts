@@ -138,8 +138,8 @@ class Search {
     this.#isStarting = true;
     await lane.start();
     this.#startMs = Math.min(this.#startMs, performance.now());
-    let isUsable = await this.#passes(lane, warmUp, await lane.play(warmUp));
     this.#isStarting = false;
+    let isUsable = await this.#passes(lane, warmUp, await lane.play(warmUp));
     while (isUsable && !this.#isOver) {
       const trial = this.#isConfirming ? undefined : this.#queue.take();
       if (trial === undefined) await this.#run.cluster.clock.sleep(pollMs);

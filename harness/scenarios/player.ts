@@ -41,7 +41,8 @@ export class Player {
 
   saw({ kind, setsWatch }: Packet): void {
     this.#activeNs = this.#context.now();
-    if (kind !== "reply") this.#isWatching = setsWatch === true;
+    if (kind === "event") this.#isWatching = false;
+    else this.#isWatching ||= setsWatch === true;
   }
 
   /** A lock that was reported lost must still be released, because its session may own it. */

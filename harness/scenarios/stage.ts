@@ -54,7 +54,9 @@ export class Stage {
       else if (step.act === "expire") await expireSession(client, this.#context);
       else if (step.act === "disconnect") client.network.disconnect();
       else if (step.act === "resume") player.resume();
-      else player.want(step.act === "joins");
+      else if (step.act === "joins") player.want(true);
+      // A copy that leaves could end a wait that the program itself would never end.
+      else if (await this.#until(() => !this.#isStalled, this.#ms("passing"))) player.want(false);
     } else if (step.act === "outage") await this.#outage();
     else
       await this.#until(() => this.#overlaps, Math.max(this.#ms("passing"), this.#players[0]!.client.keepMs));
@@ -104,6 +106,12 @@ export class Stage {
     expiry.catch(() => {});
     this.#expiries.push(expiry);
     return "lose";
+  }
+
+  get #isStalled(): boolean {
+    return (
+      !this.isEmpty && !this.#players.some(({ hasTurn, client }) => hasTurn || client.network.isHindered)
+    );
   }
 
   get #overlaps(): boolean {

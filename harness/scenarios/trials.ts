@@ -94,9 +94,15 @@ function inserted(trial: Trial, at: number, fault: ProgramStep, span?: number): 
       client: fault.client,
     });
   steps.splice(at, 0, fault);
-  const where = "packet" in fault ? [fault.packet, trial.steps[at]!.act] : [span, at > 1];
+  const where =
+    "packet" in fault ? [fault.packet, trial.steps[at]!.act, losesWrite(fault) && fault.nth] : [span, at > 1];
   const key = [trial.key, fault.act, ...where, "client" in fault && fault.client > 0].join();
   return { ...trial, steps, faults: [...trial.faults, fault], from: "packet" in fault ? at + 1 : at, key };
+}
+
+/** The client cannot know whether its write has happened, which is the hardest case to handle. */
+function losesWrite(fault: ProgramStep): boolean {
+  return fault.act === "lose" && /^(?:create|delete|setData|multi)/.test(fault.packet);
 }
 
 /** The trials that remain. Those with fewer faults come first, and among them those that are least like earlier ones. */
@@ -113,10 +119,9 @@ export class TrialQueue {
       this.#alike.set(trial.key, alike + 1);
       this.totals[trial.faults.length]!++;
       // A second fault is most promising soon after the first.
-      this.#waiting[trial.faults.length]!.push({
-        trial,
-        rank: alike + (trial.faults.length > 1 ? i / 4 : 0),
-      });
+      const distance = trial.faults.length > 1 ? i / 4 : 0;
+      const rank = alike + distance - (trial.faults.some(losesWrite) ? 0.5 : 0);
+      this.#waiting[trial.faults.length]!.push({ trial, rank });
     }
   }
 

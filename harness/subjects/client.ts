@@ -5,7 +5,7 @@ import { type ProgramEvent, programProcess } from "../../model/recipes/index.ts"
 import { ClientOperations } from "../clients/client-operations.ts";
 import type { Worker } from "../clients/worker.ts";
 import { ClientNetwork } from "./client-network.ts";
-import type { AnswerShape, SubjectAnswer } from "./lines.ts";
+import { type AnswerShape, type SubjectAnswer, shaped } from "./lines.ts";
 import { SubjectProgram } from "./program.ts";
 
 export interface SubjectOptions {
@@ -181,7 +181,7 @@ export class SubjectClient {
     if (answer === "over") return undefined;
     this.#answer = undefined;
     if (answer?.ok === true) {
-      const value = this.#shaped(this.#operations.open ?? "", answer, this.#shape);
+      const value = shaped(this.#options.command, this.#operations.open ?? "", answer, this.#shape);
       const op = this.#operations.open;
       if (op === "acquire" || op === "release") this.#hasAcquired = op === "acquire" && this.isRunning;
       if (op === "lead" || op === "leave") this.#isCandidate = op === "lead" && this.isRunning;
@@ -211,7 +211,7 @@ export class SubjectClient {
       if (answer === "over") return;
       if (answer === undefined) this.#operations.info("the program died");
       if (answer?.ok === true) {
-        const value = this.#shaped(op, answer, shape);
+        const value = shaped(this.#options.command, op, answer, shape);
         if (isRight(value ?? null) || context.cluster.clock.now() > untilNs)
           return this.#operations.ok(this.#nextSession(), value);
       }
@@ -396,18 +396,5 @@ export class SubjectClient {
    */
   #nextSession(): string {
     return `${this.#operations.process}.${this.#done++}`;
-  }
-
-  /** The value in an answer, in the form that the checks expect. */
-  #shaped(op: string, { value }: SubjectAnswer, shape: AnswerShape | undefined): Json | undefined {
-    if (shape === undefined) return undefined;
-    if (shape.accepts(value)) return shape.read === undefined ? value : shape.read(value);
-    const what =
-      value === undefined ? "without a value" : `with the value ${JSON.stringify(value).slice(0, 100)}`;
-    throw new OperationError(
-      "program",
-      `'${this.#options.command}' answered '${op}' ${what}`,
-      `expected ${shape.expected}; see docs/programs.md`,
-    );
   }
 }

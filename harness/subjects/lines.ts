@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { Json } from "../../model/index.ts";
+import { type Json, OperationError } from "../../model/index.ts";
 
 /** A request to the program under test: one line of JSON on its standard input. */
 export interface SubjectRequest {
@@ -64,4 +64,22 @@ export function parseSubjectLine(line: string): SubjectAnswer | SubjectEvent | u
 
 export function isSubjectEvent(line: SubjectAnswer | SubjectEvent): line is SubjectEvent {
   return "event" in line;
+}
+
+/** The value in an answer, in the form that the checks expect. Throws OperationError if it has another shape. */
+export function shaped(
+  command: string,
+  op: string,
+  { value }: SubjectAnswer,
+  shape: AnswerShape | undefined,
+): Json | undefined {
+  if (shape === undefined) return undefined;
+  if (shape.accepts(value)) return shape.read === undefined ? value : shape.read(value);
+  const what =
+    value === undefined ? "without a value" : `with the value ${JSON.stringify(value).slice(0, 100)}`;
+  throw new OperationError(
+    "program",
+    `'${command}' answered '${op}' ${what}`,
+    `expected ${shape.expected}; see docs/programs.md`,
+  );
 }

@@ -1,0 +1,42 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { packagePath } from "../../clusters/index.ts";
+import { readRunManifest } from "../../results/index.ts";
+import { run } from "./library.ts";
+
+const results = mkdtempSync(join(tmpdir(), "zabcheck-searches-"));
+afterAll(() => rmSync(results, { recursive: true }));
+const program = `${process.execPath} ${packagePath("examples/programs/node_lock.mjs")}`;
+const lock = { workload: "lock", program, results };
+
+test("a correct lock survives a schedule of faults at its packets", async () => {
+  const faults = ["lose getChildren reply 1 of c0", "delay create request 1 of c1"];
+  const schedule = [...faults, "c0 joins", "c1 joins", "expire c0", "resume c1", "all take turns", "end"];
+  const { verdict, evidence } = await run({ ...lock, schedule });
+  expect(verdict).toBe("holds");
+  expect(evidence?.faults.map(({ outcome }) => outcome)).toEqual(["applied", "applied", "applied"]);
+});
+
+test("a fault whose packet never comes has tested nothing", async () => {
+  const schedule = ["lose multi reply 1 of c0", "all take turns", "end"];
+  expect((await run({ ...lock, clients: 1, schedule })).verdict).toBe("unknown");
+});
+
+test("a search that has no time for its scenarios does not hold", async () => {
+  expect((await run({ ...lock, clients: 2, time: "100ms" })).verdict).toBe("unknown");
+});
+
+test("a search stores its first failure as a schedule", async () => {
+  const wrong = `${process.execPath} ${packagePath("harness/subjects/testing/recipes.mjs")} wrong`;
+  const { verdict, directory } = await run({ ...lock, program: wrong, sessionTimeout: "1s" });
+  expect(verdict).toBe("violated");
+  expect(readRunManifest(directory).schedule).toContain("all take turns");
+});
+
+test("other workloads have no scenarios", async () => {
+  await expect(run({ ...lock, workload: "queue", faults: "systematic" })).rejects.toThrow(
+    "an election or at a lock",
+  );
+});
