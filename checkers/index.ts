@@ -20,6 +20,7 @@ export * from "./answers/index.ts";
 
 export { checkAvailability } from "./zookeeper/availability.ts";
 
+export * from "./applications/index.ts";
 export * from "./observations/index.ts";
 
 export * from "./diagnosis/index.ts";

@@ -51,6 +51,8 @@ test.each([
   ["nightly PLAN", "--distribution build"],
   ["nightly PLAN", "--image build"],
   ["check HISTORY", "--hash-paths"],
+  ["check HISTORY", "--election /a"],
+  ["check RUN", "--election /a"],
   ["check HISTORY", "--workload register"],
   ["replay TRACE", "--set snapCount=2"],
   ["nightly PLAN", "--set snapCount=2"],

@@ -1,14 +1,14 @@
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
-import { observeHolders } from "./holders.ts";
+import { observeElections } from "./elections.ts";
 import type { Observation } from "./observation.ts";
 import { observeHerds, observeLoad, observeSessions } from "./traffic.ts";
 
 export type { Observation } from "./observation.ts";
 
 /** Says what the clients in a history did, without knowing their application. These are guesses, never verdicts. O(n log n). */
-export function observe(history: ZookeeperHistory): readonly Observation[] {
+export function observe(history: ZookeeperHistory, judgedElection?: string): readonly Observation[] {
   return [
-    ...observeHolders(history),
+    observeElections(history, judgedElection),
     observeSessions(history),
     observeHerds(history),
     ...observeLoad(history),

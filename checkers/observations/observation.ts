@@ -1,6 +1,6 @@
 /** Something that an application did, as a sentence and a table. */
 export interface Observation {
-  /** "holders", "sessions". */
+  /** "elections", "sessions". */
   readonly name: string;
   readonly summary: string;
   readonly columns: readonly string[];

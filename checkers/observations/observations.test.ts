@@ -10,7 +10,7 @@ import {
 import { readEvents } from "../zookeeper/index.ts";
 import { observe } from "./index.ts";
 
-test("finds the holders of a lock, its herd, and the write of a holder that has lost it", () => {
+test("suggests a lock and what it may guard, and finds its herd", () => {
   const history = new HistoryBuilder();
   let zxid = 0;
   const done = (session: string, request: ClientRequest, result: ZnodeResult = {}): void => {
@@ -62,15 +62,7 @@ test("finds the holders of a lock, its herd, and the write of a holder that has 
   }
   write("0x4");
   const found = new Map(observe(readEvents(history.events)).map((each) => [each.name, each]));
-  expect(found.get("holders")?.summary).toBe("/lock had 12 turns of 2 sessions.");
-  expect(
-    found
-      .get("holders")
-      ?.rows.map((row) => row.at(-1))
-      .slice(-2),
-  ).toEqual(["released", "its znode vanished"]);
+  expect(found.get("elections")?.rows).toEqual([["/lock", "/ledger", 2, 1]]);
   expect(found.get("herds")?.rows).toEqual([["/lock", "NodeChildrenChanged", 12, 3]]);
-  expect(found.get("unguarded-writes")?.rows).toEqual([
-    [expect.any(Number), "/ledger", "0x4", "/lock", expect.stringMatching(/^0x2 at/)],
-  ]);
+  expect(observe(readEvents(history.events), "/lock").map(({ name }) => name)).not.toContain("elections");
 });

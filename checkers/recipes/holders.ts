@@ -20,11 +20,14 @@ import { SessionEnds } from "./session-ends.ts";
 const graceTimeouts = { silence: 2, told: 1 };
 
 /** Two tenures that should exclude each other. It begins with the newer one. */
-interface Overlap {
+export interface Overlap {
   readonly older: Tenure;
   readonly newer: Tenure;
   /** Undefined if both last until the end of the history. */
   readonly end: Event | undefined;
+  /** For tenures that traffic implies: their election, and the answer which shows that the older session lived on. */
+  readonly evidence?: { readonly path: string; readonly shownBy: Event };
+  readonly doubt?: BrokenPromise["doubt"];
 }
 
 /**
@@ -41,10 +44,19 @@ export function checkHolders(
   const promise = new PromiseCheck(name, meaning);
   const tenures = tenuresIn(events);
   promise.checked(tenures.length);
+  return checkOverlaps(promise, overlapsOf(tenures), events);
+}
+
+/** Like `checkHolders`, for a caller that finds the overlaps itself. `events` may show the ends of sessions. */
+export function checkOverlaps(
+  promise: PromiseCheck,
+  overlaps: Iterable<Overlap>,
+  events: readonly Event[],
+): Verdict {
   let judge: OverlapJudge | undefined;
   let [tolerated, longestMs] = [0, 0];
-  for (const overlap of overlapsOf(tenures)) {
-    judge ??= new OverlapJudge(events, name === oneLeader.name ? "leader" : "lock");
+  for (const overlap of overlaps) {
+    judge ??= new OverlapJudge(events, promise.name === oneLeader.name ? "leader" : "lock");
     const finding = judge.findingFor(overlap);
     if (finding === undefined) {
       tolerated++;
@@ -54,8 +66,8 @@ export function checkHolders(
   promise.count("tolerated overlaps", tolerated);
   const verdict = promise.verdict("one at a time", "claims");
   if (verdict.verdict !== "holds" || tolerated === 0) return verdict;
-  const overlaps = `${tolerated} overlapped with a client that had expired unawares, for up to ${Math.ceil(longestMs)} ms`;
-  return { ...verdict, detail: `${verdict.detail}; ${overlaps}: only a fencing token prevents harm then` };
+  const remark = `${tolerated} overlapped with a client that had expired unawares, for up to ${Math.ceil(longestMs)} ms`;
+  return { ...verdict, detail: `${verdict.detail}; ${remark}: only a fencing token prevents harm then` };
 }
 
 function* overlapsOf(tenures: readonly Tenure[]): Generator<Overlap> {
@@ -190,7 +202,18 @@ class OverlapJudge {
   }
 }
 
-function located({ older, newer }: Overlap, report: RuleReport, notice?: Event): BrokenPromise {
-  const path = newer.znode === undefined ? undefined : parentPath(newer.znode);
-  return { ...report, at: newer.begin, with: [older.begin, older.end, notice], path, blame: unknownBlame };
+function located(
+  { older, newer, evidence, doubt }: Overlap,
+  report: RuleReport,
+  notice?: Event,
+): BrokenPromise {
+  const path = evidence?.path ?? (newer.znode && parentPath(newer.znode));
+  return {
+    ...report,
+    at: newer.begin,
+    with: [older.begin, older.end, notice, evidence?.shownBy],
+    path,
+    doubt,
+    blame: unknownBlame,
+  };
 }

@@ -8,6 +8,9 @@ export type Remarks = { doubt?: Doubt; example?: RangeExample };
 type PlainDoubt =
   | "unanswered-arrival"
   | "reused-barrier"
+  | "unknown-settings"
+  | "unknown-clocks"
+  | "unseen-requests"
   | "unclear-values"
   | "partly-released"
   | "session-unseen"
@@ -30,6 +33,10 @@ export type RangeExample = {
 const doubts: { readonly [doubt in PlainDoubt]: string } = {
   "unanswered-arrival": "its client may have been there before, in an operation that was not answered",
   "reused-barrier": "the barrier was reused, and no size is given",
+  "unknown-clocks": "the captures' clocks may differ; --clock-error says by how much",
+  "unknown-settings":
+    "the ensemble is split, unless a long syncLimit, read-only mode or wrong clocks explain it",
+  "unseen-requests": "transactions that the history lacks may have made it the owner",
   "unclear-values": unclearValues,
   "partly-released": "it had released it before, though not as often as acquired",
   "session-unseen": "the history lacks requests or replies that might show it",

@@ -1,6 +1,6 @@
 import { type Zxid, formatZxid } from "../../model/zxid.ts";
 import { type EventPlace, eventName } from "../event-names.ts";
-import { type Sentences, type Pair, type OperationReference, nameOf } from "./words.ts";
+import { type Sentences, type Pair, type OperationReference, nameOf, seconds } from "./words.ts";
 
 /** Two responses to one session. */
 type StepBack = { session: string; earlier: OperationReference; later: OperationReference };
@@ -30,6 +30,14 @@ export interface SessionDetails {
   unavailable: { server: string; waitedMs: number; boundMs: number };
   "leaderless-session": { server: string; session: string };
   "live-session-expired": { session: string; timeoutNs: number; afterNs: number; server: string };
+  "two-epochs": { servers: Pair<string>; epochs: Pair<number>; overlapMs: number };
+  "unguarded-write": {
+    write: OperationReference;
+    session: string;
+    guarded: string;
+    election: string;
+    owner: string | undefined;
+  };
   "behind-handshake": { operation: OperationReference; seen: Zxid };
 }
 
@@ -61,6 +69,11 @@ export const sessionSentences: Sentences<SessionDetails> = {
     `session ${session} with a timeout of ${Math.round(timeoutNs / 1e6)} ms was expired ` +
     `${Math.round(afterNs / 1e6)} ms after a request that ${server} answered, ` +
     "although that server reached its leader and no fault was in force",
+  "two-epochs": ({ servers, epochs, overlapMs }) =>
+    `two epochs side by side: ${servers[0]} still served epoch ${epochs[0]}, ${seconds(overlapMs)} after ${servers[1]} served epoch ${epochs[1]}`,
+  "unguarded-write": ({ write, session, guarded, election, owner }) =>
+    `session ${session} wrote ${guarded} at ${formatZxid(write.zxid)} without owning ${election}` +
+    (owner === undefined ? "" : `; the last known owner was session ${owner}`),
   "behind-handshake": ({ operation, seen }) =>
     `${operation.server} answered ${nameOf(operation)} at ${formatZxid(operation.zxid)}, ` +
     `although the client had seen ${formatZxid(seen)}`,

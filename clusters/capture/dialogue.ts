@@ -127,8 +127,6 @@ export class Dialogue {
   #inFlight: InFlight[] = [];
   /** True if the history has something of this connection since its last gap. */
   #isOpen = false;
-  /** The newest zxid in a recorded reply. */
-  #zxidSeen = 0;
 
   /** `isWhole` is true if it gets the connection's bytes from the first one on. */
   constructor(recording: Recording, client: string, server: string, isWhole: boolean = false) {
@@ -226,7 +224,6 @@ export class Dialogue {
     const read = readAnswer(reader, asked.request, asked.type, header);
     const answer = read.error === null ? { ...read, result: this.#disguised(read.result) } : read;
     this.#inFlight.splice(at, 1);
-    this.#zxidSeen = Math.max(this.#zxidSeen, header.zxid);
     const { globalSessions, options } = this.#recording;
     if (answer.error === null && createsEphemeral(asked.request)) globalSessions.add(this.#session);
     // The end of a local session is answered with the zxid of another transaction.
@@ -241,10 +238,9 @@ export class Dialogue {
     });
   }
 
-  /** A client that waits for an event sends only pings. Their zxids show that the event is overdue. */
+  /** An idle client sends only pings. Their zxids show that an event is overdue, or that an old epoch is still served. */
   #pinged(zxid: number): void {
-    if (!this.#isOpen || this.#inFlight.length > 0 || zxid <= this.#zxidSeen) return;
-    this.#zxidSeen = zxid;
+    if (this.#inFlight.length > 0 || zxid <= 0) return;
     const process = this.#recording.takeProcess();
     const ping = { process, f: "ping", value: {}, session: this.#session, server: this.#server };
     this.#recording.options.record({ ...ping, type: "invoke" });

@@ -2,6 +2,7 @@ import {
   type Verdict,
   checkAnswers,
   checkAvailability,
+  checkElection,
   checkLiveSessions,
   checkOrderOfReplies,
   checkPartial,
@@ -50,6 +51,7 @@ const busyMachineMs = 10_000;
  * replay of the history, by the servers' log, and by the facts that any part of a history shows. The last one needs the least.
  */
 const table: readonly Row[] = [
+  row("OneLeader", ["election"], (events, { election }) => checkElection(readEvents(events), election)),
   row("zookeeper", ["inferableWrites"], (events) => checkZookeeper(events)),
   {
     ...row("zookeeper", ["opaqueWrites", "commonLog"], (events) => checkOrderOfReplies(events)),

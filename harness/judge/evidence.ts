@@ -1,6 +1,12 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import type { AnswersInput, CauseEvidence, ReadServerLog, Verdict } from "../../checkers/index.ts";
+import type {
+  AnswersInput,
+  CauseEvidence,
+  ElectionOptions,
+  ReadServerLog,
+  Verdict,
+} from "../../checkers/index.ts";
 import { timingOf } from "../../clusters/index.ts";
 import {
   type Event,
@@ -37,6 +43,8 @@ export interface EvidenceKinds {
   readonly wire: true;
   /** It is the traffic of an application. */
   readonly application: true;
+  /** The user has named the application's election. */
+  readonly election: ElectionOptions;
   /** A client tried to write through each server all the time. */
   readonly steadyWrites: {
     readonly voters: readonly ServerName[];

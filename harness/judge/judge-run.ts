@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import {
+  type ElectionOptions,
   type Observation,
   type Outcome,
   type Verdict,
@@ -55,6 +56,9 @@ export interface JudgingOptions {
   readonly events?: readonly Event[];
   /** Its workload. Only a built-in one is found by the name in the manifest. */
   readonly workload?: Workload | undefined;
+  /** For an application: these replace the run's own options. */
+  readonly election?: string | undefined;
+  readonly guards?: readonly string[] | undefined;
   readonly progress?: Progress;
   /** Receives the decoded disks with the run's verdicts. */
   readonly onDisks?: (disks: readonly ServerDisk[], verdicts: readonly Verdict[]) => void;
@@ -74,7 +78,8 @@ export async function judgeRun(directory: string, options: JudgingOptions = {}):
 
   progress.stage("comparing the servers' disks");
   const logs = await readLogsOfRun(run);
-  const evidence = evidenceInRun(run, workload, logs ?? []);
+  const election = electionOf(manifest, options);
+  const evidence = { ...evidenceInRun(run, workload, logs ?? []), election };
   const disks = present(evidence.disks);
 
   progress.stage(`checking ${operations} operations`);
@@ -95,9 +100,20 @@ export async function judgeRun(directory: string, options: JudgingOptions = {}):
     outcome: worst(verdicts.map(({ verdict }) => verdict)),
     verdicts,
     operations,
-    ...(evidence.application && { observations: observe(readEvents(events)) }),
+    ...(evidence.application && { observations: observe(readEvents(events), election?.election) }),
     ...(logs && { evidence: runEvidence({ events, schedule, verdicts, logs, zeroMs, stoppedNs }) }),
     warnings: problem === undefined ? [] : [`${notRunAgain}: ${problem}`],
+  };
+}
+
+function electionOf({ spec }: RunManifest, given: JudgingOptions): ElectionOptions | undefined {
+  const { election, guards } = given.election === undefined ? spec : given;
+  if (typeof election !== "string") return undefined;
+  return {
+    election,
+    guards: Array.isArray(guards) ? guards.map(String) : [],
+    hasAllRequests: true,
+    clockErrorMs: 0,
   };
 }
 

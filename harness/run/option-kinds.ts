@@ -4,7 +4,7 @@ import type { Cluster } from "../../clusters/cluster.ts";
 import type { Json } from "../../model/index.ts";
 import type { Schedule } from "../faults/schedule.ts";
 import { parsedText } from "../input/json-file.ts";
-import { formatDuration, oneOf, parseDurationMs } from "../terminal/command-line.ts";
+import { formatDuration, oneOf, parseZnodePath, parseDurationMs } from "../terminal/command-line.ts";
 
 /**
  * One option of a run. `Value` is what the run uses, such as 60000. `Written` is what plans, manifests and programs give,
@@ -80,10 +80,15 @@ export const timeSpan: Kind<number, string> = {
 export const onOrOff: Kind<boolean> = { schema: z.boolean(), write: same };
 
 /** Any number of words. */
-export function repeated(placeholder: string): Kind<readonly string[]> {
-  const schema = z.array(z.string().regex(/^\S+$/, "expected one word"));
+export function repeated(
+  placeholder: string,
+  item: z.ZodType<string> = z.string().regex(/^\S+$/, "expected one word"),
+): Kind<readonly string[]> {
+  const schema = z.array(item);
   return { placeholder, schema, write: same, fromText: (given, before = []) => [...before, given] };
 }
+
+export const znodePath: z.ZodType<string> = parsedText(parseZnodePath);
 
 export type Assignments<Value> = { readonly [name: string]: Value };
 

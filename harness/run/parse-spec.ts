@@ -91,6 +91,12 @@ function withoutConflicts(spec: RunSpec, spell: (name: string) => string): RunSp
         );
   if (spec.app !== undefined && spec.subject !== undefined) throw exclude("app", "subject");
   if (spec.app !== undefined && spec.clients !== 1) throw exclude("app", "clients");
+  for (const [option, needed] of [
+    ["election", "app"],
+    ["guards", "election"],
+  ] as const)
+    if (spec[option] !== undefined && spec[needed] === undefined)
+      throw new InputError(`${spell(option)} needs ${spell(needed)}`, "add that, or leave it out");
   if (spec.schedule !== undefined && families.length > 0) throw exclude("schedule", "faults");
   if (!isOpen && clientFaults.length > 0 && !hasPrograms(spec))
     throw new InputError(

@@ -31,6 +31,7 @@ import {
   whole,
   word,
   repeated,
+  znodePath,
 } from "./option-kinds.ts";
 
 const zookeeperInDocker = ["docker"] as const;
@@ -138,6 +139,18 @@ export class RunOptionTable {
     help: "instead of a workload: any application that connects to $ZABCHECK_SERVERS (docs/captures.md)",
     mayHoldSecret: true,
     clusters: ["embedded", "docker"],
+  };
+  readonly election: RunOption<string | undefined> = {
+    ...text("path", znodePath),
+    group: "Clients",
+    help: "with --app: judge the election or lock at this znode",
+    isHarmless: true,
+  };
+  readonly guards: RunOption<readonly string[] | undefined> = {
+    ...repeated("path", znodePath),
+    group: "Clients",
+    help: "only the owner of --election may write this znode and those below it; may be repeated",
+    isHarmless: true,
   };
   readonly subjectImage: RunOption<string | undefined> = {
     ...text("name"),

@@ -30,6 +30,7 @@ test("an application is recorded and judged under faults, and check judges its r
     "The busiest path is /counter",
   );
   expect(await main(["check", join(results, "app/latest")])).toBe(0);
+  expect(await main(["check", join(results, "app/latest"), "--election", "/nowhere"])).toBe(2);
 });
 
 test("an application that fails at its start gets one line with its last words", async () => {

@@ -82,6 +82,15 @@ export function briefObservationLines(observations: readonly Observation[] = [])
   return observations.flatMap(({ name, summary }) => marked("observed", `${name}  ${summary}`));
 }
 
+/** The options of `check` that judge the likeliest election that was not judged, if there is one. */
+export function suggestedElection(observations: readonly Observation[] = []): readonly string[] | undefined {
+  const [election, guards] =
+    observations.find(({ name }) => name === "elections")?.rows[0]?.map(String) ?? [];
+  return election === undefined
+    ? undefined
+    : ["--election", election, ...(guards ? ["--guards", guards] : [])];
+}
+
 /** Verdicts with the same outcome. Those with the same reason share a line. */
 function byReason(verdicts: readonly Verdict[], shownMax: number): readonly string[] {
   const mark = verdictMarks[verdicts[0]?.verdict ?? "holds"];

@@ -150,3 +150,9 @@ export function exitWith(outcome: Outcome): void {
 export function flagOf(key: string): string {
   return `--${key.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 }
+
+/** Throws InvalidArgumentError unless the path is absolute and has no empty name. */
+export function parseZnodePath(text: string): string {
+  if (!/^(?:\/|(?:\/[^/]+)+)$/.test(text)) throw new InvalidArgumentError("expected the path of a znode, such as /app/leader");
+  return text;
+}

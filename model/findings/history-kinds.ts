@@ -67,6 +67,10 @@ export const guaranteeKinds = {
   "session-goes-back": "conduct",
   /** A session that has moved gets a response with an older zxid than it had seen. */
   "stale-after-move": "conduct",
+  /** A server kept serving an epoch long after a newer one had begun. */
+  "two-epochs": "conduct",
+  /** A session wrote a guarded znode while it did not own the application's election or lock. */
+  "unguarded-write": "data",
   /** A session sees a lower version of a znode than before. */
   "version-goes-back": "data",
   /** An operation succeeded although its session had ended. */

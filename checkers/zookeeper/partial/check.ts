@@ -9,6 +9,7 @@ import { unknownOperation } from "../history/operation-kinds.ts";
 import { readEvents } from "../history/read-events.ts";
 import type { ZookeeperHistory } from "../history/zookeeper-history.ts";
 import { checkFacts } from "./contradictions.ts";
+import { checkEpochs } from "./epochs.ts";
 import { HistoryFacts } from "./facts.ts";
 import { checkKnownWatches } from "./known-watches.ts";
 import { checkResumedSessions, checkWritesAcrossClocks } from "./across-servers.ts";
@@ -47,6 +48,7 @@ export function judgePartial(history: ZookeeperHistory, options: PartialOptions)
       "a server has all that a client saw before it came",
       "resumed sessions",
     ),
+    checkEpochs(history, clockErrorMs),
     ...(hasOneClock || clockErrorMs === undefined ? [] : [checkWritesAcrossClocks(history, clockErrorMs)]),
   ];
 }

@@ -69,11 +69,14 @@ describe.each(sampled(["kafka", "recipes"] as const, (name) => name === "kafka")
 test("damage causes no crash and no violation", () =>
   assertDamageIsHarmless(recorded("kafka").bytes, sized(100, 500)));
 
-test("the history has no data by default, can be judged again, and the report names the controllers", async () => {
+test("the history has no data by default, can be judged again, and its election is suggested", async () => {
   const { file, folder } = recorded("kafka");
   const [history, report] = [join(scratch, "kafka.jsonl"), join(scratch, "kafka.html")];
   expect(await check(file, "--history", history, "--report", report)).toBe(0);
-  expect(stdout).toContain("/kafka/controller had 3 turns of 3 sessions");
+  expect(stdout).toContain("Not judged: /kafka/controller looks like an election");
+  const election = ["--election", "/kafka/controller", "--guards"];
+  expect(await check(file, ...election, "/kafka/controller_epoch", "--hash-paths")).toBe(0);
+  expect(await check(history, ...election, "/kafka/brokers/ids")).toBe(1);
   expect(readFileSync(history, "utf8")).not.toContain("brokerid");
   expect(await check(history, "--logs", folder)).toBe(0);
   expect(await check(file, "--history", history, "--keep-data")).toBe(0);

@@ -7,6 +7,7 @@ import {
   type CapturedEvent,
   type Disguise,
   type SeenBytes,
+  disguisedPath,
   newDisguise,
 } from "../../../clusters/index.ts";
 import { InputError, OperationError, encodeEvent, encodeHeader } from "../../../model/index.ts";
@@ -27,6 +28,7 @@ export async function checkCaptures(
   const began = performance.now();
   const disguise = flags.keepData === true ? undefined : newDisguise();
   const disguiseName = flags.hashPaths === true ? newDisguise() : undefined;
+  const hashed = (znode: string): string => (disguiseName ? disguisedPath(znode, disguiseName) : znode);
   const folder = mkdtempSync(join(tmpdir(), "zabcheck-capture-"));
   const path = flags.history ?? join(folder, "history.jsonl");
   try {
@@ -38,6 +40,8 @@ export async function checkCaptures(
       as: "zookeeper",
       format: "zabcheck",
       disguise,
+      election: flags.election && hashed(flags.election),
+      guards: flags.guards?.map(hashed),
       title: file,
     });
     const later = outcome.warnings.map((warning) => warning.replace(path, file));

@@ -9,7 +9,7 @@ import { counted } from "../../terminal/known-defects.ts";
 import { withLargerHeap } from "../../terminal/larger-heap.ts";
 import { tell } from "../../terminal/story.ts";
 import { outcomeOf, type FileOutcome } from "./file-outcome.ts";
-import { type CheckFlags, searchOptions } from "./flags.ts";
+import { type CheckFlags, electionOptions, searchOptions } from "./flags.ts";
 import { notJudged } from "./not-judged.ts";
 import { workloadOfRun } from "./run-beside.ts";
 import { checkStory } from "./story.ts";
@@ -24,6 +24,8 @@ export async function checkFiles(
   flags: CheckFlags,
   words: readonly string[],
 ): Promise<void> {
+  if (flags.guards !== undefined && flags.election === undefined)
+    throw new InputError("--guards needs --election", "name the znode of the election or lock, too");
   const files = await Promise.all(names.map((name) => pathOf(name, flags.results)));
   const code = await withLargerHeap(files);
   if (code !== undefined) {
@@ -121,6 +123,7 @@ async function checkInPlace(file: string, flags: CheckFlags): Promise<FileOutcom
   const { judgeZookeeper, readZookeeperFile } = await import("../../../checkers/zookeeper/index.ts");
   const began = performance.now();
   const { history, operations, warnings: found, partial } = readZookeeperFile(file);
+  if (partial === undefined) flags.given.refuse(electionOptions, "a history that is not a capture");
   const warnings = [...found, ...notJudged(file, history.others)];
   const start = performance.now();
   const { verdicts, observations } =

@@ -5,13 +5,15 @@ import { RunDirectory, renderRun } from "../../../results/index.ts";
 import { judgeRun, saveJudgement } from "../../judge/judge-run.ts";
 import { loadWorkload } from "../../workloads/index.ts";
 import type { FileOutcome } from "./file-outcome.ts";
-import { type CheckFlags, searchOptions } from "./flags.ts";
+import { type CheckFlags, electionOptions, searchOptions } from "./flags.ts";
 import { writeHistoryPage } from "./history-page.ts";
 
 /** Judges a stored run as the run itself did. Throws InputError if the directory does not hold one. */
 export async function checkRun(directory: string, flags: CheckFlags): Promise<FileOutcome> {
   flags.given.refuse([...searchOptions, "--format", "--logs", "--clock-error"], "a stored run");
   const run = RunDirectory.open(directory);
+  if (run.manifest.spec.workload !== "app") flags.given.refuse(electionOptions, "a run without --app");
+  if (flags.save === true) flags.given.refuse(electionOptions, "--save, which keeps the run's own options");
   const writer = ownerSchema.safeParse(run.manifest.writer).data;
   if (
     flags.save === true &&
@@ -24,15 +26,17 @@ export async function checkRun(directory: string, flags: CheckFlags): Promise<Fi
   const began = performance.now();
   const history = await readHistory(run.file("history"), "zabcheck");
   const start = performance.now();
-  const judgement = await judgeRun(directory, { events: history.events, workload });
-  const { outcome: verdict, verdicts: checks, operations } = judgement;
+  const { election, guards } = flags;
+  const judgement = await judgeRun(directory, { events: history.events, workload, election, guards });
+  const { outcome: verdict, verdicts: checks, operations, observations } = judgement;
   const warnings = [...history.warnings, ...judgement.warnings];
   const [readSeconds, seconds] = [(start - began) / 1000, (performance.now() - start) / 1000];
   if (flags.save === true) {
     saveJudgement(run, judgement);
     await renderRun(directory);
   }
-  if (flags.report !== undefined) await writeHistoryPage(flags.report, history, checks, warnings);
+  if (flags.report !== undefined)
+    await writeHistoryPage(flags.report, history, checks, warnings, observations);
   return {
     file: directory,
     read: history.file,
@@ -43,5 +47,6 @@ export async function checkRun(directory: string, flags: CheckFlags): Promise<Fi
     operations,
     warnings,
     checks,
+    observations,
   };
 }

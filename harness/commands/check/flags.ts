@@ -19,6 +19,8 @@ export interface CheckFlags extends Verbosity {
   readonly results: string;
   readonly save?: boolean;
   readonly logs?: readonly string[];
+  readonly election?: string | undefined;
+  readonly guards?: readonly string[] | undefined;
   readonly history?: string;
   readonly keepData?: boolean;
   readonly hashPaths?: boolean;
@@ -28,6 +30,9 @@ export interface CheckFlags extends Verbosity {
   readonly disguise?: ((data: string) => string) | undefined;
   readonly title?: string;
 }
+
+/** The options that only an application's traffic has. */
+export const electionOptions: readonly string[] = ["--election", "--guards"];
 
 /** The options that only the search for a linearization of an object uses. */
 export const searchOptions: readonly string[] = ["--time", "--memory", "--independent-keys", "--all-keys"];

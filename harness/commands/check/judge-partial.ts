@@ -3,6 +3,7 @@ import {
   type Verdict,
   type ZookeeperHistory,
   checkAnswers,
+  checkElection,
   judgePartial,
   observe,
   unbrokenLog,
@@ -32,13 +33,22 @@ export interface PartialHistory extends Partiality {
 /** Judges a partial history by its facts. With `--logs`, the znode model also answers each request. Throws InputError. */
 export function judgeWithFacts(
   { steps, events = [], hasOneClock }: PartialHistory,
-  { logs, clockError, disguise }: Pick<CheckFlags, "logs" | "clockError" | "disguise">,
+  {
+    logs,
+    clockError,
+    disguise,
+    election,
+    guards,
+  }: Pick<CheckFlags, "election" | "guards" | "logs" | "clockError" | "disguise">,
 ): HistoryJudgement {
   if (logs !== undefined && events.some(({ value }) => /\/#[\w-]{16}#/.test(JSON.stringify(value))))
     throw new InputError("--logs: hashed paths do not match a log", "check the capture without --hash-paths");
   const disks = logs === undefined ? undefined : readServerDisks(logs);
   const logged = disks && loggedBeside(steps, disks, logs!.join(", "));
   const verdicts: readonly Verdict[] = [
+    ...(election === undefined
+      ? []
+      : checkElection(steps, { election, guards, clockErrorMs: hasOneClock ? 0 : clockError })),
     ...judgePartial(steps, { hasOneClock, logged, clockErrorMs: clockError }),
     ...(disks === undefined
       ? []
@@ -49,7 +59,7 @@ export function judgeWithFacts(
           foreign: { disguise: disguise ?? lostDisguise(events) },
         })),
   ];
-  return { verdicts, observations: observe(steps) };
+  return { verdicts, observations: observe(steps, election) };
 }
 
 /** The log up to the last zxid in it that a client has seen. What follows may never have been committed. */

@@ -4,7 +4,7 @@ import { EventError, InputError } from "../../../model/errors.ts";
 import type { Event, Partiality } from "../../../model/index.ts";
 import { hintOfNames, isModule } from "../../terminal/names.ts";
 import { loadWorkload, workloadNames } from "../../workloads/index.ts";
-import { type CheckFlags, searchOptions } from "./flags.ts";
+import { type CheckFlags, electionOptions, searchOptions } from "./flags.ts";
 import { historyTypes } from "./history-types.ts";
 import type { HistoryJudgement } from "./judge-object.ts";
 import { leftOut, notJudged } from "./not-judged.ts";
@@ -26,6 +26,7 @@ export async function judge(history: FileHistory, flags: CheckFlags): Promise<Hi
     flags.given.refuse([...searchOptions, "--initial"], "a capture or a partial history");
     return judgePartial(history, history.partial, flags);
   }
+  flags.given.refuse(electionOptions, "a history that is not a capture");
   if (flags.logs !== undefined)
     throw new InputError(
       `--logs: ${history.file} has all writes`,

@@ -6,6 +6,7 @@ import {
   optionWithDefault,
   parseDurationMs,
   parseSizeBytes,
+  parseZnodePath,
 } from "../../terminal/command-line.ts";
 import { GivenOptions } from "../../terminal/given-options.ts";
 import { knownDefectsOption } from "../../terminal/known-defects.ts";
@@ -59,6 +60,16 @@ export function defineCheck(command: Command): void {
       "for several captures: how far their clocks differ at most, so that times count across them",
       parseDurationMs,
     )
+    .option(
+      "--election <path>",
+      "for captures and runs of --app: judge the election or lock at this znode",
+      parseZnodePath,
+    )
+    .option(
+      "--guards <path>",
+      "only the owner of --election may write this znode and those below it; may be repeated",
+      (path: string, before: readonly string[] | undefined) => [...(before ?? []), parseZnodePath(path)],
+    )
     .option("--history <file>", "write the history that captures show")
     .option("--keep-data", "do not replace the data of captured znodes by hashes")
     .option("--hash-paths", "also replace the names of captured znodes by hashes")
@@ -108,6 +119,7 @@ from being judged; else 3 for a known defect, 2 if a verdict is unknown, 0 if al
 Examples:
   zabcheck check latest
   zabcheck check zk1.pcap zk2.pcap zk3.pcap
+  zabcheck check zk*.pcap --election /app/leader --guards /app/state
   zabcheck check store/etcd/latest --as cas-register
   zabcheck check c50-bad.txt --as kv --all-keys --json`;
 }

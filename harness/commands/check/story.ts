@@ -2,7 +2,12 @@ import { dirname } from "node:path";
 import { worst, type Verdict } from "../../../checkers/verdict.ts";
 import { plural } from "../../../model/plural.ts";
 import { cut, formatEvent } from "../../../results/text/index.ts";
-import { briefObservationLines, briefVerdictLines, marked } from "../../terminal/brief-verdicts.ts";
+import {
+  briefObservationLines,
+  briefVerdictLines,
+  marked,
+  suggestedElection,
+} from "../../terminal/brief-verdicts.ts";
 import {
   columnsMax,
   commandLines,
@@ -35,7 +40,13 @@ export function checkStory(
   const holding = checked.filter(({ verdict }) => verdict === "holds").length;
   const [only] = checked.length === 1 ? checked : [];
   const wantsPage = outcome === "violated" && only !== undefined && flags.report === undefined;
-  const more = wantsPage ? ["--report", "report.html"] : flags.verbose === true ? [] : ["--verbose"];
+  const election =
+    (flags.election ?? flags.hashPaths ?? flags.save) === undefined
+      ? suggestedElection(only?.observations)
+      : undefined;
+  const more = wantsPage
+    ? ["--report", "report.html"]
+    : (election ?? (flags.verbose === true ? [] : ["--verbose"]));
   return {
     brief: () =>
       eachFile((one) => [

@@ -16,6 +16,7 @@ import {
   briefVerdictLines,
   marked,
   namesWithin,
+  suggestedElection,
 } from "../../terminal/brief-verdicts.ts";
 import { type KnownDefects, counted } from "../../terminal/known-defects.ts";
 import { isModule } from "../../terminal/names.ts";
@@ -86,6 +87,7 @@ export function runStory({ manifest, directory }: RunResult): Story {
   const folder = shortPath(directory);
   const module = isModule(manifest.spec.workload) ? ["--workload", shortPath(manifest.spec.workload)] : [];
   const canShrink = (outcome === "violated" || outcome === "known-defect") && cluster.kind !== "connected";
+  const election = manifest.spec["election"] === undefined ? suggestedElection(observations) : undefined;
   // What the workload is about comes first.
   const isOfRun = ({ name }: Verdict): number => Number(name === "tested" || name === "recovery");
   return {
@@ -115,7 +117,9 @@ export function runStory({ manifest, directory }: RunResult): Story {
     next: [
       fileLine("report", `${directory}/report.html`),
       ...commandLines(
-        canShrink ? commandOf("shrink", folder) : commandOf("check", folder, ...module, "--verbose"),
+        canShrink
+          ? commandOf("shrink", folder)
+          : commandOf("check", folder, ...module, ...(election ?? ["--verbose"])),
       ),
     ],
   };

@@ -1,0 +1,125 @@
+import type { Event } from "../../model/index.ts";
+import { claimDraft, clientSessionDraft, oneLeader } from "../../model/recipes/index.ts";
+import { epochOf } from "../../model/zxid.ts";
+import { type Overlap, checkOverlaps } from "../recipes/holders.ts";
+import { PromiseCheck } from "../promise-check.ts";
+import type { Verdict } from "../verdict.ts";
+import { readEvents } from "../zookeeper/history/read-events.ts";
+import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
+import { outlastsFailover } from "../zookeeper/partial/epochs.ts";
+import { checkGuardedWrites } from "./guarded-writes.ts";
+import { type ElectionOptions, Ownership } from "./ownership.ts";
+import { type ImpliedTenure, impliedTenures } from "./tenures.ts";
+
+/** Judges an application's election or lock by its traffic, which may be partial (docs/captures.md). */
+export function checkElection(history: ZookeeperHistory, options: ElectionOptions): readonly Verdict[] {
+  const { election, guards = [] } = options;
+  const ownership = new Ownership(history, options);
+  if (ownership.candidacies.length === 0)
+    return [
+      unknown(
+        oneLeader,
+        `the traffic shows no ephemeral znode ${election}, and no sequential child of it; does the path lack a chroot?`,
+      ),
+    ];
+  return [
+    checkOwners(history, impliedTenures(history, ownership.candidacies, options), options),
+    ...(guards.length === 0 ? [] : [checkGuardedWrites(history, ownership, options)]),
+  ];
+}
+
+function unknown({ name, meaning }: typeof oneLeader, detail: string): Verdict {
+  return { name, meaning, verdict: "unknown", detail, findings: [], coverage: { examined: 0, skipped: 0 } };
+}
+
+function checkOwners(
+  history: ZookeeperHistory,
+  tenures: readonly ImpliedTenure[],
+  options: ElectionOptions,
+): Verdict {
+  if (tenures.length === 0)
+    return unknown(oneLeader, `the traffic shows no session that is told that it owns ${options.election}`);
+  const promise = new PromiseCheck(oneLeader.name, oneLeader.meaning);
+  const overlaps: Overlap[] = [];
+  for (const [at, older] of tenures.entries()) {
+    const newer = tenures[at + 1];
+    const overlap = newer && overlapOf(older, newer, history, options);
+    if (overlap !== undefined) overlaps.push(overlap);
+    if (overlap === undefined && older.doubtfulZxid >= (newer?.begin.zxid ?? Infinity))
+      promise.notJudged("the traffic does not show whether their sessions stepped down");
+    else promise.checked();
+  }
+  return checkOverlaps(promise, overlaps, []);
+}
+
+/** A partial history may lack the end of a session. So two tenures overlap only if an answer shows that the older one lived on. */
+function overlapOf(
+  older: ImpliedTenure,
+  newer: ImpliedTenure,
+  { events }: ZookeeperHistory,
+  { election, clockErrorMs }: ElectionOptions,
+): Overlap | undefined {
+  if (older.session === newer.session) return undefined;
+  const { served, release } = older;
+  const { zxid, time } = newer.begin;
+  const shownBy = (index: number): Overlap => ({
+    older,
+    newer,
+    end: older.end,
+    evidence: { path: election, shownBy: events.at(index) },
+  });
+  const later = served.filter((each) => each.zxid >= zxid);
+  // Reads that were in flight when a session expired prove nothing.
+  const alive = later.find(
+    (each) => (each.isWrite && each.zxid > zxid) || each.invokedAt > later[0]!.completedAt,
+  );
+  if (alive !== undefined) return shownBy(alive.completedAt);
+  if (
+    release?.hasPosition === true &&
+    release.zxid > zxid &&
+    events.timeAt(release.invokedAt) > time + 1e6 * (clockErrorMs ?? Infinity)
+  )
+    return shownBy(release.completedAt);
+  const apart = served.filter((each) => epochOf(each.zxid) < epochOf(zxid));
+  const isSplit = outlastsFailover(
+    apart.map(({ completedAt }) => events.timeAt(completedAt)),
+    time,
+    clockErrorMs,
+  );
+  if (!isSplit || older.begin.time > (newer.end?.time ?? Infinity)) return undefined;
+  return {
+    ...shownBy(apart.at(-1)!.completedAt),
+    doubt: clockErrorMs === undefined ? "unknown-clocks" : undefined,
+  };
+}
+
+/**
+ * The history with the sessions and claims that its traffic implies (model/recipes/claims.ts), for pictures. An added event
+ * follows the one from which it derives and has its index, so the indexes in findings stay valid.
+ */
+export function withImpliedClaims(events: readonly Event[], options: ElectionOptions): readonly Event[] {
+  const history = readEvents(events);
+  const { candidacies } = new Ownership(history, options);
+  const clients = new Map<string, number>();
+  const added: Event[] = [];
+  const add = ({ index, time }: Event, draft: ReturnType<typeof claimDraft>): void =>
+    void added.push({ ...draft, index, time });
+  for (const { sessions, first } of candidacies)
+    for (const session of [...sessions].filter((each) => !clients.has(each))) {
+      add(first.invocation.read(), clientSessionDraft(clients.size, "session", session));
+      clients.set(session, clients.size);
+    }
+  const tenures = impliedTenures(history, candidacies, options);
+  for (const [at, tenure] of tenures.entries()) {
+    const { session, znode, begin, end } = tenure;
+    const next = tenures[at + 1];
+    const isSucceeded =
+      next !== undefined &&
+      next.begin.index < (end?.index ?? Infinity) &&
+      overlapOf(tenure, next, history, options) === undefined;
+    const last = isSucceeded ? history.events.at(Math.max(begin.index, next.begin.index)) : end;
+    add(begin, claimDraft(clients.get(session)!, { znode }));
+    if (last !== undefined) add(last, claimDraft(clients.get(session)!, undefined));
+  }
+  return [...events, ...added].sort((a, b) => a.index - b.index);
+}

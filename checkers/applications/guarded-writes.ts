@@ -1,0 +1,107 @@
+import { parentPath } from "../../model/sequential/znodes/index.ts";
+import { unknownBlame } from "../blame.ts";
+import { groupBy } from "../group-by.ts";
+import { PromiseCheck } from "../promise-check.ts";
+import type { Verdict } from "../verdict.ts";
+import type { Step } from "../zookeeper/history/steps.ts";
+import { writesOf } from "../zookeeper/history/written.ts";
+import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
+import { HistoryFacts } from "../zookeeper/partial/facts.ts";
+import { referTo } from "../zookeeper/promises/describe.ts";
+import { type Candidacy, type ElectionOptions, type Ownership, isWithin } from "./ownership.ts";
+
+const isId = (session: string): boolean => session.startsWith("0x");
+
+/** A guarded write is a violation if its session surely had no candidate at that zxid, or if another one surely came first. */
+export function checkGuardedWrites(
+  history: ZookeeperHistory,
+  { writes, candidacies }: Ownership,
+  options: ElectionOptions,
+): Verdict {
+  const { election, guards = [] } = options;
+  const promise = new PromiseCheck(
+    "guarded-writes",
+    "Only the owner of an election or a lock writes what it guards.",
+  );
+  const [knowsCandidates, existsAt] = [candidatesKnown(history, options), existence(history, options)];
+  const competitors = new Set(candidacies.flatMap(({ sessions }) => [...sessions]));
+  for (const { step, path, isSetup, lowest, isPlaced, own } of writes) {
+    const isFirst = own !== undefined && own === lowest;
+    const owner = [...(lowest?.sessions ?? [])].find(isId);
+    const isBehind = !isFirst && lowest !== undefined && existsAt(lowest, step);
+    const isProven = knowsCandidates(step)
+      ? own === undefined || isBehind
+      : isBehind && isPlaced && owner !== undefined && isId(step.session);
+    const mayOwn =
+      isFirst || lowest?.sessions.size === 0 || !(isId(step.session) || competitors.has(step.session));
+    if (isFirst && isPlaced) promise.checked();
+    else if (isSetup) promise.notJudged("anybody may create the guarded znode");
+    else if (!isProven && mayOwn)
+      promise.notJudged("the traffic does not show whether the writer was the owner");
+    else {
+      promise.checked();
+      promise.broken({
+        kind: "unguarded-write",
+        details: {
+          write: referTo(step),
+          session: step.session,
+          guarded: path,
+          election,
+          owner: isPlaced ? owner : undefined,
+        },
+        path: election,
+        at: step.reply,
+        with: [step.invocation, own?.first.reply, lowest?.first.reply, lowest?.last.reply],
+        blame: unknownBlame,
+        doubt: isProven ? undefined : "unseen-requests",
+      });
+    }
+  }
+  const verdict = promise.verdict(`only the owner of ${election} writes`, "writes");
+  const unwritten = guards.find((root) => !writes.some(({ path }) => isWithin(path, root)));
+  if (verdict.verdict !== "holds" || unwritten === undefined) return verdict;
+  return {
+    ...verdict,
+    verdict: "unknown",
+    vacuous: false,
+    detail: `the traffic shows no write of ${unwritten}`,
+  };
+}
+
+/** Whether the history shows every candidate that a session had created before one of its writes. */
+function candidatesKnown(
+  { sessions, open }: ZookeeperHistory,
+  { election, hasAllRequests }: ElectionOptions,
+): (write: Step) => boolean {
+  const lives = groupBy(sessions, ({ what }) => what.session);
+  const unanswered = groupBy(
+    open.filter((step) =>
+      writesOf(step).some(({ op, path }) => op === "create" && [path, parentPath(path)].includes(election)),
+    ),
+    ({ session }) => session,
+  );
+  return ({ session, server, invokedAt }) => {
+    const [first, next] = lives.get(session) ?? [];
+    if (first?.what.f !== "connect" || first.what.resumed) return false;
+    if (unanswered.get(session)?.some((create) => create.invokedAt < invokedAt) === true) return false;
+    // After its first connection, a session may have used a server that nobody captured.
+    return hasAllRequests === true || (first.what.server === server && invokedAt < (next?.index ?? Infinity));
+  };
+}
+
+/** Whether a candidate that was not known to be gone at a write surely existed then. */
+function existence(
+  history: ZookeeperHistory,
+  { hasAllRequests }: ElectionOptions,
+): (candidacy: Candidacy, write: Step) => boolean {
+  const facts = new HistoryFacts(history, []);
+  const writes = history.positioned.filter(({ outcome, op }) => outcome === "ok" && op !== "closeSession");
+  const aliveAt = new Map(writes.map(({ session, zxid }) => [session, zxid]));
+  const maybeDeleted = new Set(history.open.flatMap(writesOf).map(({ path }) => path));
+  return ({ znode, last, sessions }, { zxid }) =>
+    last.zxid >= zxid ||
+    facts.knowsAll(last.zxid, zxid) ||
+    (hasAllRequests === true &&
+      !maybeDeleted.has(znode) &&
+      [...sessions].some((each) => (aliveAt.get(each) ?? 0) > zxid));
+}

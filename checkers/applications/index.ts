@@ -1,0 +1,2 @@
+export { checkElection, withImpliedClaims } from "./election.ts";
+export type { ElectionOptions } from "./ownership.ts";

@@ -1,0 +1,186 @@
+import { childPath, noOwner, parentPath, sequenceNumber } from "../../model/sequential/znodes/index.ts";
+import type { Zxid } from "../../model/zxid.ts";
+import { EventReference } from "../recorded-events.ts";
+import type { Step } from "../zookeeper/history/steps.ts";
+import { writesOf } from "../zookeeper/history/written.ts";
+import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
+
+/** An application's election or lock, as its user names it, and what is known about the recording. */
+export interface ElectionOptions {
+  /** One ephemeral znode, or the parent of ephemeral sequential znodes, of which the lowest owns it. */
+  readonly election: string;
+  /** Only the owner may write these znodes and those below them. */
+  readonly guards?: readonly string[] | undefined;
+  /** True if no request of the application is missing. */
+  readonly hasAllRequests?: boolean;
+  /** How far the history's clocks differ at most: 0 for one clock, undefined if unknown. */
+  readonly clockErrorMs?: number | undefined;
+}
+
+type Sighting = Pick<Step, "zxid" | "reply">;
+
+/** One life of an ephemeral znode in an election. */
+export interface Candidacy {
+  readonly znode: string;
+  readonly number: number;
+  /** Undefined if only lists show it. */
+  readonly czxid: Zxid | undefined;
+  /** The known names of its session: its id, or a connection whose handshake is not in the history. */
+  readonly sessions: Set<string>;
+  readonly first: Step;
+  /** The newest proof that it exists. */
+  last: Sighting;
+  /** True from the zxid at which all candidates before it are known. */
+  isPlaced: boolean;
+  /** The answers that told its session that it is the owner. */
+  readonly grants: Step[];
+}
+
+/** A successful write of a guarded znode, with the lowest candidates that were not known to be gone at its zxid. */
+export interface GuardedWrite {
+  readonly step: Step;
+  readonly path: string;
+  /** True if it only creates a znode that `guards` names. */
+  readonly isSetup: boolean;
+  readonly lowest: Candidacy | undefined;
+  /** True if no unknown candidate can be before `lowest`. */
+  readonly isPlaced: boolean;
+  readonly own: Candidacy | undefined;
+}
+
+/** The order at one zxid. A multi may take the lock and write, or write and release it. */
+const phases = { create: 0, write: 1, delete: 2, read: 3 } as const;
+
+/** Follows the znodes of an election in the order of the zxids, so clocks do not matter. O(n log n + n · waiters). */
+export class Ownership {
+  readonly candidacies: Candidacy[] = [];
+  readonly writes: GuardedWrite[] = [];
+  readonly #election: string;
+  readonly #guards: readonly string[];
+  readonly #live = new Map<string, Candidacy>();
+  readonly #agenda: { zxid: Zxid; phase: number; apply: () => void }[] = [];
+
+  constructor({ answered, watches, events }: ZookeeperHistory, { election, guards = [] }: ElectionOptions) {
+    this.#election = election;
+    this.#guards = guards;
+    for (const step of answered) {
+      if (step.outcome === "ok" && step.hasPosition) this.#planWrite(step);
+      if (step.zxid > 0) this.#planRead(step);
+    }
+    for (const { type, path, zxid, index } of watches)
+      if (type === "NodeDeleted" && zxid > 0)
+        this.#at(zxid, "delete", () =>
+          this.#delete(path, { zxid, reply: new EventReference(events, index) }),
+        );
+    for (const { apply } of this.#agenda.sort((a, b) => a.zxid - b.zxid || a.phase - b.phase)) apply();
+  }
+
+  #at(zxid: Zxid, phase: keyof typeof phases, apply: () => void): void {
+    this.#agenda.push({ zxid, phase: phases[phase], apply });
+  }
+
+  /** Its place in the queue; undefined if it is not a candidate. */
+  #numberOf(znode: string): number | undefined {
+    if (znode === this.#election) return 0;
+    return parentPath(znode) === this.#election ? sequenceNumber(znode) : undefined;
+  }
+
+  #planWrite(step: Step): void {
+    const { zxid, session } = step;
+    const writes = writesOf(step);
+    const lastOfEach = new Map(writes.filter(({ op }) => op !== "setData").map((each) => [each.path, each]));
+    for (const { op, path, mode } of lastOfEach.values())
+      if (op === "delete") this.#at(zxid, "delete", () => this.#delete(path, step));
+      else if (mode.startsWith("ephemeral")) this.#planSighting(path, zxid, session, step);
+    if (step.op === "closeSession")
+      this.#at(zxid, "delete", () => this.#of(session).forEach(({ znode }) => this.#live.delete(znode)));
+    for (const { op, path } of writes) {
+      const isGuarded = this.#guards.some((root) => isWithin(path, root));
+      if (!isGuarded || this.#numberOf(path) !== undefined) continue;
+      this.#at(zxid, "write", () => {
+        const [lowest, own] = [lowestOf(this.#live.values()), lowestOf(this.#of(session))];
+        const isSetup = op === "create" && this.#guards.includes(path);
+        this.writes.push({ step, path, isSetup, lowest, isPlaced: lowest?.isPlaced === true, own });
+      });
+    }
+  }
+
+  #planRead(step: Step): void {
+    const { zxid, path, stat, children } = step;
+    if (stat !== undefined && stat.ephemeralOwner !== noOwner)
+      this.#planSighting(step.created || path, stat.czxid, stat.ephemeralOwner, step);
+    if (step.error === "NoNode") this.#at(zxid, "read", () => this.#live.delete(path));
+    if (children !== undefined && path === this.#election)
+      this.#at(zxid, "read", () => this.#list(step, children));
+  }
+
+  /** The znode has existed from `czxid` up to this answer. */
+  #planSighting(znode: string, czxid: Zxid, session: string, step: Step): void {
+    if (this.#numberOf(znode) === undefined) return;
+    this.#at(czxid, "create", () => {
+      const known = this.#live.get(znode);
+      const candidacy = known?.czxid === czxid ? known : this.#add(znode, czxid, step);
+      candidacy.sessions.add(session);
+      see(candidacy, step);
+      if (znode === this.#election && candidacy.sessions.has(step.session)) candidacy.grants.push(step);
+    });
+  }
+
+  #add(znode: string, czxid: Zxid | undefined, first: Step): Candidacy {
+    const [number, sessions] = [this.#numberOf(znode)!, new Set<string>()];
+    const candidacy = {
+      znode,
+      number,
+      czxid,
+      sessions,
+      first,
+      last: first,
+      isPlaced: number === 0,
+      grants: [],
+    };
+    this.candidacies.push(candidacy);
+    this.#live.set(znode, candidacy);
+    return candidacy;
+  }
+
+  #delete(znode: string, deletion: Sighting): void {
+    const candidacy = this.#live.get(znode);
+    if (candidacy === undefined || candidacy.czxid === deletion.zxid) return;
+    // A fixed name may have had other owners in between.
+    if (znode !== this.#election) see(candidacy, deletion);
+    this.#live.delete(znode);
+  }
+
+  #list(step: Step, children: readonly string[]): void {
+    if (this.#live.has(this.#election)) return;
+    const listed = new Set(children.map((name) => childPath(this.#election, name)));
+    for (const znode of this.#live.keys()) if (!listed.has(znode)) this.#live.delete(znode);
+    for (const znode of listed) {
+      if (this.#numberOf(znode) === undefined) continue;
+      const candidacy = this.#live.get(znode) ?? this.#add(znode, undefined, step);
+      candidacy.isPlaced = true;
+      see(candidacy, step);
+    }
+    const lowest = lowestOf(this.#live.values());
+    if (lowest?.sessions.has(step.session) === true) lowest.grants.push(step);
+  }
+
+  #of(session: string): readonly Candidacy[] {
+    return [...this.#live.values()].filter(({ sessions }) => sessions.has(session));
+  }
+}
+
+/** True for the root itself, and for the znodes below it. */
+export function isWithin(path: string, root: string): boolean {
+  return path === root || path.startsWith(childPath(root, ""));
+}
+
+function see(candidacy: Candidacy, sighting: Sighting): void {
+  if (sighting.zxid > candidacy.last.zxid) candidacy.last = sighting;
+}
+
+function lowestOf(candidacies: Iterable<Candidacy>): Candidacy | undefined {
+  let lowest: Candidacy | undefined;
+  for (const each of candidacies) if (each.number < (lowest?.number ?? Infinity)) lowest = each;
+  return lowest;
+}

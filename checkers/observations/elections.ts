@@ -1,0 +1,55 @@
+import { nodeName, noOwner, parentPath, sequenceNumber } from "../../model/sequential/znodes/index.ts";
+import { groupBy } from "../group-by.ts";
+import type { Step } from "../zookeeper/history/steps.ts";
+import { writesOf } from "../zookeeper/history/written.ts";
+import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
+import { type Observation, counted, rowsMax } from "./observation.ts";
+
+const telltale = /lead|elect|latch|controller|master|primary|(?<!b)lock|owner|active/i;
+
+/** Paths that look like elections or locks, except the one that was `judged`. The options to judge them are in the first two columns. */
+export function observeElections({ answered }: ZookeeperHistory, judged: string | undefined): Observation {
+  const found = [...groupBy(answered.flatMap(candidaciesIn), ({ path }) => path)]
+    .filter(([path, own]) => path !== judged && own.some(({ isTelling }) => isTelling))
+    .sort(([, a], [, b]) => b.length - a.length);
+  const updates = answered.flatMap((step) =>
+    writesOf(step).flatMap(({ op, path }) =>
+      op === "setData" && step.outcome === "ok" ? [{ path, step }] : [],
+    ),
+  );
+  const busiest = [...groupBy(updates, ({ path }) => path)].sort(([, a], [, b]) => b.length - a.length);
+  const rows = found.slice(0, rowsMax).map(([path, own]) => {
+    const sessions = new Set(own.map(({ session }) => session));
+    const [guards = "", writes = []] =
+      busiest.find(([other]) => other !== path && parentPath(other) === parentPath(path)) ?? [];
+    const foreign = writes.filter(({ step }) => step.session.startsWith("0x") && !sessions.has(step.session));
+    return [path, guards, sessions.size, foreign.length] as const;
+  });
+  const [path, guards, , foreign = 0] = rows[0] ?? [];
+  return {
+    name: "elections",
+    summary:
+      `Not judged: ${path} looks like an election or a lock` +
+      (found.length > 1 ? `, like ${counted(found.length - 1, "more path")}.` : ".") +
+      (foreign > 0
+        ? ` ${counted(foreign, "write")} of ${guards} came from sessions not seen as candidates.`
+        : ""),
+    columns: ["--election", "--guards, perhaps", "candidates", "writes by other sessions"],
+    rows,
+  };
+}
+
+/** The ephemeral znodes that a request creates or shows. Ids and members are such znodes too, but nobody waits for them. */
+function candidaciesIn(step: Step): readonly { path: string; session: string; isTelling: boolean }[] {
+  const owner = step.readsTree ? (step.stat?.ephemeralOwner ?? noOwner) : noOwner;
+  const isRefused = step.error === "NodeExists";
+  const creates = step.outcome === "ok" || isRefused ? writesOf(step) : [];
+  const znodes = owner === noOwner ? creates.filter(({ mode }) => mode.startsWith("ephemeral")) : [step];
+  return znodes.map(({ path: znode }) => {
+    const isQueued = sequenceNumber(znode) !== undefined;
+    const path = isQueued ? parentPath(znode) : znode;
+    const waits = isQueued ? step.setsWatches && owner !== step.session : isRefused;
+    const isTelling = waits || telltale.test(nodeName(path)) || telltale.test(nodeName(znode));
+    return { path, session: owner === noOwner ? step.session : owner, isTelling };
+  });
+}

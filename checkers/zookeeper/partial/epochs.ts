@@ -1,0 +1,62 @@
+import { counterOf, epochOf } from "../../../model/zxid.ts";
+import { groupBy } from "../../group-by.ts";
+import { PromiseCheck } from "../../promise-check.ts";
+import { EventReference } from "../../recorded-events.ts";
+import type { Verdict } from "../../verdict.ts";
+import type { OtherAnswer, ZookeeperHistory } from "../history/zookeeper-history.ts";
+
+/** A server without a quorum stops serving after syncLimit ticks. This is one tick more than in zoo_sample.cfg. */
+const failoverMs = 12_000;
+
+/** All answers with a zxid, including those to pings, in the order of the history. */
+function answersIn({ answered, otherAnswers }: ZookeeperHistory): readonly OtherAnswer[] {
+  return answered
+    .map(({ completedAt: index, op: f, session, server, zxid }): OtherAnswer => ({
+      index,
+      f,
+      session,
+      server,
+      zxid,
+    }))
+    .concat(otherAnswers)
+    .filter(({ zxid }) => zxid > 0)
+    .sort((a, b) => a.index - b.index);
+}
+
+/** True if answers at these ascending times continue after `sinceNs` for longer than a failover explains. */
+export function outlastsFailover(timesNs: readonly number[], sinceNs: number, clockErrorMs = 0): boolean {
+  const later = timesNs.filter((time) => time > sinceNs + 1e6 * clockErrorMs);
+  // One long silence is not enough: a frozen server answers what has queued up before it notices anything.
+  const pausesMs = later.slice(1).map((time, at) => Math.min((time - later[at]!) / 1e6, failoverMs / 2));
+  return pausesMs.reduce((sum, ms) => sum + ms, 0) > failoverMs;
+}
+
+/** Finds servers that keep serving an old epoch. That is `unknown`, because traffic does not show their settings. */
+export function checkEpochs(history: ZookeeperHistory, clockErrorMs: number | undefined): Verdict {
+  const promise = new PromiseCheck("one-epoch", "Two epochs serve side by side only during a failover.");
+  const timeOf = ({ index }: OtherAnswer): number => history.events.timeAt(index);
+  const eventOf = ({ index }: OtherAnswer): EventReference => new EventReference(history.events, index);
+  const terms = [...groupBy(answersIn(history), ({ server, zxid }) => `${server} ${epochOf(zxid)}`).values()];
+  // Until the first transaction of an epoch, its followers answer with a zxid of the epoch before.
+  const starts = terms.flatMap((term) => term.find(({ zxid }) => counterOf(zxid) > 0) ?? []);
+  starts.sort((a, b) => a.index - b.index);
+  for (const term of terms) {
+    const last = term.at(-1)!;
+    const newer = starts.find(({ zxid }) => epochOf(zxid) > epochOf(last.zxid));
+    if (newer === undefined) continue;
+    promise.checked();
+    if (outlastsFailover(term.map(timeOf), timeOf(newer), clockErrorMs))
+      promise.broken({
+        kind: "two-epochs",
+        details: {
+          servers: [last.server, newer.server],
+          epochs: [epochOf(last.zxid), epochOf(newer.zxid)],
+          overlapMs: Math.round((timeOf(last) - timeOf(newer)) / 1e6),
+        },
+        at: eventOf(last),
+        with: [eventOf(newer)],
+        doubt: "unknown-settings",
+      });
+  }
+  return promise.verdict("servers stop serving an epoch soon after the next one begins", "ends of an epoch");
+}
