@@ -22,10 +22,10 @@ export function checkElection(history: ZookeeperHistory, options: ElectionOption
         `the traffic shows no ephemeral znode ${election}, and no sequential child of it; does the path lack a chroot?`,
       ),
     ];
-  return [
-    checkOwners(history, impliedTenures(history, ownership.candidacies, options), options),
-    ...(guards.length === 0 ? [] : [checkGuardedWrites(history, ownership, options)]),
-  ];
+  const owners = checkOwners(history, impliedTenures(history, ownership.candidacies, options), options);
+  if (guards.length > 0) return [owners, checkGuardedWrites(history, ownership, options)];
+  const detail = `${owners.detail}; without --guards, it is not judged who acts as the leader`;
+  return [owners.verdict === "holds" ? { ...owners, detail } : owners];
 }
 
 function unknown({ name, meaning }: typeof oneLeader, detail: string): Verdict {

@@ -7,7 +7,7 @@ import { type Observation, counted, rowsMax } from "./observation.ts";
 
 const telltale = /lead|elect|latch|controller|master|primary|(?<!b)lock|owner|active/i;
 
-/** Paths that look like elections or locks, except the one that was `judged`. The options to judge them are in the first two columns. */
+/** Paths that look like elections or locks, except the one that was `judged`. Each row begins with the path. */
 export function observeElections({ answered }: ZookeeperHistory, judged: string | undefined): Observation {
   const found = [...groupBy(answered.flatMap(candidaciesIn), ({ path }) => path)]
     .filter(([path, own]) => path !== judged && own.some(({ isTelling }) => isTelling))
@@ -20,21 +20,21 @@ export function observeElections({ answered }: ZookeeperHistory, judged: string 
   const busiest = [...groupBy(updates, ({ path }) => path)].sort(([, a], [, b]) => b.length - a.length);
   const rows = found.slice(0, rowsMax).map(([path, own]) => {
     const sessions = new Set(own.map(({ session }) => session));
-    const [guards = "", writes = []] =
+    const [sibling = "", writes = []] =
       busiest.find(([other]) => other !== path && parentPath(other) === parentPath(path)) ?? [];
     const foreign = writes.filter(({ step }) => step.session.startsWith("0x") && !sessions.has(step.session));
-    return [path, guards, sessions.size, foreign.length] as const;
+    return [path, sibling, sessions.size, foreign.length] as const;
   });
-  const [path, guards, , foreign = 0] = rows[0] ?? [];
+  const [path, sibling, , foreign = 0] = rows[0] ?? [];
   return {
     name: "elections",
     summary:
       `Not judged: ${path} looks like an election or a lock` +
       (found.length > 1 ? `, like ${counted(found.length - 1, "more path")}.` : ".") +
       (foreign > 0
-        ? ` ${counted(foreign, "write")} of ${guards} came from sessions not seen as candidates.`
+        ? ` ${counted(foreign, "write")} of ${sibling} came from sessions not seen as candidates; if only the owner may write it, add --guards.`
         : ""),
-    columns: ["--election", "--guards, perhaps", "candidates", "writes by other sessions"],
+    columns: ["path", "busiest sibling", "candidates", "its writes by other sessions"],
     rows,
   };
 }

@@ -84,11 +84,8 @@ export function briefObservationLines(observations: readonly Observation[] = [])
 
 /** The options of `check` that judge the likeliest election that was not judged, if there is one. */
 export function suggestedElection(observations: readonly Observation[] = []): readonly string[] | undefined {
-  const [election, guards] =
-    observations.find(({ name }) => name === "elections")?.rows[0]?.map(String) ?? [];
-  return election === undefined
-    ? undefined
-    : ["--election", election, ...(guards ? ["--guards", guards] : [])];
+  const election = observations.find(({ name }) => name === "elections")?.rows[0]?.[0];
+  return election === undefined ? undefined : ["--election", String(election)];
 }
 
 /** Verdicts with the same outcome. Those with the same reason share a line. */

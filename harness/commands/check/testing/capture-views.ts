@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { type Verdict, checkZookeeper, readEvents } from "../../../../checkers/index.ts";
+import { type Verdict, checkElection, checkZookeeper, readEvents } from "../../../../checkers/index.ts";
 import {
   type TcpPacket,
   historyOf,
@@ -10,10 +10,20 @@ import {
 import { type Event, InputError, Random, fieldsOf } from "../../../../model/index.ts";
 import { judgeWithFacts } from "../judge-partial.ts";
 
+/** Those of the recorded captures. */
+const elections = [
+  { election: "/kafka/controller", guards: ["/kafka/controller_epoch"] },
+  ...["/py/lock", "/lock", "/leader"].map((election) => ({ election })),
+];
+
 /** The violations in a partial history, as sentences. */
 export function violationsIn(events: readonly Event[], logs?: string): readonly string[] {
   const flags = logs === undefined ? {} : { logs: [logs] };
-  return sentences(judgeWithFacts({ hasOneClock: true, steps: readEvents(events), events }, flags).verdicts);
+  const steps = readEvents(events);
+  return sentences([
+    ...judgeWithFacts({ hasOneClock: true, steps, events }, flags).verdicts,
+    ...elections.flatMap((each) => checkElection(steps, { ...each, clockErrorMs: 0 })),
+  ]);
 }
 
 const sentences = (verdicts: readonly Verdict[]): readonly string[] =>
