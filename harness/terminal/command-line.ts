@@ -153,6 +153,7 @@ export function flagOf(key: string): string {
 
 /** Throws InvalidArgumentError unless the path is absolute and has no empty name. */
 export function parseZnodePath(text: string): string {
-  if (!/^(?:\/|(?:\/[^/]+)+)$/.test(text)) throw new InvalidArgumentError("expected the path of a znode, such as /app/leader");
+  if (!/^(?:\/|(?:\/[^/]+)+)$/.test(text))
+    throw new InvalidArgumentError("expected the path of a znode, such as /app/leader");
   return text;
 }
