@@ -5,7 +5,8 @@ import { setParameters } from "../common/route.ts";
 import { Data } from "../common/text.tsx";
 import { entriesOf, stateAt, type DiagramRow, type ShownPath } from "../workspace/path.ts";
 import { Steps } from "../workspace/steps.tsx";
-import { picturesOf, useStepKeys } from "../workspace/workspace.tsx";
+import { storyboardOf } from "../workspace/path-storyboard.ts";
+import { useStepKeys } from "../workspace/panes.tsx";
 import { align, type AlignedRow } from "./align.ts";
 import "./compare.css";
 
@@ -45,8 +46,7 @@ export function Compare({
           return (
             <Steps
               key={side}
-              shown={shown}
-              pictures={picturesOf(shown)}
+              board={storyboardOf(shown)}
               rows={own}
               step={reached(rows, at, side)}
               chooseRow={choose}

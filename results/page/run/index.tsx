@@ -12,6 +12,7 @@ import { VerdictSection } from "../common/verdicts.tsx";
 import type { ViewProps } from "../common/view.ts";
 import { LiveRun } from "../live/run.tsx";
 import { LatencyTable } from "./charts/latency-table.tsx";
+import { Counterexample, electionFindingOf } from "./election/counterexample.tsx";
 import { violationInFocus } from "./evidence/evidence-of.ts";
 import { Again } from "./facts/again.tsx";
 import { Defect } from "./facts/defect.tsx";
@@ -73,7 +74,9 @@ function WithOperations({ listing, parameters, facts }: Props & { readonly facts
     [id, hasLogs],
   );
   const logs = loaded.state === "loaded" ? loaded.value : undefined;
-  const isOnDisks = diskViolationsOf(violationInFocus(verdicts, parameters.get("verdict"))).length > 0;
+  const verdict = violationInFocus(verdicts, parameters.get("verdict"));
+  const isOnDisks = diskViolationsOf(verdict).length > 0;
+  const finding = electionFindingOf(verdict, verdicts);
   const observations = "observations" in facts ? facts.observations : undefined;
   const timeline = (): ComponentChild => (
     <>
@@ -107,6 +110,15 @@ function WithOperations({ listing, parameters, facts }: Props & { readonly facts
     <Tabs
       parameters={parameters}
       tabs={[
+        finding !== undefined && {
+          name: "counterexample",
+          title: "Counterexample",
+          content: () => (
+            <WithHistory opened={opened}>
+              {(history) => <Counterexample verdict={verdict!} {...{ history, finding, parameters }} />}
+            </WithHistory>
+          ),
+        },
         { name: "timeline", title: "Timeline", content: timeline },
         { name: "verdicts", title: "Verdicts", content: () => <VerdictSection verdicts={verdicts} /> },
         observations !== undefined && {

@@ -14,7 +14,7 @@ import type { useRunHistory } from "./history/use-run-history.ts";
 import { OperationDetails } from "./operation/details.tsx";
 import { useServers, type RunFiles } from "./servers/use-servers.ts";
 import { BandList } from "./timeline/band-list.tsx";
-import { faultBands, leadershipBands } from "./timeline/bands.ts";
+import { faultBands, roleBands } from "./timeline/bands.ts";
 import { Controls } from "./controls.tsx";
 import { useFound } from "./timeline/search.tsx";
 import { arrangeLanes, groupings, outcomes, type Filter } from "./timeline/lanes.ts";
@@ -75,7 +75,7 @@ export function RunHistory({
   const bands = useMemo(
     () => [
       ...faultBands(read.others, read.originNs, read.spanNs, files.manifest?.cluster.servers),
-      ...leadershipBands(read.others, read.originNs, read.spanNs),
+      ...roleBands(history),
       ...servers.bands,
     ],
     [history, servers],

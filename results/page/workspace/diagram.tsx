@@ -1,10 +1,11 @@
 import type { ComponentChild } from "preact";
 import type { MessageArrow } from "../../../checkers/exploration/index.ts";
-import type { Picture, PicturePart } from "../../../model/index.ts";
+import type { PicturePart } from "../../../model/index.ts";
+import type { Storyboard } from "../../election/index.ts";
 import { mentions, visible } from "../common/text.tsx";
 import "./diagram.css";
 import { placeLabels, type LineSegment } from "./labels.ts";
-import { capital, type DiagramRow, type ShownPath } from "./path.ts";
+import { capital, type DiagramRow } from "./path.ts";
 
 /** Where the diagram and its rows are, in pixels. */
 export interface Geometry {
@@ -20,22 +21,19 @@ const radius = 9;
  * the colour of its role, and shows each new epoch. What comes after the chosen step is pale.
  */
 export function Diagram({
-  shown,
-  pictures,
+  board: { lanes, arrows, cuts = [], frames, marked },
   rows,
   step,
   geometry: { width, tops },
-  marked,
 }: {
-  readonly shown: ShownPath;
-  readonly pictures: readonly Picture[];
+  readonly board: Storyboard;
   readonly rows: readonly DiagramRow[];
   readonly step: number;
   readonly geometry: Geometry;
-  readonly marked: readonly string[];
 }): ComponentChild {
-  const { lanes, arrows, cuts = [] } = shown.spaceTime;
-  const last = shown.path.steps.length;
+  const pictures = frames.map(({ picture }) => picture);
+  const steps = frames.slice(1);
+  const last = steps.length;
   const laneWidth = width / Math.max(1, lanes.length);
   const height = tops.at(-1) ?? 0;
   const x = (lane: string): number => laneWidth * (Math.max(0, lanes.indexOf(lane)) + 0.5);
@@ -52,7 +50,7 @@ export function Diagram({
       return isNew ? [{ at, part, x: x(lane), y: y(at) }] : [];
     }),
   );
-  const events = shown.path.steps.map(({ actor }, index) => ({ x: x(actor ?? ""), y: y(index + 1) }));
+  const events = steps.map(({ lane }, index) => ({ x: x(lane), y: y(index + 1) }));
   const messages = bundled(arrows).map((arrow) => ({ ...arrow, ...segmentOf(arrow, x, y, height) }));
   const labels = placeLabels(
     messages.filter((each) => !isPlainReply(each, arrows)),
@@ -106,15 +104,15 @@ export function Diagram({
           {kind === "lost" ? <path class="cut" d={cross(x2, y2, 4)} /> : null}
         </g>
       ))}
-      {shown.path.steps.map(({ fault, action }, index) => {
+      {steps.map(({ isFault, title }, index) => {
         const { x: cx, y: cy } = events[index]!;
         const cut = cuts.find((each) => each.step === index + 1);
         return (
           <g key={index} class={`event ${when(index + 1)}`}>
-            <title>{`${index + 1}. ${action}`}</title>
+            <title>{`${index + 1}. ${title}`}</title>
             {cut !== undefined ? (
               <path class="cut link" d={brokenLink(x(cut.from), x(cut.to), cy)} />
-            ) : fault ? (
+            ) : isFault ? (
               <>
                 <circle class="fault" cx={cx} cy={cy} r={radius} />
                 <path class="fault" d={cross(cx, cy, 3.5)} />

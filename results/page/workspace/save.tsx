@@ -6,7 +6,7 @@ import { visible } from "../common/text.tsx";
 import { Diagram } from "./diagram.tsx";
 import { explainedAt, rowsOf, type ShownPath } from "./path.ts";
 import { testOf } from "./test-skeleton.ts";
-import { picturesOf } from "./workspace.tsx";
+import { storyboardOf } from "./path-storyboard.ts";
 
 /** Buttons that save a path as a picture, a text, a trace or a test. `name` is the prefix of the file names. */
 export function Save({
@@ -77,16 +77,7 @@ function pictureOf(shown: ShownPath): string {
     const { lanes } = shown.spaceTime;
     const tops = [...rows, undefined].map((_, row) => headHeight + rowHeight * row);
     const [width, height] = [laneWidth * Math.max(1, lanes.length), tops.at(-1)!];
-    const marked = shown.details?.finding?.marked ?? [];
-    render(
-      <Diagram
-        {...{ shown, rows, marked }}
-        pictures={picturesOf(shown)}
-        step={last}
-        geometry={{ width, tops }}
-      />,
-      room,
-    );
+    render(<Diagram board={storyboardOf(shown)} rows={rows} step={last} geometry={{ width, tops }} />, room);
     const picture = room.querySelector("svg")!;
     const element = (name: string, attributes: { readonly [name: string]: string | number }): SVGElement => {
       const made = document.createElementNS("http://www.w3.org/2000/svg", name);

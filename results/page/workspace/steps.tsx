@@ -1,11 +1,12 @@
 import type { ComponentChild } from "preact";
 import { useLayoutEffect, useState } from "preact/hooks";
 import type { Picture } from "../../../model/index.ts";
+import type { Storyboard } from "../../election/index.ts";
 import { useSize } from "../common/size.ts";
 import { RoleTag } from "../common/state-picture.tsx";
 import { Data, visible } from "../common/text.tsx";
 import { Diagram } from "./diagram.tsx";
-import { explainedAt, wordsAt, type DiagramRow, type ShownPath } from "./path.ts";
+import type { DiagramRow } from "./path.ts";
 import "./steps.css";
 
 /** Below this width in pixels, a lane has room only for its name. */
@@ -16,22 +17,20 @@ const wideLaneMin = 92;
  * above the words, beside the names of the lanes.
  */
 export function Steps({
-  shown,
-  pictures,
+  board,
   rows,
   step,
   chooseRow,
   head,
 }: {
-  readonly shown: ShownPath;
-  readonly pictures: readonly Picture[];
+  readonly board: Storyboard;
   readonly rows: readonly DiagramRow[];
   readonly step: number;
   readonly chooseRow: (row: number) => void;
   readonly head: ComponentChild;
 }): ComponentChild {
-  const { lanes } = shown.spaceTime;
-  const marked = shown.details?.finding?.marked ?? [];
+  const { lanes, frames, marked } = board;
+  const pictures = frames.map(({ picture }) => picture);
   const things = marked.filter((name) => !lanes.includes(name));
   const [list, listSize] = useSize<HTMLOListElement>();
   const [room, { width }] = useSize<HTMLDivElement>();
@@ -42,11 +41,11 @@ export function Steps({
       ...lines.map(({ offsetTop }) => offsetTop),
       lines.at(-1)!.offsetTop + lines.at(-1)!.offsetHeight,
     ]);
-  }, [shown, rows.length, listSize]);
+  }, [board, rows.length, listSize]);
   useLayoutEffect(() => {
     const scroller = list.current!.closest(".steps")!;
     const line = list.current!.querySelector<HTMLElement>("[aria-current]");
-    if (step === shown.path.steps.length) scroller.scrollTop = scroller.scrollHeight;
+    if (step === frames.length - 1) scroller.scrollTop = scroller.scrollHeight;
     else line?.scrollIntoView({ block: "nearest" });
   }, [step, tops]);
   return (
@@ -83,14 +82,14 @@ export function Steps({
               ) : (
                 <button
                   type="button"
-                  class={shown.path.steps[row.step - 1]?.fault === true ? "fault" : ""}
-                  title={visible(wordsAt(shown, row.step))}
+                  class={frames[row.step]!.isFault ? "fault" : ""}
+                  title={visible(frames[row.step]!.title)}
                   aria-current={row.step === step ? "step" : undefined}
                   onClick={() => chooseRow(index)}
                 >
                   <b>{row.step}</b>
                   <span>
-                    <Data text={explainedAt(shown, row.step).slice(0, 600)} max={600} marked={things} />
+                    <Data text={frames[row.step]!.text.slice(0, 600)} max={600} marked={things} />
                   </span>
                 </button>
               )}
@@ -99,14 +98,14 @@ export function Steps({
         </ol>
         <div class="diagram" ref={room}>
           {tops.length === rows.length + 1 ? (
-            <Diagram {...{ shown, pictures, rows, step, marked }} geometry={{ width, tops }} />
+            <Diagram {...{ board, rows, step }} geometry={{ width, tops }} />
           ) : null}
         </div>
       </div>
       <Legend
         pictures={pictures}
         lanes={lanes}
-        hasFaults={shown.path.steps.some(({ fault }) => fault)}
+        hasFaults={frames.some(({ isFault }) => isFault)}
         hasCulprits={things.length < marked.length}
       />
     </div>

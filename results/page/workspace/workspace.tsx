@@ -1,48 +1,16 @@
 import type { ComponentChild } from "preact";
 import { useMemo } from "preact/hooks";
 import type { Picture } from "../../../model/index.ts";
-import { useKeys } from "../common/keyboard.ts";
-import { setParameters } from "../common/route.ts";
 import { StatePicture } from "../common/state-picture.tsx";
-import { Tabs } from "../common/tabs.tsx";
 import { Data } from "../common/text.tsx";
-import { defaultPictures } from "./default-picture.ts";
 import { Expression } from "./expressions.tsx";
+import { chooseStep, Panes, stepOf } from "./panes.tsx";
+import { storyboardOf } from "./path-storyboard.ts";
 import { rowsOf, wordsAt, type ShownPath } from "./path.ts";
 import { Properties } from "./properties.tsx";
 import { Changes, StateTable, unchangedVariables, VariableChoice } from "./state.tsx";
-import { Steps } from "./steps.tsx";
-import "./workspace.css";
 
-/** The step that an address names; the last one by default, because that is where things went wrong. */
-function stepOf(shown: ShownPath, parameters: URLSearchParams): number {
-  const last = shown.path.steps.length;
-  const given = Number(parameters.get("step") ?? last);
-  return Number.isInteger(given) && given >= 0 ? Math.min(given, last) : last;
-}
-
-/** The picture of each state of a path: the model's own, or else its variables. */
-export function picturesOf(shown: ShownPath): readonly Picture[] {
-  return shown.details?.pictures ?? defaultPictures(shown.path);
-}
-
-/** Lets the arrow keys, Home and End choose a number from 0 to `last`. */
-export function useStepKeys(at: number, last: number, choose: (at: number) => void): void {
-  const go = (wanted: number) => (): void => choose(Math.max(0, Math.min(last, wanted)));
-  useKeys({
-    ArrowDown: go(at + 1),
-    ArrowRight: go(at + 1),
-    ArrowUp: go(at - 1),
-    ArrowLeft: go(at - 1),
-    Home: go(0),
-    End: go(last),
-  });
-}
-
-/**
- * A path in three panes that stay in step: its steps in words, its diagram, and the state after the chosen step. `choices`
- * stands below the steps.
- */
+/** A model's path, with its states and properties. `choices` stands below the steps. */
 export function Workspace({
   shown,
   parameters,
@@ -52,92 +20,45 @@ export function Workspace({
   readonly parameters: URLSearchParams;
   readonly choices?: ((step: number) => ComponentChild) | undefined;
 }): ComponentChild {
-  const last = shown.path.steps.length;
-  const step = stepOf(shown, parameters);
-  const choose = (wanted: number): void => setParameters({ step: wanted });
-  useStepKeys(step, last, choose);
+  const board = useMemo(() => storyboardOf(shown), [shown]);
+  const step = stepOf(board, parameters);
   const rows = useMemo(() => rowsOf(shown), [shown]);
-  const pictures = useMemo(() => picturesOf(shown), [shown]);
+  const pictures = board.frames.map(({ picture }) => picture);
   const hidden = parameters.get("hide")?.split(",") ?? unchangedVariables(shown);
-  const controls = (
-    <div class="step-controls">
-      <button
-        type="button"
-        aria-label="back"
-        title="Back (left arrow key)"
-        disabled={step === 0}
-        onClick={() => choose(step - 1)}
-      >
-        ◂
-      </button>
-      <button
-        type="button"
-        aria-label="forward"
-        title="Forward (right arrow key)"
-        disabled={step === last}
-        onClick={() => choose(step + 1)}
-      >
-        ▸
-      </button>
-      <output>
-        Step {step} of {last}
-      </output>
-      <input
-        type="range"
-        min="0"
-        max={last}
-        value={step}
-        aria-label="step"
-        onInput={(event) => choose(Number(event.currentTarget.value))}
-      />
-    </div>
-  );
   return (
-    <div class="workspace">
-      <div class="pane">
-        <Steps
-          {...{ shown, pictures, rows, step }}
-          chooseRow={(row) => "step" in rows[row]! && choose(rows[row].step)}
-          head={controls}
-        />
-        {choices?.(step)}
-      </div>
-      <div class="pane state-pane">
-        <Tabs
-          parameter="pane"
-          parameters={parameters}
-          tabs={[
-            {
-              name: "picture",
-              title: step === 0 ? "Initial state" : `After step ${step}`,
-              content: () => <State {...{ shown, pictures, step }} />,
-            },
-            { name: "step", title: "Changes", content: () => <Step {...{ shown, step, hidden }} /> },
-            {
-              name: "properties",
-              title: "Properties",
-              content: () => <Properties shown={shown} step={step} />,
-            },
-            {
-              name: "variables",
-              title: "Variables",
-              content: () => (
-                <>
-                  <StateTable shown={shown} step={step} hidden={hidden} />
-                  <VariableChoice shown={shown} hidden={hidden} />
-                  <Expression
-                    shown={shown}
-                    step={step}
-                    text={parameters.get("watch") ?? ""}
-                    choose={choose}
-                  />
-                </>
-              ),
-            },
-          ]}
-        />
-      </div>
-    </div>
+    <Panes
+      {...{ board, rows, parameters }}
+      below={choices?.(step)}
+      tabs={[
+        {
+          name: "picture",
+          title: step === 0 ? "Initial state" : `After step ${step}`,
+          content: () => <State {...{ shown, pictures, step }} />,
+        },
+        { name: "step", title: "Changes", content: () => <Step {...{ shown, step, hidden }} /> },
+        {
+          name: "properties",
+          title: "Properties",
+          content: () => <Properties shown={shown} step={step} />,
+        },
+        {
+          name: "variables",
+          title: "Variables",
+          content: () => (
+            <>
+              <StateTable shown={shown} step={step} hidden={hidden} />
+              <VariableChoice shown={shown} hidden={hidden} />
+              <Expression
+                shown={shown}
+                step={step}
+                text={parameters.get("watch") ?? ""}
+                choose={chooseStep}
+              />
+            </>
+          ),
+        },
+      ]}
+    />
   );
 }
 

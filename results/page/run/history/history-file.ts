@@ -2,6 +2,8 @@ import type { Event } from "../../../../model/history/index.ts";
 // oxlint-disable-next-line import/default -- Vite makes the default export.
 import Worker from "./history.worker.ts?worker&inline";
 import type { OperationTable } from "../../../columns/operation-table.ts";
+import type { Finding } from "../../../../model/index.ts";
+import type { Storyboard } from "../../../election/index.ts";
 import type { TreeHistory } from "./changes.ts";
 import { History, type HistoryDetails } from "./history.ts";
 import type { Answer, Question } from "./questions.ts";
@@ -55,6 +57,11 @@ export class HistoryInWorker implements HistoryDetails {
   async tree(): Promise<Pick<TreeHistory, "changes" | "watches">> {
     const answer = await this.#ask({ ask: "tree" });
     return (answer as Extract<Answer, { readonly tree: unknown }>).tree;
+  }
+
+  async storyboard(finding: Finding): Promise<Storyboard> {
+    const answer = await this.#ask({ ask: "storyboard", finding });
+    return (answer as Extract<Answer, { readonly storyboard: unknown }>).storyboard;
   }
 
   close(): void {

@@ -1,5 +1,7 @@
 import type { Event } from "../../../../model/history/index.ts";
 import { firstAtLeast } from "../../../../checkers/ascending.ts";
+import type { Finding } from "../../../../model/index.ts";
+import type { Storyboard } from "../../../election/index.ts";
 import type { TreeHistory } from "./changes.ts";
 import { NameList } from "../../../columns/names.ts";
 import type { OperationTable, ReadHistory } from "../../../columns/operation-table.ts";
@@ -12,6 +14,8 @@ export interface HistoryDetails {
   find(text: string, operations: OperationTable): Promise<Int32Array>;
   /** What clients saw of the znodes. */
   tree(): Promise<Pick<TreeHistory, "changes" | "watches">>;
+  /** The steps that lead to a finding about an election or a lock. */
+  storyboard(finding: Finding): Promise<Storyboard>;
 }
 
 /** What is known of a history at one time. */

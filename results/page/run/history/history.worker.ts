@@ -2,6 +2,8 @@ import { messageOf } from "../../../../model/errors.ts";
 import { type Event, HistoryLines } from "../../../../model/history/index.ts";
 import { isRecord } from "../../../../model/json.ts";
 import { HistoryIntake } from "../../../columns/history-intake.ts";
+import type { Finding } from "../../../../model/index.ts";
+import { electionStoryboard, type Storyboard } from "../../../election/index.ts";
 import { ObservedTree } from "../tree/from-history.ts";
 import { FileParts } from "./file-parts.ts";
 import { findText } from "./find-text.ts";
@@ -63,12 +65,8 @@ async function eventsAt(positions: readonly number[]): Promise<readonly (Event |
 }
 
 /** Reads the answers once more, because the columns do not hold them. It stops at a line that cannot be read. */
-async function readTree(): Promise<Pick<ObservedTree, "changes" | "watches">> {
-  const observed = new ObservedTree();
-  const lines = new HistoryLines(
-    { file: "history.jsonl", isLenient: true },
-    { take: (event) => observed.take(event) },
-  );
+async function readAgain(take: (event: Event) => void): Promise<void> {
+  const lines = new HistoryLines({ file: "history.jsonl", isLenient: true }, { take });
   const reader = (await fetch(address, { cache: "no-cache" })).body!.getReader();
   try {
     for (;;) {
@@ -79,7 +77,24 @@ async function readTree(): Promise<Pick<ObservedTree, "changes" | "watches">> {
   } catch {
     void reader.cancel();
   }
+}
+
+async function readTree(): Promise<Pick<ObservedTree, "changes" | "watches">> {
+  const observed = new ObservedTree();
+  await readAgain((event) => observed.take(event));
   return { changes: observed.changes, watches: observed.watches };
+}
+
+/** How many events before a finding can explain it. A whole night does not fit into a browser. */
+const contextMax = 200_000;
+
+async function readStoryboard(finding: Finding): Promise<Storyboard> {
+  const [first, last] = [finding.events[0]! - contextMax, finding.events.at(-1)!];
+  const events: Event[] = [];
+  await readAgain((event) => {
+    if (event.f === "session" || (event.index >= first && event.index <= last)) events.push(event);
+  });
+  return electionStoryboard(events, finding);
 }
 
 /** Invalid UTF-8 becomes "\ufffd". A line that is not valid JSON stays text. */
@@ -104,6 +119,8 @@ async function answerTo(question: Question): Promise<Answer> {
       return { number: 0, events: await eventsAt(question.positions) };
     case "tree":
       return { number: 0, tree: await readTree() };
+    case "storyboard":
+      return { number: 0, storyboard: await readStoryboard(question.finding) };
     case "find":
       return { number: 0, rows: await findText(address, question.text, question.lines) };
   }

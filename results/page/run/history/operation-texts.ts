@@ -1,4 +1,5 @@
 import type { Event } from "../../../../model/history/index.ts";
+import { isWaiting } from "../../../election/index.ts";
 import { brief, result } from "../../../text/event-text.ts";
 import { visible } from "../../common/text.tsx";
 import type { History } from "./history.ts";
@@ -80,6 +81,7 @@ export class OperationTexts {
 /** "setData /a data=5 → version 3": the request and the answer in short. */
 export function textOf({ invocation, completion }: EventPair): string {
   if (typeof invocation === "string") return invocation.slice(0, 200);
+  if (typeof invocation.process === "string" && isWaiting(invocation.f)) return `waits to ${invocation.f}`;
   const asked = invocation.value === null ? invocation.f : `${invocation.f} ${brief(invocation.value)}`;
   if (completion === undefined) return `${asked} → no answer`;
   if (typeof completion === "string") return asked;

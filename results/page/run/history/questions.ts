@@ -1,4 +1,6 @@
 import type { Event } from "../../../../model/history/index.ts";
+import type { Finding } from "../../../../model/index.ts";
+import type { Storyboard } from "../../../election/index.ts";
 import type { TreeHistory } from "./changes.ts";
 import type { LinePlaces } from "./find-text.ts";
 import type { ReadHistory } from "../../../columns/operation-table.ts";
@@ -13,6 +15,7 @@ export type Question = { readonly number: number } & (
   | { readonly ask: "find"; readonly text: string; readonly lines: LinePlaces }
   /** What clients saw of the znodes. */
   | { readonly ask: "tree" }
+  | { readonly ask: "storyboard"; readonly finding: Finding }
 );
 
 export type Answer = { readonly number: number } & (
@@ -21,6 +24,7 @@ export type Answer = { readonly number: number } & (
   | { readonly events: readonly (Event | string)[] }
   | { readonly rows: Int32Array<ArrayBuffer> }
   | { readonly tree: Pick<TreeHistory, "changes" | "watches"> }
+  | { readonly storyboard: Storyboard }
   | { readonly failure: string }
   /** Bytes that were read so far. */
   | { readonly progress: number }

@@ -14,6 +14,7 @@ export function historyOf(events: readonly Event[]): History {
   return new History(intake.history, {
     events: async (positions) => positions.map((at) => JSON.parse(lineAt(at)) as Event),
     find: () => Promise.reject(new Error("only a file can be searched")),
+    storyboard: () => Promise.reject(new Error("only a file can be searched")),
     tree: () => Promise.reject(new Error("only a file can be searched")),
   });
 }

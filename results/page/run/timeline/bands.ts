@@ -1,6 +1,8 @@
-import type { Event } from "../../../../model/history/index.ts";
-import { isRecord } from "../../../../model/json.ts";
+import { type Event, nameOfProcess } from "../../../../model/history/index.ts";
+import { tenuresIn } from "../../../../model/recipes/index.ts";
+import { isWaiting } from "../../../election/index.ts";
 import { faultIntervals, lettersIn, withServerNames } from "../../../text/fault-intervals.ts";
+import type { History } from "../history/history.ts";
 
 /**
  * A row above the operations: faults, what servers did, which clients believed that they led. Times are ns since the
@@ -55,30 +57,40 @@ export function faultBands(
   return inRows("faults", spans);
 }
 
-/** When clients believed that they led. */
-export function leadershipBands(events: readonly Event[], originNs: number, spanNs: number): readonly Band[] {
-  const open = new Map<string, number>();
-  const spans: Span[] = [];
-  const end = (candidate: string, to: number, process: unknown): void => {
-    const from = open.get(candidate);
-    open.delete(candidate);
-    const label = `process ${String(process)} believes that it leads`;
-    if (from !== undefined) spans.push({ from, to, label, colour: "--leads" });
-  };
-  const processes = new Map<string, unknown>();
-  for (const { process, f, time, value } of events) {
-    if (process !== "leaders" || !isRecord(value)) continue;
-    const belief = value as { readonly candidate?: unknown; readonly process?: unknown };
-    const candidate = String(belief.candidate);
-    processes.set(candidate, belief.process);
-    end(candidate, time - originNs, belief.process);
-    if (f === "lead") open.set(candidate, time - originNs);
+/** A row for each client of an election or a lock: when it waits, and when it leads or holds. */
+export function roleBands({
+  read: { others, originNs, spanNs },
+  operations,
+  functions,
+  processes,
+}: History): readonly Band[] {
+  const tenures = tenuresIn(others);
+  if (tenures.length === 0) return [];
+  const spans: (Span & { readonly client: string })[] = [];
+  let role = "leads";
+  for (let row = 0; row < operations.count; row++) {
+    const f = functions.at(operations.f[row]!);
+    if (!isWaiting(f)) continue;
+    if (f !== "lead") role = "holds the lock";
+    const client = nameOfProcess(processes.at(operations.process[row]!));
+    spans.push({
+      client,
+      from: operations.start[row]!,
+      to: operations.end[row]!,
+      label: `${client} waits`,
+      colour: "--looks",
+    });
   }
-  for (const candidate of open.keys()) end(candidate, spanNs, processes.get(candidate));
-  return inRows(
-    "leadership",
-    spans.toSorted((one, other) => one.from - other.from),
-  );
+  for (const { process, begin, end } of tenures) {
+    const [client, to] = [nameOfProcess(process), end === undefined ? spanNs : end.time - originNs];
+    spans.push({ client, from: begin.time - originNs, to, label: `${client} ${role}`, colour: "--leads" });
+  }
+  spans.sort((a, b) => a.client.localeCompare(b.client, "en", { numeric: true }) || a.from - b.from);
+  return [...Map.groupBy(spans, ({ client }) => client)].map(([client, own]) => ({
+    label: `role of ${client}`,
+    spans: own,
+    moments: [],
+  }));
 }
 
 /** Puts spans into as few rows as possible, so that none covers another one. */

@@ -1,0 +1,201 @@
+import type { MessageArrow } from "../../checkers/exploration/index.ts";
+import {
+  type Event,
+  fieldsOf,
+  type Finding,
+  type FindingKind,
+  parentPath,
+  sequenceNumber,
+  watchesProcess,
+} from "../../model/index.ts";
+import { Scene, service } from "./scene.ts";
+import { happeningOf, isWaiting } from "./sentences.ts";
+import type { Storyboard, StoryboardFrame } from "./storyboard.ts";
+
+/** The findings whose `path` is their election, and the others. */
+const withPath: readonly FindingKind[] = ["two-holders", "unaware-holder"];
+const others: readonly FindingKind[] = [
+  "no-progress",
+  "herd",
+  "repeated-token",
+  "falling-token",
+  "guard-goes-back",
+  "overlapping-writers",
+];
+
+/** With more clients than this, those that the finding does not name appear only where they matter to it. */
+const lanesMax = 3;
+/** A longer story keeps this many events of its beginning, where it goes wrong, and of its end, where that shows. */
+const keptAtEachEnd = 24;
+
+/** True if `electionStoryboard` can explain such a finding, in the history of an election or a lock. */
+export function isAboutElection({ kind, severity, events }: Finding): boolean {
+  return severity === "violation" && events.length > 0 && [...withPath, ...others].includes(kind);
+}
+
+/**
+ * The few events of an election or a lock (model/recipes/claims.ts) that lead to a finding, as the steps of a counterexample.
+ * It begins where the clients in the finding joined.
+ */
+export function electionStoryboard(history: readonly Event[], finding: Finding): Storyboard {
+  const events = withinElection(history, finding);
+  const role = events.some(({ f }) => f.startsWith("acquire")) ? "holding" : "leading";
+  const scene = new Scene(history);
+  for (const event of events) scene.take(event);
+  const named = events.filter(({ index }) => finding.events.includes(index));
+  const anchors = finding.kind === "no-progress" ? [...named, ...blockingCreation(scene)] : named;
+  const told = events.filter(
+    (event) => scene.clientOf(event) !== undefined && happeningOf(event, role) !== undefined,
+  );
+  const shown = withoutRepeats(eventsThatMatter(told, anchors, scene), scene);
+  const marked = named.flatMap((event) => scene.clientOf(event) ?? []);
+  return { ...draw(events, shown, new Scene(history), role), marked };
+}
+
+/** The events up to the finding, without requests about other znodes, and without those that only make sure of parents. */
+function withinElection(
+  history: readonly Event[],
+  { kind, path: root, events: named }: Finding,
+): readonly Event[] {
+  const proof = history.findLast(
+    ({ index, f }) => named.includes(index) && f !== "believes-no-more" && f !== "killed",
+  );
+  const events = history.filter(({ index }) => index <= (proof?.index ?? Infinity));
+  const parents = new Set(["/"]);
+  for (const event of events.filter(({ f }) => f === "create"))
+    for (let path = parentPath(pathOf(event) ?? "/"); !parents.has(path); path = parentPath(path))
+      parents.add(path);
+  return events.filter((event) => {
+    const path = pathOf(event);
+    if (path === undefined || named.includes(event.index)) return true;
+    if (parents.has(path) && (event.f === "create" || event.f === "exists") && event.type !== "info")
+      return false;
+    return root === undefined || !withPath.includes(kind) || path === root || parentPath(path) === root;
+  });
+}
+
+function pathOf({ value }: Event): string | undefined {
+  const { path } = fieldsOf(value);
+  return typeof path === "string" && path.startsWith("/") ? path : undefined;
+}
+
+/** When everybody waits, the cause is with the znode at the head of the queue. */
+function blockingCreation({ znodes }: Scene): readonly Event[] {
+  const [head] = [...znodes].sort(([a], [b]) => (sequenceNumber(a) ?? 0) - (sequenceNumber(b) ?? 0));
+  return head?.[1].creation === undefined ? [] : [head[1].creation];
+}
+
+function eventsThatMatter(told: readonly Event[], anchors: readonly Event[], scene: Scene): readonly Event[] {
+  const begins = new Map<string | undefined, number>();
+  for (const anchor of anchors.toSorted((a, b) => b.index - a.index)) {
+    const client = scene.clientOf(anchor);
+    const own = told.filter((event) => event.index <= anchor.index && scene.clientOf(event) === client);
+    const created = own.findLast(({ f }) => f === "create") ?? anchor;
+    const asked = isWaiting(anchor.f)
+      ? anchor
+      : own.findLast(({ f, index }) => isWaiting(f) && index <= created.index);
+    begins.set(client, (asked ?? created).index);
+  }
+  const begin = Math.min(...begins.values());
+  const recent = told.filter(({ index }) => index >= begin);
+  if (new Set(recent.map((event) => scene.clientOf(event))).size <= lanesMax) return recent;
+  const isOwn = (event: Event): boolean => event.index >= (begins.get(scene.clientOf(event)) ?? Infinity);
+  const touched = new Set(recent.filter(isOwn).flatMap((event) => pathOf(event) ?? []));
+  const changes = (event: Event): boolean =>
+    event.type !== "fail" &&
+    (event.f === "create" || event.f === "delete") &&
+    touched.has(pathOf(event) ?? "");
+  const owners = new Set(told.filter(changes).map(({ session }) => session));
+  const endsOwner = ({ f, session, value }: Event): boolean =>
+    ["closeSession", "session-expired", "session-ended"].includes(f) && owners.has(session ?? String(value));
+  return recent.filter(
+    (event) => isOwn(event) || (changes(event) && event.f === "delete") || endsOwner(event),
+  );
+}
+
+/** A client that polls is shown with its first two equal answers. */
+function withoutRepeats(events: readonly Event[], scene: Scene): readonly Event[] {
+  const said = new Map<string | undefined, readonly string[]>();
+  return events.filter((event, at) => {
+    const [client, { text }] = [scene.clientOf(event), happeningOf(event, "")!];
+    const [last = "", before = ""] = said.get(client) ?? [];
+    said.set(client, [text, last]);
+    return text !== last || text !== before || at === events.length - 1;
+  });
+}
+
+function draw(
+  events: readonly Event[],
+  chosen: readonly Event[],
+  scene: Scene,
+  role: string,
+): Omit<Storyboard, "marked"> {
+  const leftOut = Math.max(0, chosen.length - 2 * keptAtEachEnd);
+  const shown = chosen.toSpliced(keptAtEachEnd, leftOut);
+  const clients = [...new Set(shown.map((event) => scene.clientOf(event)!))].sort();
+  const still = (text: string): StoryboardFrame => ({
+    text,
+    title: text,
+    lane: service,
+    isFault: false,
+    picture: scene.picture(clients, role),
+  });
+  const frames: StoryboardFrame[] = [];
+  const arrows: MessageArrow[] = [];
+  let next = 0;
+  for (const event of events) {
+    const isShown = event === shown[next];
+    if (isShown && next === 0) frames.push(still(`The state at ${secondsOf(event)}`));
+    if (isShown && next === keptAtEachEnd && leftOut > 0)
+      frames.push(still(`${leftOut} events are left out.`));
+    scene.take(event);
+    if (!isShown) continue;
+    const lane = scene.clientOf(event)!;
+    const { text, isFault = false } = happeningOf(event, role)!;
+    const frame = {
+      ...still(`${lane} ${text}.`),
+      title: `event ${event.index} at ${secondsOf(event)}`,
+      lane,
+      isFault,
+    };
+    arrows.push(...arrowsOf(event, lane, frames));
+    addFrame(frames, frame, event, event.time - (shown[next - 1] ?? event).time);
+    next++;
+  }
+  return {
+    lanes: [...clients, service],
+    arrows,
+    frames: frames.length === 0 ? [still("No client took part.")] : frames,
+  };
+}
+
+/** A pause of this length is worth a remark: it points to a timeout. */
+const pauseNs = 5e8;
+
+/** What follows at once from a client's last step belongs to that step. */
+function addFrame(frames: StoryboardFrame[], frame: StoryboardFrame, { f }: Event, afterNs: number): void {
+  const last = frames.at(-1)!;
+  if (afterNs >= pauseNs)
+    frames.push({ ...frame, text: `${(afterNs / 1e9).toFixed(1)} s later, ${frame.text}` });
+  else if (last.lane === frame.lane && ["believes", "believes-no-more", "disconnect"].includes(f))
+    frames[frames.length - 1] = { ...last, text: `${last.text} ${frame.text}`, picture: frame.picture };
+  else frames.push(frame);
+}
+
+/** The messages of the event that becomes the next frame. */
+function arrowsOf(
+  { process, type, f }: Event,
+  lane: string,
+  frames: readonly StoryboardFrame[],
+): readonly MessageArrow[] {
+  const step = frames.length;
+  const reply = { from: service, to: lane, sent: step, taken: step, lost: false, text: f };
+  if (process === watchesProcess) return [reply];
+  if (typeof process !== "number") return [];
+  const request = { ...reply, from: lane, to: service, sent: step - 1 };
+  return type === "info" ? [{ ...request, lost: true }] : [request, reply];
+}
+
+function secondsOf({ time }: Event): string {
+  return `${(time / 1e9).toFixed(3)} s`;
+}

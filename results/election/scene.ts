@@ -1,0 +1,177 @@
+import {
+  childPath,
+  type Event,
+  fieldsOf,
+  nameOfProcess,
+  noOwner,
+  parentPath,
+  type Picture,
+  type PictureItem,
+  type PicturePart,
+  sequenceNumber,
+  watchesProcess,
+} from "../../model/index.ts";
+import { clientsOfSessions } from "../../model/recipes/index.ts";
+import { isWaiting, shortName } from "./sentences.ts";
+
+/** The lane and the box of the servers. */
+export const service = "ZooKeeper";
+
+interface Znode {
+  /** Undefined if it is persistent, or if its owner is unknown. */
+  session?: string | undefined;
+  /** The reply to its create, or the end of that request without one. */
+  readonly creation: Event | undefined;
+}
+
+interface Client {
+  claims: boolean;
+  waits: boolean;
+  trouble: string | undefined;
+  readonly watches: Set<string>;
+}
+
+const troubles: ReadonlyMap<string, string | undefined> = new Map([
+  ["session-ended", "its session has ended, and it does not know"],
+  ["session-expired", "it was told that its session has expired"],
+  ["disconnect", "disconnected"],
+  ["frozen", "frozen"],
+  ["awake", undefined],
+  ["connect", undefined],
+]);
+
+const znodesMax = 12;
+
+/** The znodes and the clients of an election, as far as the events until now show them. */
+export class Scene {
+  readonly znodes: Map<string, Znode> = new Map();
+  readonly #clients = new Map<string, Client>();
+  readonly #owners: ReadonlyMap<string, Event["process"]>;
+  readonly #ended = new Set<string | undefined>();
+  readonly #unanswered: Event[] = [];
+  #zxid = 0;
+
+  constructor(events: readonly Event[]) {
+    this.#owners = clientsOfSessions(events);
+  }
+
+  /** "c1"; undefined for an event of the harness. */
+  clientOf({
+    process,
+    session,
+  }: Pick<Event, "process"> & { readonly session?: string | undefined }): string | undefined {
+    const own = /^(?:client|program)-\d/.test(String(process)) ? process : this.#owners.get(session ?? "");
+    return own === undefined ? undefined : nameOfProcess(own);
+  }
+
+  take(event: Event): void {
+    const name = this.clientOf(event);
+    if (name === undefined) return;
+    this.#changeClient(this.#client(name), event);
+    const { type, f, session, value, zxid = 0 } = event;
+    if (f === "session-ended") this.#end(String(value));
+    else if (f === "session-expired" || (f === "closeSession" && type === "ok")) this.#end(session);
+    else if (f === "create" && type === "info") this.#unanswered.push(event);
+    else if (type !== "invoke") this.#changeZnodes(event);
+    this.#zxid = Math.max(this.#zxid, zxid);
+  }
+
+  picture(clients: readonly string[], role: string): Picture {
+    const paths = [...this.znodes.keys()].sort((a, b) => (sequenceNumber(a) ?? 0) - (sequenceNumber(b) ?? 0));
+    const rows = [...new Set(paths.map(parentPath))].map((label) => {
+      const own = paths.filter((path) => parentPath(path) === label);
+      const more = own.length > znodesMax ? [{ text: `${own.length - znodesMax} more` }] : [];
+      return { label, items: [...own.slice(0, znodesMax).map((path) => this.#item(path)), ...more] };
+    });
+    return [{ name: service, rows }, ...clients.map((name) => this.#part(name, role))];
+  }
+
+  #client(name: string): Client {
+    if (!this.#clients.has(name))
+      this.#clients.set(name, { claims: false, waits: false, trouble: undefined, watches: new Set() });
+    return this.#clients.get(name)!;
+  }
+
+  #changeClient(client: Client, { process, type, f, value, error }: Event): void {
+    const { path, watch } = fieldsOf(value);
+    if (f === "believes" || f === "believes-no-more" || f === "killed") client.claims = f === "believes";
+    if (isWaiting(f)) client.waits = type === "invoke";
+    if (troubles.has(f)) client.trouble = troubles.get(f);
+    if (watch === true && (type === "ok" || (f.endsWith("exists") && error === "NoNode")))
+      client.watches.add(String(path));
+    if (process === watchesProcess) client.watches.delete(String(path));
+    if (["session-ended", "session-expired", "closeSession", "killed"].includes(f)) client.watches.clear();
+  }
+
+  #changeZnodes(event: Event): void {
+    const { type, f, value, error, session, zxid = Infinity } = event;
+    const { path, children, stat } = fieldsOf(value);
+    if (typeof path !== "string") return;
+    if (f === "create" && type === "ok" && !this.#ended.has(session)) this.#add(path, event);
+    // A late reply, or one of a server that lags, shows an earlier state. Only a sequential znode never comes back.
+    const isLate = zxid < this.#zxid;
+    const isGone = f === "NodeDeleted" || error === "NoNode" || (f === "delete" && type === "ok");
+    if (isGone && (!isLate || sequenceNumber(path) !== undefined)) this.znodes.delete(path);
+    if (isLate) return;
+    if (Array.isArray(children))
+      this.#list(path, new Set(children.map((name) => childPath(path, String(name)))));
+    const { ephemeralOwner = noOwner } = fieldsOf(stat);
+    if (error === "NodeExists" || ephemeralOwner !== noOwner) this.#discover(path);
+    if (ephemeralOwner !== noOwner) this.znodes.get(path)!.session = String(ephemeralOwner);
+  }
+
+  #list(parent: string, paths: ReadonlySet<string>): void {
+    for (const path of this.znodes.keys())
+      if (parentPath(path) === parent && !paths.has(path)) this.znodes.delete(path);
+    for (const path of paths) this.#discover(path);
+  }
+
+  /** A znode that no reply has announced may come from a create whose reply was lost. */
+  #discover(path: string): void {
+    if (this.znodes.has(path)) return;
+    const at = this.#unanswered.findLastIndex(({ value }) =>
+      [path, path.replace(/\d{10}$/, "")].includes(String(fieldsOf(value)["path"])),
+    );
+    this.#add(path, at === -1 ? undefined : this.#unanswered.splice(at, 1)[0]);
+  }
+
+  #add(path: string, creation: Event | undefined): void {
+    const isEphemeral = String(fieldsOf(creation?.value)["mode"]).startsWith("ephemeral");
+    this.znodes.set(path, { creation, session: isEphemeral ? creation?.session : undefined });
+  }
+
+  #end(session: string | undefined): void {
+    this.#ended.add(session);
+    for (const [path, znode] of this.znodes) if (znode.session === session) this.znodes.delete(path);
+  }
+
+  #item(path: string): PictureItem {
+    const { session, creation } = this.znodes.get(path)!;
+    const watchers = [...this.#clients].filter(([, { watches }]) => watches.has(path)).map(([name]) => name);
+    const notes: string[] = [];
+    if (session !== undefined) notes.push(`owner ${this.clientOf({ process: 0, session }) ?? session}`);
+    else if (creation !== undefined) notes.push("persistent");
+    if (creation?.type === "info") notes.push("its create got no reply");
+    if (watchers.length > 0) notes.push(`watched by ${watchers.join(", ")}`);
+    return { text: shortName(path), notes };
+  }
+
+  #part(name: string, role: string): PicturePart {
+    const { claims, waits, trouble, watches } = this.#client(name);
+    const paths = [...this.znodes.keys()];
+    const exists = (path: string): boolean =>
+      paths.some((each) => each === path || parentPath(each) === path);
+    const facts = [...watches]
+      .slice(-2)
+      .map((path) => `watches ${shortName(path)}${exists(path) ? "" : ", which is gone"}`);
+    if (trouble !== undefined) facts.unshift(trouble);
+    if (claims) return { name, role, tone: "leads", facts };
+    if (!waits) return { name, role: "out", facts };
+    return {
+      name,
+      role: "waiting",
+      tone: "looks",
+      facts: watches.size === 0 ? [...facts, "has no watch"] : facts,
+    };
+  }
+}

@@ -1,0 +1,93 @@
+import { type Event, fieldsOf, nodeName, watchesProcess } from "../../model/index.ts";
+
+/** What one event means for the reader, without its subject: "creates n-1". */
+export interface Happening {
+  readonly text: string;
+  readonly isFault?: boolean;
+}
+
+const namesMax = 6;
+
+/** A znode's name without the zeros of its number, and with the start of its GUID: "3fa2…lock-7". */
+export function shortName(path: string): string {
+  return nodeName(`/${path}`)
+    .replace(/0{0,9}(\d{1,10})$/, "#$1")
+    .replace(/(?:_c_)?([\da-f]{4})[\da-f-]{11,}[-_]+/, "$1…")
+    .replace(/(?<=\D)#/, "");
+}
+
+const eventsOfClients: { readonly [f: string]: Happening } = {
+  "believes-no-more": { text: "steps down" },
+  "session-ended": { text: "loses its session, and is not told yet", isFault: true },
+  "session-expired": { text: "is told that its session has expired", isFault: true },
+  disconnect: { text: "is disconnected" },
+  frozen: { text: "is frozen", isFault: true },
+  awake: { text: "runs again" },
+  cut: { text: "is cut off from the servers", isFault: true },
+  mended: { text: "can reach the servers again" },
+  killed: { text: "dies", isFault: true },
+};
+
+/** True for the operations in which a client waits for its turn. */
+export function isWaiting(f: string): boolean {
+  return f === "lead" || f.startsWith("acquire");
+}
+
+/** Undefined for an event that a reader need not see. `role` is "leading" or "holding". */
+export function happeningOf(event: Event, role: string): Happening | undefined {
+  const { process, type, f, value } = event;
+  const { path, resumed, token } = fieldsOf(value);
+  if (typeof process === "number") return type === "invoke" || f === "ping" ? undefined : outcomeOf(event);
+  if (process === watchesProcess) return { text: `is told of ${f} for ${shortName(String(path))}` };
+  if (type === "invoke")
+    return f === "start" ? undefined : { text: `is asked to ${f === "lead" ? "join" : f}` };
+  if (f === "believes")
+    return { text: `is now ${role}${typeof token === "number" ? `, with token ${token}` : ""}` };
+  if (f === "connect")
+    return { text: resumed === true ? "reconnects with the same session" : "opens a session" };
+  return Object.hasOwn(eventsOfClients, f) ? eventsOfClients[f] : undefined;
+}
+
+function outcomeOf(event: Event): Happening {
+  const { type, f, value, error } = event;
+  const { path, watch } = fieldsOf(value);
+  const request = [f, typeof path === "string" && shortName(path), watch === true && "with a watch"]
+    .filter(Boolean)
+    .join(" ");
+  if (type === "info") return { text: `sends ${request}, and gets no reply`, isFault: true };
+  if (type === "fail") return { text: `sends ${request}, and gets ${error}` };
+  return { text: successOf(event) ?? `sends ${request}` };
+}
+
+function successOf({ f, value }: Event): string | undefined {
+  const { path, watch, children, mode, data } = fieldsOf(value);
+  const name = shortName(String(path));
+  const watches = watch === true ? ", and watches it" : "";
+  const contents = JSON.stringify(String(data ?? "").slice(-24));
+  switch (f.replace("sync+", "")) {
+    case "create":
+      return `creates ${name}${String(mode).startsWith("ephemeral") ? "" : `, which is ${String(mode)}`}`;
+    case "delete":
+      return `deletes ${name}`;
+    case "exists":
+      return `sees that ${name} exists${watches}`;
+    case "getData":
+      return `reads ${contents} from ${name}${watches}`;
+    case "setData":
+      return `writes ${contents} to ${name}`;
+    case "getChildren":
+      return `reads the list${watches}: ${listed(Array.isArray(children) ? children.map(String) : [])}`;
+    case "setWatches":
+      return "sets its watches again";
+    case "closeSession":
+      return "closes its session";
+    default:
+      return undefined;
+  }
+}
+
+/** In the server's order, because a program may forget to sort. */
+function listed(names: readonly string[]): string {
+  const more = names.length > namesMax ? ` and ${names.length - namesMax} more` : "";
+  return names.length === 0 ? "it is empty" : names.slice(0, namesMax).map(shortName).join(", ") + more;
+}

@@ -1,0 +1,57 @@
+import type { ComponentChild } from "preact";
+import type { Verdict } from "../../../../checkers/verdict.ts";
+import type { Finding } from "../../../../model/index.ts";
+import { exclusion, oneLeader } from "../../../../model/recipes/index.ts";
+import { isAboutElection, type Storyboard } from "../../../election/index.ts";
+import { Show, useLoaded } from "../../common/loading.tsx";
+import { StatePicture } from "../../common/state-picture.tsx";
+import { Panes, stepOf } from "../../workspace/panes.tsx";
+import type { DiagramRow } from "../../workspace/path.ts";
+import type { History } from "../history/history.ts";
+
+interface Props {
+  readonly verdict: Verdict;
+  readonly parameters: URLSearchParams;
+}
+
+/** The finding of a verdict that `Counterexample` can show, if the verdicts are about an election or a lock. */
+export function electionFindingOf(
+  verdict: Verdict | undefined,
+  all: readonly Verdict[],
+): Finding | undefined {
+  const isElection = all.some(({ name }) => name === oneLeader.name || name === exclusion.name);
+  return isElection ? verdict?.findings?.find(isAboutElection) : undefined;
+}
+
+/** A violation of an election or a lock, drawn like the counterexample of its model. */
+export function Counterexample({
+  history,
+  finding,
+  ...props
+}: Props & { readonly history: History; readonly finding: Finding }): ComponentChild {
+  const loaded = useLoaded(() => history.file.storyboard(finding), [history, finding]);
+  return (
+    <Show loaded={loaded} what="the steps">
+      {(board) => <Loaded board={board} {...props} />}
+    </Show>
+  );
+}
+
+function Loaded({ board, verdict, parameters }: Props & { readonly board: Storyboard }): ComponentChild {
+  const { frames, marked } = board;
+  const step = stepOf(board, parameters);
+  const rows: DiagramRow[] = frames.map((_, at) => ({ step: at }));
+  rows.push({ remark: `${verdict.violation?.summary ?? verdict.detail}.`, tone: "bad" });
+  const content = (): ComponentChild => (
+    <>
+      <StatePicture
+        picture={frames[step]!.picture}
+        before={frames[step - 1]?.picture}
+        marked={step === frames.length - 1 ? marked : []}
+      />
+      <p class="sources">{frames[step]!.title}. The znodes are those that the clients have seen.</p>
+    </>
+  );
+  const tabs = [{ name: "picture", title: step === 0 ? "Before" : `After step ${step}`, content }];
+  return <Panes {...{ board, rows, parameters, tabs }} />;
+}

@@ -1,0 +1,16 @@
+import type { Storyboard } from "../../election/index.ts";
+import { defaultPictures } from "./default-picture.ts";
+import { explainedAt, type ShownPath, wordsAt } from "./path.ts";
+
+/** A model's path as the workspace draws it. A model without pictures shows its variables. */
+export function storyboardOf(shown: ShownPath): Storyboard {
+  const { path, details, spaceTime } = shown;
+  const frames = (details?.pictures ?? defaultPictures(path)).map((picture, step) => ({
+    text: explainedAt(shown, step),
+    title: wordsAt(shown, step),
+    lane: path.steps[step - 1]?.actor ?? "",
+    isFault: path.steps[step - 1]?.fault === true,
+    picture,
+  }));
+  return { ...spaceTime, frames, marked: details?.finding?.marked ?? [] };
+}
