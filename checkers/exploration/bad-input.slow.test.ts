@@ -245,7 +245,7 @@ describe("a model that", () => {
 
 it.each([0, 1_000_000, 1.5, "two"])("refuses %s servers", async (count) => {
   const exploration = explore(publishedZab, { parameters: { servers: count } });
-  await expect(exploration).rejects.toThrow(/zab: servers is .*/);
+  await expect(exploration).rejects.toThrow(/zab-published: servers is .*/);
 });
 
 it("refuses more workers than the machine can run", async () => {
@@ -292,7 +292,7 @@ describe("a checkpoint", () => {
     const model = buildModel(publishedZab, { parameters });
     await explore(model, { checkpoint: folder, depthMax: 8 });
     const changes: readonly Partial<Model<unknown>>[] = [
-      { witnesses: model.witnesses!.slice(1) },
+      { witnesses: [vocabulary<object>().witness("Always", () => true) as never] },
       { initial: [...model.initial, ...model.initial] },
       { actions: model.actions.with(0, { ...model.actions[0]!, parameters: [] }) },
       { invariants: model.invariants!.with(0, { ...model.invariants![0]!, parameters: [[0]] }) },

@@ -1,5 +1,5 @@
 import { serverName } from "../../model/server-names.ts";
-import { showZxid as show, type ZabZxid } from "../../model/zab/index.ts";
+import type { ZabZxid } from "../../model/zab/index.ts";
 import { type Sentences, seconds } from "./words.ts";
 
 /** The server at fault, and the time of the message since the run's start. */
@@ -104,4 +104,9 @@ function who({ server, timeMs }: Sent): string {
 
 function otherEpoch({ sender, accepted, known }: OtherEpoch): string {
   return `${who(sender)} says that it has accepted epoch ${accepted}; by its own answers it has accepted ${known}`;
+}
+
+/** Every check loads this file, so it imports only types from the model. */
+function show(zxid: ZabZxid): string {
+  return zxid.join(":");
 }

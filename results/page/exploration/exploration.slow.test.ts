@@ -90,7 +90,7 @@ test("the page alone explains the defect: what is expected, what happens instead
     await page.getByRole("tab", { name: "Properties" }).click();
     const broken = await page.locator(".property.broken").first().innerText();
     expect(broken).toMatch(/Agreement broken/);
-    expect(broken).toMatch(/containsAll/);
+    expect(broken).toMatch(/for\s+s3/);
     await page.getByRole("tab", { name: "Changes" }).click();
     expect(await page.locator(".guards").innerText()).toContain('receive(zab.toFollower, s3, "PROPOSE")');
   });
