@@ -38,7 +38,7 @@ export function isAboutElection({ kind, severity, events }: Finding): boolean {
  * It begins where the clients in the finding joined.
  */
 export function electionStoryboard(history: readonly Event[], finding: Finding): Storyboard {
-  const events = withinElection(history, finding);
+  const events = inCausalOrder(withinElection(history, finding));
   const role = events.some(({ f }) => f.startsWith("acquire")) ? "holding" : "leading";
   const scene = new Scene(history);
   for (const event of events) scene.take(event);
@@ -72,6 +72,30 @@ function withinElection(
       return false;
     return root === undefined || !withPath.includes(kind) || path === root || parentPath(path) === root;
   });
+}
+
+/** A pause of this length is worth a remark: it points to a timeout or to a delay. */
+const pauseNs = 5e8;
+
+/** Others may hear of a deletion before its reply arrives. So that reply moves up to its request, unless it was delayed. */
+function inCausalOrder(events: readonly Event[]): readonly Event[] {
+  const invocations = invocationsOf(events);
+  const placeOf = (event: Event): number => {
+    const { index, time } = invocations.get(event) ?? event;
+    const removes = event.type === "ok" && (event.f === "delete" || event.f === "closeSession");
+    return removes && event.time - time < pauseNs ? index : event.index;
+  };
+  return events.toSorted((a, b) => placeOf(a) - placeOf(b));
+}
+
+/** The request of each reply. */
+function invocationsOf(events: readonly Event[]): ReadonlyMap<Event, Event | undefined> {
+  const [open, invocations] = [new Map<Event["process"], Event>(), new Map<Event, Event | undefined>()];
+  for (const event of events.filter(({ process }) => typeof process === "number")) {
+    if (event.type === "invoke") open.set(event.process, event);
+    else invocations.set(event, open.get(event.process));
+  }
+  return invocations;
 }
 
 function pathOf({ value }: Event): string | undefined {
@@ -142,6 +166,9 @@ function draw(
   });
   const frames: StoryboardFrame[] = [];
   const arrows: MessageArrow[] = [];
+  const invocations = invocationsOf(events);
+  /** The step after which each request was sent. */
+  const sent = new Map<Event | undefined, number>();
   let next = 0;
   for (const event of events) {
     const isShown = event === shown[next];
@@ -149,6 +176,7 @@ function draw(
     if (isShown && next === keptAtEachEnd && leftOut > 0)
       frames.push(still(`${leftOut} events are left out.`));
     scene.take(event);
+    if (event.type === "invoke" && next > 0) sent.set(event, frames.length - 1);
     if (!isShown) continue;
     const lane = scene.clientOf(event)!;
     const { text, isFault = false } = happeningOf(event, role)!;
@@ -158,7 +186,7 @@ function draw(
       lane,
       isFault,
     };
-    arrows.push(...arrowsOf(event, lane, frames));
+    arrows.push(...arrowsOf(event, lane, sent.get(invocations.get(event)) ?? 0, frames.length));
     addFrame(frames, frame, event, event.time - (shown[next - 1] ?? event).time);
     next++;
   }
@@ -168,9 +196,6 @@ function draw(
     frames: frames.length === 0 ? [still("No client took part.")] : frames,
   };
 }
-
-/** A pause of this length is worth a remark: it points to a timeout. */
-const pauseNs = 5e8;
 
 /** What follows at once from a client's last step belongs to that step. */
 function addFrame(frames: StoryboardFrame[], frame: StoryboardFrame, { f }: Event, afterNs: number): void {
@@ -182,17 +207,17 @@ function addFrame(frames: StoryboardFrame[], frame: StoryboardFrame, { f }: Even
   else frames.push(frame);
 }
 
-/** The messages of the event that becomes the next frame. */
+/** The messages of the event in step `step`. */
 function arrowsOf(
   { process, type, f }: Event,
   lane: string,
-  frames: readonly StoryboardFrame[],
+  sent: number,
+  step: number,
 ): readonly MessageArrow[] {
-  const step = frames.length;
   const reply = { from: service, to: lane, sent: step, taken: step, lost: false, text: f };
   if (process === watchesProcess) return [reply];
   if (typeof process !== "number") return [];
-  const request = { ...reply, from: lane, to: service, sent: step - 1 };
+  const request = { ...reply, from: lane, to: service, sent };
   return type === "info" ? [{ ...request, lost: true }] : [request, reply];
 }
 
