@@ -292,7 +292,7 @@ describe("a checkpoint", () => {
     const model = buildModel(publishedZab, { parameters });
     await explore(model, { checkpoint: folder, depthMax: 8 });
     const changes: readonly Partial<Model<unknown>>[] = [
-      { witnesses: [vocabulary<object>().witness("Always", () => true) as never] },
+      { witnesses: [{ name: "Always", seen: () => true }] },
       { initial: [...model.initial, ...model.initial] },
       { actions: model.actions.with(0, { ...model.actions[0]!, parameters: [] }) },
       { invariants: model.invariants!.with(0, { ...model.invariants![0]!, parameters: [[0]] }) },
