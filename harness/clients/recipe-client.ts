@@ -16,6 +16,7 @@ import {
   type RecipeError,
   type RecipeEvent,
   type RecipeRequest,
+  type RecipeResult,
 } from "../../model/recipes/index.ts";
 import type { Performed, Session } from "./session.ts";
 import type { Worker } from "./worker.ts";
@@ -222,7 +223,8 @@ function isOneShot(type: WatchEvent["type"]): type is OneShot {
 
 type SubRecipeRequest = Extract<RecipeRequest, { op: "multi" }>["operations"][number];
 
-function znodeRequest(request: RecipeRequest): ZnodeRequest {
+/** A recipe's request as a session sends it. */
+export function znodeRequest(request: RecipeRequest): ZnodeRequest {
   switch (request.op) {
     case "multi":
       return { op: "multi", operations: request.operations.map(subRequest) };
@@ -253,7 +255,8 @@ function answerOf(performed: Performed): RecipeAnswer | undefined {
   return { error: performed.error as RecipeError };
 }
 
-function resultOf({ path = "", data, stat, children = [] }: ZnodeResult): RecipeAnswer {
+/** A server's result in the form that recipes use. */
+export function resultOf({ path = "", data, stat, children = [] }: ZnodeResult): RecipeResult {
   return {
     error: null,
     path,

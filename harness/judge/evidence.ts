@@ -138,7 +138,7 @@ export function evidenceInRun(
     ...history,
     wire,
     allFaults: control,
-    steadyWrites: control && steadyWrites(run),
+    steadyWrites: workload?.isScripted ? undefined : control && steadyWrites(run),
     recovery: manifest.recovery ?? neverEnded(manifest),
     repairs: manifest.repairs ?? faultEvents(events).flatMap(({ repair }) => repair ?? []),
     disks,

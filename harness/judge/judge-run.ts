@@ -69,7 +69,7 @@ export async function judgeRun(directory: string, options: JudgingOptions = {}):
   const { progress = noProgress } = options;
   const run = await readRun(directory, options.events);
   const { manifest, events, schedule, stoppedNs } = run;
-  const { workload, problem } = await findWorkload(manifest, options.workload);
+  const { workload, problem } = await findWorkload(run, options.workload);
   const operations = countOperations(events);
 
   progress.stage("comparing the servers' disks");
@@ -123,12 +123,16 @@ async function readRun(directory: string, given: readonly Event[] | undefined): 
 
 /** The run's workload, or why it cannot be loaded. */
 async function findWorkload(
-  { spec }: RunManifest,
+  { directory, manifest: { spec, origin } }: StoredRun,
   given: Workload | undefined,
 ): Promise<{ readonly workload?: Workload; readonly problem?: string }> {
   if (given === undefined && isModule(spec.workload))
     return { problem: `the run names the module ${spec.workload}; if you trust it, give it with --workload` };
   try {
+    if (given === undefined && origin?.kind === "trace") {
+      const { readTrace, traceWorkload } = await import("../traces/trace-workload.ts");
+      return { workload: await traceWorkload(readTrace(join(directory, runFiles.trace))) };
+    }
     return { workload: given ?? (await loadWorkload(spec.workload)) };
   } catch (error) {
     if (!(error instanceof InputError)) throw error;

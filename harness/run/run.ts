@@ -55,6 +55,8 @@ export interface RunEnvironment {
   readonly origin?: RunManifest["origin"];
   /** The end of the counterexample that the run's steps follow. The page shows it beside the servers' logs. */
   readonly model?: ModelPicture | undefined;
+  /** The trace that the workload performs. It is stored, so that the run can be judged and repeated later. */
+  readonly trace?: object;
   /** False if nobody will look at the run, as for the trials of a search. */
   readonly report?: boolean;
 }
@@ -65,7 +67,7 @@ export interface RunEnvironment {
  */
 export async function performRun(
   request: PreparedRun,
-  { results, progress, signal, origin, model, report = true }: RunEnvironment,
+  { results, progress, signal, origin, model, trace, report = true }: RunEnvironment,
 ): Promise<RunResult> {
   const { cluster, workload } = request;
   try {
@@ -74,6 +76,7 @@ export async function performRun(
       ...(origin === undefined ? {} : { origin }),
     });
     directory.update({ command: repeatingCommand(request.spec, directory) });
+    if (trace !== undefined) writeAtomically(directory.file("trace"), JSON.stringify(trace));
     const seen = needsMessages(request.schedule) ? new SeenMessages(cluster) : undefined;
     const context = await begin(request, directory, progress);
     await record(request, directory, progress, signal, context, seen);
@@ -103,6 +106,7 @@ export async function performRun(
 const commandCharactersMax = 400;
 
 function repeatingCommand(spec: RunSpec, { path, manifest: { origin } }: RunDirectory): string | null {
+  if (origin?.kind === "trace") return `zabcheck replay ${quoted(path)}`;
   if (!workloadNames.includes(spec.workload) && !isModule(spec.workload) && spec.app === undefined)
     return null;
   const command = ["zabcheck", ...wordsOfRun(spec).map(redact)].map(quoted).join(" ");
@@ -176,7 +180,7 @@ async function record(
   if (interruption.aborted) context.stop();
   try {
     await setUp(request, context);
-    progress.stage(`running ${workload.name} for ${duration(spec.time)}`);
+    progress.stage(`running ${workload.name}${request.workload.isScripted ? "" : ` for ${duration(spec.time)}`}`);
     let startNs = cluster.clock.now();
     let settles: readonly (Settle | void)[] = [];
     const telling = setInterval(() => {
@@ -197,7 +201,7 @@ async function record(
       const faulting = faults.run();
       // In virtual time, every workload writes often enough. A user's own ensemble gets only the requested load, and a
       // schedule may ask for silence.
-      const isSteady = cluster.kind === "docker" && context.options.scripted === undefined;
+      const isSteady = cluster.kind === "docker" && context.options.scripted === undefined && !request.workload.isScripted;
       const besides = isSteady ? [writeSteadily(context), ...(spec.vary ? [monitor(context)] : [])] : [];
       const failure = firstFailure([...workers, ...besides, faulting]);
       await Promise.race([

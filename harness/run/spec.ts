@@ -373,6 +373,13 @@ function readSchedule(given: unknown): Schedule {
       ? join(given, runFiles.manifest)
       : given;
   const { value, where } = readList(path, "--schedule", scheduleForm);
+  if (isRecord(value) && value["format"] === "zabcheck-trace")
+    throw new InputError(
+      `${where}: is a trace of a model, not a schedule`,
+      `perform it with zabcheck replay ${where} --cluster embedded`,
+    );
+  if (isRecord(value) && isRecord(value["origin"]) && value["origin"]["kind"] === "trace")
+    throw new InputError(`${where}: that run followed a trace, not a schedule`, "repeat it with zabcheck replay");
   return parseSchedule(isRecord(value) ? (value["schedule"] ?? value) : value, where);
 }
 

@@ -68,6 +68,8 @@ export interface Workload<Options extends object = object> {
   readonly needsLogs?: true;
   /** True if its history is the traffic of an application. It may then lack writes. */
   readonly isForeign?: true;
+  /** True if it decides every request itself. The run then adds no writes of its own. */
+  readonly isScripted?: true;
   /** True if it works just as well with a large option `keys`. A lost write then stays visible for longer. */
   readonly hasManyKeys?: true;
 }

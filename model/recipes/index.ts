@@ -8,5 +8,6 @@ export * from "./lock/index.ts";
 export * from "./membership/index.ts";
 export * from "./program-events.ts";
 export * from "./queue/index.ts";
-export type { RecipeAnswer, RecipeError, RecipeRequest } from "./service/index.ts";
+export * from "./script.ts";
+export type { RecipeAnswer, RecipeError, RecipeRequest, RecipeResult } from "./service/index.ts";
 export * from "./unique-ids/index.ts";

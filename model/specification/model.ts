@@ -224,6 +224,8 @@ export interface Model<State> {
   /** Which history the model records, and what the history must satisfy. */
   readonly history?: HistoryDeclaration<State>;
   readonly pathHistory?: PathHistory<State>;
+  /** Only for the built-in recipes: the `Recipe` (model/recipes/script.ts) that lets an ensemble perform their paths. */
+  readonly recipe?: object;
   /**
    * Variables that say something about the path to a state, such as the last action. No action, parameter list or
    * constraint may read one. An action may write it, or change it with `update`. Properties may read it. A view ignores

@@ -71,7 +71,7 @@ export interface RunManifest extends ManifestBase {
   /** What was left out, because the machine cannot do it. Absent if there is nothing. */
   readonly machineLimits?: readonly MachineLimit[];
   /** The directory of the run that this one repeats or shrinks, or the defect that it reproduces. */
-  readonly origin?: { readonly kind: "replay" | "shrink" | "reproduction"; readonly of: string };
+  readonly origin?: { readonly kind: "replay" | "shrink" | "reproduction" | "trace"; readonly of: string };
   readonly operations: number;
 
   // What only the run itself could see. Each is stored as soon as it is known.

@@ -23,6 +23,7 @@ export const runFiles = {
   disks: "disks.log",
   servers: "servers",
   logs: "logs.json",
+  trace: "trace.json",
   report: "report.html",
 } as const;
 

@@ -87,6 +87,7 @@ const fields = {
     measures: "list?",
     history: "record?",
     pathHistory: "record?",
+    recipe: "record?",
     ghosts: "list?",
     presentation: "record?",
   } satisfies Fields<Model<unknown>>,

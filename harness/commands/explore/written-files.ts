@@ -9,6 +9,7 @@ import {
   type ExplorationResult,
 } from "../../../checkers/exploration/index.ts";
 import { InputError, OperationError, type Model, eventsOf, messageOf } from "../../../model/index.ts";
+import { type Recipe, scriptOf } from "../../../model/recipes/index.ts";
 import { zookeeperModel } from "../../../model/zookeeper/index.ts";
 import { scheduleNear, translate } from "../../defects/translation/index.ts";
 import { performingCommand } from "../../defects/translation/run-options.ts";
@@ -33,7 +34,7 @@ export async function writeFiles(
   const lines: string[] = [];
   const { result } = explored;
   const { counterexample } = result;
-  if (flags.history !== undefined) lines.push(...writeShownHistory(model, explored, flags, flags.history));
+  if (flags.history !== undefined) lines.push(...(await writeShownHistory(model, explored, flags, flags.history)));
   if (flags.trace !== undefined) {
     const [walk] = flags.simulate === true ? drawn(model, flags, 1) : [];
     const path = counterexample ?? walk;
@@ -55,12 +56,12 @@ export async function writeFiles(
 }
 
 /** Writes the history of the counterexample; without one, that of a known anomaly or of a random walk. */
-function writeShownHistory(
+async function writeShownHistory(
   model: Model<unknown>,
   { result, examples }: ShownExploration,
   flags: Flags,
   file: string,
-): readonly string[] {
+): Promise<readonly string[]> {
   const { counterexample } = result;
   const example = examples.find((each) => counterexample === null || each.counterexample === counterexample);
   const check = commandLines(commandOf("check", file), "check it: ");
@@ -68,11 +69,15 @@ function writeShownHistory(
     writeHistory(file, example.events, example.promise);
     return [`history: ${file}, of ${example.promise.name}`, ...check];
   }
-  if (model.pathHistory === undefined)
+  if ((model.pathHistory ?? model.recipe) === undefined)
     return [`no history was written to ${file}: the model ${model.name} has none for this result`];
   const path = counterexample ?? drawn(model, flags, 1)[0]!;
   const { states, taken } = decodePath(path);
-  writeHistory(file, eventsOf(model.pathHistory.of(states, taken)), model.pathHistory);
+  if (model.pathHistory === undefined) {
+    const { modelHistory } = await import("../../traces/perform.ts");
+    const script = scriptOf(model.recipe as Recipe, states, taken);
+    writeHistory(file, await modelHistory(script), { as: script.recipe.role ? model.name : "zookeeper" });
+  } else writeHistory(file, eventsOf(model.pathHistory.of(states, taken)), model.pathHistory);
   return [`history: ${file}, of ${path.property}`, ...check];
 }
 

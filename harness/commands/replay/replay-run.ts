@@ -3,6 +3,7 @@ import { worst, type Outcome, type Verdict } from "../../../checkers/index.ts";
 import { runFiles, type RunManifest, readRunManifest } from "../../../results/index.ts";
 import { scheduleOfRun } from "../../faults/schedule.ts";
 import { runOutputOf } from "../../run/library.ts";
+import { formatRunSpec } from "../../run/parse-spec.ts";
 import { prepareRun } from "../../run/prepare.ts";
 import { type RunResult, performRun } from "../../run/run.ts";
 import type { RunOptions } from "../../run/spec.ts";
@@ -43,6 +44,11 @@ export async function replayRun(directory: string, flags: ReplayFlags, supplied:
   const { results, json, knownDefects } = flags;
   const before = readRunManifest(directory);
   const spec = await specOfRun(before, directory, { ...supplied, yes: flags.yes });
+  if (before.origin?.kind === "trace") {
+    const { replayOnCluster } = await import("./replay-on-cluster.ts");
+    const { workload: _, ...options } = formatRunSpec(spec);
+    return replayOnCluster(join(directory, runFiles.trace), options, flags);
+  }
   const progress = await makeProgress(flags);
   const prepared = await prepareRun(spec, progress, {
     schedule: scheduleOfRun(before, directory),

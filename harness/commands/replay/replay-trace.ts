@@ -1,6 +1,5 @@
 import { fileURLToPath } from "node:url";
 import {
-  asTrace,
   blameModel,
   buildModel,
   replay,
@@ -13,12 +12,10 @@ import { withPromises } from "../../../checkers/model-histories/index.ts";
 import { InputError, type ModelDefinition } from "../../../model/index.ts";
 import { models } from "../../../model/registry.ts";
 import { exitWith, print, printJson } from "../../terminal/command-line.ts";
-import { readJsonFile } from "../../input/json-file.ts";
 import { requireConsent } from "../../terminal/consent.ts";
 import { named } from "../../terminal/named.ts";
+import { readTrace } from "../../traces/trace-workload.ts";
 import { loadModule } from "../explore/load-model.ts";
-
-const expected = "expected a file that zabcheck explore --trace FILE has written, or the directory of a run";
 
 type Flags = { readonly yes?: boolean; readonly json?: boolean; readonly changes?: boolean };
 type BuildArguments = Parameters<ModelDefinition["build"]>;
@@ -28,7 +25,7 @@ type BuildArguments = Parameters<ModelDefinition["build"]>;
  * that the trace is not possible.
  */
 export async function replayCommand(path: string, flags: Flags): Promise<void> {
-  const trace = asTrace(readJsonFile(path, expected), path);
+  const trace = readTrace(path);
   try {
     printReplay(await definitionOf(trace, path, flags.yes), trace, flags);
   } catch (error) {

@@ -7,11 +7,12 @@ import { consentHelp } from "../../terminal/consent.ts";
 import { GivenOptions } from "../../terminal/given-options.ts";
 import { knownDefectsOption } from "../../terminal/known-defects.ts";
 import { addVerbosity } from "../../terminal/story.ts";
-import { addRunFlags } from "../run/flags.ts";
+import { addRunFlags, serverOptions } from "../run/flags.ts";
 import type { ReplayFlags } from "./replay-run.ts";
 
 /** `zabcheck replay RUN|TRACE`: repeats a run with its seed and schedule, or a counterexample step by step. */
 export function defineReplay(command: Command): void {
+  const servers = addRunFlags(command, serverOptions);
   const supplied = addRunFlags(command, secretOptions);
   command
     .argument("<run|trace>", "latest, the directory of a run, or a file of zabcheck explore --trace FILE")
@@ -29,18 +30,27 @@ export function defineReplay(command: Command): void {
       `
 A run on the embedded ensemble must give the same history again, byte for byte; otherwise the exit code is 2.
 Real servers never have the same timing. For them, the schedule is repeated and the verdicts are compared.
-The options of a run, such as --set, supply the secrets that its manifest lacks.`,
+The options of a run, such as --set, supply the secrets that its manifest lacks.
+
+A trace is replayed in its model. With --cluster, an ensemble performs the trace of a recipe, such as
+leader-election or lock, and its history is compared with the model's (docs/traces.md).`,
     )
     .action(async (what: string, flags: ReplayFlags) => {
       const given = new GivenOptions(command);
       const directory = isRun(what, flags.results) ? findRun(what, flags.results) : undefined;
       const trace = directory === undefined ? undefined : explorationTrace(directory);
       if (directory !== undefined && trace === undefined) {
-        given.refuse(["--changes"], "a run");
+        given.refuse(["--changes", ...serverOptions.map(flagOfOption)], "a run");
         const { replayRun } = await import("./replay-run.ts");
         return replayRun(directory, flags, supplied());
       }
-      given.refuse(["--known-defects", "--quiet", ...secretOptions.map(flagOfOption)], "a counterexample");
+      given.refuse(secretOptions.map(flagOfOption), "a counterexample");
+      if (Object.keys(servers()).length > 0) {
+        given.refuse(["--changes"], "a counterexample on an ensemble");
+        const { replayOnCluster } = await import("./replay-on-cluster.ts");
+        return replayOnCluster(trace ?? what, servers(), flags);
+      }
+      given.refuse(["--known-defects", "--quiet"], "a counterexample");
       const { replayCommand } = await import("./replay-trace.ts");
       return replayCommand(trace ?? what, flags);
     });

@@ -127,6 +127,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
     name: "double-barrier",
     parameters,
     ...(variant === undefined ? {} : { variant }),
+    recipe: { players },
     identities: [all],
     initial: [initial(unnumberedTreeOf(barrierPath), players)],
     actions: actions(players, bounds),

@@ -90,6 +90,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
     name: "configuration",
     parameters,
     ...(variant === undefined ? {} : { variant }),
+    recipe: { players },
     identities: [readers],
     initial: [initial(treeOf(parent), players)],
     actions: actions(players, bounds),

@@ -48,7 +48,9 @@ import {
   serviceParameters,
   wakesOne,
 } from "../recipe.ts";
+import type { Recipe } from "../script.ts";
 import { acceptToken, candidateDecisions, type CandidateCommand, type CandidateState } from "./decisions.ts";
+import { candidatesPath } from "./history-form.ts";
 import { elections, type Guard } from "./variants.ts";
 
 /** The service, its candidates, and a resource outside of ZooKeeper that leaders write to under their fencing token. */
@@ -121,6 +123,14 @@ function writes(players: Players<CandidateState, CandidateCommand>, guard: Guard
   return [ask, guarded];
 }
 
+const role: Recipe<CandidateState, Election>["role"] = {
+  paths: [electionPath, candidatesPath],
+  waiting: ({ phase }) => (["out", "leading", "leaving"].includes(phase) ? undefined : { f: "lead", value: null }),
+  claim: (state) =>
+    state.phase === "leading" ? { token: state.token, znode: childPath(candidatesPath, state.node) } : undefined,
+  resource: ({ resource }) => resource,
+};
+
 function build(parameters: Parameters, variant?: string): Model<unknown> {
   const { initial, actions } = serviceOf(parameters);
   const bounds = serviceBounds(parameters);
@@ -148,6 +158,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
     name: "leader-election",
     parameters,
     ...(variant === undefined ? {} : { variant }),
+    recipe: { players, role },
     identities: [all],
     initial: [{ ...initial(treeOf(electionPath), players), resource: 0, cleared: table(all, () => false) }],
     actions: steps,

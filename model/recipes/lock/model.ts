@@ -29,6 +29,7 @@ import {
 } from "../recipe.ts";
 import { exclusion } from "../claims.ts";
 import { fairness } from "../liveness.ts";
+import type { Recipe } from "../script.ts";
 import { clientsOf, recipePresentation, treeOf, type Players, type ServiceState } from "../service/index.ts";
 import { modeOf, type LockState } from "./decisions.ts";
 import { locks, readWriteLocks, type LockChange } from "./variants.ts";
@@ -57,6 +58,22 @@ function waits(now: Now<Locks>, client: Client): boolean {
   return phase !== "free" && phase !== "releasing" && !isUnaware(now, client);
 }
 
+/** The model's lock is the workload's lock with this key. */
+function roleOf(key: string): Recipe<LockState>["role"] {
+  const path = `/zabcheck/${key}`;
+  return {
+    paths: [queuePath, path],
+    waiting: (state) =>
+      state.phase === "free" || state.phase === "holding" || state.phase === "releasing"
+        ? undefined
+        : { f: `acquire-${state.mode}`, value: key },
+    claim: (state) =>
+      state.phase === "holding"
+        ? { key, znode: `${path}/${state.node}`, ...(state.mode === "read" && { shared: true }) }
+        : undefined,
+  };
+}
+
 function build(
   name: string,
   variants: Variants<LockChange>,
@@ -82,6 +99,7 @@ function build(
     name,
     parameters,
     ...(variant === undefined ? {} : { variant }),
+    recipe: { players, role: roleOf(`${name}-0`) },
     identities: [all],
     initial: [initial(treeOf(queuePath), players)],
     actions: steps,

@@ -107,6 +107,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
     name: "membership",
     parameters,
     ...(variant === undefined ? {} : { variant }),
+    recipe: { players },
     identities: [members],
     initial: [initial(treeOf(path), players)],
     actions: actions(players, bounds),

@@ -195,6 +195,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
     name: "queue",
     parameters,
     ...(variant === undefined ? {} : { variant }),
+    recipe: { players },
     identities: [all],
     initial: [{ ...initial(treeOf(paths.queue, paths.done), players), processed: table(all, () => []) }],
     actions: followed<ConsumerState, Queue>(actions(players, bounds), (next, client, before, taken) => {

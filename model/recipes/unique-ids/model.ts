@@ -72,6 +72,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
     name: "unique-ids",
     parameters,
     ...(variant === undefined ? {} : { variant }),
+    recipe: { players },
     identities: [all],
     initial: [{ ...initial(treeOf(parent, counter), players), given: table(all, () => []) }],
     actions: followed<TakerState, Ids>(actions(players, bounds), (next, client, before) => {

@@ -1,0 +1,37 @@
+import { plural } from "../../../model/index.ts";
+import { runOutputOf } from "../../run/library.ts";
+import { runTrace } from "../../run/run-trace.ts";
+import type { RunOptions } from "../../run/spec.ts";
+import { briefVerdictLines, marked } from "../../terminal/brief-verdicts.ts";
+import { exitWith, printJson } from "../../terminal/command-line.ts";
+import { withInterruption } from "../../terminal/interruption.ts";
+import { makeProgress } from "../../terminal/progress.ts";
+import { fileLine, tell, wrap } from "../../terminal/story.ts";
+import { sameHistory } from "../../traces/same-history.ts";
+import { readTrace } from "../../traces/trace-workload.ts";
+import { exitOutcome, runStory } from "../run/text.ts";
+import type { ReplayFlags } from "./replay-run.ts";
+
+/** `zabcheck replay TRACE --cluster KIND`: an ensemble takes the steps of a recipe's trace. Throws the errors of `runTrace`. */
+export async function replayOnCluster(path: string, servers: RunOptions, flags: ReplayFlags): Promise<void> {
+  const trace = readTrace(path);
+  const progress = await makeProgress(flags);
+  const result = await withInterruption(
+    (signal) => runTrace(trace, servers, { results: flags.results, progress, signal }),
+    progress.note,
+  );
+  const { verdicts, cluster } = result.manifest;
+  const same = verdicts.find(({ name }) => name === sameHistory)!;
+  const steps = plural(trace.counterexample.steps.length, "step");
+  const brief = (): readonly string[] => [
+    ...wrap("", `The model's clients replayed ${steps} on ${plural(cluster.servers.length, "server")}.`),
+    "",
+    ...marked(same.verdict, `${same.name}  ${same.detail}`),
+    ...briefVerdictLines(verdicts.filter((verdict) => verdict !== same)),
+  ];
+  const about = `a trace of ${trace.model}${trace.variant === null ? "" : ` (${trace.variant})`} on ${cluster.version}`;
+  const next = [fileLine("report", `${result.directory}/report.html`)];
+  if (flags.json === true) printJson(runOutputOf(result));
+  else tell({ ...runStory(result), brief, about, next }, flags);
+  exitWith(exitOutcome(result.manifest, flags.knownDefects));
+}

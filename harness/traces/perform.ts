@@ -1,0 +1,125 @@
+import { type Client, type Event, parentPath } from "../../model/index.ts";
+import { formatTokens, guardPath, settlingDraft, type Move, type Script } from "../../model/recipes/index.ts";
+import { root } from "../workloads/workload.ts";
+import { Player, type Setting } from "./player.ts";
+import { ModelStage, type Stage } from "./stage.ts";
+import { OffScript, SteppedSession } from "./stepped-session.ts";
+
+/** How long the servers get to send something more, when the model says that nothing is left to happen. */
+const restMs = 1000;
+
+/** The clients keep their numbers, from c1. The worker c0 creates the first znodes, and plays the guarded resource. */
+export function workersOf({ recipe }: Script): number {
+  return recipe.players.all.members.length + 1;
+}
+
+/** The history of a script in the model. Throws if the sequential model of znodes disagrees with the recipes' service. */
+export async function modelHistory(script: Script): Promise<readonly Event[]> {
+  const stage = new ModelStage();
+  const obstacle = await performScript(script, stage);
+  if (obstacle !== undefined) throw new Error(`the model of znodes cannot follow this path: ${obstacle}`);
+  return stage.events;
+}
+
+/**
+ * Makes a script's moves, one at a time. If the servers do not follow, it stops, and records and returns the reason. The
+ * sessions stay open, as in the last state of the model.
+ */
+export async function performScript(script: Script, stage: Stage): Promise<string | undefined> {
+  const performance = new Performance(script, stage);
+  try {
+    await performance.begin();
+    for (const move of script.moves) await performance.make(move);
+    await performance.finish();
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof OffScript)) throw error;
+    stage.record({ process: "run", type: "info", f: "off-script", value: error.message });
+    return error.message;
+  } finally {
+    performance.disconnect();
+  }
+}
+
+class Performance implements Setting {
+  readonly stage: Stage;
+  readonly role: Setting["role"];
+  readonly czxids = new Map<number, number>();
+  readonly #script: Script;
+  readonly #players = new Map<Client, Player>();
+  readonly #sessions: SteppedSession[] = [];
+  readonly #own: SteppedSession;
+  /** How many process numbers each worker has used. */
+  readonly #processes: number[];
+  readonly #tokens: number[] = [];
+
+  constructor(script: Script, stage: Stage) {
+    const { players, role } = script.recipe;
+    this.stage = stage;
+    this.role = role;
+    this.#script = script;
+    this.#processes = Array.from({ length: workersOf(script) }, () => 0);
+    this.#own = this.newSession(0);
+    for (const [at, client] of players.all.members.entries())
+      this.#players.set(client, new Player(this, at + 1, players.decisions(client)));
+  }
+
+  readonly realPath = (path: string): string => {
+    const [inModel, real] = this.role?.paths ?? ["", root];
+    return real + path.slice(inModel.length);
+  };
+
+  newSession(worker: number): SteppedSession {
+    const { servers } = this.stage;
+    const nextProcess = (): number => worker + (this.#processes.length + 1) * this.#processes[worker]!++;
+    const session = new SteppedSession(this.stage, servers.at((worker - 1) % servers.length)!, nextProcess);
+    this.#sessions.push(session);
+    return session;
+  }
+
+  async begin(): Promise<void> {
+    const paths = [...this.#script.paths.map(this.realPath), ...(this.role?.resource ? [guardPath] : [])];
+    for (const path of new Set(paths.flatMap(withAncestors)))
+      await this.#own.perform({ op: "create", path, data: "", mode: "persistent" });
+    for (const player of this.#players.values()) await player.openSession();
+  }
+
+  make(move: Move): Promise<unknown> {
+    const player = this.#players.get(move.client)!;
+    switch (move.do) {
+      case "learn":
+        return player.learn(move.event);
+      case "serve":
+        return player.serve();
+      case "reconnect":
+        return player.session.connect();
+      case "end-session":
+        return player.endSession(move.session);
+      case "write-resource": {
+        // The resource is outside of ZooKeeper, so the model says which writes it accepts. A token need not be a czxid.
+        const version = this.#tokens.length;
+        this.#tokens.push(this.czxids.get(move.token) ?? move.token);
+        return this.#own.perform({ op: "setData", path: guardPath, data: formatTokens(this.#tokens), version });
+      }
+    }
+  }
+
+  /** Collects the watch events that are still on their way. */
+  async finish(): Promise<void> {
+    const { endsAtRest } = this.#script;
+    if (endsAtRest) {
+      this.stage.record(settlingDraft("settling"));
+      await this.stage.sleep(restMs);
+    }
+    for (const session of this.#sessions) await session.catchUp();
+    if (endsAtRest) this.stage.record(settlingDraft("settled"));
+  }
+
+  disconnect(): void {
+    for (const session of this.#sessions) session.disconnect("closed");
+  }
+}
+
+function withAncestors(path: string): readonly string[] {
+  return path === "/" ? [] : [...withAncestors(parentPath(path)), path];
+}

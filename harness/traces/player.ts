@@ -1,0 +1,124 @@
+import { isDeepStrictEqual } from "node:util";
+import type { Value, ZnodeAnswer, ZnodeRequest } from "../../model/index.ts";
+import {
+  claimDraft,
+  clientProcess,
+  clientSessionDraft,
+  type Decisions,
+  type Recipe,
+  type RecipeAnswer,
+  type RecipeEvent,
+  type RecipeRequest,
+} from "../../model/recipes/index.ts";
+import { resultOf, znodeRequest } from "../clients/recipe-client.ts";
+import type { Stage } from "./stage.ts";
+import { OffScript, type SteppedSession } from "./stepped-session.ts";
+
+/** What the players of a script share. */
+export interface Setting {
+  readonly stage: Stage;
+  readonly role: Recipe["role"];
+  /** The real czxids, by those of the model. */
+  readonly czxids: Map<number, number>;
+  /** Where a znode of the model is on the servers. */
+  readonly realPath: (path: string) => string;
+  newSession(client: number): SteppedSession;
+}
+
+/** One client of a script. The recipe's own code decides what it sends and claims, from the servers' replies. */
+export class Player {
+  readonly #setting: Setting;
+  readonly #number: number;
+  readonly #decisions: Decisions<Value>;
+  readonly #sessions: SteppedSession[] = [];
+  #state: Value;
+  #request: RecipeRequest | null = null;
+
+  constructor(setting: Setting, number: number, decisions: Decisions<Value>) {
+    this.#setting = setting;
+    this.#number = number;
+    this.#decisions = decisions;
+    this.#state = decisions.start;
+  }
+
+  get session(): SteppedSession {
+    return this.#sessions.at(-1)!;
+  }
+
+  async openSession(): Promise<void> {
+    this.#sessions.push(this.#setting.newSession(this.#number));
+    await this.session.connect();
+    this.#setting.stage.record(clientSessionDraft(this.#number, "session", this.session.id));
+  }
+
+  async endSession(ordinal: number): Promise<void> {
+    const session = this.#sessions[ordinal]!;
+    await session.end();
+    this.#setting.stage.record(clientSessionDraft(this.#number, "session-ended", session.id));
+  }
+
+  async serve(): Promise<void> {
+    if (this.#request === null) throw new OffScript(`c${this.#number} has no request to send`);
+    await this.session.serve(...this.#onWire(this.#request));
+  }
+
+  /** Lets the client learn what it learns in the model. Throws OffScript if the servers have said something else. */
+  async learn(event: RecipeEvent): Promise<void> {
+    switch (event.type) {
+      case "command":
+        return this.#decide(event);
+      case "answer":
+        return this.#decide({ ...event, answer: this.#checked(this.session.takeReply(), event.answer) });
+      case "event":
+        await this.session.takeEvent(event.event.type, this.#setting.realPath(event.event.path));
+        return this.#decide(event);
+      case "disconnected":
+        if (this.#request !== null) this.session.send(...this.#onWire(this.#request));
+        this.session.disconnect("the connection was lost");
+        return this.#decide(event);
+      case "expired":
+        this.session.disconnect("the client gave its session up");
+        this.#decide(event);
+        return this.openSession();
+    }
+  }
+
+  #onWire(request: RecipeRequest): [request: ZnodeRequest, synced: boolean] {
+    const moved = <R extends { readonly path: string }>(each: R): R => ({ ...each, path: this.#setting.realPath(each.path) });
+    const real = request.op === "multi" ? { ...request, operations: request.operations.map(moved) } : moved(request);
+    return [znodeRequest(real), "sync" in request && request.sync];
+  }
+
+  /** The real reply in the recipe's form, if it says what the model's says. */
+  #checked(reply: ZnodeAnswer, expected: RecipeAnswer): RecipeAnswer {
+    if (reply.error !== null && reply.error === expected.error) return expected;
+    if (reply.error === null && expected.error === null) {
+      const real = resultOf(reply.result);
+      if (this.#request?.op === "multi") return real;
+      const agrees =
+        (expected.path === "" || real.path === this.#setting.realPath(expected.path)) &&
+        (expected.version === -1 || real.version === expected.version) &&
+        real.data === expected.data &&
+        isDeepStrictEqual(real.children.toSorted(), expected.children.toSorted());
+      this.#setting.czxids.set(expected.czxid, real.czxid);
+      if (agrees) return { ...real, path: expected.path };
+    }
+    throw new OffScript(`c${this.#number} got another reply than ${JSON.stringify(expected)}`);
+  }
+
+  #decide(event: RecipeEvent): void {
+    const before = this.#state;
+    ({ state: this.#state, request: this.#request } = this.#decisions.decide(before, event));
+    const { role, stage } = this.#setting;
+    if (role === undefined) return;
+    const [waited, waits] = [role.waiting(before), role.waiting(this.#state)];
+    const [claimed, claim] = [role.claim(before), role.claim(this.#state)];
+    const process = clientProcess(this.#number);
+    if (!isDeepStrictEqual(claimed, claim)) stage.record(claimDraft(this.#number, claim));
+    if (waits && !waited) stage.record({ process, type: "invoke", ...waits });
+    if (waited && !waits) {
+      const end = claim ? { session: this.session.id } : { error: "it stopped waiting" };
+      stage.record({ process, type: claim ? "ok" : "info", ...waited, ...end });
+    }
+  }
+}

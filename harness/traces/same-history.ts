@@ -1,0 +1,62 @@
+import type { Verdict } from "../../checkers/index.ts";
+import { type Event, type Json, fieldsOf, isRecord, noOwner, watchesProcess } from "../../model/index.ts";
+import { guardPath } from "../../model/recipes/index.ts";
+
+/** The name of the verdict. */
+export const sameHistory = "same-history";
+
+/**
+ * Compares a real history with the model's, up to ids and times. A run's final reads may follow it. A difference is `unknown`,
+ * because the servers, the model or the machine may have caused it.
+ */
+export function compareWithModel(model: readonly Event[], real: readonly Event[]): Verdict {
+  const [expected, found] = [normalForm(model), normalForm(real)];
+  const at = expected.findIndex((line, index) => line !== found[index]);
+  const examined = at === -1 ? expected.length : at;
+  const named = {
+    name: sameHistory,
+    meaning: "The history on the ensemble equals the model's, up to ids and times.",
+    coverage: { examined, skipped: expected.length - examined },
+  };
+  if (at === -1)
+    return { ...named, verdict: "holds", detail: `all ${examined} events equal the model's, up to ids and times` };
+  const evidence = { event: at, model: expected[at]!, ensemble: found[at] ?? "nothing" };
+  const detail = `The first difference is event ${at}. The ensemble has ${evidence.ensemble}; the model has ${evidence.model}`;
+  return { ...named, verdict: "unknown", detail, evidence };
+}
+
+/** Times, servers, positions in a log that has other transactions too, and the length of data that may contain ids. */
+const ignored: ReadonlySet<string> = new Set([
+  ...["ctime", "mtime", "timeoutMs", "server"],
+  ...["lastZxidSeen", "relativeZxid", "watchZxid", "dataLength"],
+]);
+const ids: ReadonlySet<string> = new Set(["session", "ephemeralOwner", "czxid", "mzxid", "pzxid", "token"]);
+
+/** One line for each event. Ids are numbered in the order in which they appear. */
+function normalForm(events: readonly Event[]): readonly string[] {
+  const numbers = new Map<string, string>([[noOwner, noOwner]]);
+  const numbered = (id: string): string => {
+    if (!numbers.has(id)) numbers.set(id, `#${numbers.size}`);
+    return numbers.get(id)!;
+  };
+  const lines = events.map(({ process, type, f, value, session, error }) => {
+    const normal = (key: string, field: Json): unknown => {
+      if (ignored.has(key)) return undefined;
+      if (Array.isArray(field)) return key === "children" ? (field as string[]).toSorted() : field;
+      if (isRecord(field)) return Object.fromEntries(Object.entries(field).toSorted(([a], [b]) => (a < b ? -1 : 1)));
+      const isId = ids.has(key) || (key === "" && (f === "session" || f === "session-ended"));
+      if (isId) return numbered(String(field));
+      const hasTokens = key === "data" && fieldsOf(value)["path"] === guardPath;
+      return hasTokens ? String(field).replaceAll(/\d+/g, numbered) : field;
+    };
+    return [process, type, f, error, JSON.stringify(value, normal), session && numbered(session)]
+      .filter((word) => word !== undefined)
+      .join(" ");
+  });
+  // The end of a session deletes its znodes in no defined order. The checks of watches judge the order of other events.
+  for (let from = 0, to = 0; from < lines.length; from = ++to) {
+    while (events[to]?.process === watchesProcess) to++;
+    lines.splice(from, to - from, ...lines.slice(from, to).toSorted());
+  }
+  return lines;
+}

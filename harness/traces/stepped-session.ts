@@ -1,0 +1,190 @@
+import type { ClusterClient, RequestOutcome, SessionCredentials } from "../../clusters/cluster.ts";
+import {
+  sessionEventDraft,
+  watchEventDraft,
+  znodeCompletion,
+  znodeInvocation,
+  type ServerName,
+  type WatchEvent,
+  type ZnodeAnswer,
+  type ZnodeRequest,
+  type Zxid,
+} from "../../model/index.ts";
+import type { Stage } from "./stage.ts";
+
+/** Thrown if the servers do something else than the script says, so that it cannot continue. */
+export class OffScript extends Error {}
+
+/** Only the script may end a session or lose a request, however busy the machine is. */
+const patience = { sessionTimeoutMs: 40_000, connectTimeoutMs: 20_000, requestTimeoutMs: 20_000 };
+
+interface Watch {
+  readonly kind: "data" | "exists" | "children";
+  readonly path: string;
+  /** Of the read that set it. */
+  readonly zxid: Zxid;
+}
+
+const firedBy: { readonly [type: string]: readonly Watch["kind"][] } = {
+  NodeCreated: ["exists"],
+  NodeDataChanged: ["data"],
+  NodeChildrenChanged: ["children"],
+  NodeDeleted: ["data", "children"],
+};
+
+/**
+ * A session that does nothing by itself. Unlike `Session`, it lets its caller decide when a reply or a watch event is
+ * delivered or lost, and when it connects again. It records the same events.
+ */
+export class SteppedSession {
+  readonly #stage: Stage;
+  readonly #server: ServerName;
+  readonly #nextProcess: () => number;
+  #process: number;
+  #connection: ClusterClient | undefined;
+  #credentials: SessionCredentials | undefined;
+  #open: { readonly request: ZnodeRequest; readonly synced: boolean; reply?: RequestOutcome } | undefined;
+  #watches: Watch[] = [];
+  /** Events that the server has sent, and that count as still in the network. */
+  #inTransit: WatchEvent[] = [];
+  /** Recorded events that the caller has not taken yet, with the watches that they used up. */
+  #arrived: { readonly event: WatchEvent; readonly watches: readonly Watch[] }[] = [];
+
+  constructor(stage: Stage, server: ServerName, nextProcess: () => number) {
+    this.#stage = stage;
+    this.#server = server;
+    this.#nextProcess = nextProcess;
+    this.#process = nextProcess();
+  }
+
+  /** Known after the first connection. */
+  get id(): string {
+    return this.#credentials!.session;
+  }
+
+  get #where(): { readonly session: string; readonly server: string; readonly process: number } {
+    return { session: this.id, server: this.#server, process: this.#process };
+  }
+
+  /** Connects if necessary, and sets the watches again. */
+  async connect(): Promise<void> {
+    if (this.#connection !== undefined) return;
+    const resume = this.#credentials;
+    const inTransit: WatchEvent[] = (this.#inTransit = []);
+    const onEvent = (event: WatchEvent): void => void inTransit.push(event);
+    const result = await this.#stage.connect({ server: this.#server, ...patience, ...(resume && { resume }), onEvent });
+    if (!result.connected) throw new OffScript(`no connection to ${this.#server}: ${result.reason}`);
+    this.#connection = result.client;
+    this.#credentials = result.client.credentials;
+    const handshake = {
+      resumed: resume !== undefined,
+      timeoutMs: this.#credentials.timeoutMs,
+      lastZxidSeen: resume?.lastZxidSeen ?? 0,
+    };
+    this.#stage.record(sessionEventDraft({ f: "connect", ...this.#where, ...handshake }));
+    const none = { data: [], exists: [], children: [], persistent: [], persistentRecursive: [] };
+    for (const watch of this.#watches.splice(0)) {
+      this.#watches.push(watch);
+      await this.perform({ op: "setWatches", relativeZxid: watch.zxid, ...none, [watch.kind]: [watch.path] });
+    }
+  }
+
+  /** Puts a request into the network, unless one is there or there is no connection. No server gets it yet. */
+  send(request: ZnodeRequest, synced: boolean): void {
+    if (this.#open !== undefined || this.#connection === undefined) return;
+    this.#open = { request, synced };
+    this.#stage.record({ ...znodeInvocation(this.#process, request, { synced }), ...this.#where });
+  }
+
+  /** Lets an up-to-date server answer a request. The reply stays in the network. */
+  async serve(request: ZnodeRequest, synced: boolean = false): Promise<void> {
+    await this.connect();
+    this.send(request, synced);
+    await this.catchUp();
+    this.#open!.reply = await this.#connection!.request(request);
+    this.#recordEvents();
+  }
+
+  /** Delivers the reply to the request that was served. */
+  takeReply(): ZnodeAnswer {
+    const { request, synced, reply } = this.#open!;
+    this.#open = undefined;
+    this.#stage.record(znodeCompletion(this.#process, request, reply!, this.#where, { synced }));
+    const answer = answerIn(reply!);
+    const watch = watchOf(request, answer);
+    if (watch && !this.#watches.some(({ kind, path }) => kind === watch.kind && path === watch.path))
+      this.#watches.push(watch);
+    return answer;
+  }
+
+  async perform(request: ZnodeRequest): Promise<ZnodeAnswer> {
+    await this.serve(request);
+    return this.takeReply();
+  }
+
+  /** Waits until the server has applied every commit, and its watch events have arrived. This sync is not recorded. */
+  async catchUp(): Promise<void> {
+    if (this.#connection === undefined) return;
+    answerIn(await this.#connection.request({ op: "sync", path: "/" }));
+    this.#recordEvents();
+  }
+
+  /** Delivers this watch event. The server must have sent it. */
+  async takeEvent(type: WatchEvent["type"], path: string): Promise<void> {
+    await this.catchUp();
+    const at = this.#arrived.findIndex(({ event }) => event.type === type && event.path === path);
+    if (at === -1) throw new OffScript(`${this.#server} has not sent ${type} ${path}`);
+    this.#arrived.splice(at, 1);
+  }
+
+  /** Loses the connection, with the open request or its reply, and with the events that were not taken. */
+  disconnect(reason: string): void {
+    this.#watches.unshift(...this.#arrived.splice(0).flatMap(({ watches }) => watches));
+    this.#hangUp(reason);
+  }
+
+  /** Closes the session from a second connection. For the servers, that is the transaction of an expiry. */
+  async end(): Promise<void> {
+    await this.catchUp();
+    this.#hangUp("the session is being ended");
+    this.#watches = [];
+    await this.perform({ op: "closeSession" });
+    this.#hangUp("the session was closed");
+  }
+
+  #hangUp(reason: string): void {
+    if (this.#connection === undefined) return;
+    if (this.#open !== undefined) {
+      const { request, synced, reply } = this.#open;
+      const xid = reply?.outcome === "answered" && { xid: reply.xid };
+      const invocation = znodeInvocation(this.#process, request, { synced });
+      this.#stage.record({ ...invocation, type: "info", ...this.#where, ...xid, error: reason });
+      this.#process = this.#nextProcess();
+    }
+    this.#stage.record(sessionEventDraft({ f: "disconnect", ...this.#where, reason }));
+    this.#credentials = this.#connection.credentials;
+    this.#connection.disconnect();
+    this.#connection = this.#open = undefined;
+  }
+
+  #recordEvents(): void {
+    for (const event of this.#inTransit.splice(0)) {
+      this.#stage.record(watchEventDraft(event, this.#where));
+      const watches = this.#watches.filter(({ kind, path }) => path === event.path && firedBy[event.type]?.includes(kind));
+      this.#watches = this.#watches.filter((watch) => !watches.includes(watch));
+      this.#arrived.push({ event, watches });
+    }
+  }
+}
+
+function answerIn(reply: RequestOutcome): ZnodeAnswer {
+  if (reply.outcome !== "answered") throw new OffScript(`a request got no reply: ${reply.reason}`);
+  return reply.answer;
+}
+
+function watchOf(request: ZnodeRequest, { error, zxid }: ZnodeAnswer): Watch | undefined {
+  if (!("watch" in request) || request.watch !== true) return undefined;
+  const { op, path } = request;
+  if (error === null) return { kind: op === "getChildren" ? "children" : "data", path, zxid };
+  return op === "exists" ? { kind: "exists", path, zxid } : undefined;
+}

@@ -1,0 +1,91 @@
+import {
+  type Counterexample,
+  type Trace,
+  asTrace,
+  blameModel,
+  buildModel,
+  decodePath,
+  describeKind,
+  replay,
+} from "../../checkers/exploration/index.ts";
+import type { Verdict } from "../../checkers/index.ts";
+import { InputError, type Model } from "../../model/index.ts";
+import { type Recipe, type Script, scriptOf } from "../../model/recipes/index.ts";
+import { models } from "../../model/registry.ts";
+import { readJsonFile } from "../input/json-file.ts";
+import { named } from "../terminal/named.ts";
+import { loadWorkload } from "../workloads/index.ts";
+import type { Check, Workload } from "../workloads/workload.ts";
+import { modelHistory, performScript, workersOf } from "./perform.ts";
+import { compareWithModel, sameHistory } from "./same-history.ts";
+
+/** Reads a file of `explore --trace`. Throws InputError. */
+export function readTrace(path: string): Trace {
+  const hint = "expected a file that zabcheck explore --trace FILE has written, or the directory of a run";
+  return asTrace(readJsonFile(path, hint), path);
+}
+
+/** The script of a path of a model that has a `recipe`. */
+export function scriptOfPath(model: Model<unknown>, path: Counterexample): Script {
+  const { states, taken } = decodePath(path);
+  return scriptOf(model.recipe as Recipe, states, taken);
+}
+
+/**
+ * A workload that performs a trace once, with the number of its workers. Throws InputError unless the trace is a path of a
+ * built-in recipe's model.
+ */
+export async function traceWorkload(trace: Trace): Promise<Workload & { readonly workers: number }> {
+  const { script, isBroken } = validated(trace);
+  const judge = script.recipe.role && (await loadWorkload(trace.model));
+  const comparison: Check = {
+    name: sameHistory,
+    async run(history) {
+      const same = compareWithModel(await modelHistory(script), history);
+      const isLeftToModel = judge === undefined && isBroken && same.verdict === "holds";
+      return isLeftToModel ? [same, modelVerdict(trace.counterexample)] : same;
+    },
+  };
+  return {
+    name: trace.model,
+    workers: workersOf(script),
+    isScripted: true,
+    functions: judge?.functions ?? [],
+    checks: [comparison, ...(judge?.checks ?? [])],
+    async work({ number, context }) {
+      if (number !== 0) return;
+      await performScript(script, {
+        servers: context.cluster.servers,
+        connect: (options) => context.cluster.connect(options),
+        record: (event) => context.record(event),
+        sleep: (ms) => context.sleep(ms),
+      });
+      context.stop();
+    },
+  };
+}
+
+/** A file may claim anything, so the model takes its steps first. */
+function validated(trace: Trace): { readonly script: Script; readonly isBroken: boolean } {
+  const { parameters, variant, counterexample } = trace;
+  const definition = trace.module === null ? named("model", trace.model, models) : undefined;
+  try {
+    const model = definition && buildModel(definition, { parameters, ...(variant !== null && { variant }) });
+    if (definition === undefined || model?.recipe === undefined)
+      throw new InputError(
+        `an ensemble cannot perform traces of the model ${trace.model}, only those of the built-in recipes`,
+        "replay it without --cluster; for the model zookeeper, see explore --write-schedule",
+      );
+    const { outcome, detail } = replay(definition, trace);
+    if (outcome === "changed") throw new InputError(detail, "write the trace again with explore --trace");
+    return { script: scriptOfPath(model, counterexample), isBroken: outcome === "broken" };
+  } catch (error) {
+    throw blameModel(trace.model, error);
+  }
+}
+
+/** Without claims, a history has only requests. If they are the model's, then so are the states of the clients. */
+function modelVerdict(counterexample: Counterexample): Verdict {
+  const detail = `The clients got the same replies and events as in the model, where ${describeKind(counterexample)}`;
+  return { name: counterexample.property, verdict: "violated", detail };
+}

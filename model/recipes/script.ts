@@ -1,0 +1,140 @@
+import { canonical, type Client, type Now, type Taken, type Value } from "../specification/index.ts";
+import type { Claim } from "./claims.ts";
+import type { RecipeEvent } from "./decisions.ts";
+import { isQuiet } from "./recipe.ts";
+import {
+  answerTo,
+  eventTold,
+  isRead,
+  tagOf,
+  type Players,
+  type RecipeRequest,
+  type ServiceState,
+} from "./service/index.ts";
+
+/** What is needed to perform a model's paths on an ensemble: its `Model.recipe`. */
+export interface Recipe<S extends Value = Value, State extends ServiceState = ServiceState> {
+  readonly players: Players<S>;
+  /** Present for elections and locks. Their histories have claims, and are judged by the workload of the model's name. */
+  readonly role?: {
+    /** The parent of the clients' znodes in the model, and in the workload. */
+    readonly paths: readonly [model: string, workload: string];
+    /** The operation that is open while a client in this state waits for its turn. */
+    waiting(state: S): { readonly f: string; readonly value: string | null } | undefined;
+    claim(state: S): Claim | undefined;
+    /** The last token that the guarded resource has accepted. */
+    resource?(now: Now<State>): number;
+  };
+}
+
+/** A part of a step that happens in one place: in a client, on its connection, or in the servers. */
+export type Move = { readonly client: Client } & (
+  /** The client decides. `event` is what it learns in the model. */
+  | { readonly do: "learn"; readonly event: RecipeEvent }
+  /** A server gets the client's request, and replies. A read `sees` this many commits. */
+  | { readonly do: "serve"; readonly commits: boolean; readonly sees?: number }
+  | { readonly do: "reconnect" }
+  /** The client's n-th session ends, counted from 0. */
+  | { readonly do: "end-session"; readonly commits: boolean; readonly session: number }
+  | { readonly do: "write-resource"; readonly token: number }
+);
+
+/** A path of a recipe's model, as servers that do not lag can perform it. */
+export interface Script {
+  readonly recipe: Recipe;
+  /** The znodes of the initial state. */
+  readonly paths: readonly string[];
+  readonly moves: readonly Move[];
+  /** True if nothing is left to happen at the end, unless a user begins something. Whoever waits then, waits forever. */
+  readonly endsAtRest: boolean;
+}
+
+type State = Now<ServiceState>;
+
+/** The script of a path. `path` has the initial state, and the state after each step. */
+export function scriptOf(recipe: Recipe, path: readonly Now<unknown>[], steps: readonly Taken[]): Script {
+  const states = path as readonly State[];
+  const moves: Move[] = [];
+  for (const [at, step] of steps.entries()) {
+    const [before, after, client] = [states[at]!, states[at + 1]!, step.parameters[0] as Client];
+    moves.push(...movesOf(before, after, step, moves));
+    const hasExpired = step.action === "Expire" || before.session[client] === "expired";
+    if (hasExpired && after.session[client] === "alive")
+      moves.push({ client, do: "learn", event: { type: "expired" } });
+    const token = recipe.role?.resource?.(after);
+    if (token !== undefined && token !== recipe.role?.resource?.(before))
+      moves.push({ client, do: "write-resource", token });
+  }
+  return {
+    recipe,
+    paths: states[0]!.tree.nodes.map((node) => node.path),
+    moves: withoutLag(moves),
+    endsAtRest: isAtRest(states.at(-1)!, recipe.players),
+  };
+}
+
+function movesOf(before: State, after: State, step: Taken, earlier: readonly Move[]): readonly Move[] {
+  const [client, argument] = step.parameters as readonly [Client, Value?];
+  const learn = (event: RecipeEvent): Move => ({ client, do: "learn", event });
+  const commits = canonical(before.tree) !== canonical(after.tree);
+  switch (step.action) {
+    case "Command":
+      return [learn({ type: "command", command: argument as string, tag: tagOf(client, after.begun[client]) })];
+    case "Answer": {
+      const request = before.request[client] as RecipeRequest;
+      const { answer, behind } = answerTo(before, client, request, Number(argument ?? 0));
+      const read = isRead(request) && { sees: earlier.filter(isCommit).length - behind };
+      return [{ client, do: "serve", commits, ...read }, learn({ type: "answer", request, answer })];
+    }
+    case "Notify":
+      return [learn({ type: "event", event: eventTold(before, after, client)! })];
+    case "LoseRequest":
+      return [learn({ type: "disconnected" })];
+    case "LoseReply":
+      return [{ client, do: "serve", commits }, learn({ type: "disconnected" })];
+    case "Reconnect":
+      return [{ client, do: "reconnect" }];
+    case "Expire": {
+      const session = earlier.filter((move) => move.do === "end-session" && move.client === client).length;
+      return [{ client, do: "end-session", commits, session }];
+    }
+    default:
+      return [];
+  }
+}
+
+function isCommit(move: Move): boolean {
+  return "commits" in move && move.commits;
+}
+
+/**
+ * Serves each stale read just before the first commit that it does not see; its reply is then late instead. The client's
+ * earlier moves go with it. None of them depends on that commit, because a client never sees older data than before. So every
+ * client learns the same things in the same order, and ends in the same state.
+ *
+ * A read may miss the end of the client's own former session. Then the client has given that session up before the servers
+ * end it, as Curator does after a long disconnection.
+ */
+function withoutLag(moves: readonly Move[]): readonly Move[] {
+  const ordered = new Set<Move>();
+  let commits = 0;
+  for (const move of moves) {
+    if (isCommit(move)) {
+      for (const [at, read] of moves.entries()) {
+        if (read.do !== "serve" || read.sees !== commits) continue;
+        for (const own of moves.slice(0, at + 1))
+          if (own.client === read.client && !isCommit(own) && own.do !== "write-resource") ordered.add(own);
+      }
+      commits++;
+    }
+    ordered.add(move);
+  }
+  return [...ordered];
+}
+
+function isAtRest(now: State, players: Players<Value>): boolean {
+  return players.all.members.every((client) => {
+    const commands = players.decisions(client).commands(now.client[client] as Value);
+    return isQuiet(now, client) && commands.every((command) => players.begins.commands.includes(command));
+  });
+}
