@@ -1,24 +1,40 @@
-import { type Event, nodeName, parseWatchEvent, sequenceNumber } from "../../model/index.ts";
+import {
+  type Event,
+  type Zxid,
+  fieldsOf,
+  nodeName,
+  parseWatchEvent,
+  sequenceNumber,
+} from "../../model/index.ts";
+import { noHerd } from "../../model/recipes/index.ts";
 import { blameOneOf } from "../blame.ts";
 import type { Verdict } from "../verdict.ts";
 import { PromiseCheck } from "../promise-check.ts";
 
 /**
- * No herd effect: deleting a znode that waits in a queue wakes at most one client. `counts` selects those paths. Only
- * numbered paths count, because no other znode will reuse them. O(n).
+ * No herd effect: deleting a znode wakes at most one client, by a watch on it or on its parent. `counts` selects those znodes.
+ * A numbered path is deleted only once. Any other event is traced to its deletion by its zxid, which servers send since 3.9. O(n).
  */
 export function checkHerd(events: readonly Event[], counts: (path: string) => boolean): Verdict {
-  const promise = new PromiseCheck("no-herd", "When a client leaves a queue, only the next one is woken.");
+  const promise = new PromiseCheck(noHerd.name, noHerd.meaning);
+  const deleted = deletions(events);
   const woken = new Map<string, { readonly first: Event; readonly session: string }>();
   for (const event of events) {
     const watch = parseWatchEvent(event);
-    if (watch?.type !== "NodeDeleted") continue;
-    const { path, session } = watch;
-    if (sequenceNumber(nodeName(path)) === undefined || !counts(path)) continue;
-    const before = woken.get(path);
+    if (watch?.type !== "NodeDeleted" && watch?.type !== "NodeChildrenChanged") continue;
+    const { type, session, zxid } = watch;
+    const path = type === "NodeDeleted" ? watch.path : deleted.get(zxid);
+    const isNumbered = path !== undefined && sequenceNumber(nodeName(path)) !== undefined;
+    if (!isNumbered && zxid < 0) {
+      promise.notJudged("their watch events have no zxid");
+      continue;
+    }
+    if (path === undefined || !counts(path)) continue;
+    const departure = isNumbered ? path : `${path} ${zxid}`;
+    const before = woken.get(departure);
     if (before === undefined) {
       promise.checked();
-      woken.set(path, { first: event, session });
+      woken.set(departure, { first: event, session });
     } else if (before.session !== session) {
       promise.broken({
         kind: "herd",
@@ -31,4 +47,17 @@ export function checkHerd(events: readonly Event[], counts: (path: string) => bo
     }
   }
   return promise.verdict("a departure wakes at most one client", "departures");
+}
+
+/** The znode that each zxid removed: by a delete, or by closing the session that had created it last. */
+function deletions(events: readonly Event[]): ReadonlyMap<Zxid | undefined, string | undefined> {
+  const deleted = new Map<Zxid | undefined, string | undefined>();
+  const created = new Map<string | undefined, string>();
+  for (const { type, f, value, zxid, session } of events) {
+    if (type !== "ok") continue;
+    if (f === "create") created.set(session, String(fieldsOf(value)["path"]));
+    else if (f === "delete") deleted.set(zxid, String(fieldsOf(value)["path"]));
+    else if (f === "closeSession") deleted.set(zxid, created.get(session));
+  }
+  return deleted;
 }

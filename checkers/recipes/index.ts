@@ -16,5 +16,5 @@ export { checkFinalMembers } from "./final-members.ts";
 export { checkGuardReaders, checkGuardWriters } from "./guarded-locks.ts";
 export { checkHerd } from "./herd.ts";
 export { checkOwnEphemerals } from "./own-ephemerals.ts";
-export { checkProgress } from "./progress.ts";
+export { checkProgress, checkTurns } from "./progress.ts";
 export { checkQueueRemains, resolvedQueue } from "./queue-remains.ts";

@@ -1,46 +1,20 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { candidatesPath, guardPath } from "../../model/recipes/index.ts";
-import { type Event, type Json, nodeName, sequenceNumber, type Zxid } from "../../model/index.ts";
+import { type Event, type Json, type Zxid } from "../../model/index.ts";
 import { simulatedHistory } from "../zookeeper/testing/simulated-history.ts";
 import { election, outcome } from "./testing/histories.ts";
 import { checkLeadership } from "./leadership.ts";
 
 /*
- * The slow twin of checkLeadership. It checks each definition zxid by zxid and pair by pair, on elections whose clients act
+ * The slow twin of checkLeadership. It checks each definition pair by pair, on elections whose clients act
  * at random.
  */
-interface Life {
-  readonly path: string;
-  readonly born: Zxid;
-  readonly died: Zxid;
-}
 
 const field = (event: Event, name: string): Json | undefined =>
   (event.value as { readonly [name: string]: Json } | null)?.[name];
 
-function livesOf(events: readonly Event[]): Life[] {
-  const done = (f: string): Event[] => events.filter((event) => event.type === "ok" && event.f === f);
-  return done("create")
-    .filter((event) => String(field(event, "path")).startsWith(`${candidatesPath}/`))
-    .map((event) => {
-      const path = String(field(event, "path"));
-      const gone = done("delete").find((other) => field(other, "path") === path);
-      return { path, born: event.zxid as Zxid, died: gone?.zxid ?? Infinity };
-    });
-}
-
-function isLowest(life: Life, lives: readonly Life[], zxid: Zxid): boolean {
-  const isAlive = ({ born, died }: Life): boolean => born <= zxid && zxid < died;
-  const number = (path: string): number => sequenceNumber(nodeName(path)) as number;
-  return isAlive(life) && lives.every((other) => !isAlive(other) || number(other.path) >= number(life.path));
-}
-
-function zxidsUpTo(zxid: Zxid): Zxid[] {
-  return Array.from({ length: zxid }, (_, i) => i + 1);
-}
-
-function acceptsInOrder(events: readonly Event[], lives: readonly Life[], newest: Zxid): boolean {
+function acceptsInOrder(events: readonly Event[]): boolean {
   const shown = events.filter(({ type, f }) => type === "ok" && (f === "setData" || f === "getData"));
   const lists = shown.map((event) => {
     const asked = events.findLast(({ type, index }) => type === "invoke" && index < event.index) as Event;
@@ -50,18 +24,13 @@ function acceptsInOrder(events: readonly Event[], lives: readonly Life[], newest
   const rises = lists.every(({ tokens }) =>
     tokens.every((token, i) => token > 0 && tokens.slice(0, i).every((before) => before < token)),
   );
-  const owned = lists.every(({ event, tokens }) => {
-    const life = lives.find(({ born }) => born === tokens.at(-1));
-    if (event.f === "getData" || tokens.length === 0) return true;
-    return life !== undefined && zxidsUpTo(newest).some((zxid) => isLowest(life, lives, zxid));
-  });
   const inTurn = lists.every(({ event: a, tokens: some }) =>
     lists.every(({ event: b, tokens: others }) => {
       const isBefore = (a.zxid as Zxid) < (b.zxid as Zxid) && some.length > 0 && others.length > 0;
       return !isBefore || (some.at(-1) as Zxid) <= (others.at(-1) as Zxid);
     }),
   );
-  return rises && owned && inTurn;
+  return rises && inTurn;
 }
 
 const moves = fc.array(
@@ -98,17 +67,15 @@ function electionOf(list: typeof moves extends fc.Arbitrary<infer Moves> ? Moves
   return recorder.builder.events;
 }
 
-test("leadership is judged as by trying every zxid and every pair", () => {
+test("leadership is judged as by trying every pair", () => {
   const seen = new Map<string, number>();
   const note = (what: string): unknown => seen.set(what, (seen.get(what) ?? 0) + 1);
   fc.assert(
     fc.property(moves, (list) => {
       const events = electionOf(list);
-      const lives = livesOf(events);
-      const newest = Math.max(...events.map(({ zxid }) => zxid ?? 0));
       const verdicts = checkLeadership(events);
-      const fast = outcome(verdicts, "fencing-tokens");
-      expect(fast === "violated").toBe(!acceptsInOrder(events, lives, newest));
+      const fast = outcome(verdicts, "Fencing");
+      expect(fast === "violated").toBe(!acceptsInOrder(events));
       note(fast);
       expect(outcome(verdicts, "one-lowest-candidate")).not.toBe("violated");
     }),

@@ -1,5 +1,5 @@
 import { type Event, nodeName, parentPath, sequenceNumber, type Zxid } from "../../model/index.ts";
-import { candidatesPath, guardPath, oneLeader, parseTokens } from "../../model/recipes/index.ts";
+import { candidatesPath, fencing, guardPath, oneLeader, parseTokens } from "../../model/recipes/index.ts";
 import { firstAtLeast } from "../ascending.ts";
 import { blameFor, unknownBlame } from "../blame.ts";
 import { PromiseCheck } from "../promise-check.ts";
@@ -9,7 +9,7 @@ import type { Step } from "../zookeeper/history/steps.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
 import { referTo } from "../zookeeper/promises/describe.ts";
 import { replayHistory } from "../zookeeper/replay/replay.ts";
-import { candidaciesBelow, type Candidacy, numbersThatFall, type Reign, reignsOf } from "./candidates.ts";
+import { candidaciesBelow, type Candidacy, numbersThatFall } from "./candidates.ts";
 import { checkHolders } from "./holders.ts";
 
 export interface LeadershipOptions {
@@ -21,7 +21,7 @@ export interface LeadershipOptions {
 
 /**
  * Judges an election by the recipe (model/recipes/leader-election/history-form.ts): one client leads at a time; at each zxid one
- * candidate is the lowest; the guarded znode's tokens strictly increase and belong to candidates. O(n log n).
+ * candidate is the lowest; the guarded znode's tokens strictly increase. O(n log n).
  */
 export function checkLeadership(events: readonly Event[], options: LeadershipOptions = {}): Verdict[] {
   const history = readEvents(events);
@@ -30,7 +30,6 @@ export function checkLeadership(events: readonly Event[], options: LeadershipOpt
     wants: (path) => path === parent || parentPath(path) === parent,
   });
   const candidacies = candidaciesBelow(parent, changes);
-  const reigns = reignsOf(candidacies);
   const lowest = new PromiseCheck("one-lowest-candidate", "At any time one candidate has the lowest number.");
   const born = allBorn(candidacies, history, parent);
   lowest.checked(born.length);
@@ -57,7 +56,7 @@ export function checkLeadership(events: readonly Event[], options: LeadershipOpt
   return [
     lowest.verdict("at each zxid one candidate is the lowest", "candidates"),
     checkHolders(events, oneLeader),
-    checkTokens(history, options.guard ?? guardPath, reigns),
+    checkTokens(history, options.guard ?? guardPath),
   ];
 }
 
@@ -72,7 +71,7 @@ function allBorn(
     if (op !== "create" || outcome !== "ok" || zxid <= 0) continue;
     const sequence = sequenceNumber(nodeName(path));
     if (sequence === undefined || parentPath(path) !== parent || all.has(`${path} ${zxid}`)) continue;
-    all.set(`${path} ${zxid}`, { path, sequence, createdAt: zxid, exact: true, deletedAt: Infinity });
+    all.set(`${path} ${zxid}`, { path, sequence, createdAt: zxid, exact: true });
   }
   return [...all.values()];
 }
@@ -87,13 +86,9 @@ function firstsOfZxids(events: readonly Event[]): Event[] {
   });
 }
 
-/** The guarded znode accepts tokens in strictly increasing order, each from a candidate that had begun its reign. */
-function checkTokens(history: ZookeeperHistory, guard: string, reigns: readonly Reign[]): Verdict {
-  const promise = new PromiseCheck(
-    "fencing-tokens",
-    "The guarded znode accepts the tokens of leaders in increasing order only.",
-  );
-  const reignByToken = new Map(reigns.map((reign) => [reign.candidacy.createdAt, reign]));
+/** The guarded znode accepts tokens in strictly increasing order. */
+function checkTokens(history: ZookeeperHistory, guard: string): Verdict {
+  const promise = new PromiseCheck(fencing.name, fencing.meaning);
   const steps = history.steps.filter((step) => step.path === guard && step.outcome === "ok" && step.zxid > 0);
   steps.sort((a, b) => a.zxid - b.zxid);
   let newest: { readonly token: Zxid; readonly step: Step } | undefined;
@@ -126,15 +121,6 @@ function checkTokens(history: ZookeeperHistory, guard: string, reigns: readonly 
     }
     const last = tokens.at(-1);
     if (last === undefined) continue;
-    if (step.op === "setData" && !reignByToken.has(last)) {
-      promise.broken({
-        kind: "token-without-leader",
-        details: { write: referTo(step), token: last },
-        at: completion,
-        blame: unknownBlame,
-        path: guard,
-      });
-    }
     if (newest !== undefined && last < newest.token) {
       promise.broken({
         kind: "guard-goes-back",

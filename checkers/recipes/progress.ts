@@ -1,5 +1,13 @@
 import { type Event, pairOperations, fieldsOf, noOwner, nodeName, nameOfProcess } from "../../model/index.ts";
-import { clientOfProgram, programOf, hindranceOf, isSettling } from "../../model/recipes/index.ts";
+import {
+  clientOfProgram,
+  programOf,
+  hindranceOf,
+  isSettling,
+  tenuresIn,
+  type Guarantee,
+  type TurnGuarantees,
+} from "../../model/recipes/index.ts";
 import { unknownBlame } from "../blame.ts";
 import { PromiseCheck } from "../promise-check.ts";
 import { hindered, type OwedAnswer, type OwnedZnode } from "../sentences/index.ts";
@@ -12,10 +20,39 @@ import type { Verdict } from "../verdict.ts";
  * have been cut off, or if the machine was too busy. An invocation can say in `waitsFor` what it waits for. O(n).
  */
 export function checkProgress(events: readonly Event[]): Verdict {
-  const promise = new PromiseCheck("progress", "Nobody waits forever once all faults are undone.");
+  const meaning = "Nobody waits forever once all faults are undone.";
+  return checkWaits(events, { name: "progress", meaning }, nobodyWaits);
+}
+
+const nobodyWaits = "once all faults are undone, nobody waits forever";
+
+/** The same for an election or a lock. Any endless wait is starvation. It is also a deadlock if nobody has the role meanwhile. */
+export function checkTurns(events: readonly Event[], { somebody, everybody }: TurnGuarantees): Verdict[] {
+  const tenures = tenuresIn(events);
+  const isDeadlock: IsBreach = ({ f, value }, { index }) =>
+    (f === "lead" || f.startsWith("acquire")) &&
+    !tenures.some(
+      ({ key = value, begin, end }) =>
+        key === value && begin.index < index && index < (end?.index ?? Infinity),
+    );
+  return [
+    checkWaits(events, somebody, "once all faults are undone, somebody gets a turn", isDeadlock),
+    checkWaits(events, everybody, nobodyWaits),
+  ];
+}
+
+/** Whether an operation that is still open at the event `settled` breaks a guarantee. */
+type IsBreach = (invocation: Event, settled: Event) => boolean;
+
+function checkWaits(
+  events: readonly Event[],
+  { name, meaning }: Guarantee,
+  what: string,
+  isBreach: IsBreach = () => true,
+): Verdict {
+  const promise = new PromiseCheck(name, meaning);
   const begin = events.find((event) => isSettling(event, "settling"));
   const end = events.findLast((event) => isSettling(event, "settled"));
-  const what = "once all faults are undone, nobody waits forever";
   if (begin === undefined || end === undefined) return promise.verdict(what, "operations");
   const hindrance = hindranceOf(events);
   const znodes = ephemeralsAfter(events, end);
@@ -25,6 +62,7 @@ export function checkProgress(events: readonly Event[]): Verdict {
     if (completion !== undefined && completion.index < begin.index) continue;
     promise.checked();
     if (completion !== undefined && completion.index < end.index) continue;
+    if (!isBreach(invocation, end)) continue;
     const waitedNs = end.time - Math.max(begin.time, invocation.time);
     const late = 2 * waitedNs < allNs ? "still-busy" : undefined;
     const { waitsFor } = fieldsOf(invocation.value);

@@ -4,7 +4,6 @@ import { candidatesPath, guardPath } from "../../model/recipes/index.ts";
 import { type Event, HistoryBuilder, type Json } from "../../model/index.ts";
 import type { Verdict } from "../verdict.ts";
 import { checkBarriers } from "./barriers.ts";
-import { type Candidacy, reignsOf } from "./candidates.ts";
 import { checkQueue, checkUniqueIds } from "./collections.ts";
 import { election, type ElectionRecorder, outcome } from "./testing/histories.ts";
 import { checkLeadership } from "./leadership.ts";
@@ -42,41 +41,15 @@ describe("leadership", () => {
   test("an older token after a newer one is found", () => {
     const r = handOver(false);
     r.act(1, { op: "setData", path: guardPath, data: "5", version: -1 });
-    expect(outcome(checkLeadership(r.builder.events), "fencing-tokens")).toBe("violated");
+    expect(outcome(checkLeadership(r.builder.events), "Fencing")).toBe("violated");
   });
 
-  test("a token list that decreases, and a token of no candidate, are found", () => {
-    for (const data of ["9 8", "999", "x"]) {
+  test("a token list that decreases, and one that is malformed, are found", () => {
+    for (const data of ["9 8", "x"]) {
       const r = election();
       r.act(1, { op: "setData", path: guardPath, data, version: -1 });
-      expect(outcome(checkLeadership(r.builder.events), "fencing-tokens")).toBe("violated");
+      expect(outcome(checkLeadership(r.builder.events), "Fencing")).toBe("violated");
     }
-  });
-
-  test("the sweep finds the same reigns as asking at every zxid", () => {
-    const candidacies = fc
-      .array(fc.tuple(fc.integer({ min: 1, max: 5 }), fc.integer({ min: 1, max: 12 })), { maxLength: 8 })
-      .map((gaps) => {
-        let zxid = 0;
-        return gaps.map(([gap, life], sequence): Candidacy => {
-          zxid += gap;
-          return { path: `/${sequence}`, sequence, createdAt: zxid, exact: true, deletedAt: zxid + life };
-        });
-      });
-    fc.assert(
-      fc.property(candidacies, (all) => {
-        const reigns = reignsOf(all);
-        for (let zxid = 0; zxid < 60; zxid++) {
-          const alive = all.filter(({ createdAt, deletedAt }) => createdAt <= zxid && zxid < deletedAt);
-          const lowest = alive.reduce<Candidacy | undefined>(
-            (least, each) => (least === undefined || each.sequence < least.sequence ? each : least),
-            undefined,
-          );
-          const reigning = reigns.filter(({ from, until }) => from <= zxid && zxid < until);
-          expect(reigning.map(({ candidacy }) => candidacy)).toEqual(lowest === undefined ? [] : [lowest]);
-        }
-      }),
-    );
   });
 });
 

@@ -207,27 +207,18 @@ const rules: Record<RecipeKind, RecipeRule> = {
   ],
   "malformed-tokens": [
     checkLeadership,
-    ["other text", "fencing-tokens: malformed-tokens 13", elected(writes("x"))],
+    ["other text", "Fencing: malformed-tokens 13", elected(writes("x"))],
     ["refused, or elsewhere", "ok 2,0,0", elected(writes("x", guardPath, 9), writes("x", "/zabcheck"))],
   ],
   "tokens-out-of-order": [
     checkLeadership,
-    ["equal", "fencing-tokens: tokens-out-of-order 12,13", elected(writes("5 5"))],
+    ["equal", "Fencing: tokens-out-of-order 12,13", elected(writes("5 5"))],
     ["none", "ok 2,0,1", elected(writes(""))],
     ["rising", "ok 2,0,1", elected(writes("4 5"))],
   ],
-  "token-without-leader": [
-    checkLeadership,
-    ["a waiting candidate", "fencing-tokens: token-without-leader 13", elected(writes("6"), looks)],
-    ["its turn has come", "ok 2,0,1", elected(resigns, writes("6"))],
-  ],
   "guard-goes-back": [
     checkLeadership,
-    [
-      "to the last leader",
-      "fencing-tokens: guard-goes-back 14,15,17",
-      elected(resigns, writes("6"), writes("5")),
-    ],
+    ["to the last leader", "Fencing: guard-goes-back 14,15,17", elected(resigns, writes("6"), writes("5"))],
     ["it stays", "ok 2,0,2", elected(writes("5"), writes("5"))],
     [
       "a stale read",
@@ -243,15 +234,9 @@ const rules: Record<RecipeKind, RecipeRule> = {
   ],
   herd: [
     (events) => checkHerd(events, (path) => path.startsWith("/l/")),
-    ["two sessions", "no-herd: herd 0,1", woken("0x1"), woken("0x2")],
+    ["two sessions", "NoHerd: herd 0,1", woken("0x1"), woken("0x2")],
     ["one session", "ok 1", woken("0x1"), woken("0x1"), call("other")],
-    [
-      "other events",
-      "ok 0",
-      twice("/l/ready"),
-      twice("/m/n-0000000001"),
-      twice("/l/n-0000000001", "NodeCreated"),
-    ],
+    ["other events", "ok 0", twice("/m/n-0000000001"), twice("/l/n-0000000001", "NodeCreated")],
   ],
   "barrier-passed-early": [
     checkBarriers,

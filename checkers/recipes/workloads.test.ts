@@ -105,9 +105,9 @@ describe("what sessions prove", () => {
         builder.add(watchEventDraft(event, { session, server: "s1", process: 1 }));
       return [checkHerd(builder.events, () => true)];
     };
-    expect(outcome(woken("0x1"), "no-herd")).toBe("holds");
-    expect(outcome(woken("0x1", "0x1"), "no-herd")).toBe("holds");
-    expect(outcome(woken("0x1", "0x2"), "no-herd")).toBe("violated");
+    expect(outcome(woken("0x1"), "NoHerd")).toBe("holds");
+    expect(outcome(woken("0x1", "0x1"), "NoHerd")).toBe("holds");
+    expect(outcome(woken("0x1", "0x2"), "NoHerd")).toBe("violated");
   });
 });
 

@@ -35,7 +35,6 @@ export interface CoordinationDetails {
   "falling-candidates": { path: string; earlier: string };
   "malformed-tokens": { operation: OperationReference; data: string };
   "tokens-out-of-order": { operation: OperationReference; token: Zxid };
-  "token-without-leader": { write: OperationReference; token: Zxid };
   "guard-goes-back": { operation: OperationReference; token: Zxid; earlier: Zxid };
   "falling-fence": {
     process: number | string;
@@ -90,8 +89,6 @@ export const coordinationSentences: Sentences<CoordinationDetails> = {
     `${nameOf(operation)} holds ${JSON.stringify(data)}, which is not a list of tokens`,
   "tokens-out-of-order": ({ operation, token }) =>
     `${nameOf(operation)}: token ${formatZxid(token)} was accepted after a later one`,
-  "token-without-leader": ({ write, token }) =>
-    `${nameOf(write)}: token ${formatZxid(token)} is of no candidate that was the lowest`,
   "guard-goes-back": ({ operation, token, earlier }) =>
     `${nameOf(operation)} at ${formatZxid(operation.zxid)} ends in token ${formatZxid(token)}, ` +
     `after ${formatZxid(earlier)} had been accepted`,

@@ -1,19 +1,30 @@
+import assert from "node:assert/strict";
 import type { Command } from "commander";
-import { explore } from "../../checkers/exploration/index.ts";
+import {
+  buildModel,
+  decodePath,
+  explore,
+  findingOf,
+  traceOf,
+  type Trace,
+} from "../../checkers/exploration/index.ts";
 import { worst, type Outcome, type Verdict } from "../../checkers/index.ts";
 import { plural } from "../../model/index.ts";
+import { leaderElectionModel } from "../../model/recipes/index.ts";
 import { zabModel } from "../../model/zab/index.ts";
 import { parseRunSpec } from "../run/parse-spec.ts";
 import { prepareRun } from "../run/prepare.ts";
-import { performRun, type RunResult } from "../run/run.ts";
+import { runTrace } from "../run/run-trace.ts";
+import { performRun, type RunEnvironment, type RunResult } from "../run/run.ts";
 import type { RunOptions } from "../run/spec.ts";
 import { briefVerdictLines, marked, namesLine } from "../terminal/brief-verdicts.ts";
 import { exitWith, print, printJson, parseSeed, resultsOption } from "../terminal/command-line.ts";
 import { withInterruption } from "../terminal/interruption.ts";
 import { counted, type KnownDefects, knownDefectsOption } from "../terminal/known-defects.ts";
 import { makeProgress, type Progress } from "../terminal/progress.ts";
-import { addVerbosity, fileLine, type Verbosity } from "../terminal/story.ts";
+import { addVerbosity, fileLine, type Verbosity, wrap } from "../terminal/story.ts";
 import { allVerdictLines } from "../terminal/verdicts.ts";
+import { sameHistory } from "../traces/same-history.ts";
 import { addRunFlags, serverOptions } from "./run/flags.ts";
 
 interface DemoFlags extends Verbosity {
@@ -98,7 +109,7 @@ async function demoCommand(flags: DemoFlags): Promise<void> {
     );
     // What went wrong matters more than the bug that was seeded.
     const kept = parts.filter(({ directory }) => directory !== undefined);
-    const shown = kept.find((part) => part.verdict !== "holds") ?? kept.at(-1);
+    const shown = kept.find((part) => part.verdict !== "holds") ?? kept[0];
     if (shown !== undefined && flags.quiet !== true)
       print(fileLine("open", `${shown.directory}/report.html`));
   }
@@ -115,13 +126,73 @@ function partsOf(
   interruption: AbortSignal,
 ): readonly (() => Promise<Part>)[] {
   const ensemble = flags.servers.cluster === "docker" ? "real servers" : "an embedded ensemble";
+  let found: Awaited<ReturnType<typeof twoLeaders>>;
   return [
+    async () => (found = await twoLeaders(progress)),
+    () => aReplay(`the same steps on ${ensemble}`, found.trace, flags, progress, interruption),
+    () =>
+      aRun(
+        `the correct election on ${ensemble} under faults`,
+        "leader-election",
+        flags,
+        progress,
+        interruption,
+      ),
     () => exploration(progress),
     () => aRun(`registers on ${ensemble} under faults`, "register", flags, progress, interruption),
-    () =>
-      aRun(`a leader election on ${ensemble} under faults`, "leader-election", flags, progress, interruption),
     () => aDefect(flags, progress, interruption),
   ];
+}
+
+/** The counterexample to a common mistake in the election recipe. */
+async function twoLeaders(progress: Progress): Promise<Part & { readonly trace: Trace }> {
+  progress.stage("exploring the model of an election");
+  const model = buildModel(leaderElectionModel, { variant: "lead-when-notified" });
+  const { counterexample, verdicts } = await explore(model, { symmetry: true });
+  assert(counterexample !== null, "the variant has no counterexample");
+  const { states, taken } = decodePath(counterexample);
+  const steps = taken.flatMap((step, at) =>
+    wrap(
+      `${String(at + 1).padStart(8)}  `,
+      model.presentation!.explanation!(states[at]!, states[at + 1]!, step)!,
+    ),
+  );
+  return {
+    name: "a model of an election with a mistake: a candidate leads as soon as the one before it leaves",
+    verdict: "holds",
+    checks: [],
+    lines: [
+      ...steps,
+      ...marked("found", `${counterexample.property}: ${findingOf(model, counterexample)?.sentence}`),
+    ],
+    details: verdicts,
+    trace: traceOf(model, null, counterexample),
+  };
+}
+
+/** The ensemble must give the model's history, and the checker must find the model's violation in it, and no other. */
+async function aReplay(
+  name: string,
+  trace: Trace,
+  flags: DemoFlags,
+  progress: Progress,
+  interruption: AbortSignal,
+): Promise<Part> {
+  progress.stage("replaying the counterexample");
+  const options = { ...flags.servers, seed: flags.seed };
+  const { manifest, directory } = await runTrace(trace, options, environment(flags, progress, interruption));
+  const { verdicts } = manifest;
+  const found = verdicts.find(
+    (each) => each.name === trace.counterexample.property && each.verdict === "violated",
+  );
+  const checks = verdicts.filter((each) => each !== found);
+  const verdict = worst([found === undefined ? "unknown" : "holds", ...checks.map((each) => each.verdict)]);
+  const same = checks.find((each) => each.name === sameHistory);
+  const lines =
+    verdict === "holds"
+      ? [...marked("holds", same!.detail), ...marked("found", `${found!.name}: ${found!.detail}`)]
+      : briefVerdictLines(verdicts);
+  return { name, verdict, checks, lines, details: verdicts, directory };
 }
 
 async function exploration(progress: Progress): Promise<Part> {
@@ -212,23 +283,24 @@ function linesOf(verdicts: readonly Verdict[], where: string): readonly string[]
   ];
 }
 
-/** Performs a run. Its stages share one line of progress, so that the whole demonstration fits on a screen. */
 async function perform(
   workload: string,
   options: RunOptions,
-  { results, seed }: DemoFlags,
+  flags: DemoFlags,
   whole: Progress,
   signal: AbortSignal,
 ): Promise<RunResult> {
   whole.stage(`running ${workload}`);
+  const shared = environment(flags, whole, signal);
+  return performRun(await prepareRun(parseRunSpec(workload, options), shared.progress), shared);
+}
+
+/** The stages of a run share one line of progress, so that the whole demonstration fits on a screen. */
+function environment({ results, seed }: DemoFlags, whole: Progress, signal: AbortSignal): RunEnvironment {
   const progress: Progress = {
     ...whole,
     stage: (text) => whole.update(null, text),
     note: (text) => (text === `seed ${seed}` ? undefined : whole.note(text)),
   };
-  return performRun(await prepareRun(parseRunSpec(workload, options), progress), {
-    results,
-    progress,
-    signal,
-  });
+  return { results, progress, signal };
 }

@@ -72,7 +72,10 @@ async function shrinkCommand(name: string, flags: ShrinkFlags, supplied: RunOpti
   const directory = findRun(name, flags.results);
   const manifest = readRunManifest(directory);
   if (manifest.origin?.kind === "trace")
-    throw new InputError(`${directory}: a run that follows a trace cannot be shrunk`, "explore finds a shortest trace");
+    throw new InputError(
+      `${directory}: a run that follows a trace cannot be shrunk`,
+      "explore finds a shortest trace",
+    );
   const of = await specOfRun(manifest, directory, { ...supplied, yes: flags.yes });
   const original = effective({
     durationMs: of.time,

@@ -6,7 +6,11 @@ import { type RunEnvironment, type RunResult, performRun } from "./run.ts";
 import type { RunOptions } from "./spec.ts";
 
 /** Performs a trace of a recipe on these servers, as a stored run. Throws the errors of `traceWorkload` and of a run. */
-export async function runTrace(trace: Trace, servers: RunOptions, environment: RunEnvironment): Promise<RunResult> {
+export async function runTrace(
+  trace: Trace,
+  servers: RunOptions,
+  environment: RunEnvironment,
+): Promise<RunResult> {
   const workload = await traceWorkload(trace);
   const spec = parseRunSpec(workload.name, { seed: 0, ...servers, clients: workload.workers, rate: 1 });
   const prepared = await prepareRun(spec, environment.progress, { workload });

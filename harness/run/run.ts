@@ -180,7 +180,9 @@ async function record(
   if (interruption.aborted) context.stop();
   try {
     await setUp(request, context);
-    progress.stage(`running ${workload.name}${request.workload.isScripted ? "" : ` for ${duration(spec.time)}`}`);
+    progress.stage(
+      `running ${workload.name}${request.workload.isScripted ? "" : ` for ${duration(spec.time)}`}`,
+    );
     let startNs = cluster.clock.now();
     let settles: readonly (Settle | void)[] = [];
     const telling = setInterval(() => {
@@ -201,7 +203,8 @@ async function record(
       const faulting = faults.run();
       // In virtual time, every workload writes often enough. A user's own ensemble gets only the requested load, and a
       // schedule may ask for silence.
-      const isSteady = cluster.kind === "docker" && context.options.scripted === undefined && !request.workload.isScripted;
+      const isSteady =
+        cluster.kind === "docker" && context.options.scripted === undefined && !request.workload.isScripted;
       const besides = isSteady ? [writeSteadily(context), ...(spec.vary ? [monitor(context)] : [])] : [];
       const failure = firstFailure([...workers, ...besides, faulting]);
       await Promise.race([

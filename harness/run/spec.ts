@@ -379,7 +379,10 @@ function readSchedule(given: unknown): Schedule {
       `perform it with zabcheck replay ${where} --cluster embedded`,
     );
   if (isRecord(value) && isRecord(value["origin"]) && value["origin"]["kind"] === "trace")
-    throw new InputError(`${where}: that run followed a trace, not a schedule`, "repeat it with zabcheck replay");
+    throw new InputError(
+      `${where}: that run followed a trace, not a schedule`,
+      "repeat it with zabcheck replay",
+    );
   return parseSchedule(isRecord(value) ? (value["schedule"] ?? value) : value, where);
 }
 

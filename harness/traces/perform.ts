@@ -99,7 +99,12 @@ class Performance implements Setting {
         // The resource is outside of ZooKeeper, so the model says which writes it accepts. A token need not be a czxid.
         const version = this.#tokens.length;
         this.#tokens.push(this.czxids.get(move.token) ?? move.token);
-        return this.#own.perform({ op: "setData", path: guardPath, data: formatTokens(this.#tokens), version });
+        return this.#own.perform({
+          op: "setData",
+          path: guardPath,
+          data: formatTokens(this.#tokens),
+          version,
+        });
       }
     }
   }

@@ -84,8 +84,12 @@ export class Player {
   }
 
   #onWire(request: RecipeRequest): [request: ZnodeRequest, synced: boolean] {
-    const moved = <R extends { readonly path: string }>(each: R): R => ({ ...each, path: this.#setting.realPath(each.path) });
-    const real = request.op === "multi" ? { ...request, operations: request.operations.map(moved) } : moved(request);
+    const moved = <R extends { readonly path: string }>(each: R): R => ({
+      ...each,
+      path: this.#setting.realPath(each.path),
+    });
+    const real =
+      request.op === "multi" ? { ...request, operations: request.operations.map(moved) } : moved(request);
     return [znodeRequest(real), "sync" in request && request.sync];
   }
 

@@ -19,7 +19,11 @@ export function compareWithModel(model: readonly Event[], real: readonly Event[]
     coverage: { examined, skipped: expected.length - examined },
   };
   if (at === -1)
-    return { ...named, verdict: "holds", detail: `all ${examined} events equal the model's, up to ids and times` };
+    return {
+      ...named,
+      verdict: "holds",
+      detail: `all ${examined} events equal the model's, up to ids and times`,
+    };
   const evidence = { event: at, model: expected[at]!, ensemble: found[at] ?? "nothing" };
   const detail = `The first difference is event ${at}. The ensemble has ${evidence.ensemble}; the model has ${evidence.model}`;
   return { ...named, verdict: "unknown", detail, evidence };
@@ -43,7 +47,8 @@ function normalForm(events: readonly Event[]): readonly string[] {
     const normal = (key: string, field: Json): unknown => {
       if (ignored.has(key)) return undefined;
       if (Array.isArray(field)) return key === "children" ? (field as string[]).toSorted() : field;
-      if (isRecord(field)) return Object.fromEntries(Object.entries(field).toSorted(([a], [b]) => (a < b ? -1 : 1)));
+      if (isRecord(field))
+        return Object.fromEntries(Object.entries(field).toSorted(([a], [b]) => (a < b ? -1 : 1)));
       const isId = ids.has(key) || (key === "" && (f === "session" || f === "session-ended"));
       if (isId) return numbered(String(field));
       const hasTokens = key === "data" && fieldsOf(value)["path"] === guardPath;

@@ -72,7 +72,12 @@ export class SteppedSession {
     const resume = this.#credentials;
     const inTransit: WatchEvent[] = (this.#inTransit = []);
     const onEvent = (event: WatchEvent): void => void inTransit.push(event);
-    const result = await this.#stage.connect({ server: this.#server, ...patience, ...(resume && { resume }), onEvent });
+    const result = await this.#stage.connect({
+      server: this.#server,
+      ...patience,
+      ...(resume && { resume }),
+      onEvent,
+    });
     if (!result.connected) throw new OffScript(`no connection to ${this.#server}: ${result.reason}`);
     this.#connection = result.client;
     this.#credentials = result.client.credentials;
@@ -170,7 +175,9 @@ export class SteppedSession {
   #recordEvents(): void {
     for (const event of this.#inTransit.splice(0)) {
       this.#stage.record(watchEventDraft(event, this.#where));
-      const watches = this.#watches.filter(({ kind, path }) => path === event.path && firedBy[event.type]?.includes(kind));
+      const watches = this.#watches.filter(
+        ({ kind, path }) => path === event.path && firedBy[event.type]?.includes(kind),
+      );
       this.#watches = this.#watches.filter((watch) => !watches.includes(watch));
       this.#arrived.push({ event, watches });
     }

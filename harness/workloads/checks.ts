@@ -2,13 +2,14 @@ import {
   type Verdict,
   byWeight,
   checkProgress,
+  checkTurns,
   checkWritesBySearch,
   plainVerdict,
 } from "../../checkers/index.ts";
 import { storedFinding } from "../../checkers/sentences/index.ts";
 import { violatedWith } from "../../checkers/verdict.ts";
 import { InputError, isRecord, type Event, type Finding } from "../../model/index.ts";
-import { programOf } from "../../model/recipes/index.ts";
+import { programOf, type TurnGuarantees } from "../../model/recipes/index.ts";
 import { findingSchema } from "../../results/index.ts";
 import type { Check, Workload } from "./workload.ts";
 
@@ -16,6 +17,11 @@ import type { Check, Workload } from "./workload.ts";
 
 /** Nobody waits forever once all faults are undone. */
 export const progress: Check = { name: "progress", run: (history) => checkProgress(history) };
+
+/** The same for an election or a lock, under the names that its model uses. */
+export function turns(guarantees: TurnGuarantees): Check {
+  return { name: guarantees.everybody.name, run: (history) => checkTurns(history, guarantees) };
+}
 
 /** Some order of the writes explains their answers, for each znode that `isRegister` accepts. It needs no zxids. */
 export function writesLinearizable(isRegister: (path: string) => boolean): Check {
@@ -38,7 +44,10 @@ export function judgesOf(
   history: readonly Event[],
 ): Judges {
   if (programs !== undefined && programOf(history) !== undefined)
-    return { functions: ["start", ...programs.functions], checks: [programs.check, progress].map(validated) };
+    return {
+      functions: ["start", ...programs.functions],
+      checks: [programs.check, programs.progress ?? progress].map(validated),
+    };
   return { functions, checks: checks.map(validated) };
 }
 

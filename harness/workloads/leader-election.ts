@@ -1,12 +1,15 @@
 import { checkClaimedTokens, checkHerd, checkHolders, checkLeadership } from "../../checkers/index.ts";
 import {
   acceptToken,
+  candidateClaim,
   candidateDecisions,
   candidatesPath,
   electionRoot,
   formatTokens,
   guardPath,
   electionVariants,
+  electionTurns,
+  noHerd,
   oneLeader,
   parseTokens,
   type CandidateCommand,
@@ -18,7 +21,7 @@ import { createIfAbsent } from "../clients/create-if-absent.ts";
 import { RecipeClient } from "../clients/recipe-client.ts";
 import type { Worker } from "../clients/worker.ts";
 import { oneAtATime } from "../subjects/one-at-a-time.ts";
-import { progress, writesLinearizable } from "./checks.ts";
+import { turns, writesLinearizable } from "./checks.ts";
 import { count, milliseconds, probability } from "./options.ts";
 import { type Workload, type Check, root } from "./workload.ts";
 
@@ -39,7 +42,7 @@ const leadership: Check = {
   run: (history) => checkLeadership(history),
 };
 
-const noHerd: Check = { name: "no-herd", run: (history) => checkHerd(history, () => true) };
+const wakesOne: Check = { name: noHerd.name, run: (history) => checkHerd(history, () => true) };
 
 /**
  * The leader election recipe, in which each candidate watches the one before it. Clients join, lead, resign and
@@ -81,10 +84,11 @@ export const leaderElection: Workload<LeaderElectionOptions> = {
   },
 
   functions: ["lead"],
-  checks: [leadership, noHerd, progress, writesLinearizable((path) => path === guardPath)],
+  checks: [leadership, wakesOne, turns(electionTurns), writesLinearizable((path) => path === guardPath)],
   programs: {
     task: oneAtATime("lead", "leave"),
     functions: ["lead", "leave"],
+    progress: turns(electionTurns),
     check: {
       name: oneLeader.name,
       run: (history) => [checkHolders(history, oneLeader), checkClaimedTokens(history)],
@@ -118,10 +122,7 @@ class Candidate {
     this.#operations = new ClientOperations(worker);
     this.#client = new RecipeClient(worker, {
       decisions: candidate(candidateDecisions(candidatesPath), candidatesPath),
-      claimIn: (state) =>
-        state.phase === "leading"
-          ? { token: state.token, znode: `${candidatesPath}/${state.node}` }
-          : undefined,
+      claimIn: candidateClaim,
       onDecision: (state) => this.#note(state),
     });
   }

@@ -7,7 +7,7 @@ describe("lock", () => {
   test("is taken in turn under faults, and everybody gets it in the end", async () => {
     const { violated, outcome } = await trial("lock", { faults: trouble });
     expect(violated).toEqual([]);
-    for (const name of ["Exclusion", "guard-writers", "no-herd", "progress"])
+    for (const name of ["Exclusion", "guard-writers", "NoHerd", "WhoWaitsHolds"])
       expect([name, outcome(name)]).toEqual([name, "holds"]);
   });
 
@@ -19,13 +19,13 @@ describe("lock", () => {
 
   test("wakes a herd if clients watch everyone before them", async () => {
     const { violated } = await trial("lock", { variant: "watch-all", time: "2s" });
-    expect(violated).toEqual(["no-herd"]);
+    expect(violated).toEqual(["NoHerd"]);
   });
 
   test("stops if clients wait for one that left before it was watched", async () => {
     const seeded = { variant: "lost-wake-up", options: { ...busy } };
     const { violated } = await trial("lock", { ...seeded, rate: 0, clients: 2 });
-    expect(violated).toEqual(["progress"]);
+    expect(violated).toEqual(["SomebodyWillHold", "WhoWaitsHolds"]);
   });
 });
 
@@ -33,7 +33,7 @@ describe("read/write lock", () => {
   test("is shared by readers and taken in turn by writers under faults", async () => {
     const { violated, outcome } = await trial("read-write-lock", { faults: trouble });
     expect(violated).toEqual([]);
-    for (const name of ["Exclusion", "guard-writers", "guard-readers", "no-herd", "progress"])
+    for (const name of ["Exclusion", "guard-writers", "guard-readers", "NoHerd", "WhoWaitsHolds"])
       expect([name, outcome(name)]).toEqual([name, "holds"]);
   });
 
@@ -46,7 +46,7 @@ describe("read/write lock", () => {
   test("wakes a herd if readers watch each other", async () => {
     const seeded = { variant: "readers-watch-all" };
     const { violated } = await trial("read-write-lock", { ...seeded, time: "3s", clients: 10 });
-    expect(violated).toEqual(["no-herd"]);
+    expect(violated).toEqual(["NoHerd"]);
   });
 });
 

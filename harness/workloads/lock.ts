@@ -9,6 +9,8 @@ import { nodeName } from "../../model/index.ts";
 import {
   exclusion,
   lockVariants,
+  lockTurns,
+  noHerd,
   readWriteLockVariants,
   type Decisions,
   type LockChange,
@@ -21,7 +23,7 @@ import { createIfAbsent } from "../clients/create-if-absent.ts";
 import { RecipeClient } from "../clients/recipe-client.ts";
 import type { Worker } from "../clients/worker.ts";
 import { oneAtATime } from "../subjects/one-at-a-time.ts";
-import { progress } from "./checks.ts";
+import { turns } from "./checks.ts";
 import { count, milliseconds, probability } from "./options.ts";
 import { type Workload, root, type Check } from "./workload.ts";
 
@@ -75,8 +77,8 @@ const guardReaders: Check = {
 };
 
 /** A client that leaves wakes only one other. After a writer, several readers may follow. */
-const noHerd: Check = {
-  name: "no-herd",
+const wakesOne: Check = {
+  name: noHerd.name,
   run: (history) =>
     checkHerd(history, (path) => !path.includes("read-write-lock") || modeOfLock(nodeName(path)) === "read"),
 };
@@ -91,10 +93,11 @@ export const lock: Workload<LockOptions> = {
   options: common,
   ...workOf("lock", lockVariants),
   functions: ["acquire-write", "release-write"],
-  checks: [oneHolder, guardWriters, noHerd, progress],
+  checks: [oneHolder, guardWriters, wakesOne, turns(lockTurns)],
   programs: {
     task: oneAtATime("acquire", "release"),
     functions: ["acquire", "release"],
+    progress: turns(lockTurns),
     check: {
       name: exclusion.name,
       run: (history) => [checkHolders(history, exclusion), checkClaimedTokens(history)],
@@ -109,7 +112,7 @@ export const readWriteLock: Workload<LockOptions> = {
   options: { ...common, reads: probability(0.7) },
   ...workOf("read-write-lock", readWriteLockVariants),
   functions: ["acquire-read", "acquire-write", "release-read", "release-write"],
-  checks: [oneHolder, guardWriters, guardReaders, noHerd, progress],
+  checks: [oneHolder, guardWriters, guardReaders, wakesOne, turns(lockTurns)],
 };
 
 function workOf(

@@ -60,6 +60,8 @@ export interface Workload<Options extends object = object> {
     readonly task: SubjectTask;
     readonly functions: readonly string[];
     readonly check: Check;
+    /** Replaces the check `progress`. */
+    readonly progress?: Check;
   };
   /**
    * True if only the servers' transaction logs can tell what its unanswered writes did. Then the znode model judges its

@@ -18,7 +18,6 @@ export const recipeKinds = {
   /** The tokens in the guarded znode do not increase. */
   "tokens-out-of-order": "data",
   /** The guarded znode got the token of a candidate that never was the lowest. */
-  "token-without-leader": "data",
   /** The last token in the guarded znode is lower than before. */
   "guard-goes-back": "data",
   /** One departure woke several clients. */

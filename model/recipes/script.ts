@@ -28,16 +28,17 @@ export interface Recipe<S extends Value = Value, State extends ServiceState = Se
 }
 
 /** A part of a step that happens in one place: in a client, on its connection, or in the servers. */
-export type Move = { readonly client: Client } & (
+export type Move = { readonly client: Client } &
   /** The client decides. `event` is what it learns in the model. */
-  | { readonly do: "learn"; readonly event: RecipeEvent }
-  /** A server gets the client's request, and replies. A read `sees` this many commits. */
-  | { readonly do: "serve"; readonly commits: boolean; readonly sees?: number }
-  | { readonly do: "reconnect" }
-  /** The client's n-th session ends, counted from 0. */
-  | { readonly do: "end-session"; readonly commits: boolean; readonly session: number }
-  | { readonly do: "write-resource"; readonly token: number }
-);
+  (
+    | { readonly do: "learn"; readonly event: RecipeEvent }
+    /** A server gets the client's request, and replies. A read `sees` this many commits. */
+    | { readonly do: "serve"; readonly commits: boolean; readonly sees?: number }
+    | { readonly do: "reconnect" }
+    /** The client's n-th session ends, counted from 0. */
+    | { readonly do: "end-session"; readonly commits: boolean; readonly session: number }
+    | { readonly do: "write-resource"; readonly token: number }
+  );
 
 /** A path of a recipe's model, as servers that do not lag can perform it. */
 export interface Script {
@@ -79,7 +80,9 @@ function movesOf(before: State, after: State, step: Taken, earlier: readonly Mov
   const commits = canonical(before.tree) !== canonical(after.tree);
   switch (step.action) {
     case "Command":
-      return [learn({ type: "command", command: argument as string, tag: tagOf(client, after.begun[client]) })];
+      return [
+        learn({ type: "command", command: argument as string, tag: tagOf(client, after.begun[client]) }),
+      ];
     case "Answer": {
       const request = before.request[client] as RecipeRequest;
       const { answer, behind } = answerTo(before, client, request, Number(argument ?? 0));

@@ -65,7 +65,9 @@ export const manifestSchema: z.ZodType<Manifest> = z.discriminatedUnion("kind", 
     schedule: z.array(z.json()),
     requestedFaults: z.union([names, z.literal("any")]),
     machineLimits: machineLimitsSchema.exactOptional(),
-    origin: z.object({ kind: z.enum(["replay", "shrink", "reproduction", "trace"]), of: z.string() }).exactOptional(),
+    origin: z
+      .object({ kind: z.enum(["replay", "shrink", "reproduction", "trace"]), of: z.string() })
+      .exactOptional(),
     operations: count,
     logsZeroMs: z.number().exactOptional(),
     messagesZeroMs: z.number().exactOptional(),

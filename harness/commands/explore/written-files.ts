@@ -34,7 +34,8 @@ export async function writeFiles(
   const lines: string[] = [];
   const { result } = explored;
   const { counterexample } = result;
-  if (flags.history !== undefined) lines.push(...(await writeShownHistory(model, explored, flags, flags.history)));
+  if (flags.history !== undefined)
+    lines.push(...(await writeShownHistory(model, explored, flags, flags.history)));
   if (flags.trace !== undefined) {
     const [walk] = flags.simulate === true ? drawn(model, flags, 1) : [];
     const path = counterexample ?? walk;

@@ -10,7 +10,7 @@ export const curator724: OtherDefect = {
       compares: "curator",
       affected: ["5.7.1", "5.5.0", "5.6.0", "5.7.0"],
       unaffected: ["5.8.0", "5.3.0", "5.9.0"],
-      shows: { violates: "progress" },
+      shows: { violates: "EveryCandidateLeads" },
       run: { workload: "leader-election", ...twoCandidates, time: "30s", faults: "freeze-clients" },
     },
   ],

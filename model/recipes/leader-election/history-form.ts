@@ -1,4 +1,6 @@
 import type { Zxid } from "../../zxid.ts";
+import type { Claim } from "../claims.ts";
+import type { CandidateState } from "./decisions.ts";
 
 /*
  * The znodes of an election. ../claims.ts says how a history records who leads.
@@ -11,6 +13,13 @@ import type { Zxid } from "../../zxid.ts";
 export const electionRoot = "/zabcheck/leader-election";
 export const candidatesPath: string = `${electionRoot}/candidates`;
 export const guardPath: string = `${electionRoot}/guard`;
+
+/** What a candidate in this state claims; undefined unless it leads. */
+export function candidateClaim(state: CandidateState): Claim | undefined {
+  return state.phase === "leading"
+    ? { token: state.token, znode: `${candidatesPath}/${state.node}` }
+    : undefined;
+}
 
 /** How many tokens the guarded znode keeps, so that it stays small however long a run is. */
 const guardTokensMax = 100;

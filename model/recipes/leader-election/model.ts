@@ -30,6 +30,7 @@ import {
   type ServiceState,
 } from "../service/index.ts";
 import { oneLeader } from "../claims.ts";
+import { electionTurns, fencing, noHerd } from "../guarantees.ts";
 import { fairness } from "../liveness.ts";
 import {
   allowHerd,
@@ -50,7 +51,7 @@ import {
 } from "../recipe.ts";
 import type { Recipe } from "../script.ts";
 import { acceptToken, candidateDecisions, type CandidateCommand, type CandidateState } from "./decisions.ts";
-import { candidatesPath } from "./history-form.ts";
+import { candidateClaim, candidatesPath } from "./history-form.ts";
 import { elections, type Guard } from "./variants.ts";
 
 /** The service, its candidates, and a resource outside of ZooKeeper that leaders write to under their fencing token. */
@@ -125,9 +126,9 @@ function writes(players: Players<CandidateState, CandidateCommand>, guard: Guard
 
 const role: Recipe<CandidateState, Election>["role"] = {
   paths: [electionPath, candidatesPath],
-  waiting: ({ phase }) => (["out", "leading", "leaving"].includes(phase) ? undefined : { f: "lead", value: null }),
-  claim: (state) =>
-    state.phase === "leading" ? { token: state.token, znode: childPath(candidatesPath, state.node) } : undefined,
+  waiting: ({ phase }) =>
+    ["out", "leading", "leaving"].includes(phase) ? undefined : { f: "lead", value: null },
+  claim: candidateClaim,
   resource: ({ resource }) => resource,
 };
 
@@ -168,37 +169,13 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
         if (!believes(now, a) && !believes(now, b)) return vacuous;
         return !believes(now, a) || !believes(now, b) || isZombie(now, a) || isZombie(now, b);
       }),
-      invariant(
-        {
-          name: "OneMayWrite",
-          meaning: "At most one client that believes it leads can still write to the protected resource.",
-        },
-        couples(all),
-        (now, a, b) => {
-          if (!believes(now, a) || !believes(now, b)) return vacuous;
-          return !mayWrite(now, a, guard) || !mayWrite(now, b, guard);
-        },
-      ),
     ],
     stepProperties: [
-      stepProperty(
-        { name: "NoHerd", meaning: "When a candidate leaves, at most one other client is woken." },
-        (before, after) => wakesOne(before, after),
-      ),
-      // Applies as soon as another client leads.
-      stepProperty(
-        {
-          name: "ZombieWritesRefused",
-          meaning: "A write by a former leader is refused after its successor has written.",
-        },
-        (before, after, { action, parameters }) => {
-          if (action !== "GuardedWrite") return vacuous;
-          const late =
-            isZombie(before, parameters[0] as Client) &&
-            tokenOf(before, parameters[0] as Client) < before.resource;
-          return late ? after.resource === before.resource : vacuous;
-        },
-      ),
+      stepProperty(noHerd, (before, after) => wakesOne(before, after)),
+      stepProperty(fencing, (before, after, { action }) => {
+        if (after.resource < before.resource) return false;
+        return action === "GuardedWrite" ? true : vacuous;
+      }),
     ],
     witnesses: [
       witness({ name: "SomebodyLeads", meaning: "A client leads." }, (now) =>
@@ -215,18 +192,14 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
     ],
     recoverable: [
       {
-        name: "SomebodyWillLead",
-        meaning: "After the last failure, some candidate can still become the leader.",
+        ...electionTurns.somebody,
         from: (now) => isSpent(now, bounds) && all.members.some((client) => wantsToLead(now, client)),
         to: (now) => all.members.some((client) => leads(now, client)),
       },
     ],
     temporalProperties: [
       leadsTo(
-        {
-          name: "EveryCandidateLeads",
-          meaning: "Every candidate eventually leads, unless its session expires.",
-        },
+        electionTurns.everybody,
         each(all),
         (now, client) => wantsToLead(now, client) && !believes(now, client),
         (now, client) => believes(now, client) || !wantsToLead(now, client),
@@ -239,7 +212,7 @@ function build(parameters: Parameters, variant?: string): Model<unknown> {
 }
 
 function finding(breach: Breach<Now<Election>>): BreachDescription | undefined {
-  if (breach.property !== "ZombieWritesRefused") return serviceFinding(breach);
+  if (breach.property !== fencing.name) return serviceFinding(breach);
   const { before, now } = breach;
   return {
     sentence: `A former leader writes with token ${now.resource}, after its successor wrote with ${before.resource}`,

@@ -101,7 +101,7 @@ export const elections: Variants<ElectionChange> = {
     summary:
       "the resource that leaders write to does not check who is the newest, so a former leader can still write",
     holds: false,
-    property: "OneMayWrite",
+    property: "Fencing",
     source: "Hunt et al., USENIX ATC 2010; Burrows, OSDI 2006, §2.4 (sequencers)",
     parameters: { clients: 2, "sessions-expire": 1, "connection-losses": 0 },
     change: { candidate: unchanged, guard: "nobody" },
@@ -109,8 +109,7 @@ export const elections: Variants<ElectionChange> = {
   "asks-before-it-writes": {
     summary: "a leader checks that it still leads and then writes, but may be replaced between the two steps",
     holds: false,
-    property: "ZombieWritesRefused",
-    alone: true,
+    property: "Fencing",
     source: "Kleppmann, How to do distributed locking, 2016",
     parameters: { clients: 2, "sessions-expire": 1, "connection-losses": 0 },
     change: { candidate: unchanged, guard: "client" },

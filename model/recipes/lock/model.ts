@@ -28,6 +28,7 @@ import {
   type Variants,
 } from "../recipe.ts";
 import { exclusion } from "../claims.ts";
+import { lockTurns, noHerd } from "../guarantees.ts";
 import { fairness } from "../liveness.ts";
 import type { Recipe } from "../script.ts";
 import { clientsOf, recipePresentation, treeOf, type Players, type ServiceState } from "../service/index.ts";
@@ -69,7 +70,7 @@ function roleOf(key: string): Recipe<LockState>["role"] {
         : { f: `acquire-${state.mode}`, value: key },
     claim: (state) =>
       state.phase === "holding"
-        ? { key, znode: `${path}/${state.node}`, ...(state.mode === "read" && { shared: true }) }
+        ? { key, znode: `${path}/${state.node}`, shared: state.mode === "read" }
         : undefined,
   };
 }
@@ -111,16 +112,7 @@ function build(
         return !holds(now, a) || !holds(now, b) || isZombie(now, a) || isZombie(now, b);
       }),
     ],
-    stepProperties: [
-      stepProperty(
-        {
-          name: "NoHerd",
-          meaning:
-            "When a client leaves the queue, at most one other is woken, except that a writer may wake several readers.",
-        },
-        (before, after) => wakesOne(before, after, counts),
-      ),
-    ],
+    stepProperties: [stepProperty(noHerd, (before, after) => wakesOne(before, after, counts))],
     witnesses: [
       witness({ name: "SomebodyHolds", meaning: "A client holds the lock." }, (now) =>
         all.members.some((client) => holds(now, client)),
@@ -140,18 +132,14 @@ function build(
     ],
     recoverable: [
       {
-        name: "SomebodyWillHold",
-        meaning: "After the last failure, some waiting client can still get the lock.",
+        ...lockTurns.somebody,
         from: (now) => isSpent(now, bounds) && all.members.some((client) => waits(now, client)),
         to: (now) => all.members.some((client) => holds(now, client) && !isZombie(now, client)),
       },
     ],
     temporalProperties: [
       leadsTo(
-        {
-          name: "WhoWaitsHolds",
-          meaning: "Every client that waits for the lock gets it, unless its session expires.",
-        },
+        lockTurns.everybody,
         each(all),
         (now, client) => waits(now, client) && !holds(now, client),
         (now, client) => holds(now, client) || !waits(now, client),

@@ -100,8 +100,6 @@ export function serviceFinding({
   switch (property) {
     case "OneLeader":
       return { sentence: `${both} both lead`, marked };
-    case "OneMayWrite":
-      return { sentence: `${both} both believe that they lead, and both can write`, marked };
     case "Exclusion":
       return { sentence: `${both} both hold the lock`, marked };
     case "EveryCandidateLeads":

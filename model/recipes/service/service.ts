@@ -374,14 +374,15 @@ export function departed(before: Now<ServiceState>, after: Now<ServiceState>): r
   return before.tree.nodes.filter(({ path, czxid }) => !stays(path, czxid)).map(({ path }) => path);
 }
 
-/** The clients with a watch that fires when the znode is deleted. */
-export function wokenBy({ watches }: Now<ServiceState>, path: string): readonly Client[] {
+/** The clients with a watch that fires when the znode is deleted, and that no earlier transaction will use up. */
+export function wokenBy({ watches, backlog }: Now<ServiceState>, path: string): readonly Client[] {
+  const fires = ({ kind, path: watched }: Watch): boolean =>
+    watched === path ? kind !== "exists" : kind === "children" && watched === parentPath(path);
+  const left = (client: Client): FiniteSet<Watch> =>
+    (backlog[client] as readonly TreeChanges[]).reduce(
+      (own, transaction) => trigger(own, transaction).left,
+      watches[client] as FiniteSet<Watch>,
+    );
   const clients = Object.keys(watches) as unknown as readonly Client[];
-  return clients.filter((client) =>
-    watches[client].some(({ kind, path: watched }) =>
-      kind === "children"
-        ? watched === path || watched === parentPath(path)
-        : kind === "data" && watched === path,
-    ),
-  );
+  return clients.filter((client) => watches[client].some(fires) && left(client).some(fires));
 }

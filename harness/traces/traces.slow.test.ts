@@ -1,0 +1,22 @@
+import { afterEach, beforeEach, test } from "vitest";
+import type { Cluster } from "../../clusters/cluster.ts";
+import { sampled, sized } from "../../model/testing/index.ts";
+import { expectEqualPaths, expectSameFailure, mistakes, recipes, startedCluster } from "./testing/index.ts";
+
+let cluster: Cluster;
+beforeEach(async () => void (cluster = await startedCluster("embedded")));
+afterEach(() => cluster.stop());
+
+const inGate = ["watch-parent", "no-fencing", "takes-leadership-back", "never-released", "lost-wake-up"];
+
+test.each(sampled(mistakes, ([, variant]) => inGate.includes(variant)))(
+  "%s, %s: the model, its history and the embedded ensemble show the same failure",
+  (name, variant) => expectSameFailure(cluster, name, variant, 1),
+);
+
+test.each(recipes)("%s: random paths give the model's history on the embedded ensemble", (name) =>
+  expectEqualPaths(cluster, name, sized(5, 1000)),
+);
+
+test("so do paths of the plain service, with several candidacies", () =>
+  expectEqualPaths(cluster, "leader-election", sized(5, 200), { plain: true, candidacies: 3 }));

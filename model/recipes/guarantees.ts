@@ -1,0 +1,45 @@
+/* What elections and locks guarantee besides exclusion (claims.ts). A model and a checker give their verdicts the same name. */
+
+/** The name of a verdict, and what it says in one sentence. */
+export interface Guarantee {
+  readonly name: string;
+  readonly meaning: string;
+}
+
+export const noHerd: Guarantee = {
+  name: "NoHerd",
+  meaning: "When a client leaves, at most one client is woken. Only a writer may wake several readers.",
+};
+
+export const fencing: Guarantee = {
+  name: "Fencing",
+  meaning: "The guarded resource refuses a former leader's write after its successor has written.",
+};
+
+/** Freedom from deadlock, and freedom from starvation. */
+export interface TurnGuarantees {
+  readonly somebody: Guarantee;
+  readonly everybody: Guarantee;
+}
+
+export const electionTurns: TurnGuarantees = {
+  somebody: {
+    name: "SomebodyWillLead",
+    meaning: "After the last failure, some candidate can still become the leader.",
+  },
+  everybody: {
+    name: "EveryCandidateLeads",
+    meaning: "Every candidate eventually leads, unless its session expires.",
+  },
+};
+
+export const lockTurns: TurnGuarantees = {
+  somebody: {
+    name: "SomebodyWillHold",
+    meaning: "After the last failure, some waiting client can still get the lock.",
+  },
+  everybody: {
+    name: "WhoWaitsHolds",
+    meaning: "Every client that waits for the lock gets it, unless its session expires.",
+  },
+};
