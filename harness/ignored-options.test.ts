@@ -79,6 +79,8 @@ test.each([
   ["explore die-hard --show Full", "--continue"],
   ["reproduce", "--release 3.9.6"],
   ["replay RUN", "--changes"],
+  ["replay RUN", "--cluster docker"],
+  ["replay TRACE --cluster embedded", "--changes"],
   ["replay TRACE", "--known-defects report"],
   ["serve --report", "--static site"],
   ["serve --static site", "--port 1"],

@@ -39,7 +39,7 @@ const moves = fc.array(
     does: fc.constantFrom("join", "join", "resign", "look", "fence", "fence"),
     wrong: fc.integer({ min: 0, max: 5 }),
   }),
-  { maxLength: 24 },
+  { maxLength: 24, size: "max" },
 );
 
 /** Clients join, resign, look, and append tokens that may be another's. */

@@ -27,6 +27,8 @@ const sequenceDigits = 10;
 export class SessionEnds {
   readonly #events: readonly Event[];
   readonly #connected = new Set<string | undefined>();
+  /** Whoever ends a session behind its client's back may do so with a closeSession, of which the client knows nothing. */
+  readonly #endedByOthers = new Set<string>();
   readonly #notices = new Map<string | undefined, Event>();
   /** By session: the index of an event at which it had ended, may have ended, and was still alive. */
   readonly #ended = new Map<string | undefined, number>();
@@ -85,8 +87,11 @@ export class SessionEnds {
 
   #noteEvent(event: Event): void {
     const { f, session, index, value } = event;
-    if (f === "session-ended") lower(this.#ended, String(value), index);
-    if (session === undefined) return;
+    if (f === "session-ended") {
+      lower(this.#ended, String(value), index);
+      this.#endedByOthers.add(String(value));
+    }
+    if (session === undefined || (f === "closeSession" && this.#endedByOthers.has(session))) return;
     if (f === "connect") this.#connected.add(session);
     if (f === "session-expired" || f === "closeSession" || event.error === "SessionExpired") {
       lower(this.#ended, session, index);

@@ -9,3 +9,7 @@ test("the guide to locks finds the mistake that it describes", () => follow("doc
 test.skipIf(docker.reason !== undefined)(docker.title("the guide to nights runs on real servers"), () =>
   follow("docs/guides/nightly.md", "large"),
 );
+
+test.skipIf(docker.reason !== undefined)(docker.title("the guide to elections runs on real servers"), () =>
+  follow("docs/guides/election.md", "large"),
+);

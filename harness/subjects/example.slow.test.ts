@@ -37,7 +37,7 @@ test("the example leads as it should, and one that does not wait for its turn is
   expect(wrong).not.toBe(right);
   const [first, second] = await Promise.all([verdictOn(right, 1), verdictOn(wrong, 2)]);
   expect(first).toMatch(/^holds {5}OneLeader /m);
-  expect(first).toMatch(/^holds {5}progress /m);
+  expect(first).toMatch(/^holds {5}EveryCandidateLeads /m);
   expect(second).toMatch(/^VIOLATED {2}OneLeader /m);
 });
 
@@ -64,7 +64,7 @@ test.each(
     runOf(`${command} wrong`, workload, ...flags, "--faults", "none"),
   ]);
   expect(right).toMatch(new RegExp(`^holds +${check} `, "m"));
-  expect(right).toMatch(/^holds +progress /m);
+  expect(right).toMatch(/^holds +(progress|WhoWaitsHolds) /m);
   expect(right).toMatch(/^holds: /m);
   expect(wrong).toMatch(new RegExp(`^VIOLATED +${check} `, "m"));
 });
@@ -84,5 +84,5 @@ test("a program that has said that it lost the lock is still asked to release it
   const flags = ["--clients", "1", "--time", "1s", "--session-timeout", "1s", "-o", "keepMs=60000"];
   const printed = await runOf(`${process.execPath} ${join(folder, "lock.cjs")}`, "lock", ...flags);
   rmSync(folder, { recursive: true });
-  expect(printed).toMatch(/^holds +progress /m);
+  expect(printed).toMatch(/^holds +WhoWaitsHolds /m);
 });

@@ -53,8 +53,8 @@ export class Player {
 
   async endSession(ordinal: number): Promise<void> {
     const session = this.#sessions[ordinal]!;
-    await session.end();
     this.#setting.stage.record(clientSessionDraft(this.#number, "session-ended", session.id));
+    await session.end();
   }
 
   async serve(): Promise<void> {
@@ -77,7 +77,7 @@ export class Player {
         this.session.disconnect("the connection was lost");
         return this.#decide(event);
       case "expired":
-        this.session.disconnect("the client gave its session up");
+        await this.session.giveUp();
         this.#decide(event);
         return this.openSession();
     }

@@ -44,6 +44,7 @@ export class SteppedSession {
   #connection: ClusterClient | undefined;
   #credentials: SessionCredentials | undefined;
   #open: { readonly request: ZnodeRequest; readonly synced: boolean; reply?: RequestOutcome } | undefined;
+  #isEnded = false;
   #watches: Watch[] = [];
   /** Events that the server has sent, and that count as still in the network. */
   #inTransit: WatchEvent[] = [];
@@ -155,6 +156,21 @@ export class SteppedSession {
     this.#watches = [];
     await this.perform({ op: "closeSession" });
     this.#hangUp("the session was closed");
+    this.#isEnded = true;
+  }
+
+  /** Its client stops using it. If it has ended, a server must tell the client so. */
+  async giveUp(): Promise<void> {
+    if (!this.#isEnded) return this.#hangUp("the client gave its session up");
+    const result = await this.#stage.connect({
+      server: this.#server,
+      ...patience,
+      resume: this.#credentials!,
+    });
+    if (result.connected) result.client.disconnect();
+    if (result.connected || result.failure !== "expired")
+      throw new OffScript(`${this.#server} does not say that the session has expired`);
+    this.#stage.record(sessionEventDraft({ f: "session-expired", session: this.id, process: this.#process }));
   }
 
   #hangUp(reason: string): void {

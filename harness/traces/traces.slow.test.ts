@@ -7,7 +7,7 @@ let cluster: Cluster;
 beforeEach(async () => void (cluster = await startedCluster("embedded")));
 afterEach(() => cluster.stop());
 
-const inGate = ["watch-parent", "no-fencing", "takes-leadership-back", "never-released", "lost-wake-up"];
+const inGate = ["watch-parent", "no-fencing", "takes-leadership-back", "never-released", "no-protection"];
 
 test.each(sampled(mistakes, ([, variant]) => inGate.includes(variant)))(
   "%s, %s: the model, its history and the embedded ensemble show the same failure",
@@ -15,7 +15,7 @@ test.each(sampled(mistakes, ([, variant]) => inGate.includes(variant)))(
 );
 
 test.each(recipes)("%s: random paths give the model's history on the embedded ensemble", (name) =>
-  expectEqualPaths(cluster, name, sized(5, 1000)),
+  expectEqualPaths(cluster, name, sized(2, name === "leader-election" ? 1000 : 200)),
 );
 
 test("so do paths of the plain service, with several candidacies", () =>

@@ -26,7 +26,7 @@ export const repository: string = resolve(import.meta.dirname, "../../..");
 export const guides: readonly string[] = [
   "README.md",
   "docs/reports.md",
-  ...["nightly", "ensemble", "lock", "zab"].map((name) => `docs/guides/${name}.md`),
+  ...["nightly", "ensemble", "election", "lock", "zab"].map((name) => `docs/guides/${name}.md`),
 ];
 
 const parts = /^```console ?(\w*)\n([^]*?)^```$|^!\[.*\]\(((?:\.\.\/)?pictures\/.*)\)$/gm;

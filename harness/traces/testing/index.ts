@@ -93,17 +93,18 @@ const stepsMax = 60;
 export function randomScript(name: string, seed: number, parameters: Parameters = {}): Script {
   const bounds = { "sessions-expire": 2, "connection-losses": 3, lag: 2, ...parameters };
   const model = buildModel(named("model", name, models), { parameters: bounds });
+  const faults = model.actions.filter(({ fault }) => fault).map((action) => action.name);
   const random = new Random(seed);
   const [states, steps] = [[model.initial[0]], [] as Taken[]];
   while (steps.length < stepsMax) {
     const mayFail = random.chance(0.25);
     const possible = successors(model, states.at(-1)).filter(
-      ({ action }) => mayFail || action.fault !== true,
+      ({ action }) => mayFail || !faults.includes(action),
     );
     if (possible.length === 0) break;
     const step = random.pick(possible);
     states.push(step.state);
-    steps.push({ action: step.action.name, parameters: step.parameters });
+    steps.push(step);
   }
   return scriptOf(model.recipe as Recipe, states as Now<unknown>[], steps);
 }

@@ -92,6 +92,7 @@ export const replayOutput: z.ZodType = z.union([
     }),
   }),
   z.object({ ...common, steps: z.array(z.looseObject({ action: z.string(), parameters: z.json() })) }),
+  z.object(runFields).describe("a trace on an ensemble"),
 ]);
 
 const runSize = z.object({
