@@ -60,6 +60,8 @@ export interface Workload<Options extends object = object> {
     readonly task: SubjectTask;
     readonly functions: readonly string[];
     readonly check: Check;
+    /** Replaces the check `progress`. */
+    readonly progress?: Check;
   };
   /**
    * True if only the servers' transaction logs can tell what its unanswered writes did. Then the znode model judges its
@@ -68,6 +70,8 @@ export interface Workload<Options extends object = object> {
   readonly needsLogs?: true;
   /** True if its history is the traffic of an application. It may then lack writes. */
   readonly isForeign?: true;
+  /** True if it decides every request itself. The run then adds no writes of its own. */
+  readonly isScripted?: true;
   /** True if it works just as well with a large option `keys`. A lost write then stays visible for longer. */
   readonly hasManyKeys?: true;
 }
