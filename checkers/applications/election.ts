@@ -1,5 +1,5 @@
 import type { Event } from "../../model/index.ts";
-import { claimDraft, clientSessionDraft, oneLeader } from "../../model/recipes/index.ts";
+import { claimDraft, clientProcess, clientSessionDraft, oneLeader } from "../../model/recipes/index.ts";
 import { epochOf } from "../../model/zxid.ts";
 import { type Overlap, checkOverlaps } from "../recipes/holders.ts";
 import { PromiseCheck } from "../promise-check.ts";
@@ -22,7 +22,11 @@ export function checkElection(history: ZookeeperHistory, options: ElectionOption
         `the traffic shows no ephemeral znode ${election}, and no sequential child of it; does the path lack a chroot?`,
       ),
     ];
-  const owners = checkOwners(history, impliedTenures(history, ownership.candidacies, options), options);
+  const tenures = impliedTenures(history, ownership.candidacies, options);
+  // The page needs these to draw who leads.
+  const { hasAllRequests = false, clockErrorMs } = options;
+  const evidence = { election, hasAllRequests, ...(clockErrorMs !== undefined && { clockErrorMs }) };
+  const owners = { ...checkOwners(history, tenures, options), evidence };
   if (guards.length > 0) return [owners, checkGuardedWrites(history, ownership, options)];
   const detail = `${owners.detail}; without --guards, it is not judged who acts as the leader`;
   return [owners.verdict === "holds" ? { ...owners, detail } : owners];
@@ -94,7 +98,7 @@ function overlapOf(
 }
 
 /**
- * The history with the sessions and claims that its traffic implies (model/recipes/claims.ts), for pictures. An added event
+ * The history with the sessions, waits and claims that its traffic implies (model/recipes/claims.ts), for pictures. An added event
  * follows the one from which it derives and has its index, so the indexes in findings stay valid.
  */
 export function withImpliedClaims(events: readonly Event[], options: ElectionOptions): readonly Event[] {
@@ -109,6 +113,11 @@ export function withImpliedClaims(events: readonly Event[], options: ElectionOpt
       add(first.invocation.read(), clientSessionDraft(clients.size, "session", session));
       clients.set(session, clients.size);
     }
+  for (const { first, last, grants } of candidacies.filter((each) => each.sessions.has(each.first.session))) {
+    const wait = { process: clientProcess(clients.get(first.session)!), f: "lead", value: null };
+    add(first.invocation.read(), { ...wait, type: "invoke" });
+    add((grants[0] ?? last).reply.read(), { ...wait, type: grants.length > 0 ? "ok" : "info" });
+  }
   const tenures = impliedTenures(history, candidacies, options);
   for (const [at, tenure] of tenures.entries()) {
     const { session, znode, begin, end } = tenure;

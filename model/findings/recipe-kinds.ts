@@ -17,7 +17,6 @@ export const recipeKinds = {
   "malformed-tokens": "conduct",
   /** The tokens in the guarded znode do not increase. */
   "tokens-out-of-order": "data",
-  /** The guarded znode got the token of a candidate that never was the lowest. */
   /** The last token in the guarded znode is lower than before. */
   "guard-goes-back": "data",
   /** One departure woke several clients. */

@@ -8,12 +8,13 @@ import {
   sequenceNumber,
   watchesProcess,
 } from "../../model/index.ts";
+import { clientSessionDraft, clientsOfSessions, programProcess } from "../../model/recipes/index.ts";
 import { Scene, service } from "./scene.ts";
 import { happeningOf, isWaiting } from "./sentences.ts";
 import type { Storyboard, StoryboardFrame } from "./storyboard.ts";
 
 /** The findings whose `path` is their election, and the others. */
-const withPath: readonly FindingKind[] = ["two-holders", "unaware-holder"];
+const withPath: readonly FindingKind[] = ["two-holders", "unaware-holder", "unguarded-write"];
 const others: readonly FindingKind[] = [
   "no-progress",
   "herd",
@@ -37,7 +38,8 @@ export function isAboutElection({ kind, severity, events }: Finding): boolean {
  * The few events of an election or a lock (model/recipes/claims.ts) that lead to a finding, as the steps of a counterexample.
  * It begins where the clients in the finding joined.
  */
-export function electionStoryboard(history: readonly Event[], finding: Finding): Storyboard {
+export function electionStoryboard(given: readonly Event[], finding: Finding): Storyboard {
+  const history = withoutTakeovers(withNamedSessions(given, finding));
   const events = inCausalOrder(withinElection(history, finding));
   const role = events.some(({ f }) => f.startsWith("acquire")) ? "holding" : "leading";
   const scene = new Scene(history);
@@ -50,6 +52,25 @@ export function electionStoryboard(history: readonly Event[], finding: Finding):
   const shown = withoutRepeats(eventsThatMatter(told, anchors, scene), scene);
   const marked = named.flatMap((event) => scene.clientOf(event) ?? []);
   return { ...draw(events, shown, new Scene(history), role), marked };
+}
+
+/** In a capture, a session that is no candidate may be the culprit. It becomes a client, too. */
+function withNamedSessions(events: readonly Event[], { session }: Finding): readonly Event[] {
+  const clients = clientsOfSessions(events);
+  if (session === undefined || clients.has(session)) return events;
+  const taken = new Set(clients.values());
+  let client = 0;
+  while (taken.has(programProcess(client))) client++;
+  return [{ ...clientSessionDraft(client, "session", session), index: -1, time: 0 }, ...events];
+}
+
+/** The harness ends a session by taking it over and closing it. Its client does none of that. */
+function withoutTakeovers(events: readonly Event[]): readonly Event[] {
+  const ended = new Set<unknown>();
+  return events.filter(({ f, value, session }) => {
+    if (f === "session-ended") ended.add(value);
+    return !ended.has(session) || !["connect", "closeSession", "disconnect"].includes(f);
+  });
 }
 
 /** The events up to the finding, without requests about other znodes, and without those that only make sure of parents. */
@@ -67,7 +88,8 @@ function withinElection(
       parents.add(path);
   return events.filter((event) => {
     const path = pathOf(event);
-    if (path === undefined || named.includes(event.index)) return true;
+    if (named.includes(event.index)) return true;
+    if (path === undefined) return event.f !== "ping";
     if (parents.has(path) && (event.f === "create" || event.f === "exists") && event.type !== "info")
       return false;
     return root === undefined || !withPath.includes(kind) || path === root || parentPath(path) === root;

@@ -28,6 +28,7 @@ interface Client {
   claims: boolean;
   waits: boolean;
   trouble: string | undefined;
+  session?: string;
   readonly watches: Set<string>;
 }
 
@@ -95,6 +96,7 @@ export class Scene {
   #changeClient(client: Client, { process, type, f, value, error }: Event): void {
     const { path, watch } = fieldsOf(value);
     if (f === "believes" || f === "believes-no-more" || f === "killed") client.claims = f === "believes";
+    if (f === "session") client.session = String(value);
     if (isWaiting(f)) client.waits = type === "invoke";
     if (troubles.has(f)) client.trouble = troubles.get(f);
     if (watch === true && (type === "ok" || (f.endsWith("exists") && error === "NoNode")))
@@ -157,7 +159,7 @@ export class Scene {
   }
 
   #part(name: string, role: string): PicturePart {
-    const { claims, waits, trouble, watches } = this.#client(name);
+    const { claims, waits, trouble, watches, session } = this.#client(name);
     const paths = [...this.znodes.keys()];
     const exists = (path: string): boolean =>
       paths.some((each) => each === path || parentPath(each) === path);
@@ -165,6 +167,7 @@ export class Scene {
       .slice(-2)
       .map((path) => `watches ${shortName(path)}${exists(path) ? "" : ", which is gone"}`);
     if (trouble !== undefined) facts.unshift(trouble);
+    if (session !== undefined) facts.push(`session ${session}`);
     if (claims) return { name, role, tone: "leads", facts };
     if (!waits) return { name, role: "out", facts };
     return {

@@ -1,4 +1,4 @@
-import { type Event, fieldsOf, nodeName, watchesProcess } from "../../model/index.ts";
+import { type Event, fieldsOf, formatZxid, nodeName, watchesProcess } from "../../model/index.ts";
 
 /** What one event means for the reader, without its subject: "creates n-1". */
 export interface Happening {
@@ -37,7 +37,7 @@ export function isWaiting(f: string): boolean {
 export function happeningOf(event: Event, role: string): Happening | undefined {
   const { process, type, f, value } = event;
   const { path, resumed, token } = fieldsOf(value);
-  if (typeof process === "number") return type === "invoke" || f === "ping" ? undefined : outcomeOf(event);
+  if (typeof process === "number") return type === "invoke" ? undefined : outcomeOf(event);
   if (process === watchesProcess) return { text: `is told of ${f} for ${shortName(String(path))}` };
   if (type === "invoke")
     return f === "start" ? undefined : { text: `is asked to ${f === "lead" ? "join" : f}` };
@@ -59,7 +59,7 @@ function outcomeOf(event: Event): Happening {
   return { text: successOf(event) ?? `sends ${request}` };
 }
 
-function successOf({ f, value }: Event): string | undefined {
+function successOf({ f, value, server, zxid = 0 }: Event): string | undefined {
   const { path, watch, children, mode, data } = fieldsOf(value);
   const name = shortName(String(path));
   const watches = watch === true ? ", and watches it" : "";
@@ -77,6 +77,8 @@ function successOf({ f, value }: Event): string | undefined {
       return `writes ${contents} to ${name}`;
     case "getChildren":
       return `reads the list${watches}: ${listed(Array.isArray(children) ? children.map(String) : [])}`;
+    case "ping":
+      return `is still served by ${server}, at zxid ${formatZxid(zxid)}`;
     case "setWatches":
       return "sets its watches again";
     case "closeSession":

@@ -115,7 +115,9 @@ function WithOperations({ listing, parameters, facts }: Props & { readonly facts
           title: "Counterexample",
           content: () => (
             <WithHistory opened={opened}>
-              {(history) => <Counterexample verdict={verdict!} {...{ history, finding, parameters }} />}
+              {(history) => (
+                <Counterexample verdict={verdict!} {...{ history, finding, verdicts, parameters }} />
+              )}
             </WithHistory>
           ),
         },

@@ -14,6 +14,8 @@ import type { useRunHistory } from "./history/use-run-history.ts";
 import { OperationDetails } from "./operation/details.tsx";
 import { useServers, type RunFiles } from "./servers/use-servers.ts";
 import { BandList } from "./timeline/band-list.tsx";
+import { useLoaded } from "../common/loading.tsx";
+import { applicationIn } from "./election/counterexample.tsx";
 import { faultBands, roleBands } from "./timeline/bands.ts";
 import { Controls } from "./controls.tsx";
 import { useFound } from "./timeline/search.tsx";
@@ -72,13 +74,18 @@ export function RunHistory({
     [history, clients, grouping, filter.process, filter.key, filter.server, filter.outcome],
   );
   const servers = useServers(files, history);
+  const implied = useLoaded(async () => {
+    const application = applicationIn(verdicts);
+    return application && history.file.claims(application);
+  }, [history]);
+  const claims = implied.state === "loaded" ? implied.value : undefined;
   const bands = useMemo(
     () => [
       ...faultBands(read.others, read.originNs, read.spanNs, files.manifest?.cluster.servers),
-      ...roleBands(history),
+      ...roleBands(history, claims),
       ...servers.bands,
     ],
-    [history, servers],
+    [history, servers, claims],
   );
   const search = useFound(history, parameters.get("find") ?? "");
   const selected = history.rowInvokedAt(Number(parameters.get("event") ?? Number.NaN));

@@ -1,6 +1,7 @@
 import type { ComponentChild } from "preact";
 import type { Verdict } from "../../../../checkers/verdict.ts";
-import type { Finding } from "../../../../model/index.ts";
+import type { ElectionOptions } from "../../../../checkers/applications/index.ts";
+import { fieldsOf, type Finding } from "../../../../model/index.ts";
 import { exclusion, oneLeader } from "../../../../model/recipes/index.ts";
 import { isAboutElection, type Storyboard } from "../../../election/index.ts";
 import { Show, useLoaded } from "../../common/loading.tsx";
@@ -23,13 +24,34 @@ export function electionFindingOf(
   return isElection ? verdict?.findings?.find(isAboutElection) : undefined;
 }
 
+/** The election that the user has named in an application's traffic, if any. */
+export function applicationIn(verdicts: readonly Verdict[]): ElectionOptions | undefined {
+  const { election, hasAllRequests, clockErrorMs } = fieldsOf(
+    verdicts.find(({ name }) => name === oneLeader.name)?.evidence,
+  );
+  if (typeof election !== "string") return undefined;
+  return {
+    election,
+    hasAllRequests: hasAllRequests === true,
+    clockErrorMs: typeof clockErrorMs === "number" ? clockErrorMs : undefined,
+  };
+}
+
 /** A violation of an election or a lock, drawn like the counterexample of its model. */
 export function Counterexample({
   history,
   finding,
+  verdicts,
   ...props
-}: Props & { readonly history: History; readonly finding: Finding }): ComponentChild {
-  const loaded = useLoaded(() => history.file.storyboard(finding), [history, finding]);
+}: Props & {
+  readonly history: History;
+  readonly finding: Finding;
+  readonly verdicts: readonly Verdict[];
+}): ComponentChild {
+  const loaded = useLoaded(
+    () => history.file.storyboard(finding, applicationIn(verdicts)),
+    [history, finding],
+  );
   return (
     <Show loaded={loaded} what="the steps">
       {(board) => <Loaded board={board} {...props} />}

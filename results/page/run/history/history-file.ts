@@ -2,6 +2,7 @@ import type { Event } from "../../../../model/history/index.ts";
 // oxlint-disable-next-line import/default -- Vite makes the default export.
 import Worker from "./history.worker.ts?worker&inline";
 import type { OperationTable } from "../../../columns/operation-table.ts";
+import type { ElectionOptions } from "../../../../checkers/applications/index.ts";
 import type { Finding } from "../../../../model/index.ts";
 import type { Storyboard } from "../../../election/index.ts";
 import type { TreeHistory } from "./changes.ts";
@@ -59,9 +60,14 @@ export class HistoryInWorker implements HistoryDetails {
     return (answer as Extract<Answer, { readonly tree: unknown }>).tree;
   }
 
-  async storyboard(finding: Finding): Promise<Storyboard> {
-    const answer = await this.#ask({ ask: "storyboard", finding });
+  async storyboard(finding: Finding, application?: ElectionOptions): Promise<Storyboard> {
+    const answer = await this.#ask({ ask: "storyboard", finding, application });
     return (answer as Extract<Answer, { readonly storyboard: unknown }>).storyboard;
+  }
+
+  async claims(application: ElectionOptions): Promise<readonly Event[]> {
+    const answer = await this.#ask({ ask: "claims", application });
+    return (answer as Extract<Answer, { readonly claims: unknown }>).claims;
   }
 
   close(): void {

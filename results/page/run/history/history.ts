@@ -1,5 +1,6 @@
 import type { Event } from "../../../../model/history/index.ts";
 import { firstAtLeast } from "../../../../checkers/ascending.ts";
+import type { ElectionOptions } from "../../../../checkers/applications/index.ts";
 import type { Finding } from "../../../../model/index.ts";
 import type { Storyboard } from "../../../election/index.ts";
 import type { TreeHistory } from "./changes.ts";
@@ -15,7 +16,9 @@ export interface HistoryDetails {
   /** What clients saw of the znodes. */
   tree(): Promise<Pick<TreeHistory, "changes" | "watches">>;
   /** The steps that lead to a finding about an election or a lock. */
-  storyboard(finding: Finding): Promise<Storyboard>;
+  storyboard(finding: Finding, application?: ElectionOptions): Promise<Storyboard>;
+  /** The waits and claims that the traffic of an application implies. */
+  claims(application: ElectionOptions): Promise<readonly Event[]>;
 }
 
 /** What is known of a history at one time. */

@@ -2,6 +2,7 @@ import { messageOf } from "../../../../model/errors.ts";
 import { type Event, HistoryLines } from "../../../../model/history/index.ts";
 import { isRecord } from "../../../../model/json.ts";
 import { HistoryIntake } from "../../../columns/history-intake.ts";
+import { type ElectionOptions, withImpliedClaims } from "../../../../checkers/applications/index.ts";
 import type { Finding } from "../../../../model/index.ts";
 import { electionStoryboard, type Storyboard } from "../../../election/index.ts";
 import { ObservedTree } from "../tree/from-history.ts";
@@ -88,7 +89,17 @@ async function readTree(): Promise<Pick<ObservedTree, "changes" | "watches">> {
 /** How many events before a finding can explain it. A whole night does not fit into a browser. */
 const contextMax = 200_000;
 
-async function readStoryboard(finding: Finding): Promise<Storyboard> {
+async function readWithClaims(application: ElectionOptions): Promise<readonly Event[]> {
+  const events: Event[] = [];
+  await readAgain((event) => events.push(event));
+  return withImpliedClaims(events, application);
+}
+
+async function readStoryboard(
+  finding: Finding,
+  application: ElectionOptions | undefined,
+): Promise<Storyboard> {
+  if (application !== undefined) return electionStoryboard(await readWithClaims(application), finding);
   const [first, last] = [finding.events[0]! - contextMax, finding.events.at(-1)!];
   const events: Event[] = [];
   await readAgain((event) => {
@@ -120,7 +131,14 @@ async function answerTo(question: Question): Promise<Answer> {
     case "tree":
       return { number: 0, tree: await readTree() };
     case "storyboard":
-      return { number: 0, storyboard: await readStoryboard(question.finding) };
+      return { number: 0, storyboard: await readStoryboard(question.finding, question.application) };
+    case "claims": {
+      const events = await readWithClaims(question.application);
+      return {
+        number: 0,
+        claims: events.filter(({ process }) => /^(?:client|program)-/.test(String(process))),
+      };
+    }
     case "find":
       return { number: 0, rows: await findText(address, question.text, question.lines) };
   }

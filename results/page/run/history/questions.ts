@@ -1,4 +1,5 @@
 import type { Event } from "../../../../model/history/index.ts";
+import type { ElectionOptions } from "../../../../checkers/applications/index.ts";
 import type { Finding } from "../../../../model/index.ts";
 import type { Storyboard } from "../../../election/index.ts";
 import type { TreeHistory } from "./changes.ts";
@@ -15,7 +16,12 @@ export type Question = { readonly number: number } & (
   | { readonly ask: "find"; readonly text: string; readonly lines: LinePlaces }
   /** What clients saw of the znodes. */
   | { readonly ask: "tree" }
-  | { readonly ask: "storyboard"; readonly finding: Finding }
+  | {
+      readonly ask: "storyboard";
+      readonly finding: Finding;
+      readonly application: ElectionOptions | undefined;
+    }
+  | { readonly ask: "claims"; readonly application: ElectionOptions }
 );
 
 export type Answer = { readonly number: number } & (
@@ -25,6 +31,7 @@ export type Answer = { readonly number: number } & (
   | { readonly rows: Int32Array<ArrayBuffer> }
   | { readonly tree: Pick<TreeHistory, "changes" | "watches"> }
   | { readonly storyboard: Storyboard }
+  | { readonly claims: readonly Event[] }
   | { readonly failure: string }
   /** Bytes that were read so far. */
   | { readonly progress: number }

@@ -15,6 +15,7 @@ export function historyOf(events: readonly Event[]): History {
     events: async (positions) => positions.map((at) => JSON.parse(lineAt(at)) as Event),
     find: () => Promise.reject(new Error("only a file can be searched")),
     storyboard: () => Promise.reject(new Error("only a file can be searched")),
+    claims: () => Promise.resolve([]),
     tree: () => Promise.reject(new Error("only a file can be searched")),
   });
 }

@@ -57,30 +57,42 @@ export function faultBands(
   return inRows("faults", spans);
 }
 
-/** A row for each client of an election or a lock: when it waits, and when it leads or holds. */
-export function roleBands({
-  read: { others, originNs, spanNs },
-  operations,
-  functions,
-  processes,
-}: History): readonly Band[] {
-  const tenures = tenuresIn(others);
-  if (tenures.length === 0) return [];
-  const spans: (Span & { readonly client: string })[] = [];
-  let role = "leads";
+type Wait = {
+  readonly process: Event["process"];
+  readonly f: string;
+  readonly from: number;
+  readonly to: number;
+};
+
+function waitsIn(
+  { operations, functions, processes, read }: History,
+  implied: readonly Event[],
+): readonly Wait[] {
+  const waits: Wait[] = [];
   for (let row = 0; row < operations.count; row++) {
-    const f = functions.at(operations.f[row]!);
-    if (!isWaiting(f)) continue;
-    if (f !== "lead") role = "holds the lock";
-    const client = nameOfProcess(processes.at(operations.process[row]!));
-    spans.push({
-      client,
-      from: operations.start[row]!,
-      to: operations.end[row]!,
-      label: `${client} waits`,
-      colour: "--looks",
-    });
+    const [f, from, to] = [functions.at(operations.f[row]!), operations.start[row]!, operations.end[row]!];
+    if (isWaiting(f)) waits.push({ process: processes.at(operations.process[row]!), f, from, to });
   }
+  const since = new Map<Event["process"], number>();
+  for (const { process, type, f, time } of implied.filter((event) => isWaiting(event.f))) {
+    const to = time - read.originNs;
+    if (type === "invoke") since.set(process, to);
+    else waits.push({ process, f, from: since.get(process) ?? to, to });
+  }
+  return waits;
+}
+
+/** A row for each client of an election or a lock: when it waits, and when it leads or holds. Traffic has only `implied` events of that. */
+export function roleBands(history: History, implied: readonly Event[] = []): readonly Band[] {
+  const { others, originNs, spanNs } = history.read;
+  const tenures = tenuresIn([...others, ...implied]);
+  if (tenures.length === 0) return [];
+  const waits = waitsIn(history, implied);
+  const role = waits.some(({ f }) => f !== "lead") ? "holds the lock" : "leads";
+  const spans = waits.map(({ process, from, to }) => {
+    const client = nameOfProcess(process);
+    return { client, from, to, label: `${client} waits`, colour: "--looks" };
+  });
   for (const { process, begin, end } of tenures) {
     const [client, to] = [nameOfProcess(process), end === undefined ? spanNs : end.time - originNs];
     spans.push({ client, from: begin.time - originNs, to, label: `${client} ${role}`, colour: "--leads" });
