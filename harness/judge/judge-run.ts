@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import {
+  type ElectionOptions,
   type Observation,
   type Outcome,
   type Verdict,
@@ -55,6 +56,9 @@ export interface JudgingOptions {
   readonly events?: readonly Event[];
   /** Its workload. Only a built-in one is found by the name in the manifest. */
   readonly workload?: Workload | undefined;
+  /** For an application: these replace the run's own options. */
+  readonly election?: string | undefined;
+  readonly guards?: readonly string[] | undefined;
   readonly progress?: Progress;
   /** Receives the decoded disks with the run's verdicts. */
   readonly onDisks?: (disks: readonly ServerDisk[], verdicts: readonly Verdict[]) => void;
@@ -69,12 +73,13 @@ export async function judgeRun(directory: string, options: JudgingOptions = {}):
   const { progress = noProgress } = options;
   const run = await readRun(directory, options.events);
   const { manifest, events, schedule, stoppedNs } = run;
-  const { workload, problem } = await findWorkload(manifest, options.workload);
+  const { workload, problem } = await findWorkload(run, options.workload);
   const operations = countOperations(events);
 
   progress.stage("comparing the servers' disks");
   const logs = await readLogsOfRun(run);
-  const evidence = evidenceInRun(run, workload, logs ?? []);
+  const election = electionOf(manifest, options);
+  const evidence = { ...evidenceInRun(run, workload, logs ?? []), election };
   const disks = present(evidence.disks);
 
   progress.stage(`checking ${operations} operations`);
@@ -95,9 +100,20 @@ export async function judgeRun(directory: string, options: JudgingOptions = {}):
     outcome: worst(verdicts.map(({ verdict }) => verdict)),
     verdicts,
     operations,
-    ...(evidence.application && { observations: observe(readEvents(events)) }),
+    ...(evidence.application && { observations: observe(readEvents(events), election?.election) }),
     ...(logs && { evidence: runEvidence({ events, schedule, verdicts, logs, zeroMs, stoppedNs }) }),
     warnings: problem === undefined ? [] : [`${notRunAgain}: ${problem}`],
+  };
+}
+
+function electionOf({ spec }: RunManifest, given: JudgingOptions): ElectionOptions | undefined {
+  const { election, guards } = given.election === undefined ? spec : given;
+  if (typeof election !== "string") return undefined;
+  return {
+    election,
+    guards: Array.isArray(guards) ? guards.map(String) : [],
+    hasAllRequests: true,
+    clockErrorMs: 0,
   };
 }
 
@@ -123,12 +139,16 @@ async function readRun(directory: string, given: readonly Event[] | undefined): 
 
 /** The run's workload, or why it cannot be loaded. */
 async function findWorkload(
-  { spec }: RunManifest,
+  { directory, manifest: { spec, origin } }: StoredRun,
   given: Workload | undefined,
 ): Promise<{ readonly workload?: Workload; readonly problem?: string }> {
   if (given === undefined && isModule(spec.workload))
     return { problem: `the run names the module ${spec.workload}; if you trust it, give it with --workload` };
   try {
+    if (given === undefined && origin?.kind === "trace") {
+      const { readTrace, traceWorkload } = await import("../traces/trace-workload.ts");
+      return { workload: await traceWorkload(readTrace(join(directory, runFiles.trace))) };
+    }
     return { workload: given ?? (await loadWorkload(spec.workload)) };
   } catch (error) {
     if (!(error instanceof InputError)) throw error;

@@ -55,6 +55,8 @@ export interface RunEnvironment {
   readonly origin?: RunManifest["origin"];
   /** The end of the counterexample that the run's steps follow. The page shows it beside the servers' logs. */
   readonly model?: ModelPicture | undefined;
+  /** The trace that the workload performs. It is stored, so that the run can be judged and repeated later. */
+  readonly trace?: object;
   /** The search that has chosen this run. It links the run if it keeps it. */
   readonly search?: RunManifest["search"];
   /** False if nobody will look at the run, as for the trials of a search. */
@@ -67,7 +69,7 @@ export interface RunEnvironment {
  */
 export async function performRun(
   request: PreparedRun,
-  { results, progress, signal, origin, model, search, report = true }: RunEnvironment,
+  { results, progress, signal, origin, model, trace, search, report = true }: RunEnvironment,
 ): Promise<RunResult> {
   const { cluster, workload } = request;
   try {
@@ -77,6 +79,7 @@ export async function performRun(
       ...(search === undefined ? {} : { search }),
     });
     directory.update({ command: repeatingCommand(request.spec, directory) });
+    if (trace !== undefined) writeAtomically(directory.file("trace"), JSON.stringify(trace));
     const seen = needsMessages(request.schedule) ? new SeenMessages(cluster) : undefined;
     const context = await begin(request, directory, progress);
     await record(request, directory, progress, signal, context, seen);
@@ -106,6 +109,7 @@ export async function performRun(
 const commandCharactersMax = 400;
 
 function repeatingCommand(spec: RunSpec, { path, manifest: { origin } }: RunDirectory): string | null {
+  if (origin?.kind === "trace") return `zabcheck replay ${quoted(path)}`;
   if (!workloadNames.includes(spec.workload) && !isModule(spec.workload) && spec.app === undefined)
     return null;
   const command = ["zabcheck", ...wordsOfRun(spec).map(redact)].map(quoted).join(" ");
@@ -179,7 +183,9 @@ async function record(
   if (interruption.aborted) context.stop();
   try {
     await setUp(request, context);
-    progress.stage(`running ${workload.name} for ${duration(spec.time)}`);
+    progress.stage(
+      `running ${workload.name}${request.workload.isScripted ? "" : ` for ${duration(spec.time)}`}`,
+    );
     let startNs = cluster.clock.now();
     let settles: readonly (Settle | void)[] = [];
     const telling = setInterval(() => {
@@ -201,7 +207,7 @@ async function record(
       // In virtual time, every workload writes often enough. A user's own ensemble gets only the requested load, and a
       // schedule may ask for silence.
       const isSteady =
-        cluster.kind === "docker" && (context.options.scripted ?? workload.direct) === undefined;
+        cluster.kind === "docker" && (context.options.scripted ?? workload.direct ?? request.workload.isScripted) === undefined;
       const besides = isSteady ? [writeSteadily(context), ...(spec.vary ? [monitor(context)] : [])] : [];
       const failure = firstFailure([...workers, ...besides, faulting]);
       await Promise.race([

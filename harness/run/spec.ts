@@ -31,6 +31,7 @@ import {
   whole,
   word,
   repeated,
+  znodePath,
 } from "./option-kinds.ts";
 
 const zookeeperInDocker = ["docker"] as const;
@@ -141,6 +142,18 @@ export class RunOptionTable {
     help: "instead of a workload: any application that connects to $ZABCHECK_SERVERS (docs/captures.md)",
     mayHoldSecret: true,
     clusters: ["embedded", "docker"],
+  };
+  readonly election: RunOption<string | undefined> = {
+    ...text("path", znodePath),
+    group: "Clients",
+    help: "with --app: judge the election or lock at this znode",
+    isHarmless: true,
+  };
+  readonly guards: RunOption<readonly string[] | undefined> = {
+    ...repeated("path", znodePath),
+    group: "Clients",
+    help: "only the owner of --election may write this znode and those below it; may be repeated",
+    isHarmless: true,
   };
   readonly programImage: RunOption<string | undefined> = {
     ...text("name"),
@@ -376,6 +389,16 @@ function readSchedule(given: unknown): Schedule {
       ? join(given, runFiles.manifest)
       : given;
   const { value, where } = readList(path, "--schedule", scheduleForm);
+  if (isRecord(value) && value["format"] === "zabcheck-trace")
+    throw new InputError(
+      `${where}: is a trace of a model, not a schedule`,
+      `perform it with zabcheck replay ${where} --cluster embedded`,
+    );
+  if (isRecord(value) && isRecord(value["origin"]) && value["origin"]["kind"] === "trace")
+    throw new InputError(
+      `${where}: that run followed a trace, not a schedule`,
+      "repeat it with zabcheck replay",
+    );
   return parseSchedule(isRecord(value) ? (value["schedule"] ?? value) : value, where);
 }
 

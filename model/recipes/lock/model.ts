@@ -28,7 +28,9 @@ import {
   type Variants,
 } from "../recipe.ts";
 import { exclusion } from "../claims.ts";
+import { lockTurns, noHerd } from "../guarantees.ts";
 import { fairness } from "../liveness.ts";
+import type { Recipe } from "../script.ts";
 import { clientsOf, recipePresentation, treeOf, type Players, type ServiceState } from "../service/index.ts";
 import { modeOf, type LockState } from "./decisions.ts";
 import { locks, readWriteLocks, type LockChange } from "./variants.ts";
@@ -57,6 +59,22 @@ function waits(now: Now<Locks>, client: Client): boolean {
   return phase !== "free" && phase !== "releasing" && !isUnaware(now, client);
 }
 
+/** The model's lock is the workload's lock with this key. */
+function roleOf(key: string): Recipe<LockState>["role"] {
+  const path = `/zabcheck/${key}`;
+  return {
+    paths: [queuePath, path],
+    waiting: (state) =>
+      state.phase === "free" || state.phase === "holding" || state.phase === "releasing"
+        ? undefined
+        : { f: `acquire-${state.mode}`, value: key },
+    claim: (state) =>
+      state.phase === "holding"
+        ? { key, znode: `${path}/${state.node}`, shared: state.mode === "read" }
+        : undefined,
+  };
+}
+
 function build(
   name: string,
   variants: Variants<LockChange>,
@@ -82,6 +100,7 @@ function build(
     name,
     parameters,
     ...(variant === undefined ? {} : { variant }),
+    recipe: { players, role: roleOf(`${name}-0`) },
     identities: [all],
     initial: [initial(treeOf(queuePath), players)],
     actions: steps,
@@ -93,16 +112,7 @@ function build(
         return !holds(now, a) || !holds(now, b) || isZombie(now, a) || isZombie(now, b);
       }),
     ],
-    stepProperties: [
-      stepProperty(
-        {
-          name: "NoHerd",
-          meaning:
-            "When a client leaves the queue, at most one other is woken, except that a writer may wake several readers.",
-        },
-        (before, after) => wakesOne(before, after, counts),
-      ),
-    ],
+    stepProperties: [stepProperty(noHerd, (before, after) => wakesOne(before, after, counts))],
     witnesses: [
       witness({ name: "SomebodyHolds", meaning: "A client holds the lock." }, (now) =>
         all.members.some((client) => holds(now, client)),
@@ -122,18 +132,14 @@ function build(
     ],
     recoverable: [
       {
-        name: "SomebodyWillHold",
-        meaning: "After the last failure, some waiting client can still get the lock.",
+        ...lockTurns.somebody,
         from: (now) => isSpent(now, bounds) && all.members.some((client) => waits(now, client)),
         to: (now) => all.members.some((client) => holds(now, client) && !isZombie(now, client)),
       },
     ],
     temporalProperties: [
       leadsTo(
-        {
-          name: "WhoWaitsHolds",
-          meaning: "Every client that waits for the lock gets it, unless its session expires.",
-        },
+        lockTurns.everybody,
         each(all),
         (now, client) => waits(now, client) && !holds(now, client),
         (now, client) => holds(now, client) || !waits(now, client),
