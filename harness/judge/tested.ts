@@ -58,7 +58,8 @@ export function testedVerdict(run: RunToTest): Verdict {
   };
   const counts = { operations: invoked, answered, faults: planned.length, applied };
   const limits = describeMachineLimits([run]);
-  if (reasons.length > 0)
+  const hasFound = run.search !== undefined && run.isViolated === true;
+  if (reasons.length > 0 && !hasFound)
     return { ...named, verdict: "unknown", detail: [...reasons, ...limits].join(" "), counts };
   if (run.search !== undefined)
     return { ...named, verdict: "holds", detail: describeSearch(run.search), counts };
@@ -72,8 +73,8 @@ export function testedVerdict(run: RunToTest): Verdict {
   };
 }
 
-function missingTrials({ search, isViolated }: RunToTest): readonly string[] {
-  if (search === undefined || isViolated === true) return [];
+function missingTrials({ search }: RunToTest): readonly string[] {
+  if (search === undefined) return [];
   const { scenarios, singles, unconfirmed } = search;
   if (unconfirmed > 0)
     return [
@@ -191,8 +192,7 @@ function reasonOf(ids: readonly number[], faults: ReadonlyMap<number, FaultResul
   return `${reason ?? "the run ended before"}.`;
 }
 
-function missingOwnProperties({ own, search, isViolated }: RunToTest): readonly string[] {
-  if (search !== undefined && isViolated === true) return [];
+function missingOwnProperties({ own }: RunToTest): readonly string[] {
   const isIdle =
     own.length > 0 && own.every(({ verdict, vacuous }) => verdict === "holds" && vacuous === true);
   if (!isIdle) return [];

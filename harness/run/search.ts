@@ -31,6 +31,15 @@ const warmUp: Trial = {
   key: "",
 };
 
+/** How many chances a race within the program gets. */
+const raceRounds = 12;
+
+/** The schedules that may show a lane's failure again, the shortest first. It may need used copies, or luck. */
+function repetitionsOf({ steps, from }: Trial, { recent }: Lane): readonly (readonly ProgramStep[])[] {
+  const rounds = Array.from({ length: from === Infinity ? 2 : raceRounds }, () => steps);
+  return [steps, ...[[steps], recent, rounds].map((trials) => [takeTurns, ...trials.flat()])];
+}
+
 /** `performRun`, or with `--faults systematic` a search for a failing run. Throws what `performRun` throws. */
 export async function runOrSearch(run: PreparedRun, environment: RunEnvironment): Promise<RunResult> {
   if (run.spec.faults !== "systematic") return performRun(run, environment);
@@ -167,8 +176,7 @@ class Search {
     const { cluster, spec } = this.#run;
     const recovers = async (): Promise<boolean> =>
       outcome === "stuck" && (await lane.recovers(spec.sessionTimeout));
-    const attempts = [trial.steps, [takeTurns, ...trial.steps], [takeTurns, ...lane.recent.flat()]];
-    for (const steps of attempts) {
+    for (const steps of repetitionsOf(trial, lane)) {
       if (await recovers()) return !this.#isAborted;
       while (this.#isConfirming && !this.#isAborted) await cluster.clock.sleep(pollMs);
       if (this.#isAborted || (this.#isOver && this.#unconfirmed.length > 0)) break;

@@ -28,6 +28,8 @@ export class Stage {
   readonly #expiries: Promise<void>[] = [];
   #traps: Trap[] = [];
   #hasLastingOverlap = false;
+  /** The last `drain` gave up. Further steps could only hide why. */
+  #isStuck = false;
 
   constructor(clients: readonly SubjectClient[], turns: Turns, context: RunContext) {
     this.#context = context;
@@ -43,7 +45,7 @@ export class Stage {
 
   /** See `TakeProgramStep`. Throws OperationError if a program breaks its contract. */
   async take(step: ProgramStep, struck: () => void): Promise<void> {
-    if (this.#context.stopping) return;
+    if (this.#context.stopping || this.#isStuck) return;
     if ("packet" in step) return void this.#traps.push({ fault: step, struck, seen: 0 });
     if (isProgramFault(step)) struck();
     if (step.act === "all take turns") return this.#takeTurns();
@@ -72,6 +74,7 @@ export class Stage {
       await this.#rest();
       next()?.want(false);
     }
+    this.#isStuck = !this.isEmpty;
   }
 
   /** The second round shows what the first has left behind, in ZooKeeper or in a copy. */

@@ -120,12 +120,14 @@ export function runStory({ manifest, directory }: RunResult): Story {
       fileLine("report", `${directory}/report.html`),
       ...commandLines(
         canShrink
-? commandOf(search === undefined ? "shrink" : "replay", folder)
-: commandOf("check", folder, ...module, ...(election ?? ["--verbose"])),
+          ? commandOf(search === undefined ? "shrink" : "replay", folder)
+          : commandOf("check", folder, ...module, ...(election ?? ["--verbose"])),
       ),
     ],
   };
 }
+
+const shownStepsMax = 20;
 
 /** Which trial of a search this run is; undefined for any other run. */
 function searchLines({ search, schedule, outcome }: RunManifest): readonly string[] | undefined {
@@ -135,7 +137,12 @@ function searchLines({ search, schedule, outcome }: RunManifest): readonly strin
     return [
       ...wrap("scenario  ", scenario),
       ...faults.flatMap((fault) => wrap("fault     ", fault)),
-      ...wrap("schedule  ", schedule.filter((step) => typeof step === "string").join(", ")),
+      ...wrap(
+        "schedule  ",
+        schedule.length > shownStepsMax
+          ? `${schedule.length} steps, because it did not fail again with fewer`
+          : schedule.filter((step) => typeof step === "string").join(", "),
+      ),
     ];
   const sentences = [
     `The program passed ${describeSearch(search)}.`,
