@@ -73,6 +73,9 @@ export function testedVerdict(run: RunToTest): Verdict {
   };
 }
 
+/** The first single faults of a search are those that differ most. With a smaller share, whole kinds are missing. */
+const singlesShareMin = 0.2;
+
 function missingTrials({ search }: RunToTest): readonly string[] {
   if (search === undefined) return [];
   const { scenarios, singles, unconfirmed } = search;
@@ -80,7 +83,7 @@ function missingTrials({ search }: RunToTest): readonly string[] {
     return [
       `${plural(unconfirmed, "trial")} failed, but not again with fresh copies: see the folder unconfirmed-1 beside the report.`,
     ];
-  const isTooLittle = scenarios.tried < scenarios.of || singles.tried === 0;
+  const isTooLittle = scenarios.tried < scenarios.of || singles.tried < singlesShareMin * singles.of;
   return isTooLittle ? [`Only ${describeSearch(search)} were tried: increase --time.`] : [];
 }
 

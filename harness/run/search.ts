@@ -15,7 +15,9 @@ type FaultSearch = NonNullable<RunManifest["search"]>;
 /** Trials mostly wait, for a reconnection or a timeout. */
 const lanesMax = Math.min(12, 4 * availableParallelism());
 /** No lane is added with less free memory, or after this share of the time. */
-const growth = { freeBytesMin: 2 ** 30, share: 0.4 };
+const growth = { freeBytesMin: 2 ** 30, share: 0.7 };
+/** If timers are this late, no lane is added, and lanes end. An overloaded machine lets sessions expire, and every trial look stuck. */
+const lagMs = { full: 40, overloaded: 150 };
 const pollMs = 50;
 /** Up to this much of the time for confirmations is not taken from the search. */
 const pausedMsMax = 20_000;
@@ -73,6 +75,8 @@ class Search {
   /** While a suspicion is examined, no trial begins. */
   #isConfirming = false;
   #pausedMs = 0;
+  /** A moving average of how late timers are. */
+  #lagMs = 0;
   #found: RunResult | undefined;
   #failure: { readonly error: unknown } | undefined;
 
@@ -120,7 +124,10 @@ class Search {
   async #runLanes(): Promise<void> {
     while (!this.#isOver || this.#working > 0) {
       const hasRoom =
-        this.#working < lanesMax && this.#elapsed < growth.share && freemem() > growth.freeBytesMin;
+        this.#working < lanesMax &&
+        this.#lagMs < lagMs.full &&
+        this.#elapsed < growth.share &&
+        freemem() > growth.freeBytesMin;
       if (!this.#isOver && !this.#isStarting && !this.#isConfirming && (hasRoom || this.#working === 0))
         this.#addLane();
       if (this.#isAborted) for (const lane of this.#lanes) lane.stop();
@@ -128,7 +135,9 @@ class Search {
         Math.min(1, this.#elapsed),
         describeSearch(this.#summary(warmUp, this.#tried)),
       );
+      const dueMs = performance.now() + pollMs;
       await this.#run.cluster.clock.sleep(pollMs);
+      this.#lagMs += (performance.now() - dueMs - this.#lagMs) / 10;
       if (this.#isConfirming && !this.#isOver && this.#pausedMs < pausedMsMax) this.#pausedMs += pollMs;
     }
   }
@@ -149,7 +158,7 @@ class Search {
     this.#startMs = Math.min(this.#startMs, performance.now());
     this.#isStarting = false;
     let isUsable = await this.#passes(lane, warmUp, await lane.play(warmUp));
-    while (isUsable && !this.#isOver) {
+    while (isUsable && !this.#isOver && (this.#lagMs < lagMs.overloaded || this.#working <= 2)) {
       const trial = this.#isConfirming ? undefined : this.#queue.take();
       if (trial === undefined) await this.#run.cluster.clock.sleep(pollMs);
       else isUsable = await this.#try(lane, trial);
@@ -177,8 +186,10 @@ class Search {
     const recovers = async (): Promise<boolean> =>
       outcome === "stuck" && (await lane.recovers(spec.sessionTimeout));
     for (const steps of repetitionsOf(trial, lane)) {
-      if (await recovers()) return !this.#isAborted;
-      while (this.#isConfirming && !this.#isAborted) await cluster.clock.sleep(pollMs);
+      do {
+        if (await recovers()) return !this.#isAborted;
+        await cluster.clock.sleep(pollMs);
+      } while (this.#isConfirming && !this.#isAborted);
       if (this.#isAborted || (this.#isOver && this.#unconfirmed.length > 0)) break;
       await this.#confirm(trial, steps);
     }
