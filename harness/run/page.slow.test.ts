@@ -39,6 +39,20 @@ test("the page of a run shows what its servers did, and a lost write in the tree
   });
 });
 
+test("two leaders in a run open as a counterexample", async () => {
+  const run = "run leader-election --variant lead-when-notified --time 1s --seed 1";
+  expect(await main([...run.split(" "), "--json", "--results", store])).toBe(1);
+  const { directory } = JSON.parse(stdout) as { readonly directory: string };
+  await served({ hash: `#/run/${relative(store, directory)}` }, async ({ page, text, flaws }) => {
+    expect(await text("is told of NodeDeleted")).toMatch(
+      /closes its session.*is told of NodeDeleted.*is now leading/s,
+    );
+    // Of ten clients, only the two leaders and the one that left have a lane.
+    expect(await page.locator(".lanes b").count()).toBe(4);
+    expect(await flaws(".state-pane")).toEqual([]);
+  });
+});
+
 /** Explores Zab, and returns the address of its page. */
 async function explored(options: string): Promise<string> {
   await main(["explore", "zab", ...options.split(" "), "--results", store]);

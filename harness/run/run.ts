@@ -207,7 +207,8 @@ async function record(
       // In virtual time, every workload writes often enough. A user's own ensemble gets only the requested load, and a
       // schedule may ask for silence.
       const isSteady =
-        cluster.kind === "docker" && (context.options.scripted ?? workload.direct ?? request.workload.isScripted) === undefined;
+        cluster.kind === "docker" &&
+        (context.options.scripted ?? workload.direct ?? request.workload.isScripted) === undefined;
       const besides = isSteady ? [writeSteadily(context), ...(spec.vary ? [monitor(context)] : [])] : [];
       const failure = firstFailure([...workers, ...besides, faulting]);
       await Promise.race([

@@ -73,7 +73,10 @@ export class RunOptionTable {
     group: "Faults",
     help: "duration of the workload, such as 30s or 5m",
     isHarmless: true,
-    default: { described: "60s; 80s with systematic faults", derive: ({ faults }) => (faults === "systematic" ? "80s" : "60s") },
+    default: {
+      described: "60s; 80s with systematic faults",
+      derive: ({ faults }) => (faults === "systematic" ? "80s" : "60s"),
+    },
   };
   readonly seed: RunOption<number> = {
     ...whole(0, 2 ** 32 - 1),

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { electionVariants } from "../../model/recipes/index.ts";
 import { sampled } from "../../model/testing/index.ts";
 import { trial, trouble } from "../testing/trial.ts";
 
@@ -8,5 +9,26 @@ test.each(sampled([1, 2, 3, 4, 5, 6], (seed) => seed === 1))(
     const { violated, outcome } = await trial("leader-election", { faults: trouble, seed });
     expect(violated).toEqual([]);
     expect(outcome("OneLeader")).toBe("holds");
+  },
+);
+
+/** The others need a fault at a certain request. `zabcheck replay` shows them. */
+const metAtRandom = [
+  "watch-leader",
+  "watch-parent",
+  "single-node",
+  "never-resigns",
+  "lead-when-notified",
+  "no-fencing",
+  "asks-before-it-writes",
+  "lock-in-memory",
+  "lock-kept-by-the-dead",
+];
+
+test.each(sampled(metAtRandom, (variant) => variant === "no-fencing"))(
+  "%s breaks what it breaks in the model",
+  async (variant) => {
+    const { violated } = await trial("leader-election", { variant, faults: trouble, time: "20s" });
+    expect(violated).toContain(electionVariants[variant]!.property);
   },
 );

@@ -11,6 +11,7 @@ const namesMax = 6;
 /** A znode's name without the zeros of its number, and with the start of its GUID: "3fa2…lock-7". */
 export function shortName(path: string): string {
   return nodeName(`/${path}`)
+    .replaceAll(/[<>]/g, "")
     .replace(/0{0,9}(\d{1,10})$/, "#$1")
     .replace(/(?:_c_)?([\da-f]{4})[\da-f-]{11,}[-_]+/, "$1…")
     .replace(/(?<=\D)#/, "");

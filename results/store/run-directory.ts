@@ -169,7 +169,9 @@ export function readManifest(directory: string): Manifest {
 /** The options `program` and `programImage` were called `subject` and `subjectImage`. */
 function withCurrentNames(manifest: Manifest): Manifest {
   if (manifest.kind !== "run") return manifest;
-  const options = Object.entries(manifest.spec).map(([name, value]) => [name.replace(/^subject/, "program"), value] as const);
+  const options = Object.entries(manifest.spec).map(
+    ([name, value]) => [name.replace(/^subject/, "program"), value] as const,
+  );
   return { ...manifest, spec: { ...Object.fromEntries(options), workload: manifest.spec.workload } };
 }
 

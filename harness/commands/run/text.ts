@@ -120,8 +120,8 @@ export function runStory({ manifest, directory }: RunResult): Story {
       fileLine("report", `${directory}/report.html`),
       ...commandLines(
         canShrink
-? commandOf(search === undefined ? "shrink" : "replay", folder)
-: commandOf("check", folder, ...module, ...(election ?? ["--verbose"])),
+          ? commandOf(search === undefined ? "shrink" : "replay", folder)
+          : commandOf("check", folder, ...module, ...(election ?? ["--verbose"])),
       ),
     ],
   };
