@@ -88,7 +88,7 @@ function withinElection(
       parents.add(path);
   return events.filter((event) => {
     const path = pathOf(event);
-    if (named.includes(event.index)) return true;
+    if (named.includes(event.index) || event.type === "invoke") return true;
     if (path === undefined) return event.f !== "ping";
     if (parents.has(path) && (event.f === "create" || event.f === "exists") && event.type !== "info")
       return false;
@@ -137,9 +137,7 @@ function eventsThatMatter(told: readonly Event[], anchors: readonly Event[], sce
     const client = scene.clientOf(anchor);
     const own = told.filter((event) => event.index <= anchor.index && scene.clientOf(event) === client);
     const created = own.findLast(({ f }) => f === "create") ?? anchor;
-    const asked = isWaiting(anchor.f)
-      ? anchor
-      : own.findLast(({ f, index }) => isWaiting(f) && index <= created.index);
+    const asked = own.findLast(({ f, type, index }) => type === "invoke" && isWaiting(f) && index <= created.index);
     begins.set(client, (asked ?? created).index);
   }
   const begin = Math.min(...begins.values());
@@ -224,7 +222,7 @@ function addFrame(frames: StoryboardFrame[], frame: StoryboardFrame, { f }: Even
   const last = frames.at(-1)!;
   if (afterNs >= pauseNs)
     frames.push({ ...frame, text: `${(afterNs / 1e9).toFixed(1)} s later, ${frame.text}` });
-  else if (last.lane === frame.lane && ["believes", "believes-no-more", "disconnect"].includes(f))
+  else if (last.lane === frame.lane && ["believes", "disconnect", "leave", "release"].includes(f))
     frames[frames.length - 1] = { ...last, text: `${last.text} ${frame.text}`, picture: frame.picture };
   else frames.push(frame);
 }

@@ -13,7 +13,7 @@ export function shortName(path: string): string {
   return nodeName(`/${path}`)
     .replaceAll(/[<>]/g, "")
     .replace(/0{0,9}(\d{1,10})$/, "#$1")
-    .replace(/(?:_c_)?([\da-f]{4})[\da-f-]{11,}[-_]+/, "$1…")
+    .replace(/(?:_c_)?(?=[\da-f-]{16}|[\dA-Z]{16})(\w{4})[\da-fA-Z-]{11,}[-_]+/, "$1…")
     .replace(/(?<=\D)#/, "");
 }
 
@@ -42,6 +42,7 @@ export function happeningOf(event: Event, role: string): Happening | undefined {
   if (process === watchesProcess) return { text: `is told of ${f} for ${shortName(String(path))}` };
   if (type === "invoke")
     return f === "start" ? undefined : { text: `is asked to ${f === "lead" ? "join" : f}` };
+  if (isWaiting(f) && type === "fail") return { text: "has stopped waiting" };
   if (f === "believes")
     return { text: `is now ${role}${typeof token === "number" ? `, with token ${token}` : ""}` };
   if (f === "connect")
