@@ -153,7 +153,7 @@ async function twoLeaders(progress: Progress): Promise<Part & { readonly trace: 
   const { states, taken } = decodePath(counterexample);
   const steps = taken.flatMap((step, at) =>
     wrap(
-      `${String(at + 1).padStart(8)}  `,
+      `${String(at + 1).padStart(8)}. `,
       model.presentation!.explanation!(states[at]!, states[at + 1]!, step)!,
     ),
   );

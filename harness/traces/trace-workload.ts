@@ -9,11 +9,12 @@ import {
   replay,
 } from "../../checkers/exploration/index.ts";
 import type { Verdict } from "../../checkers/index.ts";
-import { InputError, type Model } from "../../model/index.ts";
+import { type Event, InputError, type Model } from "../../model/index.ts";
 import { type Recipe, type Script, scriptOf } from "../../model/recipes/index.ts";
 import { models } from "../../model/registry.ts";
 import { readJsonFile } from "../input/json-file.ts";
 import { named } from "../terminal/named.ts";
+import { runCheck } from "../workloads/checks.ts";
 import { loadWorkload } from "../workloads/index.ts";
 import type { Check, Workload } from "../workloads/workload.ts";
 import { modelHistory, performScript, workersOf } from "./perform.ts";
@@ -42,8 +43,9 @@ export async function traceWorkload(trace: Trace): Promise<Workload & { readonly
     name: sameHistory,
     async run(history) {
       const same = compareWithModel(await modelHistory(script), history);
-      const isLeftToModel = judge === undefined && isBroken && same.verdict === "holds";
-      return isLeftToModel ? [same, modelVerdict(trace.counterexample)] : same;
+      if (!isBroken || same.verdict !== "holds") return same;
+      const { counterexample } = trace;
+      return [same, judge ? await sameVerdict(counterexample, judge, history) : modelVerdict(counterexample)];
     },
   };
   return {
@@ -82,6 +84,23 @@ function validated(trace: Trace): { readonly script: Script; readonly isBroken: 
   } catch (error) {
     throw blameModel(trace.model, error);
   }
+}
+
+/** A history cannot show every violation: an endless loop, for example. Then the replay must not pass. */
+async function sameVerdict(
+  { property }: Counterexample,
+  { checks = [] }: Workload,
+  history: readonly Event[],
+): Promise<Verdict> {
+  const verdicts = await Promise.all(checks.map((check) => runCheck(check, history)));
+  const isShown = verdicts.flat().some(({ name, verdict }) => name === property && verdict === "violated");
+  return {
+    name: "same-verdict",
+    meaning: "The checker finds the model's violation in the history.",
+    verdict: isShown ? "holds" : "unknown",
+    detail: `${property} is violated in the model, ${isShown ? "and in the history" : "but the history does not show that"}`,
+    coverage: { examined: 1, skipped: 0 },
+  };
 }
 
 /** Without claims, a history has only requests. If they are the model's, then so are the states of the clients. */

@@ -1,7 +1,15 @@
-import { afterEach, beforeEach, test } from "vitest";
+import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Cluster } from "../../clusters/cluster.ts";
 import { sampled, sized } from "../../model/testing/index.ts";
-import { expectEqualPaths, expectSameFailure, mistakes, recipes, startedCluster } from "./testing/index.ts";
+import { modelHistory } from "./perform.ts";
+import {
+  expectEqualPaths,
+  expectSameFailure,
+  mistakes,
+  randomScript,
+  recipes,
+  startedCluster,
+} from "./testing/index.ts";
 
 let cluster: Cluster;
 beforeEach(async () => void (cluster = await startedCluster("embedded")));
@@ -20,3 +28,11 @@ test.each(recipes)("%s: random paths give the model's history on the embedded en
 
 test("so do paths of the plain service, with several candidacies", () =>
   expectEqualPaths(cluster, "leader-election", sized(5, 200), { plain: true, candidacies: 3 }));
+
+test("random paths of every variant have a history", async () => {
+  for (const [name, variant] of mistakes)
+    for (let seed = 0; seed < sized(1, 100); seed++)
+      await expect
+        .soft(modelHistory(randomScript(name, seed, {}, variant)), `${variant} ${seed}`)
+        .resolves.toBeDefined();
+});

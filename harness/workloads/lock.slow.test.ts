@@ -52,6 +52,6 @@ describe("read/write lock", () => {
 
 test("refuses an unknown variant, and lists the valid ones", async () => {
   await expect(trial("lock", { variant: "none" })).rejects.toMatchObject({
-    hint: expect.stringContaining("watch-all, lost-wake-up"),
+    hint: expect.stringContaining("watch-all, never-released"),
   });
 });

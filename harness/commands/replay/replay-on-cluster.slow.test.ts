@@ -37,6 +37,18 @@ test("a counterexample has one verdict in the model, in its history, on an ensem
   }
 });
 
+test("a replay does not pass if its history ends before the violation shows", async () => {
+  const { trace } = await counterexampleOf("leader-election", "no-protection");
+  const counterexample = {
+    ...trace.counterexample,
+    trap: "cut",
+    steps: trace.counterexample.steps.slice(0, -1),
+  };
+  writeFileSync(file, JSON.stringify({ ...trace, counterexample }));
+  expect(await zabcheck("replay", file, "--cluster", "embedded")).toBe(2);
+  expect(stdout).toContain("the history does not show");
+});
+
 test("a recipe without claims gets the model's verdict", async () => {
   const { trace } = await counterexampleOf(...mistakes.find(([name]) => name === "unique-ids")!);
   writeFileSync(file, JSON.stringify(trace));

@@ -13,6 +13,8 @@ import type { ReplayFlags } from "./replay-run.ts";
 /** `zabcheck replay RUN|TRACE`: repeats a run with its seed and schedule, or a counterexample step by step. */
 export function defineReplay(command: Command): void {
   const servers = addRunFlags(command, serverOptions);
+  command.options.find(({ long }) => long === "--cluster")!.description =
+    "perform a recipe's trace on an ensemble: embedded or docker";
   const supplied = addRunFlags(command, secretOptions);
   command
     .argument("<run|trace>", "latest, the directory of a run, or a file of zabcheck explore --trace FILE")

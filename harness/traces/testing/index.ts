@@ -90,9 +90,14 @@ export async function expectEqualPaths(
 const stepsMax = 60;
 
 /** A fault is possible at every step. So most steps ignore faults, or the first ones would use them all up. */
-export function randomScript(name: string, seed: number, parameters: Parameters = {}): Script {
+export function randomScript(
+  name: string,
+  seed: number,
+  parameters: Parameters = {},
+  variant?: string,
+): Script {
   const bounds = { "sessions-expire": 2, "connection-losses": 3, lag: 2, ...parameters };
-  const model = buildModel(named("model", name, models), { parameters: bounds });
+  const model = buildModel(named("model", name, models), { parameters: bounds, ...(variant && { variant }) });
   const faults = model.actions.filter(({ fault }) => fault).map((action) => action.name);
   const random = new Random(seed);
   const [states, steps] = [[model.initial[0]], [] as Taken[]];
