@@ -57,6 +57,8 @@ export interface RunEnvironment {
   readonly model?: ModelPicture | undefined;
   /** The trace that the workload performs. It is stored, so that the run can be judged and repeated later. */
   readonly trace?: object;
+  /** The search that has chosen this run. It links the run if it keeps it. */
+  readonly search?: RunManifest["search"];
   /** False if nobody will look at the run, as for the trials of a search. */
   readonly report?: boolean;
 }
@@ -67,13 +69,14 @@ export interface RunEnvironment {
  */
 export async function performRun(
   request: PreparedRun,
-  { results, progress, signal, origin, model, trace, report = true }: RunEnvironment,
+  { results, progress, signal, origin, model, trace, search, report = true }: RunEnvironment,
 ): Promise<RunResult> {
   const { cluster, workload } = request;
   try {
     const directory = RunDirectory.create(results, {
       ...manifestOf(request),
       ...(origin === undefined ? {} : { origin }),
+      ...(search === undefined ? {} : { search }),
     });
     directory.update({ command: repeatingCommand(request.spec, directory) });
     if (trace !== undefined) writeAtomically(directory.file("trace"), JSON.stringify(trace));
@@ -94,7 +97,7 @@ export async function performRun(
       progress.stage("writing the report");
       await renderRun(directory.path);
     }
-    directory.link();
+    if (search === undefined) directory.link();
     return { directory: directory.path, history: directory.file("history"), manifest: directory.manifest };
   } finally {
     await cluster.stop();
@@ -173,7 +176,7 @@ async function record(
     endingWhen(context, () => isTimeUp),
     request.schedule,
     seen,
-    { scripted: context.options.scripted, strike: workload.strike },
+    { scripted: context.options.scripted, strike: workload.strike, direct: workload.direct },
   );
   const interrupted = (): void => context.stop();
   interruption.addEventListener("abort", interrupted);
@@ -204,7 +207,7 @@ async function record(
       // In virtual time, every workload writes often enough. A user's own ensemble gets only the requested load, and a
       // schedule may ask for silence.
       const isSteady =
-        cluster.kind === "docker" && context.options.scripted === undefined && !request.workload.isScripted;
+        cluster.kind === "docker" && (context.options.scripted ?? workload.direct ?? request.workload.isScripted) === undefined;
       const besides = isSteady ? [writeSteadily(context), ...(spec.vary ? [monitor(context)] : [])] : [];
       const failure = firstFailure([...workers, ...besides, faulting]);
       await Promise.race([

@@ -31,6 +31,7 @@ import {
   whole,
   word,
   repeated,
+  znodePath,
 } from "./option-kinds.ts";
 
 const zookeeperInDocker = ["docker"] as const;
@@ -47,14 +48,17 @@ export class RunOptionTable {
   readonly faults: RunOption<string> = {
     ...text("list"),
     group: "Faults",
-    help: "comma-separated faults (see zabcheck docker faults), all, disks, no-disks, aimed (at moments of the protocol), or none",
+    help: "comma-separated faults (see zabcheck docker faults), all, disks, no-disks, aimed (at moments of the protocol), systematic (at each request of a program), or none",
     isHarmless: true,
     default: {
-      described: "none; command with --fault-command; lose-reply with --subject",
-      derive({ faultCommand, subject, schedule }, kind) {
+      described:
+        "none; command with --fault-command; with --program, systematic for elections and locks, else lose-reply",
+      derive({ faultCommand, program, schedule, workload, clients }, kind) {
         if (schedule !== undefined) return "none";
         if (faultCommand !== undefined) return "command";
-        return subject === undefined || kind === "system" ? "none" : "lose-reply";
+        if (program === undefined || kind === "system") return "none";
+        const hasScenarios = workload === "leader-election" || workload === "lock";
+        return hasScenarios && kind !== "connected" && clients !== 1 ? "systematic" : "lose-reply";
       },
     },
   };
@@ -69,7 +73,7 @@ export class RunOptionTable {
     group: "Faults",
     help: "duration of the workload, such as 30s or 5m",
     isHarmless: true,
-    default: "60s",
+    default: { described: "60s; 80s with systematic faults", derive: ({ faults }) => (faults === "systematic" ? "80s" : "60s") },
   };
   readonly seed: RunOption<number> = {
     ...whole(0, 2 ** 32 - 1),
@@ -94,7 +98,7 @@ export class RunOptionTable {
     default: {
       described: "10; 3 programs",
       derive: (spec) =>
-        spec["app"] !== undefined ? 1 : (spec.subject ?? spec.system) === undefined ? 10 : 3,
+        spec["app"] !== undefined ? 1 : (spec.program ?? spec.system) === undefined ? 10 : 3,
     },
   };
   readonly rate: RunOption<number> = {
@@ -126,7 +130,7 @@ export class RunOptionTable {
     isHarmless: true,
     default: {},
   };
-  readonly subject: RunOption<string | undefined> = {
+  readonly program: RunOption<string | undefined> = {
     ...text("command"),
     group: "Clients",
     help: "clients are copies of this program, such as 'python my_election.py' (docs/programs.md)",
@@ -139,7 +143,19 @@ export class RunOptionTable {
     mayHoldSecret: true,
     clusters: ["embedded", "docker"],
   };
-  readonly subjectImage: RunOption<string | undefined> = {
+  readonly election: RunOption<string | undefined> = {
+    ...text("path", znodePath),
+    group: "Clients",
+    help: "with --app: judge the election or lock at this znode",
+    isHarmless: true,
+  };
+  readonly guards: RunOption<readonly string[] | undefined> = {
+    ...repeated("path", znodePath),
+    group: "Clients",
+    help: "only the owner of --election may write this znode and those below it; may be repeated",
+    isHarmless: true,
+  };
+  readonly programImage: RunOption<string | undefined> = {
     ...text("name"),
     group: "Clients",
     help: "run the copies, or the application, in containers of this image, not as processes",
