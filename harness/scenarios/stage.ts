@@ -28,6 +28,8 @@ export class Stage {
   readonly #expiries: Promise<void>[] = [];
   #traps: Trap[] = [];
   #hasLastingOverlap = false;
+  /** The last `drain` gave up. Further steps could only hide why. */
+  #isStuck = false;
 
   constructor(clients: readonly SubjectClient[], turns: Turns, context: RunContext) {
     this.#context = context;
@@ -43,7 +45,7 @@ export class Stage {
 
   /** See `TakeProgramStep`. Throws OperationError if a program breaks its contract. */
   async take(step: ProgramStep, struck: () => void): Promise<void> {
-    if (this.#context.stopping) return;
+    if (this.#context.stopping || this.#isStuck) return;
     if ("packet" in step) return void this.#traps.push({ fault: step, struck, seen: 0 });
     if (isProgramFault(step)) struck();
     if (step.act === "all take turns") return this.#takeTurns();
@@ -54,7 +56,9 @@ export class Stage {
       else if (step.act === "expire") await expireSession(client, this.#context);
       else if (step.act === "disconnect") client.network.disconnect();
       else if (step.act === "resume") player.resume();
-      else player.want(step.act === "joins");
+      else if (step.act === "joins") player.want(true);
+      // A copy that leaves could end a wait that the program itself would never end.
+      else if (await this.#until(() => !this.#isStalled, this.#ms("passing"))) player.want(false);
     } else if (step.act === "outage") await this.#outage();
     else
       await this.#until(() => this.#overlaps, Math.max(this.#ms("passing"), this.#players[0]!.client.keepMs));
@@ -70,6 +74,7 @@ export class Stage {
       await this.#rest();
       next()?.want(false);
     }
+    this.#isStuck = !this.isEmpty;
   }
 
   /** The second round shows what the first has left behind, in ZooKeeper or in a copy. */
@@ -104,6 +109,12 @@ export class Stage {
     expiry.catch(() => {});
     this.#expiries.push(expiry);
     return "lose";
+  }
+
+  get #isStalled(): boolean {
+    return (
+      !this.isEmpty && !this.#players.some(({ hasTurn, client }) => hasTurn || client.network.isHindered)
+    );
   }
 
   get #overlaps(): boolean {
