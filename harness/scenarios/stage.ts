@@ -48,7 +48,7 @@ export class Stage {
     if (this.#context.stopping || this.#isStuck) return;
     if ("packet" in step) return void this.#traps.push({ fault: step, struck, seen: 0 });
     if (isProgramFault(step)) struck();
-    if (step.act === "all take turns") return this.#takeTurns();
+    if (step.act === "all take turns") return this.takeTurns(this.#ms("turn"));
     if ("client" in step) {
       const player = this.#players[step.client]!;
       const { client } = player;
@@ -77,12 +77,12 @@ export class Stage {
     this.#isStuck = !this.isEmpty;
   }
 
-  /** The second round shows what the first has left behind, in ZooKeeper or in a copy. */
-  async #takeTurns(): Promise<void> {
-    await this.drain(this.#ms("turn"));
+  /** Drains twice. The second round shows what the first has left behind, in ZooKeeper or in a copy. */
+  async takeTurns(patienceMs: number): Promise<void> {
+    await this.drain(patienceMs);
     if (!this.isEmpty || this.#hasLastingOverlap) return;
     for (const player of this.#players) player.want(true);
-    await this.drain(this.#ms("turn"));
+    await this.drain(patienceMs);
   }
 
   /** What clients see while all servers are down: nobody can connect, and no session expires. */

@@ -71,7 +71,7 @@ test("nothing that it has started outlives it", async () => {
   const { program, transcript } = await start(`sleep 1234 & echo $! >&2; ${echo}`);
   await program.request("start");
   await program.close();
-  const child = Number(/^\d+$/m.exec(readFileSync(transcript, "utf8"))?.[0]);
+  const child = Number(/^ +0\.000 (\d+)$/m.exec(readFileSync(transcript, "utf8"))?.[1]);
   expect(child).toBeGreaterThan(1);
   await expect.poll(() => isRunning(child)).toBe(false);
 });

@@ -78,7 +78,7 @@ export function withPrograms({ name, programs }: Workload, given: ProgramClients
       if (turns !== undefined) await client.start();
       else while (!worker.context.stopping) await task.turn(client, worker);
       return async () => {
-        await (turns === undefined ? task.settle(client, worker) : (draining ??= stage?.drain(Infinity)));
+        await (turns === undefined ? task.settle(client, worker) : (draining ??= stage?.takeTurns(Infinity)));
         client.noteUnanswered();
       };
     },
