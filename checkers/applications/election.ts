@@ -1,5 +1,11 @@
 import type { Event } from "../../model/index.ts";
-import { claimDraft, clientProcess, clientSessionDraft, oneLeader } from "../../model/recipes/index.ts";
+import {
+  claimDraft,
+  clientProcess,
+  clientSessionDraft,
+  type Guarantee,
+  oneLeader,
+} from "../../model/recipes/index.ts";
 import { epochOf } from "../../model/zxid.ts";
 import { type Overlap, checkOverlaps } from "../recipes/holders.ts";
 import { PromiseCheck } from "../promise-check.ts";
@@ -32,7 +38,7 @@ export function checkElection(history: ZookeeperHistory, options: ElectionOption
   return [owners.verdict === "holds" ? { ...owners, detail } : owners];
 }
 
-function unknown({ name, meaning }: typeof oneLeader, detail: string): Verdict {
+function unknown({ name, meaning }: Guarantee, detail: string): Verdict {
   return { name, meaning, verdict: "unknown", detail, findings: [], coverage: { examined: 0, skipped: 0 } };
 }
 

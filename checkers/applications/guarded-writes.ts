@@ -8,7 +8,7 @@ import { writesOf } from "../zookeeper/history/written.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
 import { HistoryFacts } from "../zookeeper/partial/facts.ts";
 import { referTo } from "../zookeeper/promises/describe.ts";
-import { type Candidacy, type ElectionOptions, type Ownership, isWithin } from "./ownership.ts";
+import { type SeenCandidacy, type ElectionOptions, type Ownership, isWithin } from "./ownership.ts";
 
 const isId = (session: string): boolean => session.startsWith("0x");
 
@@ -93,7 +93,7 @@ function candidatesKnown(
 function existence(
   history: ZookeeperHistory,
   { hasAllRequests }: ElectionOptions,
-): (candidacy: Candidacy, write: Step) => boolean {
+): (candidacy: SeenCandidacy, write: Step) => boolean {
   const facts = new HistoryFacts(history, []);
   const writes = history.positioned.filter(({ outcome, op }) => outcome === "ok" && op !== "closeSession");
   const aliveAt = new Map(writes.map(({ session, zxid }) => [session, zxid]));

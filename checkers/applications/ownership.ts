@@ -20,7 +20,7 @@ export interface ElectionOptions {
 type Sighting = Pick<Step, "zxid" | "reply">;
 
 /** One life of an ephemeral znode in an election. */
-export interface Candidacy {
+export interface SeenCandidacy {
   readonly znode: string;
   readonly number: number;
   /** Undefined if only lists show it. */
@@ -42,10 +42,10 @@ export interface GuardedWrite {
   readonly path: string;
   /** True if it only creates a znode that `guards` names. */
   readonly isSetup: boolean;
-  readonly lowest: Candidacy | undefined;
+  readonly lowest: SeenCandidacy | undefined;
   /** True if no unknown candidate can be before `lowest`. */
   readonly isPlaced: boolean;
-  readonly own: Candidacy | undefined;
+  readonly own: SeenCandidacy | undefined;
 }
 
 /** The order at one zxid. A multi may take the lock and write, or write and release it. */
@@ -53,11 +53,11 @@ const phases = { create: 0, write: 1, delete: 2, read: 3 } as const;
 
 /** Follows the znodes of an election in the order of the zxids, so clocks do not matter. O(n log n + n · waiters). */
 export class Ownership {
-  readonly candidacies: Candidacy[] = [];
+  readonly candidacies: SeenCandidacy[] = [];
   readonly writes: GuardedWrite[] = [];
   readonly #election: string;
   readonly #guards: readonly string[];
-  readonly #live = new Map<string, Candidacy>();
+  readonly #live = new Map<string, SeenCandidacy>();
   readonly #agenda: { zxid: Zxid; phase: number; apply: () => void }[] = [];
 
   constructor({ answered, watches, events }: ZookeeperHistory, { election, guards = [] }: ElectionOptions) {
@@ -126,7 +126,7 @@ export class Ownership {
     });
   }
 
-  #add(znode: string, czxid: Zxid | undefined, first: Step): Candidacy {
+  #add(znode: string, czxid: Zxid | undefined, first: Step): SeenCandidacy {
     const [number, sessions] = [this.#numberOf(znode)!, new Set<string>()];
     const candidacy = {
       znode,
@@ -165,7 +165,7 @@ export class Ownership {
     if (lowest?.sessions.has(step.session) === true) lowest.grants.push(step);
   }
 
-  #of(session: string): readonly Candidacy[] {
+  #of(session: string): readonly SeenCandidacy[] {
     return [...this.#live.values()].filter(({ sessions }) => sessions.has(session));
   }
 }
@@ -175,12 +175,12 @@ export function isWithin(path: string, root: string): boolean {
   return path === root || path.startsWith(childPath(root, ""));
 }
 
-function see(candidacy: Candidacy, sighting: Sighting): void {
+function see(candidacy: SeenCandidacy, sighting: Sighting): void {
   if (sighting.zxid > candidacy.last.zxid) candidacy.last = sighting;
 }
 
-function lowestOf(candidacies: Iterable<Candidacy>): Candidacy | undefined {
-  let lowest: Candidacy | undefined;
+function lowestOf(candidacies: Iterable<SeenCandidacy>): SeenCandidacy | undefined {
+  let lowest: SeenCandidacy | undefined;
   for (const each of candidacies) if (each.number < (lowest?.number ?? Infinity)) lowest = each;
   return lowest;
 }

@@ -7,7 +7,7 @@ import { type HistoryMoment, inOrderOfEvents } from "../zookeeper/history/moment
 import type { Step } from "../zookeeper/history/steps.ts";
 import { writesOf } from "../zookeeper/history/written.ts";
 import type { ZookeeperHistory } from "../zookeeper/history/zookeeper-history.ts";
-import type { Candidacy, ElectionOptions } from "./ownership.ts";
+import type { SeenCandidacy, ElectionOptions } from "./ownership.ts";
 
 /** An answer to a session that had every reason to act as the owner when it asked. */
 type Served = Pick<Step, "invokedAt" | "completedAt" | "zxid"> & { readonly isWrite: boolean };
@@ -27,7 +27,7 @@ export interface ImpliedTenure extends Tenure {
 /** The tenures in the order of their zxids. */
 export function impliedTenures(
   history: ZookeeperHistory,
-  candidacies: readonly Candidacy[],
+  candidacies: readonly SeenCandidacy[],
   options: ElectionOptions,
 ): readonly ImpliedTenure[] {
   const moments = groupBy([...inOrderOfEvents(history, history.open)], (moment) => partOf(moment).session);
@@ -44,7 +44,7 @@ function partOf(moment: HistoryMoment): { readonly session: string; readonly ser
 }
 
 function follow(
-  candidacy: Candidacy,
+  candidacy: SeenCandidacy,
   moments: readonly HistoryMoment[],
   { events }: ZookeeperHistory,
   { election, hasAllRequests = false }: ElectionOptions,
@@ -95,7 +95,7 @@ function follow(
 }
 
 /** True if the session gives up its znode here, or can tell that it is gone. */
-function ends({ znode, czxid }: Candidacy, moment: HistoryMoment, election: string): boolean {
+function ends({ znode, czxid }: SeenCandidacy, moment: HistoryMoment, election: string): boolean {
   if ("life" in moment) return moment.life.f === "session-expired";
   if ("watch" in moment) return moment.watch.type === "NodeDeleted" && moment.watch.path === znode;
   if ("other" in moment) return false;

@@ -1,5 +1,6 @@
 import { type Event, parentPath, sessionsProcess } from "../../model/index.ts";
 import {
+  type Guarantee,
   oneLeader,
   programOf,
   type ProgramStart,
@@ -37,10 +38,7 @@ export interface Overlap {
  * sessions had ended before, and its client steps down when it can know. Only a fencing token prevents harm in that time. A system
  * without sessions shows nothing of the kind, so durations decide there. O(n log n) if few tenures overlap.
  */
-export function checkHolders(
-  events: readonly Event[],
-  { name, meaning }: { readonly name: string; readonly meaning: string },
-): Verdict {
+export function checkHolders(events: readonly Event[], { name, meaning }: Guarantee): Verdict {
   const promise = new PromiseCheck(name, meaning);
   const tenures = tenuresIn(events);
   promise.checked(tenures.length);

@@ -9,6 +9,7 @@ import {
 } from "../../model/index.ts";
 import { readEvents } from "../zookeeper/history/read-events.ts";
 import type { Step } from "../zookeeper/history/steps.ts";
+import { writesOf } from "../zookeeper/history/written.ts";
 
 /** An ephemeral znode, and the first operation that shows it. */
 interface Ephemeral {
@@ -75,7 +76,7 @@ export class SessionEnds {
     if (outcome === "ok" && step.hasPosition && step.op !== "closeSession")
       this.#alive.set(session, step.invokedAt);
     if (outcome !== "ok" && outcome !== "unknown") return;
-    for (const { op, path, mode } of partsOf(step)) {
+    for (const { op, path, mode } of writesOf(step)) {
       if (op === "delete") {
         if (!this.#deletes.has(path)) this.#deletes.set(path, []);
         this.#deletes.get(path)!.push(step);
@@ -106,38 +107,35 @@ export class SessionEnds {
 
   #replay(step: Step): void {
     const { path, stat, children } = step;
-    if (step.error === "NoNode" && step.op !== "create") this.#isAbsent(path, step);
+    if (step.error === "NoNode" && step.op !== "create") this.#noteAbsence(path, step);
     if (step.outcome !== "ok") return;
-    for (const [i, part] of partsOf(step).entries()) {
-      if (part.op === "delete") this.#present.delete(part.path);
-      if (part.op !== "create") continue;
-      const result = step.results?.[i];
-      const created = result?.op === "create" ? result.path : step.created;
-      this.#isAbsent(created, step);
-      if (part.mode?.startsWith("ephemeral") === true) this.#isOwned(created, step.session, step);
+    for (const { op, path: written, mode } of writesOf(step)) {
+      if (op === "delete") this.#present.delete(written);
+      if (op === "create") this.#noteAbsence(written, step);
+      if (mode.startsWith("ephemeral")) this.#noteOwner(written, step.session, step);
     }
     if (step.readsTree && stat !== undefined && stat.ephemeralOwner !== noOwner)
-      this.#isOwned(path, stat.ephemeralOwner, step);
-    if (children !== undefined) this.#isListed(new Set(children.map((name) => childPath(path, name))), step);
+      this.#noteOwner(path, stat.ephemeralOwner, step);
+    if (children !== undefined) this.#noteList(new Set(children.map((name) => childPath(path, name))), step);
   }
 
-  #isListed(paths: ReadonlySet<string>, list: Step): void {
+  #noteList(paths: ReadonlySet<string>, list: Step): void {
     for (const path of this.#present.keys())
-      if (parentPath(path) === list.path && !paths.has(path)) this.#isAbsent(path, list);
+      if (parentPath(path) === list.path && !paths.has(path)) this.#noteAbsence(path, list);
     for (const path of paths) {
       const [creator, other] = this.#creators.get(path.slice(0, -sequenceDigits)) ?? [];
       if (!this.#present.has(path) && creator !== undefined && other === undefined)
-        this.#isOwned(path, creator, list);
+        this.#noteOwner(path, creator, list);
     }
   }
 
-  #isOwned(path: string, session: string, since: Step): void {
+  #noteOwner(path: string, session: string, since: Step): void {
     if (this.#present.get(path)?.session === session) return;
-    this.#isAbsent(path, since);
+    this.#noteAbsence(path, since);
     for (const znodes of [this.#present, this.#met]) znodes.set(path, { path, session, since });
   }
 
-  #isAbsent(path: string, seen: Step): void {
+  #noteAbsence(path: string, seen: Step): void {
     const znode = this.#present.get(path);
     if (znode === undefined) return;
     this.#present.delete(path);
@@ -155,13 +153,6 @@ export class SessionEnds {
       first?.index ?? seen.completedAt,
     );
   }
-}
-
-/** The operations of a multi, or else the request itself. */
-function partsOf(
-  step: Step,
-): readonly { readonly op: string; readonly path: string; readonly mode?: string | undefined }[] {
-  return step.op === "multi" ? step.operations : [step];
 }
 
 function lower(indexes: Map<string | undefined, number>, session: string, index: number): void {

@@ -12,18 +12,6 @@ import { clientOfProgram, type ProgramEvent, programProcess } from "./program-ev
  * - operations of the process "client-N" (client-operations.ts), which last while it waits for its turn.
  */
 
-/** The guarantee of an election, in the model and in the checker. */
-export const oneLeader = {
-  name: "OneLeader",
-  meaning: "Two clients lead at once only if the session of one has ended, and it cannot know that yet.",
-} as const;
-
-/** The same for a lock. */
-export const exclusion = {
-  name: "Exclusion",
-  meaning: "While one client holds the lock for writing, no other client with a live session holds it.",
-} as const;
-
 /** What a client says when it claims to lead, or to hold a lock. A program need not say any of it. */
 export type Claim = {
   /** Its fencing token. */

@@ -1,10 +1,20 @@
-/* What elections and locks guarantee besides exclusion (claims.ts). A model and a checker give their verdicts the same name. */
+/* What elections and locks guarantee. A model and a checker give their verdicts the same name. */
 
 /** The name of a verdict, and what it says in one sentence. */
 export interface Guarantee {
   readonly name: string;
   readonly meaning: string;
 }
+
+export const oneLeader: Guarantee = {
+  name: "OneLeader",
+  meaning: "Two clients lead at once only if the session of one has ended, and it cannot know that yet.",
+};
+
+export const exclusion: Guarantee = {
+  name: "Exclusion",
+  meaning: "While one client holds the lock for writing, no other client with a live session holds it.",
+};
 
 export const noHerd: Guarantee = {
   name: "NoHerd",

@@ -9,8 +9,8 @@ import {
   watchesProcess,
 } from "../../model/index.ts";
 import { clientSessionDraft, clientsOfSessions, programProcess } from "../../model/recipes/index.ts";
-import { Scene, service } from "./scene.ts";
-import { happeningOf, isWaiting } from "./sentences.ts";
+import { ElectionScene, service } from "./scene.ts";
+import { narrationOf, isWaiting } from "./sentences.ts";
 import type { Storyboard, StoryboardFrame } from "./storyboard.ts";
 
 /** The findings whose `path` is their election, and the others. */
@@ -42,16 +42,16 @@ export function electionStoryboard(given: readonly Event[], finding: Finding): S
   const history = withoutTakeovers(withNamedSessions(given, finding));
   const events = inCausalOrder(withinElection(history, finding));
   const role = events.some(({ f }) => f.startsWith("acquire")) ? "holding" : "leading";
-  const scene = new Scene(history);
+  const scene = new ElectionScene(history);
   for (const event of events) scene.take(event);
   const named = events.filter(({ index }) => finding.events.includes(index));
   const anchors = finding.kind === "no-progress" ? [...named, ...blockingCreation(scene)] : named;
   const told = events.filter(
-    (event) => scene.clientOf(event) !== undefined && happeningOf(event, role) !== undefined,
+    (event) => scene.clientOf(event) !== undefined && narrationOf(event, role) !== undefined,
   );
   const shown = withoutRepeats(eventsThatMatter(told, anchors, scene), scene);
   const marked = named.flatMap((event) => scene.clientOf(event) ?? []);
-  return { ...draw(events, shown, new Scene(history), role), marked };
+  return { ...draw(events, shown, new ElectionScene(history), role), marked };
 }
 
 /** In a capture, a session that is no candidate may be the culprit. It becomes a client, too. */
@@ -126,18 +126,24 @@ function pathOf({ value }: Event): string | undefined {
 }
 
 /** When everybody waits, the cause is with the znode at the head of the queue. */
-function blockingCreation({ znodes }: Scene): readonly Event[] {
+function blockingCreation({ znodes }: ElectionScene): readonly Event[] {
   const [head] = [...znodes].sort(([a], [b]) => (sequenceNumber(a) ?? 0) - (sequenceNumber(b) ?? 0));
   return head?.[1].creation === undefined ? [] : [head[1].creation];
 }
 
-function eventsThatMatter(told: readonly Event[], anchors: readonly Event[], scene: Scene): readonly Event[] {
+function eventsThatMatter(
+  told: readonly Event[],
+  anchors: readonly Event[],
+  scene: ElectionScene,
+): readonly Event[] {
   const begins = new Map<string | undefined, number>();
   for (const anchor of anchors.toSorted((a, b) => b.index - a.index)) {
     const client = scene.clientOf(anchor);
     const own = told.filter((event) => event.index <= anchor.index && scene.clientOf(event) === client);
     const created = own.findLast(({ f }) => f === "create") ?? anchor;
-    const asked = own.findLast(({ f, type, index }) => type === "invoke" && isWaiting(f) && index <= created.index);
+    const asked = own.findLast(
+      ({ f, type, index }) => type === "invoke" && isWaiting(f) && index <= created.index,
+    );
     begins.set(client, (asked ?? created).index);
   }
   const begin = Math.min(...begins.values());
@@ -158,10 +164,10 @@ function eventsThatMatter(told: readonly Event[], anchors: readonly Event[], sce
 }
 
 /** A client that polls is shown with its first two equal answers. */
-function withoutRepeats(events: readonly Event[], scene: Scene): readonly Event[] {
+function withoutRepeats(events: readonly Event[], scene: ElectionScene): readonly Event[] {
   const said = new Map<string | undefined, readonly string[]>();
   return events.filter((event, at) => {
-    const [client, { text }] = [scene.clientOf(event), happeningOf(event, "")!];
+    const [client, { text }] = [scene.clientOf(event), narrationOf(event, "")!];
     const [last = "", before = ""] = said.get(client) ?? [];
     said.set(client, [text, last]);
     return text !== last || text !== before || at === events.length - 1;
@@ -171,7 +177,7 @@ function withoutRepeats(events: readonly Event[], scene: Scene): readonly Event[
 function draw(
   events: readonly Event[],
   chosen: readonly Event[],
-  scene: Scene,
+  scene: ElectionScene,
   role: string,
 ): Omit<Storyboard, "marked"> {
   const leftOut = Math.max(0, chosen.length - 2 * keptAtEachEnd);
@@ -199,7 +205,7 @@ function draw(
     if (event.type === "invoke" && next > 0) sent.set(event, frames.length - 1);
     if (!isShown) continue;
     const lane = scene.clientOf(event)!;
-    const { text, isFault = false } = happeningOf(event, role)!;
+    const { text, isFault = false } = narrationOf(event, role)!;
     const frame = {
       ...still(`${lane} ${text}.`),
       title: `event ${event.index} at ${secondsOf(event)}`,

@@ -44,7 +44,7 @@ const troubles: ReadonlyMap<string, string | undefined> = new Map([
 const znodesMax = 12;
 
 /** The znodes and the clients of an election, as far as the events until now show them. */
-export class Scene {
+export class ElectionScene {
   readonly znodes: Map<string, Znode> = new Map();
   readonly #clients = new Map<string, Client>();
   readonly #owners: ReadonlyMap<string, Event["process"]>;

@@ -1,7 +1,7 @@
 import { type Event, fieldsOf, formatZxid, nodeName, watchesProcess } from "../../model/index.ts";
 
 /** What one event means for the reader, without its subject: "creates n-1". */
-export interface Happening {
+export interface Narration {
   readonly text: string;
   readonly isFault?: boolean;
 }
@@ -17,7 +17,7 @@ export function shortName(path: string): string {
     .replace(/(?<=\D)#/, "");
 }
 
-const eventsOfClients: { readonly [f: string]: Happening } = {
+const eventsOfClients: { readonly [f: string]: Narration } = {
   "believes-no-more": { text: "steps down" },
   "session-ended": { text: "loses its session, and is not told yet", isFault: true },
   "session-expired": { text: "is told that its session has expired", isFault: true },
@@ -35,7 +35,7 @@ export function isWaiting(f: string): boolean {
 }
 
 /** Undefined for an event that a reader need not see. `role` is "leading" or "holding". */
-export function happeningOf(event: Event, role: string): Happening | undefined {
+export function narrationOf(event: Event, role: string): Narration | undefined {
   const { process, type, f, value } = event;
   const { path, resumed, token } = fieldsOf(value);
   if (typeof process === "number") return type === "invoke" ? undefined : outcomeOf(event);
@@ -50,7 +50,7 @@ export function happeningOf(event: Event, role: string): Happening | undefined {
   return Object.hasOwn(eventsOfClients, f) ? eventsOfClients[f] : undefined;
 }
 
-function outcomeOf(event: Event): Happening {
+function outcomeOf(event: Event): Narration {
   const { type, f, value, error } = event;
   const { path, watch } = fieldsOf(value);
   const request = [f, typeof path === "string" && shortName(path), watch === true && "with a watch"]

@@ -29,8 +29,7 @@ import {
   type Players,
   type ServiceState,
 } from "../service/index.ts";
-import { oneLeader } from "../claims.ts";
-import { electionTurns, fencing, noHerd } from "../guarantees.ts";
+import { electionTurns, fencing, noHerd, oneLeader } from "../guarantees.ts";
 import { fairness } from "../liveness.ts";
 import {
   allowHerd,

@@ -27,8 +27,7 @@ import {
   wakesOne,
   type Variants,
 } from "../recipe.ts";
-import { exclusion } from "../claims.ts";
-import { lockTurns, noHerd } from "../guarantees.ts";
+import { exclusion, lockTurns, noHerd } from "../guarantees.ts";
 import { fairness } from "../liveness.ts";
 import type { Recipe } from "../script.ts";
 import { clientsOf, recipePresentation, treeOf, type Players, type ServiceState } from "../service/index.ts";
