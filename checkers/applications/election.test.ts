@@ -32,6 +32,11 @@ test.each<[string, string, string, Partial<ElectionOptions>?]>([
   ["a stolen lock", "violated", `${stolen}; ${write(1)}`],
   ["a stolen lock whose owner only pings", "violated", `${stolen}; c1 ping; c1 ping`],
   ["a stolen lock that is released later", "violated", `${stolen}; c1 delete /l`],
+  [
+    "a stolen lock, after a multi failed behind its check",
+    "violated",
+    `${take(1)}; c1 multi check /s 0, create /s; c2 delete /l; ${take(2)}; ${write(1)}`,
+  ],
   ["an owner that is notified", "holds", `${stolen}; c1 gets NodeDeleted /l zxid=4; ${write(1)}`],
   ["an owner that looks", "holds", `${stolen}; c1 exists /l; ${write(1)}`],
   ["a deleted predecessor", "violated", `${join(1)}; c2 delete ${candidate(0)}; ${join(2)}; ${write(1)}`],

@@ -32,7 +32,7 @@ export function checkElection(history: ZookeeperHistory, options: ElectionOption
   // The page needs these to draw who leads.
   const { hasAllRequests = false, clockErrorMs } = options;
   const evidence = { election, hasAllRequests, ...(clockErrorMs !== undefined && { clockErrorMs }) };
-  const owners = { ...checkOwners(history, tenures, options), evidence };
+  const owners = { ...checkOwners(history, tenures, ownership.candidacies, options), evidence };
   if (guards.length > 0) return [owners, checkGuardedWrites(history, ownership, options)];
   const detail = `${owners.detail}; without --guards, it is not judged who acts as the leader`;
   return [owners.verdict === "holds" ? { ...owners, detail } : owners];
@@ -45,11 +45,14 @@ function unknown({ name, meaning }: Guarantee, detail: string): Verdict {
 function checkOwners(
   history: ZookeeperHistory,
   tenures: readonly ImpliedTenure[],
+  candidacies: Ownership["candidacies"],
   options: ElectionOptions,
 ): Verdict {
   if (tenures.length === 0)
     return unknown(oneLeader, `the traffic shows no session that is told that it owns ${options.election}`);
   const promise = new PromiseCheck(oneLeader.name, oneLeader.meaning);
+  const untold = candidacies.filter(({ znode, grants }) => znode === options.election && grants.length === 0);
+  promise.notJudged("the traffic does not show how they began", untold.length);
   const overlaps: Overlap[] = [];
   for (const [at, older] of tenures.entries()) {
     const newer = tenures[at + 1];

@@ -25,6 +25,11 @@ export function checkGuardedWrites(
   );
   const [knowsCandidates, existsAt] = [candidatesKnown(history, options), existence(history, options)];
   const competitors = new Set(candidacies.flatMap(({ sessions }) => [...sessions]));
+  const preparesLayout = ({ op, mode, data, session, zxid }: Step): boolean =>
+    op === "create" &&
+    mode === "persistent" &&
+    !data &&
+    zxid < (candidacies.find(({ sessions }) => sessions.has(session))?.czxid ?? 0);
   for (const { step, path, isSetup, lowest, isPlaced, own } of writes) {
     const isFirst = own !== undefined && own === lowest;
     const owner = [...(lowest?.sessions ?? [])].find(isId);
@@ -35,6 +40,7 @@ export function checkGuardedWrites(
     const mayOwn =
       isFirst || lowest?.sessions.size === 0 || !(isId(step.session) || competitors.has(step.session));
     if (isFirst && isPlaced) promise.checked();
+    else if (preparesLayout(step)) promise.notJudged("a candidate may create empty znodes before it joins");
     else if (isSetup) promise.notJudged("anybody may create the guarded znode");
     else if (!isProven && mayOwn)
       promise.notJudged("the traffic does not show whether the writer was the owner");

@@ -105,7 +105,12 @@ function ends({ znode, czxid }: SeenCandidacy, moment: HistoryMoment, election: 
     written === znode && (op === "delete" || (op === "create" && step.outcome === "ok"));
   if (step.op === "closeSession" || writesOf(step).some(replaces)) return true;
   // That is how a fenced owner finds out.
-  if (step.op === "multi") return error !== undefined && step.operations.some(({ op }) => op === "check");
+  if (step.op === "multi") return error !== undefined && mayHaveFailedCheck(step);
   if (path === znode) return error === "NoNode" || (stat !== undefined && stat.czxid !== czxid);
   return path === election && (error === "NoNode" || children?.includes(nodeName(znode)) === false);
+}
+
+function mayHaveFailedCheck({ operations, results }: Step): boolean {
+  const failed = results?.findIndex((result) => result.op === "error" && result.error !== "ok") ?? -1;
+  return operations.some(({ op }, at) => op === "check" && (failed === -1 || at === failed));
 }

@@ -152,7 +152,7 @@ class OverlapJudge {
   #tooLong(overlap: Overlap, zombie: Tenure): BrokenPromise | undefined {
     if (this.#program === undefined) return undefined;
     const { sessionMs } = this.#program;
-    const awakeMs = this.#awakeMs(overlap, zombie, 0);
+    const awakeMs = this.#awakeMs(overlap, zombie, overlap.newer.begin.time);
     if (awakeMs <= graceTimeouts.silence * sessionMs) return undefined;
     const details = {
       overlap: this.#named(overlap, zombie),
@@ -185,8 +185,7 @@ class OverlapJudge {
     return located(overlap, { kind: "two-holders", details });
   }
 
-  #awakeMs(overlap: Overlap, { process }: Tenure, sinceNs: number): number {
-    const from = Math.max(sinceNs, overlap.newer.begin.time);
+  #awakeMs(overlap: Overlap, { process }: Tenure, from: number): number {
     return awakeFor({ from, to: this.#endNs(overlap) }, this.#frozen.get(process) ?? []) / 1e6;
   }
 

@@ -1,14 +1,24 @@
-import { type Event, pairOperations, fieldsOf, noOwner, nodeName, nameOfProcess } from "../../model/index.ts";
+import {
+  type Event,
+  type Operation,
+  pairOperations,
+  fieldsOf,
+  noOwner,
+  nodeName,
+  nameOfProcess,
+} from "../../model/index.ts";
 import {
   clientOfProgram,
   programOf,
   hindranceOf,
   isSettling,
+  isWaiting,
   tenuresIn,
   type Guarantee,
   type TurnGuarantees,
 } from "../../model/recipes/index.ts";
 import { unknownBlame } from "../blame.ts";
+import { groupBy } from "../group-by.ts";
 import { PromiseCheck } from "../promise-check.ts";
 import { hindered, type OwedAnswer, type OwnedZnode } from "../sentences/index.ts";
 import type { Verdict } from "../verdict.ts";
@@ -30,7 +40,7 @@ const nobodyWaits = "once all faults are undone, nobody waits forever";
 export function checkTurns(events: readonly Event[], { somebody, everybody }: TurnGuarantees): Verdict[] {
   const tenures = tenuresIn(events);
   const isDeadlock: IsBreach = ({ f, value }, { index }) =>
-    (f === "lead" || f.startsWith("acquire")) &&
+    isWaiting(f) &&
     !tenures.some(
       ({ key = value, begin, end }) =>
         key === value && begin.index < index && index < (end?.index ?? Infinity),
@@ -57,19 +67,23 @@ function checkWaits(
   const hindrance = hindranceOf(events);
   const znodes = ephemeralsAfter(events, end);
   const allNs = end.time - begin.time;
-  for (const { process, f, invocation, completion } of pairOperations(events)) {
-    if (typeof process !== "string") continue;
-    if (completion !== undefined && completion.index < begin.index) continue;
+  for (const { process, f, invocation, completion } of operationsOfClients(events, begin)) {
+    if (
+      completion !== undefined &&
+      completion.index < begin.index &&
+      !(isWaiting(f) && completion.type === "ok")
+    )
+      continue;
     promise.checked();
     if (completion !== undefined && completion.index < end.index) continue;
     if (!isBreach(invocation, end)) continue;
     const waitedNs = end.time - Math.max(begin.time, invocation.time);
     const late = 2 * waitedNs < allNs ? "still-busy" : undefined;
     const { waitsFor } = fieldsOf(invocation.value);
-    const awaited = typeof waitsFor === "string" ? waitsFor : whatProgramOwes(events, process, f);
+    const awaited = typeof waitsFor === "string" ? waitsFor : whatProgramOwes(events, String(process), f);
     promise.broken({
       kind: "no-progress",
-      details: { process, f, waitedNs, awaited, znodes },
+      details: { process: String(process), f, waitedNs, awaited, znodes },
       at: end,
       with: [invocation],
       blame: unknownBlame,
@@ -77,6 +91,31 @@ function checkWaits(
     });
   }
   return promise.verdict(what, "operations");
+}
+
+/** How often a client may fail to get its turn after all faults are undone. An old session or an old request may cause that. */
+const failuresMax = 2;
+
+type ClientOperation = Pick<Operation, "process" | "f" | "invocation"> & {
+  readonly completion?: Event | undefined;
+};
+
+/** If a client's attempts to get its turn keep failing, they count as one operation that does not end. */
+function operationsOfClients(events: readonly Event[], settling: Event): readonly ClientOperation[] {
+  const operations = pairOperations(events).filter(({ process }) => typeof process === "string");
+  const waits = groupBy(
+    operations.filter(({ f }) => isWaiting(f)),
+    ({ process }) => process,
+  );
+  const futile = [...waits.values()]
+    .map((own) => own.slice(own.findLastIndex(({ completion }) => completion?.type === "ok") + 1))
+    .filter(
+      (failed) =>
+        failed.filter(({ completion }) => (completion?.index ?? 0) > settling.index).length > failuresMax,
+    );
+  const merged = new Set(futile.flat());
+  const endless = futile.map(([first]) => ({ ...first!, completion: undefined }));
+  return [...endless, ...operations.filter((each) => !merged.has(each))];
 }
 
 /** What a client waits for, in the terms of the contract with programs; undefined for our own clients. */

@@ -86,6 +86,7 @@ test.each([
   [`${programs} lead3`, "unknown"],
   [`${programs} told1 lead2 second3 resign1`, "holds"],
   [`${programs} told1 lead2 second5 resign1`, "unaware-holder"],
+  [`${programs} told1 second5 lead2 resign1`, "unaware-holder"],
   [`${programs} ended1 lead2 second7 resign1`, "holds"],
   [`${programs} ended1 lead2 second9 resign1`, "unaware-holder"],
 ])("%s: %s", (words, expected) => {

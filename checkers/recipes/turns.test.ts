@@ -42,3 +42,15 @@ test.each<[string, WatchEventType, number[], string]>([
   );
   expect(checkHerd(events, () => true).verdict).toBe(verdict);
 });
+
+test.each([
+  [["fail", "fail"], "holds"],
+  [["fail", "info", "fail"], "violated"],
+  [["fail", "fail", "fail", "ok"], "holds"],
+] as const)("attempts that end with %j: %s", (ends, verdict) => {
+  const attempts = ends.flatMap((end) =>
+    (["invoke", end] as const).map((type) => ({ process: "client-1", type, f: "acquire", value: null })),
+  );
+  const events = history(settlingDraft("settling"), ...attempts, settlingDraft("settled"));
+  expect(checkTurns(events, lockTurns).map((each) => each.verdict)).toEqual([verdict, verdict]);
+});

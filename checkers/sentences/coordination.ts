@@ -99,8 +99,9 @@ export const coordinationSentences: Sentences<CoordinationDetails> = {
     `while ${nameOfProcess(holder)} held it since ${eventName(since)}` +
     (valuesName === "owner" ? "; the values name the owners, as each belongs to one process" : ""),
   "no-progress": ({ process, f, waitedNs, awaited, znodes }) =>
-    `${nameOfProcess(process)}'s ${f} has not ended after ${seconds(waitedNs / 1e6)} without a fault` +
-    (awaited === undefined ? "" : `: ${waitsFor(process, awaited)}`) +
+    `${nameOfProcess(process)} still waits ${/^(?:lead|acquire)/.test(f) ? "for its turn" : `in ${f}`}, ` +
+    `${seconds(waitedNs / 1e6)} after all faults have ended` +
+    (awaited === undefined ? "" : `. ${waitsFor(process, awaited)}`) +
     (znodes.length === 0 ? "" : `. Ephemeral znodes at the end: ${withOwners(znodes)}`),
 };
 
@@ -109,7 +110,7 @@ function both({ older, newer, role }: NamedOverlap): string {
 }
 
 function waitsFor(client: string, awaited: string | OwedAnswer): string {
-  if (typeof awaited === "string") return `it waits for ${awaited}`;
+  if (typeof awaited === "string") return `It waits for ${awaited}`;
   const { command, request } = awaited;
   const what =
     request === undefined ? "has joined, and never says that it leads" : `does not answer ${request}`;

@@ -44,7 +44,7 @@ test("long data are cut", () => {
 });
 
 test.each([
-  [0, /without a fault$/],
+  [0, /have ended$/],
   [8, /n7 \(session 0x7\)$/],
   [50, /\), and 42 more$/],
 ])("a client that waits forever is reported with a few of %i znodes", (count, end) => {

@@ -57,8 +57,8 @@ export class SubjectClient {
   #copy = 0;
   #done = 0;
   #hasStarted = false;
-  /** How long the first start has taken so far. */
-  #startingMs = 0;
+  /** When the first start must have succeeded, in ns of the run. */
+  #startDueNs: number | undefined;
   #failure: OperationError | undefined;
 
   private constructor(worker: Worker, options: SubjectOptions, network: ClientNetwork) {
@@ -327,11 +327,13 @@ export class SubjectClient {
   async #firstAnswer(program: SubjectProgram): Promise<SubjectAnswer | undefined> {
     let isOver = false;
     const first = program.request("start").finally(() => (isOver = true));
-    for (; !isOver && this.#startingMs < startMs; this.#startingMs += sliceMs)
-      await this.#worker.context.sleep(sliceMs);
+    const { context } = this.#worker;
+    const dueNs = (this.#startDueNs ??= context.now() + startMs * 1e6);
+    do await context.sleep(sliceMs);
+    while (!isOver && context.now() < dueNs);
     const answer = isOver ? await first : undefined;
     if (answer?.ok === true) this.#hasStarted = true;
-    else if (this.#startingMs >= startMs) {
+    else if (context.now() >= dueNs) {
       const what = answer === undefined ? "has not answered" : `answered ${JSON.stringify(answer)}`;
       this.#failure ??= new OperationError(
         "program",
@@ -368,7 +370,8 @@ export class SubjectClient {
   }
 
   #believe(believes: boolean, token?: number): void {
-    if (believes === this.#believes) return;
+    // A lock may be announced first, and get its token with the answer.
+    if (believes === this.#believes && !(believes && token !== undefined)) return;
     this.#believes = believes;
     this.tell(believes ? "believes" : "believes-no-more", token === undefined ? null : { token });
   }

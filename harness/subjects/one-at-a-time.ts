@@ -35,12 +35,15 @@ export function oneAtATime(take: "acquire" | "lead", give: "release" | "leave"):
       await client.pause(forMs);
       if (!context.stopping) await giveBack(client);
     },
-    async settle(client) {
+    async settle(client, { context }) {
       await client.finish();
       // This includes a client that reports a lost connection, because its session may still own the lock.
       if (client.hasAcquired) await giveBack(client);
       // A candidate that has lost the lead still takes part, and eventually leads again.
-      if ((await client.perform(take)) !== undefined) await giveBack(client);
+      while (!context.stopping) {
+        if ((await client.perform(take)) !== undefined) return giveBack(client);
+        await client.pause(holdMs);
+      }
     },
   };
 }

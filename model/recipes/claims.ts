@@ -12,6 +12,11 @@ import { clientOfProgram, type ProgramEvent, programProcess } from "./program-ev
  * - operations of the process "client-N" (client-operations.ts), which last while it waits for its turn.
  */
 
+/** True for the operations in which a client waits for its turn. */
+export function isWaiting(f: string): boolean {
+  return f === "lead" || f.startsWith("acquire");
+}
+
 /** What a client says when it claims to lead, or to hold a lock. A program need not say any of it. */
 export type Claim = {
   /** Its fencing token. */

@@ -8,9 +8,14 @@ import {
   sequenceNumber,
   watchesProcess,
 } from "../../model/index.ts";
-import { clientSessionDraft, clientsOfSessions, programProcess } from "../../model/recipes/index.ts";
+import {
+  clientSessionDraft,
+  clientsOfSessions,
+  isWaiting,
+  programProcess,
+} from "../../model/recipes/index.ts";
 import { ElectionScene, service } from "./scene.ts";
-import { narrationOf, isWaiting } from "./sentences.ts";
+import { narrationOf } from "./sentences.ts";
 import type { Storyboard, StoryboardFrame } from "./storyboard.ts";
 
 /** The findings whose `path` is their election, and the others. */
@@ -104,7 +109,7 @@ function inCausalOrder(events: readonly Event[]): readonly Event[] {
   const invocations = invocationsOf(events);
   const placeOf = (event: Event): number => {
     const { index, time } = invocations.get(event) ?? event;
-    const removes = event.type === "ok" && (event.f === "delete" || event.f === "closeSession");
+    const removes = event.f === "delete" || event.f === "closeSession";
     return removes && event.time - time < pauseNs ? index : event.index;
   };
   return events.toSorted((a, b) => placeOf(a) - placeOf(b));
@@ -201,13 +206,14 @@ function draw(
     if (isShown && next === 0) frames.push(still(`The state at ${secondsOf(event)}`));
     if (isShown && next === keptAtEachEnd && leftOut > 0)
       frames.push(still(`${leftOut} events are left out.`));
+    const remark = isShown ? remarkOn(event, scene) : "";
     scene.take(event);
     if (event.type === "invoke" && next > 0) sent.set(event, frames.length - 1);
     if (!isShown) continue;
     const lane = scene.clientOf(event)!;
     const { text, isFault = false } = narrationOf(event, role)!;
     const frame = {
-      ...still(`${lane} ${text}.`),
+      ...still(`${lane} ${text}.${remark}`),
       title: `event ${event.index} at ${secondsOf(event)}`,
       lane,
       isFault,
@@ -221,6 +227,15 @@ function draw(
     arrows,
     frames: frames.length === 0 ? [still("No client took part.")] : frames,
   };
+}
+
+/** What the client cannot see in a reply. */
+function remarkOn(event: Event, before: ElectionScene): string {
+  if (event.type !== "ok") return "";
+  if (event.f.endsWith("getChildren") && before.isOutdated(event))
+    return " This reply is late: the list has changed since.";
+  const owner = event.f === "delete" ? before.ownerOf(pathOf(event) ?? "") : undefined;
+  return owner === undefined || owner === before.clientOf(event) ? "" : ` That znode belongs to ${owner}.`;
 }
 
 /** What follows at once from a client's last step belongs to that step. */
@@ -244,7 +259,8 @@ function arrowsOf(
   if (process === watchesProcess) return [reply];
   if (typeof process !== "number") return [];
   const request = { ...reply, from: lane, to: service, sent };
-  return type === "info" ? [{ ...request, lost: true }] : [request, reply];
+  // A history does not say whether the request or the reply was lost.
+  return type === "info" ? [{ ...request, lost: true, text: `${f}, or its reply` }] : [request, reply];
 }
 
 function secondsOf({ time }: Event): string {

@@ -11,8 +11,8 @@ import {
   sequenceNumber,
   watchesProcess,
 } from "../../model/index.ts";
-import { clientsOfSessions } from "../../model/recipes/index.ts";
-import { isWaiting, shortName } from "./sentences.ts";
+import { clientsOfSessions, isWaiting } from "../../model/recipes/index.ts";
+import { shortName } from "./sentences.ts";
 
 /** The lane and the box of the servers. */
 export const service = "ZooKeeper";
@@ -63,6 +63,18 @@ export class ElectionScene {
   }: Pick<Event, "process"> & { readonly session?: string | undefined }): string | undefined {
     const own = /^(?:client|program)-\d/.test(String(process)) ? process : this.#owners.get(session ?? "");
     return own === undefined ? undefined : nameOfProcess(own);
+  }
+
+  /** The client that owns a znode now; undefined if none does. */
+  ownerOf(path: string): string | undefined {
+    return this.clientOf({ process: 0, session: this.znodes.get(path)?.session });
+  }
+
+  /** True if a list is older than what somebody has seen, and has a znode that is gone. */
+  isOutdated({ value, zxid = Infinity }: Event): boolean {
+    const { path, children } = fieldsOf(value);
+    if (zxid >= this.#zxid || !Array.isArray(children)) return false;
+    return children.some((name) => !this.znodes.has(childPath(String(path), String(name))));
   }
 
   take(event: Event): void {
@@ -151,7 +163,7 @@ export class ElectionScene {
     const { session, creation } = this.znodes.get(path)!;
     const watchers = [...this.#clients].filter(([, { watches }]) => watches.has(path)).map(([name]) => name);
     const notes: string[] = [];
-    if (session !== undefined) notes.push(`owner ${this.clientOf({ process: 0, session }) ?? session}`);
+    if (session !== undefined) notes.push(`owner ${this.ownerOf(path) ?? session}`);
     else if (creation !== undefined) notes.push("persistent");
     if (creation?.type === "info") notes.push("its create got no reply");
     if (watchers.length > 0) notes.push(`watched by ${watchers.join(", ")}`);

@@ -1,4 +1,5 @@
 import { type Event, fieldsOf, formatZxid, nodeName, watchesProcess } from "../../model/index.ts";
+import { isWaiting } from "../../model/recipes/index.ts";
 
 /** What one event means for the reader, without its subject: "creates n-1". */
 export interface Narration {
@@ -28,11 +29,6 @@ const eventsOfClients: { readonly [f: string]: Narration } = {
   mended: { text: "can reach the servers again" },
   killed: { text: "dies", isFault: true },
 };
-
-/** True for the operations in which a client waits for its turn. */
-export function isWaiting(f: string): boolean {
-  return f === "lead" || f.startsWith("acquire");
-}
 
 /** Undefined for an event that a reader need not see. `role` is "leading" or "holding". */
 export function narrationOf(event: Event, role: string): Narration | undefined {

@@ -1,4 +1,4 @@
-import type { Command } from "commander";
+import { type Command, InvalidArgumentError } from "commander";
 import type { Format } from "../../../checkers/index.ts";
 import {
   resultsOption,
@@ -63,7 +63,11 @@ export function defineCheck(command: Command): void {
     .option(
       "--election <path>",
       "for captures and runs of --app: judge the election or lock at this znode",
-      parseZnodePath,
+      (path: string, before: string | undefined) => {
+        if (before !== undefined)
+          throw new InvalidArgumentError("expected one election; check each by itself");
+        return parseZnodePath(path);
+      },
     )
     .option(
       "--guards <path>",

@@ -1,5 +1,5 @@
 import type { Event } from "../../../../model/history/index.ts";
-import { isWaiting } from "../../../election/index.ts";
+import { isWaiting } from "../../../../model/recipes/index.ts";
 import { brief, result } from "../../../text/event-text.ts";
 import { visible } from "../../common/text.tsx";
 import type { History } from "./history.ts";

@@ -1,6 +1,5 @@
 import { type Event, nameOfProcess } from "../../../../model/history/index.ts";
-import { tenuresIn } from "../../../../model/recipes/index.ts";
-import { isWaiting } from "../../../election/index.ts";
+import { isWaiting, tenuresIn } from "../../../../model/recipes/index.ts";
 import { faultIntervals, lettersIn, withServerNames } from "../../../text/fault-intervals.ts";
 import type { History } from "../history/history.ts";
 
