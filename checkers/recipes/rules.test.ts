@@ -284,7 +284,7 @@ const rules: Record<RecipeKind, RecipeRule> = {
   "no-progress": [
     checkProgress,
     ["it ends too late", "progress: no-progress 0,2", during(call("acquire"), settling, settled())],
-    ["it ends in time", "ok 1", call("acquire"), settling, call("acquire"), settled()],
+    ["it ends in time", "ok 2", call("acquire"), settling, call("acquire"), settled()],
     ["it has had half the time", "progress: no-progress 1,2", settling, waits(15), settled()],
     ["it has had less", "progress: no-progress? 1,2", settling, waits(16), settled()],
     ["a busy machine", "progress: no-progress? 0,2", waits(0), settling, settled("busy")],
