@@ -1,5 +1,11 @@
 import type { Event } from "../../model/index.ts";
-import { claimDraft, clientProcess, clientSessionDraft, oneLeader } from "../../model/recipes/index.ts";
+import {
+  claimDraft,
+  clientProcess,
+  clientSessionDraft,
+  type Guarantee,
+  oneLeader,
+} from "../../model/recipes/index.ts";
 import { epochOf } from "../../model/zxid.ts";
 import { type Overlap, checkOverlaps } from "../recipes/holders.ts";
 import { PromiseCheck } from "../promise-check.ts";
@@ -26,24 +32,27 @@ export function checkElection(history: ZookeeperHistory, options: ElectionOption
   // The page needs these to draw who leads.
   const { hasAllRequests = false, clockErrorMs } = options;
   const evidence = { election, hasAllRequests, ...(clockErrorMs !== undefined && { clockErrorMs }) };
-  const owners = { ...checkOwners(history, tenures, options), evidence };
+  const owners = { ...checkOwners(history, tenures, ownership.candidacies, options), evidence };
   if (guards.length > 0) return [owners, checkGuardedWrites(history, ownership, options)];
   const detail = `${owners.detail}; without --guards, it is not judged who acts as the leader`;
   return [owners.verdict === "holds" ? { ...owners, detail } : owners];
 }
 
-function unknown({ name, meaning }: typeof oneLeader, detail: string): Verdict {
+function unknown({ name, meaning }: Guarantee, detail: string): Verdict {
   return { name, meaning, verdict: "unknown", detail, findings: [], coverage: { examined: 0, skipped: 0 } };
 }
 
 function checkOwners(
   history: ZookeeperHistory,
   tenures: readonly ImpliedTenure[],
+  candidacies: Ownership["candidacies"],
   options: ElectionOptions,
 ): Verdict {
   if (tenures.length === 0)
     return unknown(oneLeader, `the traffic shows no session that is told that it owns ${options.election}`);
   const promise = new PromiseCheck(oneLeader.name, oneLeader.meaning);
+  const untold = candidacies.filter(({ znode, grants }) => znode === options.election && grants.length === 0);
+  promise.notJudged("the traffic does not show how they began", untold.length);
   const overlaps: Overlap[] = [];
   for (const [at, older] of tenures.entries()) {
     const newer = tenures[at + 1];

@@ -1,5 +1,6 @@
 import { type Event, parentPath, sessionsProcess } from "../../model/index.ts";
 import {
+  type Guarantee,
   oneLeader,
   programOf,
   type ProgramStart,
@@ -37,10 +38,7 @@ export interface Overlap {
  * sessions had ended before, and its client steps down when it can know. Only a fencing token prevents harm in that time. A system
  * without sessions shows nothing of the kind, so durations decide there. O(n log n) if few tenures overlap.
  */
-export function checkHolders(
-  events: readonly Event[],
-  { name, meaning }: { readonly name: string; readonly meaning: string },
-): Verdict {
+export function checkHolders(events: readonly Event[], { name, meaning }: Guarantee): Verdict {
   const promise = new PromiseCheck(name, meaning);
   const tenures = tenuresIn(events);
   promise.checked(tenures.length);
@@ -154,7 +152,7 @@ class OverlapJudge {
   #tooLong(overlap: Overlap, zombie: Tenure): BrokenPromise | undefined {
     if (this.#program === undefined) return undefined;
     const { sessionMs } = this.#program;
-    const awakeMs = this.#awakeMs(overlap, zombie, 0);
+    const awakeMs = this.#awakeMs(overlap, zombie, overlap.newer.begin.time);
     if (awakeMs <= graceTimeouts.silence * sessionMs) return undefined;
     const details = {
       overlap: this.#named(overlap, zombie),
@@ -187,8 +185,7 @@ class OverlapJudge {
     return located(overlap, { kind: "two-holders", details });
   }
 
-  #awakeMs(overlap: Overlap, { process }: Tenure, sinceNs: number): number {
-    const from = Math.max(sinceNs, overlap.newer.begin.time);
+  #awakeMs(overlap: Overlap, { process }: Tenure, from: number): number {
     return awakeFor({ from, to: this.#endNs(overlap) }, this.#frozen.get(process) ?? []) / 1e6;
   }
 
