@@ -4,6 +4,12 @@ export { ProtocolError } from "./errors.ts";
 export { askServer, parseServerStatus, type ServerStatus } from "./four-letter-words.ts";
 export * from "./disk/index.ts";
 
-export { grantedSession, type Packet, PacketSplitter, type Piece, requestNames } from "./packet-splitter.ts";
+export {
+  grantedSession,
+  type ClientPacket,
+  PacketSplitter,
+  type Piece,
+  requestNames,
+} from "./packet-splitter.ts";
 
 export { sendLoneCheck } from "./lone-check.ts";

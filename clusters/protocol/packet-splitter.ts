@@ -13,11 +13,11 @@ const names: ReadonlyMap<number, string> = new Map(
     .map(([name, code]) => [code, name.replace(/2$/, "")]),
 );
 
-/** The values of `Packet.op` for requests and replies. */
+/** The values of `ClientPacket.op` for requests and replies. */
 export const requestNames: readonly string[] = [...new Set(names.values())];
 
 /** A request, its reply, or a watch event, whose `op` is "watch". */
-export interface Packet {
+export interface ClientPacket {
   readonly kind: "request" | "reply" | "event";
   readonly op: string;
   readonly setsWatch?: boolean;
@@ -26,7 +26,7 @@ export interface Packet {
 /** Bytes to pass on. Handshakes, pings and whatever is not ZooKeeper's protocol in plain text have no `packet`. */
 export interface Piece {
   readonly bytes: Buffer;
-  readonly packet?: Packet | undefined;
+  readonly packet?: ClientPacket | undefined;
 }
 
 /** Cuts the two streams of a client's connection into whole packets, without changing a byte. */
@@ -61,7 +61,7 @@ export class PacketSplitter {
     return pieces;
   }
 
-  #request(bytes: Buffer): Packet | undefined {
+  #request(bytes: Buffer): ClientPacket | undefined {
     const op = names.get(bytes.readInt32BE(8));
     if (op === undefined) return undefined;
     this.#asked.set(bytes.readInt32BE(4), op);
@@ -72,7 +72,7 @@ export class PacketSplitter {
     };
   }
 
-  #reply(bytes: Buffer): Packet | undefined {
+  #reply(bytes: Buffer): ClientPacket | undefined {
     const xid = bytes.readInt32BE(4);
     if (xid === specialXid.event) return { kind: "event", op: "watch" };
     const op = this.#asked.get(xid);

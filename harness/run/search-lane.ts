@@ -6,7 +6,7 @@ import { RunContext } from "../clients/run-context.ts";
 import { makeWorker } from "../clients/worker.ts";
 import type { ProgramStep } from "../faults/program-steps.ts";
 import { Stage } from "../scenarios/stage.ts";
-import type { Place, Trial } from "../scenarios/trials.ts";
+import type { FaultPlace, FaultTrial } from "../scenarios/trials.ts";
 import { SubjectClient } from "../subjects/client.ts";
 import { runCheck } from "../workloads/checks.ts";
 import { createIfAbsent } from "../clients/create-if-absent.ts";
@@ -20,7 +20,7 @@ export interface Played {
   /** `missed`: nothing went wrong, but the packet at which a fault should strike never came. */
   readonly outcome: "passed" | "missed" | "stuck" | "violated";
   /** The packets after its last fault. */
-  readonly places: readonly Place[];
+  readonly places: readonly FaultPlace[];
 }
 
 /** How many trials a lane remembers, because they may have prepared a failure. */
@@ -92,10 +92,10 @@ export class Lane {
     await Promise.all(this.#clients.map((client) => client.start()));
   }
 
-  async play({ steps, faults }: Trial): Promise<Played> {
+  async play({ steps, faults }: FaultTrial): Promise<Played> {
     this.#recorder.beginTrial();
     this.recent = [...this.recent, steps].slice(-recentMax);
-    const places: Place[] = [];
+    const places: FaultPlace[] = [];
     const waiting = new Set(faults);
     for (const [at, step] of steps.entries()) {
       const counts = new Map<string, number>();

@@ -4,7 +4,13 @@ import { join } from "node:path";
 import { RunDirectory, type RunManifest, renderRun } from "../../results/index.ts";
 import { describeSearch } from "../../results/text/index.ts";
 import { type ProgramStep, copiesIn, formatProgramStep } from "../faults/program-steps.ts";
-import { type Trial, TrialQueue, scenariosFor, takeTurns, withOneMoreFault } from "../scenarios/trials.ts";
+import {
+  type FaultTrial,
+  TrialQueue,
+  scenariosFor,
+  takeTurns,
+  withOneMoreFault,
+} from "../scenarios/trials.ts";
 import { duration, noProgress } from "../terminal/progress.ts";
 import { type PreparedRun, prepareRun } from "./prepare.ts";
 import { type RunEnvironment, type RunResult, performRun } from "./run.ts";
@@ -25,7 +31,7 @@ const pausedMsMax = 20_000;
 const trialMsMax = 600_000;
 
 /** The first requests of a copy differ from later ones, so a lane begins with this. */
-const warmUp: Trial = {
+const warmUp: FaultTrial = {
   scenario: "all join at once",
   steps: [takeTurns],
   faults: [],
@@ -37,7 +43,7 @@ const warmUp: Trial = {
 const raceRounds = 12;
 
 /** The schedules that may show a lane's failure again, the shortest first. It may need used copies, or luck. */
-function repetitionsOf({ steps, from }: Trial, { recent }: Lane): readonly (readonly ProgramStep[])[] {
+function repetitionsOf({ steps, from }: FaultTrial, { recent }: Lane): readonly (readonly ProgramStep[])[] {
   const rounds = Array.from({ length: from === Infinity ? 2 : raceRounds }, () => steps);
   return [steps, ...[[steps], recent, rounds].map((trials) => [takeTurns, ...trials.flat()])];
 }
@@ -165,7 +171,7 @@ class Search {
     }
   }
 
-  async #try(lane: Lane, trial: Trial): Promise<boolean> {
+  async #try(lane: Lane, trial: FaultTrial): Promise<boolean> {
     this.#playing++;
     let played = await lane.play(trial);
     if (played.outcome === "missed") played = await lane.play(trial);
@@ -180,7 +186,7 @@ class Search {
   }
 
   /** Examines a suspicion, if there is one. Copies that were only slow have finished in the meantime. */
-  async #passes(lane: Lane, trial: Trial, { outcome }: Played): Promise<boolean> {
+  async #passes(lane: Lane, trial: FaultTrial, { outcome }: Played): Promise<boolean> {
     if (outcome === "passed" || outcome === "missed") return !this.#isAborted;
     const { cluster, spec } = this.#run;
     const recovers = async (): Promise<boolean> =>
@@ -198,7 +204,7 @@ class Search {
     return false;
   }
 
-  async #confirm(trial: Trial, steps: readonly ProgramStep[]): Promise<void> {
+  async #confirm(trial: FaultTrial, steps: readonly ProgramStep[]): Promise<void> {
     this.#isConfirming = true;
     const what = [trial.scenario, ...trial.faults.map(formatProgramStep)].join("; ");
     this.#environment.progress.note(`repeating a suspicious trial with fresh copies: ${what}`);
@@ -210,7 +216,7 @@ class Search {
   }
 
   async #runAfresh(
-    trial: Trial,
+    trial: FaultTrial,
     steps: readonly ProgramStep[],
     tried: readonly number[],
   ): Promise<RunResult> {
@@ -226,7 +232,7 @@ class Search {
     return performRun(run, { ...this.#environment, progress: noProgress, report: false, search });
   }
 
-  #summary({ scenario, faults }: Trial, tried: readonly number[]): FaultSearch {
+  #summary({ scenario, faults }: FaultTrial, tried: readonly number[]): FaultSearch {
     const share = (i: number): FaultSearch["pairs"] => ({ tried: tried[i]!, of: this.#queue.totals[i]! });
     return {
       scenarios: share(0),

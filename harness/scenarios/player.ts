@@ -1,4 +1,4 @@
-import type { Packet } from "../../clusters/index.ts";
+import type { ClientPacket } from "../../clusters/index.ts";
 import type { RunContext } from "../clients/run-context.ts";
 import type { SubjectClient } from "../subjects/client.ts";
 import type { Turns } from "../subjects/task.ts";
@@ -39,7 +39,7 @@ export class Player {
     this.client.network.resume();
   }
 
-  saw({ kind, setsWatch }: Packet): void {
+  saw({ kind, setsWatch }: ClientPacket): void {
     this.#activeNs = this.#context.now();
     if (kind === "event") this.#isWatching = false;
     else this.#isWatching ||= setsWatch === true;

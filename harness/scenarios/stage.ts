@@ -1,4 +1,4 @@
-import type { Packet } from "../../clusters/index.ts";
+import type { ClientPacket } from "../../clusters/index.ts";
 import type { RunContext } from "../clients/run-context.ts";
 import { type PacketFault, type ProgramStep, isProgramFault } from "../faults/program-steps.ts";
 import type { Fate } from "../subjects/client-network.ts";
@@ -93,7 +93,7 @@ export class Stage {
     for (const { network } of clients) network.resume();
   }
 
-  #fateOf(number: number, packet: Packet): Fate {
+  #fateOf(number: number, packet: ClientPacket): Fate {
     const player = this.#players[number]!;
     player.saw(packet);
     const name = `${packet.op} ${packet.kind}`;

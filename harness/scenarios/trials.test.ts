@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import { formatStep, parseStep } from "../faults/step-text.ts";
-import { type Trial, TrialQueue, scenariosFor, withOneMoreFault } from "./trials.ts";
+import { type FaultTrial, TrialQueue, scenariosFor, withOneMoreFault } from "./trials.ts";
 
 const election = { take: "lead", give: "leave" } as const;
 const scenarios = scenariosFor(election, 3);
 const singles = withOneMoreFault(scenarios[0]!, [{ at: 1, client: 1, packet: "exists request", nth: 1 }]);
-const textOf = ({ steps }: Trial): string => steps.map(formatStep).join(", ");
+const textOf = ({ steps }: FaultTrial): string => steps.map(formatStep).join(", ");
 
 test("a request is lost, is delayed beyond the next step, and meets the end of its session", () => {
   const rest = "c0 joins, c1 leaves, all take turns";

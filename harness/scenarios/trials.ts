@@ -8,7 +8,7 @@ import type { Turns } from "../subjects/task.ts";
  */
 
 /** A scenario with some faults among its steps. */
-export interface Trial {
+export interface FaultTrial {
   readonly scenario: string;
   readonly steps: readonly ProgramStep[];
   /** The steps that were added to the scenario as faults. */
@@ -20,7 +20,7 @@ export interface Trial {
 }
 
 /** A packet that was seen during the step `at`. */
-export interface Place extends Omit<PacketFault, "act"> {
+export interface FaultPlace extends Omit<PacketFault, "act"> {
   readonly at: number;
 }
 
@@ -28,7 +28,7 @@ export interface Place extends Omit<PacketFault, "act"> {
 export const takeTurns: ProgramStep = { do: "program", act: "all take turns" };
 
 /** The scenarios for at most this many copies, without faults. */
-export function scenariosFor({ take }: Turns, copies: number): readonly Trial[] {
+export function scenariosFor({ take }: Turns, copies: number): readonly FaultTrial[] {
   const [two, three] = ["c0 joins, c1 joins", "c0 joins, c1 joins, c2 joins"];
   // Nobody can be asked to stop waiting for a lock.
   const middleGoes = take === "lead" ? "c1 leaves" : "expire c1";
@@ -60,7 +60,7 @@ export function scenariosFor({ take }: Turns, copies: number): readonly Trial[] 
 const repetitionsMax = 3;
 
 /** Every trial with one more fault: at each of these packets, and between any two steps. */
-export function withOneMoreFault(trial: Trial, places: readonly Place[]): readonly Trial[] {
+export function withOneMoreFault(trial: FaultTrial, places: readonly FaultPlace[]): readonly FaultTrial[] {
   const atPackets = places
     .filter(({ at, nth }) => at >= trial.from && at < trial.steps.length - 1 && nth <= repetitionsMax)
     .flatMap(({ at, ...place }) => {
@@ -85,7 +85,7 @@ export function withOneMoreFault(trial: Trial, places: readonly Place[]): readon
 }
 
 /** Puts a fault before the step `at`. One that lasts is ended after `span` steps. */
-function inserted(trial: Trial, at: number, fault: ProgramStep, span?: number): Trial {
+function inserted(trial: FaultTrial, at: number, fault: ProgramStep, span?: number): FaultTrial {
   const steps = [...trial.steps];
   if (span !== undefined && "client" in fault)
     steps.splice(Math.min(at + span, steps.length - 1), 0, {
@@ -111,9 +111,9 @@ export class TrialQueue {
   readonly totals: number[] = [0, 0, 0];
   #turn = 0;
   readonly #alike = new Map<string, number>();
-  readonly #waiting: { readonly trial: Trial; readonly rank: number }[][] = [[], [], []];
+  readonly #waiting: { readonly trial: FaultTrial; readonly rank: number }[][] = [[], [], []];
 
-  add(trials: readonly Trial[]): void {
+  add(trials: readonly FaultTrial[]): void {
     for (const [i, trial] of trials.entries()) {
       const alike = this.#alike.get(trial.key) ?? 0;
       this.#alike.set(trial.key, alike + 1);
@@ -129,7 +129,7 @@ export class TrialQueue {
     return this.#waiting.every(({ length }) => length === 0);
   }
 
-  take(): Trial | undefined {
+  take(): FaultTrial | undefined {
     const [scenarios = [], singles = []] = this.#waiting;
     // The slow scenarios must not use up a short search.
     const yields = scenarios[0]?.trial.from === Infinity && singles.length > 0 && ++this.#turn % 3 !== 0;

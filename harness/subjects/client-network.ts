@@ -1,7 +1,7 @@
 import { createServer, connect, type Server, type Socket } from "node:net";
 import {
   type Endpoint,
-  type Packet,
+  type ClientPacket,
   PacketSplitter,
   type Piece,
   type SessionCredentials,
@@ -39,7 +39,7 @@ export class ClientNetwork {
   /** Called with the id of each session that a server grants. */
   onSession: ((session: string) => void) | undefined;
   /** They decide about each packet of a recorded connection. */
-  readonly interceptors: Set<(packet: Packet) => Fate> = new Set();
+  readonly interceptors: Set<(packet: ClientPacket) => Fate> = new Set();
   /** Of the session that was granted last. */
   credentials: SessionCredentials | undefined;
   #isCut = false;

@@ -1,4 +1,4 @@
-import type { Packet } from "../../clusters/index.ts";
+import type { ClientPacket } from "../../clusters/index.ts";
 import type { StrikeClients } from "../faults/client-faults.ts";
 import type { Fate } from "./client-network.ts";
 import type { SubjectClient } from "./client.ts";
@@ -30,7 +30,7 @@ async function loseReply(
   begun: () => void,
 ): Promise<void> {
   let isLost = false;
-  const intercept = ({ kind, op }: Packet): Fate => {
+  const intercept = ({ kind, op }: ClientPacket): Fate => {
     if (isLost || kind !== "reply" || groupOf(op) !== request) return "pass";
     isLost = true;
     begun();

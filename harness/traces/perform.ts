@@ -1,20 +1,26 @@
 import { type Client, type Event, parentPath } from "../../model/index.ts";
-import { formatTokens, guardPath, settlingDraft, type Move, type Script } from "../../model/recipes/index.ts";
+import {
+  formatTokens,
+  guardPath,
+  settlingDraft,
+  type TraceMove,
+  type TraceScript,
+} from "../../model/recipes/index.ts";
 import { root } from "../workloads/workload.ts";
-import { Player, type Setting } from "./player.ts";
-import { ModelStage, type Stage } from "./stage.ts";
+import { TracePlayer, type Setting } from "./player.ts";
+import { ModelStage, type TraceStage } from "./stage.ts";
 import { OffScript, SteppedSession } from "./stepped-session.ts";
 
 /** How long the servers get to send something more, when the model says that nothing is left to happen. */
 const restMs = 1000;
 
 /** The clients keep their numbers, from c1. The worker c0 creates the first znodes, and plays the guarded resource. */
-export function workersOf({ recipe }: Script): number {
+export function workersOf({ recipe }: TraceScript): number {
   return recipe.players.all.members.length + 1;
 }
 
 /** The history of a script in the model. Throws if the sequential model of znodes disagrees with the recipes' service. */
-export async function modelHistory(script: Script): Promise<readonly Event[]> {
+export async function modelHistory(script: TraceScript): Promise<readonly Event[]> {
   const stage = new ModelStage();
   const obstacle = await performScript(script, stage);
   if (obstacle !== undefined) throw new Error(`the model of znodes cannot follow this path: ${obstacle}`);
@@ -25,7 +31,7 @@ export async function modelHistory(script: Script): Promise<readonly Event[]> {
  * Makes a script's moves, one at a time. If the servers do not follow, it stops, and records and returns the reason. The
  * sessions stay open, as in the last state of the model.
  */
-export async function performScript(script: Script, stage: Stage): Promise<string | undefined> {
+export async function performScript(script: TraceScript, stage: TraceStage): Promise<string | undefined> {
   const performance = new Performance(script, stage);
   try {
     await performance.begin();
@@ -42,18 +48,18 @@ export async function performScript(script: Script, stage: Stage): Promise<strin
 }
 
 class Performance implements Setting {
-  readonly stage: Stage;
+  readonly stage: TraceStage;
   readonly role: Setting["role"];
   readonly czxids = new Map<number, number>();
-  readonly #script: Script;
-  readonly #players = new Map<Client, Player>();
+  readonly #script: TraceScript;
+  readonly #players = new Map<Client, TracePlayer>();
   readonly #sessions: SteppedSession[] = [];
   readonly #own: SteppedSession;
   /** How many process numbers each worker has used. */
   readonly #processes: number[];
   readonly #tokens: number[] = [];
 
-  constructor(script: Script, stage: Stage) {
+  constructor(script: TraceScript, stage: TraceStage) {
     const { players, role } = script.recipe;
     this.stage = stage;
     this.role = role;
@@ -61,7 +67,7 @@ class Performance implements Setting {
     this.#processes = Array.from({ length: workersOf(script) }, () => 0);
     this.#own = this.newSession(0);
     for (const [at, client] of players.all.members.entries())
-      this.#players.set(client, new Player(this, at + 1, players.decisions(client)));
+      this.#players.set(client, new TracePlayer(this, at + 1, players.decisions(client)));
   }
 
   readonly realPath = (path: string): string => {
@@ -84,7 +90,7 @@ class Performance implements Setting {
     for (const player of this.#players.values()) await player.openSession();
   }
 
-  make(move: Move): Promise<unknown> {
+  make(move: TraceMove): Promise<unknown> {
     const player = this.#players.get(move.client)!;
     switch (move.do) {
       case "learn":

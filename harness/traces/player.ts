@@ -11,12 +11,12 @@ import {
   type RecipeRequest,
 } from "../../model/recipes/index.ts";
 import { resultOf, znodeRequest } from "../clients/recipe-client.ts";
-import type { Stage } from "./stage.ts";
+import type { TraceStage } from "./stage.ts";
 import { OffScript, type SteppedSession } from "./stepped-session.ts";
 
 /** What the players of a script share. */
 export interface Setting {
-  readonly stage: Stage;
+  readonly stage: TraceStage;
   readonly role: Recipe["role"];
   /** The real czxids, by those of the model. */
   readonly czxids: Map<number, number>;
@@ -26,7 +26,7 @@ export interface Setting {
 }
 
 /** One client of a script. The recipe's own code decides what it sends and claims, from the servers' replies. */
-export class Player {
+export class TracePlayer {
   readonly #setting: Setting;
   readonly #number: number;
   readonly #decisions: Decisions<Value>;

@@ -13,7 +13,7 @@ import {
 } from "../../model/index.ts";
 
 /** Where a script is performed, and where its history goes. */
-export interface Stage {
+export interface TraceStage {
   readonly servers: readonly ServerName[];
   connect(options: ConnectOptions): Promise<ConnectResult>;
   record(event: EventDraft): void;
@@ -24,7 +24,7 @@ export interface Stage {
  * The sequential model of znodes as a stage. It supplies what the recipes' small tree lacks, and a history needs: zxids, Stats
  * and session ids. Each event takes one millisecond.
  */
-export class ModelStage implements Stage {
+export class ModelStage implements TraceStage {
   readonly servers: readonly ServerName[] = ["s1"];
   readonly events: Event[] = [];
   readonly #server = new ZnodeServer<ConnectOptions>({ deliver: ({ onEvent }, event) => onEvent?.(event) });

@@ -10,7 +10,7 @@ import {
   type ZnodeRequest,
   type Zxid,
 } from "../../model/index.ts";
-import type { Stage } from "./stage.ts";
+import type { TraceStage } from "./stage.ts";
 
 /** Thrown if the servers do something else than the script says, so that it cannot continue. */
 export class OffScript extends Error {}
@@ -37,7 +37,7 @@ const firedBy: { readonly [type: string]: readonly Watch["kind"][] } = {
  * delivered or lost, and when it connects again. It records the same events.
  */
 export class SteppedSession {
-  readonly #stage: Stage;
+  readonly #stage: TraceStage;
   readonly #server: ServerName;
   readonly #nextProcess: () => number;
   #process: number;
@@ -51,7 +51,7 @@ export class SteppedSession {
   /** Recorded events that the caller has not taken yet, with the watches that they used up. */
   #arrived: { readonly event: WatchEvent; readonly watches: readonly Watch[] }[] = [];
 
-  constructor(stage: Stage, server: ServerName, nextProcess: () => number) {
+  constructor(stage: TraceStage, server: ServerName, nextProcess: () => number) {
     this.#stage = stage;
     this.#server = server;
     this.#nextProcess = nextProcess;

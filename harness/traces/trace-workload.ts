@@ -9,8 +9,9 @@ import {
   replay,
 } from "../../checkers/exploration/index.ts";
 import type { Verdict } from "../../checkers/index.ts";
+import { violatedWith } from "../../checkers/verdict.ts";
 import { type Event, InputError, type Model } from "../../model/index.ts";
-import { type Recipe, type Script, scriptOf } from "../../model/recipes/index.ts";
+import { type Recipe, type TraceScript, scriptOf } from "../../model/recipes/index.ts";
 import { models } from "../../model/registry.ts";
 import { readJsonFile } from "../input/json-file.ts";
 import { named } from "../terminal/named.ts";
@@ -27,7 +28,7 @@ export function readTrace(path: string): Trace {
 }
 
 /** The script of a path of a model that has a `recipe`. */
-export function scriptOfPath(model: Model<unknown>, path: Counterexample): Script {
+export function scriptOfPath(model: Model<unknown>, path: Counterexample): TraceScript {
   const { states, taken } = decodePath(path);
   return scriptOf(model.recipe as Recipe, states, taken);
 }
@@ -68,7 +69,7 @@ export async function traceWorkload(trace: Trace): Promise<Workload & { readonly
 }
 
 /** A file may claim anything, so the model takes its steps first. */
-function validated(trace: Trace): { readonly script: Script; readonly isBroken: boolean } {
+function validated(trace: Trace): { readonly script: TraceScript; readonly isBroken: boolean } {
   const { parameters, variant, counterexample } = trace;
   const definition = trace.module === null ? named("model", trace.model, models) : undefined;
   try {
@@ -106,5 +107,5 @@ async function sameVerdict(
 /** Without claims, a history has only requests. If they are the model's, then so are the states of the clients. */
 function modelVerdict(counterexample: Counterexample): Verdict {
   const detail = `The clients got the same replies and events as in the model, where ${describeKind(counterexample)}`;
-  return { name: counterexample.property, verdict: "violated", detail };
+  return { name: counterexample.property, ...violatedWith(detail) };
 }

@@ -28,7 +28,7 @@ export interface Recipe<S extends Value = Value, State extends ServiceState = Se
 }
 
 /** A part of a step that happens in one place: in a client, on its connection, or in the servers. */
-export type Move = { readonly client: Client } &
+export type TraceMove = { readonly client: Client } &
   /** The client decides. `event` is what it learns in the model. */
   (
     | { readonly do: "learn"; readonly event: RecipeEvent }
@@ -41,11 +41,11 @@ export type Move = { readonly client: Client } &
   );
 
 /** A path of a recipe's model, as servers that do not lag can perform it. */
-export interface Script {
+export interface TraceScript {
   readonly recipe: Recipe;
   /** The znodes of the initial state. */
   readonly paths: readonly string[];
-  readonly moves: readonly Move[];
+  readonly moves: readonly TraceMove[];
   /** True if nothing is left to happen at the end, unless a user begins something. Whoever waits then, waits forever. */
   readonly endsAtRest: boolean;
 }
@@ -53,9 +53,13 @@ export interface Script {
 type State = Now<ServiceState>;
 
 /** The script of a path. `path` has the initial state, and the state after each step. */
-export function scriptOf(recipe: Recipe, path: readonly Now<unknown>[], steps: readonly Taken[]): Script {
+export function scriptOf(
+  recipe: Recipe,
+  path: readonly Now<unknown>[],
+  steps: readonly Taken[],
+): TraceScript {
   const states = path as readonly State[];
-  const moves: Move[] = [];
+  const moves: TraceMove[] = [];
   for (const [at, step] of steps.entries()) {
     const [before, after, client] = [states[at]!, states[at + 1]!, step.parameters[0] as Client];
     moves.push(...movesOf(before, after, step, moves));
@@ -74,9 +78,14 @@ export function scriptOf(recipe: Recipe, path: readonly Now<unknown>[], steps: r
   };
 }
 
-function movesOf(before: State, after: State, step: Taken, earlier: readonly Move[]): readonly Move[] {
+function movesOf(
+  before: State,
+  after: State,
+  step: Taken,
+  earlier: readonly TraceMove[],
+): readonly TraceMove[] {
   const [client, argument] = step.parameters as readonly [Client, Value?];
-  const learn = (event: RecipeEvent): Move => ({ client, do: "learn", event });
+  const learn = (event: RecipeEvent): TraceMove => ({ client, do: "learn", event });
   const commits = canonical(before.tree) !== canonical(after.tree);
   switch (step.action) {
     case "Command":
@@ -106,7 +115,7 @@ function movesOf(before: State, after: State, step: Taken, earlier: readonly Mov
   }
 }
 
-function isCommit(move: Move): boolean {
+function isCommit(move: TraceMove): boolean {
   return "commits" in move && move.commits;
 }
 
@@ -118,8 +127,8 @@ function isCommit(move: Move): boolean {
  * A read may miss the end of the client's own former session. Then the client has given that session up before the servers
  * end it, as Curator does after a long disconnection.
  */
-function withoutLag(moves: readonly Move[]): readonly Move[] {
-  const ordered = new Set<Move>();
+function withoutLag(moves: readonly TraceMove[]): readonly TraceMove[] {
+  const ordered = new Set<TraceMove>();
   let commits = 0;
   for (const move of moves) {
     if (isCommit(move)) {

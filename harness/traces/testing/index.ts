@@ -10,7 +10,7 @@ import {
   type Taken,
   successors,
 } from "../../../model/index.ts";
-import { type Recipe, type Script, scriptOf } from "../../../model/recipes/index.ts";
+import { type Recipe, type TraceScript, scriptOf } from "../../../model/recipes/index.ts";
 import { models } from "../../../model/registry.ts";
 import { checksFor } from "../../judge/check-table.ts";
 import { evidenceInHistory } from "../../judge/evidence.ts";
@@ -45,7 +45,7 @@ export const mistakes: readonly (readonly [model: string, variant: string])[] = 
 export async function counterexampleOf(
   name: string,
   variant: string,
-): Promise<{ readonly trace: Trace; readonly script: Script }> {
+): Promise<{ readonly trace: Trace; readonly script: TraceScript }> {
   const definition = named("model", name, models);
   const model = buildModel(definition, { variant });
   const { counterexample } = await explore(model, { ...definition.exploration });
@@ -95,7 +95,7 @@ export function randomScript(
   seed: number,
   parameters: Parameters = {},
   variant?: string,
-): Script {
+): TraceScript {
   const bounds = { "sessions-expire": 2, "connection-losses": 3, lag: 2, ...parameters };
   const model = buildModel(named("model", name, models), { parameters: bounds, ...(variant && { variant }) });
   const faults = model.actions.filter(({ fault }) => fault).map((action) => action.name);
@@ -123,7 +123,7 @@ async function failuresIn(name: string, events: readonly Event[]): Promise<reado
 }
 
 /** Performs a script, and cleans up, so that one ensemble can serve many. */
-async function equalHistory(cluster: Cluster, script: Script): Promise<readonly Event[]> {
+async function equalHistory(cluster: Cluster, script: TraceScript): Promise<readonly Event[]> {
   const events: Event[] = [];
   const clients = new Map<string, ClusterClient>();
   await performScript(script, {
