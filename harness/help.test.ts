@@ -35,6 +35,6 @@ test("durations and sizes are shown in their units", () => {
       .find((command) => command.name() === name)
       ?.helpInformation()
       .replaceAll(/\s+/g, " ") ?? "";
-  expect(help("run")).toContain("(default: 60s)");
+  expect(help("run")).toContain("(default: 60s;");
   expect(help("check")).toContain("(default: 2g)");
 });

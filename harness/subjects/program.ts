@@ -136,9 +136,9 @@ export class SubjectProgram {
   #note(text: string): void {
     if (text === "") return;
     const time = (this.#options.now() / 1e9).toFixed(3).padStart(8);
-    const lines = redact(text).replace(/\n$/, "").split("\n");
+    const lines = redact(text).replace(/\n$/, "").split("\n").join(`\n${time} `);
     try {
-      appendFileSync(this.#options.transcript, lines.map((line) => `${time} ${line}\n`).join(""));
+      appendFileSync(this.#options.transcript, `${time} ${lines}\n`);
     } catch (error) {
       this.#fail(`its output cannot be stored: ${String(error)}`, "free some disk space");
     }
