@@ -94,7 +94,7 @@ test.each([
 test.each([
   ["run register --version 3.8.4", "use --release"],
   ["--version 3.8.4 run register", "takes no arguments"],
-  ["run lock --schedule TRACE", "TRACE.json: schedule:"],
+  ["run lock --schedule TRACE", "TRACE.json: is a trace of a model"],
   ["run register --faults kill --faults pause", "--faults is given twice"],
   ["nightly WALKS", "beside the options"],
 ])("`%s` is refused", expectRefusal);

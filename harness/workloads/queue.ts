@@ -89,7 +89,8 @@ export const queue: Workload<QueueOptions> = {
     take: weight(60),
     length: count(50, 1, 10_000),
   },
-  variants: ["careless"],
+  // Both are the same client. The model shows another violation with each.
+  variants: ["careless", "last-first"],
 
   async setup(session) {
     for (const path of [root, queuePaths.queue, queuePaths.done]) await createIfAbsent(session, path, "");
