@@ -12,7 +12,8 @@ import { grown, Names } from "./names.ts";
 import { kinds, type Kind, type ReadHistory } from "./operation-table.ts";
 
 const reads = /^(sync\+)?(get\w+|exists|read|list|check|multiRead)$/;
-const others = /^(sync|setWatches|addWatch|removeWatches|checkWatches|whoAmI|addAuth|closeSession|lead)$/;
+const others =
+  /^(sync|ping|setWatches|addWatch|removeWatches|checkWatches|whoAmI|addAuth|closeSession|lead)$/;
 
 /** The colour of an operation with this name that ended like this. */
 export function kindOf(f: string, type: EventType | undefined): Kind {

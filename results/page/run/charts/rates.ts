@@ -1,3 +1,4 @@
+import { NameList } from "../../../columns/names.ts";
 import { kinds } from "../../../columns/operation-table.ts";
 import type { OperationTable } from "../../../columns/operation-table.ts";
 import { outcomeOf, outcomes, type OperationEnding } from "../timeline/lanes.ts";
@@ -27,7 +28,7 @@ const classes = 50 * classesPerDoubling;
 
 /** Counts the operations that pass the filter, by their end time. */
 export function ratesOf(
-  { count, start, end, kind, completedAt }: OperationTable,
+  { count, start, end, kind, completedAt, f, names }: OperationTable,
   window: { readonly from: number; readonly to: number },
   passes: (row: number) => boolean,
 ): readonly Bin[] {
@@ -39,6 +40,9 @@ export function ratesOf(
   const ended = new Uint32Array(binsWanted * outcomes.length);
   const longest = new Float64Array(binsWanted);
   const outcomeOfKind = kinds.map((each) => outcomes.indexOf(outcomeOf(each)));
+  // A ping is recorded only with its reply, so it has no latency.
+  const functions = new NameList(names.functions);
+  const isPing = Array.from({ length: functions.length }, (_, at) => functions.at(at) === "ping");
   const info = outcomes.indexOf("info");
   for (let row = 0; row < count; row++) {
     const at = end[row]!;
@@ -46,7 +50,7 @@ export function ratesOf(
     const bin = Math.floor((at - window.from) / width);
     const outcome = outcomeOfKind[kind[row]!]!;
     ended[bin * outcomes.length + outcome]!++;
-    if (outcome === info) continue;
+    if (outcome === info || isPing[f[row]!]) continue;
     const latency = Math.max(1, at - start[row]!);
     counts[bin * classes + Math.min(classes - 1, Math.ceil(Math.log2(latency) * classesPerDoubling))]!++;
     longest[bin] = Math.max(longest[bin]!, latency);

@@ -102,6 +102,11 @@ export function Evidence({
 const messagesMax = 30;
 const findingsMax = 8;
 
+const claimWords: ReadonlyMap<string, string> = new Map([
+  ["believes", "claims the role"],
+  ["believes-no-more", "steps down"],
+]);
+
 function Operation({
   number,
   events,
@@ -145,10 +150,10 @@ function Operation({
           <div key={index} class="mono">
             {at === 0 ? (
               <b>
-                <Data text={f} />{" "}
+                <Data text={claimWords.get(f) ?? f} />{" "}
               </b>
             ) : null}
-            {type === "invoke" ? null : <span class={type}>→ {type} </span>}
+            {type === "invoke" || claimWords.has(f) ? null : <span class={type}>→ {type} </span>}
             <Data text={error ?? (value === null ? "" : type === "ok" ? result(value) : brief(value))} />
           </div>
         ))}

@@ -93,8 +93,9 @@ function Figure({
 
 /** Of the successful requests, ascending, in ns. What a client does above znodes, such as holding a lock, is no request. */
 function latenciesOf({
-  operations: { count: rows, kind, start, end, process },
+  operations: { count: rows, kind, start, end, process, f },
   processes,
+  functions,
 }: History): Float64Array {
   const isOk = kinds.map((each) => outcomeOf(each) === "ok");
   const isNumbered = Array.from({ length: processes.length }, (_, number) =>
@@ -104,6 +105,8 @@ function latenciesOf({
   const latencies = new Float64Array(rows);
   let filled = 0;
   for (let row = 0; row < rows; row++) {
+    // A ping is recorded only with its reply, so it has no latency.
+    if (functions.at(f[row]!) === "ping") continue;
     if (isOk[kind[row]!] && (isNumbered[process[row]!] || !hasRequests))
       latencies[filled++] = end[row]! - start[row]!;
   }
