@@ -152,9 +152,11 @@ class Search {
     const lane = new Lane(this.#run, this.#folder, this.#lanes.length);
     this.#lanes.push(lane);
     this.#working++;
+    const fail = (error: unknown): void => void (this.#failure ??= { error });
     void this.#work(lane)
-      .finally(() => lane.close())
-      .catch((error: unknown) => (this.#failure ??= { error }))
+      .catch(fail)
+      .then(() => lane.close())
+      .catch(fail)
       .finally(() => this.#working--);
   }
 
