@@ -1,7 +1,7 @@
 """A candidate of kazoo's leader election, for `zabcheck run leader-election --program`."""
 import json, os, sys, threading
 from kazoo.client import KazooClient, KazooState
-from kazoo.exceptions import KazooException
+from kazoo.exceptions import KazooException, SessionMovedError
 from kazoo.retry import KazooRetry
 
 printing = threading.Lock()
@@ -35,9 +35,14 @@ def take_part(election):
         except KazooException:
             pass  # the connection broke, or the session has expired
     # kazoo tries only once to delete the znode of a candidate that gives up. If it stays, nobody leads.
-    for name in zookeeper.retry(zookeeper.get_children, path):
-        if name.startswith(election.lock.prefix):
-            zookeeper.retry(zookeeper.delete, f"{path}/{name}", recursive=True)
+    while True:
+        try:
+            for name in zookeeper.retry(zookeeper.get_children, path):
+                if name.startswith(election.lock.prefix):
+                    zookeeper.retry(zookeeper.delete, f"{path}/{name}", recursive=True)
+            return
+        except SessionMovedError:
+            pass  # kazoo's retry does not cover it
 
 
 def listen(state):

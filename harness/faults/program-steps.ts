@@ -1,4 +1,4 @@
-import { requestNames } from "../../clusters/index.ts";
+import { requestNames } from "../../clusters/protocol/index.ts";
 
 /** The steps of a schedule that direct copies of a program in an election or at a lock (docs/programs.md). */
 export type ProgramStep = { readonly do: "program" } & (

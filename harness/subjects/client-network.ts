@@ -1,13 +1,12 @@
 import { createServer, connect, type Server, type Socket } from "node:net";
+import type { Dialogue } from "../../clusters/capture/index.ts";
+import type { Endpoint, SessionCredentials } from "../../clusters/cluster.ts";
 import {
-  type Endpoint,
   type ClientPacket,
   PacketSplitter,
   type Piece,
-  type SessionCredentials,
   grantedSession,
-  Dialogue,
-} from "../../clusters/index.ts";
+} from "../../clusters/protocol/index.ts";
 import type { ServerName } from "../../model/index.ts";
 
 type Side = "client" | "server";

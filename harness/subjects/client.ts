@@ -1,5 +1,6 @@
 import { dirname, join } from "node:path";
-import { Dialogue, type Endpoint, Recording } from "../../clusters/index.ts";
+import { Dialogue, Recording } from "../../clusters/capture/index.ts";
+import type { Endpoint } from "../../clusters/cluster.ts";
 import { OperationError, type Json, type ServerName, nameOfClient } from "../../model/index.ts";
 import { type ProgramEvent, programProcess } from "../../model/recipes/index.ts";
 import { ClientOperations } from "../clients/client-operations.ts";
