@@ -3,8 +3,11 @@ import { expect, test } from "vitest";
 import { guaranteeKinds } from "../model/index.ts";
 import { readRules } from "./zookeeper/testing/scripts/rule-tables.ts";
 
-/** Their input is not a history of znodes: see linearizability/verdicts.test.ts and zookeeper/watch-leaks.test.ts. */
-const testedElsewhere = ["not-linearizable", "leaked-watches"];
+/**
+ * The input of the first two is not a history of znodes: see linearizability/verdicts.test.ts and zookeeper/watch-leaks.test.ts.
+ * The others have their rows in applications/election.test.ts.
+ */
+const testedElsewhere = ["not-linearizable", "leaked-watches", "two-epochs", "unguarded-write"];
 
 test("each of ZooKeeper's rules has a row in which a check finds nothing else", () => {
   const rows = ["zookeeper", "answers"].flatMap((folder) =>

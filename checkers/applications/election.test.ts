@@ -87,6 +87,15 @@ test.each([
   expect(verdicts.find(({ name }) => name === "one-epoch")?.verdict).toBe(expected);
 });
 
+test("a split ensemble and a stranger's write have one finding each", () => {
+  const epochs = checkPartial(eventsOf(split(1, 5000, 5000, 5000)), { hasOneClock: true }).find(
+    ({ name }) => name === "one-epoch",
+  );
+  expect(epochs?.findings).toMatchObject([{ kind: "two-epochs", details: { epochs: [1, 2] } }]);
+  const [, writes] = judge(`${take(1)}; ${write(2)}`, { guards: ["/s"] });
+  expect(writes?.findings).toMatchObject([{ kind: "unguarded-write", session: "0x2", path: "/l" }]);
+});
+
 test("the implied claims name owners, and no waiter", () => {
   const events = eventsOf(`${join(1)}; ${join(2)}; ${join(3)}; c1 expires; c2 getChildren /q`);
   const tenures = tenuresIn(withImpliedClaims(events, { election: "/q" }));

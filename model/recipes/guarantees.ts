@@ -18,7 +18,8 @@ export const exclusion: Guarantee = {
 
 export const noHerd: Guarantee = {
   name: "NoHerd",
-  meaning: "When a client leaves, at most one client is woken. Only a writer may wake several readers.",
+  meaning:
+    "When a client leaves, at most one client is woken, except that a writer may wake several readers.",
 };
 
 export const fencing: Guarantee = {
