@@ -1,3 +1,4 @@
+import { copiesIn } from "../faults/program-steps.ts";
 import { effective, type Candidate, type Fails } from "./candidate.ts";
 
 /**
@@ -114,7 +115,8 @@ export async function shrinkByDeltaDebugging(
       faults: smallest.faults.with(position, { ...fault, holdMs }),
     }));
   }
-  await smallestFailing(1, smallest.clients, (clients) => attempt({ ...smallest, clients }), isOver);
+  const clientsMin = Math.max(1, copiesIn(smallest.steps.filter((step) => step.do === "program")));
+  await smallestFailing(clientsMin, smallest.clients, (clients) => attempt({ ...smallest, clients }), isOver);
   return smallest;
 }
 
