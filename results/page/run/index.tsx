@@ -93,7 +93,10 @@ function WithOperations({ listing, parameters, facts }: Props & { readonly facts
       <WithHistory opened={opened}>
         {(history) => (
           <RunHistory
-            {...{ history, verdicts, parameters, files }}
+            history={history}
+            verdicts={verdicts}
+            parameters={parameters}
+            files={files}
             tested={<Tested verdicts={verdicts} facts={"notes" in facts ? facts.notes : manifest} />}
           />
         )}
@@ -116,7 +119,13 @@ function WithOperations({ listing, parameters, facts }: Props & { readonly facts
           content: () => (
             <WithHistory opened={opened}>
               {(history) => (
-                <Counterexample verdict={verdict!} {...{ history, finding, verdicts, parameters }} />
+                <Counterexample
+                  verdict={verdict!}
+                  history={history}
+                  finding={finding}
+                  verdicts={verdicts}
+                  parameters={parameters}
+                />
               )}
             </WithHistory>
           ),
@@ -134,7 +143,7 @@ function WithOperations({ listing, parameters, facts }: Props & { readonly facts
           title: "Znodes",
           content: () => (
             <WithHistory opened={opened}>
-              {(history) => <Tree {...{ history, files, parameters }} />}
+              {(history) => <Tree history={history} files={files} parameters={parameters} />}
             </WithHistory>
           ),
         },

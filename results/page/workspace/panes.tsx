@@ -51,7 +51,9 @@ export function Panes({
     <div class="workspace">
       <div class="pane">
         <Steps
-          {...{ board, rows, step }}
+          board={board}
+          rows={rows}
+          step={step}
           chooseRow={(row) => "step" in rows[row]! && chooseStep(rows[row].step)}
           head={<Controls step={step} last={last} />}
         />

@@ -98,7 +98,7 @@ export function Steps({
         </ol>
         <div class="diagram" ref={room}>
           {tops.length === rows.length + 1 ? (
-            <Diagram {...{ board, rows, step }} geometry={{ width, tops }} />
+            <Diagram board={board} rows={rows} step={step} geometry={{ width, tops }} />
           ) : null}
         </div>
       </div>

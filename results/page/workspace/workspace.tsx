@@ -27,15 +27,17 @@ export function Workspace({
   const hidden = parameters.get("hide")?.split(",") ?? unchangedVariables(shown);
   return (
     <Panes
-      {...{ board, rows, parameters }}
+      board={board}
+      rows={rows}
+      parameters={parameters}
       below={choices?.(step)}
       tabs={[
         {
           name: "picture",
           title: step === 0 ? "Initial state" : `After step ${step}`,
-          content: () => <State {...{ shown, pictures, step }} />,
+          content: () => <State shown={shown} pictures={pictures} step={step} />,
         },
-        { name: "step", title: "Changes", content: () => <Step {...{ shown, step, hidden }} /> },
+        { name: "step", title: "Changes", content: () => <Step shown={shown} step={step} hidden={hidden} /> },
         {
           name: "properties",
           title: "Properties",

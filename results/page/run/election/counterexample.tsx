@@ -75,5 +75,5 @@ function Loaded({ board, verdict, parameters }: Props & { readonly board: Storyb
     </>
   );
   const tabs = [{ name: "picture", title: step === 0 ? "Before" : `After step ${step}`, content }];
-  return <Panes {...{ board, rows, parameters, tabs }} />;
+  return <Panes board={board} rows={rows} parameters={parameters} tabs={tabs} />;
 }
