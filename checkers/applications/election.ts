@@ -49,7 +49,7 @@ function checkOwners(
   options: ElectionOptions,
 ): Verdict {
   if (tenures.length === 0)
-    return unknown(oneLeader, `the traffic shows no session that is told that it owns ${options.election}`);
+    return unknown(oneLeader, `the traffic shows no session becoming the owner of ${options.election}`);
   const promise = new PromiseCheck(oneLeader.name, oneLeader.meaning);
   const untold = candidacies.filter(({ znode, grants }) => znode === options.election && grants.length === 0);
   promise.notJudged("the traffic does not show how they began", untold.length);

@@ -12,7 +12,7 @@ import type { SeenCandidacy, ElectionOptions } from "./ownership.ts";
 /** An answer to a session that had every reason to act as the owner when it asked. */
 type Served = Pick<Step, "invokedAt" | "completedAt" | "zxid"> & { readonly isWrite: boolean };
 
-/** The claim that traffic implies: from the answer that makes a session the owner, until it gives that up or is told otherwise. */
+/** The claim that traffic implies: from the answer that makes a session the owner, until it gives that up or learns that it has lost it. */
 export interface ImpliedTenure extends Tenure {
   readonly session: string;
   readonly znode: string;

@@ -182,7 +182,7 @@ class Walker {
     if (leader.recorded === undefined) this.#chooseUnheardEpoch(leader, link.leader);
   }
 
-  /** True for a connection that has no effect: it gets nowhere, and its servers go on with what they were doing. */
+  /** True for a connection that has no effect: its handshake never completes, and both servers keep their roles. */
   #isStray(link: LearnerConnection): boolean {
     const isBusy = (server: number): boolean => {
       const leader = this.#leaders.get(server);

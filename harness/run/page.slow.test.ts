@@ -44,8 +44,8 @@ test("two leaders in a run open as a counterexample", async () => {
   expect(await main([...run.split(" "), "--json", "--results", store])).toBe(1);
   const { directory } = JSON.parse(stdout) as { readonly directory: string };
   await served({ hash: `#/run/${relative(store, directory)}` }, async ({ page, text, flaws }) => {
-    expect(await text("is told of NodeDeleted")).toMatch(
-      /closes its session.*is told of NodeDeleted.*is now leading/s,
+    expect(await text("receives NodeDeleted")).toMatch(
+      /closes its session.*receives NodeDeleted.*is now leading/s,
     );
     // Of ten clients, only the two leaders and the one that left have a lane.
     expect(await page.locator(".lanes b").count()).toBe(4);

@@ -37,7 +37,7 @@ test("a history with two leaders shows the list that was not read again", async 
     c2 loses its session, and is not told yet.
     c2 is told that its session has expired.
     c2 opens a session.
-    c3 is told of NodeDeleted for c2.1-candidate-1.
+    c3 receives NodeDeleted for c2.1-candidate-1.
     c3 sees that c3.1-candidate-2 exists. c3 is now leading, with token 4294967308.
     c1.1-candidate-0: owner c1
     c3.1-candidate-2: owner c3"

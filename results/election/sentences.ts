@@ -35,7 +35,7 @@ export function narrationOf(event: Event, role: string): Narration | undefined {
   const { process, type, f, value } = event;
   const { path, resumed, token } = fieldsOf(value);
   if (typeof process === "number") return type === "invoke" ? undefined : outcomeOf(event);
-  if (process === watchesProcess) return { text: `is told of ${f} for ${shortName(String(path))}` };
+  if (process === watchesProcess) return { text: `receives ${f} for ${shortName(String(path))}` };
   if (type === "invoke")
     return f === "start" ? undefined : { text: `is asked to ${f === "lead" ? "join" : f}` };
   if (isWaiting(f) && type === "fail") return { text: "has stopped waiting" };

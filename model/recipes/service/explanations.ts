@@ -75,7 +75,7 @@ function happening(before: State, after: State, { action, parameters }: Taken): 
       return `${name} loses its connection${request === null ? "" : `, and its ${request.op} never arrives`}.`;
     case "Notify": {
       const event = eventTold(before, after, client);
-      return event && `${name} is told of ${event.type} for ${shortName(event.path)}.`;
+      return event && `${name} receives ${event.type} for ${shortName(event.path)}.`;
     }
     case "Reconnect":
       return `${name} connects again.`;

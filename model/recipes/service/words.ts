@@ -86,7 +86,7 @@ function happening(
         ? undefined
         : `${requestWords(request)} = ${answered(before, client, request, Number(parameter))}`;
     case "Notify":
-      return `is told of ${eventWords(eventTold(before, after, client))}`;
+      return `receives ${eventWords(eventTold(before, after, client))}`;
     case "Apply":
       return "its server applies a transaction";
     case "LoseRequest":
