@@ -61,6 +61,8 @@ test.each<[string, string, string, Partial<ElectionOptions>?]>([
   ["a waiter", "violated", `${join(1)}; ${join(2)}; ${write(2)}`],
   ["a stranger, below the path", "violated", `${take(1)}; c2 create /s/a`],
   ["a stranger, beside the path", "holds", `${take(1)}; ${write(1)}; c2 create /sa`],
+  ["a candidate that first creates an empty znode", "holds", `c1 create /s/a; ${take(1)}; ${write(1)}`],
+  ["a candidate that first creates one with data", "violated", `c1 create /s/a x; ${take(1)}; ${write(1)}`],
   ["a former owner", "violated", `${take(1)}; c1 delete /l; ${write(1)}`],
   ["a multi that takes the lock", "holds", "c1 multi setData /s x, create /l x ephemeral"],
   ["a multi that releases it", "holds", `${take(1)}; c1 multi delete /l, setData /s x`],

@@ -34,5 +34,5 @@ test("random paths of every variant have a history", async () => {
     for (let seed = 0; seed < sized(1, 100); seed++)
       await expect
         .soft(modelHistory(randomScript(name, seed, {}, variant)), `${variant} ${seed}`)
-        .resolves.toBeDefined();
+        .resolves.toContainEqual(expect.objectContaining({ process: "program-1", f: "session" }));
 });

@@ -62,7 +62,11 @@ it.each(sampled(ofProtocol, ([name]) => name === "own-history" || name === "sile
     const { counterexample } = await explore(model, { symmetry: true });
     expect(counterexample?.property).toBe(breaks);
     if (counterexample === null) return;
-    expect(departureOf(model, counterexample)).toBeDefined();
+    const { step } = departureOf(model, counterexample)!;
+    expect(step).toBeGreaterThanOrEqual(1);
+    expect(step).toBeLessThanOrEqual(counterexample.steps.length);
+    // The new leader picks its history in this step.
+    if (variant === "own-history") expect(step).toBe(10);
     const harmsData = guarantees.some(({ name }) => name === breaks);
     expect(violatedIn(model, counterexample).length > 0).toBe(harmsData);
   },
