@@ -13,6 +13,7 @@ export * from "./recipes/index.ts";
 
 export { checkLiveSessions } from "./zookeeper/live-sessions.ts";
 
+export { checkSessionPasswords } from "./zookeeper/session-passwords.ts";
 export { checkReadOnlyMode } from "./zookeeper/read-only-mode.ts";
 export { checkWatchLeaks, leakedSessions } from "./zookeeper/watch-leaks.ts";
 export { checkWireProtocol } from "./zookeeper/wire-protocol.ts";

@@ -10,6 +10,7 @@ import type {
 } from "../model/index.ts";
 import type { Fault, FaultKind, Link } from "../model/fault.ts";
 import type { ServerName } from "../model/server-names.ts";
+import type { Failpoints } from "./failpoints.ts";
 
 /**
  * The clock of a cluster: real time for Docker, virtual time for the embedded ensemble.
@@ -124,6 +125,8 @@ export interface Cluster {
   readonly clocksAhead?: ClockReading | undefined;
   /** The servers that have needed a repair so far. */
   readonly repairs: readonly Repair[];
+  /** Present after the start, if the cluster was made with failpoints. */
+  readonly failpoints?: Failpoints | undefined;
   /** Tests whether a kind of fault works here. Can be called before and after the start. */
   supports(kind: FaultKind): Promise<Support>;
   /**

@@ -4,12 +4,13 @@ export * from "./capture/index.ts";
 export * from "./connected/index.ts";
 export * from "./docker/index.ts";
 export * from "./embedded/index.ts";
+export * from "./failpoints.ts";
 export * from "./interposer/index.ts";
 export * from "./protocol/index.ts";
 export * from "./serving/index.ts";
 export { clientCommand, type System, systems } from "./systems/index.ts";
 
-export { cachedFolder } from "./host-tools/cache.ts";
+export { cacheDirectory, cachedFolder } from "./host-tools/cache.ts";
 export type { Settings } from "./docker/configuration.ts";
 
 export { timingOf } from "./docker/configuration.ts";

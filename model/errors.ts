@@ -1,6 +1,7 @@
 /** What kind of operation failed. */
 export type OperationErrorCode =
   /** A fault does not fit the current state of the ensemble, so nothing was done. */
+  | "failpoints"
   | "fault"
   /** A step of a schedule could not be taken. */
   | "step"

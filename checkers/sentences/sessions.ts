@@ -29,6 +29,7 @@ export interface SessionDetails {
   "early-expiry": { session: string; timeoutMs: number; afterMs: number };
   unavailable: { server: string; waitedMs: number; boundMs: number };
   "leaderless-session": { server: string; session: string };
+  "wrong-password-accepted": { server: string; session: string };
   "live-session-expired": { session: string; timeoutNs: number; afterNs: number; server: string };
   "two-epochs": { servers: Pair<string>; epochs: Pair<number>; overlapMs: number };
   "unguarded-write": {
@@ -65,6 +66,8 @@ export const sessionSentences: Sentences<SessionDetails> = {
     `elections take at most ${boundMs} ms`,
   "leaderless-session": ({ server, session }) =>
     `${server} had no leader, and accepted the global session ${session}`,
+  "wrong-password-accepted": ({ server, session }) =>
+    `${server} let a client with a wrong password resume session ${session}`,
   "live-session-expired": ({ session, timeoutNs, afterNs, server }) =>
     `session ${session} with a timeout of ${Math.round(timeoutNs / 1e6)} ms was expired ` +
     `${Math.round(afterNs / 1e6)} ms after a request that ${server} answered, ` +

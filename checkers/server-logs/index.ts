@@ -14,3 +14,4 @@ export type { ServerEvent, ServerEventKind, ZxidRange } from "./server-events.ts
 export { headOf, unwrap } from "./layouts.ts";
 
 export { describeDetails } from "./server-events.ts";
+export { milestones } from "./milestones.ts";

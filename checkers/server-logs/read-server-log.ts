@@ -3,6 +3,7 @@ import { createInterface } from "node:readline";
 import { Complaints, type Complaint, type Explains } from "./complaints.ts";
 import { LogEntries } from "./log-entries.ts";
 import { LogFacts } from "./log-facts.ts";
+import { milestones } from "./milestones.ts";
 import type { Cause } from "./ordinary.ts";
 import { OverwrittenSnapshots } from "./overwritten-snapshots.ts";
 import type { LogPattern } from "./patterns.ts";
@@ -23,6 +24,8 @@ export interface ReadServerLog {
   readonly triggers?: readonly LoggedTrigger[];
   /** Absent for embedded servers. */
   readonly facts?: Readonly<LogFacts>;
+  /** The keys of `milestones` that it shows. Absent for embedded servers. */
+  readonly milestones?: readonly string[];
   /** How many errors had an ordinary cause. */
   readonly ordinary: ReadonlyMap<Cause, number>;
 }
@@ -67,6 +70,7 @@ export async function readServerLines(
   const snapshots = new OverwrittenSnapshots();
   const terms = new TermTriggers();
   const complaints = new Complaints(explains, patterns);
+  const reached = new Set<string>();
   const entries = new LogEntries((entry) => {
     terms.take(entry, events.take(entry));
     facts.take(entry);
@@ -74,6 +78,7 @@ export async function readServerLines(
     syncs.take(entry);
     snapshots.take(entry);
     complaints.take(entry);
+    for (const [name, pattern] of milestones) if (pattern.test(entry.message)) reached.add(name);
   });
   for await (const line of lines) entries.write(line);
   entries.end();
@@ -84,6 +89,7 @@ export async function readServerLines(
     events: events.events,
     triggers: [...terms.all, ...diffs.all, ...syncs.all, ...snapshots.all],
     facts,
+    milestones: [...reached],
     complaints: complaints.all,
     ordinary: complaints.ordinary,
   };

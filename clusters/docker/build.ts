@@ -5,7 +5,7 @@ import { learnSecrets } from "../../model/secrets.ts";
 import type { ServerBuild } from "../cluster.ts";
 import { type Settings, ensembleSettings, jvmFlagsWith } from "./configuration.ts";
 import type { Engine } from "./engine.ts";
-import { breakpointRules, bytemanFlag } from "./faults/index.ts";
+import { breakpointRules, bytemanBootFlag, bytemanFlag } from "./faults/index.ts";
 import { settingsOfImage } from "./images/own-settings.ts";
 import type { DockerClusterOptions } from "./options.ts";
 
@@ -31,8 +31,9 @@ export async function withAllSettings(
     options.progress?.(`drawn settings: ${words.join(" ") || "none"}`);
   }
   const rules = [options.bytemanRules, breakpointRules(options.breakpoints ?? [])].filter(Boolean);
-  const bytemanRules = rules.length === 0 ? undefined : rules.join("\n");
+  const bytemanRules = rules.length === 0 && options.failpoints === undefined ? undefined : rules.join("\n");
   const agent = bytemanRules === undefined ? [] : [bytemanFlag];
+  if (options.failpoints !== undefined) agent.push(bytemanBootFlag);
   const jvmFlags = [own?.jvmFlags, drawn?.jvmFlags, agent, options.jvmFlags].flatMap((flags) => flags ?? []);
   return { ...options, configuration, settings, jvmFlags, bytemanRules };
 }

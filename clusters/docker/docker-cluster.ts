@@ -41,6 +41,7 @@ import { Disks } from "./disks.ts";
 import { DockerServer } from "./docker-server.ts";
 import { connectEngine, type Engine } from "./engine.ts";
 import { ensembleVersion } from "./ensemble-version.ts";
+import { type DockerFailpoints, openFailpoints, sitesOfImage } from "./failpoints/index.ts";
 import { FaultControl } from "./fault-control.ts";
 import { hindranceIn } from "./faults/hindrance.ts";
 import {
@@ -88,6 +89,7 @@ export class DockerCluster implements Cluster {
   readonly clock: Clock;
   /** The id in the label `zabcheck.run` of all containers, networks and volumes of this run. */
   readonly run: string;
+  failpoints: DockerFailpoints | undefined;
   readonly #engine: Engine;
   readonly #options: DockerClusterOptions;
   readonly #images: Images;
@@ -259,6 +261,7 @@ export class DockerCluster implements Cluster {
     const from = performance.now();
     const seconds = (): string => ((performance.now() - from) / 1000).toFixed(1);
     try {
+      await this.#openFailpoints();
       await this.#create();
       this.#progress(`${this.#members.length} servers' containers made after ${seconds()} s`);
       await this.#startServers();
@@ -276,6 +279,13 @@ export class DockerCluster implements Cluster {
       await this.stop().catch(() => undefined);
       throw error;
     }
+  }
+
+  async #openFailpoints(): Promise<void> {
+    const { failpoints } = this.#options;
+    if (failpoints === undefined) return;
+    const sites = await sitesOfImage(this.#engine, this.#images.ids[0]!, this.#images.tools);
+    this.failpoints = await openFailpoints(sites, failpoints, this.servers, this.#seen);
   }
 
   async #startServers(): Promise<void> {
@@ -328,6 +338,7 @@ export class DockerCluster implements Cluster {
     if (networked.status === "rejected") throw networked.reason;
     if (disked.status === "rejected") throw disked.reason;
     const network = networked.value;
+    const entrance = addressIn(network.subnet, names.length + 2);
     const planned = await planMembers({
       engine: this.#engine,
       options: this.#options,
@@ -339,24 +350,27 @@ export class DockerCluster implements Cluster {
       voters: this.voters.length,
       spares: this.spares.length,
       addressOf: (i) => addressIn(network.subnet, i + 2),
+      ownRules: (server) => this.failpoints?.rulesOf(server, entrance) ?? "",
       disks: this.#disks,
       prepared: this.#prepared,
       messages: this.#interposer !== undefined,
     });
     // Set before the members are created, so that a failure removes partly created ones, too.
     this.#members = planned.members;
-    const enter = (): Promise<void> => this.#enter(name, addressIn(network.subnet, names.length + 2));
+    const enter = (): Promise<void> => this.#enter(name, entrance);
     await all([planned.create, enter], (step) => step());
   }
 
   async #enter(network: string, address: string): Promise<void> {
-    this.#entrance = await startTunnelContainer(this.#engine, {
+    const container = {
       name: `zabcheck-${this.run}-clients`,
       Image: this.#images.tools,
       Labels: temporaryLabels(this.run),
       HostConfig: { NetworkMode: network },
       NetworkingConfig: { EndpointsConfig: { [network]: { IPAMConfig: { IPv4Address: address } } } },
-    });
+    };
+    const offered = this.failpoints === undefined ? [] : [this.failpoints.port];
+    this.#entrance = await startTunnelContainer(this.#engine, container, offered, address);
     const { tunnel } = this.#entrance;
     const { system } = this.#options;
     const ports = [system?.port ?? clientPort, ...(system?.otherPorts ?? [])];
@@ -481,6 +495,7 @@ export class DockerCluster implements Cluster {
     this.#clients.clear();
     this.#faults.stop();
     this.#interposer?.close();
+    this.failpoints?.close();
     await this.#faults.inTurn(async () => {
       await all([this.#entrance ?? [], this.#members].flat(), (part) => part.remove());
       await this.#disks?.remove();

@@ -1,4 +1,5 @@
 import { type Breakpoint, InputError } from "../../model/index.ts";
+import type { FailpointOptions } from "../failpoints.ts";
 import type { Settings } from "./configuration.ts";
 import { requireRelease } from "./images/names.ts";
 import type { System } from "../systems/index.ts";
@@ -35,6 +36,8 @@ export interface DockerClusterOptions {
   readonly bytemanRules?: string | undefined;
   /** The breakpoints that faults may set. A server must know them when its process starts. */
   readonly breakpoints?: readonly Breakpoint[] | undefined;
+  /** The failpoints at which the servers' threads stop. None by default. */
+  readonly failpoints?: FailpointOptions | undefined;
   /** The memory limit of each server's container; 768 MiB by default. */
   readonly memoryBytes?: number | undefined;
   /** An IPv4 range for the run's network; by default, one that is not in use. */

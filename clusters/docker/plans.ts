@@ -35,6 +35,8 @@ export interface MembersWanted {
   readonly voters: number;
   readonly spares: number;
   addressOf(position: number): string;
+  /** The Byteman rules that only this server has. */
+  ownRules(server: ServerName): string;
   readonly disks: Disks | undefined;
   readonly prepared: ReadonlySet<Preparation>;
   /** True if the messages between servers are watched. */
@@ -123,7 +125,9 @@ function filesOf(wanted: MembersWanted, member: DockerServer): Record<string, st
       ? dynamicConfigurationOf(peers, settings, own)
       : { "conf/zoo.cfg": configurationOf(peers, settings, own) }),
     ...(prepared.has("false-clock") ? falseClockFiles : {}),
-    ...(bytemanRules === undefined ? {} : { [bytemanRulesFile]: bytemanRules }),
+    ...(bytemanRules === undefined
+      ? {}
+      : { [bytemanRulesFile]: `${bytemanRules}\n${wanted.ownRules(member.name)}` }),
     ...keyStoresOf(settings),
     "data/myid": `${id}\n`,
   };

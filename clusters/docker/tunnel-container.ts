@@ -17,6 +17,7 @@ export async function startTunnelContainer(
   engine: Engine,
   options: ContainerCreateOptions,
   offered?: readonly number[],
+  address?: string,
 ): Promise<TunnelContainer> {
   let created: string | undefined;
   try {
@@ -24,7 +25,7 @@ export async function startTunnelContainer(
     const { id } = container;
     created = id;
     await container.start();
-    const tunnel = await Tunnel.open((command) => attachTo(engine, id, command), offered);
+    const tunnel = await Tunnel.open((command) => attachTo(engine, id, command), offered, address);
     const remove = (): Promise<void> => {
       tunnel.close();
       return removeContainer(engine, id);

@@ -2,13 +2,18 @@ import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs"
 import { homedir } from "node:os";
 import { join } from "node:path";
 
+/** Where zabcheck keeps what it can make again. It may not exist yet. */
+export function cacheDirectory(): string {
+  return join(process.env["XDG_CACHE_HOME"] ?? join(homedir(), ".cache"), "zabcheck");
+}
+
 /** A folder in the user's cache. It gets its name only when it is complete. */
 export async function cachedFolder(
   name: string,
   tell: (line: string) => void,
   fill: (into: string) => Promise<void>,
 ): Promise<string> {
-  const cache = join(process.env["XDG_CACHE_HOME"] ?? join(homedir(), ".cache"), "zabcheck");
+  const cache = cacheDirectory();
   const folder = join(cache, name);
   if (existsSync(folder)) return folder;
   tell(`installing ${name} in ${cache}`);

@@ -156,7 +156,6 @@ export class ServerConnection implements ClusterClient {
 
   #refusal(request: ClientRequest): string | undefined {
     if (!this.connected) return `not connected: ${this.#closed ?? this.#closeAfterFrames}`;
-    if (this.#closing) return "the session is being closed";
     const openMax = this.#options.openRequestsMax ?? openRequestsMaxDefault;
     if (this.#open.length >= openMax) return `${openMax} requests are open already`;
     if (this.#unsent.length >= unsentBytesMax) return `${this.#unsent.length} bytes wait to be sent already`;

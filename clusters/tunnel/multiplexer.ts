@@ -47,10 +47,10 @@ export class Multiplexer {
     return channel;
   }
 
-  /** Listens on this end's loopback, and leads each connection to `target`. */
-  async listen(ownPort: number, target: Endpoint): Promise<Server> {
+  /** Listens at an address of this end, and leads each connection to `target`. */
+  async listen(ownPort: number, target: Endpoint, address: string = loopback): Promise<Server> {
     const server = createServer((socket) => splice(socket, this.dial(target)));
-    await once(server.listen(ownPort, loopback), "listening");
+    await once(server.listen(ownPort, address), "listening");
     return server;
   }
 

@@ -26,14 +26,18 @@ export class Tunnel {
   }
 
   /**
-   * Starts the far end. The container can then reach the `offered` ports of our loopback as its own, and no others. Throws
+   * Starts the far end. The container can then reach the `offered` ports of our loopback at its own `address`, and no others. Throws
    * OperationError "tunnel" if the far end does not answer.
    */
-  static async open(execute: Execute, offered: readonly number[] = []): Promise<Tunnel> {
+  static async open(
+    execute: Execute,
+    offered: readonly number[] = [],
+    address: string = loopback,
+  ): Promise<Tunnel> {
     const program = await bundleProgram("tunnel/far-main");
     // Like the interposer's relays, it shares the processors with the servers.
     const node = ["node", "--single-threaded", "--no-warnings", "--input-type=module", "--eval", program];
-    const { stream, output } = await execute([...node, ...offered.map(String)]);
+    const { stream, output } = await execute([...node, address, ...offered.map(String)]);
     const multiplexer = new Multiplexer("near", output, stream, (channel, { port }) => {
       if (offered.includes(port)) deliver(channel, { host: loopback, port });
       else channel.destroy();

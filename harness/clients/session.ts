@@ -175,6 +175,35 @@ export class Session {
     this.#disconnect(departures.move);
   }
 
+  /** Leaves its server, and asks one for the session with a password in which one digit is wrong. */
+  async tryWrongPassword(): Promise<void> {
+    const { cluster, options } = this.#context;
+    const { random } = this.#options;
+    this.move();
+    if (this.#credentials === undefined) return;
+    const { session, password } = this.#credentials;
+    const at = random.below(password.length);
+    const wrong = `${password.slice(0, at)}${password[at] === "0" ? "1" : "0"}${password.slice(at + 1)}`;
+    const server = random.pick(cluster.servers);
+    const result = await cluster.connect({
+      server,
+      sessionTimeoutMs: options.sessionTimeoutMs,
+      connectTimeoutMs: handshakeMs,
+      resume: { ...this.#credentials, password: wrong },
+    });
+    if (result.connected) result.client.disconnect();
+    else if (result.failure !== "expired") return;
+    this.#context.record(
+      sessionEventDraft({
+        f: "wrong-password",
+        session,
+        process: this.process,
+        server,
+        accepted: result.connected,
+      }),
+    );
+  }
+
   /** Connects only to this server from now on. */
   moveTo(server: ServerName): void {
     this.#only = server;
@@ -210,7 +239,10 @@ export class Session {
     const where = { server: client.server, session: client.credentials.session };
     const shown = withoutPasswords(request);
     this.#context.record({ ...znodeInvocation(process, shown, options), ...where });
-    const outcome = settled(await send(client, request, options));
+    let outcome = settled(await send(client, request, options));
+    // Only the logs show whether a failed request has made the session global, and so its close a transaction.
+    if (request.op === "closeSession" && this.#isLocal && outcome.outcome === "answered")
+      outcome = { outcome: "unknown", reason: departures.closed, xid: outcome.xid };
     const completion = znodeCompletion(process, shown, outcome, where, options);
     this.#context.record(completion);
     if (outcome.outcome === "unknown") {

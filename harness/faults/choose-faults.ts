@@ -2,6 +2,7 @@ import type { Cluster, Support } from "../../clusters/index.ts";
 import { InputError } from "../../model/index.ts";
 import { named } from "../terminal/named.ts";
 import { type ClientFault, clientFaults } from "./client-faults.ts";
+import { failpointFamily } from "./failpoints/strike.ts";
 import { aimedFamilies } from "./families/aimed.ts";
 import { type Family, kindsOf } from "./families/fault-family.ts";
 import { allFamilies, families } from "./families/index.ts";
@@ -33,6 +34,8 @@ export function chooseFaults(list: string): ChosenFaults {
   const names = new Set(list.split(",").map((name) => name.trim()));
   const ofClients = clientFaults.filter((name) => list === "all" || names.delete(name));
   const word = [...groups.keys()].find((name) => names.has(name));
+  if (names.has(failpointFamily.name) && list !== failpointFamily.name)
+    throw new InputError("failpoints cannot be part of a list", "use --faults failpoints alone");
   if (word === undefined)
     return {
       families: [...names].map((name) => named("fault", name, allFamilies)),

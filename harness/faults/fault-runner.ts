@@ -11,6 +11,8 @@ import { withServerNames } from "../../results/index.ts";
 import type { FaultContext } from "../clients/run-context.ts";
 import type { ScriptedOperations } from "../clients/scripted-operations.ts";
 import { type StrikeClients, isClientFault } from "./client-faults.ts";
+import { failpointFamily, isAwaited, parseStrike } from "./failpoints/strike.ts";
+import { type Inject, Striker } from "./failpoints/striker.ts";
 import type { AimedFamily } from "./families/fault-family.ts";
 import { plainFamilies } from "./families/index.ts";
 import { aimedFamily, faultsMax, type Schedule, type TimedFault, stepFamily } from "./schedule.ts";
@@ -68,6 +70,8 @@ interface Resolved {
  * after each step.
  */
 export class FaultRunner {
+  /** Exists if the servers have failpoints. */
+  readonly striker: Striker | undefined;
   readonly #context: FaultContext;
   readonly #schedule: Schedule;
   #applied = 0;
@@ -92,6 +96,8 @@ export class FaultRunner {
     this.#seen = seen;
     this.#clients = clients;
     this.#schedule = schedule;
+    const { failpoints } = context.cluster;
+    this.striker = failpoints && new Striker(context, failpoints, this.#inject);
   }
 
   /** The number of faults that took effect. */
@@ -110,6 +116,7 @@ export class FaultRunner {
     await Promise.all([
       ...this.#schedule.faults.map((entry, id) => this.#one(entry, id, startNs)),
       this.#steps(),
+      this.striker?.watch(),
     ]);
   }
 
@@ -188,6 +195,7 @@ export class FaultRunner {
   async #one(entry: TimedFault, id: number, startNs: number): Promise<void> {
     if (!(await this.#sleepUntil(startNs + entry.startMs * 1e6))) return;
     if (isClientFault(entry.family)) return this.#strike({ ...entry, family: entry.family }, id);
+    if (entry.family === failpointFamily.name) return this.#awaitFailpoint(entry, id);
     const aimed = aimedFamily(entry.family);
     if (aimed !== undefined) {
       // Each aimed fault needs the servers in the state in which the previous one left them.
@@ -211,6 +219,23 @@ export class FaultRunner {
     this.#noteUnfired(entry.family, id, await trigger?.conclude());
     await this.#undo(entry, id, handle);
   }
+
+  async #awaitFailpoint({ family, plan, holdMs }: TimedFault, id: number): Promise<void> {
+    const strike = parseStrike(plan);
+    const untilNs = this.#context.now() + refusedMsMax * 1e6;
+    const isOver = (): boolean => this.#context.now() > untilNs;
+    const arrival = await this.striker?.next(strike.action, (point) => isAwaited(strike, point), isOver);
+    if (arrival !== undefined) return this.striker?.strike(id, arrival, strike, holdMs);
+    this.#record({ family, id, action: "skipped", plan, error: `no thread reached ${strike.at}` });
+  }
+
+  readonly #inject: Inject = async (id, plan, fault, undo) => {
+    const entry = { family: failpointFamily.name, plan };
+    const handle = await this.#begin(entry, id, { fault, leader: undefined }, undo && { fault, undo });
+    if (handle === undefined) return undefined;
+    this.#applied++;
+    return () => this.#undo(entry, id, handle);
+  };
 
   /** On a busy machine, aimed faults fall behind their schedule. Without a gap, clients would hardly get an answer. */
   async #letClientsWork(): Promise<void> {
@@ -284,12 +309,17 @@ export class FaultRunner {
     this.#record({ family: entry.family, id, action: "undone" });
   }
 
-  /** Applies a fault, with events before and after it; undefined if it could not be applied. */
-  async #begin(entry: Entry, id: number, resolved: Resolved): Promise<AppliedFault | undefined> {
+  /** Applies a fault, with events before and after it; undefined if it could not be applied. `own` is one that needs no cluster. */
+  async #begin(
+    entry: Entry,
+    id: number,
+    resolved: Resolved,
+    own?: AppliedFault,
+  ): Promise<AppliedFault | undefined> {
     const { family, plan } = entry;
     const { fault, leader = null } = resolved;
     this.#record({ family, id, action: "apply", plan, fault, leader });
-    const handle = await this.#attempt(entry, id, () => this.#apply(resolved.fault));
+    const handle = own ?? (await this.#attempt(entry, id, () => this.#apply(fault)));
     if (handle === undefined) return undefined;
     this.#record({ family: entry.family, id, action: "applied" });
     return handle;

@@ -5,6 +5,7 @@ import { type RunManifest, runFiles } from "../../results/index.ts";
 import { firstIssue } from "../input/json-file.ts";
 import { named } from "../terminal/named.ts";
 import { isClientFault } from "./client-faults.ts";
+import { failpointFamily, parseStrike } from "./failpoints/strike.ts";
 import { aimedFamilies } from "./families/aimed.ts";
 import { type AimedFamily, type FaultPlan, kindsOf } from "./families/fault-family.ts";
 import { allFamilies } from "./families/index.ts";
@@ -128,6 +129,7 @@ function following(earlier: readonly ScheduleStep[], step: ScheduleStep): Schedu
 function checked(fault: TimedFault): TimedFault {
   if (!isClientFault(fault.family)) named("fault", fault.family, allFamilies);
   aimedFamily(fault.family)?.steps(fault.plan);
+  if (fault.family === failpointFamily.name) parseStrike(fault.plan);
   return fault;
 }
 

@@ -8,6 +8,7 @@ import {
   checkPartial,
   checkReadOnlyMode,
   checkRepairs,
+  checkSessionPasswords,
   checkWireProtocol,
   checkWrittenData,
   checkZookeeper,
@@ -62,6 +63,7 @@ const table: readonly Row[] = [
   row("application", ["application"], checkApplication),
   row("live-sessions", ["allFaults"], checkLiveSessions),
   row("read-only-mode", ["allFaults"], checkReadOnlyMode),
+  row("session-passwords", ["requests"], checkSessionPasswords),
   row("wire-protocol", ["wire"], checkWireProtocol),
   row("availability", ["steadyWrites"], (events, { steadyWrites: { voters, electionMs, untilNs } }) =>
     checkAvailability(events, { voters, boundMs: electionMs + busyMachineMs, untilNs }),

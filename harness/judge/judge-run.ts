@@ -101,7 +101,17 @@ export async function judgeRun(directory: string, options: JudgingOptions = {}):
     verdicts,
     operations,
     ...(evidence.application && { observations: observe(readEvents(events), election?.election) }),
-    ...(logs && { evidence: runEvidence({ events, schedule, verdicts, logs, zeroMs, stoppedNs }) }),
+    ...(logs && {
+      evidence: runEvidence({
+        events,
+        schedule,
+        verdicts,
+        logs,
+        zeroMs,
+        stoppedNs,
+        failpoints: manifest.failpoints,
+      }),
+    }),
     warnings: problem === undefined ? [] : [`${notRunAgain}: ${problem}`],
   };
 }

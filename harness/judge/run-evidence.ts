@@ -17,6 +17,7 @@ export interface EvidenceInput {
   readonly zeroMs: number;
   /** The end of the workload, in ns of the history's time. */
   readonly stoppedNs: number;
+  readonly failpoints?: RunEvidence["failpoints"] | undefined;
 }
 
 /**
@@ -24,10 +25,11 @@ export interface EvidenceInput {
  * are left out. Figures that need logs are null if none could be read.
  */
 export function runEvidence(input: EvidenceInput): RunEvidence {
-  const { events, schedule, verdicts, logs } = input;
+  const { events, schedule, verdicts, logs, failpoints } = input;
   const servers = logs.length === 0 ? undefined : logs.flatMap((log) => log.events);
   const total = (kind: ServerEventKind): number =>
     (servers ?? []).filter((event) => event.kind === kind).length;
+  const milestones = [...new Set(logs.flatMap((log) => log.milestones ?? []))].toSorted();
   const sessions = countSessions(events);
   // The writes of programs are not seen.
   const writeGap = programOf(events) === undefined ? longestWriteGap(events, input.stoppedNs) : undefined;
@@ -41,6 +43,8 @@ export function runEvidence(input: EvidenceInput): RunEvidence {
     ...(writeGap === undefined ? {} : { longestWriteGap: writeGap }),
     staleReads: countOf(verdicts, "staleness", "stale"),
     staleSyncedReads: countOf(verdicts, "synced-reads", "stale-sync"),
+    ...(logs.some((log) => log.milestones !== undefined) ? { milestones } : {}),
+    ...(failpoints && { failpoints }),
     faults: faultEvidence(events, schedule, placed(servers ?? [], input)),
   };
 }

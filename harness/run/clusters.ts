@@ -2,6 +2,7 @@ import {
   type Cluster,
   ConnectedCluster,
   EmbeddedCluster,
+  type FailpointOptions,
   ServedCluster,
   type ServerVariant,
   connectEngine,
@@ -23,6 +24,7 @@ export async function makeCluster(
   spec: RunSpec,
   tell: (line: string) => void,
   breakpoints: readonly Breakpoint[] = [],
+  failpoints?: FailpointOptions,
 ): Promise<Cluster> {
   const {
     seed,
@@ -48,6 +50,7 @@ export async function makeCluster(
   return createDockerCluster({
     drawn,
     breakpoints,
+    failpoints,
     bytemanRules:
       spec.mutant === undefined ? undefined : readTextFile(spec.mutant, "expected a file of Byteman rules"),
     servers,

@@ -92,3 +92,22 @@ export function drawSettings(seed: number): {
     jvmFlags: random.chance(readOnlyShare) ? ["-Dreadonlymode.enabled=true"] : [],
   };
 }
+
+const readOnlyMode = "readonlymode.enabled";
+
+/** Everything that a seed can switch on. A group of settings has the name of its first. */
+export const settingNames: readonly string[] = [
+  ...varied.map((each) => Object.keys(each.draw(new Random(0)))[0]!),
+  readOnlyMode,
+  "observers",
+];
+
+/** Those of `settingNames` that this seed switches on, in the same order. */
+export function settingsOf(seed: number): readonly string[] {
+  const { settings, jvmFlags } = drawSettings(seed);
+  return [
+    ...settingNames.filter((name) => name in settings),
+    ...(jvmFlags.length > 0 ? [readOnlyMode] : []),
+    ...(drawEnsemble(seed).observers > 0 ? ["observers"] : []),
+  ];
+}

@@ -6,6 +6,7 @@ import { drawAimedPace, drawAimedSchedule } from "../faults/aimed-schedule.ts";
 import { chooseFaults, tryFamilies } from "../faults/choose-faults.ts";
 import { drawClientFaults } from "../faults/client-faults.ts";
 import { drawSchedule } from "../faults/draw-schedule.ts";
+import { type Action, failpointFamily, parseStrike } from "../faults/failpoints/strike.ts";
 import { type Family, kindsOf } from "../faults/families/fault-family.ts";
 import { allFamilies } from "../faults/families/index.ts";
 import { type Schedule, kindsOfFaults, scriptedClientsIn } from "../faults/schedule.ts";
@@ -21,6 +22,7 @@ import { withApplication } from "../workloads/with-application.ts";
 import { withPrograms } from "../workloads/with-programs.ts";
 import type { Workload } from "../workloads/workload.ts";
 import { isServerVariant, makeCluster, withReadyUpgrade } from "./clusters.ts";
+import { drawActions, failpointsOf } from "./failpoints.ts";
 import { requireMemory } from "./memory.ts";
 import { hasPrograms } from "./parse-spec.ts";
 import { type RunSpec, clusterKindOf } from "./spec.ts";
@@ -32,6 +34,8 @@ export interface PreparedRun {
   readonly clients: PreparedWorkload;
   readonly cluster: Cluster;
   readonly schedule: Schedule;
+  /** What a search for failpoints may do. Empty if the run has no such search. */
+  readonly searchActions: readonly Action[];
   readonly requestedFaults: RunManifest["requestedFaults"];
   readonly machineLimits: readonly MachineLimit[];
   /** False if the messages between real servers are neither recorded nor judged. */
@@ -89,7 +93,7 @@ export async function prepareRun(
   requireMemory(spec, given);
   if (spec.programImage !== undefined) await prepareProgramImage(spec.programImage, progress.note);
   const breakpoints = given?.steps.flatMap((step) => (step.do === "break" ? [step.breakpoint] : []));
-  const cluster = await makeCluster(spec, progress.note, breakpoints);
+  const cluster = await makeCluster(spec, progress.note, breakpoints, failpointsOf(spec, given));
   progress.note(`seed ${spec.seed}`);
   const machineLimits: MachineLimit[] = [];
   const leaveOut: LeaveOut = (name, { reason, isMachineLimit }) => {
@@ -103,6 +107,14 @@ export async function prepareRun(
         : allFamilies.filter(({ name }) => given.faults.some(({ family }) => family === name));
     const usable = await prepareFaults(cluster, chosen, isOpen && given === undefined ? leaveOut : refuse);
     await prepareSteps(cluster, given?.steps ?? []);
+    const strikes = given?.faults.filter(({ family }) => family === failpointFamily.name) ?? [];
+    await prepareActions(
+      cluster,
+      strikes.map(({ plan }) => parseStrike(plan).action),
+      refuse,
+    );
+    const isSearch = given === undefined && usable.includes(failpointFamily);
+    const searchActions = await prepareActions(cluster, isSearch ? drawActions(spec) : [], leaveOut);
     const voters = cluster.voters.length;
     const bounds = {
       durationMs: spec.time,
@@ -112,7 +124,8 @@ export async function prepareRun(
       ...paceOf(cluster),
     };
     const ofServers =
-      given ?? (spec.faults === "aimed" ? drawAimedSchedule : drawSchedule)(spec.seed, usable, bounds);
+      given ??
+      (spec.faults === "aimed" ? drawAimedSchedule : drawSchedule)(spec.seed, isSearch ? [] : usable, bounds);
     const kept = withKeptSessions(spec, cluster, progress);
     // A run that is repeated has them in its schedule.
     const drawsForClients = hasPrograms(spec) && overrides.schedule === undefined;
@@ -135,6 +148,7 @@ export async function prepareRun(
       clients,
       cluster,
       schedule,
+      searchActions,
       requestedFaults,
       machineLimits,
       recordsMessages,
@@ -294,4 +308,17 @@ async function prepareFaults(
   }
   await cluster.prepare([...new Set(usable.flatMap(kindsOf))]);
   return usable;
+}
+
+/** The same for the actions at failpoints. Some of them are families too. */
+async function prepareActions(
+  cluster: Cluster,
+  actions: readonly Action[],
+  leaveOut: LeaveOut,
+): Promise<readonly Action[]> {
+  const needed = allFamilies.filter(({ name }) => actions.some((action) => action === name));
+  const usable = await prepareFaults(cluster, needed, leaveOut);
+  return actions.filter((action) =>
+    needed.every((family) => family.name !== action || usable.includes(family)),
+  );
 }

@@ -47,7 +47,8 @@ export async function recover(
   const vacuous = faults.applied === 0 ? { vacuous: true } : {};
   const left = await undoAll(cluster);
   const counts = {
-    planned: faultsIn(request.schedule).length,
+    planned:
+      request.searchActions.length > 0 ? faults.applied + faults.failed : faultsIn(request.schedule).length,
     applied: faults.applied,
     failed: faults.failed,
   };

@@ -33,6 +33,7 @@ import { duration, type Progress } from "../terminal/progress.ts";
 import { version } from "../terminal/version.ts";
 import { workloadNames } from "../workloads/index.ts";
 import type { Settle } from "../workloads/workload.ts";
+import { searchFailpoints } from "./failpoints.ts";
 import { isMemoryFull } from "./memory.ts";
 import { formatRunSpec, wordsOfRun } from "./parse-spec.ts";
 import type { PreparedRun } from "./prepare.ts";
@@ -109,7 +110,8 @@ export async function performRun(
 const commandCharactersMax = 400;
 
 function repeatingCommand(spec: RunSpec, { path, manifest: { origin } }: RunDirectory): string | null {
-  if (origin?.kind === "trace") return `zabcheck replay ${quoted(path)}`;
+  // What a search for failpoints strikes depends on earlier runs and on timing, so its seed does not repeat it.
+  if (origin?.kind === "trace" || spec.faults === "failpoints") return `zabcheck replay ${quoted(path)}`;
   if (!workloadNames.includes(spec.workload) && !isModule(spec.workload) && spec.app === undefined)
     return null;
   const command = ["zabcheck", ...wordsOfRun(spec).map(redact)].map(quoted).join(" ");
@@ -172,12 +174,12 @@ async function record(
 ): Promise<void> {
   const { cluster, spec, clients: workload } = request;
   let isTimeUp = false;
-  const faults = new FaultRunner(
-    endingWhen(context, () => isTimeUp),
-    request.schedule,
-    seen,
-    { scripted: context.options.scripted, strike: workload.strike, direct: workload.direct },
-  );
+  const faultContext = endingWhen(context, () => isTimeUp);
+  const faults = new FaultRunner(faultContext, request.schedule, seen, {
+    scripted: context.options.scripted,
+    strike: workload.strike,
+    direct: workload.direct,
+  });
   const interrupted = (): void => context.stop();
   interruption.addEventListener("abort", interrupted);
   if (interruption.aborted) context.stop();
@@ -203,7 +205,13 @@ async function record(
         await Promise.race([workload.begun(context), firstFailure(workers)]);
         startNs = cluster.clock.now();
       }
-      const faulting = faults.run();
+      const { searchActions } = request;
+      const faulting = Promise.all([
+        faults.run(),
+        searchActions.length === 0
+          ? undefined
+          : searchFailpoints(searchActions, faultContext, faults.striker!, directory),
+      ]);
       // In virtual time, every workload writes often enough. A user's own ensemble gets only the requested load, and a
       // schedule may ask for silence.
       const isSteady =

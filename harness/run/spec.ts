@@ -48,7 +48,7 @@ export class RunOptionTable {
   readonly faults: RunOption<string> = {
     ...text("list"),
     group: "Faults",
-    help: "comma-separated faults (see zabcheck docker faults), all, disks, no-disks, aimed (at moments of the protocol), systematic (at each request of a program), or none",
+    help: "comma-separated faults (see zabcheck docker faults), all, disks, no-disks, aimed (at moments of the protocol), failpoints (at calls in the servers' code), systematic (at each request of a program), or none",
     isHarmless: true,
     default: {
       described:

@@ -27,8 +27,7 @@ export const places: {
   counted: `${apiRoot}/counted`,
   full: `${apiRoot}/full`,
   large: `${apiRoot}/large`,
-  // In the order of Java's hashes, this name comes before "queue". So a snapshot lists the queue long after its table of ACLs.
-  ballast: `${apiRoot}/bulk`,
+  ballast: `${apiRoot}/ballast`,
 };
 
 /** The children of `places.queue` with this prefix are ephemeral. */
@@ -139,14 +138,7 @@ export class ApiRequests {
       case "quota":
         return this.#quota();
       case "large":
-        return random.chance(0.5)
-          ? { op: "getData", path: places.large }
-          : {
-              op: "setData",
-              path: places.large,
-              data: filled(this.#unique(), this.#largeBytes),
-              version: -1,
-            };
+        return this.drawLarge();
       case "lease":
         return this.#lease();
       case "removeWatches":
@@ -159,6 +151,13 @@ export class ApiRequests {
       case "whoAmI":
         return { op: choice };
     }
+  }
+
+  /** Reads or writes the large value. */
+  drawLarge(): ClientRequest {
+    const path = places.large;
+    if (this.#random.chance(0.5)) return { op: "getData", path };
+    return { op: "setData", path, data: filled(this.#unique(), this.#largeBytes), version: -1 };
   }
 
   /** One of 15 paths. The name "a" is a prefix of "ab", which a careless comparison of paths confuses. */

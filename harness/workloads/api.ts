@@ -9,7 +9,7 @@ import { count } from "./options.ts";
 import { type Workload, root } from "./workload.ts";
 
 export interface ApiOptions {
-  /** The number of znodes that only make the tree large, so that a snapshot takes time. */
+  /** The number of znodes that only make the tree large. */
   readonly nodes: number;
   /** The most requests that a client sends without waiting. */
   readonly pipeline: number;
@@ -38,7 +38,7 @@ export const api: Workload<ApiOptions> = {
   name: "api",
   summary: "pipelined requests from the whole API: ACLs, all kinds of watches and znodes, quotas, multis",
   options: {
-    nodes: count(1000, 0, 1_000_000),
+    nodes: count(0, 0, 1_000_000),
     pipeline: count(6, 1, 1000),
     size: count(100_000, 0, 1_000_000),
     loneCheck: count(0, 0, 1),
@@ -73,12 +73,8 @@ export const api: Workload<ApiOptions> = {
       // Some bursts are long enough to meet the servers' throttling.
       const length = random.between(1, random.chance(0.01) ? 10 * pipeline : pipeline);
       for (let paced = 1; paced < length; paced++) await worker.pace();
-      const burst = Array.from({ length }, () => requests.draw());
-      const answers = session.pipeline(burst);
-      if (random.chance(0.5)) await leaveIfSlow(worker, session, answers);
-      for (const [i, performed] of (await answers).entries())
-        if (performed.type === "ok") requests.learn(burst[i]!, performed.answer.result);
-      const next = random.weighted({ stay: 940, move: 50, close: 8, crash: 2 });
+      await sendBurst(worker, session, requests, length);
+      const next = random.weighted({ stay: 935, move: 50, close: 3, crash: 2, tryWrongPassword: 10 });
       if (next !== "stay") await session[next]();
     }
     const endpoints = [...(context.cluster.endpoints?.().values() ?? [])];
@@ -100,6 +96,26 @@ export const api: Workload<ApiOptions> = {
   checks: [progress],
   needsLogs: true,
 };
+
+/** Sends requests without waiting. Now and then, it closes or moves the session while they are in flight. */
+async function sendBurst(
+  worker: Worker,
+  session: Session,
+  requests: ApiRequests,
+  length: number,
+): Promise<void> {
+  const { random, context } = worker;
+  const manner = random.weighted({ patient: 480, impatient: 480, closes: 30, moves: 9, large: 1 });
+  const burst = Array.from({ length }, () => (manner === "large" ? requests.drawLarge() : requests.draw()));
+  if (manner === "closes") burst.splice(random.between(1, length), 0, { op: "closeSession" });
+  if (!(await session.connect())) return;
+  const answers = session.pipeline(burst);
+  if (manner === "impatient") await leaveIfSlow(worker, session, answers);
+  if (manner === "moves") await context.sleep(1).then(() => session.move());
+  for (const [i, performed] of (await answers).entries())
+    if (performed.type === "ok") requests.learn(burst[i]!, performed.answer.result);
+  if (manner === "closes") await session.close();
+}
 
 /** A client that gives up early leaves writes behind, which may still reach the leader after its session has moved. */
 async function leaveIfSlow({ context }: Worker, session: Session, answers: Promise<unknown>): Promise<void> {

@@ -84,6 +84,7 @@ export const guaranteeKinds = {
   /** An ephemeral znode is gone while its session lives. */
   "missing-ephemeral": "data",
   /** A server without a leader accepted a global session. */
+  "wrong-password-accepted": "conduct",
   "leaderless-session": "conduct",
   /** An ephemeral znode was refused because its local session was not made global. */
   "session-not-upgraded": "conduct",

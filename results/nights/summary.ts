@@ -148,6 +148,12 @@ export interface NightCoverage {
   readonly figures: readonly CoverageFigures[];
   /** What no night of this plan has exercised yet, in words. */
   readonly never: readonly string[];
+  /** For each build: the failpoints that all its runs so far have seen and struck. */
+  readonly failpoints?: readonly { readonly where: string; readonly struck: number; readonly seen: number }[];
+  /** Rare things that real servers have logged. */
+  readonly milestones?: readonly string[];
+  /** For each run in which a server restarted: its drawn settings. */
+  readonly restartedWith?: readonly (readonly string[])[];
   /** Workloads and faults that the plan does not contain. */
   readonly unplanned: readonly string[];
 }
@@ -281,6 +287,12 @@ export const nightSummarySchema: z.ZodType<NightSummary> = z.object({
       }),
     ),
     never: z.array(z.string()).describe("what no night of this plan has exercised yet"),
+    failpoints: z.array(z.object({ where: z.string(), struck: count, seen: count })).exactOptional(),
+    milestones: z.array(z.string()).exactOptional().describe("rare things that real servers have logged"),
+    restartedWith: z
+      .array(z.array(z.string()))
+      .exactOptional()
+      .describe("the drawn settings of runs with a restart"),
     unplanned: z.array(z.string()),
   }),
   command: z.string(),
@@ -294,4 +306,11 @@ export function verdictsOf({ failures }: NightSummary): readonly Verdict[] {
     detail: `${where}: ${summary}`,
     ...(verdict === "violated" ? { violation: { summary, events: [] } } : {}),
   }));
+}
+
+/** One sentence for each build with failpoints. */
+export function describeFailpoints({ failpoints = [] }: NightCoverage): readonly string[] {
+  return failpoints.map(
+    ({ where, struck, seen }) => `The runs on ${where} have struck ${struck} of ${seen} failpoints so far.`,
+  );
 }

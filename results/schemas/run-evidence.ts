@@ -12,6 +12,11 @@ export interface WriteGap {
   readonly fromMs: number;
 }
 
+/** Of the combinations of call stack, role and action that were seen, how many were struck: in one run, and in all on its build. */
+export type FailpointCoverage = {
+  readonly [scope in "run" | "build"]: { readonly struck: number; readonly seen: number };
+};
+
 /**
  * What a run has exercised. Verdicts on a run in which nothing happened prove nothing.
  *
@@ -41,6 +46,9 @@ export interface RunEvidence {
   readonly staleReads: number | null;
   /** The same for reads after a sync (ZOOKEEPER-1675). */
   readonly staleSyncedReads: number | null;
+  /** Rare things that a server has logged, such as "a purge"; absent without logs of ZooKeeper. */
+  readonly milestones?: readonly string[];
+  readonly failpoints?: FailpointCoverage;
   /** One entry for each fault of the schedule, in its order. */
   readonly faults: readonly FaultEvidence[];
 }
@@ -82,6 +90,12 @@ export type EffectName = (typeof effectNames)[number];
 
 const count = z.int().nonnegative();
 
+const struckOfSeen = z.object({ struck: count, seen: count });
+
+export const failpointCoverageSchema: z.ZodType<FailpointCoverage> = z
+  .object({ run: struckOfSeen, build: struckOfSeen })
+  .describe("combinations of call stack, role and action: in this run, and in all on its build");
+
 export const runEvidenceSchema: z.ZodType<RunEvidence> = z.object({
   elections: count.nullable().describe("leaders that a quorum followed; null without logs"),
   deposedLeaders: count.nullable().describe("leaders that lost their quorum while they were running"),
@@ -97,6 +111,8 @@ export const runEvidenceSchema: z.ZodType<RunEvidence> = z.object({
     .describe("the longest time without an acknowledged write"),
   staleReads: count.nullable(),
   staleSyncedReads: count.nullable(),
+  milestones: z.array(z.string()).exactOptional().describe("rare things that a server has logged"),
+  failpoints: failpointCoverageSchema.exactOptional(),
   faults: z.array(
     z.object({
       id: count.describe("position in the schedule"),

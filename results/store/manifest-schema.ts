@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { repairKinds } from "../../model/history/index.ts";
 import { defectReportSchema } from "../defects/report.ts";
-import { runEvidenceSchema } from "../schemas/run-evidence.ts";
+import { failpointCoverageSchema, runEvidenceSchema } from "../schemas/run-evidence.ts";
 import { outcomeSchema, verdictSchema, observationsSchema } from "../schemas/verdict.ts";
 import type { Manifest } from "./manifest.ts";
 import { machineLimitsSchema } from "../schemas/machine-limits.ts";
@@ -66,6 +66,7 @@ export const manifestSchema: z.ZodType<Manifest> = z.discriminatedUnion("kind", 
     schedule: z.array(z.json()),
     requestedFaults: z.union([names, z.literal("any")]),
     machineLimits: machineLimitsSchema.exactOptional(),
+    failpoints: failpointCoverageSchema.exactOptional(),
     origin: z
       .object({ kind: z.enum(["replay", "shrink", "reproduction", "trace"]), of: z.string() })
       .exactOptional(),

@@ -1,7 +1,7 @@
 import type { Outcome, Verdict, Observation } from "../../checkers/index.ts";
 import type { Json, JsonObject, Repair } from "../../model/index.ts";
 import type { DefectReport } from "../defects/report.ts";
-import type { RunEvidence } from "../schemas/run-evidence.ts";
+import type { FailpointCoverage, RunEvidence } from "../schemas/run-evidence.ts";
 import type { MachineLimit } from "../schemas/machine-limits.ts";
 
 /** What a directory of results holds and how it ended: `manifest.json`. It is written first, and replaced at each step. */
@@ -70,6 +70,8 @@ export interface RunManifest extends ManifestBase {
   readonly requestedFaults: readonly string[] | "any";
   /** What was left out, because the machine cannot do it. Absent if there is nothing. */
   readonly machineLimits?: readonly MachineLimit[];
+  /** Present if the run has searched for failpoints. Its `schedule` is then what it has struck. */
+  readonly failpoints?: FailpointCoverage;
   /** The directory of the run that this one repeats or shrinks, or the defect that it reproduces. */
   readonly origin?: { readonly kind: "replay" | "shrink" | "reproduction" | "trace"; readonly of: string };
   readonly operations: number;

@@ -43,6 +43,10 @@ export function faultLabel({
   leader: leading,
 }: Pick<FaultEvent, "family" | "plan" | "fault" | "leader">): string {
   if (typeof plan["step"] === "string") return plan["step"];
+  if (family === "failpoints") {
+    const server = fault === undefined ? [] : serversOf(fault).slice(0, 1);
+    return [plan["action"], ...server, "at", plan["at"]].map(String).join(" ");
+  }
   const what = plan["shape"] ?? plan["around"] ?? plan["change"] ?? plan["target"];
   const names = fault === undefined || linksOf(fault).length > 0 ? [] : serversOf(fault);
   const servers = names.length > 0 ? `: ${names.join(", ")}` : "";

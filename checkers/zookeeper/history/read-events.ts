@@ -61,7 +61,8 @@ export class StepReader {
     const watch = parseWatchEvent(event);
     const life = parseSessionEvent(event);
     if (watch !== undefined) this.#watches.push({ ...watch, index, server });
-    if (life !== undefined && life.f !== "connect-failed") this.#sessions.push({ index, what: life });
+    if (life !== undefined && life.f !== "connect-failed" && life.f !== "wrong-password")
+      this.#sessions.push({ index, what: life });
     if (zxid > 0 && isAnswer(event) && isUnjudgedRead(f))
       this.#otherAnswers.push({ index, f, session, server, zxid });
   }

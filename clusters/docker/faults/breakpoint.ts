@@ -30,6 +30,9 @@ export const bytemanRulesFile = "opt/zabcheck/rules.btm";
 /** The option with which a server's JVM loads them. The agent comes from the tools image. */
 export const bytemanFlag: string = `-javaagent:/opt/zabcheck/byteman.jar=script:/${bytemanRulesFile}`;
 
+/** Lets rules change the classes of Java's own library. */
+export const bytemanBootFlag = "-Xbootclasspath/a:/opt/zabcheck/byteman.jar";
+
 /** The Byteman rules of these breakpoints. */
 export function breakpointRules(breakpoints: readonly Breakpoint[]): string {
   return [...new Set(breakpoints.map(ruleOf))].join("\n");

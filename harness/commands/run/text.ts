@@ -159,6 +159,13 @@ function searchLines({ search, schedule, outcome }: RunManifest): readonly strin
 function faultSentences(evidence: RunEvidence | undefined): readonly string[] {
   if (evidence === undefined) return [];
   const applied = evidence.faults.filter(({ outcome }) => outcome === "applied");
+  if (evidence.failpoints !== undefined) {
+    const { run, build } = evidence.failpoints;
+    return [
+      `They met ${plural(applied.length, "fault")}, which struck ${run.struck} of ${run.seen} failpoints.`,
+      `All runs on this build have struck ${build.struck} of ${build.seen}.`,
+    ];
+  }
   const families = [...new Set(applied.map(({ family }) => family))].map((name) => ({ name }));
   // What a fault does to a program cannot be seen from outside.
   const idle = evidence.hasPrograms === true ? [] : withoutEffect(evidence);

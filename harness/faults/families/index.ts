@@ -1,3 +1,4 @@
+import { failpointFamily } from "../failpoints/strike.ts";
 import { aimedFamilies } from "./aimed.ts";
 import { clock } from "./clock.ts";
 import { clockRate } from "./clock-rate.ts";
@@ -6,7 +7,7 @@ import { damage } from "./damage.ts";
 import { delay } from "./delay.ts";
 import { diskError } from "./disk-error.ts";
 import { diskFull } from "./disk-full.ts";
-import type { AimedFamily, FaultFamily } from "./fault-family.ts";
+import type { Family, FaultFamily } from "./fault-family.ts";
 import { kill } from "./kill.ts";
 import { loss } from "./loss.ts";
 import { partition } from "./partition.ts";
@@ -43,5 +44,5 @@ export const families: readonly FaultFamily[] = [
 /** Also includes the family that only a user's own ensemble has. */
 export const plainFamilies: readonly FaultFamily[] = [...families, command];
 
-/** Also includes the families that aim at a moment in the protocol. */
-export const allFamilies: readonly (FaultFamily | AimedFamily)[] = [...plainFamilies, ...aimedFamilies];
+/** Also includes the families that aim at a moment in the protocol, or in the code. */
+export const allFamilies: readonly Family[] = [...plainFamilies, ...aimedFamilies, failpointFamily];

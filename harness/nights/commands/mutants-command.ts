@@ -6,9 +6,10 @@ import { withInterruption } from "../../terminal/interruption.ts";
 import { ownCommand } from "../../terminal/own-command.ts";
 import { duration } from "../../terminal/progress.ts";
 import { shortPath, tell } from "../../terminal/story.ts";
-import { type MutantScore, findMutants, mutantName, scoreMutant } from "../mutants/score.ts";
+import { type MutantScore, findMutants, mutantName, scoreMutants } from "../mutants/score.ts";
 import { openScoreSheet } from "../mutants/score-sheet.ts";
 import { linesOfScore, mutantsStory } from "../mutants/story.ts";
+import { trialsIn } from "../mutants/trial.ts";
 import { jobsOf } from "../plan/jobs-of-plan.ts";
 import { formatPlan, parsePlan } from "../plan/plan.ts";
 import { shippedPlans } from "../plan/shipped.ts";
@@ -29,7 +30,7 @@ interface MutantsFlags {
 const usualMs = 15 * 60_000;
 
 /**
- * `zabcheck nightly mutants`: runs the plan `docker` against each mutant, and prints which ones it caught. The exit code is 0
+ * `zabcheck nightly mutants`: runs the plan `docker` against the mutants, and prints which ones it caught. The exit code is 0
  * if it caught all, and 2 otherwise. Throws InputError and OperationError.
  */
 export async function mutantsCommand(flags: MutantsFlags): Promise<void> {
@@ -52,15 +53,16 @@ export async function mutantsCommand(flags: MutantsFlags): Promise<void> {
   scores.forEach(show);
   await withInterruption(async (stop) => {
     const waiting = mutants.filter((rules) => scores.every(({ mutant }) => mutant !== mutantName(rules)));
-    const work = async (): Promise<void> => {
-      for (let rules = waiting.shift(); rules !== undefined; rules = waiting.shift()) {
-        const score = await scoreMutant(rules, jobs, time, { directory, command: ownCommand() }, stop);
-        if (stop.aborted) return;
+    await scoreMutants(waiting, jobs, {
+      timeMs: time,
+      parallel: Math.max(1, Math.floor(processors / 2)),
+      stop,
+      tryMutants: trialsIn({ directory, command: ownCommand() }, stop),
+      onScore(score) {
         sheet.add(score);
         show(score);
-      }
-    };
-    await Promise.all(Array.from({ length: Math.max(1, Math.floor(processors / 2)) }, work));
+      },
+    });
   }, note);
   const story = mutantsStory(scores, mutants.length, directory);
   if (flags.json === true) printJson({ verdict: story.outcome, checks: [], directory, scores });

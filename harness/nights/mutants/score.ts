@@ -1,12 +1,8 @@
-import { existsSync, readFileSync, readdirSync, statSync } from "node:fs";
-import { basename, join, resolve } from "node:path";
+import { readdirSync, statSync } from "node:fs";
+import { basename, resolve } from "node:path";
 import { packagePath } from "../../../clusters/index.ts";
-import { InputError, OperationError } from "../../../model/index.ts";
-import { runFiles } from "../../../results/index.ts";
+import { InputError } from "../../../model/index.ts";
 import type { Job } from "../plan/job.ts";
-import { jobId } from "../plan/jobs-of-plan.ts";
-import { type JobEnvironment, doJob } from "../scheduler/do-job.ts";
-import { newestRun } from "../scheduler/job-result.ts";
 
 /** How the ordinary night fared against one mutant. */
 export interface MutantScore {
@@ -60,17 +56,84 @@ export function mutantName(rules: string): string {
   return basename(rules, ".btm");
 }
 
-/** Runs a night's jobs against a mutant until one has a violation or the time is up. */
-export async function scoreMutant(
-  rules: string,
+/** What a job did with some mutants in its servers. */
+export interface MutantTrial extends Pick<
+  MutantScore,
+  "caughtBy" | "blamedOn" | "excusedBy" | "seconds" | "directory"
+> {
+  /** The files of the mutants that took effect. */
+  readonly fired: readonly string[];
+  /** True if the job was violated, or could not do its work. One mutant may then have hidden another. */
+  readonly hasFailed: boolean;
+}
+
+/** Runs a job with the mutants of these files, for at most `timeMs`. */
+export type TryMutants = (job: Job, mutants: readonly string[], timeMs: number) => Promise<MutantTrial>;
+
+export interface ScoringOptions {
+  /** The length of the night that each mutant gets. */
+  readonly timeMs: number;
+  /** How many jobs may run at once. */
+  readonly parallel: number;
+  readonly stop: AbortSignal;
+  readonly tryMutants: TryMutants;
+  /** Gets each score when it is final. */
+  onScore(score: MutantScore): void;
+}
+
+/**
+ * Runs a night's jobs, each with all mutants that are still at large. If a job fails, it runs again with smaller groups (group
+ * testing; Dorfman, 1943). A mutant is caught only by a run in which no other took effect.
+ */
+export async function scoreMutants(
+  mutants: readonly string[],
   jobs: readonly Job[],
-  timeMs: number,
-  place: JobEnvironment,
-  stop: AbortSignal,
-): Promise<MutantScore> {
-  const mutant = mutantName(rules);
-  let score: MutantScore = {
-    mutant,
+  options: ScoringOptions,
+): Promise<void> {
+  const { timeMs, parallel, stop, tryMutants, onScore } = options;
+  const atLarge = new Map(mutants.map((file) => [file, untried(file)]));
+  const leftMs = (file: string): number => timeMs - 1000 * atLarge.get(file)!.seconds;
+  const tryGroup = async (job: Job, group: readonly string[]): Promise<readonly (readonly string[])[]> => {
+    const trial = await tryMutants(job, group, Math.min(...group.map(leftMs)));
+    if (stop.aborted) return [];
+    const { settled, again } = divide(group, trial);
+    for (const file of settled) {
+      const score = withTrial(atLarge.get(file)!, trial, trial.fired.includes(file));
+      atLarge.set(file, score);
+      if (score.caughtBy.length > 0 && atLarge.delete(file)) onScore(score);
+    }
+    return again;
+  };
+  for (const job of jobs) {
+    const inTime = [...atLarge.keys()].filter((file) => job.expectedMs <= leftMs(file));
+    const waiting: (readonly string[])[] = inTime.length === 0 ? [] : [inTime];
+    while (waiting.length > 0 && !stop.aborted) {
+      const more = await Promise.all(waiting.splice(0, parallel).map((group) => tryGroup(job, group)));
+      waiting.push(...more.flat());
+    }
+  }
+  if (!stop.aborted) for (const score of atLarge.values()) onScore(score);
+}
+
+/** The mutants of a group for which a trial counts, and the smaller groups that need the job again. */
+function divide(
+  group: readonly string[],
+  { hasFailed, fired }: MutantTrial,
+): { readonly settled: readonly string[]; readonly again: readonly (readonly string[])[] } {
+  if (!hasFailed || group.length === 1) return { settled: group, again: [] };
+  const suspects = fired.length === 0 ? group : fired;
+  const others = group.filter((file) => !suspects.includes(file));
+  if (suspects.length === 1) return { settled: suspects, again: [others] };
+  // Most mutants that take effect are caught at once, so halving would only add runs.
+  return {
+    settled: [],
+    again: [...suspects.map((file) => [file]), ...(others.length === 0 ? [] : [others])],
+  };
+}
+
+function untried(file: string): MutantScore {
+  return {
+    mutant: mutantName(file),
     tookEffect: false,
     caughtBy: [],
     blamedOn: [],
@@ -79,58 +142,18 @@ export async function scoreMutant(
     runs: 0,
     directory: null,
   };
-  for (const ordinary of jobs) {
-    if (stop.aborted || 1000 * score.seconds + ordinary.expectedMs > timeMs) break;
-    const job = {
-      ...ordinary,
-      id: jobId(mutant, ordinary.id),
-      words: [...ordinary.words, "--mutant", rules],
-    };
-    // As in a night, a job ends when the time is up, and what it has done is judged.
-    const timeUp = AbortSignal.timeout(Math.ceil(timeMs - 1000 * score.seconds));
-    const { kind, result } = await doJob(job, place, AbortSignal.any([stop, timeUp]));
-    const run = newestRun(place.directory, job);
-    if (
-      run === undefined &&
-      (kind === "could not start" || result.status === "refused") &&
-      score.runs === 0 &&
-      !stop.aborted &&
-      !timeUp.aborted
-    )
-      throw new OperationError(
-        "server-died",
-        `the servers did not start with ${mutant}: ${result.detail}`,
-        "see docs/mutants.md",
-      );
-    const tookEffect = run !== undefined && hasFired(run.directory);
-    const excuses = tookEffect ? run.manifest.verdicts.flatMap(({ causedBy }) => causedBy ?? []) : [];
-    score = {
-      ...score,
-      excusedBy: [...new Set([...score.excusedBy, ...excuses])],
-      tookEffect: score.tookEffect || tookEffect,
-      seconds: score.seconds + result.seconds,
-      runs: score.runs + 1,
-    };
-    const caughtBy = result.failed.filter(({ verdict }) => verdict === "violated").map(({ name }) => name);
-    // A violation in a run in which the mutant did nothing has another cause.
-    if (!tookEffect || caughtBy.length === 0) continue;
-    const named = run.manifest.verdicts.flatMap(({ name, issues = [] }) =>
-      caughtBy.includes(name) ? issues : [],
-    );
-    return {
-      ...score,
-      caughtBy,
-      blamedOn: [...new Set(named.map(({ issue }) => issue))],
-      directory: result.directory,
-    };
-  }
-  return score;
 }
 
-function hasFired(run: string): boolean {
-  const servers = join(run, runFiles.servers);
-  const logs = existsSync(servers)
-    ? readdirSync(servers).map((server) => join(servers, server, "server.log"))
-    : [];
-  return logs.some((log) => existsSync(log) && /MUTANT \S+ fired/.test(readFileSync(log, "latin1")));
+function withTrial(score: MutantScore, trial: MutantTrial, hasFired: boolean): MutantScore {
+  const spent = { ...score, seconds: score.seconds + trial.seconds, runs: score.runs + 1 };
+  // A violation in a run in which the mutant did nothing has another cause.
+  if (!hasFired) return spent;
+  return {
+    ...spent,
+    tookEffect: true,
+    caughtBy: trial.caughtBy,
+    blamedOn: trial.blamedOn,
+    excusedBy: [...new Set([...score.excusedBy, ...trial.excusedBy])],
+    directory: trial.caughtBy.length === 0 ? null : trial.directory,
+  };
 }

@@ -3,10 +3,12 @@ import { isDeepStrictEqual } from "node:util";
 import { Random } from "../../../model/random.ts";
 import { redact } from "../../../model/secrets.ts";
 import type { JobTopic } from "../../../results/nights/index.ts";
+import { drawDiskActions } from "../../run/failpoints.ts";
 import { wordsOfRun, hasPrograms, parseRunSpec } from "../../run/parse-spec.ts";
 import { type RunSpec, clusterKindOf } from "../../run/spec.ts";
 import { formatDuration } from "../../terminal/command-line.ts";
 import type { Job } from "./job.ts";
+import { PairwiseSeeds } from "./pairwise.ts";
 import { wordsOfOptions, type NightlyPlan, type PlannedExploration, type RunMatrix } from "./plan.ts";
 
 const mebibyte = 2 ** 20;
@@ -42,8 +44,11 @@ export function jobsOf(
   for (const [i, matrix] of plan.runs.entries()) {
     const all = matrix.combinations.flatMap(({ workload, name, options }, k) =>
       seedsOf(matrix, nightSeed, `${i}/${k}`).map((seed, round) => {
-        const job = runJob(name, parseRunSpec(workload, { ...options, seed }), matrix.limit);
-        return { round, share: exercised(job.topic), seed, job };
+        const withSeed = (chosen: number): Job =>
+          runJob(name, parseRunSpec(workload, { ...options, seed: chosen }), matrix.limit);
+        const job = withSeed(seed);
+        const isOpen = options.vary === true && typeof matrix.seeds === "number";
+        return { round, share: exercised(job.topic), seed, job, withSeed: isOpen ? withSeed : undefined };
       }),
     );
     if (matrix.runsMax !== undefined) {
@@ -54,15 +59,31 @@ export function jobsOf(
     parts.set(key, [...(parts.get(key) ?? []), ...all]);
   }
   const runs = [...parts.values()]
-    .flatMap((part) => part.toSorted(byNeed).map(({ job }, at) => ({ job, turn: at / part.length })))
-    .map(({ job, turn }) => ({ job, turn: isSmokeTest(job) ? -1 : turn }))
+    .flatMap((part) =>
+      part.toSorted(byNeed).map((run, at) => ({ run, turn: isSmokeTest(run.job) ? -1 : at / part.length })),
+    )
     .toSorted((a, b) => a.turn - b.turn)
-    .map(({ job }) => job);
+    .map(({ run }) => run);
   return withUniqueIds([
     ...plan.explorations.map((planned) => explorationJob(planned, nightSeed)),
     ...plan.reproductions.map((name) => reproductionJob(name, plan.record === true)),
-    ...runs,
+    ...withPairwiseSettings(runs),
   ]);
+}
+
+/** All pairs have met long before this many runs, and choosing takes time. */
+const pairwiseRunsMax = 60;
+
+/** The runs with one kind of faults cover the settings among themselves, so that each pair also meets restarts. */
+function withPairwiseSettings(runs: readonly PossibleRun[]): readonly Job[] {
+  const choosers = new Map(runs.map(({ job }) => [job.topic.faults, new PairwiseSeeds()]));
+  return runs.map(({ job, seed, withSeed }, at) => {
+    if (withSeed === undefined || at >= pairwiseRunsMax) return job;
+    const { faults } = job.topic;
+    const traitsOf = (each: number): readonly string[] =>
+      faults === "failpoints" ? [drawDiskActions(each).join()] : [];
+    return withSeed(choosers.get(faults)!.choose(seed, traitsOf));
+  });
 }
 
 /** The run of a job, with the secrets that a stored job lacks; undefined if the plan has no such run. */
@@ -80,6 +101,8 @@ interface PossibleRun {
   readonly share: number;
   readonly seed: number;
   readonly job: Job;
+  /** Present if any seed will do, and decides the settings. */
+  readonly withSeed: ((seed: number) => Job) | undefined;
 }
 
 /** A short run without faults finds a broken build soonest. */

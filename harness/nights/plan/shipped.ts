@@ -60,8 +60,8 @@ const usualReleases = [defaultRelease, previousRelease, "3.6.4"];
 const dockerTimeMs = 3_600_000;
 /** Short runs with different settings find more than long ones. */
 const runMs = 40_000;
-/** Long enough that each aimed fault has its turn. */
-const aimedMs = 90_000;
+/** Long enough that each aimed fault has its turn, and that failpoints strike in several recoveries. */
+const longerMs: { readonly [faults: string]: number } = { aimed: 90_000, failpoints: 60_000 };
 const quietMs = 6000;
 /** The share of the time for runs without faults. */
 const quietShare = 0.2;
@@ -82,32 +82,22 @@ const specialRuns = [
 ];
 
 /**
- * The parts of the plan `docker`, with their shares of its time. The first ones find the most. A night that is shorter than a
- * part's `fromMs` skips it.
+ * The parts of the plan `docker`, with their shares of its time. The first ones find the most.
  */
 const dockerParts = [
-  { share: 0.25, workloads: ["api"], faults: ["aimed"], rate: 600 },
-  { share: 0.15, workloads: ["api"], faults: ["no-disks"], rate: 1000 },
-  // Snapshots are frequent and slow, so servers restart from very fuzzy ones. A setting in zoo.cfg overrides these flags.
-  {
-    share: 0.12,
-    fromMs: 600_000,
-    workloads: ["api"],
-    faults: ["kill"],
-    rate: 600,
-    options: { nodes: 10_000 },
-    jvm: ["-Dzookeeper.snapCount=200", "-Dzookeeper.snapshot.compression.method=gz"],
-  },
+  // Snapshots are frequent, so that failpoints meet them. A drawn setting overrides this flag.
+  { share: 0.45, workloads: ["api"], faults: ["failpoints"], rate: 400, jvm: ["-Dzookeeper.snapCount=200"] },
+  { share: 0.15, workloads: ["api"], faults: ["aimed"], rate: 600 },
   // These show every loss of a write or of a session, and few enough writes allow a DIFF.
-  { share: 0.2, workloads: ["register", "set", "sessions"], faults: ["aimed"] },
+  { share: 0.15, workloads: ["register", "set", "sessions"], faults: ["aimed"] },
   {
     share: 0.2,
-    workloads: workloadNames.filter((name) => name !== "api"),
+    workloads: workloadNames,
     faults: ["no-disks"],
     rate: 1000,
   },
   // Every release has open defects that these faults provoke.
-  { share: 0.08, workloads: ["register", "set"], faults: ["disks"], rate: 1000 },
+  { share: 0.05, workloads: ["register", "set"], faults: ["disks"], rate: 1000 },
 ];
 
 /**
@@ -137,9 +127,8 @@ async function dockerPlan(
   ];
   const leftMs = timeMs - totalMs / parallel - (quietRuns / parallel) * (quietMs + dockerOverheadMs);
   let [dueMs, plannedMs] = [0, 0];
-  const runs = dockerParts.flatMap(({ share, fromMs = 0, ...part }) => {
-    if (timeMs < fromMs) return [];
-    const time = part.faults[0] === "aimed" ? aimedMs : runMs;
+  const runs = dockerParts.flatMap(({ share, ...part }) => {
+    const time = longerMs[part.faults[0]!] ?? runMs;
     const eachMs = time + dockerOverheadMs;
     dueMs += share * leftMs;
     const rounds = Math.max(

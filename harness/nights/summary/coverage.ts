@@ -1,3 +1,4 @@
+import { milestones } from "../../../checkers/index.ts";
 import type {
   NightCoverage,
   CoverageCell,
@@ -8,6 +9,8 @@ import type {
 } from "../../../results/nights/index.ts";
 import { chooseFaults } from "../../faults/choose-faults.ts";
 import { allFamilies } from "../../faults/families/index.ts";
+import { settingNames, settingsOf } from "../../run/drawn-settings.ts";
+import { pairsOf } from "../plan/pairwise.ts";
 import { workloadNames } from "../../workloads/index.ts";
 import type { Job } from "../plan/job.ts";
 
@@ -32,8 +35,49 @@ export function coverageOf(
   const cells = cellsOf(runs);
   const figures = figuresOf(runs);
   const planned = jobs.filter(({ topic }) => topic.kind === "run").map(plannedBy);
-  const seen = [{ cells, figures }, ...earlier.map(({ coverage }) => coverage)];
-  return { cells, figures, never: neverSeen(planned, seen), unplanned: unplanned(planned) };
+  const own = { cells, figures, ...ofRealServers(runs) };
+  const seen = [own, ...earlier.map(({ coverage }) => coverage)];
+  const never = [...(jobs.some(isVaried) ? neverVaried(seen) : []), ...neverSeen(planned, seen)];
+  return { ...own, never, unplanned: unplanned(planned) };
+}
+
+function isVaried({ words }: Job): boolean {
+  return words.includes("--vary");
+}
+
+function ofRealServers(
+  runs: readonly DoneRun[],
+): Pick<NightCoverage, "failpoints" | "milestones" | "restartedWith"> {
+  const totals = runs.flatMap(({ job, result }) => {
+    const build = result.evidence?.failpoints?.build;
+    return build === undefined ? [] : { where: job.topic.where, ...build };
+  });
+  const restarted = runs.filter(
+    ({ job, result }) =>
+      isVaried(job) && result.evidence?.faults.some(({ effects }) => "restarts" in effects),
+  );
+  return {
+    failpoints: unique(
+      totals.toSorted((a, b) => a.struck - b.struck),
+      ({ where }) => where,
+    ),
+    milestones: [...new Set(runs.flatMap(({ result }) => result.evidence?.milestones ?? []))],
+    restartedWith: restarted.map(({ job }) => settingsOf(job.topic.seed ?? 0)),
+  };
+}
+
+/** What drawn settings should have led to. */
+function neverVaried(seen: readonly Seen[]): readonly string[] {
+  const reached = new Set(seen.flatMap((each) => each.milestones ?? []));
+  const met = new Set(seen.flatMap(({ restartedWith = [] }) => restartedWith.flatMap(pairsOf)));
+  const pairs = pairsOf(settingNames);
+  const unmet = pairs.filter((pair) => !met.has(pair));
+  return [
+    ...[...milestones.keys()].filter((name) => !reached.has(name)),
+    ...(unmet.length === 0
+      ? []
+      : [`a restart with ${unmet.length} of ${pairs.length} pairs of settings, such as ${unmet[0]}`]),
+  ];
 }
 
 /** The share of a job's faults that had an effect on its workload in these nights. */
@@ -149,7 +193,7 @@ const experiences: readonly {
   { words: "a watch pending at a fault", seen: ({ watchesPending }) => watchesPending > 0 },
 ];
 
-type Seen = Pick<NightCoverage, "cells" | "figures">;
+type Seen = Pick<NightCoverage, "cells" | "figures" | "milestones" | "restartedWith">;
 
 /**
  * What the plan asks for and no night has shown: faults that had no effect yet on a workload, and events that a kind of

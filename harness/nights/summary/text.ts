@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { plural } from "../../../model/index.ts";
 import {
   causesOf,
+  describeFailpoints,
   endingSentence,
   type FailureGroup,
   headline,
@@ -29,6 +30,7 @@ export function nightStory(summary: NightSummary, directory: string): Story {
         ...(failure.baseline === undefined ? [] : [`          ${failure.baseline}`]),
         `          reproduce: ${commandFor(failure)}`,
       ]),
+      ...describeFailpoints(coverage),
       ...describeMachineLimits(summary.jobs),
       ...gone.map(({ property, where }) => `gone      ${property}, ${where}`),
       ...[...coverage.never, ...coverage.unplanned].map((words) => `not covered yet: ${words}`),
@@ -57,6 +59,7 @@ function briefLines({ failures, gone, coverage, jobs }: NightSummary): readonly 
   const names = (all: Iterable<string>) => [...new Set(all)].map((name) => ({ name }));
   const later = causes.slice(causesMax);
   return [
+    ...describeFailpoints(coverage),
     ...namesLine("holds", `${plural(holding.length, "job")}: `, names(holding)),
     ...namesLine("vacuous", "not tested by any job: ", names(untested)),
     ...describeMachineLimits(jobs).flatMap((sentence) => marked("skipped", sentence)),

@@ -32,6 +32,7 @@ import type { WatchEvent, WatchEventType, ZnodeAnswer, ClientRequest } from "./o
  *   session-expired  {session, process}: a server said so
  *   connect-failed   {session, process, server}: a handshake that resumes the session got no answer. That server may still
  *                    tell the leader that it has the session.
+ *   wrong-password   {session, process, server, accepted}: a handshake with a wrong password was answered
  */
 export const watchesProcess = "watches";
 export const sessionsProcess = "sessions";
@@ -148,6 +149,13 @@ export type SessionEvent =
       readonly process: number;
       readonly server: string;
     }
+  | {
+      readonly f: "wrong-password";
+      readonly session: string;
+      readonly process: number;
+      readonly server: string;
+      readonly accepted: boolean;
+    }
   | { readonly f: "session-expired"; readonly session: string; readonly process: number };
 
 /** A session lifecycle event. */
@@ -201,6 +209,14 @@ export function parseSessionEvent(event: Event): SessionEvent | undefined {
       };
     case "connect-failed":
       return { f: "connect-failed", session, process, server: text(event, fields, "server") };
+    case "wrong-password":
+      return {
+        f: "wrong-password",
+        session,
+        process,
+        server: text(event, fields, "server"),
+        accepted: fields["accepted"] === true,
+      };
     case "session-expired":
       return { f: "session-expired", session, process };
     default:

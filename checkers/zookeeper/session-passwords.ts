@@ -1,0 +1,21 @@
+import { type Event, parseSessionEvent } from "../../model/index.ts";
+import { PromiseCheck } from "../promise-check.ts";
+import type { Verdict } from "../verdict.ts";
+
+/** Finds handshakes with a wrong password that a server has accepted. There is a verdict only if a client has tried one. */
+export function checkSessionPasswords(events: readonly Event[]): readonly Verdict[] {
+  const promise = new PromiseCheck(
+    "session-passwords",
+    "A client can resume a session only with its password.",
+  );
+  const attempts = events.flatMap((event) => {
+    const said = parseSessionEvent(event);
+    return said?.f === "wrong-password" ? { ...said, event } : [];
+  });
+  for (const { accepted, server, session, event } of attempts) {
+    promise.checked();
+    if (accepted)
+      promise.broken({ kind: "wrong-password-accepted", details: { server, session }, at: event });
+  }
+  return attempts.length === 0 ? [] : [promise.verdict("servers refuse wrong passwords", "handshakes")];
+}

@@ -1,0 +1,38 @@
+import type { ServerName } from "../../../model/index.ts";
+import type { FailpointOptions, FailpointSite, Failpoints } from "../../failpoints.ts";
+import type { DockerEnsemble } from "../faults/index.ts";
+import { repairAll, restartAndRepair } from "../faults/repair.ts";
+import { FailpointListener } from "./listener.ts";
+import { failpointRules } from "./rules.ts";
+
+export { sitesOfImage } from "./sites.ts";
+
+export interface DockerFailpoints extends Failpoints {
+  /** The port of our loopback that the servers must reach. */
+  readonly port: number;
+  /** The Byteman rules of a server that reaches that port at `host`. */
+  rulesOf(server: ServerName, host: string): string;
+  close(): void;
+}
+
+/** Begins to listen for the threads of these servers. */
+export async function openFailpoints(
+  sites: readonly FailpointSite[],
+  options: FailpointOptions,
+  servers: readonly ServerName[],
+  ensemble: DockerEnsemble,
+): Promise<DockerFailpoints> {
+  const wanted = sites.filter((site) => options.isWanted(site));
+  const listener = new FailpointListener(wanted, servers);
+  const port = await listener.open();
+  return {
+    sites,
+    port,
+    rulesOf: (server, host) =>
+      failpointRules(servers.includes(server) ? wanted : [], server, { host, port }, options.periodMs),
+    listen: (onHit) => void (listener.onHit = onHit),
+    restart: (server) => restartAndRepair({ kind: "disk-full", servers: [server] }, ensemble),
+    repair: () => repairAll(servers, ensemble),
+    close: () => listener.close(),
+  };
+}

@@ -1,0 +1,82 @@
+import type { DiskFailure, ServerName } from "../../../model/index.ts";
+import type { Endpoint } from "../../cluster.ts";
+import { type FailpointOptions, type FailpointSite, breakpointAt, isInputOutput } from "../../failpoints.ts";
+
+/*
+ * The rules decide nothing. A thread connects to zabcheck, says where it is, and waits for the reply.
+ *
+ *   request  writeUTF of "SERVER SITE\n" and the call stack
+ *   reply    one byte: the position of a disk failure in `failures`
+ */
+
+export const failures: readonly (DiskFailure | undefined)[] = [undefined, "at once", "after a short write"];
+
+/** Enough to reach from a write of an epoch up to the role's own code. */
+const framesMax = 12;
+
+const thread = "Thread.currentThread().getId()";
+
+/** The Byteman rules of one server. Its threads report to `listener`, and name each site by its position. */
+export function failpointRules(
+  sites: readonly FailpointSite[],
+  server: ServerName,
+  listener: Endpoint,
+  periodMs: FailpointOptions["periodMs"],
+): string {
+  const rules = sites.map((site, number) => siteRule(site, `${server} ${number}`, listener, periodMs(site)));
+  return [...rules, ...failureRules].join("\n");
+}
+
+/** A condition that is true the first time for each key, and then at most once in `ms`. */
+function onceIn(ms: number, key: string): string {
+  return `(createTimer(${key}) || (getElapsedTimeFromTimer(${key}) > ${ms} && resetTimer(${key}) >= 0))`;
+}
+
+/**
+ * A condition that picks the calls whose stack is looked at, because that is too slow for all. Each thread's first few writes
+ * after a rest are picked, since a handshake uses the same site several times. Locks and hand-overs are picked at random, so that
+ * a loop is not always stopped in its first round.
+ */
+function isSampled(site: FailpointSite, name: string): string {
+  if (!isInputOutput(site)) return `Math.random() < 0.2 && ${onceIn(100, `"${name}"`)}`;
+  const key = `"${name} " + ${thread}`;
+  return `((${onceIn(250, key)} && readCounter(${key}, true) >= 0) || incrementCounter(${key}) < 4)`;
+}
+
+function siteRule(site: FailpointSite, name: string, { host, port }: Endpoint, periodMs: number): string {
+  const side = breakpointAt(site).at.startsWith("after") ? "AFTER" : "AT";
+  return `RULE failpoint ${name}
+CLASS ${site.className}
+METHOD ${site.method}
+${site.call === "synchronized" ? "AT SYNCHRONIZE" : `${side} INVOKE ${site.call}`} ALL
+BIND request : String = (${isSampled(site, name)}) ? formatStack("${name}\\n", ${framesMax}) : "";
+     socket : java.net.Socket = null
+IF !request.isEmpty() && ${onceIn(periodMs, "request")}
+DO socket = new java.net.Socket("${host}", ${port});
+   (new java.io.DataOutputStream(socket.getOutputStream())).writeUTF(request);
+   flag("failure " + socket.getInputStream().read() + " " + ${thread});
+   socket.close()
+ENDRULE
+`;
+}
+
+const isDue = (failure: DiskFailure): string => `clear("failure ${failures.indexOf(failure)} " + ${thread})`;
+const isEitherDue = `${isDue("at once")} || ${isDue("after a short write")}`;
+const isFile = "$0.getFD() != java.io.FileDescriptor.out && $0.getFD() != java.io.FileDescriptor.err";
+const fail = 'throw new java.io.IOException("No space left on device")';
+
+/** Java's library raises the error. A rule that threw at the site would bypass the `catch` and `finally` around the call. */
+const failureRules = [
+  ["java.io.FileOutputStream", "write(byte[], int, int)", `${isFile} && ${isDue("at once")}`, fail],
+  [
+    "java.io.FileOutputStream",
+    "write(byte[], int, int)",
+    `${isFile} && ${isDue("after a short write")}`,
+    `$0.write($1, $2, $3 / 2); ${fail}`,
+  ],
+  ["sun.nio.ch.FileChannelImpl", "write", isEitherDue, fail],
+  ["sun.nio.ch.FileChannelImpl", "force", isEitherDue, fail],
+].map(
+  ([className, method, condition, action], number) =>
+    `RULE disk failure ${number}\nCLASS ${className}\nMETHOD ${method}\nAT ENTRY\nIF ${condition}\nDO ${action}\nENDRULE\n`,
+);

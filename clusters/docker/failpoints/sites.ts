@@ -1,0 +1,88 @@
+import { existsSync, readFileSync, readdirSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { OperationError } from "../../../model/index.ts";
+import type { FailpointKind, FailpointSite } from "../../failpoints.ts";
+import { cachedFolder } from "../../host-tools/cache.ts";
+import type { Engine } from "../engine.ts";
+import { oneLine } from "../faults/effect.ts";
+import { temporaryLabels } from "../owner.ts";
+import { type Trial, tryOut } from "../try-out.ts";
+
+/** The calls into Java's own library that make a failpoint. ZooKeeper's methods are not named, so new code is covered too. */
+const calls: readonly (readonly [FailpointKind, RegExp])[] = [
+  ["write", /^java\/[\w/]+\/\w*OutputStream\.flush$|^java\/nio\/channels\/FileChannel\.write$/],
+  ["sync", /^java\/nio\/channels\/FileChannel\.force$/],
+  ["file", /^java\/io\/(FileOutputStream\.<init>|FileDescriptor\.sync|RandomAccessFile\.setLength)$/],
+  ["file", /^java\/io\/File\.(renameTo|delete)$|^java\/nio\/file\/Files\.(move|delete|write)\w*$/],
+  ["reply", /^java\/nio\/channels\/SocketChannel\.write$|^io\/netty\/channel\/Channel\.writeAndFlush$/],
+  ["lock", /^java\/util\/concurrent\/locks\/[\w$]+\.lock$/],
+  ["hand-over", /^java\/util\/[\w/]*Queue\.(add|put|offer|take|poll)$/],
+  ["hand-over", /^java\/util\/concurrent\/\w*Executor\w*\.(execute|submit)$|\.start$/],
+];
+
+/** Finds the failpoints in what `javap -p -c` prints. Overloads of a method, and equal calls in it, are one site. */
+export function sitesIn(disassembly: string): readonly FailpointSite[] {
+  const sites = disassembly.split(/^}$/m).flatMap(sitesInClass);
+  return [...new Map(sites.map((site) => [JSON.stringify(site), site])).values()];
+}
+
+function sitesInClass(text: string): readonly FailpointSite[] {
+  const className = /^(?:\w+ )*class ([\w.$]+)/m.exec(text)?.[1];
+  if (className === undefined) return [];
+  // A stream's type does not say where it leads.
+  const hasFiles = /\bjava\/(io|nio\/\w+)\/File/.test(text);
+  return text.split(/^ {2}(?=\S)/m).flatMap((member) => {
+    const [header = ""] = member.split("\n", 1);
+    // The name of a constructor has dots. Byteman finds no method that the compiler has made, whose name has a `$`.
+    const method = / (\w+)\(/.exec(header)?.[1];
+    if (method === undefined) return [];
+    const sites: FailpointSite[] = [];
+    if (member.includes(": monitorenter"))
+      sites.push({ className, method, call: "synchronized", kind: "lock" });
+    for (const [, called = ""] of member.replaceAll('"', "").matchAll(/Method ([\w/$]+\.[\w<>]+):/g)) {
+      const kind = calls.find(([, pattern]) => pattern.test(called))?.[0];
+      const call = called.slice(called.lastIndexOf("/") + 1);
+      if (kind !== undefined)
+        sites.push({ className, method, call, kind: kind === "write" && !hasFiles ? "send" : kind });
+    }
+    return sites;
+  });
+}
+
+const copyJars = `mkdir /jars && find / -xdev -path /jars -prune -o -iname '*zookeeper*.jar' -exec cp {} /jars \\;`;
+
+const disassemble = `set -e; mkdir /classes /out; cd /classes
+  for jar in /jars/*.jar; do java -m jdk.jartool/sun.tools.jar.Main xf "$jar"; done
+  find org/apache/zookeeper/server org/apache/zookeeper/common -name '*.class' | sort |
+    xargs java -m jdk.jdeps/com.sun.tools.javap.Main -p -c | grep -E '^[^ ]|^  [^ ]|Method |monitorenter' >/out/javap.txt`;
+
+/**
+ * The failpoints of the server's classes in an image, which is given by its id. The disassembly takes seconds, so the result stays
+ * in the user's cache. Throws OperationError "failpoints" if the image has no readable jar of ZooKeeper.
+ */
+export async function sitesOfImage(
+  engine: Engine,
+  imageId: string,
+  toolsImage: string,
+): Promise<readonly FailpointSite[]> {
+  const run = async (trial: Trial): Promise<void> => {
+    const { code, output } = await tryOut(engine, temporaryLabels("reading-an-image"), trial);
+    if (code === 0) return;
+    const problem = `the server's classes cannot be searched for failpoints: ${oneLine(output)}`;
+    throw new OperationError("failpoints", problem, "expected a zookeeper*.jar in the image");
+  };
+  const name = `classes-${imageId.slice(-16)}`;
+  const folder = await cachedFolder(
+    name,
+    () => {},
+    async (into) => {
+      const jars = join(into, "jars");
+      await run({ image: imageId, script: copyJars, copy: { from: "/jars", into } });
+      const names = existsSync(jars) ? readdirSync(jars) : [];
+      const files = Object.fromEntries(names.map((jar) => [`jars/${jar}`, readFileSync(join(jars, jar))]));
+      await run({ image: toolsImage, script: disassemble, files, copy: { from: "/out", into } });
+      rmSync(jars, { recursive: true });
+    },
+  );
+  return sitesIn(readFileSync(join(folder, "out", "javap.txt"), "utf8"));
+}

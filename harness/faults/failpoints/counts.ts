@@ -1,0 +1,56 @@
+import { mkdirSync, readFileSync } from "node:fs";
+import { dirname } from "node:path";
+import { z } from "zod";
+import { type FailpointCoverage, writeAtomically } from "../../../results/index.ts";
+import type { Action, Point } from "./strike.ts";
+
+const countsSchema = z.record(z.string(), z.int().nonnegative());
+
+/** The same for equal points. */
+export function keyOf({ at, stack, role }: Point): string {
+  return `${role} ${at} in ${stack.join(" < ")}`;
+}
+
+/** How often each action has struck at each point, in all runs on one build. A point that was only seen has the count 0. */
+export class StrikeCounts {
+  readonly #path: string;
+  readonly #earlier: ReadonlyMap<string, number>;
+  readonly #own = new Map<string, number>();
+
+  constructor(path: string) {
+    this.#path = path;
+    this.#earlier = readCounts(path);
+  }
+
+  of(action: Action, point: Point): number {
+    const key = `${action} ${keyOf(point)}`;
+    return (this.#earlier.get(key) ?? 0) + (this.#own.get(key) ?? 0);
+  }
+
+  add(action: Action, point: Point, strikes: number): void {
+    const key = `${action} ${keyOf(point)}`;
+    this.#own.set(key, (this.#own.get(key) ?? 0) + strikes);
+  }
+
+  /** Adds this run's counts to the file, which other runs may have changed in the meantime. Call it once. */
+  save(): FailpointCoverage {
+    const all = readCounts(this.#path);
+    for (const [key, strikes] of this.#own) all.set(key, (all.get(key) ?? 0) + strikes);
+    mkdirSync(dirname(this.#path), { recursive: true });
+    writeAtomically(this.#path, JSON.stringify(Object.fromEntries(all), null, 1));
+    return { run: coverageOf(this.#own), build: coverageOf(all) };
+  }
+}
+
+function coverageOf(counts: ReadonlyMap<string, number>): FailpointCoverage["run"] {
+  return { struck: [...counts.values()].filter((count) => count > 0).length, seen: counts.size };
+}
+
+/** The counts only guide the search, so it begins again if they cannot be read. */
+function readCounts(path: string): Map<string, number> {
+  try {
+    return new Map(Object.entries(countsSchema.parse(JSON.parse(readFileSync(path, "utf8")))));
+  } catch {
+    return new Map();
+  }
+}

@@ -1,0 +1,178 @@
+import type { FailpointSite } from "../../../clusters/index.ts";
+import type { Random } from "../../../model/index.ts";
+import type { FaultContext } from "../../clients/run-context.ts";
+import type { TimedFault } from "../schedule.ts";
+import { type StrikeCounts, keyOf } from "./counts.ts";
+import { type Action, type Point, breaksDisk, failpointFamily, fits } from "./strike.ts";
+import type { Arrival, Striker } from "./striker.ts";
+
+/** How often each action is drawn, and how long it lasts. A reset is the cheapest way to a recovery, because no JVM starts. */
+const habits: {
+  readonly [action in Action]: {
+    readonly weight: number;
+    readonly holdMs: readonly [min: number, max: number];
+  };
+} = {
+  delay: { weight: 1, holdMs: [10, 2500] },
+  reset: { weight: 4, holdMs: [300, 2500] },
+  kill: { weight: 3, holdMs: [10, 1000] },
+  "power-cut": { weight: 2, holdMs: [10, 1000] },
+  "io-error": { weight: 2, holdMs: [2000, 5000] },
+  "short-write": { weight: 1, holdMs: [2000, 5000] },
+};
+
+/** The most strikes during the recovery from a first one. */
+const followUpsMax = 3;
+/** How long clients work after an episode: a time, and a share of its length. */
+const calm = { ms: 2000, share: 0.3 };
+/** How long a strike waits for its thread, and an episode for the servers. */
+const patienceMs = 10_000;
+/** A server may take this long to show that it was struck. */
+const noticedMs = 1000;
+/** This many threads can be delayed at once. */
+const delayLanes = 2;
+/** A strike lets at most this share of the known points pass. Delays are cheap, so they are less choosy. */
+const passingShare = { delay: 0.05, first: 0.3, followUp: 0.6 };
+/** Before its first recovery, a run knows none of its points, and would always strike the first. Few points can break a disk. */
+const candidatesMin = 20;
+
+interface Seen {
+  readonly point: Point;
+  readonly site: FailpointSite;
+  /** True if a thread has come here while all was well. The other points belong to a recovery. */
+  isRoutine: boolean;
+}
+
+export interface SearchInput {
+  readonly context: FaultContext;
+  readonly striker: Striker;
+  readonly counts: StrikeCounts;
+  readonly random: Random;
+  /** Those that this run may take. */
+  readonly actions: readonly Action[];
+  /** Adds a fault to the run's schedule, and returns its number. */
+  schedule(fault: TimedFault): number;
+}
+
+/**
+ * Chooses strikes while the servers run. An episode strikes a healthy ensemble once, and then again while it recovers. Beside
+ * that, threads are delayed all the time. Points that were seldom struck are preferred, as in CrashFuzz (Gao et al., ICSE 2023)
+ * and Legolas (Wu et al., NSDI 2024). Differs: the call stack and the role stand for the server's state.
+ */
+export class FailpointSearch {
+  readonly #input: SearchInput;
+  readonly #seen = new Map<string, Seen>();
+  readonly #startNs: number;
+  #isCalm = true;
+
+  constructor(input: SearchInput) {
+    this.#input = input;
+    this.#startNs = input.context.now();
+    input.striker.onArrival = (arrival) => this.#see(arrival);
+  }
+
+  /** Resolves when the run has ended, and every strike is undone. */
+  async run(): Promise<void> {
+    await Promise.all([this.#episodes(), ...Array.from({ length: delayLanes }, () => this.#delays())]);
+  }
+
+  #see({ point, site }: Arrival): void {
+    const { counts, striker, actions } = this.#input;
+    const key = keyOf(point);
+    const isRoutine = this.#isCalm && striker.isWhole;
+    const known = this.#seen.get(key);
+    if (known !== undefined) return void (known.isRoutine ||= isRoutine);
+    this.#seen.set(key, { point, site, isRoutine });
+    for (const action of actions) if (fits(action, site)) counts.add(action, point, 0);
+  }
+
+  async #delays(): Promise<void> {
+    const { context, striker } = this.#input;
+    while (!context.stopping) {
+      const isWanted = this.#lottery("delay", passingShare.delay, ({ point }) => point.role !== "none");
+      const arrival = await striker.next("delay", isWanted, () => false);
+      if (arrival !== undefined) await this.#strike("delay", arrival, this.#nowMs());
+    }
+  }
+
+  async #episodes(): Promise<void> {
+    const { context, striker, random } = this.#input;
+    for (let struckMs = 0; !context.stopping;) {
+      this.#isCalm = true;
+      await striker.rest(calm.ms + calm.share * (this.#nowMs() - struckMs));
+      const action = this.#drawAction();
+      const isWanted = this.#lottery(action, passingShare.first, ({ isRoutine }) => isRoutine);
+      const arrival = await striker.next(action, isWanted, this.#after(patienceMs));
+      struckMs = this.#nowMs();
+      if (arrival === undefined) continue;
+      this.#isCalm = false;
+      await this.#followUp(this.#strike(action, arrival, this.#nowMs()), random.between(1, followUpsMax));
+      for (const isOver = this.#after(patienceMs); !striker.isWhole && !isOver() && !context.stopping;) {
+        await striker.repair();
+        await context.sleep(noticedMs / 2);
+      }
+    }
+  }
+
+  /** Strikes again, at most `left` times, until the ensemble has recovered from the `last` strike. */
+  async #followUp(last: Promise<void>, left: number): Promise<void> {
+    const { striker } = this.#input;
+    if (left === 0) return last;
+    // A replay must wait for this recovery from its beginning, because it will not take the same time.
+    const startMs = this.#nowMs();
+    let undoneMs = Infinity;
+    const undone = last.finally(() => (undoneMs = this.#nowMs()));
+    const isOver = (): boolean => this.#nowMs() > undoneMs + (striker.isWhole ? noticedMs : patienceMs);
+    const action = this.#drawAction();
+    const isWanted = this.#lottery(action, passingShare.followUp, ({ isRoutine }) => !isRoutine);
+    const next = striker
+      .next(action, isWanted, isOver)
+      .then((arrival) => arrival && this.#followUp(this.#strike(action, arrival, startMs), left - 1));
+    await Promise.all([undone, next]);
+  }
+
+  /**
+   * A test that accepts one of the next arrivals, with a probability in proportion to its weight. Each must be decided at once,
+   * so their weights are subtracted from a random part of the weight of all known candidates.
+   */
+  #lottery(action: Action, share: number, isCandidate: (seen: Seen) => boolean): (point: Point) => boolean {
+    const { counts, random } = this.#input;
+    const weightOf = (point: Point): number => 1 / (1 + counts.of(action, point)) ** 2;
+    const candidates = [...this.#seen.values()].filter(
+      (seen) => isCandidate(seen) && fits(action, seen.site),
+    );
+    const unseen = Math.max(0, candidatesMin - candidates.length);
+    let left =
+      share *
+      random.fraction() *
+      candidates.reduce((sum, { point }) => sum + weightOf(point), breaksDisk(action) ? 0 : unseen);
+    return (point) => isCandidate(this.#seen.get(keyOf(point))!) && (left -= weightOf(point)) < 0;
+  }
+
+  #drawAction(): Action {
+    const { random, actions } = this.#input;
+    return random.pick(
+      actions.flatMap((action) => Array.from({ length: habits[action].weight }, () => action)),
+    );
+  }
+
+  #strike(action: Action, arrival: Arrival, startMs: number): Promise<void> {
+    const { random, counts, striker } = this.#input;
+    const [min, max] = habits[action].holdMs;
+    // Every order of magnitude is equally likely.
+    const holdMs = Math.round(min * (max / min) ** random.fraction());
+    const plan = { action, ...arrival.point, stalls: action === "reset" && random.chance(0.5) };
+    counts.add(action, arrival.point, 1);
+    const id = this.#input.schedule({ startMs, holdMs, family: failpointFamily.name, plan });
+    return striker.strike(id, arrival, plan, holdMs);
+  }
+
+  #after(ms: number): () => boolean {
+    const untilMs = this.#nowMs() + ms;
+    return () => this.#nowMs() > untilMs;
+  }
+
+  #nowMs(): number {
+    return Math.round((this.#input.context.now() - this.#startNs) / 1e6);
+  }
+}

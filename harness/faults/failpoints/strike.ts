@@ -1,0 +1,76 @@
+import fc from "fast-check";
+import { z } from "zod";
+import { type FailpointSite, type ServerRole, isInputOutput } from "../../../clusters/index.ts";
+import { InputError } from "../../../model/index.ts";
+import { firstIssue } from "../../input/json-file.ts";
+import type { Family, FaultPlan } from "../families/fault-family.ts";
+
+/** No plan of this family is drawn before the run, because only running servers show which call stacks exist. */
+export const failpointFamily: Family = {
+  name: "failpoints",
+  summary:
+    "strikes where the servers' code writes, syncs, sends, locks or hands over, at the rarest places first",
+  needs: "breakpoint",
+  plans: () => fc.constant({}),
+};
+
+export const actions = ["delay", "reset", "kill", "power-cut", "io-error", "short-write"] as const;
+export type Action = (typeof actions)[number];
+
+/** A call, and how a thread has come to it. */
+export type Point = {
+  /** "FileTxnLog.commit before FileChannel.force". */
+  readonly at: string;
+  /** The innermost frames, with or without their lines. */
+  readonly stack: readonly string[];
+  /** "none" while the server starts, elects or synchronizes. In a schedule, that matches any role. */
+  readonly role: ServerRole;
+};
+
+/** The plan of a failpoint in a schedule. */
+export type Strike = Point & {
+  readonly action: Action;
+  /** With `reset`: the thread waits until the links are back, and so outlives its server's term. */
+  readonly stalls: boolean;
+};
+
+const strikeSchema = z.strictObject({
+  at: z.string(),
+  stack: z.array(z.string()).default([]),
+  role: z.enum(["leader", "follower", "observer", "standalone", "none"]).default("none"),
+  action: z.enum(actions),
+  stalls: z.boolean().default(false),
+});
+
+/** Throws InputError for a plan that is not a strike. */
+export function parseStrike(plan: FaultPlan): Strike {
+  const parsed = strikeSchema.safeParse(plan);
+  if (parsed.success) return parsed.data;
+  throw new InputError(`plan: ${firstIssue(parsed.error)}`, "see docs/failpoints.md");
+}
+
+/** True if a thread at this point is the one for which the strike waits. */
+export function isAwaited(strike: Strike, { at, stack, role }: Point): boolean {
+  const hasStack = strike.stack.every((frame, i) => frame === stack[i] || stack[i]?.startsWith(`${frame}:`));
+  return strike.at === at && hasStack && (strike.role === "none" || strike.role === role);
+}
+
+/** A crash at a lock leaves the same disk and the same messages as one at the thread's next write. */
+export function fits(action: Action, site: FailpointSite): boolean {
+  switch (action) {
+    case "delay":
+    case "reset":
+      return true;
+    case "kill":
+    case "power-cut":
+      return isInputOutput(site);
+    case "io-error":
+      return site.kind === "write" || site.kind === "sync";
+    case "short-write":
+      return site.kind === "write";
+  }
+}
+
+export function breaksDisk(action: Action): boolean {
+  return action === "io-error" || action === "short-write";
+}

@@ -1,0 +1,150 @@
+import {
+  type FailpointHit,
+  type Failpoints,
+  type ServerRole,
+  breakpointAt,
+} from "../../../clusters/index.ts";
+import { type Fault, type ServerName, placeOf } from "../../../model/index.ts";
+import type { FaultContext } from "../../clients/run-context.ts";
+import { faultOfStep } from "../step.ts";
+import { type Action, type Point, type Strike, breaksDisk, fits } from "./strike.ts";
+
+/** A thread that waits at a point. */
+export type Arrival = FailpointHit & { readonly point: Point };
+
+/** Applies a fault and records it. Resolves to its recorded undo; undefined if it could not be applied. */
+export type Inject = (
+  id: number,
+  strike: Strike,
+  fault: Fault,
+  /** For a fault that the cluster does not apply. */
+  undo?: () => Promise<void>,
+) => Promise<(() => Promise<void>) | undefined>;
+
+const pollMs = 100;
+const rolesEveryMs = 300;
+
+/** Waits for threads at failpoints, and strikes them. The search and the replay of a schedule both use it. */
+export class Striker {
+  /** Sees each arrival before anybody can take it. */
+  onArrival: ((arrival: Arrival) => void) | undefined;
+  readonly #context: FaultContext;
+  readonly #failpoints: Failpoints;
+  readonly #inject: Inject;
+  /** Each returns true if it has taken the arrival. */
+  readonly #takers = new Set<(arrival: Arrival) => boolean>();
+  #roles: ReadonlyMap<ServerName, ServerRole> = new Map();
+  /** ZAB does not tolerate that half of the disks fail, so only one does at a time. */
+  #failedDisk: ServerName | undefined;
+  /** A repair may empty a disk. The other servers must keep their quorum until it is over. */
+  #repairs = 0;
+
+  constructor(context: FaultContext, failpoints: Failpoints, inject: Inject) {
+    this.#context = context;
+    this.#failpoints = failpoints;
+    this.#inject = inject;
+  }
+
+  /** True if every server served a moment ago. */
+  get isWhole(): boolean {
+    return this.#roles.size > 0 && ![...this.#roles.values()].includes("none");
+  }
+
+  /** Receives threads, and keeps track of the servers' roles, until the run ends. */
+  async watch(): Promise<void> {
+    const context = this.#context;
+    try {
+      this.#roles = await context.cluster.roles();
+      this.#failpoints.listen((hit) => this.#receive(hit));
+      while (!context.stopping) {
+        await context.sleep(rolesEveryMs);
+        this.#roles = await context.cluster.roles();
+      }
+    } finally {
+      this.#failpoints.listen(undefined);
+    }
+  }
+
+  #receive(hit: FailpointHit): void {
+    const role = this.#roles.get(hit.server) ?? "none";
+    const arrival = { ...hit, point: { at: placeOf(breakpointAt(hit.site)), stack: hit.stack, role } };
+    this.onArrival?.(arrival);
+    if (![...this.#takers].some((take) => take(arrival))) hit.release();
+  }
+
+  /** The next thread that is wanted, and that this action may strike; undefined if none comes in time. Pass it to `strike`. */
+  async next(
+    action: Action,
+    isWanted: (point: Point) => boolean,
+    isOver: () => boolean,
+  ): Promise<Arrival | undefined> {
+    let taken: Arrival | undefined;
+    let wake = (): void => {};
+    const take = (arrival: Arrival): boolean => {
+      if (taken !== undefined || !this.#mayStrike(action, arrival) || !isWanted(arrival.point)) return false;
+      taken = arrival;
+      wake();
+      return true;
+    };
+    const arrived = new Promise<void>((resolve) => (wake = resolve));
+    const isWaiting = (): boolean => taken === undefined && !this.#context.stopping && !isOver();
+    this.#takers.add(take);
+    while (isWaiting()) await Promise.race([arrived, this.#context.sleep(pollMs)]);
+    this.#takers.delete(take);
+    return taken;
+  }
+
+  #mayStrike(action: Action, { site }: Arrival): boolean {
+    if (breaksDisk(action) && this.#failedDisk !== undefined) return false;
+    return fits(action, site) && (action === "delay" || this.#repairs === 0);
+  }
+
+  /** Applies the fault while the thread waits, and undoes it after `holdMs`. */
+  async strike(id: number, arrival: Arrival, strike: Strike, holdMs: number): Promise<void> {
+    try {
+      const undo = await this.#begin(id, arrival, strike);
+      if (undo === undefined) return;
+      await this.rest(holdMs);
+      await undo();
+    } finally {
+      arrival.release();
+    }
+  }
+
+  /** Waits this long, or until the run ends. */
+  async rest(ms: number): Promise<void> {
+    for (let leftMs = ms; leftMs > 0 && !this.#context.stopping; leftMs -= pollMs)
+      await this.#context.sleep(Math.min(leftMs, pollMs));
+  }
+
+  async #begin(id: number, arrival: Arrival, strike: Strike): ReturnType<Inject> {
+    const { action } = strike;
+    const { server, site } = arrival;
+    const stop = { kind: "breakpoint", servers: [server], ...breakpointAt(site) } as const;
+    if (action === "delay") return this.#inject(id, strike, stop, async () => arrival.release());
+    if (action === "io-error" || action === "short-write") {
+      const fails = action === "io-error" ? "at once" : "after a short write";
+      this.#failedDisk = server;
+      const undo = await this.#inject(id, strike, { ...stop, fails }, async () => {
+        await this.#undisturbed(() => this.#failpoints.restart(server));
+        this.#failedDisk = undefined;
+      });
+      arrival.release(fails);
+      return undo;
+    }
+    const fault = faultOfStep({ do: "fault", kind: action, server }, [server], this.#context.cluster);
+    const undo = await this.#inject(id, strike, fault);
+    if (!strike.stalls) arrival.release();
+    return undo;
+  }
+
+  /** Repairs the servers that refuse to start for a known reason. */
+  repair(): Promise<void> {
+    return this.#undisturbed(() => this.#failpoints.repair());
+  }
+
+  async #undisturbed(repair: () => Promise<void>): Promise<void> {
+    this.#repairs++;
+    await repair().finally(() => this.#repairs--);
+  }
+}

@@ -1,0 +1,71 @@
+import { createHash } from "node:crypto";
+import { join } from "node:path";
+import { type FailpointOptions, breakpointAt, cacheDirectory, isInputOutput } from "../../clusters/index.ts";
+import { Random, placeOf } from "../../model/index.ts";
+import type { RunDirectory } from "../../results/index.ts";
+import type { FaultContext } from "../clients/run-context.ts";
+import { StrikeCounts } from "../faults/failpoints/counts.ts";
+import { FailpointSearch } from "../faults/failpoints/search.ts";
+import { type Action, failpointFamily } from "../faults/failpoints/strike.ts";
+import type { Striker } from "../faults/failpoints/striker.ts";
+import { type Schedule, type TimedFault, type WrittenSchedule, formatSchedule } from "../faults/schedule.ts";
+import type { RunSpec } from "./spec.ts";
+
+/** The share of the locks and hand-overs that one search has. */
+const threadSitesShare = 0.6;
+/** A search has hundreds of busy failpoints, and each stop costs a round trip. A schedule has fewer, and must not miss them. */
+const periodMs = { inputOutput: 2000, threads: 15_000, schedule: 1000 };
+
+/** The failpoints that a run's servers need; undefined if they need none. */
+export function failpointsOf(
+  { faults, seed }: RunSpec,
+  schedule: Schedule | undefined,
+): FailpointOptions | undefined {
+  if (schedule !== undefined) {
+    const strikes = schedule.faults.filter(({ family }) => family === failpointFamily.name);
+    const places = new Set(strikes.map(({ plan }) => plan["at"]));
+    if (places.size === 0) return undefined;
+    return { isWanted: (site) => places.has(placeOf(breakpointAt(site))), periodMs: () => periodMs.schedule };
+  }
+  if (faults !== failpointFamily.name) return undefined;
+  const random = new Random(seed).fork("failpoint sites");
+  return {
+    isWanted: (site) => isInputOutput(site) || random.chance(threadSitesShare),
+    periodMs: (site) => (isInputOutput(site) ? periodMs.inputOutput : periodMs.threads),
+  };
+}
+
+/** Every release has open defects that disk errors and power cuts provoke. In the runs without them, these hide nothing else. */
+export function drawDiskActions(seed: number): readonly Action[] {
+  return new Random(seed)
+    .fork("failpoint actions")
+    .pick<readonly Action[]>([[], ["power-cut"], ["io-error", "short-write"]]);
+}
+
+/** What the search of a run does. With fewer than three servers, no quorum has what one disk loses. */
+export function drawActions({ seed, servers }: RunSpec): readonly Action[] {
+  return servers < 3 ? ["delay", "kill"] : ["delay", "reset", "kill", ...drawDiskActions(seed)];
+}
+
+/** Searches until the run ends. The run's manifest gets the strikes as its schedule, and how many points they have covered. */
+export async function searchFailpoints(
+  actions: readonly Action[],
+  context: FaultContext,
+  striker: Striker,
+  directory: RunDirectory,
+): Promise<void> {
+  // A nightly build has a new image each day, but mostly the same failpoints.
+  const build = createHash("sha256").update(JSON.stringify(context.cluster.failpoints?.sites)).digest("hex");
+  const counts = new StrikeCounts(join(cacheDirectory(), "failpoints", `${build.slice(0, 16)}.json`));
+  const struck: TimedFault[] = [];
+  const written = (): WrittenSchedule => formatSchedule({ faults: struck, steps: [] });
+  const schedule = (fault: TimedFault): number => {
+    struck.push(fault);
+    // Delays are too many to write the manifest for each. The history has them at once.
+    if (fault.plan["action"] !== "delay") directory.update({ schedule: written() });
+    return struck.length - 1;
+  };
+  const random = new Random(directory.manifest.seed).fork("failpoints");
+  await new FailpointSearch({ context, striker, counts, random, actions, schedule }).run();
+  directory.update({ schedule: written(), failpoints: counts.save() });
+}
