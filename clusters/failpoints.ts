@@ -36,8 +36,8 @@ export interface Failpoints {
   readonly sites: readonly FailpointSite[];
   /** Replaces the listener, which must release each hit. Without one, threads continue at once. */
   listen(listener: ((hit: FailpointHit) => void) | undefined): void;
-  /** Restarts a server whose disk has failed, so that it reads what it really has. */
-  restart(server: ServerName): Promise<void>;
+  /** Starts a server again if it has exited by itself, as it may after an error of its disk. */
+  revive(server: ServerName): Promise<void>;
   /** Repairs the servers that refuse to start for a known reason (see `Cluster.repairs`). */
   repair(): Promise<void>;
 }

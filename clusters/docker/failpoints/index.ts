@@ -1,7 +1,7 @@
 import type { ServerName } from "../../../model/index.ts";
 import type { FailpointOptions, FailpointSite, Failpoints } from "../../failpoints.ts";
 import type { DockerEnsemble } from "../faults/index.ts";
-import { repairAll, restartAndRepair } from "../faults/repair.ts";
+import { repairAll, startDead } from "../faults/repair.ts";
 import { FailpointListener } from "./listener.ts";
 import { failpointRules } from "./rules.ts";
 
@@ -31,7 +31,10 @@ export async function openFailpoints(
     rulesOf: (server, host) =>
       failpointRules(servers.includes(server) ? wanted : [], server, { host, port }, options.periodMs),
     listen: (onHit) => void (listener.onHit = onHit),
-    restart: (server) => restartAndRepair({ kind: "disk-full", servers: [server] }, ensemble),
+    revive: (server) => ensemble.inTurn(async () => {
+      const member = ensemble.member(server);
+      if (!(await member.state()).running) await startDead(member, ensemble);
+    }),
     repair: () => repairAll(servers, ensemble),
     close: () => listener.close(),
   };

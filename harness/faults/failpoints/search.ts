@@ -13,12 +13,12 @@ const habits: {
     readonly holdMs: readonly [min: number, max: number];
   };
 } = {
-  delay: { weight: 1, holdMs: [10, 2500] },
-  reset: { weight: 4, holdMs: [300, 2500] },
+  delay: { weight: 1, holdMs: [10, 2000] },
+  reset: { weight: 4, holdMs: [200, 2000] },
   kill: { weight: 3, holdMs: [10, 1000] },
   "power-cut": { weight: 2, holdMs: [10, 1000] },
-  "io-error": { weight: 2, holdMs: [2000, 5000] },
-  "short-write": { weight: 1, holdMs: [2000, 5000] },
+  "io-error": { weight: 2, holdMs: [1000, 2000] },
+  "short-write": { weight: 1, holdMs: [1000, 2000] },
 };
 
 /** The most strikes during the recovery from a first one. */
@@ -29,10 +29,8 @@ const calm = { ms: 2000, share: 0.3 };
 const patienceMs = 10_000;
 /** A server may take this long to show that it was struck. */
 const noticedMs = 1000;
-/** This many threads can be delayed at once. */
-const delayLanes = 2;
 /** A strike lets at most this share of the known points pass. Delays are cheap, so they are less choosy. */
-const passingShare = { delay: 0.05, first: 0.3, followUp: 0.6 };
+const passingShare = { delay: 0.03, first: 0.3, followUp: 0.6 };
 /** Before its first recovery, a run knows none of its points, and would always strike the first. Few points can break a disk. */
 const candidatesMin = 20;
 
@@ -73,7 +71,7 @@ export class FailpointSearch {
 
   /** Resolves when the run has ended, and every strike is undone. */
   async run(): Promise<void> {
-    await Promise.all([this.#episodes(), ...Array.from({ length: delayLanes }, () => this.#delays())]);
+    await Promise.all([this.#episodes(), this.#delays()]);
   }
 
   #see({ point, site }: Arrival): void {

@@ -34,10 +34,8 @@ export class Striker {
   /** Each returns true if it has taken the arrival. */
   readonly #takers = new Set<(arrival: Arrival) => boolean>();
   #roles: ReadonlyMap<ServerName, ServerRole> = new Map();
-  /** ZAB does not tolerate that half of the disks fail, so only one does at a time. */
+  /** ZAB does not tolerate that half of the disks fail, so only one of a run does. */
   #failedDisk: ServerName | undefined;
-  /** A repair may empty a disk. The other servers must keep their quorum until it is over. */
-  #repairs = 0;
 
   constructor(context: FaultContext, failpoints: Failpoints, inject: Inject) {
     this.#context = context;
@@ -94,9 +92,9 @@ export class Striker {
     return taken;
   }
 
-  #mayStrike(action: Action, { site }: Arrival): boolean {
-    if (breaksDisk(action) && this.#failedDisk !== undefined) return false;
-    return fits(action, site) && (action === "delay" || this.#repairs === 0);
+  #mayStrike(action: Action, { site, server }: Arrival): boolean {
+    if (breaksDisk(action) && server !== (this.#failedDisk ?? server)) return false;
+    return fits(action, site);
   }
 
   /** Applies the fault while the thread waits, and undoes it after `holdMs`. */
@@ -125,10 +123,7 @@ export class Striker {
     if (action === "io-error" || action === "short-write") {
       const fails = action === "io-error" ? "at once" : "after a short write";
       this.#failedDisk = server;
-      const undo = await this.#inject(id, strike, { ...stop, fails }, async () => {
-        await this.#undisturbed(() => this.#failpoints.restart(server));
-        this.#failedDisk = undefined;
-      });
+      const undo = await this.#inject(id, strike, { ...stop, fails }, () => this.#failpoints.revive(server));
       arrival.release(fails);
       return undo;
     }
@@ -138,13 +133,8 @@ export class Striker {
     return undo;
   }
 
-  /** Repairs the servers that refuse to start for a known reason. */
+  /** Repairs the servers that refuse to start for a known reason. That may empty a disk, so nothing else may strike meanwhile. */
   repair(): Promise<void> {
-    return this.#undisturbed(() => this.#failpoints.repair());
-  }
-
-  async #undisturbed(repair: () => Promise<void>): Promise<void> {
-    this.#repairs++;
-    await repair().finally(() => this.#repairs--);
+    return this.#failpoints.repair();
   }
 }

@@ -86,7 +86,7 @@ const specialRuns = [
  */
 const dockerParts = [
   // Snapshots are frequent, so that failpoints meet them. A drawn setting overrides this flag.
-  { share: 0.45, workloads: ["api"], faults: ["failpoints"], rate: 400, jvm: ["-Dzookeeper.snapCount=200"] },
+  { share: 0.45, workloads: ["api"], faults: ["failpoints"], rate: 400, jvm: ["-Dzookeeper.snapCount=100"] },
   { share: 0.15, workloads: ["api"], faults: ["aimed"], rate: 600 },
   // These show every loss of a write or of a session, and few enough writes allow a DIFF.
   { share: 0.15, workloads: ["register", "set", "sessions"], faults: ["aimed"] },
