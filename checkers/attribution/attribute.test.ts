@@ -65,9 +65,12 @@ test("a symptom alone resembles the defects of its release, and changes nothing 
   expect(rest).toStrictEqual(alone);
   expect(attribute([alone], { isEmbedded: true })).toStrictEqual([alone]);
   expect(resembles?.map(({ issue }) => issue).toSorted()).toEqual([
+    "ZOOKEEPER-2310",
     "ZOOKEEPER-2846",
     defect,
+    "ZOOKEEPER-5094",
     "snapshot-in-place",
+    "start-zxid",
     "sync-disk-error",
     "torn-record",
   ]);

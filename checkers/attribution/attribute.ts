@@ -58,7 +58,10 @@ class Causes {
     const { kind, severity, blame, causes = [] } = finding;
     // The user has said what this line means.
     if (kind === "user-pattern")
-      return causes.filter((id) => isPossibleIn(this.#facts.releases(blamedServers(blame)), id));
+      return causes.filter(
+        (id) =>
+          !this.#facts.fixed.includes(id) && isPossibleIn(this.#facts.releases(blamedServers(blame)), id),
+      );
     const direct = this.#asSymptom(finding);
     const found = direct.length > 0 || severity === "warning" ? direct : this.#asConsequence(finding);
     return found.map(({ defect }) => defect.id);
@@ -71,6 +74,8 @@ class Causes {
     return suspects(finding).flatMap(({ defect }) => {
       const isMet = met.some((each) => each.defect === defect);
       const issue = asIssue(defect);
+      if (this.#facts.fixed.includes(defect.id))
+        return isMet ? { ...issue, because: "this build is said to have its fix" } : [];
       if (isPossibleIn(releases, defect.id))
         return {
           ...issue,

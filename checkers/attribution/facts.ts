@@ -14,6 +14,8 @@ export interface CauseEvidence {
   readonly disks?: readonly ServerDisk[] | undefined;
   /** The release of servers whose logs do not name it. */
   readonly release?: string | undefined;
+  /** The ids of defects that this build has fixed, whatever its release says. */
+  readonly fixed?: readonly string[] | undefined;
   /** True for zabcheck's embedded servers. They share no code with ZooKeeper, so nothing resembles its defects. */
   readonly isEmbedded?: boolean | undefined;
   /** The observers that may learn from any follower, as with observer masters. */
@@ -27,15 +29,25 @@ export class Facts {
   readonly logs: readonly ReadServerLog[];
   readonly disks: readonly ServerDisk[];
   readonly relayed: readonly ServerName[];
+  readonly fixed: readonly string[];
   readonly clock: LogClock;
   readonly #release: string | undefined;
 
-  constructor({ events = [], logs = [], zeroMs = 0, disks = [], release, relayed = [] }: CauseEvidence) {
+  constructor({
+    events = [],
+    logs = [],
+    zeroMs = 0,
+    disks = [],
+    release,
+    relayed = [],
+    fixed = [],
+  }: CauseEvidence) {
     this.events = events;
     this.faults = faultEvents(events);
     this.logs = logs;
     this.disks = disks;
     this.relayed = relayed;
+    this.fixed = fixed;
     this.clock = logClock(events, zeroMs);
     this.#release = release;
   }

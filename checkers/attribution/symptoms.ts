@@ -66,7 +66,8 @@ export function sightings(
     return defect.fixedIn.length === 0 || mechanism.trigger === symptom.kind;
   });
   const best = Math.min(...possible.map(rank));
-  return possible.filter((each) => rank(each) === best);
+  // A fix that does not work must not pass as a defect with a less specific trigger.
+  return possible.filter((each) => rank(each) === best && !facts.fixed.includes(each.defect.id));
 }
 
 /** A trigger that is a finding is not in the list, and comes first. */
@@ -75,13 +76,25 @@ function rank({ mechanism }: Sighting): number {
 }
 
 /** After these, the server itself has the transactions on its disk, and others go without them. */
-const harmsOthers: ReadonlySet<TriggerKind> = new Set(["vote-without-logged", "leads-after-diff"]);
+const harmsOthers: ReadonlySet<TriggerKind> = new Set([
+  "vote-without-logged",
+  "leads-after-diff",
+  "expiry-in-start",
+]);
+
+/** After these, only the leader has the transactions that the trigger names, so any server can lack them. */
+const harmsQuorum: ReadonlySet<TriggerKind> = new Set([
+  "counted-ack-truncated",
+  "commit-truncated",
+  "open-proposals-truncated",
+]);
 
 function follows(finding: Finding, trigger: MetTrigger, facts: Facts): boolean {
   const { blame, witnesses = [], timeNs = Infinity } = finding;
   const { kind, server, learner = server, untilNs = Infinity, session = finding.session } = trigger;
   if (timeNs < trigger.timeNs || timeNs > untilNs) return false;
   if (session !== finding.session || !isWithin(finding, trigger.zxids)) return false;
+  if (harmsQuorum.has(kind)) return finding.zxid !== undefined && trigger.zxids !== undefined;
   if (harmsOthers.has(kind) && witnesses.includes(server)) return true;
   if (!blamedServers(blame).includes(learner)) return false;
   if ("oneOf" in blame || blame.all.length === 1) return true;

@@ -37,6 +37,7 @@ function inLog({ server, triggers = [] }: ReadServerLog, facts: Facts): readonly
     const untilNs = facts.clock(server, untilMs);
     if (kind === "disk-error" || kind === "disk-error-in-sync")
       return { kind, server, timeNs, zxids: unsafeAround(server, timeNs, facts) };
+    if (kind === "snapshot-lost" && !followsPowerCut(server, timeNs, facts)) return [];
     if (kind === "leads-after-diff")
       return { kind, server, timeNs: facts.startOfTerm(server, timeNs), zxids };
     if (id === undefined) return { kind, server, timeNs, untilNs, zxids };
@@ -68,6 +69,12 @@ function powerCuts(server: ServerName, { faults }: Facts): readonly MetTrigger[]
   return faults
     .filter(({ fault }) => fault?.kind === "power-cut" && fault.servers.includes(server))
     .map(({ time }) => ({ kind: "power-cut", server, timeNs: time }));
+}
+
+/** True if a power cut has ended the server's last term. */
+function followsPowerCut(server: ServerName, timeNs: number, facts: Facts): boolean {
+  const termNs = facts.startOfTerm(server, timeNs);
+  return powerCuts(server, facts).some((cut) => termNs < cut.timeNs && cut.timeNs < timeNs);
 }
 
 /** Only the disk shows whether an error has left a part of a record. */
@@ -122,7 +129,12 @@ const triggering: ReadonlySet<TriggerKind> = new Set(
 function inFindings(findings: readonly Finding[], facts: Facts): readonly MetTrigger[] {
   return findings
     .filter(({ kind }) => triggering.has(kind))
-    .flatMap(({ kind, blame, timeNs = -Infinity }) =>
-      blamedServers(blame).map((server) => ({ kind, server, timeNs: facts.startOfTerm(server, timeNs) })),
+    .flatMap(({ kind, blame, timeNs = -Infinity, zxid, lastZxid }) =>
+      blamedServers(blame).map((server) => ({
+        kind,
+        server,
+        timeNs: facts.startOfTerm(server, timeNs),
+        zxids: lastZxid === undefined ? undefined : { after: zxid! - 1, to: lastZxid },
+      })),
     );
 }

@@ -2,7 +2,7 @@ import { type Finding, type MessageEvent, makeZxid, serverName } from "../../mod
 import { describeFinding, completed } from "../sentences/index.ts";
 import { type Verdict, violatedWith } from "../verdict.ts";
 import { checkBroadcast, isBroadcast } from "./broadcast-rules.ts";
-import { type Deviation, messagesAround } from "./deviation.ts";
+import { type Deviation, type WrongMessage, messagesAround } from "./deviation.ts";
 import { withGreetingsInOrder } from "./late-greetings.ts";
 import { walk, type WalkOptions } from "./walk.ts";
 import { zxidOf } from "./zxids.ts";
@@ -108,8 +108,17 @@ function asFinding({ server, event, wrong }: Deviation, zeroMs: number): Finding
       : { all: [serverName(server)] },
     timeNs: timeMs * 1e6,
     ...(isBroadcast(event) && { zxid: makeZxid(...zxidOf(event.zxid ?? "0")) }),
+    ...truncatedRange(wrong),
     events: [],
   };
+}
+
+/** The transactions that a follower has lost by TRUNC. */
+function truncatedRange({ details }: WrongMessage): Pick<Finding, "zxid" | "lastZxid"> {
+  if (!("kept" in details)) return {};
+  const [epoch, counter] = details.zxid;
+  const kept = Math.max(makeZxid(...details.kept), makeZxid(epoch, 0));
+  return { zxid: kept + 1, lastZxid: makeZxid(epoch, counter) };
 }
 
 /** The first event after which the record no longer shows what the servers received. */

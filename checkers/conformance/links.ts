@@ -26,6 +26,8 @@ export interface LearnerConnection {
   readonly order: InOrder;
   /** From ACKEPOCH on: the end of the leader's history at that moment. The synchronization must reach it. */
   due?: ZabZxid;
+  /** From DIFF, TRUNC or SNAP on: the newest COMMIT that any leader had sent at that moment. */
+  committedBeforeSync?: ZabZxid;
   /** From NEWLEADER on: the newest transaction that the leader has sent. */
   lastProposal?: ZabZxid;
   lastAck: ZabZxid;

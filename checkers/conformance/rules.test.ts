@@ -53,6 +53,21 @@ const rules: Record<Exclude<MessageFindingKind, "unsynced-ack" | "invariant-brok
     passes: ["3>1 1.1 ACKEPOCH 100000002 epoch=1"],
     blame: leader,
   },
+  "commit-truncated": {
+    after: [
+      ...oneIsOpen,
+      "3>2 2.1 ACK 100000002",
+      "2>3 2.1 COMMIT 100000002",
+      ...returned.slice(oneIsOpen.length),
+      "3>2 2.2 ACKEPOCH 100000002 epoch=-1",
+      "2>3 2.2 TRUNC 100000001",
+      "3>1 1.1 FOLLOWERINFO 100000000",
+      "1>3 1.1 LEADERINFO 200000000",
+    ],
+    breaks: ["3>1 1.1 ACKEPOCH 100000001 epoch=1"],
+    passes: ["3>1 1.1 ACKEPOCH 100000002 epoch=1"],
+    blame: leader,
+  },
   "handshake-out-of-order": {
     after: oneIsOpen,
     breaks: ["2>3 2.1 TRUNC 100000001"],

@@ -2,7 +2,8 @@ import { makeZxid, type Zxid } from "../../model/index.ts";
 import { isLater, isSameZxid, lastZxid, type Log, type ZabZxid } from "../../model/zab/index.ts";
 import { firstSyncPacket } from "../../model/zookeeper/index.ts";
 import { Impossible, type WrongMessage } from "./deviation.ts";
-import type { LearnerConnection } from "./links.ts";
+import type { Hindsight } from "./hindsight.ts";
+import { type LearnerConnection, endOf } from "./links.ts";
 import { lengthUpTo } from "./zxids.ts";
 
 /**
@@ -36,22 +37,31 @@ function isIn(history: Log, zxid: ZabZxid): boolean {
 }
 
 /**
- * A learner's log ends with `zxid` in place of `known`. That is its last leader's fault if it only lacks open proposals which it
- * had acknowledged, and then had to truncate.
+ * A server's log ends with `kept` in place of `known`. Throws Impossible if that is its last leader's fault: it only lacks
+ * proposals which it had acknowledged, and then had to truncate.
  */
-export function changedHistory(
-  learner: number,
-  zxid: ZabZxid,
-  known: ZabZxid,
+export function refuseTruncation(last: LearnerConnection | undefined, kept: ZabZxid, known: ZabZxid): void {
+  if (last?.sync.mode !== "TRUNC" || known[0] !== last.epoch || !isLater(known, kept)) return;
+  const { sync, finalAck, leader, learner, committedBeforeSync = sync.committed } = last;
+  // What follows TRUNC reaches its disk only at NEWLEADER.
+  const stored = sync.isAcknowledged ? sync.committed : sync.zxid;
+  if (isLater(stored, kept) || isLater(finalAck, kept) || isLater(known, sync.peerLastZxid)) return;
+  const wasCommitted = isLater(committedBeforeSync, kept) || isLater(sync.committed, kept);
+  const kind = wasCommitted ? "commit-truncated" : "counted-ack-truncated";
+  throw new Impossible(leader, { kind, details: { zxid: known, learner, kept } });
+}
+
+/** The same for a new leader whose synchronization of `link` ends too early. It sends no ACKEPOCH, so its vote shows its log. */
+export function refuseTruncatedLeader(
   last: LearnerConnection | undefined,
-): Impossible {
-  if (last?.sync.mode === "TRUNC" && known[0] === last.epoch && isLater(known, zxid)) {
-    const { sync, finalAck, leader } = last;
-    const hasAllElse = !isLater(sync.committed, zxid) && !isLater(finalAck, zxid);
-    if (hasAllElse && !isLater(known, sync.peerLastZxid))
-      return new Impossible(leader, { kind: "counted-ack-truncated", details: { zxid: known, learner } });
-  }
-  return new Impossible(learner, { kind: "history-changed", details: { zxid, known } });
+  history: Log,
+  link: LearnerConnection,
+  hindsight: Hindsight,
+): void {
+  const vote =
+    last?.sync.begin === undefined ? undefined : hindsight.diskAfter(last.learner, last.sync.begin);
+  const known = lastZxid(history);
+  if (vote !== undefined && isLater(known, endOf(link))) refuseTruncation(last, vote.zxid, known);
 }
 
 /** The learner must end up with a prefix of its leader's history, with all of the initial history and all up to `due`. Undefined if it does. */

@@ -14,7 +14,13 @@ import { Hindsight } from "./hindsight.ts";
 import { endOf, type LearnerConnection, linksOf } from "./links.ts";
 import { checkInvariants, leaveLeader, logUpTo, serverAt } from "./model-follower.ts";
 import { ModelLeader } from "./model-leader.ts";
-import { changedHistory, wrongSyncContents, wrongSyncMode, wrongSyncStart } from "./synchronization.ts";
+import {
+  refuseTruncatedLeader,
+  refuseTruncation,
+  wrongSyncContents,
+  wrongSyncMode,
+  wrongSyncStart,
+} from "./synchronization.ts";
 import { zxidOf } from "./zxids.ts";
 
 export interface WalkOptions {
@@ -65,6 +71,7 @@ class Walker {
   readonly #following = new Map<number, LearnerConnection>();
   /** By follower: the connection of its last synchronization. */
   readonly #lastSync = new Map<number, LearnerConnection>();
+  #lastCommit: ZabZxid = [0, 0];
   #at = 0;
   #syncModes = 0;
 
@@ -232,8 +239,10 @@ class Walker {
       const known = lastZxid(state.log[follower]);
       const namesStart =
         zxid[1] === 0 && isLater(zxid, known) && this.#hindsight.mayName(link.learner, zxid, this.#at);
-      if (!namesStart && !isSameZxid(zxid, known))
-        throw changedHistory(link.learner, zxid, known, this.#lastSync.get(link.learner));
+      if (!namesStart && !isSameZxid(zxid, known)) {
+        refuseTruncation(this.#lastSync.get(link.learner), zxid, known);
+        refuse(link.learner, { kind: "history-changed", details: { zxid, known } });
+      }
       const sent = state.toLeader[serverAt(this.#model, link.leader)][follower].at(-1);
       const expected = sent?.type === "ACK-E" ? (sent.promise?.currentEpoch ?? noPromise) : epoch;
       if (epoch !== expected)
@@ -249,7 +258,9 @@ class Walker {
     if (leader.history === undefined) lacksQuorum(link, link.sync.mode!);
     if (!leader.propose(zxid)) impossible("Propose", link.leader);
     if (!leader.commit(zxid)) refuse(link.leader, { kind: "commit-without-quorum", details: { zxid } });
+    refuseTruncatedLeader(this.#lastSync.get(link.leader), leader.history, link, this.#hindsight);
     refuse(link.leader, wrongSyncStart(leader.history, link));
+    link.committedBeforeSync = this.#lastCommit;
     this.#lastSync.set(link.learner, link);
   }
 
@@ -331,6 +342,7 @@ class Walker {
 
   #commit(leader: ModelLeader, link: LearnerConnection, zxid: ZabZxid): void {
     if (!leader.commit(zxid)) refuse(link.leader, { kind: "commit-without-quorum", details: { zxid } });
+    if (isLater(zxid, this.#lastCommit)) this.#lastCommit = zxid;
     if (!link.upToDate || !this.#isFollowing(link)) return;
     const follower = this.#followerOf(link);
     const { toFollower, log, delivered } = this.#model.state;

@@ -29,7 +29,8 @@ export interface MessageDetails {
   "acknowledges-unknown": { sender: Sent; zxid: ZabZxid; last: ZabZxid };
   "commit-without-quorum": { sender: Sent; zxid: ZabZxid };
   "conflicting-proposals": { sender: Sent; zxid: ZabZxid; learner: number; other: number; field: string };
-  "counted-ack-truncated": { sender: Sent; zxid: ZabZxid; learner: number };
+  "commit-truncated": { sender: Sent; zxid: ZabZxid; learner: number; kept: ZabZxid };
+  "counted-ack-truncated": { sender: Sent; zxid: ZabZxid; learner: number; kept: ZabZxid };
   "handshake-out-of-order": { sender: Sent; type: string; to: number };
   "invariant-broken": { sender: Sent; invariant: string };
   "wrong-sync-mode": {
@@ -83,6 +84,8 @@ export const messageSentences: Sentences<MessageDetails> = {
     `${who(sender)} commits ${show(zxid)}, which no quorum has acknowledged`,
   "conflicting-proposals": ({ sender, zxid, learner, other, field }) =>
     `${who(sender)} proposes ${show(zxid)} to ${serverName(learner)} with another ${field} than ${serverName(other)} got for that zxid`,
+  "commit-truncated": ({ sender, zxid, learner }) =>
+    `${who(sender)} has made ${serverName(learner)} truncate writes up to ${show(zxid)}, although it had committed at least one of them`,
   "counted-ack-truncated": ({ sender, zxid, learner }) =>
     `${who(sender)} has made ${serverName(learner)} truncate ${show(zxid)}, although it kept that server's acknowledgement of it`,
   "handshake-out-of-order": ({ sender, type, to }) =>

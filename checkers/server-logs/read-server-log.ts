@@ -1,6 +1,8 @@
 import { createReadStream, existsSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { Complaints, type Complaint, type Explains } from "./complaints.ts";
+import { EarlyExpiries } from "./early-expiries.ts";
+import { LateCommits } from "./late-commits.ts";
 import { LogEntries } from "./log-entries.ts";
 import { LogFacts } from "./log-facts.ts";
 import type { Cause } from "./ordinary.ts";
@@ -9,6 +11,7 @@ import type { LogPattern } from "./patterns.ts";
 import { DiffsFromFiles } from "./diffs-from-files.ts";
 import { EmbeddedEvents, ZookeeperEvents, type ServerEvent } from "./server-events.ts";
 import { type LoggedTrigger, TermTriggers } from "./triggers.ts";
+import { Truncations } from "./truncations.ts";
 import { UnfinishedSyncs } from "./unfinished-syncs.ts";
 
 /** What the log of one server shows. */
@@ -65,10 +68,11 @@ export async function readServerLines(
   const diffs = new DiffsFromFiles();
   const syncs = new UnfinishedSyncs();
   const snapshots = new OverwrittenSnapshots();
-  const terms = new TermTriggers();
+  const terms = [new TermTriggers(), new Truncations(), new LateCommits(), new EarlyExpiries()];
   const complaints = new Complaints(explains, patterns);
   const entries = new LogEntries((entry) => {
-    terms.take(entry, events.take(entry));
+    const reported = events.take(entry);
+    for (const each of terms) each.take(entry, reported);
     facts.take(entry);
     diffs.take(entry);
     syncs.take(entry);
@@ -82,7 +86,7 @@ export async function readServerLines(
     server,
     releases: [...events.releases],
     events: events.events,
-    triggers: [...terms.all, ...diffs.all, ...syncs.all, ...snapshots.all],
+    triggers: [...terms, diffs, syncs, snapshots].flatMap(({ all }) => all),
     facts,
     complaints: complaints.all,
     ordinary: complaints.ordinary,

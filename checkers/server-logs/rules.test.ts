@@ -106,6 +106,10 @@ const rules: { readonly [kind in LogFindingKind]: readonly [Row, Row, ...Row[]] 
     ["", "Committed proposal"],
     ["refuses-hole, refuses-hole", hole, "LOOKING", hole],
   ],
+  "cannot-truncate": [
+    ["cannot-truncate undecided", trunc, "!Not able to truncate the log 0x10", exits],
+    ["", trunc],
+  ],
   "refuses-empty-log": [
     [
       "refuses-empty-log",

@@ -18,6 +18,11 @@ export const signatures: readonly Signature[] = [
     pattern: /\bDigests are not matching\b|^First digest mismatch on txn/,
   },
   {
+    kind: "cannot-truncate",
+    severity: "undecided",
+    pattern: /^Not able to truncate the log|^java\.io\.IOException: No log files found to truncate/,
+  },
+  {
     kind: "zxid-order-warning",
     severity: "undecided",
     pattern: /^\d+\(high?estZxid\) > \d+\(next log\)|^Current zxid \d+ is <= \d+ for\b/,

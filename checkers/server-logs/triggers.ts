@@ -38,11 +38,12 @@ export class TermTriggers {
   }
 
   /** `events` are those that this entry reports. */
-  take({ message, exceptions, timeMs }: LogEntry, events: readonly ServerEvent[]): void {
+  take({ message, text: line, exceptions, timeMs }: LogEntry, events: readonly ServerEvent[]): void {
     for (const event of events) this.#takeEvent(event);
     for (const text of exceptions.map(textOfException)) {
-      if (ordinaryCause(text) === "disk") this.#takeDiskError(text, timeMs);
+      if (ordinaryCause(text) === "disk") this.#takeDiskError(text, line, timeMs);
       if (text.includes("Learner.syncWithLeader")) this.#takeInterruption(timeMs);
+      if (/Leaders epoch, \d+ is less than accepted epoch/.test(text)) this.#refusedLeader(timeMs);
       if (answerWithoutStat.test(text)) this.#all.push({ kind: "commit-failed", timeMs });
     }
     if (/^Using \S+\.WatchManagerOptimized as watch manager/.test(message))
@@ -69,6 +70,7 @@ export class TermTriggers {
         this.#diskErrors.clear();
         break;
       case "leads":
+        this.#end("newer-epoch-accepted", timeMs);
         for (const diff of this.#diffs.splice(0))
           this.#all.push({ kind: "leads-after-diff", timeMs, zxids: toEndOfEpoch(diff) });
         this.#isAfterDiff = false;
@@ -76,6 +78,7 @@ export class TermTriggers {
       case "DIFF":
       case "TRUNC":
       case "SNAP":
+        this.#end("newer-epoch-accepted", timeMs);
         this.#sync = event;
         this.#owesEpoch = true;
         this.#isAfterDiff = kind === "DIFF" && zxids !== undefined;
@@ -95,12 +98,14 @@ export class TermTriggers {
     this.#all.push({ kind: "sync-interrupted", timeMs });
   }
 
-  #takeDiskError(exception: string, timeMs: number | undefined): void {
+  #takeDiskError(exception: string, line: string, timeMs: number | undefined): void {
     const isOfSync =
       this.#sync !== undefined &&
       exception.includes("FileTxnLog.") &&
       !exception.includes("SyncRequestProcessor.");
     const kinds: TriggerKind[] = [writesEpoch.test(exception) ? "disk-error-in-election" : "disk-error"];
+    // A LearnerHandler writes an epoch only in `Leader.getEpochToPropose`, which can be too far down in the stack to show.
+    if (writesEpoch.test(exception) && line.includes("LearnerHandler")) kinds.push("disk-error-in-new-epoch");
     if (isOfSync) kinds.push("disk-error-in-sync");
     for (const kind of kinds.filter((each) => !this.#diskErrors.has(each))) {
       this.#diskErrors.add(kind);
@@ -110,7 +115,18 @@ export class TermTriggers {
 
   #wroteEpoch(untilMs: number | undefined): void {
     this.#owesEpoch = false;
-    this.#all = this.#all.map((each) => (each.kind === "crash-before-epoch" ? { untilMs, ...each } : each));
+    this.#end("crash-before-epoch", untilMs);
+  }
+
+  /** It tries again and again, and that is one incident. */
+  #refusedLeader(timeMs: number | undefined): void {
+    const kind = "newer-epoch-accepted";
+    if (!this.#all.some((each) => each.kind === kind && each.untilMs === undefined))
+      this.#all.push({ kind, timeMs });
+  }
+
+  #end(kind: TriggerKind, untilMs: number | undefined): void {
+    this.#all = this.#all.map((each) => (each.kind === kind ? { untilMs, ...each } : each));
   }
 }
 

@@ -1,11 +1,13 @@
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import { describeFix } from "../../checkers/index.ts";
-import { type Defect, asIssue, defects, isServerDefect } from "../../model/index.ts";
+import { type Defect, InputError, asIssue, defects, isServerDefect } from "../../model/index.ts";
 import { defectFile } from "../../results/index.ts";
 import { reproduce } from "../defects/reproduce.ts";
 import {
   type NamedReproduction,
+  type OwnBuild,
   findReproduction,
+  nameOfBuild,
   reproductions,
   variantOf,
 } from "../defects/reproductions.ts";
@@ -15,55 +17,80 @@ import { GivenOptions } from "../terminal/given-options.ts";
 import { withInterruption } from "../terminal/interruption.ts";
 import { makeProgress } from "../terminal/progress.ts";
 import { fileLine, wrap } from "../terminal/story.ts";
+import { type BuildFlags, buildCommand } from "./reproduce-on-build.ts";
+import { addRunFlags } from "./run/flags.ts";
 
-interface ReproduceFlags {
-  readonly runs?: number;
+interface ReproduceFlags extends BuildFlags {
   readonly release?: string;
   readonly control?: boolean;
   readonly record?: string | true;
-  readonly results: string;
-  readonly json?: boolean;
 }
 
 /** `zabcheck reproduce`: shows a known defect on unmodified software, beside a version or setting without it. */
 export function defineReproduce(command: Command): void {
+  const build = addRunFlags(command, ["distribution", "image", "fixed"]);
   command
     .argument(
       "[defect]",
-      "such as 4925: runs on an affected release, then on a fixed one or without the decisive step; without it, lists what can be shown",
+      "such as 4925: runs on an affected release, then on a fixed one or without the decisive step; all: every defect, on your build; without it, lists what can be shown",
     )
     .option(
       "--runs <number>",
-      "runs on each release (default: up to 3, stopping at the first conclusive one)",
+      "runs on each release (default: up to 3, stopping at the first conclusive one); on your build, the runs that must pass (default: 3)",
       integerBetween(1, 100),
     )
     .option("--release <list>", "run on each of these releases, or with each of these settings, instead")
     .option("--control", "only run the schedule without its decisive step, which must show nothing")
     .option("--record [checkout]", "add the result to the track record in zabcheck's Git checkout")
+    .addOption(
+      new Option(
+        "--bisect <change>",
+        "exit codes for git bisect run, to find the commit with this change",
+      ).choices(["defect", "fix"]),
+    )
     .addOption(resultsOption())
     .option("--json", "print one JSON object")
     .addHelpText(
       "after",
       `
 The exit code is 0 if at least 9 of 10 runs on an affected release show the defect's own symptom,
-and no other run shows anything. Otherwise it is 1.`,
+and no other run shows anything. Otherwise it is 1.
+
+With --distribution or --image, it is 0 if the defect is absent, 1 if it is present or anything
+else is violated, and 2 if that is undecided. With --bisect, it is 0 before the change, 1 after
+it, and 125 if that is undecided.`,
     )
-    .action(reproduceCommand);
+    .action((name: string | undefined, flags: ReproduceFlags) =>
+      reproduceCommand(name, flags, build() as OwnBuild, new GivenOptions(command)),
+    );
 }
 
 async function reproduceCommand(
   name: string | undefined,
   flags: ReproduceFlags,
-  command: Command,
+  build: OwnBuild,
+  given: GivenOptions,
 ): Promise<void> {
   const isJson = flags.json === true;
   if (name === undefined) {
-    new GivenOptions(command).allowOnly(["--json", "--results"], "the list of defects", "name a defect");
+    given.allowOnly(["--json", "--results"], "the list of defects", "name a defect");
     if (isJson) printJson({ reproductions: reproductions.map(described) });
     else for (const line of defects.flatMap(linesOf)) print(line);
     return;
   }
-  const chosen = findReproduction(name);
+  if (nameOfBuild(build) !== undefined) {
+    given.refuse(["--release", "--control", "--record"], "your own build");
+    return buildCommand(name, build, flags);
+  }
+  const hint = "name your build with --distribution or --image";
+  given.refuse(["--bisect", "--fixed"], "stock releases", hint);
+  if (name === "all")
+    throw new InputError("reproduce all needs a build", `${hint}; or use: zabcheck nightly defects`);
+  return compareReleases(findReproduction(name), flags);
+}
+
+async function compareReleases(chosen: NamedReproduction, flags: ReproduceFlags): Promise<void> {
+  const isJson = flags.json === true;
   const { record } = flags;
   const trackRecord =
     record === undefined ? undefined : await openTrackRecord(record === true ? undefined : record);

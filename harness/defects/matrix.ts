@@ -10,16 +10,18 @@ import {
   shortId,
 } from "../../model/index.ts";
 import { markdownTable } from "../../results/index.ts";
-import { isFinding } from "./report.ts";
+import { describeRanges } from "./ranges.ts";
+import { describeRemedy, isFinding } from "./report.ts";
 import { reproductions } from "./reproductions.ts";
-import { type DefectRow, evidenceOfRow, rowOf, worstFirst } from "./table.ts";
+import { type DefectRow, evidenceOfRow, rowOf, rowsOf, worstFirst } from "./table.ts";
 import { describeTally, talliesOf } from "./track-record.ts";
 
 /** `docs/defects.md`: for people who are deciding whether to upgrade. */
 export function defectsPage(): string {
   const rows = worstFirst(serverDefects.map((defect) => rowOf(defect)));
-  const measured = rows.filter(({ isConfirmed }) => isConfirmed);
-  const suspected = rows.filter(({ isConfirmed }) => !isConfirmed);
+  const measured = rowsOf("defect", rows);
+  const harmless = rowsOf("harmless", rows);
+  const suspected = rowsOf("suspicion", rows);
   return [
     "# What ZooKeeper's releases can lose",
     "",
@@ -27,8 +29,9 @@ export function defectsPage(): string {
     "two releases. Most of the listed defects are in elections and synchronization; ZooKeeper has others.",
     "",
     "A column is a line of releases. `all` means that every release of the line has the defect, and an empty cell that none has it.",
-    "These ranges are not measured: they come from the issues and the sources. Where we know of no first release with a defect, all older",
-    "releases count as affected. The last column says on which release the defect was measured.",
+    "Most of these ranges are inferred from the issues and the sources. Where we know of no first release with a defect, all older",
+    "releases count as affected. The last column says on which release the defect was measured. Its section marks an end of a",
+    "range as measured if runs showed the defect there, and showed nothing on the release beyond it, if its line has one.",
     "",
     ...matrix(measured, "loses", "runs that show it"),
     "",
@@ -37,6 +40,13 @@ export function defectsPage(): string {
     "`npx vitest run harness/defects/table -u`.",
     "",
     ...measured.flatMap(sectionOf),
+    "# Harmless behaviour",
+    "",
+    "Runs can meet these, so they have names. They are not counted as defects.",
+    "",
+    ...matrix(harmless, "loses", "runs that show it"),
+    "",
+    ...harmless.flatMap(sectionOf),
     "# Suspicions",
     "",
     "No command reproduces these on unmodified servers.",
@@ -75,7 +85,7 @@ function affectedIn(line: string, defect: ServerDefect): string {
 function sectionOf(row: DefectRow): readonly string[] {
   const { issue, loses, mayLose, isConfirmed } = row;
   const defect = serverDefect(issue)!;
-  const { summary, needs, method, explorations, tried, seenOn } = defect;
+  const { summary, needs, method, explorations, tried, seenOn, harmless, proposal, reportedAs } = defect;
   const tracked =
     issue === shortId(issue) ? "" : ` ([the issue](https://issues.apache.org/jira/browse/${issue}))`;
   const commands = reproductions
@@ -92,8 +102,14 @@ function sectionOf(row: DefectRow): readonly string[] {
     `- It ${isConfirmed ? "loses" : "would lose"} ${loses}.${mayLose === undefined ? "" : ` We suspect that it can also lose ${mayLose}.`}`,
     `- It needs ${needs}.`,
     `- It is in \`${method}\`, and is ${describeFix(asIssue(defect))}${tracked}.`,
+    `- Releases: ${describeRanges(defect)}.`,
+    ...(harmless === undefined ? [] : [`- It is harmless: ${harmless}.`]),
+    ...(proposal === undefined ? [] : [`- Remedy: ${describeRemedy(defect)}`]),
+    ...(reportedAs === undefined ? [] : [`- ${reportedAs}`]),
     ...(isFinding(row)
-      ? [`- No issue found. [Our report](findings/${issue}.md) has the messages, and links to the code.`]
+      ? [
+          `- ${reportedAs === undefined ? "No issue found. " : ""}[Our report](findings/${issue}.md) has the messages, and links to the code.`,
+        ]
       : []),
     ...commands,
     ...(explorations === undefined

@@ -1,5 +1,5 @@
 import { describeFix } from "../../checkers/index.ts";
-import { type Defect, asIssue, isServerDefect } from "../../model/index.ts";
+import { type Defect, type ServerDefect, asIssue, isServerDefect } from "../../model/index.ts";
 import {
   type DefectReport,
   type DefectFinding,
@@ -7,6 +7,7 @@ import {
   defectMarkdown,
 } from "../../results/index.ts";
 import * as written from "./findings/index.ts";
+import { describeRanges } from "./ranges.ts";
 import { type NamedReproduction, decisiveOf, findReproduction, reproductions } from "./reproductions.ts";
 import type { DefectRow } from "./table.ts";
 import { describeTally, readTrackRecord, talliesOf } from "./track-record.ts";
@@ -93,20 +94,29 @@ function factsOf(
   finding: DefectFinding | undefined,
 ): DefectReport["facts"] {
   if (!isServerDefect(defect)) return [["Product", defect.product]];
-  const since =
-    defect.since === undefined
-      ? "we have not found the first one that has it"
-      : `since ${defect.since.join(", ")}, according to the sources`;
-  const issue = hasIssue(defect)
-    ? `<https://issues.apache.org/jira/browse/${defect.id}>`
-    : `no issue found. We searched the commits and pull requests of apache/zookeeper, but could not search its tracker. ${finding?.related ?? ""}`;
+  const link = hasIssue(defect) ? `<https://issues.apache.org/jira/browse/${defect.id}>` : undefined;
+  const issues =
+    [link, defect.reportedAs].filter((each) => each !== undefined).join(" ") ||
+    "no issue found. We searched the commits and pull requests of apache/zookeeper, but could not search its tracker.";
+  const hasRemedy = defect.fixedIn.length === 0 && (defect.proposal ?? finding) !== undefined;
   return [
     ["Loses", loses ?? defect.loses],
     ["Needs", defect.needs],
-    ["Releases", `${describeFix(asIssue(defect))}; ${since}`],
+    ["Releases", `${describeFix(asIssue(defect))}; ${describeRanges(defect)}`],
     ["Method", `\`${defect.method}\``],
-    ["Issue", issue.trim()],
+    ["Issue", `${issues} ${finding?.related ?? ""}`.trim()],
+    ...(defect.harmless === undefined ? [] : [["Harmless", defect.harmless] as const]),
+    ...(hasRemedy ? [["Remedy", describeRemedy(defect)] as const] : []),
+    [
+      "Settings",
+      "a tick of 200 ms, and 30 s for `initLimit` and `syncLimit`, unless the options or an image have others",
+    ],
   ];
+}
+
+/** The proposed fix, and whether it was tried on servers. */
+export function describeRemedy({ proposal = "see below", proposalTried }: ServerDefect): string {
+  return `${proposal}. ${proposalTried === undefined ? "Not tried on servers." : `Tried on servers. ${proposalTried}`}`;
 }
 
 /** False for a defect that has only our own name. */
@@ -114,7 +124,7 @@ function hasIssue({ id }: Defect): boolean {
   return /^[A-Z]+-\d+$/.test(id);
 }
 
-/** True if `docs/findings` has a file for this defect: it is reproduced, open, and has no issue. */
+/** True if `docs/findings` has a file for this defect: it is reproduced, open, and has our own name. */
 export function isFinding({ confirmed, fixedIn }: DefectRow): boolean {
   return (
     confirmed !== undefined && fixedIn.length === 0 && !hasIssue(findReproduction(confirmed.name).defect)

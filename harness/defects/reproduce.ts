@@ -106,28 +106,44 @@ export async function reproduce(
     measured: verdicts.map(({ detail }) => detail),
     excerpt: results.findLast(({ excerpt }) => excerpt !== undefined)?.excerpt,
   });
-  const directory = RunDirectory.create<ReproductionManifest>(options.results, {
-    ...{
-      format: "zabcheck-run",
-      formatVersion: 2,
-      kind: "reproduction",
-      zabcheck: version(),
-      scenario: "reproduce",
-    },
-    ...{ command, report },
-    defect: chosen.defect.id,
+  const runs = results.flatMap(({ directories }) => directories);
+  const { path, manifest } = await storeReproduction({ report, runs, verdicts, startedAt }, options);
+  return { directory: path, manifest, results };
+}
+
+/** Stores what the runs in these directories have shown, with a page and the text for an issue. */
+export async function storeReproduction(
+  {
+    report,
+    runs,
+    verdicts,
+    startedAt,
+  }: Required<Pick<ReproductionManifest, "report" | "runs" | "verdicts" | "startedAt">>,
+  { results, signal }: Pick<RunEnvironment, "results" | "signal">,
+): Promise<RunDirectory<ReproductionManifest>> {
+  const directory = RunDirectory.create<ReproductionManifest>(results, {
+    format: "zabcheck-run",
+    formatVersion: 2,
+    kind: "reproduction",
+    zabcheck: version(),
+    scenario: "reproduce",
+    command: report.command,
+    report,
+    defect: report.id,
     // Relative, so that the results can be moved.
-    runs: results.flatMap(({ directories }) =>
-      directories.map((run) => join("..", "..", relative(options.results, run))),
-    ),
-    ...{ host: hostOf(), startedAt, endedAt: new Date().toISOString(), error: null, verdicts },
-    status: options.signal.aborted ? "interrupted" : "complete",
-    outcome: options.signal.aborted ? "unknown" : worst(verdicts.map(({ verdict }) => verdict)),
+    runs: runs.map((run) => join("..", "..", relative(results, run))),
+    host: hostOf(),
+    startedAt,
+    endedAt: new Date().toISOString(),
+    error: null,
+    verdicts,
+    status: signal.aborted ? "interrupted" : "complete",
+    outcome: signal.aborted ? "unknown" : worst(verdicts.map(({ verdict }) => verdict)),
   });
   writeAtomically(join(directory.path, defectFile), defectMarkdown(report));
   await renderRun(directory.path);
   directory.link();
-  return { directory: directory.path, manifest: directory.manifest, results };
+  return directory;
 }
 
 /** A run that broke a guarantee in another way shows neither the defect nor its absence. */

@@ -1,3 +1,4 @@
+import { basename } from "node:path";
 import { explore } from "../../checkers/exploration/index.ts";
 import type { ProgressListener } from "../../clusters/index.ts";
 import {
@@ -6,6 +7,7 @@ import {
   type JsonObject,
   OperationError,
   type Reproduction,
+  type ServerDefect,
   assert,
   defects,
   fieldsOf,
@@ -17,6 +19,7 @@ import {
 import { parametersOfExploration, zookeeperModel } from "../../model/zookeeper/index.ts";
 import type { ModelPicture } from "../../results/index.ts";
 import { formatStep } from "../faults/step-text.ts";
+import type { RunOptions } from "../run/spec.ts";
 import { hintOfNames } from "../terminal/names.ts";
 import type { Progress } from "../terminal/progress.ts";
 import { javaApplication, libraryPrograms } from "./libraries.ts";
@@ -58,6 +61,37 @@ export function findReproduction(name: string): NamedReproduction {
       ? `there are: ${names.join(", ")}`
       : `the model shows it: zabcheck explore zookeeper --defect ${shortId(defect.id)}`,
   );
+}
+
+/** One way to show a defect of ZooKeeper's servers. */
+export interface ServerReproduction extends NamedReproduction {
+  readonly defect: ServerDefect;
+}
+
+/** Like `findReproduction`, and also throws InputError for a defect of another product. */
+export function findServerReproduction(given: string): ServerReproduction {
+  const { name, defect, reproduction } = findReproduction(given);
+  if (isServerDefect(defect)) return { name, defect, reproduction };
+  throw new InputError(
+    `${name} is a defect of ${defect.product}, and not of a build of ZooKeeper`,
+    "see: zabcheck defects",
+  );
+}
+
+/** What `reproduce all` tries: the first reproduction of each harmful defect, open or fixed. */
+export const reproductionsForBuilds: readonly ServerReproduction[] = serverDefects
+  .filter((defect) => defect.reproductions !== undefined && defect.harmless === undefined)
+  .map(({ id }) => findServerReproduction(id));
+
+/** The options of a run that describe a user's own build. */
+export type OwnBuild = { readonly [option in "distribution" | "image" | "fixed"]?: string };
+
+/** Undefined if the options name no build. */
+export function nameOfBuild({
+  image,
+  distribution,
+}: Pick<RunOptions, "image" | "distribution">): string | undefined {
+  return image ?? (distribution === undefined ? undefined : basename(distribution));
 }
 
 /** The options of a run in which three stock servers take steps while clients write. The steps end it before its time. */

@@ -1,4 +1,6 @@
-import { type DefectRow, type Upgrade, evidenceOfRow } from "./table.ts";
+import { serverDefect } from "../../model/index.ts";
+import { isMeasuredOn } from "./ranges.ts";
+import { type DefectRow, type Standing, type Upgrade, evidenceOfRow, rowsOf } from "./table.ts";
 
 /** With the indentation and the gaps, a line has 100 characters. */
 const widths = [18, 19, 37, 18];
@@ -6,9 +8,11 @@ const widths = [18, 19, 37, 18];
 /** What `zabcheck defects RELEASE` prints. */
 export function releaseLines(release: string, rows: readonly DefectRow[]): readonly string[] {
   return [
-    ...section(`Defects of ${release}`, rows, true),
-    ...section(`Suspicions about ${release}, which no command reproduces`, rows, false),
+    ...section(`Defects of ${release}`, rows, "defect"),
+    ...section(`Harmless behaviour of ${release}, which is not counted`, rows, "harmless"),
+    ...section(`Suspicions about ${release}, which no command reproduces`, rows, "suspicion"),
     `${release} has ${measured(rows).length} reproduced defects. ${worstOf(rows)}`,
+    ...inferenceLines(rows, [release]),
     "",
   ];
 }
@@ -25,18 +29,37 @@ export function upgradeLines(from: string, to: string, upgrade: Upgrade): readon
     ([, rows]) => measured(rows).filter(({ loses }) => loses === "acknowledged writes").length,
   );
   return [
-    ...parts.flatMap(([where, rows]) => section(`Defects ${where}`, rows, true)),
+    ...parts.flatMap(([where, rows]) => section(`Defects ${where}`, rows, "defect")),
     ...parts.flatMap(([where, rows]) =>
-      section(`Suspicions ${where}, which no command reproduces`, rows, false),
+      section(`Harmless behaviour ${where}, which is not counted`, rows, "harmless"),
+    ),
+    ...parts.flatMap(([where, rows]) =>
+      section(`Suspicions ${where}, which no command reproduces`, rows, "suspicion"),
     ),
     `From ${from} to ${to}, of the reproduced defects: ${fixed} gone, ${added} new, ${remaining} remaining.`,
     `Of those that lose acknowledged writes: ${lossesGone} gone, ${lossesNew} new, ${lossesLeft} remaining.`,
+    ...inferenceLines(
+      parts.flatMap(([, rows]) => rows),
+      [from, to],
+    ),
     "",
   ];
 }
 
 function measured(rows: readonly DefectRow[]): readonly DefectRow[] {
-  return rows.filter(({ isConfirmed }) => isConfirmed);
+  return rowsOf("defect", rows);
+}
+
+function inferenceLines(rows: readonly DefectRow[], releases: readonly string[]): readonly string[] {
+  const all = measured(rows);
+  const { length } = all.filter(({ issue }) =>
+    releases.every((each) => isMeasuredOn(each, serverDefect(issue)!)),
+  );
+  return length === all.length
+    ? []
+    : [
+        `Measured on ${releases.join(" and ")}: ${length} of ${all.length}. The others are inferred from issues and sources.`,
+      ];
 }
 
 function worstOf(rows: readonly DefectRow[]): string {
@@ -46,12 +69,13 @@ function worstOf(rows: readonly DefectRow[]): string {
   return `${count} of them can lose ${worst.loses}.`;
 }
 
-function section(title: string, all: readonly DefectRow[], isConfirmed: boolean): readonly string[] {
-  const rows = all.filter((row) => row.isConfirmed === isConfirmed);
+function section(title: string, all: readonly DefectRow[], standing: Standing): readonly string[] {
+  const rows = rowsOf(standing, all);
   if (rows.length === 0) return [];
-  const titles = isConfirmed
-    ? ["", "loses", "when", "runs that show it"]
-    : ["", "would lose", "when", "known from"];
+  const titles =
+    standing !== "suspicion"
+      ? ["", "loses", "when", "runs that show it"]
+      : ["", "would lose", "when", "known from"];
   const cells = rows.map((row) => [
     row.issue,
     row.loses,

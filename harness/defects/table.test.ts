@@ -31,6 +31,14 @@ test("an upgrade says what is gone, what is new and what remains", () => {
   expect(upgrade.new.length + upgrade.remaining.length).toBe(defectsOf("3.9.3").length);
 });
 
+test("a defect that has returned is new, and harmless behaviour is not counted", () => {
+  expect(issuesOf(compareDefects("3.9.3", "3.9.6").new)).toContain("growing-snapshot");
+  const rows = defectsOf("3.9.6").filter(({ issue }) => issue === "kept-ack" || issue === "leader-zxid");
+  expect(releaseLines("3.9.6", rows).join("\n")).toMatch(
+    /kept-ack.*Harmless.*leader-zxid.*has 1 reproduced/s,
+  );
+});
+
 test("the tables fit in 100 columns, and no suspicion stands beside a measured row", () => {
   const tables = [
     releaseLines("3.4.10", defectsOf("3.4.10")),

@@ -10,7 +10,10 @@ import { reproductions } from "./reproductions.ts";
 import { talliesOf } from "./track-record.ts";
 
 /** One defect, and how much is known about it. It claims only what the track record supports. */
-export interface DefectRow extends Pick<ServerDefect, "summary" | "needs" | "fixedIn" | "isByDesign"> {
+export interface DefectRow extends Pick<
+  ServerDefect,
+  "summary" | "needs" | "fixedIn" | "isByDesign" | "harmless"
+> {
   /** "ZOOKEEPER-4925" */
   readonly issue: string;
   /** What the measured runs lost. For a suspicion, what it would lose. */
@@ -32,7 +35,7 @@ export interface DefectRow extends Pick<ServerDefect, "summary" | "needs" | "fix
 
 /** The row of a defect. Among measurements of the same loss, it prefers one on this release, and then the newest release. */
 export function rowOf(defect: ServerDefect, release?: string): DefectRow {
-  const { id, summary, loses, needs, fixedIn, isByDesign } = defect;
+  const { id, summary, loses, needs, fixedIn, isByDesign, harmless } = defect;
   const facts = {
     issue: id,
     summary,
@@ -40,6 +43,7 @@ export function rowOf(defect: ServerDefect, release?: string): DefectRow {
     needs,
     fixedIn,
     ...(isByDesign === undefined ? {} : { isByDesign }),
+    ...(harmless === undefined ? {} : { harmless }),
   };
   const [best] = reproductions
     .filter((each) => each.defect === defect)
@@ -80,6 +84,16 @@ function groundOf({
   if (fixedIn.length > 0) return "its fix";
   if (seenOn !== undefined) return "a single run";
   return explorations === undefined && id.startsWith("ZOOKEEPER-") ? "its issue" : "the model";
+}
+
+/** The list in which a row stands. Only "defect" is counted. */
+export type Standing = "defect" | "harmless" | "suspicion";
+
+/** The rows of one list. */
+export function rowsOf(standing: Standing, rows: readonly DefectRow[]): readonly DefectRow[] {
+  return rows.filter(({ isConfirmed, harmless }) =>
+    isConfirmed ? standing === (harmless === undefined ? "defect" : "harmless") : standing === "suspicion",
+  );
 }
 
 /** Measured rows before suspicions; then the worst loss first. */

@@ -15,6 +15,7 @@ import {
   ensembleTraits,
   faultEvents,
   knownRelease,
+  defectIdsIn,
 } from "../../model/index.ts";
 import { programOf } from "../../model/recipes/index.ts";
 import { type RunManifest, runFiles } from "../../results/index.ts";
@@ -206,11 +207,13 @@ export function causeEvidenceIn({
   cluster,
   build,
   logsZeroMs,
-}: RunManifest): Pick<CauseEvidence, "zeroMs" | "relayed" | "isEmbedded"> {
+  spec: { fixed },
+}: RunManifest): Pick<CauseEvidence, "fixed" | "zeroMs" | "relayed" | "isEmbedded"> {
   const hasObserverMasters = build?.settings["observerMasterPort"] !== undefined;
   const observers = cluster.servers.filter((each) => !cluster.voters.includes(each));
   return {
     zeroMs: logsZeroMs,
+    fixed: typeof fixed === "string" ? defectIdsIn(fixed) : [],
     relayed: hasObserverMasters ? observers : [],
     isEmbedded: cluster.kind === "embedded",
   };

@@ -25,6 +25,9 @@ const explained = {
   "4712": "4712",
   "2846": "2846",
   "1549": "1549",
+  "5094": "5094",
+  "kept-ack": "kept-ack",
+  "truncated-commit": "truncated-commit",
 };
 
 const scratch = mkdtempSync(join(tmpdir(), "zabcheck-stored-runs-"));
@@ -98,7 +101,7 @@ async function decisions(name: string, directory: string, change: typeof without
   };
 }
 
-test.each([...Object.keys(explained), "kept-ack", "1653"])(
+test.each([...Object.keys(explained), "1653"])(
   'in %s, replacing every sentence by "x" changes no outcome, cause or reproduction',
   async (name) => {
     const directory = unpack(name);
@@ -164,6 +167,16 @@ describe.each(Object.entries(explained))("a run of %s", (name, defect) => {
       expect(nightlyOutcome((await judgeRun(own)).verdicts)).toBe("violated");
     },
   );
+});
+
+test("a defect that the build has fixed fails a nightly run", async () => {
+  const directory = unpack("4882-disk-full");
+  const manifest = readRunManifest(directory);
+  writeFileSync(
+    join(directory, runFiles.manifest),
+    JSON.stringify({ ...manifest, spec: { ...manifest.spec, fixed: "4882" } }),
+  );
+  expect(nightlyOutcome((await judgeRun(directory)).verdicts)).toBe("violated");
 });
 
 test("a hole on one server does not explain a lost write on another one", async () => {

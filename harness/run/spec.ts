@@ -4,7 +4,14 @@ import { join } from "node:path";
 import { z } from "zod";
 import type { Cluster } from "../../clusters/cluster.ts";
 import { parseSettings } from "../../clusters/index.ts";
-import { compareReleases, defaultRelease, isRecord, previousRelease, InputError } from "../../model/index.ts";
+import {
+  compareReleases,
+  defaultRelease,
+  isRecord,
+  previousRelease,
+  serverDefectNamed,
+  InputError,
+} from "../../model/index.ts";
 import { runFiles } from "../../results/index.ts";
 import { drawAimedPace } from "../faults/aimed-schedule.ts";
 import { chooseFaults } from "../faults/choose-faults.ts";
@@ -256,6 +263,21 @@ export class RunOptionTable {
     ...text("path"),
     group: "Servers",
     help: "your own build, instead of a release: a binary tarball, its folder, or its jars (docs/builds.md)",
+    clusters: zookeeperInDocker,
+  };
+  readonly fixed: RunOption<string | undefined> = {
+    ...text(
+      "defects",
+      z
+        .string()
+        .refine(
+          (list) => list.split(",").every((name) => serverDefectNamed(name) !== undefined),
+          "expected defects that zabcheck defects lists, such as 4882,kept-ack",
+        ),
+    ),
+    group: "Servers",
+    help: "comma-separated known defects that your build has fixed, so that they excuse nothing",
+    isHarmless: true,
     clusters: zookeeperInDocker,
   };
   readonly config: RunOption<readonly string[] | undefined, readonly string[] | string> = {

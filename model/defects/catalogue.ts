@@ -27,6 +27,16 @@ export function serverDefect(id: string): ServerDefect | undefined {
   return serverDefects.find((defect) => defect.id === id);
 }
 
+/** The same for an id as people type it, such as "4925". */
+export function serverDefectNamed(name: string): ServerDefect | undefined {
+  return serverDefects.find(({ id }) => shortId(id).toLowerCase() === shortId(name).toLowerCase());
+}
+
+/** The ids of the defects in a list such as "4882,kept-ack". */
+export function defectIdsIn(list: string): readonly string[] {
+  return list.split(",").flatMap((name) => serverDefectNamed(name)?.id ?? []);
+}
+
 /** True if a release, such as "3.9.3", has the fix of a defect. */
 export function isFixedIn(release: string, { fixedIn }: ServerDefect): boolean {
   return includesChange(release, fixedIn);

@@ -32,6 +32,12 @@ export interface ServerDefect extends DefectRecord {
   readonly fixedIn: readonly string[];
   /** The proposed fix that `--with` adds while the issue is open. */
   readonly proposal?: string;
+  /** What happened when servers ran with that fix, in sentences. Absent if nobody has tried it. */
+  readonly proposalTried?: string;
+  /** Issues that describe it under another name than its id, and how we know, in sentences. */
+  readonly reportedAs?: string;
+  /** Why it does no harm, as a clause. Such a record explains what runs see, and is not counted as a defect. */
+  readonly harmless?: string;
   /** True for documented behaviour, which no release will change. */
   readonly isByDesign?: true;
   /** Its triggers and symptoms. Without them, it never explains a finding. */

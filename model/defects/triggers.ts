@@ -9,6 +9,26 @@ export const triggerKinds = [
   "append-after-torn-record",
   /** It died while it wrote a snapshot over its only copy of some transactions. */
   "snapshot-overwritten",
+  /** After a power cut, it started without the snapshot that had completed a synchronization by TRUNC. */
+  "snapshot-lost",
+  /** It lost its leader in a synchronization by TRUNC, and voted with transactions that were only in its memory. */
+  "trunc-interrupted",
+  /** It truncated open proposals of its leader, and its term ended before it could log them again. */
+  "open-proposals-truncated",
+  /** After TRUNC to the start of an epoch, it read the first transaction of that epoch from its log. */
+  "trunc-to-epoch-start",
+  /** It was told to truncate a part of what it had only received as a snapshot. */
+  "trunc-into-snap",
+  /** After TRUNC, it read a snapshot that it was writing when a term ended, and that has truncated transactions. */
+  "snapshot-outlives-term",
+  /** Its CommitProcessor ended only in a later term. */
+  "commit-outlives-term",
+  /** As a new leader, it ended sessions before its start was complete. */
+  "expiry-in-start",
+  /** It refuses its leader, because it has accepted a newer epoch. */
+  "newer-epoch-accepted",
+  /** As a new leader, it could not write the epoch that it had chosen. */
+  "disk-error-in-new-epoch",
   /** It could not log the transactions of a synchronization. */
   "disk-error-in-sync",
   /** It could not write an epoch file. */

@@ -64,6 +64,8 @@ const messageKinds = {
   "sync-keeps-transactions": "data",
   /** A follower lacks a transaction that it had to truncate, although its leader counted on its acknowledgement. */
   "counted-ack-truncated": "conduct",
+  /** A follower lacks a transaction that it had to truncate, although its leader had committed it. */
+  "commit-truncated": "conduct",
   /** A message of the handshake comes twice, too early or too late. */
   "handshake-out-of-order": "conduct",
   /** Two proposals have one zxid and different contents. */
@@ -107,7 +109,7 @@ const messageKinds = {
 } as const;
 
 /** In what a server logs as text. */
-const logKinds = {
+export const logKinds = {
   /** An error that is neither routine nor the effect of a fault. */
   "unknown-error": "conduct",
   /** A line that matches one of the user's patterns. */
@@ -120,6 +122,8 @@ const logKinds = {
   "zxid-order-warning": "conduct",
   /** After TRUNC, the server read a snapshot with the truncated transactions. */
   "snapshot-survives-truncation": "data",
+  /** The server exits, because it cannot truncate its log. */
+  "cannot-truncate": "conduct",
   /** The server refused a client for a transaction that its synchronization had brought. */
   "serves-too-early": "conduct",
   /** The log thread sent an acknowledgement after the end of its term. */

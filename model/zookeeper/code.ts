@@ -6,7 +6,7 @@ import {
   shortId,
 } from "../defects/index.ts";
 import { InputError } from "../errors.ts";
-import { releaseLine } from "../releases.ts";
+import { compareReleases, releaseLine } from "../releases.ts";
 import type { Parameters } from "../specification/index.ts";
 
 /** The defects that the model has. Each is a switch between the code before and after the fix. */
@@ -20,6 +20,8 @@ export interface Code {
   readonly fixed: (id: string) => boolean;
   /** True for the 3.4 line, parts of which were rewritten for 3.5. */
   readonly is34: boolean;
+  /** True for 3.9.0 to 3.9.3, where a snapshot and a shutdown take the same lock. ZOOKEEPER-4858 removed that. */
+  readonly locksSnapshots: boolean;
 }
 
 /**
@@ -51,7 +53,12 @@ export function codeOf(
     if (isFixed === undefined) throw new RangeError(`no record with an exploration describes ${id}`);
     return isFixed;
   };
-  return { fixed, is34: releaseLine(release) === "3.4" };
+  const line = releaseLine(release);
+  return {
+    fixed,
+    is34: line === "3.4",
+    locksSnapshots: line === "3.9" && compareReleases(release, "3.9.4") < 0,
+  };
 }
 
 /** The fixes that a release lacks, except those for these defects: for the parameter `with`. */

@@ -26,7 +26,7 @@ export interface Bounds {
   readonly crashesBetweenWrites: boolean;
   /** Whether a leader can propose and commit between `startForwarding` and NEWLEADER. */
   readonly lateNewLeader: boolean;
-  /** Whether a follower's CommitProcessor can be slower than what follows. */
+  /** Whether a server's CommitProcessor can be slower than what follows. */
   readonly slowCommits: boolean;
   /** Whether a leader logs later than it proposes. */
   readonly slowLeaderDisk: boolean;

@@ -99,7 +99,7 @@ export function leading(constants: Constants): Action<ZooKeeper>[] {
     tryToCommit(now, next, i, { ...leader, outstandingProposals }, zxid);
   };
 
-  /** `Leader.tryToCommit`: with a quorum, a proposal is committed, and the client is answered. */
+  /** `Leader.tryToCommit`: with a quorum, a proposal is committed. By default the leader applies it at once. */
   const tryToCommit = (now: Read, next: Draft, i: Server, leader: Leading, zxid: Zxid): void => {
     const [first, ...others] = leader.outstandingProposals;
     const own = leader.queuedRequests.includes(zxid) ? 0 : 1;
@@ -107,19 +107,35 @@ export function leading(constants: Constants): Action<ZooKeeper>[] {
       next.peer[i] = leader;
       return;
     }
-    next.peer[i] = { ...leader, outstandingProposals: others };
+    const toBeApplied = bounds.slowCommits ? [...leader.toBeApplied, zxid] : [];
+    next.peer[i] = { ...leader, outstandingProposals: others, toBeApplied };
+    for (const learner of leader.forwardingFollowers)
+      send(next, i, learner, [{ type: now.isObserver[learner] ? "INFORM" : "COMMIT", zxid }]);
+    if (!bounds.slowCommits) apply(now, next, i, zxid);
+  };
+
+  /** `CommitProcessor.run` and `ToBeAppliedRequestProcessor`, where leader i applies later than it commits. */
+  const LeaderCommitProcessor = zookeeper.action("LeaderCommitProcessor", eachServer, (now, next, i) => {
+    const leader = now.peer[i];
+    if (leader.state !== "LEADING") return disabled;
+    const [zxid, ...toBeApplied] = leader.toBeApplied;
+    if (zxid === undefined) return disabled;
+    next.peer[i] = { ...leader, toBeApplied };
+    apply(now, next, i, zxid);
+  });
+
+  /** `FinalRequestProcessor.processRequest`: the leader applies a write, and responds to its client. */
+  const apply = (now: Read, next: Draft, i: Server, zxid: Zxid): void => {
     next.database[i] = finalRequestProcessor(
       ownConstants(constants, now.isUpgraded, i),
       now.database[i],
       zxid,
     );
-    for (const learner of leader.forwardingFollowers)
-      send(next, i, learner, [{ type: now.isObserver[learner] ? "INFORM" : "COMMIT", zxid }]);
     remember(next, "read", [zxid]);
     remember(next, "acknowledged", [zxid]);
   };
 
-  return [Propose, ProposeInStartZkServer, LeaderSyncRequestProcessor, ProcessAck];
+  return [Propose, ProposeInStartZkServer, LeaderSyncRequestProcessor, ProcessAck, LeaderCommitProcessor];
 }
 
 /** `Leader.propose`. False if server i, in the state `leader`, cannot take a write. */

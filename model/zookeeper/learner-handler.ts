@@ -1,8 +1,9 @@
+import type { Server } from "../specification/index.ts";
 import { counterOf as realCounterOf, epochOf as realEpochOf } from "../zxid.ts";
 import { codeOf } from "./code.ts";
 import type { Constants } from "./constants.ts";
 import type { Packet } from "./packets.ts";
-import type { Database, Disk } from "./state.ts";
+import type { Database, Disk, Leading } from "./state.ts";
 import { epochOf, isStartOfEpoch, makeZxid, type Transactions, type Zxid } from "./zxid.ts";
 
 /** The packets that bring a learner up to a committed transaction, the last one queued. */
@@ -12,7 +13,7 @@ interface Sync {
 }
 
 /**
- * `LearnerHandler.syncFollower`: the packets that bring a learner from its last zxid to the leader's committed
+ * `LearnerHandler.syncFollower`: the packets that bring a learner from its last zxid to the leader's applied
  * transactions. It reads its log files only within `bounds.logSync`. Differs: real servers read them if the files after
  * the one with the learner's last transaction are small compared with the last snapshot, and always if there are no such
  * files.
@@ -43,6 +44,33 @@ export function syncFollower(
   // There must be no gap between the end of the log files and the start of committedLog.
   if (!edits.some((zxid) => zxid >= minCommittedLog)) return snap;
   return queueCommittedProposals([...edits, ...committedLog], peerLastZxid, maxCommittedLog) ?? snap;
+}
+
+/** `Leader.startForwarding`: the packets for what the leader has not applied. An observer gets only what is committed. */
+export function startForwarding(leader: Leading, lastSeenZxid: Zxid, isObserver: boolean): readonly Packet[] {
+  const committed = leader.toBeApplied.flatMap((zxid): Packet[] => [
+    { type: "PROPOSAL", zxid },
+    { type: "COMMIT", zxid },
+  ]);
+  const outstanding = leader.outstandingProposals.map(({ zxid }): Packet => ({ type: "PROPOSAL", zxid }));
+  return [...committed, ...(isObserver ? [] : outstanding)].filter(({ zxid }) => zxid > lastSeenZxid);
+}
+
+/**
+ * True if a repaired leader lets this learner wait, because TRUNC would remove a write that a quorum needs. Differs: a real leader
+ * must wait for every proposal that the learner has, because it can still read an ACK from the learner's old connection.
+ */
+export function delaysSync(
+  { code }: Constants,
+  leader: Leading,
+  learner: Server,
+  peerLastZxid: Zxid,
+): boolean {
+  const hasCommitted = leader.toBeApplied.some((zxid) => zxid <= peerLastZxid);
+  const isCounted = leader.outstandingProposals.some(
+    ({ zxid, acks }) => zxid <= peerLastZxid && acks.has(learner),
+  );
+  return code.fixed("kept-ack") ? isCounted || hasCommitted : code.fixed("truncated-commit") && hasCommitted;
 }
 
 /**

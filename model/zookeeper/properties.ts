@@ -59,7 +59,12 @@ export function invariants({ eachServer, eachPair, bounds, code }: Constants): I
     eachServer,
     (now, i) => {
       const peer = now.peer[i];
-      if (peer.state !== "FOLLOWING" || peer.phase !== "BROADCAST" || peer.synchronizedZxid === 0)
+      // Nobody can miss a write that the leader itself has not applied.
+      if (
+        peer.state !== "FOLLOWING" ||
+        peer.phase !== "BROADCAST" ||
+        !now.read.includes(peer.synchronizedZxid)
+      )
         return vacuous;
       return now.database[i].dataTree.includes(peer.synchronizedZxid);
     },

@@ -2,7 +2,7 @@ import { disabled, setOf, type Action, type FiniteSet, type Server } from "../sp
 import { disconnect, send } from "./channels.ts";
 import { ownConstants, type Constants } from "./constants.ts";
 import { attempt, JavaException } from "./java-exception.ts";
-import { syncFollower } from "./learner-handler.ts";
+import { delaysSync, startForwarding, syncFollower } from "./learner-handler.ts";
 import type { Packet } from "./packets.ts";
 import {
   following,
@@ -63,9 +63,8 @@ export function election(constants: Constants): Action<ZooKeeper>[] {
     j: Server,
     epochs: Pick<Disk, "acceptedEpoch" | "currentEpoch">,
   ): void => {
-    // ZooKeeperServer.loadData makes a snapshot of what the leader has, committed or not.
     const own = ownConstants(constants, now.isUpgraded, i);
-    const disk = takeSnapshot(own, withSnapshotThread(own, now, i), now.database[i]);
+    const disk = loadData(own, now, i);
     next.snapshotThread[i] = null;
     next.disk[i] = { ...disk, ...epochs };
     const leading: Leading = {
@@ -76,6 +75,7 @@ export function election(constants: Constants): Action<ZooKeeper>[] {
       acknowledged: setOf(),
       lastProposed: makeZxid(epochs.currentEpoch, 0),
       outstandingProposals: [],
+      toBeApplied: [],
       queuedRequests: [],
       isDeposed: false,
       session: noSession,
@@ -103,7 +103,7 @@ export function election(constants: Constants): Action<ZooKeeper>[] {
       if (epochToPropose(now, i, j) === undefined) return disabled;
       const own = ownConstants(constants, now.isUpgraded, i);
       const during = duringSnapshot(own, withSnapshotThread(own, now, i), now.database[i]);
-      if (during === undefined) return disabled;
+      if (during === undefined || own.code.is34) return disabled;
       crash(constants, now, next, i, during);
     },
     { fault: true },
@@ -122,7 +122,7 @@ export function election(constants: Constants): Action<ZooKeeper>[] {
       if (acceptedEpoch === undefined) return disabled;
       if (isAccepted) next.disk[j] = { ...now.disk[j], acceptedEpoch };
       const own = ownConstants(constants, now.isUpgraded, i);
-      const disk = takeSnapshot(own, withSnapshotThread(own, now, i), now.database[i]);
+      const disk = loadData(own, now, i);
       crash(constants, now, next, i, { ...disk, acceptedEpoch });
     },
     { fault: true },
@@ -139,6 +139,8 @@ export function election(constants: Constants): Action<ZooKeeper>[] {
       if (bounds.rounds > 0 && !isElected(now, i, j)) return disabled;
       // "Leaders epoch is less than accepted epoch"
       if (now.disk[j].acceptedEpoch > epochOf(leading.lastProposed)) return disabled;
+      const own = ownConstants(constants, now.isUpgraded, i);
+      if (delaysSync(own, leading, j, now.database[j].lastProcessedZxid)) return disabled;
       follow(now, next, i, j, leading);
     },
     { actor: (_, j) => j },
@@ -151,13 +153,8 @@ export function election(constants: Constants): Action<ZooKeeper>[] {
     next.disk[j] = { ...now.disk[j], acceptedEpoch: epoch };
     next.peer[j] = following(i);
     const isLate = bounds.lateNewLeader && leading.phase === "BROADCAST";
-    const { fixed } = ownConstants(constants, now.isUpgraded, i).code;
     next.peer[i] = {
       ...leading,
-      // Its acknowledgements stay, although the leader may tell it to truncate what it has acknowledged.
-      outstandingProposals: fixed("kept-ack")
-        ? leading.outstandingProposals.map(({ zxid, acks }) => ({ zxid, acks: acks.without(j) }))
-        : leading.outstandingProposals,
       forwardingFollowers: leading.forwardingFollowers.with(j),
       withoutNewLeader: isLate ? leading.withoutNewLeader.with(j) : leading.withoutNewLeader,
     };
@@ -167,13 +164,9 @@ export function election(constants: Constants): Action<ZooKeeper>[] {
       now.disk[i],
       now.database[j].lastProcessedZxid,
     );
-    // "Only participant need to get outstanding proposals"
-    const outstanding = leading.outstandingProposals.filter(
-      ({ zxid }) => zxid > currentZxid && !now.isObserver[j],
-    );
     send(next, i, j, [
       ...packets,
-      ...outstanding.map(({ zxid }): Packet => ({ type: "PROPOSAL", zxid })),
+      ...startForwarding(leading, currentZxid, now.isObserver[j]),
       ...(isLate ? [] : [newLeaderPacket(leading)]),
     ]);
   };
@@ -194,6 +187,12 @@ export function election(constants: Constants): Action<ZooKeeper>[] {
     FollowLeader,
     QueueNewLeader,
   ];
+}
+
+/** `ZooKeeperServer.loadData` takes a snapshot of what a new leader has, committed or not. 3.4 does not (ZOOKEEPER-1558). */
+function loadData(own: Constants, now: Read, i: Server): Disk {
+  const disk = withSnapshotThread(own, now, i);
+  return own.code.is34 ? disk : takeSnapshot(own, disk, now.database[i]);
 }
 
 function newLeaderPacket({ lastProposed }: Leading): Packet {
@@ -340,7 +339,7 @@ function lookForLeader(
   { exception, peer = now.peer[i], database = now.database[i] }: TermEnd = {},
 ): void {
   const own = ownConstants(constants, now.isUpgraded, i);
-  const waits = own.code.fixed("growing-snapshot");
+  const waits = own.code.fixed("growing-snapshot") || own.code.locksSnapshots;
   const disk = waits ? withSnapshotThread(own, now, i) : now.disk[i];
   if (waits) next.snapshotThread[i] = null;
   const process = {

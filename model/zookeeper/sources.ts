@@ -38,6 +38,7 @@ export const sources: { readonly [action: string]: readonly Source[] } = {
   SyncRequestProcessor: [broadcast, log],
   OrphanedSyncRequestProcessor: [log],
   CommitProcessor: [broadcast, commit],
+  LeaderCommitProcessor: [broadcast, commit],
   OrphanedCommitProcessor: [commit],
   ProcessConnectRequest: [
     javaSource("ZooKeeperServer.processConnectRequest", 1467),
@@ -76,6 +77,7 @@ export const breakpoints: { readonly [action: string]: Breakpoint } = {
   LeaderSyncRequestProcessor: { method: "SyncRequestProcessor.run", at: "before append" },
   SyncRequestProcessor: { method: "SyncRequestProcessor.run", at: "before append" },
   CommitProcessor: { method: "CommitProcessor.processWrite" },
+  LeaderCommitProcessor: { method: "CommitProcessor.processWrite" },
   OrphanedCommitProcessor: { method: "CommitProcessor.processWrite" },
   FollowerRequestProcessor: { method: "FollowerRequestProcessor.run", at: "before request" },
   PrepRequestProcessor: { method: "PrepRequestProcessor.pRequest" },

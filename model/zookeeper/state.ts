@@ -123,6 +123,8 @@ export interface Leading {
   readonly acknowledged: FiniteSet<Server>;
   readonly lastProposed: Zxid;
   readonly outstandingProposals: readonly Proposal[];
+  /** What is committed and waits for the leader's own CommitProcessor, where that is slow. */
+  readonly toBeApplied: Transactions;
   /** What the leader's own SyncRequestProcessor has to write, where it is slow. */
   readonly queuedRequests: Transactions;
   /** Its followers are gone, and it has not noticed yet. */
@@ -204,6 +206,7 @@ export function init({ servers, bounds }: Constants): ZooKeeper {
             acknowledged: setOf(...followers),
             lastProposed: first,
             outstandingProposals: [],
+            toBeApplied: [],
             queuedRequests: [],
             isDeposed: false,
             session: noSession,

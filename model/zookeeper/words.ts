@@ -11,6 +11,8 @@ export function words(before: Read, after: Read, { action, parameters }: Taken):
   const list = (zxids: readonly number[]): string => zxids.map(describeZxid).join(" ") || "nothing";
   const has = (server: Server): string => list(after.database[server].dataTree);
   const commits = (): string => {
+    const unapplied = toBeApplied(after.peer[first]).slice(toBeApplied(before.peer[first]).length);
+    if (unapplied.length > 0) return `, and commits ${list(unapplied)}`;
     const committed = after.acknowledged.filter((zxid) => !before.acknowledged.includes(zxid));
     return committed.length === 0 ? "" : `, and commits ${list(committed)}: the client gets its reply`;
   };
@@ -53,6 +55,8 @@ export function words(before: Read, after: Read, { action, parameters }: Taken):
       return `${one} logs ${list(queued(before.peer[first]).slice(0, 1))}, and acknowledges it`;
     case "OrphanedSyncRequestProcessor":
       return `${one} logs ${list(before.orphanedRequests[first].slice(0, 1))}: the thread is of an earlier term`;
+    case "LeaderCommitProcessor":
+      return `${one} applies ${describeZxid(after.database[first].lastProcessedZxid)}, and responds to its client`;
     case "CommitProcessor":
       return `${one} applies what is committed, and has ${has(first)}`;
     case "OrphanedCommitProcessor":
@@ -124,4 +128,8 @@ function queued(peer: Now<Peer>): readonly number[] {
 function endOf(peer: Now<ZooKeeper["peer"][Server]>): string {
   if (peer.state === "DOWN") return `; it cannot start: ${peer.exception}`;
   return peer.state === "LOOKING" && peer.exception !== null ? `; its term ends: ${peer.exception}` : "";
+}
+
+function toBeApplied(peer: Peer): readonly number[] {
+  return peer.state === "LEADING" ? peer.toBeApplied : [];
 }

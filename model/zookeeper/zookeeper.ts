@@ -8,7 +8,7 @@ import {
   type Parameters,
   type Value,
 } from "../specification/index.ts";
-import { codeOf, type Code, modelledDefects } from "./code.ts";
+import { codeOf, type Code, modelledDefects, repairs } from "./code.ts";
 import { constantsOf, type Bounds } from "./constants.ts";
 import { faults } from "./faults.ts";
 import { broadcast } from "./follower.ts";
@@ -52,7 +52,7 @@ export const zookeeperModel: ModelDefinition = {
       default: "none",
       choices: ["none", ...releases],
     },
-    with: { kind: "list", summary: "add the fixes of these issues", default: "", choices: ids },
+    with: { kind: "list", summary: "add the fixes of these issues", default: "", choices: ["all", ...ids] },
     without: { kind: "list", summary: "take away the fixes of these issues", default: "", choices: ids },
     transactions: { kind: "integer", summary: "writes by clients", default: 2, minimum: 0, maximum: 8 },
     epochs: { kind: "integer", summary: "the highest epoch", default: 3, minimum: 1, maximum: 9 },
@@ -91,7 +91,7 @@ export const zookeeperModel: ModelDefinition = {
     },
     slowCommits: {
       kind: "flag",
-      summary: "a follower may be slow to apply what is committed",
+      summary: "a server may be slow to apply what is committed",
       default: false,
     },
     slowLeaderDisk: { kind: "flag", summary: "a leader may log later than it proposes", default: false },
@@ -224,7 +224,9 @@ function choiceOf(parameters: Parameters): Choice {
   const idsIn = (list: unknown): readonly string[] =>
     modelledDefects.map(({ id }) => id).filter((id) => String(list).split(",").includes(shortId(id)));
   const { release, upgradeTo } = parameters;
-  const [added, removed] = [idsIn(parameters["with"]), idsIn(parameters["without"])];
+  const addsAll = String(parameters["with"]).split(",").includes("all");
+  const added = idsIn(addsAll ? repairs(String(release)) : parameters["with"]);
+  const removed = idsIn(parameters["without"]);
   const code = codeOf(String(release), added, removed);
   if (upgradeTo === "none") return { codes: [code], added, removed };
   const has = (id: string): boolean => codeOf(String(upgradeTo)).fixed(id);

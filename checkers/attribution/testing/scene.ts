@@ -24,6 +24,7 @@ export interface Scene {
   readonly s3?: Timeline<string>;
   readonly history?: Timeline<Omit<Event, "index" | "time">>;
   readonly relayed?: readonly string[];
+  readonly fixed?: readonly string[];
   readonly disks?: readonly ServerDisk[];
 }
 
@@ -71,7 +72,7 @@ export function repaired(server: string, isEmptied: boolean = true): Omit<Event,
 }
 
 export async function evidenceOf(scene: Scene): Promise<CauseEvidence> {
-  const { release = "3.9.6", history = {}, relayed, disks } = scene;
+  const { release = "3.9.6", history = {}, relayed, disks, fixed } = scene;
   const zeroMs = Date.UTC(2026, 0, 1);
   const read = (["s1", "s2", "s3"] as const).map(async (server) => {
     const first = release === null ? "Hello" : `Server environment:zookeeper.version=${release}`;
@@ -86,7 +87,7 @@ export async function evidenceOf(scene: Scene): Promise<CauseEvidence> {
     index,
     time: Number(second) * 1e9,
   }));
-  return { events, logs: await Promise.all(read), zeroMs, relayed, disks };
+  return { events, logs: await Promise.all(read), zeroMs, relayed, disks, fixed };
 }
 
 /** A violation on "s1", on "s1 and s2", on "s1 or s2", or on "" if the check cannot tell. `zxids` is "1:7" or "1:7-1:9". */

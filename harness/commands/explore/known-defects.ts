@@ -10,6 +10,7 @@ import {
   hasDefect,
   losses,
   plural,
+  serverDefectNamed,
   serverDefects,
   shortId,
 } from "../../../model/index.ts";
@@ -58,10 +59,10 @@ export function chooseDefect(
   const asked = flags.defect === undefined ? undefined : modelled(flags.defect);
   const isOlder = asked !== undefined && !hasDefect(defaultRelease, asked);
   const release = String(given["release"] ?? (isOlder ? asked.explorations![0]!.release : defaultRelease));
-  const isIn = (list: string, { id }: Pick<ServerDefect, "id">): boolean =>
+  const isIn = (list: string, { id, explorations }: Pick<ServerDefect, "id" | "explorations">): boolean =>
     String(given[list] ?? "")
       .split(",")
-      .includes(shortId(id));
+      .some((name) => name === shortId(id) || (name === "all" && explorations !== undefined));
   const present = serverDefects
     .filter((defect) => isIn("without", defect) || (hasDefect(release, defect) && !isIn("with", defect)))
     .toSorted((one, other) => compareDefects(one, other, release));
@@ -85,7 +86,7 @@ export function chooseDefect(
 }
 
 function modelled(name: string): ServerDefect {
-  const defect = serverDefects.find(({ id }) => shortId(id).toLowerCase() === shortId(name).toLowerCase());
+  const defect = serverDefectNamed(name);
   if (defect?.explorations !== undefined) return defect;
   const names = serverDefects.flatMap(({ id, explorations }) =>
     explorations === undefined ? [] : [shortId(id)],

@@ -13,6 +13,7 @@ export * from "./snapshot-in-place.ts";
 export * from "./start-zxid.ts";
 export * from "./sync-disk-error.ts";
 export * from "./torn-record.ts";
+export * from "./truncated-commit.ts";
 export * from "./truncated-snapshot.ts";
 export * from "./truncation.ts";
 export * from "./unsynced-epoch.ts";

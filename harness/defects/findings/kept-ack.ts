@@ -29,7 +29,7 @@ export const keptAck: DefectFinding = {
       says: "`processAck` then finds a quorum. Nothing ever removes an ACK.",
     },
   ],
-  fix: "When a follower synchronizes, the leader must remove it from the ACKs of every outstanding proposal, before it sends TRUNC. Or the follower must keep what it has acknowledged in this epoch.",
+  fix: "A follower must never be told to truncate what it has logged in the leader's own epoch. It is simplest for `LearnerHandler` to wait, before `syncFollower`, until the leader has applied the follower's last zxid. It is not enough to remove the follower from the ACKs of outstanding proposals: the write can already be committed (truncated-commit).",
   likelihood:
     "Rare. A follower must reconnect while one fsync of the leader lasts, the other follower must lag or be down, and the leader must die before a follower logs the write again. With one server down for maintenance and a stalled disk, only the leader's death is left to chance.",
 };

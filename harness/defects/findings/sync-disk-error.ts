@@ -28,7 +28,7 @@ export const syncDiskError: DefectFinding = {
       says: "`shutdown` discards the tree only after an unfinished SNAP.",
     },
   ],
-  fix: "After a log write fails in `syncWithLeader`, the server must not keep its tree. It is simplest to exit, as `SyncRequestProcessor` does. To continue, it must discard the log's buffer, load its database again, and sync what it has loaded.",
+  fix: "After a log write fails in `syncWithLeader`, the server must not keep its tree. It is simplest to end the process. Ending only the thread, as `SyncRequestProcessor` does, leads to ZOOKEEPER-4882. To continue, it must discard the log's buffer, load its database again, and sync what it has loaded.",
   likelihood:
     "Rare. The disk must fail for a moment during a synchronization, and the server must crash before its next write to the log. Then it must win the election: the leader must be away, and no other follower may have the new epoch.",
   related:

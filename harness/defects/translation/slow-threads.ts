@@ -13,6 +13,7 @@ type Peer = ZooKeeperState["peer"][Server];
 /** For the action of each thread that the model can delay: how much work that thread has. */
 const queues: { readonly [action: string]: (peer: Peer) => number } = {
   LeaderSyncRequestProcessor: (peer) => (peer.state === "LEADING" ? peer.queuedRequests.length : 0),
+  LeaderCommitProcessor: (peer) => (peer.state === "LEADING" ? peer.toBeApplied.length : 0),
   PrepRequestProcessor: (peer) => (peer.state === "LEADING" ? peer.session.requests.length : 0),
   FollowerRequestProcessor: (peer) => (peer.state === "FOLLOWING" ? peer.session.requests.length : 0),
   CommitProcessor: (peer) => (peer.state === "FOLLOWING" ? peer.committedRequests.length : 0),

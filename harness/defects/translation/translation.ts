@@ -182,6 +182,7 @@ class Translator {
         return;
       case "FinishSnapshotThread":
         return;
+      case "LeaderCommitProcessor":
       case "LeaderSyncRequestProcessor":
         this.#out.say(...this.#out.threads.resume(one, action));
         this.#silent.add(one);

@@ -79,6 +79,7 @@ export async function onBaseline(
     release,
     image: undefined,
     distribution: undefined,
+    fixed: undefined,
     mutant: undefined,
   });
   for (let run = 1; run <= baselineRuns; run++) {

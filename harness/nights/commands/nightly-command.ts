@@ -11,6 +11,7 @@ import {
   redactData,
 } from "../../../model/index.ts";
 import { verdictsOf, type NightSummary } from "../../../results/nights/index.ts";
+import { reproductionsForBuilds } from "../../defects/reproductions.ts";
 import { readLogPatterns } from "../../judge/log-patterns.ts";
 import { type RunOptions, clusterKindOf } from "../../run/spec.ts";
 import { print, printJson, printNote } from "../../terminal/command-line.ts";
@@ -124,22 +125,27 @@ const optionsOfMutants = [
   "--quiet",
 ];
 
-/** Throws InputError for an option that no job of the plan would use, and for a build that some real servers would not run. */
-function refuseIgnored(given: GivenOptions, { runs, reproductions }: NightlyPlan, name: string): void {
-  const ofBuild = ["--distribution", "--image", "--config", "--set", "--jvm"];
+/** Throws InputError for an option that no job of the plan would use, and for settings that some real servers would not have. */
+function refuseIgnored(
+  given: GivenOptions,
+  { runs, reproductions, reproduceOn }: NightlyPlan,
+  name: string,
+): void {
+  const ofBuild = reproduceOn === undefined ? ["--distribution", "--image", "--fixed"] : [];
+  const ofSettings = ["--config", "--set", "--jvm"];
   if (reproductions.length === 0)
     given.refuse(["--record"], `the plan '${name}', which has no reproductions`);
   else
     given.refuse(
-      ofBuild,
-      `the reproductions of the plan '${name}', which use stock servers`,
+      ofSettings,
+      `the reproductions of the plan '${name}', which have their own settings`,
       "use a plan without them",
     );
   if (
     !runs.some(({ combinations }) => combinations.some(({ options }) => clusterKindOf(options) === "docker"))
   )
     given.refuse(
-      [...ofBuild, "--baseline", "--log-patterns"],
+      [...ofBuild, ...ofSettings, "--baseline", "--log-patterns"],
       `the plan '${name}', which has no runs on ZooKeeper in Docker`,
       "use the plan docker",
     );
@@ -150,7 +156,7 @@ interface NamedPlan {
   readonly written: WrittenPlan;
 }
 
-/** Gives the user's build and settings to all runs on ZooKeeper in Docker. */
+/** Gives the user's build and settings to all runs on ZooKeeper in Docker, and the build to the reproductions. */
 function withBuild({ name, written }: NamedPlan, build: RunOptions): NamedPlan {
   if (Object.keys(build).length === 0) return { name, written };
   const runs = Array.isArray(written["runs"]) ? written["runs"].map(fieldsOf) : [];
@@ -164,7 +170,12 @@ function withBuild({ name, written }: NamedPlan, build: RunOptions): NamedPlan {
     ...(build.set === undefined ? {} : { set: { ...fieldsOf(run["set"]), ...fieldsOf(build.set) } }),
     ...(build.jvm === undefined ? {} : { jvm: [run["jvm"] ?? [], build.jvm as Json].flat() }),
   });
-  return { name, written: { ...written, runs: runs.map((run) => (isInDocker(run) ? changed(run) : run)) } };
+  const plan = { ...written, runs: runs.map((run) => (isInDocker(run) ? changed(run) : run)) };
+  const reproduceOn = Object.fromEntries(
+    Object.entries(build as JsonObject).filter(([key]) => ["distribution", "image", "fixed"].includes(key)),
+  );
+  const hasReproductions = [written["reproductions"] ?? []].flat().length > 0;
+  return { name, written: hasReproductions && replaced.length > 0 ? { ...plan, reproduceOn } : plan };
 }
 
 /** The patterns become part of the plan, so that a resumed night uses the same ones. */
@@ -201,7 +212,14 @@ async function planOf(
     Math.max(1, Math.floor(processors / 2)),
     isOwnBuild ? [defaultRelease] : releases,
   );
-  return { name: word, written };
+  // The defects of other products say nothing about a build.
+  const isNarrowed = isOwnBuild && word === "defects";
+  return {
+    name: word,
+    written: isNarrowed
+      ? { ...written, reproductions: reproductionsForBuilds.map(({ name }) => name) }
+      : written,
+  };
 }
 
 async function carryOut(

@@ -17,7 +17,7 @@ import type { NightlyFlags } from "./nightly-command.ts";
 
 /** `zabcheck nightly PLAN`: runs a test plan. */
 export function defineNightly(command: Command): void {
-  const given = addRunFlags(command, ["distribution", "image", "config", "set", "jvm"]);
+  const given = addRunFlags(command, ["distribution", "image", "fixed", "config", "set", "jvm"]);
   command
     .argument(
       "<plan>",

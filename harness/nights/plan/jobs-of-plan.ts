@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import { Random } from "../../../model/random.ts";
 import { redact } from "../../../model/secrets.ts";
 import type { JobTopic } from "../../../results/nights/index.ts";
+import { nameOfBuild } from "../../defects/reproductions.ts";
 import { wordsOfRun, hasPrograms, parseRunSpec } from "../../run/parse-spec.ts";
 import { type RunSpec, clusterKindOf } from "../../run/spec.ts";
 import { formatDuration } from "../../terminal/command-line.ts";
@@ -60,7 +61,7 @@ export function jobsOf(
     .map(({ job }) => job);
   return withUniqueIds([
     ...plan.explorations.map((planned) => explorationJob(planned, nightSeed)),
-    ...plan.reproductions.map((name) => reproductionJob(name, plan.record === true)),
+    ...plan.reproductions.map((name) => reproductionJob(name, plan)),
     ...runs,
   ]);
 }
@@ -133,7 +134,7 @@ export function runJob(name: string, spec: RunSpec, limitMs?: number): Job {
 function describeServers({ system, connect, image, distribution, release, upgradeTo }: RunSpec): string {
   if (system !== undefined) return system;
   if (connect !== undefined) return `zookeeper at ${redact(connect)}`;
-  const build = image ?? (distribution === undefined ? release : basename(distribution));
+  const build = nameOfBuild({ image, distribution }) ?? release;
   return build === undefined
     ? "embedded"
     : `zookeeper ${build}${upgradeTo === undefined ? "" : ` to ${upgradeTo}`}`;
@@ -186,14 +187,17 @@ function explorationJob({ model, options, time, memory, limit }: PlannedExplorat
 
 /**
  * One run on a release with the defect and one on a release without it, plus two more if the defect does not show at once.
+ * A user's build gets up to five runs.
  */
-function reproductionJob(name: string, records: boolean): Job {
+function reproductionJob(name: string, { record, reproduceOn = {} }: NightlyPlan): Job {
+  const build = nameOfBuild(reproduceOn);
+  const where = build === undefined ? "stock servers" : `zookeeper ${build}`;
   const servers = 3;
   return {
     id: jobId("reproduce", name),
-    topic: { kind: "reproduction", name, where: "stock servers", faults: "", seed: null },
-    words: ["reproduce", name, ...(records ? ["--record"] : [])],
-    expectedMs: 2 * reproductionMs,
+    topic: { kind: "reproduction", name, where, faults: "", seed: null },
+    words: ["reproduce", name, ...wordsOfOptions(reproduceOn), ...(record === true ? ["--record"] : [])],
+    expectedMs: (build === undefined ? 2 : 3) * reproductionMs,
     limitMs: 300_000 + 6 * reproductionMs,
     graceMs: 90_000,
     memoryBytes: processBytesMin + servers * serverBytes,

@@ -389,3 +389,13 @@ test("random walks take the night's seed, unless the plan gives one", async () =
   const seeds = jobs.map(({ words }) => words.filter((_, at) => words[at - 1] === "--seed"));
   expect(seeds).toEqual([["77"], ["5"], []]);
 });
+
+test("reproductions run on the plan's build, or the plan is refused", async () => {
+  const plan = { reproductions: ["4925"], reproduceOn: { image: "mine", fixed: "4882" } };
+  const [job] = jobsOf(await parsePlan(plan, "plan.json"), 1);
+  expect(job?.words.join(" ")).toMatch(/^reproduce 4925 --image[ =]mine --fixed[ =]4882$/);
+  await expect(parsePlan({ ...plan, record: true }, "plan.json")).rejects.toThrow("only for stock");
+  await expect(parsePlan({ ...plan, reproductions: ["kazoo-lock"] }, "plan.json")).rejects.toThrow(
+    "not of a build",
+  );
+});

@@ -3,7 +3,7 @@ import { basename, dirname, resolve } from "node:path";
 import { z } from "zod";
 import { InputError, type Json, isRecord, newestOfEachLine } from "../../../model/index.ts";
 import { commandFor, loadModel } from "../../commands/explore/index.ts";
-import { findReproduction } from "../../defects/reproductions.ts";
+import { type OwnBuild, findReproduction, findServerReproduction } from "../../defects/reproductions.ts";
 import { chooseFaults } from "../../faults/choose-faults.ts";
 import { fields, firstIssue, readJsonFile, parsedText } from "../../input/json-file.ts";
 import { logPatternsSchema, type WrittenLogPattern } from "../../judge/log-patterns.ts";
@@ -35,6 +35,8 @@ export interface NightlyPlan {
   readonly explorations: readonly PlannedExploration[];
   /** Known defects that the harness has to find, as `zabcheck reproduce` names them. */
   readonly reproductions: readonly string[];
+  /** The build on which they run, in place of stock releases. */
+  readonly reproduceOn?: OwnBuild;
   /** Whether they add their results to the track record in zabcheck's Git checkout. */
   readonly record?: boolean | undefined;
 }
@@ -155,8 +157,20 @@ const planSchema = fields({
   runs: z.array(runMatrix).default([]),
   explorations: z.array(exploration).default([]),
   reproductions: z.array(z.string()).default([]),
+  reproduceOn: fields({
+    distribution: z.string().exactOptional(),
+    image: z.string().exactOptional(),
+    fixed: z.string().exactOptional(),
+  })
+    .refine(
+      ({ distribution, image }) => (distribution === undefined) !== (image === undefined),
+      "expected either a distribution or an image",
+    )
+    .exactOptional(),
   record: z.boolean().optional(),
-}).superRefine(({ runs, explorations, reproductions }, context) => {
+}).superRefine(({ runs, explorations, reproductions, reproduceOn, record }, context) => {
+  if (reproduceOn !== undefined && record === true)
+    context.addIssue("the track record is only for stock releases");
   if ([runs, explorations, reproductions].flat().length === 0)
     context.addIssue("the plan has no runs, explorations or reproductions");
 });
@@ -212,7 +226,9 @@ export async function parsePlan(written: unknown, where: string): Promise<Nightl
     );
   }
   for (const [i, name] of plan.reproductions.entries())
-    await at(`${where}: reproductions[${i}]`, () => findReproduction(name));
+    await at(`${where}: reproductions[${i}]`, () =>
+      plan.reproduceOn === undefined ? findReproduction(name) : findServerReproduction(name),
+    );
   return { ...plan, runs: matrices };
 }
 

@@ -98,7 +98,12 @@ function resultOf(
 ): JobResult {
   const machineLimits = run?.manifest.kind === "run" ? run.manifest.machineLimits : undefined;
   const found = run?.manifest.verdicts ?? [];
-  const verdicts = job.topic.kind === "run" ? asNews(found) : withPassedWalks(job, status, found);
+  const verdicts =
+    job.topic.kind === "run"
+      ? asNews(found)
+      : job.topic.kind === "reproduction"
+        ? found.map(asKnownDefect)
+        : withPassedWalks(job, status, found);
   const outcomes: readonly Outcome[] = [
     ...verdicts.map(({ verdict }) => verdict),
     ...(status === "done" && verdicts.length > 0 ? [] : (["unknown"] as const)),
@@ -131,6 +136,12 @@ function resultOf(
     seconds: Math.max(0, ms / 1000),
     evidence: (run?.manifest.kind === "run" ? run.manifest.evidence : undefined) ?? null,
   };
+}
+
+/** A defect that a build shares with its release is not news. */
+function asKnownDefect(verdict: Verdict): Verdict {
+  const { causedBy, detail } = verdict;
+  return causedBy === undefined ? verdict : { name: causedBy, verdict: "known-defect", detail };
 }
 
 /** Random walks decide no property. But they are a test, like a run, and pass if they end without a violation. */

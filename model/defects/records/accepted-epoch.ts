@@ -10,6 +10,9 @@ export const acceptedEpoch: ServerDefect = {
   method: "Learner.registerWithLeader",
   fixedIn: [],
   proposal: "a leader ends its term when a server tells it of a newer epoch",
+  reportedAs:
+    "Probably ZOOKEEPER-4040, according to a third party's review of the tracker. We could not read the issue.",
+  mechanisms: [{ trigger: "newer-epoch-accepted", symptoms: ["not-serving"] }],
   explorations: [
     {
       release: "3.9.5",

@@ -6,6 +6,7 @@ export const expiredSession: ServerDefect = {
   loses: "nothing that was promised",
   needs: "readonlymode.enabled without local sessions, which ZooKeeper's guide does not support",
   seenOn: ["3.9.6"],
+  harmless: "ZooKeeper does not support this configuration",
   method: "LearnerSessionTracker.touchSession",
   since: ["3.7.0"],
   fixedIn: [],

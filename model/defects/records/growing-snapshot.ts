@@ -8,9 +8,13 @@ export const growingSnapshot: ServerDefect = {
   needs: "a leader is cut off while it takes a snapshot",
   method: "ZooKeeperServer.shutdown",
   // They came with the fix of ZOOKEEPER-2845, which adds the log to the database in memory.
-  since: ["3.4.12", "3.5.4"],
+  // In 3.9.0 to 3.9.3 a snapshot holds the lock that a shutdown needs. ZOOKEEPER-4858 removed that.
+  since: ["3.4.12", "3.5.4", "3.6.0", "3.7.0", "3.8.0", "3.9.4"],
   fixedIn: [],
   proposal: "a server waits for its snapshot before it adds the log to its database",
+  mechanisms: [
+    { trigger: "snapshot-outlives-term", symptoms: ["snapshot-differs-from-log", "digest-mismatch"] },
+  ],
   explorations: [
     {
       release: "3.9.5",

@@ -1,5 +1,4 @@
 import type { ServerDefect } from "../defect.ts";
-import { selfEvident } from "../triggers.ts";
 
 export const keptAck: ServerDefect = {
   id: "kept-ack",
@@ -9,8 +8,13 @@ export const keptAck: ServerDefect = {
   needs: "a leader with a slow disk, a follower that reconnects, and the leader's death",
   method: "Leader.startForwarding",
   fixedIn: [],
-  proposal: "a leader that has a follower truncate its log forgets what that follower has acknowledged",
-  mechanisms: [selfEvident("counted-ack-truncated")],
+  proposal:
+    "a leader synchronizes a follower only after it has applied all that this follower has logged in its epoch",
+  mechanisms: [
+    { trigger: "counted-ack-truncated", symptoms: ["counted-ack-truncated", "write-not-on-quorum"] },
+    // If no COMMIT gets out, the messages alone are legal.
+    { trigger: "open-proposals-truncated", symptoms: ["write-not-on-quorum"] },
+  ],
   explorations: [
     {
       release: "3.9.5",
@@ -38,12 +42,14 @@ export const keptAck: ServerDefect = {
             "reset A",
             "wait until A is down",
             "undo reset A",
-            "wait for TRUNC from L to A",
-            "wait for UPTODATE from L to A",
+            "wait for ACKEPOCH from A to L",
+            // A repaired leader may withhold these, or its response.
+            "wait for TRUNC from L to A or 3s",
+            "wait for UPTODATE from L to A or 2s",
           ],
         },
         "release thread SyncThread of L",
-        "wait for answer 1",
+        "wait for answer 1 or 10s",
         "kill L",
         "wait until A is down",
         "wait until B is down",

@@ -6,9 +6,12 @@ export const leaderZxid: ServerDefect = {
     "A new leader tells its clients the zxid at which its epoch starts, and its followers refuse these clients until the next write.",
   loses: "time",
   needs: "an election, and no writes after it",
+  harmless: "the client tries again",
   method: "Leader.startZkServer",
   fixedIn: [],
   proposal: "followers take over the start of the epoch with UPTODATE",
+  reportedAs:
+    "Probably ZOOKEEPER-3822, according to a third party's review of the tracker. We could not read the issue.",
   explorations: [
     {
       release: "3.9.5",

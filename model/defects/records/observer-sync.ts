@@ -5,6 +5,7 @@ export const observerSync: ServerDefect = {
   summary: "An observer serves before it has applied the transactions of its synchronization.",
   loses: "time",
   needs: "an observer that is slow while it joins",
+  harmless: "stale reads are legal, and the observer refuses clients that have seen more",
   method: "Learner.syncWithLeader",
   fixedIn: [],
   proposal: "the fix of ZOOKEEPER-3023 for observers, too",
@@ -12,7 +13,7 @@ export const observerSync: ServerDefect = {
     {
       release: "3.9.5",
       breaks: "ServesWhatItSynchronized",
-      states: 13,
+      states: 14,
       bounds: { observers: 1, slowCommits: true, transactions: 1, crashes: 0 },
     },
   ],

@@ -6,6 +6,7 @@ export const skippedAnswer: ServerDefect = {
     "A server drops the answer to a request of a session that has moved. It may still answer later requests before it hangs up.",
   loses: "nothing that was promised",
   needs: "a handshake that reaches the leader after its client has given up, and pipelined requests",
+  harmless: "the connection closes anyway",
   method: "FinalRequestProcessor.processRequest",
   seenOn: ["3.8.0"],
   fixedIn: [],

@@ -10,8 +10,11 @@ export const snapshotInPlace: ServerDefect = {
   needs: "crashes, one of them while a new leader writes its snapshot",
   seenOn: ["3.9.5"],
   method: "SnapStream.getOutputStream",
+  // A new leader of 3.4 takes no snapshot (ZOOKEEPER-1558).
+  since: ["3.5.0"],
   fixedIn: [],
   proposal: "every snapshot is written to another file, synced and renamed, as one that a leader sent",
+  proposalTried: "With it, one run of the schedule on master (53a78e36f) showed nothing.",
   mechanisms: [{ trigger: "snapshot-overwritten", symptoms: lostTransactions }],
   explorations: [
     {

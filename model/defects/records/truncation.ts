@@ -10,6 +10,8 @@ export const truncation: ServerDefect = {
   since: ["3.5.0"],
   fixedIn: [],
   proposal: "truncating removes every transaction after the zxid",
+  proposalTried: "With it, one run of the schedule on master (53a78e36f) showed nothing.",
+  mechanisms: [{ trigger: "trunc-to-epoch-start", symptoms: ["uncommitted-kept"] }],
   explorations: [
     {
       release: "3.9.5",

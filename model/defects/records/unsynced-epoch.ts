@@ -8,6 +8,8 @@ export const unsyncedEpoch: ServerDefect = {
   needs: "a failed election, and a power cut within seconds after the next one",
   method: "AtomicFileOutputStream.close",
   fixedIn: [],
+  reportedAs:
+    "ZOOKEEPER-2562, whose title asks for this sync of the directory. We could not read the rest of the issue.",
   mechanisms: [
     {
       trigger: "power-cut",

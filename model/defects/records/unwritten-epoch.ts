@@ -10,8 +10,20 @@ export const unwrittenEpoch: ServerDefect = {
   method: "Leader.getEpochToPropose",
   fixedIn: [],
   proposal: "the leader writes the epoch before it sets waitingForNewEpoch to false",
+  reportedAs:
+    "Probably ZOOKEEPER-4781, according to a third party's review of the tracker. We could not read the issue.",
   mechanisms: [
-    { trigger: "disk-error-in-election", symptoms: ["accepted-epoch-forgotten", "conflicting-proposals"] },
+    {
+      trigger: "disk-error-in-election",
+      symptoms: ["accepted-epoch-forgotten", "conflicting-proposals"],
+      echoes: [
+        "repeated-zxid",
+        "write-against-real-time",
+        "zxid-logged-differently",
+        "conflicting-transactions",
+      ],
+    },
+    { trigger: "disk-error-in-new-epoch", symptoms: ["accepted-epoch-behind", "refuses-accepted-epoch"] },
   ],
   explorations: [
     {

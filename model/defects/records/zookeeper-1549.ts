@@ -6,6 +6,8 @@ export const zookeeper1549: ServerDefect = {
   loses: "agreement",
   needs: "crashes",
   method: "ZKDatabase.truncateLog",
+  // A new leader of 3.4 takes no snapshot (ZOOKEEPER-1558).
+  since: ["3.5.0"],
   fixedIn: [],
   proposal: "truncating also removes the snapshots that hold more",
   mechanisms: [

@@ -8,6 +8,7 @@ export const zookeeper1675: ServerDefect = {
   loses: "nothing that was promised",
   needs: "a leader is cut off",
   seenOn: ["3.9.5"],
+  harmless: "it is documented behaviour",
   method: "Leader.processSync",
   fixedIn: [],
   proposal: "a leader asks a quorum before it answers sync",

@@ -1,5 +1,6 @@
 import type { ServerDefect } from "../defect.ts";
 import { commitAfterTruncation, leaderIsLeftAlone, lostByQuorum } from "../fragments.ts";
+import { lostTransactions } from "../triggers.ts";
 
 export const zookeeper2310: ServerDefect = {
   id: "ZOOKEEPER-2310",
@@ -11,6 +12,7 @@ export const zookeeper2310: ServerDefect = {
   fixedIn: [],
   proposal: "every snapshot is synced to the disk",
   mechanisms: [
+    { trigger: "snapshot-lost", symptoms: lostTransactions },
     { trigger: "power-cut", symptoms: ["refuses-without-snapshot"] },
     { trigger: "disk-error", symptoms: ["refuses-without-snapshot"] },
   ],

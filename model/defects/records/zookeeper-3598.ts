@@ -10,6 +10,7 @@ export const zookeeper3598: ServerDefect = {
   // The fix was merged and reverted in November 2019.
   fixedIn: [],
   proposal: "pull request 1130: the server waits for its CommitProcessor, or exits",
+  mechanisms: [{ trigger: "commit-outlives-term", symptoms: ["digest-mismatch"] }],
   explorations: [{ release: "3.9.5", breaks: "SameHistory", states: 15, bounds: { slowCommits: true } }],
   reproductions: [
     {

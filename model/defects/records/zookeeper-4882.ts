@@ -11,6 +11,7 @@ export const zookeeper4882: ServerDefect = {
   method: "ZKDatabase.fastForwardDataBase",
   fixedIn: [],
   proposal: "pull request 2268: a database that is ahead of the disk is read from the disk again",
+  proposalTried: "With it, one run of the schedule on master (53a78e36f) showed nothing.",
   mechanisms: [
     {
       trigger: "disk-error",

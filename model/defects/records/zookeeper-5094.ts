@@ -1,5 +1,6 @@
 import type { ServerDefect } from "../defect.ts";
 import { commitAfterTruncation, leaderIsLeftAlone, lostByQuorum } from "../fragments.ts";
+import { lostTransactions } from "../triggers.ts";
 
 export const zookeeper5094: ServerDefect = {
   id: "ZOOKEEPER-5094",
@@ -10,6 +11,7 @@ export const zookeeper5094: ServerDefect = {
   method: "Learner.shutdown",
   fixedIn: [],
   proposal: "pull request 2459: the database is read from the disk again",
+  mechanisms: [{ trigger: "trunc-interrupted", symptoms: lostTransactions }],
   explorations: [
     {
       release: "3.9.5",

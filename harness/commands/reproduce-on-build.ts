@@ -1,0 +1,102 @@
+import { worst } from "../../checkers/index.ts";
+import { InputError, messageOf, shortId } from "../../model/index.ts";
+import type { DefectPresence } from "../defects/presence.ts";
+import { type BuildResult, reproduceOnBuild } from "../defects/reproduce-on-build.ts";
+import {
+  type OwnBuild,
+  type ServerReproduction,
+  findServerReproduction,
+  nameOfBuild,
+  reproductionsForBuilds,
+} from "../defects/reproductions.ts";
+import { exitWith, print, printJson, printNote } from "../terminal/command-line.ts";
+import { withInterruption } from "../terminal/interruption.ts";
+import { makeProgress } from "../terminal/progress.ts";
+import { commandLines, fileLine, wrap } from "../terminal/story.ts";
+
+/** The options of `zabcheck reproduce` that apply to a user's build. */
+export interface BuildFlags {
+  readonly runs?: number;
+  readonly bisect?: "defect" | "fix";
+  readonly results: string;
+  readonly json?: boolean;
+}
+
+/** `git bisect run` takes 0 for an old commit and 1 for a new one, and skips a commit after 125. */
+const bisectCodes = {
+  defect: { absent: 0, present: 1, undecided: 125 },
+  fix: { present: 0, absent: 1, undecided: 125 },
+} as const;
+
+/** `zabcheck reproduce ID|all --distribution|--image`. */
+export async function buildCommand(name: string, build: OwnBuild, flags: BuildFlags): Promise<void> {
+  const chosen = name === "all" ? reproductionsForBuilds : [findServerReproduction(name)];
+  if (flags.bisect === undefined) {
+    await measure(chosen, build, flags);
+    return;
+  }
+  if (name === "all") throw new InputError("--bisect does not apply to all defects", "name one");
+  // Git would take the exit code of a build that is missing, or does not start, for an answer.
+  const [result] = await measure(chosen, build, flags).catch((error: unknown) => {
+    printNote(`this build cannot be tested: ${messageOf(error)}`);
+    return [];
+  });
+  process.exitCode = bisectCodes[flags.bisect][result?.presence ?? "undecided"];
+}
+
+async function measure(
+  chosen: readonly ServerReproduction[],
+  build: OwnBuild,
+  { runs, results, json = false }: BuildFlags,
+): Promise<readonly BuildResult[]> {
+  const progress = await makeProgress();
+  const found: BuildResult[] = [];
+  await withInterruption(async (signal) => {
+    for (const each of chosen) {
+      if (signal.aborted) return;
+      const result = await reproduceOnBuild(each, build, { runs, results, progress, signal });
+      found.push(result);
+      if (!json) for (const line of resultLines(result)) print(line);
+    }
+  }, progress.note);
+  const checks = found.flatMap(({ verdicts }) => verdicts);
+  const verdict = worst([
+    ...checks.map((each) => each.verdict),
+    found.length < chosen.length ? "unknown" : "holds",
+  ]);
+  if (json) printJson({ verdict, checks, build, defects: found });
+  else for (const line of summaryLines(found, build)) print(line);
+  exitWith(verdict);
+  return found;
+}
+
+function resultLines({
+  defect,
+  presence,
+  reason,
+  symptom,
+  otherViolations,
+  directory,
+}: BuildResult): readonly string[] {
+  const others = otherViolations.map(
+    ({ name, detail, causedBy }) =>
+      `${name} is violated${causedBy === undefined ? "" : ` by ${causedBy}`}: ${detail}`,
+  );
+  return [
+    ...wrap("", `${defect} is ${presence}. ${reason}`),
+    ...[...symptom, ...others].flatMap((each) => wrap("  ", each, 3)),
+    fileLine("report", `${directory}/report.html`),
+  ];
+}
+
+function summaryLines(found: readonly BuildResult[], build: OwnBuild): readonly string[] {
+  const idsOf = (presence: DefectPresence): readonly string[] =>
+    found.filter((each) => each.presence === presence).map(({ defect }) => shortId(defect));
+  const absent = idsOf("absent");
+  return [
+    ...(absent.length === 0
+      ? []
+      : commandLines(`--fixed ${absent.join()}`, "give nightly runs of this build: ")),
+    `${nameOfBuild(build)}: ${idsOf("present").length} present, ${absent.length} absent, ${idsOf("undecided").length} undecided.`,
+  ];
+}

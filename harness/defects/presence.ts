@@ -1,0 +1,99 @@
+import type { Verdict } from "../../checkers/index.ts";
+import {
+  type Finding,
+  type FindingKind,
+  type ServerDefect,
+  inWords,
+  logKinds,
+  plural,
+} from "../../model/index.ts";
+import type { ServerReproduction } from "./reproductions.ts";
+import { type JudgedRun, symptomIn } from "./symptom.ts";
+
+export type DefectPresence = "present" | "absent" | "undecided";
+
+/** What runs of a reproduction say about a build. */
+export interface MeasuredPresence {
+  readonly presence: DefectPresence;
+  /** Why, in sentences. */
+  readonly reason: string;
+  /** The sentences in which a run shows the defect; empty unless it is present. */
+  readonly symptom: readonly string[];
+  /** The violated checks of runs without the symptom, each once. */
+  readonly otherViolations: readonly Verdict[];
+}
+
+/**
+ * A defect is present if one run has its symptom. It is absent if `cleanMin` runs took every step and passed every check, and no run
+ * broke anything. The check `tested` holds only if each awaited message came and each breakpoint was reached.
+ */
+export function presenceIn(
+  chosen: ServerReproduction,
+  runs: readonly JudgedRun[],
+  cleanMin: number,
+): MeasuredPresence {
+  const symptoms = runs.map((run) =>
+    symptomIn(blamedOn(chosen.defect, run), chosen.defect.id, chosen.reproduction),
+  );
+  const otherViolations = violationsIn(runs.filter((_, i) => symptoms[i] === undefined));
+  const symptom = symptoms.find((each) => each !== undefined) ?? [];
+  const result = (presence: DefectPresence, reason: string): MeasuredPresence => ({
+    presence,
+    reason,
+    symptom,
+    otherViolations,
+  });
+
+  const shown = runs.filter((_, i) => symptoms[i] !== undefined);
+  if (shown.length > 0) {
+    const checks = violationsIn(shown).map(({ name }) => name);
+    const broken = checks.length === 0 ? "" : `, and violated ${inWords(checks)}`;
+    return result("present", `${shown.length} of ${plural(runs.length, "run")} had its symptom${broken}.`);
+  }
+  if (otherViolations.length > 0)
+    return result("undecided", "No run had its symptom, but something else broke.");
+  const clean = runs.filter(isClean).length;
+  const passed = `${clean} of ${plural(runs.length, "run")} took every step and passed every check.`;
+  if (clean < cleanMin) {
+    const open = runs.flatMap(({ verdicts }) => verdicts).find(({ verdict }) => verdict !== "holds");
+    return result("undecided", `${passed} ${open?.detail ?? `It takes ${cleanMin}.`}`);
+  }
+  return showsOnlyInLogs(chosen)
+    ? result(
+        "undecided",
+        `${passed} But only a line in a log shows this defect, and the build may word it differently.`,
+      )
+    : result("absent", passed);
+}
+
+/** True if the run took every step, and passed every check. */
+export function isClean({ verdicts }: JudgedRun): boolean {
+  return (
+    verdicts.some(({ name }) => name === "tested") && verdicts.every(({ verdict }) => verdict === "holds")
+  );
+}
+
+function violationsIn(runs: readonly JudgedRun[]): readonly Verdict[] {
+  const violated = runs.flatMap(({ verdicts }) => verdicts).filter(({ verdict }) => verdict === "violated");
+  return [...new Map(violated.map((each) => [each.name, each])).values()];
+}
+
+/** `attribute` needs a build's version number, and its wording of a trigger. Here the steps are the trigger, so a symptom is enough. */
+function blamedOn(defect: ServerDefect, { directory, verdicts }: JudgedRun): JudgedRun {
+  const kinds = symptomsOf(defect);
+  const blamed = (finding: Finding): Finding =>
+    kinds.includes(finding.kind) ? { causes: [defect.id], ...finding } : finding;
+  return {
+    directory,
+    verdicts: verdicts.map((each) => ({ ...each, findings: each.findings?.map(blamed) ?? [] })),
+  };
+}
+
+function symptomsOf({ mechanisms = [] }: ServerDefect): readonly FindingKind[] {
+  return mechanisms.flatMap(({ symptoms }) => symptoms);
+}
+
+function showsOnlyInLogs({ defect, reproduction }: ServerReproduction): boolean {
+  const isLogged = symptomsOf(defect).every((kind) => kind in logKinds);
+  return [reproduction.shows].flat().some((sign) => "logs" in sign || ("causes" in sign && isLogged));
+}

@@ -1,0 +1,39 @@
+import { type ServerDefect, hasDefect, releaseLine, releases } from "../../model/index.ts";
+import { reproductions } from "./reproductions.ts";
+import { type RunTally, talliesOf } from "./track-record.ts";
+
+/** All that the track record has about a defect. */
+export function talliesOfDefect(defect: ServerDefect): readonly RunTally[] {
+  return reproductions.filter((each) => each.defect === defect).flatMap((each) => talliesOf(each));
+}
+
+/** True if runs on this release agree with the record: one has shown the defect, or else one got to its end and none showed anything. */
+export function isMeasuredOn(
+  release: string,
+  defect: ServerDefect,
+  tallies: readonly RunTally[] = talliesOfDefect(defect),
+): boolean {
+  const own = tallies.filter(({ on, isControl }) => on === release && !isControl);
+  const isShown = own.some(({ shown }) => shown > 0);
+  return hasDefect(release, defect)
+    ? isShown
+    : !isShown && own.some(({ runs, unfinished }) => unfinished < runs);
+}
+
+/** "3.9.3 (inferred) to 3.9.6 (measured)". An end is measured if that release is, and also the one beyond it in its line. */
+export function describeRanges(
+  defect: ServerDefect,
+  tallies: readonly RunTally[] = talliesOfDefect(defect),
+): string {
+  const ends = (direction: -1 | 1): readonly string[] =>
+    releases.flatMap((release, i) => {
+      const beyond = releases[i + direction];
+      if (!hasDefect(release, defect) || (beyond !== undefined && hasDefect(beyond, defect))) return [];
+      const sides = [release, beyond ?? release].filter((each) => releaseLine(each) === releaseLine(release));
+      return `${release} (${sides.every((each) => isMeasuredOn(each, defect, tallies)) ? "measured" : "inferred"})`;
+    });
+  const lasts = ends(1);
+  return ends(-1)
+    .map((first, i) => (first === lasts[i] ? first : `${first} to ${lasts[i]}`))
+    .join(", ");
+}

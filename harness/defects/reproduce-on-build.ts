@@ -1,0 +1,97 @@
+import type { Verdict } from "../../checkers/index.ts";
+import { type ServerDefect, defectIdsIn, hasDefect } from "../../model/index.ts";
+import { parseRunSpec } from "../run/parse-spec.ts";
+import { prepareRun } from "../run/prepare.ts";
+import { performRun } from "../run/run.ts";
+import { quoted } from "../terminal/command-line.ts";
+import { type MeasuredPresence, isClean, presenceIn } from "./presence.ts";
+import { reportOf } from "./report.ts";
+import { type ReproduceOptions, storeReproduction } from "./reproduce.ts";
+import {
+  type OwnBuild,
+  type ServerReproduction,
+  nameOfBuild,
+  specOfReproduction,
+  stepsOf,
+  variantOf,
+} from "./reproductions.ts";
+import type { JudgedRun } from "./symptom.ts";
+
+/** Whether a build has one defect. */
+export interface BuildResult extends MeasuredPresence {
+  readonly defect: string;
+  readonly verdicts: readonly Verdict[];
+  readonly directory: string;
+}
+
+/** Some schedules miss their defect in one run of ten. */
+const cleanRunsMin = 3;
+
+/** Takes a reproduction's steps on a user's build, and stores the result with its own page. Throws the errors of a run. */
+export async function reproduceOnBuild(
+  chosen: ServerReproduction,
+  build: OwnBuild,
+  {
+    results,
+    progress,
+    signal,
+    runs: cleanMin = cleanRunsMin,
+  }: Pick<ReproduceOptions, "results" | "progress" | "signal" | "runs">,
+): Promise<BuildResult> {
+  const { name, defect, reproduction } = chosen;
+  const startedAt = new Date().toISOString();
+  const { steps, model } = await stepsOf(chosen, progress);
+  const variant = variantOf(reproduction, false);
+  const { workload, options } = await specOfReproduction(
+    variant,
+    reproduction.affected[0],
+    steps,
+    progress.note,
+  );
+  const origin = { kind: "reproduction", of: defect.id } as const;
+  const runs: JudgedRun[] = [];
+  let release: string | undefined;
+  while (!signal.aborted && !saysEnough(chosen, runs, cleanMin)) {
+    const spec = parseRunSpec(workload, { ...options, release: undefined, ...build, seed: runs.length + 1 });
+    const prepared = await prepareRun(spec, progress);
+    const { directory, manifest } = await performRun(prepared, { results, progress, signal, origin, model });
+    if (!signal.aborted) runs.push({ directory, verdicts: manifest.verdicts });
+    [release] = /\d+\.\d+\.\d+/.exec(manifest.cluster.version) ?? [];
+  }
+  const measured = presenceIn(chosen, runs, cleanMin);
+  const isExpected =
+    release !== undefined &&
+    hasDefect(release, defect) &&
+    !defectIdsIn(build.fixed ?? "").includes(defect.id);
+  const verdicts = [presenceVerdict(defect, measured, isExpected), ...measured.otherViolations];
+  const flags = Object.entries(build).map(([option, value]) => `--${option} ${quoted(value)}`);
+  const report = reportOf(chosen, {
+    command: ["zabcheck reproduce", name, ...flags].join(" "),
+    steps,
+    headline: `In ${nameOfBuild(build)}, ${defect.id} is ${measured.presence}.`,
+    measured: [...verdicts.map(({ detail }) => detail), ...measured.symptom],
+  });
+  const stored = { report, runs: runs.map(({ directory }) => directory), verdicts, startedAt };
+  const { path } = await storeReproduction(stored, { results, signal });
+  return { defect: defect.id, ...measured, verdicts, directory: path };
+}
+
+function saysEnough(chosen: ServerReproduction, runs: readonly JudgedRun[], cleanMin: number): boolean {
+  const clean = runs.filter(isClean).length;
+  return (
+    Math.max(clean, runs.length - clean) >= cleanMin ||
+    presenceIn(chosen, runs, cleanMin).presence === "present"
+  );
+}
+
+/** With `causedBy`, a nightly run counts a present defect as known. Without it, the defect is a regression. */
+function presenceVerdict(
+  { id }: ServerDefect,
+  { presence, reason }: MeasuredPresence,
+  isExpected: boolean,
+): Verdict {
+  const named = { name: `without-${id}`, meaning: `The build does not have ${id}.`, detail: reason };
+  if (presence !== "present") return { ...named, verdict: presence === "absent" ? "holds" : "unknown" };
+  const violation = { summary: reason, isInDetail: true, events: [] };
+  return { ...named, verdict: "violated", violation, ...(isExpected && { causedBy: id }) };
+}

@@ -1,0 +1,58 @@
+import type { ServerDefect } from "../defect.ts";
+
+export const truncatedCommit: ServerDefect = {
+  id: "truncated-commit",
+  summary: "A leader tells a follower to truncate a write that it has committed, but not yet applied.",
+  loses: "acknowledged writes",
+  needs: "a leader that is slow to apply a write, a follower that reconnects, and the leader's death",
+  method: "LearnerHandler.syncFollower",
+  fixedIn: [],
+  proposal:
+    "a leader synchronizes a follower only after it has applied all that this follower has logged in its epoch",
+  mechanisms: [{ trigger: "commit-truncated", symptoms: ["commit-truncated", "write-not-on-quorum"] }],
+  explorations: [
+    {
+      release: "3.9.5",
+      breaks: "AcknowledgedIsKept",
+      states: 14,
+      bounds: { slowCommits: true, transactions: 1 },
+      beside: ["kept-ack"],
+    },
+  ],
+  reproductions: [
+    {
+      affected: ["3.9.6"],
+      shows: { finds: ["lost-write"] },
+      quotes: /Truncating log to get in sync/,
+      steps: [
+        "wait until quiet",
+        // L commits the write with the ACK of A, and applies it later.
+        "break at CommitProcessor.processWrite on L",
+        "hold PROPOSAL from L to B",
+        "write at L",
+        "wait for break",
+        // L would send the write again, behind TRUNC.
+        "hold PROPOSAL from L to A",
+        {
+          decisive: [
+            "reset A",
+            "wait until A is down",
+            "undo reset A",
+            "wait for ACKEPOCH from A to L",
+            // A repaired leader does not send it.
+            "wait for TRUNC from L to A or 3s",
+            "wait 1s",
+          ],
+        },
+        "continue",
+        "wait for answer 1",
+        "kill L",
+        "wait until A is down",
+        "wait until B is down",
+        "release all",
+        "wait until A serves",
+        "end",
+      ],
+    },
+  ],
+};
