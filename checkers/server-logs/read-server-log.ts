@@ -5,6 +5,7 @@ import { EarlyExpiries } from "./early-expiries.ts";
 import { LateCommits } from "./late-commits.ts";
 import { LogEntries } from "./log-entries.ts";
 import { LogFacts } from "./log-facts.ts";
+import { milestones } from "./milestones.ts";
 import type { Cause } from "./ordinary.ts";
 import { OverwrittenSnapshots } from "./overwritten-snapshots.ts";
 import type { LogPattern } from "./patterns.ts";
@@ -26,6 +27,8 @@ export interface ReadServerLog {
   readonly triggers?: readonly LoggedTrigger[];
   /** Absent for embedded servers. */
   readonly facts?: Readonly<LogFacts>;
+  /** The keys of `milestones` that it shows. Absent for embedded servers. */
+  readonly milestones?: readonly string[];
   /** How many errors had an ordinary cause. */
   readonly ordinary: ReadonlyMap<Cause, number>;
 }
@@ -70,6 +73,7 @@ export async function readServerLines(
   const snapshots = new OverwrittenSnapshots();
   const terms = [new TermTriggers(), new Truncations(), new LateCommits(), new EarlyExpiries()];
   const complaints = new Complaints(explains, patterns);
+  const reached = new Set<string>();
   const entries = new LogEntries((entry) => {
     const reported = events.take(entry);
     for (const each of terms) each.take(entry, reported);
@@ -78,6 +82,7 @@ export async function readServerLines(
     syncs.take(entry);
     snapshots.take(entry);
     complaints.take(entry);
+    for (const [name, pattern] of milestones) if (pattern.test(entry.message)) reached.add(name);
   });
   for await (const line of lines) entries.write(line);
   entries.end();
@@ -88,6 +93,7 @@ export async function readServerLines(
     events: events.events,
     triggers: [...terms, diffs, syncs, snapshots].flatMap(({ all }) => all),
     facts,
+    milestones: [...reached],
     complaints: complaints.all,
     ordinary: complaints.ordinary,
   };
