@@ -1,6 +1,8 @@
 import { createReadStream, existsSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { Complaints, type Complaint, type Explains } from "./complaints.ts";
+import { EarlyExpiries } from "./early-expiries.ts";
+import { LateCommits } from "./late-commits.ts";
 import { LogEntries } from "./log-entries.ts";
 import { LogFacts } from "./log-facts.ts";
 import { milestones } from "./milestones.ts";
@@ -10,6 +12,7 @@ import type { LogPattern } from "./patterns.ts";
 import { DiffsFromFiles } from "./diffs-from-files.ts";
 import { EmbeddedEvents, ZookeeperEvents, type ServerEvent } from "./server-events.ts";
 import { type LoggedTrigger, TermTriggers } from "./triggers.ts";
+import { Truncations } from "./truncations.ts";
 import { UnfinishedSyncs } from "./unfinished-syncs.ts";
 
 /** What the log of one server shows. */
@@ -68,11 +71,12 @@ export async function readServerLines(
   const diffs = new DiffsFromFiles();
   const syncs = new UnfinishedSyncs();
   const snapshots = new OverwrittenSnapshots();
-  const terms = new TermTriggers();
+  const terms = [new TermTriggers(), new Truncations(), new LateCommits(), new EarlyExpiries()];
   const complaints = new Complaints(explains, patterns);
   const reached = new Set<string>();
   const entries = new LogEntries((entry) => {
-    terms.take(entry, events.take(entry));
+    const reported = events.take(entry);
+    for (const each of terms) each.take(entry, reported);
     facts.take(entry);
     diffs.take(entry);
     syncs.take(entry);
@@ -87,7 +91,7 @@ export async function readServerLines(
     server,
     releases: [...events.releases],
     events: events.events,
-    triggers: [...terms.all, ...diffs.all, ...syncs.all, ...snapshots.all],
+    triggers: [...terms, diffs, syncs, snapshots].flatMap(({ all }) => all),
     facts,
     milestones: [...reached],
     complaints: complaints.all,
