@@ -9,6 +9,7 @@ export * from "./zookeeper/index.ts";
 export * from "./attribution/index.ts";
 export * from "./server-logs/index.ts";
 export * from "./transaction-logs/index.ts";
+export * from "./restores/index.ts";
 export * from "./recipes/index.ts";
 
 export { checkLiveSessions } from "./zookeeper/live-sessions.ts";

@@ -1,3 +1,4 @@
+import type { PlannedRestore } from "../model/server-disk.ts";
 import type {
   Breakpoint,
   MessageEvent,
@@ -173,6 +174,8 @@ export interface Cluster {
   heal(): Promise<void>;
   /** Copies logs and data directories into a folder, with one sub-folder for each server. */
   collect(directory: string): Promise<void>;
+  /** Lets the servers' own classes restore collected snapshots, and stores the results in a folder. */
+  restore?(plans: readonly PlannedRestore[], directory: string): Promise<void>;
   /** Stops and removes everything. Idempotent. Clients must be closed first. */
   stop(): Promise<void>;
   /** Where any ZooKeeper client can connect. Absent if the servers exist only in this process. Call it after the start. */

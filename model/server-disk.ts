@@ -1,3 +1,4 @@
+import type { Acl } from "./sequential/znodes/operations.ts";
 import type { Transaction } from "./sequential/znodes/transactions.ts";
 import type { ZnodeTree } from "./sequential/znodes/tree.ts";
 import type { Zxid } from "./zxid.ts";
@@ -155,7 +156,29 @@ export interface SnapshotFile {
   readonly digest?: TreeDigest & { readonly zxid: Zxid };
   /** Reads the tree from the file on every call; absent if the file is not valid. */
   readonly readTree?: () => ZnodeTree;
+  /** The same for its ACLs. */
+  readonly readAcls?: () => SnapshotAcls;
 }
+
+/** A snapshot begins with a table of ACLs, so a znode that changes later can have an id that the table lacks. */
+export interface SnapshotAcls {
+  readonly table: ReadonlyMap<number, readonly Acl[]>;
+  readonly idByPath: ReadonlyMap<string, number>;
+}
+
+/** A snapshot, and what a server's own classes are to replay over it. */
+export interface PlannedRestore {
+  readonly server: string;
+  readonly snapshot: SnapshotFile;
+  readonly transactions: readonly Transaction[];
+  /** The zxid of the tree after them. */
+  readonly to: Zxid;
+  /** Where their records are, in bytes. */
+  readonly logs: readonly { readonly path: string; readonly start: number; readonly end: number }[];
+}
+
+/** The znodes that can be reached from the root, and the sessions; or what was thrown, and the last zxid before that. */
+export type RestoreResult = { readonly tree: ZnodeTree } | { readonly exception: string; readonly applied: Zxid };
 
 export interface EpochFile {
   readonly path: string;

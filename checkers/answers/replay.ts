@@ -147,7 +147,9 @@ class LogReplay implements Replayed {
     const answer = this.#server.apply(header, body);
     this.#applied = [exchange, this.#isExact ? answer : undefined];
     this.#cause = -1;
-    this.#isExact ||= digest?.version === digestVersion && Number(digest.value) === this.#server.tree.digest;
+    const { tree } = this.#server;
+    // The digest does not cover ACLs, and the snapshot may be that of a server which has lost one.
+    this.#isExact ||= digest?.version === digestVersion && Number(digest.value) === tree.digest && [...tree.entries()].every(([, { acl }]) => acl.length > 0);
   }
 
   #answer(exchange: Exchange): void {

@@ -8,6 +8,7 @@ import { concluded } from "./conclude.ts";
 import { withConsequences } from "./consequences.ts";
 import { type WrongData, findDamage } from "./damage.ts";
 import { type CauseEvidence, Facts } from "./facts.ts";
+import { replayTriggers } from "./replays.ts";
 import { type Sighting, sightings, suspects, triggered } from "./symptoms.ts";
 import { type MetTrigger, findTriggers } from "./triggers.ts";
 
@@ -48,7 +49,7 @@ class Causes {
 
   constructor(findings: readonly Finding[], facts: Facts) {
     this.#facts = facts;
-    this.#triggers = findTriggers(findings, facts);
+    this.#triggers = [...findTriggers(findings, facts), ...replayTriggers(findings, facts)];
     this.#sightings = findings.flatMap((finding) => this.#asSymptom(finding));
     this.#damage = findDamage(this.#sightings, findings, facts);
   }

@@ -34,6 +34,7 @@ export class WrongData {
   /** For each client of a recipe: when a server with the wrong data first answered it. */
   readonly #misledNs: ReadonlyMap<Event["process"], number>;
   readonly #isTouched: (path: string) => boolean;
+  readonly #concerns: MetTrigger["concerns"];
 
   constructor(
     defect: ServerDefect,
@@ -48,6 +49,7 @@ export class WrongData {
     ];
     this.defect = defect;
     this.#fromNs = timeNs;
+    this.#concerns = trigger.concerns;
     this.#untilNs = new Map(
       [...servers, ...facts.relayed].map((each) => [each, facts.nextEmptied(each, timeNs)]),
     );
@@ -71,6 +73,7 @@ export class WrongData {
   explains(finding: Finding): boolean {
     const { kind, blame, path, timeNs = Infinity } = finding;
     if (findingKinds[kind] !== "data" || timeNs < this.#fromNs) return false;
+    if (this.#concerns?.(finding) === false) return false;
     if (quorumLosses.has(kind) && this.defect.loses === "agreement") return false;
     if (path !== undefined && !this.#isTouched(path)) return false;
     if (

@@ -82,6 +82,7 @@ function follows(finding: Finding, trigger: MetTrigger, facts: Facts): boolean {
   const { kind, server, learner = server, untilNs = Infinity, session = finding.session } = trigger;
   if (timeNs < trigger.timeNs || timeNs > untilNs) return false;
   if (session !== finding.session || !isWithin(finding, trigger.zxids)) return false;
+  if (trigger.concerns?.(finding) === false) return false;
   if (harmsOthers.has(kind) && witnesses.includes(server)) return true;
   if (!blamedServers(blame).includes(learner)) return false;
   if ("oneOf" in blame || blame.all.length === 1) return true;

@@ -16,6 +16,8 @@ export interface MetTrigger {
   /** Each of these limits the findings that it can explain. */
   readonly zxids?: ZxidRange | undefined;
   readonly session?: string | undefined;
+  /** Limits both its symptoms and their consequences, for example to some znodes. */
+  readonly concerns?: (finding: Finding) => boolean;
   /** The learner to which the server sent wrong data. The symptom shows there. */
   readonly learner?: ServerName | undefined;
 }

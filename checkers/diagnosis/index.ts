@@ -1,4 +1,4 @@
-import { defaultRelease, hexZxid } from "../../model/index.ts";
+import { type Finding, defaultRelease, hexZxid } from "../../model/index.ts";
 import { type CauseEvidence, attribute } from "../attribution/index.ts";
 import { reasonOf } from "../sentences/index.ts";
 import {
@@ -26,6 +26,8 @@ export interface DiagnosisOptions extends TransactionLogOptions {
   readonly release?: string | undefined;
   /** For the servers of a run: what relates their logs to its history. */
   readonly run?: Pick<CauseEvidence, "events" | "zeroMs" | "relayed" | "isEmbedded"> | undefined;
+  /** The verdict of `checkRestores`, if a real server was asked. */
+  readonly restores?: Verdict | undefined;
   /** The files that could matter and were not read, each with the reason. */
   readonly unread?: readonly string[];
 }
@@ -67,7 +69,7 @@ export interface Diagnosis {
 
 /** Says what is wrong with an ensemble (README.md). */
 export function diagnose(given: readonly GivenServer[], options: DiagnosisOptions = {}): Diagnosis {
-  const servers = given.map((server) => examined(server, given, options.release));
+  const servers = given.map((server) => examined(server, given, options.release)).map((server) => withFailedRestore(server, options.restores?.findings ?? []));
   const disks = servers.flatMap(({ disk }) => disk ?? []);
   const logs = servers.flatMap(({ log }) => log ?? []);
   const voters = options.voters?.length ?? configuredVoters(disks)?.size;
@@ -78,6 +80,7 @@ export function diagnose(given: readonly GivenServer[], options: DiagnosisOption
     checkOneEnsemble(servers),
     checkNothingForgotten(servers, voters),
     ...(disks.length === 0 ? [] : checkTransactionLogs(disks, options)),
+    ...(options.restores === undefined ? [] : [options.restores]),
     ...(logs.length === 0
       ? []
       : [judgeServerLogs(run === undefined ? logs.map(withoutRefusals) : logs, run)]),
@@ -96,6 +99,21 @@ export function diagnose(given: readonly GivenServer[], options: DiagnosisOption
     differences: isWrong && reference !== undefined ? differingZnodes(servers, reference) : [],
     timeline: timelineOf(servers),
   };
+}
+
+/** What the real server did counts more than our prediction. */
+function withFailedRestore(server: ExaminedServer, findings: readonly Finding[]): ExaminedServer {
+  const file = server.start?.starts === "yes" ? server.start.snapshot?.path : undefined;
+  const failed = findings.find((each) => each.kind === "restore-failed" && each.file === file);
+  if (failed === undefined) return server;
+  const reason = failed.details?.["exception"] as string;
+  return { ...server, start: { starts: "no", kind: "replay", file, failsAt: failed.zxid!, reason } };
+}
+
+/** The release that a server will run: the one that was asked for, its last one, that of another server, or a guess. */
+export function nextRelease(server: GivenServer, all: readonly GivenServer[], asked: string | undefined): string {
+  const lastOf = (each: GivenServer): string | undefined => each.status?.release ?? each.log?.releases.at(-1);
+  return asked ?? lastOf(server) ?? all.map(lastOf).find((each) => each !== undefined) ?? likelyRelease(all);
 }
 
 /** An operator may have repaired the server since. If not, `starts` and `serves` report it. */
@@ -119,9 +137,7 @@ function examined(
   asked: string | undefined,
 ): ExaminedServer {
   const { disk, log, status } = server;
-  const lastOf = (each: GivenServer): string | undefined => each.status?.release ?? each.log?.releases.at(-1);
-  const release =
-    asked ?? lastOf(server) ?? all.map(lastOf).find((each) => each !== undefined) ?? likelyRelease(all);
+  const release = nextRelease(server, all, asked);
   const others = all.flatMap((each) => (each === server ? [] : (each.disk ?? [])));
   const conditions = {
     release,

@@ -36,9 +36,10 @@ function share(examined: number, servers: readonly ExaminedServer[]): CheckCover
 export function checkStarts(servers: readonly ExaminedServer[]): Verdict {
   const problems = servers.flatMap(({ name, start, release }) => {
     if (start?.starts !== "no") return [];
-    const { kind: refusal, file, offset, reason } = start;
+    const { kind: refusal, file, offset, reason, failsAt } = start;
     const details = { server: name, release, refusal, file, offset, reason };
-    return [problem([{ name }], { kind: "cannot-start", details })];
+    const found = problem([{ name }], { kind: "cannot-start", details });
+    return file === undefined || failsAt === undefined ? found : { ...found, file, zxid: failsAt };
   });
   const starting = servers.filter(({ start }) => start?.starts === "yes");
   return verdictOnProblems(

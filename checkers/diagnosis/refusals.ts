@@ -15,6 +15,7 @@ export type RefusalName =
   | "bad-log"
   | "long-record"
   | "hole"
+  | "replay"
   | "epoch"
   | "myid"
   | "port";
@@ -54,6 +55,11 @@ export const refusalKinds: { readonly [name in RefusalName]: RefusalKind } = {
     remedy: noRemedy,
     causes:
       "a deleted or cut log file; an earlier disk error (ZOOKEEPER-4882) or synchronization (ZOOKEEPER-4925)",
+  },
+  replay: {
+    logged: /Failed to fetch acls for/,
+    remedy: "If it has an older snapshot and all logs since then, move the newest snapshot out of its folder",
+    causes: "an ACL that was replaced while the snapshot was written (ZOOKEEPER-4689)",
   },
   epoch: {
     logged: /The (current|accepted) epoch, |Found .* in \S+Epoch/,

@@ -7,6 +7,8 @@ import {
   includesChange,
   recordBytesUsualMax,
 } from "../../model/index.ts";
+import { AclReplay } from "../restores/acl-replay.ts";
+import { changesOf } from "../restores/changes.ts";
 import { type LogRuns, fileName, runsOf } from "../transaction-logs/index.ts";
 import type { RefusalName } from "./refusals.ts";
 
@@ -18,6 +20,8 @@ export type StartOutlook =
       readonly kind: RefusalName;
       readonly file: string | undefined;
       readonly offset?: number;
+      /** The transaction at which its replay fails. */
+      readonly failsAt?: Zxid;
       readonly reason: string;
     }
   | { readonly starts: "unknown"; readonly reason: string };
@@ -84,6 +88,8 @@ export function predictStart(disk: ServerDisk, conditions: StartConditions): Sta
 
   const zxid = replayLogs(logs, snapshot?.zxid ?? 0, conditions);
   if (typeof zxid !== "number") return zxid;
+  const missing = snapshot && missingAcl(disk, snapshot, release);
+  if (missing !== undefined) return missing;
   const written = disk.currentEpoch?.epoch ?? epochOf(zxid);
   const current = written < epochOf(zxid) ? disk.unfinishedEpoch?.epoch : written;
   const accepted = disk.acceptedEpoch?.epoch ?? epochOf(zxid);
@@ -107,6 +113,20 @@ export function predictStart(disk: ServerDisk, conditions: StartConditions): Sta
         }
       : { starts: "yes", zxid, snapshot })
   );
+}
+
+/** Only for the releases that `AclReplay` follows, and if every record after the snapshot was decoded. */
+function missingAcl({ logs, skimmed = [] }: ServerDisk, snapshot: SnapshotFile, release: string): Problem | undefined {
+  const isDecoded = skimmed.every(({ runs }) => runs.every(({ to }) => to <= snapshot.zxid));
+  const acls = isDecoded && includesChange(release, ["3.8.5", "3.9.4"]) ? snapshot.readAcls?.() : undefined;
+  if (acls === undefined) return undefined;
+  const changes = logs
+    .flatMap(({ records }) => records)
+    .flatMap(({ transaction }) => (transaction.header.zxid > snapshot.zxid ? changesOf(transaction) : []));
+  const { failure } = new AclReplay(acls, changes);
+  if (failure === undefined) return undefined;
+  const reason = `the replay of ${formatLoggedZxid(failure.zxid)} needs the ACL of ${failure.path}, which is missing`;
+  return { starts: "no", kind: "replay", file: snapshot.path, failsAt: failure.zxid, reason };
 }
 
 /** Including the files that only have the name of a log. */

@@ -22,7 +22,8 @@ type MissingRange = {
 export type TreeDifference =
   | { path: string; field: "missing"; on: Pair<string>; created: Zxid }
   | { path: string; field: "data"; on: Pair<string>; values: Pair<string | null>; written: Pair<Zxid> }
-  | { path: string; field: keyof Stat; on: Pair<string>; values: Pair<number | string> };
+  | { path?: undefined; field: "session"; session: string; on: Pair<string>; values: Pair<number | null> }
+  | { path: string; field: keyof Stat | "ACL"; on: Pair<string>; values: Pair<number | string> };
 
 /** The zxid in a tree that shows that a later write has had no effect. */
 export type MissingEffect =
@@ -55,6 +56,8 @@ export interface AgreementDetails {
     followsRepeat?: true | undefined;
   };
   "snapshot-differs-from-log": { server: string; file: string; difference: TreeDifference };
+  "restore-failed": { server: string; file: string; zxid: Zxid; exception: string };
+  "restore-differs": { server: string; file: string; zxid: Zxid; difference: TreeDifference };
   "trees-differ": { servers: readonly string[]; zxid: Zxid; difference?: TreeDifference | undefined };
   "digests-differ": { servers: Pair<string>; digests: Pair<string>; record: RecordReference; file: string };
   "snapshots-differ": { servers: Pair<string>; file: string; difference: TreeDifference };
@@ -86,6 +89,10 @@ export const agreementSentences: Sentences<AgreementDetails> = {
     `${server}: the digest that the leader logged with ${formatZxid(record.zxid)} (${describeRecord(record)}; ` +
     `${placeOf(record)}) is not that of the znodes that this server's log builds; ` +
     (witness === undefined ? "no other server's log explains it either" : `${witness}'s log explains it`),
+  "restore-failed": ({ server, file, zxid, exception }) =>
+    `${server} cannot start from ${fileName(file)}: at ${formatZxid(zxid)}, its classes throw ${exception}`,
+  "restore-differs": ({ server, file, zxid, difference }) =>
+    `if ${server} starts from ${fileName(file)} and its log up to ${formatZxid(zxid)}, ${describeTreeDifference(difference)}`,
   "snapshot-differs-from-log": ({ server, file, difference }) => {
     const on = difference.on.map((name) =>
       name === "log" ? "that of the log" : `the tree of ${fileName(file)}`,
@@ -131,6 +138,10 @@ export function describeTreeDifference(how: TreeDifference, on: readonly string[
   const { path, field } = how;
   if (field === "missing")
     return `${path} (created by ${formatZxid(how.created)}) is on ${on[0]}, and not on ${on[1]}`;
+  if (field === "session") {
+    const [one, other] = how.values.map((ms) => (ms === null ? "is closed" : `has a timeout of ${ms} ms`));
+    return `the session ${how.session} ${one} on ${on[0]}, and ${other} on ${on[1]}`;
+  }
   if (field !== "data")
     return `${path} has ${field} ${how.values[0]} on ${on[0]}, and ${how.values[1]} on ${on[1]}`;
   const shown = (side: 0 | 1): string => {

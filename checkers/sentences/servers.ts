@@ -59,6 +59,7 @@ export const serverSentences: Sentences<ServerDetails> = {
   "unexpected-ack": asRecorded("unexpected-ack"),
   "log-thread-outlives-term": asRecorded("log-thread-outlives-term"),
   "acl-missing": asRecorded("acl-missing"),
+  "refuses-missing-acl": asRecorded("refuses-missing-acl"),
   "refuses-hole": asRecorded("refuses-hole"),
   "cannot-start": (details) => `${details.server} will not start on ${details.release}: ${reasonOf(details)}`,
   "server-down": ({ server, reason }) => `${server} ended with an error${quoted(reason)}`,

@@ -1,6 +1,7 @@
 import { createReadStream, existsSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { Complaints, type Complaint, type Explains } from "./complaints.ts";
+import { type LoadedSnapshot, noteLoadedSnapshot } from "./loaded-snapshots.ts";
 import { LogEntries } from "./log-entries.ts";
 import { LogFacts } from "./log-facts.ts";
 import type { Cause } from "./ordinary.ts";
@@ -21,6 +22,7 @@ export interface ReadServerLog {
   readonly complaints: readonly Complaint[];
   /** The moments at which it met the trigger of a known defect. */
   readonly triggers?: readonly LoggedTrigger[];
+  readonly loaded?: readonly LoadedSnapshot[];
   /** Absent for embedded servers. */
   readonly facts?: Readonly<LogFacts>;
   /** How many errors had an ordinary cause. */
@@ -65,6 +67,7 @@ export async function readServerLines(
   const diffs = new DiffsFromFiles();
   const syncs = new UnfinishedSyncs();
   const snapshots = new OverwrittenSnapshots();
+  const loaded: LoadedSnapshot[] = [];
   const terms = new TermTriggers();
   const complaints = new Complaints(explains, patterns);
   const entries = new LogEntries((entry) => {
@@ -73,6 +76,7 @@ export async function readServerLines(
     diffs.take(entry);
     syncs.take(entry);
     snapshots.take(entry);
+    noteLoadedSnapshot(loaded, entry);
     complaints.take(entry);
   });
   for await (const line of lines) entries.write(line);
@@ -83,6 +87,7 @@ export async function readServerLines(
     releases: [...events.releases],
     events: events.events,
     triggers: [...terms.all, ...diffs.all, ...syncs.all, ...snapshots.all],
+    loaded,
     facts,
     complaints: complaints.all,
     ordinary: complaints.ordinary,

@@ -1,4 +1,5 @@
 import { statOf, type Stat, type Znode, type ZnodeTree } from "../../model/index.ts";
+import { nodeName, parentPath } from "../../model/sequential/znodes/index.ts";
 import type { TreeDifference } from "../sentences/index.ts";
 
 interface NamedTree {
@@ -9,7 +10,44 @@ interface NamedTree {
 /** A difference that clients see immediately, if there is one; otherwise the first. */
 export function plainestDifference(one: NamedTree, other: NamedTree): TreeDifference | undefined {
   const differences = [...treeDifferences(one, other)];
-  return differences.find(({ field }) => field === "missing" || field === "data") ?? differences[0];
+  return differences.find(isPlain) ?? differences[0];
+}
+
+function isPlain({ field }: TreeDifference): boolean {
+  return field === "missing" || field === "data";
+}
+
+const differencesMax = 100;
+
+/**
+ * The reachable znodes, the ACLs and the sessions that differ, the plainest first. Each needs its own cause, so that a known defect
+ * in one znode does not hide a new one in another.
+ */
+export function stateDifferences(found: NamedTree, expected: NamedTree): readonly TreeDifference[] {
+  const on = [found.name, expected.name] as const;
+  const all = [...treeDifferences(found, expected)].filter(({ path = "/" }) => isReachable(found.tree, path) || isReachable(expected.tree, path));
+  for (const [path, node] of found.tree.entries()) {
+    const other = expected.tree.node(path);
+    if (other === undefined || other.acl.length === 0 || path.startsWith("/zookeeper/")) continue;
+    const values = [aclText(node), aclText(other)] as const;
+    if (values[0] !== values[1]) all.push({ path, field: "ACL", on, values });
+  }
+  const [own, due] = [found.tree.sessions, expected.tree.sessions];
+  for (const session of new Set([...own.keys(), ...due.keys()])) {
+    const values = [own.get(session) ?? null, due.get(session) ?? null] as const;
+    if (values[0] !== values[1]) all.push({ field: "session", session, on, values });
+  }
+  return all.toSorted((a, b) => Number(isPlain(b)) - Number(isPlain(a))).slice(0, differencesMax);
+}
+
+function isReachable(tree: ZnodeTree, path: string): boolean {
+  if (path === "/") return true;
+  const parent = parentPath(path);
+  return tree.node(parent)?.children?.has(nodeName(path)) === true && isReachable(tree, parent);
+}
+
+function aclText({ acl }: Pick<Znode, "acl">): string {
+  return acl.map(({ scheme, id, permissions }) => `${scheme}:${id}:${permissions}`).join(",") || "(missing)";
 }
 
 /** Yields each znode that differs between two trees, ordered by path, except those below /zookeeper. */

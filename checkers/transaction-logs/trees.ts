@@ -9,8 +9,9 @@ import {
 } from "../../model/index.ts";
 import type { LoggedEnsemble } from "./ensemble.ts";
 import { at, type DiskFinding, type LoggedRecord, referToRecord } from "./findings.ts";
+import { fuzzyEnds, lastShown } from "./fuzzy-range.ts";
 import { reached, type ServerLog } from "./server-log.ts";
-import { plainestDifference, treeDifferences } from "./tree-difference.ts";
+import { plainestDifference, stateDifferences, treeDifferences } from "./tree-difference.ts";
 
 /** The znodes that result from a server's log and snapshots. */
 export interface RebuiltTree {
@@ -23,8 +24,8 @@ export interface RebuiltTree {
   readonly compared: number;
   /** The first record whose digest is not that of the tree. */
   readonly mismatch: LoggedRecord | undefined;
-  /** A snapshot whose tree differs from the one that the log builds, and never converges with it. */
-  readonly differing: { readonly snapshot: SnapshotFile; readonly tree: ZnodeTree } | undefined;
+  /** How snapshots differ from the tree that the log builds, at the ends of their fuzzy ranges. */
+  readonly wrongSnapshots: readonly DiskFinding[];
 }
 
 /** Larger sums of nodes' digests are not exact. */
@@ -35,8 +36,8 @@ const nodesMax = 2 ** 20;
  * did on the server.
  *
  * Snapshots are fuzzy: they are written while transactions are applied, and may hold some effects of later ones. Applying
- * those again corrects that. So a snapshot's tree is trusted once a digest agrees. A tree that differs from the log's is
- * tracked until both agree again.
+ * those again corrects that. So a snapshot's tree is trusted once a digest agrees. Every other snapshot must have the
+ * log's tree at the end of its fuzzy range, even if a later one is right: a server could have started from it.
  */
 class Rebuilder {
   #tree: ZnodeTree | undefined;
@@ -45,11 +46,17 @@ class Rebuilder {
   #unsettled: LoggedRecord | undefined;
   /** The newest transaction that shows in the snapshot that took over. */
   #fuzzyTo: Zxid = 0;
-  #differing: { snapshot: SnapshotFile; tree: ZnodeTree } | undefined;
+  /** The trees of the snapshots whose fuzzy ranges are being applied. */
+  readonly #fuzzy = new Map<SnapshotFile, ZnodeTree>();
+  readonly #ends: ReadonlyMap<SnapshotFile, Zxid>;
+  readonly #wrongSnapshots: DiskFinding[] = [];
+  readonly #name: string;
   #compared = 0;
   #mismatch: LoggedRecord | undefined;
 
   constructor(server: ServerLog) {
+    this.#name = server.name;
+    this.#ends = fuzzyEnds(server);
     const first = server.zxids[0] ?? 0;
     const isEnsemblesFirst = epochOf(first) <= 1 && counterOf(first) === 1;
     // Servers up to 3.4 begin without a snapshot.
@@ -66,29 +73,44 @@ class Rebuilder {
 
   /** A snapshot that was written when `previous` was the newest record in the log. */
   meet(snapshot: SnapshotFile, previous: Zxid): void {
-    if (this.#tree !== undefined && snapshot.treeDigest === this.#tree.digest) {
-      this.#differing = undefined;
-      return;
-    }
     const tree = snapshot.readTree?.();
     if (this.#tree !== undefined && snapshot.zxid === previous) {
-      if (tree !== undefined) this.#differing = { snapshot, tree };
+      if (tree !== undefined) this.#fuzzy.set(snapshot, tree);
+      if (snapshot.treeDigest === this.#tree.digest && this.#compare(snapshot).length === 0) this.#fuzzy.delete(snapshot);
+      return;
+    }
+    this.#fuzzy.clear();
+    if (this.#tree !== undefined && snapshot.treeDigest === this.#tree.digest) {
+      // The digest does not cover sessions.
+      this.#tree = tree ?? this.#tree;
       return;
     }
     this.#tree = tree;
     this.#settled = snapshot.newestZxid === 0;
     this.#fuzzyTo = snapshot.newestZxid;
     this.#unsettled = undefined;
-    this.#differing = undefined;
+  }
+
+  #compare(snapshot: SnapshotFile): readonly DiskFinding[] {
+    const tree = this.#fuzzy.get(snapshot);
+    if (tree === undefined || this.#tree === undefined) return [];
+    const [server, { path: file, zxid, digest }] = [this.#name, snapshot];
+    const differences = stateDifferences({ name: "snapshot", tree }, { name: "log", tree: this.#tree });
+    // Before 3.6, which brought digests, a server enters a session into its table before that is committed.
+    return differences
+      .filter(({ field }) => field !== "session" || digest !== undefined)
+      .map((difference) => ({ kind: "snapshot-differs-from-log", severity: "violation", server, file, zxid, details: { server, file, difference } }));
   }
 
   /** `behind` says that the server had logged a later transaction before this one. */
   apply(entry: LoggedRecord, behind: boolean): void {
     const { transaction, digest } = entry.record;
     this.#tree?.applyUnasked(transaction.header, transaction.body);
-    if (this.#differing !== undefined) {
-      this.#differing.tree.applyUnasked(transaction.header, transaction.body);
-      if (this.#differing.tree.digest === this.#tree?.digest) this.#differing = undefined;
+    for (const [snapshot, tree] of this.#fuzzy) {
+      tree.applyUnasked(transaction.header, transaction.body);
+      if (entry.zxid < this.#ends.get(snapshot)!) continue;
+      this.#wrongSnapshots.push(...this.#compare(snapshot));
+      this.#fuzzy.delete(snapshot);
     }
     if (this.#tree === undefined || digest?.version !== digestVersion || behind) return;
     if (this.#mismatch !== undefined) return;
@@ -105,13 +127,15 @@ class Rebuilder {
   }
 
   result(server: ServerLog, digests: ReadonlyMap<Zxid, number>): RebuiltTree {
+    // A follower can apply a transaction before it logs it.
+    const last = [...this.#fuzzy.keys()].filter((snapshot) => lastShown(snapshot) <= server.last);
     return {
       server,
       tree: this.#tree,
       digests,
       compared: this.#compared,
       mismatch: this.#mismatch ?? this.#unsettled,
-      differing: this.#differing,
+      wrongSnapshots: [...this.#wrongSnapshots, ...last.flatMap((snapshot) => this.#compare(snapshot))],
     };
   }
 }
@@ -152,7 +176,7 @@ export function compareTrees({ servers }: LoggedEnsemble): {
   const marks = new Set(servers.map(reached));
   const trees = servers.map((server) => rebuild(server, marks));
   const findings = [
-    ...trees.flatMap((rebuilt) => [...unexplainedDigest(rebuilt, trees), ...differingSnapshot(rebuilt)]),
+    ...trees.flatMap((rebuilt) => [...unexplainedDigest(rebuilt, trees), ...rebuilt.wrongSnapshots]),
     ...[...marks].flatMap((zxid) => differingTrees(trees, zxid)),
     ...differingNotes(servers),
     ...differingSnapshots(servers),
@@ -183,24 +207,6 @@ function unexplainedDigest({ server, mismatch }: RebuiltTree, trees: readonly Re
     followsRepeat,
   };
   return [{ kind: "digest-unexplained", severity, ...at(server.name, mismatch), details }];
-}
-
-/** A server starts from its newest snapshot, so it serves any error in that snapshot after the next restart. */
-function differingSnapshot({ server, tree, differing }: RebuiltTree): DiskFinding[] {
-  if (differing === undefined || tree === undefined) return [];
-  const { path, zxid } = differing.snapshot;
-  const difference = plainestDifference({ name: "snapshot", tree: differing.tree }, { name: "log", tree });
-  if (difference === undefined) return [];
-  return [
-    {
-      kind: "snapshot-differs-from-log",
-      severity: "violation",
-      server: server.name,
-      file: path,
-      zxid,
-      details: { server: server.name, file: path, difference },
-    },
-  ];
 }
 
 /** All servers that have reached `zxid` have equal trees at that zxid. */

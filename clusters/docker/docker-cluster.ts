@@ -7,6 +7,7 @@ import {
   InputError,
   type MessageEvent,
   OperationError,
+  type PlannedRestore,
   type Repair,
   describeSubstitution,
   serverName,
@@ -62,6 +63,7 @@ import { temporaryLabels } from "./owner.ts";
 import { planMembers } from "./plans.ts";
 import { awaitQuorum, statusesOf, statusOf, type Watched } from "./quorum.ts";
 import { removeNetwork } from "./removal.ts";
+import { restoreSnapshots } from "./restore.ts";
 import { makeScratch, removeScratch } from "./scratch.ts";
 import { attachTo } from "./shell.ts";
 import { addressIn, createNetwork } from "./subnet.ts";
@@ -91,6 +93,8 @@ export class DockerCluster implements Cluster {
   readonly #engine: Engine;
   readonly #options: DockerClusterOptions;
   readonly #images: Images;
+  /** The given Byteman rules, without those of faults. */
+  readonly #mutantRules: string | undefined;
   readonly #progress: ProgressListener;
   readonly #scratch: string;
   readonly #journal: UndoJournal;
@@ -125,10 +129,11 @@ export class DockerCluster implements Cluster {
     const progress = options.progress ?? (() => {});
     await sweep(engine);
     const images = await imagesOf(engine, options, progress);
-    return new DockerCluster(engine, await withAllSettings(engine, options, images.servers[0]!), images);
+    return new DockerCluster(engine, await withAllSettings(engine, options, images.servers[0]!), images, options.bytemanRules);
   }
 
-  private constructor(engine: Engine, options: DockerClusterOptions, images: Images) {
+  private constructor(engine: Engine, options: DockerClusterOptions, images: Images, mutantRules: string | undefined) {
+    this.#mutantRules = mutantRules;
     this.#engine = engine;
     this.#options = options;
     this.#images = images;
@@ -473,6 +478,21 @@ export class DockerCluster implements Cluster {
     const servers = new Set(this.servers);
     const started = this.#members.filter((member) => servers.has(member.name) || member.started);
     await all(started, (member) => member.collect(`${directory}/${member.name}`));
+  }
+
+  async restore(plans: readonly PlannedRestore[], directory: string): Promise<void> {
+    const imageOf = ({ server }: PlannedRestore): string => this.#member(server).image;
+    for (const image of new Set(plans.map(imageOf))) {
+      const build = {
+        image,
+        toolsImage: this.#images.tools,
+        settings: this.#settings(),
+        jvmFlags: this.#options.jvmFlags,
+        mutantRules: this.#mutantRules,
+      };
+      const own = plans.filter((plan) => imageOf(plan) === image);
+      await restoreSnapshots(this.#engine, build, own, directory);
+    }
   }
 
   async stop(): Promise<void> {

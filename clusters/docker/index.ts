@@ -12,3 +12,4 @@ export { prepareProgramImage, startProgramContainer } from "./program-container.
 export { sweep, type Swept } from "./undo-killed-runs.ts";
 
 export { parseSettings } from "./configuration.ts";
+export { restoreWithRelease } from "./restore.ts";

@@ -6,8 +6,8 @@ import { removeContainer } from "./removal.ts";
 
 export interface Trial {
   readonly image: string;
-  /** For `sh -c`, as root. */
-  readonly script: string;
+  /** For `sh -c`, as root. By default, the image runs its own command. */
+  readonly script?: string;
   readonly host?: HostConfig;
   readonly env?: readonly string[];
   /** What the container gets before its start, by path without a leading slash. */
@@ -16,6 +16,8 @@ export interface Trial {
   readonly copy?: { readonly from: string; readonly into: string };
   /** Something to try on the running container. If that works, the trial has succeeded without waiting for the script. */
   readonly meanwhile?: (container: Container) => Promise<unknown>;
+  /** Reads from the container after its end, whatever its exit code. */
+  readonly afterwards?: (container: Container) => Promise<void>;
   readonly timeoutMs?: number;
 }
 
@@ -41,8 +43,7 @@ export async function tryOut(
   const { files, copy, meanwhile, timeoutMs = trialMsMax } = trial;
   const options: ContainerCreateOptions = {
     Image: trial.image,
-    Entrypoint: ["sh", "-c"],
-    Cmd: [trial.script],
+    ...(trial.script === undefined ? {} : { Entrypoint: ["sh", "-c"], Cmd: [trial.script] }),
     User: "0",
     StopSignal: "SIGKILL",
     Labels: { ...labels, "zabcheck.role": "trial" },
@@ -61,6 +62,7 @@ export async function tryOut(
       | undefined;
     const output = (await logOf(container)).slice(-outputCharsMax);
     if (ended === undefined) return { code: -1, output: `no end within ${timeoutMs} ms: ${output}` };
+    await trial.afterwards?.(container);
     if (ended.StatusCode === 0 && copy !== undefined)
       await extractFiles(await container.getArchive({ path: copy.from }), copy.into);
     return { code: ended.StatusCode, output };

@@ -8,12 +8,14 @@ import {
   checkPartial,
   checkReadOnlyMode,
   checkRepairs,
+  checkRestores,
   checkWireProtocol,
   checkWrittenData,
   checkZookeeper,
   judgeServerLogs,
   readEvents,
 } from "../../checkers/index.ts";
+import { readRestoreResult } from "../../clusters/index.ts";
 import type { Event } from "../../model/index.ts";
 import { applicationProcess } from "../subjects/application.ts";
 import type { Check } from "../workloads/workload.ts";
@@ -67,6 +69,7 @@ const table: readonly Row[] = [
     checkAvailability(events, { voters, boundMs: electionMs + busyMachineMs, untilNs }),
   ),
   row("disks", ["disks"], (_, { disks }) => summarizeDisks(disks)),
+  row("restores", ["disks", "restores"], (_, { disks, restores }) => checkRestores(disks.disks, (plan) => readRestoreResult(restores, plan))),
   row("repairs", ["repairs"], (_, { repairs }) => checkRepairs(repairs)),
   {
     ...row("answers", ["requests", "commonLog"], (events, { commonLog }) =>

@@ -55,6 +55,8 @@ export interface EvidenceKinds {
   readonly recovery: Verdict;
   readonly repairs: readonly Repair[];
   readonly disks: ComparedDisks;
+  /** The folder with what the build has restored from the snapshots on them. */
+  readonly restores: string;
   /** Disks that agree on one unbroken log. */
   readonly commonLog: Omit<AnswersInput, "events">;
   readonly watchLists: { readonly folder: string; readonly servers: readonly ServerName[] };
@@ -136,6 +138,7 @@ export function evidenceInRun(
   const { cluster, build, logsZeroMs: zeroMs = 0 } = manifest;
   const { disks: hasDisks, wire, control } = collects[cluster.kind];
   const folder = join(directory, runFiles.servers);
+  const restores = join(directory, runFiles.restores);
   const history = evidenceInHistory(events, workload);
   const disks = hasDisks && compareDisks({ folder, events, voters: cluster.voters });
   // Embedded servers are made of the znode model, so a comparison with it tells little.
@@ -150,6 +153,7 @@ export function evidenceInRun(
     recovery: manifest.recovery ?? neverEnded(manifest),
     repairs: manifest.repairs ?? faultEvents(events).flatMap(({ repair }) => repair ?? []),
     disks,
+    restores: existsSync(restores) ? restores : undefined,
     commonLog:
       disks !== undefined && isCompared
         ? withCommonLog(disks, { traits: ensembleTraits(cluster.version, build), foreign })

@@ -37,6 +37,7 @@ import { isMemoryFull } from "./memory.ts";
 import { formatRunSpec, wordsOfRun } from "./parse-spec.ts";
 import type { PreparedRun } from "./prepare.ts";
 import { recover, recoveryMs } from "./recovery.ts";
+import { restoreCollected } from "./restore.ts";
 import type { RunSpec } from "./spec.ts";
 
 export interface RunResult {
@@ -83,6 +84,7 @@ export async function performRun(
     const seen = needsMessages(request.schedule) ? new SeenMessages(cluster) : undefined;
     const context = await begin(request, directory, progress);
     await record(request, directory, progress, signal, context, seen);
+    if (!signal.aborted) await restoreCollected(cluster, directory, progress);
     const { events } = await readHistory(directory.file("history"), "zabcheck");
     // Embedded servers write a readable log themselves.
     const onDisks: JudgingOptions["onDisks"] = (disks, verdicts) => {

@@ -5,6 +5,14 @@ import type { FindingKind } from "../findings/index.ts";
  * earlier one in this list names the defect.
  */
 export const triggerKinds = [
+  /** Its replay over a fuzzy snapshot deleted and created the parent of a znode in that snapshot. */
+  "parent-recreated-in-replay",
+  /** Its replay changed a znode whose ACL in the snapshot was a later one, which the snapshot's table lacked. */
+  "acl-replaced-in-replay",
+  /** The same, for findings about nothing but an ACL: that change can release the ACL of another znode. */
+  "acl-released-in-replay",
+  /** A znode in its snapshot had an ACL that the snapshot's table lacked. */
+  "snapshot-lacks-acl",
   /** After a disk error, it appended records behind a torn one. */
   "append-after-torn-record",
   /** It died while it wrote a snapshot over its only copy of some transactions. */

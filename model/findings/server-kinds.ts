@@ -134,6 +134,8 @@ const logKinds = {
   "unreadable-check": "conduct",
   /** The server does not start, because its log has a hole. */
   "refuses-hole": "data",
+  /** The server does not start, because its replay needs an ACL that it does not have. */
+  "refuses-missing-acl": "conduct",
   /** The server does not start, because its last log is empty. */
   "refuses-empty-log": "conduct",
   /** The server does not start, because it has a log and no snapshot. */
@@ -152,6 +154,10 @@ export const ensembleKinds = {
   "not-serving": "conduct",
   /** A server will not start from its disk. */
   "cannot-start": "conduct",
+  /** The server's own classes throw an exception when they restore a snapshot. */
+  "restore-failed": "conduct",
+  /** They restore other znodes, ACLs or sessions than the znode model does from the same files. */
+  "restore-differs": "conduct",
   /** Two servers have the same myid. */
   "duplicate-id": "conduct",
   /** A server runs standalone beside the others. */

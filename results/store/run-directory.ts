@@ -22,6 +22,7 @@ export const runFiles = {
   messages: "messages.log",
   disks: "disks.log",
   servers: "servers",
+  restores: "restores",
   logs: "logs.json",
   trace: "trace.json",
   report: "report.html",

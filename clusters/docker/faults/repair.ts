@@ -213,6 +213,8 @@ async function beginAnew(member: DockerServer, ensemble: DockerEnsemble): Promis
 
 /** True if every other voter serves, or will soon. */
 async function othersServe(server: ServerName, ensemble: DockerEnsemble): Promise<boolean> {
+  // The only voter has nobody to fetch its data from.
+  if (ensemble.voters.every((other) => other === server)) return false;
   for (let attempt = 0; attempt < 20; attempt++) {
     const roles = await ensemble.roles();
     const serve = ensemble.voters.every((other) => other === server || roles.get(other) !== "none");

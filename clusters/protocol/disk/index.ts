@@ -4,3 +4,4 @@ export { bufferSource } from "./byte-source.ts";
 export { readServerDisks } from "./read-server-disk.ts";
 
 export { configurationName, distinctNames, filesBelow, isDiskFile, placeOfServer } from "./server-folders.ts";
+export { readRestoreResult, restoreFiles } from "./restore-files.ts";

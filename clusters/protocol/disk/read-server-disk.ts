@@ -31,7 +31,7 @@ import {
   snapshotName,
 } from "./server-folders.ts";
 import { unpackSnappyStream } from "./snappy.ts";
-import { readSnapshot, readSnapshotTree } from "./snapshot-reader.ts";
+import { readSnapshot, readSnapshotAcls, readSnapshotTree } from "./snapshot-reader.ts";
 
 export interface ServerDiskOptions extends LogReaderOptions {
   /** The size limit for an uncompressed file or snapshot. Larger ones count as unread. 1 GiB by default. */
@@ -202,7 +202,7 @@ function readSnapshotFile(path: string, zxid: Zxid, options: ServerDiskOptions):
     if (skipped !== undefined) throw new ProtocolError('seal: expected "/" at the end of the file');
     return content.nodes > (options.nodesMax ?? Infinity)
       ? { ...nothing, ...content }
-      : { ...nothing, ...content, readTree: () => readSnapshotTree(read(), zxid) };
+      : { ...nothing, ...content, readTree: () => readSnapshotTree(read(), zxid), readAcls: () => readSnapshotAcls(read()) };
   } catch (error) {
     const reason = messageOf(error);
     // Damage can also make an epoch that large. Then the zxid in the name is a usual one.

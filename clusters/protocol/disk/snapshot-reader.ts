@@ -3,6 +3,8 @@ import {
   dataText,
   nodeDigest,
   type PersistedZnode,
+  openAcl,
+  type SnapshotAcls,
   type SnapshotFile,
   ZnodeTree,
   type Zxid,
@@ -25,7 +27,7 @@ export type SnapshotContent = Pick<
  * third. Throws ProtocolError if a server would not load the snapshot.
  */
 export function readSnapshot(bytes: Buffer): SnapshotContent {
-  const reader = new JuteReader(bytes);
+  const reader = afterHeader(bytes);
   const sessions = readSessions(reader).size;
   const content: Mutable<SnapshotContent> & { treeDigest: number } = {
     sessions,
@@ -68,13 +70,28 @@ type Mutable<Type> = { -readonly [Key in keyof Type]: Type[Key] };
  * readSnapshot.
  */
 export function readSnapshotTree(bytes: Buffer, zxid: Zxid): ZnodeTree {
+  return readSentTree(bytes.subarray(afterHeader(bytes).offset), zxid);
+}
+
+/** The same for a snapshot as a leader sends it, without a header and seals. */
+export function readSentTree(bytes: Buffer, zxid: Zxid): ZnodeTree {
   const reader = new JuteReader(bytes);
   const sessions = readSessions(reader);
   return ZnodeTree.restore(readNodes(reader), sessions, zxid);
 }
 
-/** Reads the header and the sessions with their timeouts in ms. */
-function readSessions(reader: JuteReader): ReadonlyMap<string, number> {
+/** The ACLs in a snapshot's uncompressed bytes. Throws ProtocolError like readSnapshot. */
+export function readSnapshotAcls(bytes: Buffer): SnapshotAcls {
+  const reader = afterHeader(bytes);
+  readSessions(reader);
+  const table = readAclTable(reader);
+  const idByPath = new Map<string, number>();
+  for (const [path, , id] of readNodes(reader, table)) idByPath.set(path, id);
+  return { table, idByPath };
+}
+
+function afterHeader(bytes: Buffer): JuteReader {
+  const reader = new JuteReader(bytes);
   const magic = reader.i32("magic");
   if (magic !== snapshotMagic) {
     throw new ProtocolError(
@@ -83,11 +100,19 @@ function readSessions(reader: JuteReader): ReadonlyMap<string, number> {
   }
   reader.i32("version");
   reader.hex64("dbid");
+  return reader;
+}
+
+/** With their timeouts in ms. */
+function readSessions(reader: JuteReader): ReadonlyMap<string, number> {
   return new Map(reader.vector("sessions", 12, () => [reader.hex64("id"), reader.i32("timeout")] as const));
 }
 
-function* readNodes(reader: JuteReader): Generator<readonly [path: string, node: PersistedZnode]> {
-  const acls = new Map(reader.vector("acls", 12, () => [reader.i64("id"), readAcl(reader)] as const));
+function readAclTable(reader: JuteReader): SnapshotAcls["table"] {
+  return new Map(reader.vector("acls", 12, () => [reader.i64("id"), readAcl(reader)] as const));
+}
+
+function* readNodes(reader: JuteReader, acls = readAclTable(reader)): Generator<readonly [path: string, node: PersistedZnode, aclId: number]> {
   // A server writes the tree depth first, so only the ancestors of the last znode have to be kept.
   const ancestors: string[] = [];
   for (let path = reader.string("path"); path !== "/"; path = reader.string("path")) {
@@ -98,14 +123,15 @@ function* readNodes(reader: JuteReader): Generator<readonly [path: string, node:
       throw new ProtocolError(`path: expected the parent of ${JSON.stringify(path)} before it`);
     }
     ancestors.push(path);
-    yield [path === "" ? "/" : path, readNode(reader, acls)];
+    const [data, id] = [reader.buffer("data"), reader.i64("acl")];
+    // No request can set an empty ACL, so it stands for one that the table lacks.
+    const acl = id === -1 ? openAcl : (acls.get(id) ?? []);
+    yield [path === "" ? "/" : path, readNode(reader, data, acl), id];
   }
 }
 
 /** DataNode with its StatPersisted, which is a Stat without dataLength and numChildren. */
-function readNode(reader: JuteReader, acls: ReadonlyMap<number, readonly Acl[]>): PersistedZnode {
-  const data = reader.buffer("data");
-  const acl = acls.get(reader.i64("acl")) ?? [];
+function readNode(reader: JuteReader, data: Buffer | null, acl: readonly Acl[]): PersistedZnode {
   const [czxid, mzxid] = [reader.zxid("czxid"), reader.zxid("mzxid")];
   const [ctime, mtime] = [reader.i64("ctime"), reader.i64("mtime")];
   const [version, creates, aversion] = [

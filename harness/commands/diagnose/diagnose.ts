@@ -16,12 +16,14 @@ import { makeProgress } from "../../terminal/progress.ts";
 import { addVerbosity, tell, type Verbosity } from "../../terminal/story.ts";
 import { writeReport } from "../check/history-page.ts";
 import { gather } from "./given-files.ts";
+import { restoreCopies } from "./restore.ts";
 import { briefDiagnosisLines, diagnosisLines } from "./text.ts";
 
 interface DiagnoseFlags extends Verbosity {
   readonly history?: string;
   readonly release?: string;
   readonly timeline?: boolean;
+  readonly restore?: boolean;
   readonly report?: string;
   readonly voters?: readonly string[];
   readonly serverLog?: readonly string[];
@@ -43,6 +45,7 @@ export function defineDiagnose(command: Command): void {
       "the release that the servers will run (default: the last one in their logs, or the newest)",
       (given) => (parseRelease(given) === undefined ? oneOf("release", releases)(given) : given),
     )
+    .option("--restore", "let a real server of that release restore a copy of every snapshot (needs Docker)")
     .option("--timeline", "like --verbose, with every event of the logs")
     .option("--report <file>", "write an HTML page with the timeline and the znodes at any zxid")
     .option("--history <file>", "a history of the clients; every acknowledged write must be on a quorum")
@@ -109,7 +112,7 @@ async function diagnoseCommand(
       explains: () => hasFaults,
     });
     if (files.servers.every(({ disk }) => disk === undefined))
-      typed.refuse(["--history"], "servers without disks", "add their data directories");
+      typed.refuse(["--history", "--restore"], "servers without disks", "add their data directories");
     if (files.servers.every(({ log }) => log === undefined))
       typed.refuse(["--log-patterns"], "servers without logs", "add them with --server-log");
     const servers = files.servers.map(({ name }) => name);
@@ -120,11 +123,13 @@ async function diagnoseCommand(
         `the servers are ${servers.join(", ")}`,
       );
     const voters = flags.voters ?? manifest?.cluster.voters;
+    const restores = flags.restore === true ? await restoreCopies(files.servers, flags.release, scratch, progress) : undefined;
     progress.stage("comparing the servers");
     const diagnosis = diagnose(files.servers, {
       ...(history === undefined ? {} : { history, damaged: damagedOnPurpose(history) }),
       ...(voters === undefined ? {} : { voters }),
       release: flags.release,
+      restores,
       run: manifest && { ...causeEvidenceIn(manifest), events: history },
       unread: files.unread
         .filter(({ couldMatter }) => couldMatter)

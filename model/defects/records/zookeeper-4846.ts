@@ -9,10 +9,17 @@ export const zookeeper4846: ServerDefect = {
   method: "DataTree.createNode",
   fixedIn: ["3.8.5", "3.9.4"],
   mechanisms: [
-    { trigger: "restart", symptoms: ["acl-missing"] },
+    { trigger: "snapshot-lacks-acl", symptoms: ["restore-failed", "restore-differs", "snapshot-differs-from-log"] },
+    { trigger: "restart", symptoms: ["acl-missing", "refuses-missing-acl"] },
     { trigger: "snap", symptoms: ["acl-missing"] },
   ],
   logPatterns: [
+    {
+      kind: "refuses-missing-acl",
+      pattern: /Failed to fetch acls for \d[\s\S]{0,1500}?ZKDatabase\.loadDataBase/,
+      summary: "Its replay needs an ACL that is not in its table, and it refuses to start.",
+      preventsStart: true,
+    },
     {
       kind: "acl-missing",
       pattern: /ACL not available for long \d|Failed to fetch acls for \d/,

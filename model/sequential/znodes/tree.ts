@@ -172,7 +172,7 @@ export class ZnodeTree {
 
   /** The tree that a snapshot holds, with its digest. Parents come before their children; timeouts in ms by session. */
   static restore(
-    nodes: Iterable<readonly [path: string, node: PersistedZnode]>,
+    nodes: Iterable<readonly [path: string, node: PersistedZnode, ...rest: unknown[]]>,
     sessions: ReadonlyMap<string, number>,
     lastProcessedZxid: Zxid,
   ): ZnodeTree {
@@ -285,6 +285,8 @@ export class ZnodeTree {
       // Only while a log is replayed over a fuzzy snapshot, which may hold the node already. A snapshot begins with its
       // table of ACLs, so it may lack the ACL of such a node (ZOOKEEPER-4846).
       existing.acl = body.acl;
+      // The replay may have deleted the parent and created it again, without children.
+      (parent.children ??= new Set()).add(path.slice(slash + 1));
       if (body.parentCversion > parent.creates)
         this.#countCreate(parentName, parent, body.parentCversion, zxid);
       return "NodeExists";

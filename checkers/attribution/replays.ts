@@ -1,0 +1,123 @@
+import { type Finding, type PlannedRestore, type ServerDisk, type TriggerKind, type Zxid } from "../../model/index.ts";
+import { parentPath } from "../../model/sequential/znodes/index.ts";
+import { AclReplay } from "../restores/acl-replay.ts";
+import { type Change, changesOf, orphansOf } from "../restores/changes.ts";
+import { planRestores } from "../restores/index.ts";
+import type { TreeDifference } from "../sentences/index.ts";
+import type { LoadedSnapshot } from "../server-logs/loaded-snapshots.ts";
+import { lastShown, unseenMax } from "../transaction-logs/fuzzy-range.ts";
+import { unbrokenLog } from "../transaction-logs/index.ts";
+import type { Facts } from "./facts.ts";
+import type { MetTrigger } from "./triggers.ts";
+
+type Pattern = readonly [kind: TriggerKind, concerns: (finding: Finding) => boolean];
+
+/** The triggers in replays over fuzzy snapshots: in ours after the run, and in those of the servers (README.md). */
+export function replayTriggers(findings: readonly Finding[], { disks, logs, clock }: Facts): readonly MetTrigger[] {
+  if (findings.every(({ severity }) => severity === "warning")) return [];
+  const files = new Set(findings.map(({ file }) => file));
+  const { records, after = Infinity } = unbrokenLog(disks);
+  const committed = { after, changes: records.flatMap(({ transaction }) => changesOf(transaction)) };
+  return disks.flatMap((disk) => {
+    const { name: server, snapshots } = disk;
+    const ours = planRestores(disk)
+      .filter(({ snapshot }) => files.has(snapshot.path))
+      .flatMap((plan) =>
+        inRestore(plan).map(([kind, fits]): MetTrigger => {
+          const concerns = (finding: Finding): boolean => finding.file === plan.snapshot.path && fits(finding);
+          return { kind, server, timeNs: -Infinity, concerns };
+        }),
+      );
+    // Without its log, the server may have started from any of them.
+    const loaded = logs.find((log) => log.server === server)?.loaded ?? snapshots.map(({ zxid }) => ({ zxid, timeMs: undefined, isReceived: false }));
+    const theirs = loaded.flatMap((load) =>
+      inLoad(load, disk, committed).map(([kind, fits]): MetTrigger => {
+        const concerns = (finding: Finding): boolean => !isOfOneReplay(finding) && (finding.zxid ?? Infinity) > load.zxid && fits(finding);
+        return { kind, server, timeNs: clock(server, load.timeMs) ?? -Infinity, concerns };
+      }),
+    );
+    return [...ours, ...theirs];
+  });
+}
+
+/** These compare two replays of the same files, so nothing that happened earlier explains them. */
+function isOfOneReplay({ kind }: Finding): boolean {
+  return kind === "restore-failed" || kind === "restore-differs" || kind === "cannot-start";
+}
+
+function inRestore({ snapshot, transactions }: PlannedRestore): readonly Pattern[] {
+  const acls = snapshot.readAcls?.();
+  if (acls === undefined) return [];
+  const changes = transactions.flatMap(changesOf);
+  const orphans = orphansOf(changes, (path) => acls.idByPath.has(path));
+  const { failure, harmed } = new AclReplay(acls, changes);
+  const lacksAcl = new AclReplay(acls, []).harmed.length > 0;
+  const isOrphaned = (finding: Finding): boolean => {
+    const { path = "", field } = differenceIn(finding) ?? {};
+    return orphans.some((orphan) => (field === "missing" ? isBelow(path, orphan) : field !== "ACL" && path === parentPath(orphan)));
+  };
+  const isHarmed = (finding: Finding): boolean => {
+    const difference = differenceIn(finding);
+    if (difference === undefined) return failure !== undefined && finding.zxid === failure.zxid;
+    return difference.field === "ACL" && harmed.includes(difference.path);
+  };
+  return [
+    ["parent-recreated-in-replay", (finding) => isOfOneReplay(finding) && isOrphaned(finding)],
+    ["acl-replaced-in-replay", (finding) => isOfOneReplay(finding) && isHarmed(finding)],
+    ["snapshot-lacks-acl", (finding) => isOfOneReplay(finding) && lacksAcl && isAboutAcl(finding)],
+  ];
+}
+
+/** The file is gone after a purge, and a leader sends none. Then the pattern in the committed log must do. */
+function inLoad(
+  { zxid, isReceived, finishedAt, lacksAcl }: LoadedSnapshot,
+  { snapshots }: ServerDisk,
+  committed: { readonly after: Zxid; readonly changes: readonly Change[] },
+): readonly Pattern[] {
+  // A learner writes what it has received to its disk at once.
+  const file = snapshots.find((each) => (isReceived ? each.zxid >= zxid : each.zxid === zxid));
+  const acls = isReceived ? undefined : file?.readAcls?.();
+  const later = committed.changes.filter((change) => change.zxid > zxid);
+  const upTo = (end: Zxid): readonly Change[] => later.filter((change) => change.zxid <= end + 1);
+  const end = finishedAt ?? Math.min(file === undefined ? zxid : lastShown(file), isReceived ? zxid + unseenMax : Infinity);
+  const parents = orphansOf(upTo(end), (path) => acls?.idByPath.has(path) ?? true).map(parentPath);
+  const patterns: Pattern[] = parents.length === 0 ? [] : [["parent-recreated-in-replay", around(parents)]];
+  if (lacksAcl !== true) return patterns;
+  patterns.push(["snapshot-lacks-acl", isAboutAcl]);
+  if (zxid < committed.after) return [...patterns, ["acl-replaced-in-replay", isAboutAcl], ["acl-released-in-replay", isAboutAcl]];
+  const harmed = acls === undefined ? endangered(upTo(finishedAt ?? zxid + unseenMax)) : new AclReplay(acls, later).harmed;
+  const isNear = around(harmed);
+  return harmed.length === 0 ? patterns : [...patterns, ["acl-replaced-in-replay", isNear], ["acl-released-in-replay", (finding) => isAboutAcl(finding) && isNear(finding)]];
+}
+
+/** If these changes replace the ACL of a znode, any znode to which they give one can lose it. */
+function endangered(changes: readonly Change[]): readonly string[] {
+  const given = changes.filter((change) => "acl" in change).map(({ path }) => path);
+  const replaces = changes.some(({ type, path }, at) => type === "setACL" || (type === "delete" && changes.findLastIndex((each) => each.path === path) > at));
+  return replaces ? given : [];
+}
+
+/** A test for findings about these subtrees, or about no znode. A response about an ancestor can count or watch them. */
+function around(roots: readonly string[]): (finding: Finding) => boolean {
+  return (finding) => {
+    const difference = differenceIn(finding);
+    if (difference !== undefined) return roots.some((root) => isBelow(difference.path ?? "", root));
+    const { path } = finding;
+    return path === undefined || roots.some((root) => isBelow(path, root) || isBelow(root, path));
+  };
+}
+
+function isAboutAcl(finding: Finding): boolean {
+  const { kind } = finding;
+  return differenceIn(finding)?.field === "ACL" || kind === "acl-missing" || kind === "refuses-missing-acl" || kind === "restore-failed";
+}
+
+function differenceIn({ kind, details }: Finding): TreeDifference | undefined {
+  const hasOne = kind === "restore-differs" || kind === "snapshot-differs-from-log";
+  return hasOne ? (details?.["difference"] as TreeDifference | undefined) : undefined;
+}
+
+/** True also for the root itself. */
+function isBelow(path: string, root: string): boolean {
+  return root === "/" || `${path}/`.startsWith(`${root}/`);
+}

@@ -1,0 +1,75 @@
+import type { Acl, SnapshotAcls, Zxid } from "../../model/index.ts";
+import { parentPath } from "../../model/sequential/znodes/index.ts";
+import type { Change } from "./changes.ts";
+
+/** The id of the open ACL of the built-in znodes. It is in no table. */
+const builtIn = -1;
+
+/**
+ * Follows the ids and reference counts of ACLs through a replay, as ReferenceCountedACLCache and DataTree keep them since 3.8.5
+ * and 3.9.4. A snapshot can give a znode an id that its table lacks. The replay fails if it looks that id up. If it has given
+ * the id to another ACL by then, it releases a reference that it never counted, and other znodes lose their ACL.
+ */
+export class AclReplay {
+  /** The first change that looks up a missing ACL. */
+  failure: { readonly zxid: Zxid; readonly path: string } | undefined;
+  readonly #idByPath: Map<string, number>;
+  readonly #idByAcl = new Map<string, number>();
+  /** Only for the ids in the table. */
+  readonly #counts = new Map<number, number>();
+  readonly #failed = new Set<string>();
+  #lastId = 0;
+
+  constructor({ table, idByPath }: SnapshotAcls, changes: readonly Change[]) {
+    this.#idByPath = new Map(idByPath);
+    for (const [id, acl] of table) {
+      this.#idByAcl.set(JSON.stringify(acl), id);
+      this.#lastId = Math.max(this.#lastId, id);
+    }
+    for (const id of idByPath.values()) if (table.has(id)) this.#count(id, 1);
+    for (const change of changes) this.#apply(change);
+  }
+
+  /** The znodes that had no ACL when a change needed it, or have none at the end. */
+  get harmed(): readonly string[] {
+    return [...this.#failed, ...[...this.#idByPath.keys()].filter((path) => this.#lacksAcl(path))];
+  }
+
+  #apply(change: Change): void {
+    const { type, path, zxid } = change;
+    const [id, parent] = [this.#idByPath.get(path), parentPath(path)];
+    if (type !== "create" && id === undefined) return;
+    if ((type === "create" || type === "delete") && !this.#idByPath.has(parent)) return;
+    if (type === "delete" || type === "setData") this.#lookUp(path, zxid);
+    if ((type === "delete" || type === "setACL") && this.#counts.has(id!)) this.#count(id!, -1);
+    if (type === "delete" || type === "create") this.#lookUp(parent, zxid);
+    if (type === "delete") this.#idByPath.delete(path);
+    if ("acl" in change) this.#idByPath.set(path, this.#acquire(change.acl));
+  }
+
+  #lacksAcl(path: string): boolean {
+    const id = this.#idByPath.get(path)!;
+    return id !== builtIn && !this.#counts.has(id);
+  }
+
+  #lookUp(path: string, zxid: Zxid): void {
+    if (!this.#lacksAcl(path)) return;
+    this.failure ??= { zxid, path };
+    this.#failed.add(path);
+  }
+
+  #acquire(acl: readonly Acl[]): number {
+    const key = JSON.stringify(acl);
+    const known = this.#idByAcl.get(key);
+    const id = known !== undefined && this.#counts.has(known) ? known : ++this.#lastId;
+    this.#idByAcl.set(key, id);
+    this.#count(id, 1);
+    return id;
+  }
+
+  #count(id: number, change: number): void {
+    const count = (this.#counts.get(id) ?? 0) + change;
+    if (count > 0) this.#counts.set(id, count);
+    else this.#counts.delete(id);
+  }
+}

@@ -1,0 +1,63 @@
+import { type Finding, type PlannedRestore, type RestoreResult, type ServerDisk, plural } from "../../model/index.ts";
+import { type RuleReport, describeFinding } from "../sentences/index.ts";
+import { lastShown } from "../transaction-logs/fuzzy-range.ts";
+import { stateDifferences } from "../transaction-logs/tree-difference.ts";
+import { type Verdict, violatedWith } from "../verdict.ts";
+import { planRestores } from "./plan.ts";
+
+/**
+ * Compares what the servers' own classes have restored from each snapshot and its fuzzy range with what the znode model
+ * restores from them (README.md). O(snapshots x znodes).
+ */
+export function checkRestores(
+  disks: readonly ServerDisk[],
+  resultOf: (plan: PlannedRestore) => RestoreResult | undefined,
+): Verdict {
+  const plans = disks.flatMap(planRestores);
+  const judged = plans.flatMap((plan) => {
+    const result = resultOf(plan);
+    return result === undefined ? [] : { snapshot: plan.snapshot, findings: judge(plan, result) };
+  });
+  const findings = judged.flatMap((each) => each.findings);
+  const restored = judged.length;
+  const skipped = disks.flatMap(({ snapshots }) => snapshots).length - restored;
+  const fuzzy = judged.filter(({ snapshot }) => lastShown(snapshot) > snapshot.zxid).length;
+  const common = {
+    name: "restores",
+    meaning: "From each snapshot and its log, the server's own classes restore the right znodes, ACLs and sessions.",
+    findings,
+    coverage: { examined: restored, skipped },
+    counts: { restored, fuzzy },
+  };
+  const more = findings.length > 1 ? ` (and ${findings.length - 1} more)` : "";
+  if (findings[0] !== undefined) return { ...common, ...violatedWith(describeFinding(findings[0]) + more) };
+  if (restored < plans.length) {
+    const detail = `The build gave no result for ${plans.length - restored} of ${plural(plans.length, "snapshot")}. A run has its output in restores/output.txt.`;
+    return { ...common, verdict: "unknown", detail };
+  }
+  const detail = `The build restored ${plural(restored, "snapshot")} correctly, ${fuzzy} of them fuzzy. Skipped as empty, invalid, too large, or ahead of the log: ${skipped}.`;
+  return { ...common, verdict: "holds", detail, ...(restored === 0 ? { vacuous: true } : {}) };
+}
+
+function judge({ server, snapshot, to, transactions }: PlannedRestore, result: RestoreResult): readonly Finding[] {
+  const file = snapshot.path;
+  const found = (zxid: number, report: RuleReport): Finding => ({
+    ...report,
+    severity: "violation",
+    blame: { all: [server] },
+    file,
+    zxid,
+    events: [],
+  });
+  if ("exception" in result) {
+    const { applied, exception } = result;
+    const next = applied < snapshot.zxid ? undefined : transactions.find(({ header }) => header.zxid > applied);
+    const zxid = next?.header.zxid ?? snapshot.zxid;
+    return [found(zxid, { kind: "restore-failed", details: { server, file, zxid, exception } })];
+  }
+  const tree = snapshot.readTree!();
+  for (const { header, body } of transactions) tree.applyUnasked(header, body);
+  return stateDifferences({ name: "the server", tree: result.tree }, { name: "the model", tree }).map((difference) =>
+    found(to, { kind: "restore-differs", details: { server, file, zxid: to, difference } }),
+  );
+}

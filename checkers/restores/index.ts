@@ -1,0 +1,2 @@
+export { checkRestores } from "./check.ts";
+export { planRestores } from "./plan.ts";

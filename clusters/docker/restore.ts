@@ -1,0 +1,94 @@
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { basename, extname, join } from "node:path";
+import { gunzipSync, gzipSync } from "node:zlib";
+import { type PlannedRestore, redact } from "../../model/index.ts";
+import type { ProgressListener } from "../host-tools/tool.ts";
+import { logHeader, restoreFiles } from "../protocol/index.ts";
+import { filesOf } from "./archive.ts";
+import { type Settings, configurationOf, ensembleSettings, jvmFlagsWith } from "./configuration.ts";
+import { toolText } from "./data-files.ts";
+import { type Engine, connectEngine } from "./engine.ts";
+import { bytemanFlag, bytemanRulesFile } from "./faults/index.ts";
+import { imageOfRelease } from "./images/server-image.ts";
+import { serverTools, stageImage } from "./images/tools-image.ts";
+import { temporaryLabels } from "./owner.ts";
+import { tryOut } from "./try-out.ts";
+
+/** The server whose classes restore snapshots. */
+export interface RestoringBuild {
+  readonly image: string;
+  readonly toolsImage: string;
+  readonly settings: Settings;
+  readonly jvmFlags?: readonly string[] | undefined;
+  /** The Byteman rules of seeded defects. */
+  readonly mutantRules?: string | undefined;
+}
+
+const startMsMax = 60_000;
+const restoreMsMax = 1000;
+
+/**
+ * Restores copies of snapshots in one JVM (tools/restore.btm), and stores the results in `folder` (`restoreFiles`). The image
+ * starts as it does for a server, so nothing has to know its class path. If that fails, the folder has only the JVM's output.
+ */
+export async function restoreSnapshots(
+  engine: Engine,
+  build: RestoringBuild,
+  plans: readonly PlannedRestore[],
+  folder: string,
+): Promise<void> {
+  const { image, toolsImage, settings, jvmFlags = [], mutantRules = "" } = build;
+  const agent = jvmFlags.includes(bytemanFlag) ? [] : [bytemanFlag];
+  const flags = jvmFlagsWith([...agent, ...jvmFlags, `-Dzabcheck.restores=${plans.length}`]);
+  mkdirSync(folder, { recursive: true });
+  const { output } = await tryOut(engine, temporaryLabels("restore"), {
+    image,
+    env: [`JVMFLAGS=${flags.join(" ")}`, "JMXDISABLE=true"],
+    files: {
+      ...(await serverTools(engine, toolsImage)),
+      [bytemanRulesFile]: `${mutantRules}\n${toolText("restore.btm")}`,
+      "conf/zoo.cfg": configurationOf([], { ...settings, standaloneEnabled: true }),
+      "opt/zabcheck/restored/": "",
+      ...Object.fromEntries(plans.flatMap((plan, i) => dataDirectory(plan, `opt/zabcheck/restore/${i + 1}`))),
+    },
+    timeoutMs: startMsMax + plans.length * restoreMsMax,
+    afterwards: async (container) => {
+      const results = await filesOf(await container.getArchive({ path: "/opt/zabcheck/restored" }), () => true);
+      for (const [name, bytes] of Object.entries(results)) {
+        const plan = plans[Number.parseInt(basename(name)) - 1];
+        if (plan === undefined || bytes.length === 0) continue;
+        const { tree, error } = restoreFiles(folder, plan);
+        if (extname(name) === ".tree") writeFileSync(tree, gzipSync(bytes, { level: 1 }));
+        else writeFileSync(error, redact(bytes.toString()));
+      }
+    },
+  });
+  writeFileSync(join(folder, "output.txt"), redact(output), { flag: "a" });
+}
+
+/** The same with a stock release. Throws OperationError without an Engine, or without the release's image. */
+export async function restoreWithRelease(
+  release: string,
+  plans: readonly PlannedRestore[],
+  folder: string,
+  progress: ProgressListener,
+): Promise<void> {
+  const engine = await connectEngine();
+  const build = {
+    image: await imageOfRelease(engine, release, progress),
+    toolsImage: await stageImage(engine, "tools", progress),
+    settings: ensembleSettings(undefined).inForce,
+    // The limits of the servers that wrote the files are unknown.
+    jvmFlags: ["-Xmx4g", `-Djute.maxbuffer=${2 ** 26}`],
+  };
+  await restoreSnapshots(engine, build, plans, folder);
+}
+
+/** The snapshot, and logs with the original bytes of only the records to replay. */
+function dataDirectory({ snapshot, logs }: PlannedRestore, folder: string): [string, string | Buffer][] {
+  const cut = logs.map(({ path, start, end }): [string, Buffer] => {
+    const bytes = path.endsWith(".gz") ? gunzipSync(readFileSync(path)) : readFileSync(path);
+    return [`${folder}/version-2/${basename(path, ".gz")}`, Buffer.concat([logHeader(), bytes.subarray(start, end)])];
+  });
+  return [[`${folder}/version-2/`, ""], [`${folder}/version-2/${basename(snapshot.path)}`, readFileSync(snapshot.path)], ...cut];
+}

@@ -1,0 +1,17 @@
+import type { ServerDefect } from "../defect.ts";
+
+export const lostChild: ServerDefect = {
+  id: "lost-child",
+  summary: "If a znode is deleted and created again during a snapshot, a server that loads the snapshot loses the znode's new children.",
+  loses: "acknowledged writes",
+  needs: "a znode that is deleted, created again and given a child during a snapshot, and a restart or a SNAP",
+  method: "DataTree.createNode",
+  since: ["3.8.5", "3.9.4"],
+  fixedIn: [],
+  mechanisms: [
+    {
+      trigger: "parent-recreated-in-replay",
+      symptoms: ["restore-differs", "snapshot-differs-from-log", "digest-mismatch", "wrong-read", "children-differ"],
+    },
+  ],
+};

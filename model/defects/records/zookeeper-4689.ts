@@ -1,0 +1,18 @@
+import type { ServerDefect } from "../defect.ts";
+
+/** ZooKeeper's pull request 2425 describes both effects under this issue. */
+export const zookeeper4689: ServerDefect = {
+  id: "ZOOKEEPER-4689",
+  summary: "If the ACL of a znode is replaced during a snapshot, a server cannot start from that snapshot, or another znode loses its ACL.",
+  loses: "agreement",
+  needs: "a znode whose ACL is replaced by a new one during a snapshot, and a restart or a SNAP",
+  method: "ReferenceCountedACLCache.addUsage",
+  fixedIn: [],
+  mechanisms: [
+    {
+      trigger: "acl-replaced-in-replay",
+      symptoms: ["restore-failed", "restore-differs", "cannot-start", "refuses-missing-acl", "acl-missing"],
+    },
+    { trigger: "acl-released-in-replay", symptoms: ["snapshot-differs-from-log"] },
+  ],
+};
